@@ -5,6 +5,7 @@ export interface Client {
   firstOk: Micros;
   lastOk: Micros;
   last: Operation;
+  count: number;
   readonly pending: Operation[];
 }
 
@@ -13,9 +14,16 @@ export function followClients({ history }: World): () => ReadonlyMap<string, Cli
   const clients = new Map<string, Client>();
   const add = (operation: Operation): void => {
     const name = clientNodeOf(operation);
-    const client: Client = clients.get(name) ?? { firstOk: Infinity, lastOk: -1, last: operation, pending: [] };
+    const client: Client = clients.get(name) ?? {
+      firstOk: Infinity,
+      lastOk: -1,
+      last: operation,
+      count: 0,
+      pending: [],
+    };
     clients.set(name, client);
     client.last = operation;
+    client.count++;
     if (operation.outcome === 'pending') client.pending.push(operation);
     if (operation.outcome !== 'ok') return;
     client.firstOk = Math.min(client.firstOk, operation.completedAt);

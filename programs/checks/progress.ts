@@ -1,6 +1,7 @@
 /** Finds programs and clients that worked before the faults, and no longer do. */
 import { clientNodeOf, type Micros, type Operation } from '../../sim/index.ts';
-import { hasSettled, programsOf, type EndedRun, type Finding, type Problem } from './ended-run.ts';
+import type { Client } from './clients.ts';
+import { hasSettled, isRunning, programsOf, type EndedRun, type Finding, type Problem } from './ended-run.ts';
 import { awaitsTimeout } from './hangs.ts';
 
 /** TCP's longest retransmission timeout. */
@@ -33,6 +34,17 @@ function requiredFrom(run: EndedRun, healedAt: Micros): Micros {
   return Math.max(healedAt + Math.min(longest, MAX_BACKOFF), ...lives.map(({ startedAt }) => startedAt));
 }
 
+/** Whether a running program's last operation failed, no timer may retry it, and no other client has taken over. */
+function hasGivenUp(run: EndedRun, name: string, { last }: Client, from: Micros): boolean {
+  const life = programsOf(run).find((one) => one.name === name);
+  if (life === undefined || !isRunning(run, name) || life.startedAt > last.invokedAt) return false;
+  if (last.outcome === 'ok' || last.outcome === 'pending') return false;
+  if ([...run.clients().values()].some((other) => other.last.f === last.f && other.lastOk >= from)) return false;
+  return [last.invokedAt, last.completedAt]
+    .map((at) => life.machine.process?.timeoutOf?.({ age: run.view.now - at }))
+    .every((timer) => timer === 'none' || timer === 'expired');
+}
+
 export function findStall(run: EndedRun): Finding {
   const { firstFaultAt, healedAt, now } = run.view;
   if (firstFaultAt === undefined || healedAt === undefined || !hasSettled(run)) return undefined;
@@ -41,17 +53,24 @@ export function findStall(run: EndedRun): Finding {
   const active = [...run.clients()].filter(([, { firstOk }]) => firstOk < firstFaultAt);
   const from = requiredFrom(run, healedAt);
   let baseline: readonly Operation[] | undefined;
-  for (const [name, { lastOk, last }] of active) {
+  for (const [name, client] of active) {
+    const { lastOk, last, count } = client;
     const due = from + run.within;
     const triedUntil = last.outcome === 'pending' ? now : last.invokedAt;
-    if (lastOk >= from || triedUntil < due || CONTENDED.has(last.f)) continue;
+    if (lastOk >= from || now < due || CONTENDED.has(last.f)) continue;
+    const isIdle = triedUntil < due;
+    if (isIdle && !hasGivenUp(run, name, client, from)) continue;
     // The work may have run out, as when a product is sold out or a queue is empty.
     baseline ??= run.faultless()?.operations ?? [];
     const isLateSuccess = (one: Operation): boolean => one.outcome === 'ok' && one.completedAt >= due;
-    if (!baseline.some((one) => isLateSuccess(one) && clientNodeOf(one) === name)) continue;
-    const sentence = `the operations of ${name} succeeded before the faults, but no longer do after they have healed`;
+    const own = baseline.filter((one) => clientNodeOf(one) === name);
+    // A fixed number of operations can end early if they fail quickly.
+    if (!own.slice(isIdle ? count : 0).some(isLateSuccess)) continue;
+    const sentence = isIdle
+      ? `${name} began no more operations after one had failed, although it continues without the faults`
+      : `the operations of ${name} succeeded before the faults, but no longer do after they have healed`;
     run.view.cite?.([last]);
-    return { sentence, kind: 'no progress', at: triedUntil, nodes: [name], operations: [last.id] };
+    return { sentence, kind: 'no progress', at: isIdle ? now : triedUntil, nodes: [name], operations: [last.id] };
   }
   const hasResumed = active.length > 0 && active.every(([, { lastOk }]) => lastOk > healedAt);
   return hasResumed ? `operations of ${active.map(([name]) => name).join(', ')} succeeded after the faults` : undefined;

@@ -161,7 +161,7 @@ export function evaluatedPilotRun(
       if (!isKept || !span.close(spanOf(planned, end))) return;
       changed?.(planned);
       const healed = span.healedAt;
-      const recovery = new RequiredRecovery(scenario, declared, healed, end);
+      const recovery = new RequiredRecovery(scenario, world, declared, healed, end);
       const { checks } = recovery;
       for (const check of checks.slice(declared.length)) board.add(check);
       const readers = new HistoryReaders(world, board.view);

@@ -6,8 +6,10 @@ import { ConfigError } from '../base/errors.ts';
 import { durationText, s, type Micros } from '../base/time.ts';
 import type { Check } from '../check/core/check.ts';
 import { titleAndId } from '../check/core/built-in-ids.ts';
+import { defaultChecksIn } from '../check/core/default-checks.ts';
 import { GOODPUT_RECOVERS, goodputRecovers } from '../check/goodput.ts';
 import type { Verdict } from '../check/core/verdict.ts';
+import type { World } from '../world/world.ts';
 import type { RequestTotals } from './history-readers.ts';
 import type { Scenario } from './scenario.ts';
 
@@ -23,7 +25,7 @@ export class RequiredRecovery {
   private readonly from: Micros | undefined;
 
   /** @throws ConfigError if two checks have the same name. */
-  constructor(scenario: Scenario, checks: readonly Check[], healed: Micros | undefined, end: Micros) {
+  constructor(scenario: Scenario, world: World, checks: readonly Check[], healed: Micros | undefined, end: Micros) {
     const names = checks.map((check) => check.name);
     const ids = checks.map(({ name, id = name }) => id);
     const twice = [names, ids].flatMap((all) => all.filter((name, i) => all.indexOf(name) !== i))[0];
@@ -31,6 +33,8 @@ export class RequiredRecovery {
     this.checks = checks;
     const { recovery } = scenario;
     if (recovery === false || healed === undefined || healed === 0) return;
+    // The progress check of programs takes its place, because it allows for TCP's backoff and supervisors' delays.
+    if (scenario.usesDefaultChecks && defaultChecksIn(world).length > 0) return;
     const recoveryId = titleAndId(GOODPUT_RECOVERS).id;
     const missing = healed + recovery + SHORTEST_AFTERMATH - end;
     if (missing > 0)

@@ -226,7 +226,7 @@ function simulate(
     guarded('checks', () => scenario.checks(context)),
     `scenario ${scenario.name}: checks`,
   );
-  const recovery = new RequiredRecovery(scenario, declared, healed, end);
+  const recovery = new RequiredRecovery(scenario, world, declared, healed, end);
   const checks = applicableChecks(recovery.checks, planned.length > 0);
   const board = new CheckRunner(world, spanOf(planned, end, options.owedFrom), checks);
   const readers = new HistoryReaders(world, board.view);

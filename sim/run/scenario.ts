@@ -95,7 +95,8 @@ export interface ScenarioSpec<D extends ParamSpecs, T> {
   readonly expect: Expectation | ((params: ParamsOf<D>) => Expectation);
   /**
    * The maximum time from the healing of the last fault until goodput is back to half of its earlier level. This is
-   * checked in every scenario whose clients record operations. `false` disables the check.
+   * checked in every scenario whose clients record operations. `false` disables the check. A scenario of programs
+   * without `checks` has it only if `recovery` is set.
    * @defaultValue `'5s'`
    */
   readonly recovery?: Duration | false;
@@ -139,6 +140,8 @@ export interface Scenario {
   readonly params: ParamSpecs;
   readonly seed: string;
   readonly recovery: Micros | false;
+  /** Whether the scenario sets neither `checks` nor `recovery`. */
+  readonly usesDefaultChecks?: boolean;
   readonly limits: Partial<Limits>;
   readonly needs?: ScenarioNeeds;
   duration(params: Readonly<Record<string, unknown>>): Micros;
@@ -244,6 +247,7 @@ export function defineScenario<D extends ParamSpecs, T>(spec: ScenarioSpec<D, T>
     params: spec.params ?? {},
     seed: spec.seed ?? name,
     recovery: spec.recovery === false ? false : parseDuration(spec.recovery ?? s(5), `${where}: recovery`),
+    usesDefaultChecks: (spec.checks ?? spec.recovery) === undefined,
     limits: spec.limits ?? {},
     ...(spec.needs === undefined ? {} : { needs: checkNeeds(spec.needs, `${where}: needs`) }),
     duration: (params) =>

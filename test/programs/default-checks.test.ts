@@ -1,6 +1,7 @@
 /** The default checks find crashes, hangs, leaks and lost progress, and accept correct programs that look similar. */
-import { resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
+import { runFile } from '../../programs/index.ts';
 import { temporaryProjects } from './project.ts';
 import { simulate } from './simulate.ts';
 
@@ -189,4 +190,42 @@ test.each([
 ])('progress: %s @slow', async (_, code, { until = '25s', restart }, kinds) => {
   const others = `users: httpLoad({ url: 'http://app/', rate: '3/s', until: '${until}' }),`;
   expect(kindsOf(await run(code, { others, restart, faults: crash('app') }))).toEqual(kinds);
+});
+
+const loop = (onError, count = Infinity) => `require('net').createServer().listen(80);
+  const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
+  const ping = () => new Promise((resolve, reject) => {
+    const socket = require('net').connect(6379, 'cache', () => resolve(void socket.end())).on('error', reject);
+  });
+  (async () => {
+    await sleep(300);
+    for (let i = 0; i < ${count}; i++)
+      try { await orrery.operation({ f: 'ping' }, ping); await sleep(500); } catch { ${onError} }
+  })();`;
+
+test.each([
+  ['ends at an error', loop('return'), ['no progress']],
+  ['gives up after retries', loop('if (i > 4) return; await sleep(100)'), ['no progress']],
+  ['retries', loop('await sleep(500)'), []],
+  ['waits a minute to retry', loop('await sleep(60_000)'), []],
+  ['uses up its work', loop('', 40), []],
+])('progress: a loop that %s @slow', async (_, code, kinds) => {
+  const faults = [{ kind: 'kill', node: 'cache', at: '2s', for: '1s' }];
+  expect(kindsOf(await run(code, { others: 'cache: redis(),', faults }))).toEqual(kinds);
+});
+
+test.each([
+  ['', 'held'],
+  ["recovery: '5s'", 'violated'],
+  ['checks: () => []', 'violated'],
+])("TCP's backoff in a scenario with {%s} is %s @slow", async (fields, status) => {
+  const folder = project({
+    'app.cjs': loop('await sleep(500)'),
+    'scenario.ts': `import { defineScenario, holds } from 'orrery';
+      import { machines, redis } from 'orrery/programs';
+      const build = ({ world }) => machines(world, { cache: redis(), app: { main: 'app.cjs' } });
+      export default defineScenario({ name: 'a', question: 'Does it resume?', duration: '40s', build, expect: holds(), ${fields} });`,
+  });
+  const faults = [{ kind: 'crash', node: 'cache', at: '5s', for: '8s' }];
+  expect((await runFile(join(folder, 'scenario.ts'), { seed: '1', faults })).status).toBe(status);
 });
