@@ -4,8 +4,8 @@ const service = require('./service.cjs');
 const server = new Server();
 server.addService(service, {
   watch(call) {
-    const timer = setInterval(() => call.write({ price: 42 }), 1000);
-    call.on('cancelled', () => clearInterval(timer));
+    call.on('data', ({ product }) => call.write({ product, price: 42 }));
+    call.on('end', () => call.end());
   },
 });
 server.bindAsync('0.0.0.0:50051', ServerCredentials.createInsecure(), () => server.start());

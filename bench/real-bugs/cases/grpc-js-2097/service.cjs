@@ -3,7 +3,7 @@ const deserialize = (bytes) => JSON.parse(bytes.toString());
 
 exports.watch = {
   path: '/Prices/Watch',
-  requestStream: false,
+  requestStream: true,
   responseStream: true,
   requestSerialize: serialize,
   requestDeserialize: deserialize,

@@ -15,7 +15,8 @@ function watch() {
     if (silentSeconds !== undefined && ++silentSeconds === 10)
       orrery.publish({ wrong: 'a silent stream outlasted its keepalive of 6 s by 4 s' });
   }, 1000);
-  const call = client.watch({});
+  const call = client.watch();
+  const poll = setInterval(() => call.write({ product: 'tea' }), 1000);
   call.on('data', ({ price }) => {
     silentSeconds = 0;
     orrery.operation({ f: 'receive' }, () => price);
@@ -23,6 +24,7 @@ function watch() {
   call.on('error', (error) => console.log(error.message));
   call.on('status', () => {
     clearInterval(watchdog);
+    clearInterval(poll);
     setTimeout(watch, 1000);
   });
 }
