@@ -83,7 +83,7 @@ function programsOf(options: WorkloadOptions, plan: Plan, folder: string, world:
 }
 
 function limitsOf({ nemesis, machines }: WorkloadOptions, plan: Plan, members: readonly string[]): NemesisLimits {
-  const { source, pool } = KINDS[plan.kind];
+  const { source } = KINDS[plan.kind];
   const { spare = [], mustHeal = [], ...own } = nemesis?.limits ?? {};
   // Without services or instances, a search would take the only server for one of several peers.
   const hasTiers = members.length > 1 || Object.values(machines).some((one) => isService(one));
@@ -92,7 +92,7 @@ function limitsOf({ nemesis, machines }: WorkloadOptions, plan: Plan, members: r
     quietBefore: '2s',
     ...own,
     quietAfter: plan.end - plan.loadUntil,
-    spare: [...spare, ...(source?.isLoad ? [source.name] : []), ...(pool.isLoad ? members : [])],
+    spare: [...spare, ...(source ? [source.name] : [])],
     mustHeal: [...mustHeal, (permanent) => !hasTiers || permanent.some(namesMember)],
   };
 }

@@ -52,16 +52,19 @@ const allOutgoing = (run: EndedRun): readonly Outgoing[] =>
     }),
   );
 
-/** Returns the waits on connections that their server no longer has. */
-function lostWaits(run: EndedRun): readonly (Outgoing & Waiting)[] {
+/** Returns the connections that their server no longer has. */
+export function halfOpen(run: EndedRun): readonly Outgoing[] {
   const ends = new Set<string>();
   for (const { name, machine } of run.cluster.running.values())
     if (run.world.named(name).status !== 'crashed')
       for (const { peer, peerTag } of machine.network.tcp.connections) ends.add(`${name} ${peer} ${peerTag}`);
-  return allOutgoing(run)
-    .filter(({ peer, connection }) => !ends.has(`${peer} ${connection.address} ${connection.tag}`))
-    .flatMap((one) => waitsOn(run, one).map((wait) => ({ ...one, ...wait })));
+  return allOutgoing(run).filter(
+    ({ peer, connection }) => !ends.has(`${peer} ${connection.address} ${connection.tag}`),
+  );
 }
+
+const lostWaits = (run: EndedRun): readonly (Outgoing & Waiting)[] =>
+  halfOpen(run).flatMap((one) => waitsOn(run, one).map((wait) => ({ ...one, ...wait })));
 
 function timeoutOf(run: EndedRun, { life, connection, at }: Outgoing & Waiting): TimeoutState {
   if (connection.detectsDeadPeer) return 'pending';

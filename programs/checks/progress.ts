@@ -3,6 +3,7 @@ import { clientNodeOf, type Micros, type Operation } from '../../sim/index.ts';
 import type { Client } from './clients.ts';
 import { hasSettled, isRunning, programsOf, type EndedRun, type Finding, type Problem } from './ended-run.ts';
 import { awaitsTimeout } from './hangs.ts';
+import { ignoresWork } from './silence.ts';
 
 /** TCP's longest retransmission timeout. */
 const MAX_BACKOFF: Micros = 120_000_000;
@@ -34,12 +35,13 @@ function requiredFrom(run: EndedRun, healedAt: Micros): Micros {
   return Math.max(healedAt + Math.min(longest, MAX_BACKOFF), ...lives.map(({ startedAt }) => startedAt));
 }
 
-/** Whether a running program's last operation failed, no timer may retry it, and no other client has taken over. */
+/** Whether a running program has stopped its operations, nothing may resume them, and no other client has taken over. */
 function hasGivenUp(run: EndedRun, name: string, { last }: Client, from: Micros): boolean {
   const life = programsOf(run).find((one) => one.name === name);
   if (life === undefined || !isRunning(run, name) || life.startedAt > last.invokedAt) return false;
-  if (last.outcome === 'ok' || last.outcome === 'pending') return false;
+  if (last.outcome === 'pending') return false;
   if ([...run.clients().values()].some((other) => other.last.f === last.f && other.lastOk >= from)) return false;
+  if (last.outcome === 'ok') return ignoresWork(run, life, from);
   return [last.invokedAt, last.completedAt]
     .map((at) => life.machine.process?.timeoutOf?.({ age: run.view.now - at }))
     .every((timer) => timer === 'none' || timer === 'expired');
@@ -67,7 +69,7 @@ export function findStall(run: EndedRun): Finding {
     // A fixed number of operations can end early if they fail quickly.
     if (!own.slice(isIdle ? count : 0).some(isLateSuccess)) continue;
     const sentence = isIdle
-      ? `${name} began no more operations after one had failed, although it continues without the faults`
+      ? `${name} began no more operations ${last.outcome === 'ok' ? 'while work kept arriving' : 'after one had failed'}, although it continues without the faults`
       : `the operations of ${name} succeeded before the faults, but no longer do after they have healed`;
     run.view.cite?.([last]);
     return { sentence, kind: 'no progress', at: isIdle ? now : triedUntil, nodes: [name], operations: [last.id] };

@@ -12,19 +12,19 @@ import { NO_GRANT, type Plan } from './plan.ts';
 
 type Outcome = Omit<Verdict, 'check' | 'kind'>;
 
-const held = (message: string): Outcome => ({ status: 'held', message });
-const notEvaluated = (why: string): Outcome => ({
+export const held = (message: string): Outcome => ({ status: 'held', message });
+export const notEvaluated = (why: string): Outcome => ({
   status: 'undecided',
   unjudged: true,
   message: `not evaluated: ${why}`,
 });
-const violated = (sentence: string, at: Micros, operations: readonly Operation[]): Outcome => ({
+export const violated = (sentence: string, at: Micros, operations: readonly Operation[]): Outcome => ({
   status: 'violated',
   message: sentence,
   witness: { sentence, at, operations: operations.slice(0, 5).map(({ id }) => id) },
 });
 
-const check = (name: string, evaluate: (view: RunView) => Outcome, kind: Check['kind'] = 'history'): Check => ({
+export const check = (name: string, evaluate: (view: RunView) => Outcome, kind: Check['kind'] = 'history'): Check => ({
   name,
   kind,
   promise: name,
@@ -45,8 +45,8 @@ const afterDrain = (name: string, plan: Plan, evaluate: (view: RunView) => Outco
     'eventually',
   );
 
-const named = ({ operations }: RunView, f: string): Operation[] => operations.filter((one) => one.f === f);
-const isOk = ({ outcome }: Operation): boolean => outcome === 'ok';
+export const named = ({ operations }: RunView, f: string): Operation[] => operations.filter((one) => one.f === f);
+export const isOk = ({ outcome }: Operation): boolean => outcome === 'ok';
 const on =
   (nodes: readonly string[]) =>
   (one: Operation): boolean =>

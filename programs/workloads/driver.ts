@@ -1,6 +1,7 @@
 /** Calls the adapter of a workload inside a program's process, and records the calls as operations. */
 import { s, type Invocation, type Micros } from '../../sim/index.ts';
 import { plain, type Recorder } from '../os/base/recorder.ts';
+import { amountOf } from './counter.ts';
 import { NO_GRANT, type Plan } from './plan.ts';
 
 export type Adapter = Readonly<Record<string, ((input?: unknown) => unknown) | undefined>>;
@@ -74,7 +75,13 @@ export const readAnd =
   (client) =>
     repeat(
       client,
-      (n) => void call(client, n % 2 === 1 ? { f: 'read' } : { f, input: f === 'add' ? 1 : client.unique() }),
+      (n) =>
+        void call(
+          client,
+          n % 2 === 1
+            ? { f: 'read' }
+            : { f, input: f === 'add' ? amountOf(client.plan, client.unique()) : client.unique() },
+        ),
     );
 
 /** Records work that the system has handed to this process. It ends early if the process dies. */

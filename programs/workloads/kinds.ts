@@ -1,20 +1,19 @@
 /** The machines, adapter functions and checks of each workload. */
-import { counter, linearizable, register, type Check, type Specification } from '../../sim/index.ts';
+import { linearizable, register, type Check } from '../../sim/index.ts';
 import { deliveryChecks, mutualExclusion, succeedAgain } from './checks.ts';
+import { counterChecks } from './counter.ts';
 import { consume, contend, produce, readAnd, type Driver } from './driver.ts';
 import type { Plan } from './plan.ts';
 
 export interface Role {
   readonly name: string;
   readonly driver: Driver;
-  /** Whether the machines only generate load, so that a search spares them. */
-  readonly isLoad?: true;
 }
 
 interface Kind {
   readonly question: string;
   readonly functions: readonly string[];
-  /** A role with one machine. */
+  /** A role with one machine. It only generates load, so a search spares it. */
   readonly source?: Role;
   /** The role to which `instances` applies. `checks` gets the names of its machines. */
   readonly pool: Role;
@@ -23,18 +22,19 @@ interface Kind {
 
 const each = (names: readonly string[]): string[][] => names.map((name) => [name]);
 
-const sharedObject = (noun: string, update: 'add' | 'write', specification: () => Specification): Kind => ({
+const sharedObject = (noun: string, update: 'add' | 'write', safety: (plan: Plan) => Check[]): Kind => ({
   question: `Is the ${noun} linearizable?`,
   functions: [update, 'read'],
-  pool: { name: 'client', driver: readAnd(update), isLoad: true },
-  checks: (plan, pool) => [linearizable(specification()), succeedAgain(plan, [update, 'read'], each(pool))],
+  // The clients' retries are under test, and sparing a machine would also spare its links.
+  pool: { name: 'client', driver: readAnd(update) },
+  checks: (plan, pool) => [...safety(plan), succeedAgain(plan, [update, 'read'], each(pool))],
 });
 
 export const KINDS: Readonly<Record<Plan['kind'], Kind>> = {
   queue: {
     question: 'Do the workers handle the accepted jobs?',
     functions: ['enqueue', 'handle'],
-    source: { name: 'producer', driver: produce('enqueue'), isLoad: true },
+    source: { name: 'producer', driver: produce('enqueue') },
     pool: { name: 'worker', driver: consume('handle', 'handle') },
     checks: (plan, pool) => [
       ...deliveryChecks(plan, { noun: 'job', verb: 'handled', send: 'enqueue', receive: 'handle', groups: [pool] }),
@@ -44,7 +44,7 @@ export const KINDS: Readonly<Record<Plan['kind'], Kind>> = {
   pubsub: {
     question: 'Does every subscriber receive the published messages?',
     functions: ['publish', 'subscribe'],
-    source: { name: 'publisher', driver: produce('publish'), isLoad: true },
+    source: { name: 'publisher', driver: produce('publish') },
     pool: { name: 'subscriber', driver: consume('subscribe', 'receive') },
     checks: (plan, pool) => [
       ...deliveryChecks(plan, {
@@ -63,6 +63,6 @@ export const KINDS: Readonly<Record<Plan['kind'], Kind>> = {
     pool: { name: 'client', driver: contend },
     checks: (plan, pool) => [mutualExclusion(plan), succeedAgain(plan, ['acquire'], [pool])],
   },
-  counter: sharedObject('counter', 'add', counter),
-  register: sharedObject('register', 'write', register),
+  counter: sharedObject('counter', 'add', counterChecks),
+  register: sharedObject('register', 'write', () => [linearizable(register())]),
 };

@@ -81,7 +81,7 @@ export function register(options: RegisterOptions = {}): Specification {
   };
 }
 
-function specificationOf<S>(
+export function specificationOf<S>(
   model: ObjectModel<S>,
   { budget }: SearchBudget,
   blind: readonly string[] = [],

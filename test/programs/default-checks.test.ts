@@ -214,6 +214,40 @@ test.each([
   expect(kindsOf(await run(code, { others: 'cache: redis(),', faults }))).toEqual(kinds);
 });
 
+const listens = (rest) => `${REDIS} net.createServer().listen(80);
+  const listen = () => send('SUBSCRIBE', 'q').on('data', () => orrery.operation({ f: 'take' }, async () => {}));
+  setTimeout(() => { ${rest} }, 300);`;
+const retries = (delay) => `listen().on('close', () => setTimeout(listen, ${delay}))`;
+const publishes = (onClose) => `const net = require('net'); let socket;
+  const open = () => (socket = net.connect(6379, 'cache').on('error', () => {}).resume());
+  const timer = setInterval(() => socket.write(${JSON.stringify('*3\r\n$7\r\nPUBLISH\r\n$1\r\nq\r\n$1\r\nx\r\n')}), 500);
+  setTimeout(() => open().on('close', () => { ${onClose} }), 300);`;
+const REOPENS = 'setTimeout(open, 2000);';
+
+test.each([
+  ['never reconnects', 'listen()', {}, ['no progress']],
+  ['has an unrelated interval', 'listen(); setInterval(() => {}, 1000)', {}, ['no progress']],
+  ['has a half-open connection', 'listen()', { kind: 'crash' }, ['no progress']],
+  ['awaits keep-alive', 'listen().setKeepAlive(true, 60_000)', { kind: 'crash' }, []],
+  ['has a watchdog', 'listen(); setInterval(listen, 40_000)', {}, []],
+  ['listens on an idle channel', "listen().on('close', () => setTimeout(send, 2000, 'SUBSCRIBE', 'idle'))", {}, []],
+  ['reconnects', retries(2000), {}, []],
+  ['backs off', retries(90_000), {}, []],
+  ['backs off late', "listen().on('close', () => setTimeout(() => setTimeout(listen, 30_000), 8000))", {}, []],
+  ['has no work left', retries(2000), { onClose: `${REOPENS} clearInterval(timer)` }, []],
+  ['awaits its producer', retries(2000), { onClose: 'setTimeout(open, 60_000)' }, []],
+  [
+    'was replaced',
+    'setTimeout(listen, process.env.DELAY)',
+    { more: "next: { main: 'app.cjs', env: { DELAY: '5000' } }," },
+    [],
+  ],
+])('progress: a consumer that %s @slow', async (_, code, { kind = 'kill', onClose = REOPENS, more = '' }, kinds) => {
+  const others = `cache: redis(), source: { main: 'server.cjs' }, ${more}`;
+  const faults = [{ kind, node: 'cache', at: '2s', for: '1s' }];
+  expect(kindsOf(await run(listens(code), { others, server: publishes(onClose), faults }))).toEqual(kinds);
+});
+
 test.each([
   ['', 'held'],
   ["recovery: '5s'", 'violated'],

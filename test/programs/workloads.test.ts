@@ -9,7 +9,10 @@ import { temporaryProjects } from './project.ts';
 const ADAPTER = `const { BUG } = process.env;
 const ask = (...words) => new Promise((resolve, reject) => {
   const socket = require('net').connect(6379, 'cache').on('error', reject);
-  socket.once('data', (data) => {
+  let data = '';
+  socket.on('data', (chunk) => {
+    data += chunk;
+    if (!data.endsWith('\\n') || /^[$]\\d+\\s+$/.test(data)) return;
     socket.end();
     resolve(/^[$*]-1/.test(data) ? null : String(data).trim().split('\\r\\n').at(-1).replace(/^[:+]/, ''));
   }).write(words.join(' ') + '\\r\\n');
@@ -37,7 +40,15 @@ module.exports = BUG === 'empty' ? {} : {
   acquire: () => ask('SET', 'lock', 1, 'NX', { short: 'PX 20', eternal: '' }[BUG] ?? 'PX 1000')
     .then((grant) => grant ?? (BUG === 'zero' ? 0 : BUG === 'void' ? undefined : null)),
   release: (grant) => grant === 'OK' && BUG !== 'short' && ask('DEL', 'lock'),
-  add: async (n) => { await ask('INCRBY', 'x', n); if (BUG === 'twice') await ask('INCRBY', 'x', n); },
+  add: async (n) => {
+    if (/outage/.test(BUG) && process.uptime() < 4) {
+      if (Math.random() < 0.4) setTimeout(() => ask('INCRBY', 'x', n), Math.random() * 2000);
+      throw new Error(BUG);
+    }
+    if (BUG === 'retry') return ask('INCRBY', 'x', n).catch(() => ask('INCRBY', 'x', n));
+    if ((await ask('INCRBY', 'x', n)) >= 2 ** 31) await ask('DEL', 'x');
+    if (BUG === 'twice' || (BUG === 'outage, duplicate' && ++offset === 3)) await ask('INCRBY', 'x', n);
+  },
   write: (value) => ask('SET', 'x', value),
   read: () => (BUG === 'stale' ? (cached ??= ask('GET', 'x')) : ask('GET', 'x')),
 };`;
@@ -63,7 +74,9 @@ const CASES = [
   ['lock', 'short', {}, ['at most one client holds the lock']],
   ['lock', 'short', { lease: '19ms' }, []],
   ['counter', 'none', {}, []],
-  ['counter', 'twice', {}, ['linearizable counter']],
+  ['counter', 'twice', {}, ['linearizable counter', 'reads are sums of distinct adds']],
+  ['counter', 'outage', { interval: '50ms' }, []],
+  ['counter', 'outage, duplicate', { interval: '200ms' }, ['reads are sums of distinct adds']],
   ['counter', 'dies', {}, ['no program dies of an uncaught error']],
   ['counter', 'dies', { defaultChecks: { crashes: false } }, []],
   ['register', 'none', {}, []],
@@ -98,6 +111,9 @@ const folder = temporaryProjects()({
     export const handle = () => {};`,
   'idle.ts': `import { redis, workload } from 'orrery/programs';
     export default workload({ kind: 'queue', adapter: 'idle.mjs', machines: { cache: redis() }, load: '3s', drain: '1s' });`,
+  'links.ts': `import { redis, workload } from 'orrery/programs';
+    const base = { kind: 'counter', adapter: 'lib/adapter.cjs', machines: { cache: redis() }, load: '5s', drain: '3s', nemesis: { limits: { families: ['loss'] } } };
+    export default ['retry', 'none'].map((name) => workload({ ...base, name, env: { BUG: name } }));`,
   'all.ts': `import { redis, workload } from 'orrery/programs';
     import { pause } from 'orrery';
     const base = { adapter: 'lib/adapter.cjs', machines: { cache: redis({ persistence: 'aof-always' }) }, load: '4s', drain: '3s' };
@@ -181,12 +197,40 @@ test('the evidence shows frames of the adapter, and none of the generated entry 
   expect(stdout).not.toContain('.workload.cjs');
 }, 60_000);
 
+test.each([
+  ['retry', 1],
+  ['none', 0],
+])(
+  'a search of the links of a counter with the bug %s exits with %i @slow',
+  (bug, expected) => {
+    const args = [
+      resolve('dist/cli/orrery.js'),
+      'search',
+      `links.ts#${bug}`,
+      '--seed',
+      '1',
+      '--schedules',
+      '12',
+      '--jobs',
+      '1',
+      '--no-shrink',
+    ];
+    const { status, stdout } = spawnSync(process.execPath, args, { cwd: folder, encoding: 'utf8' });
+    expect([status, stdout.includes('applied twice')]).toEqual([expected, expected === 1]);
+  },
+  120_000,
+);
+
 const base = { kind: 'queue', adapter: join(folder, 'lib/adapter.cjs'), machines: { cache: redis() } };
 
 test('a search spares the load, and its faults end with the load phase', () => {
   const { limits, topology } = nemesisOf(workload({ ...base, load: '9s', nemesis: { limits: { spare: ['cache'] } } }));
   expect(limits.spare).toEqual(['cache', 'producer']);
   expect(topology.end - limits.quietAfter).toBe(s(9));
+});
+
+test.each(['counter', 'register'])('a search does not spare the clients of a %s', (kind) => {
+  expect(nemesisOf(workload({ ...base, kind })).limits.spare).toEqual([]);
 });
 
 test.each([

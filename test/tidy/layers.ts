@@ -88,6 +88,12 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'programs/clients/steps/conversation.ts',
     'services/base/',
   ],
+  'programs/workloads': [
+    'sim/index.ts',
+    'sim/check/specification.ts',
+    'sim/check/linearizability/counter.ts',
+    'programs/os/',
+  ],
   'programs/maelstrom': ['sim/index.ts', 'programs/os/', 'programs/node/'],
   'programs/compose': [
     'sim/index.ts',

@@ -5,6 +5,8 @@ export interface Wait {
   readonly age: number;
   /** The age of the connection, if its heartbeat would end the wait too. */
   readonly connectionAge?: number;
+  /** The age of the first fault, if a backoff that began since then would end the wait too. */
+  readonly faultAge?: number;
 }
 
 /** Whether a timer may still end a wait, or may have ended it already. */

@@ -31,13 +31,15 @@ function verify(op: Operation): void {
     );
 }
 
-/** Creates the model of a counter. `initial` is its value before the first addition. */
-export function counterModel(initial: number): ObjectModel<number> {
-  const seenBy = ({ output }: Pick<Operation, 'output'>): number => (output === null ? initial : output) as number;
+/** Creates the model of a counter. `initial` is its value before the first addition. Only whole multiples of `scale` count. */
+export function counterModel(initial: number, scale = 1): ObjectModel<number> {
+  const seenBy = ({ output }: Pick<Operation, 'output'>): number =>
+    Math.floor(((output === null ? initial : output) as number) / scale);
+  const addedBy = (add: Pick<Operation, 'input'>): number => Math.floor(amountOf(add) / scale);
   const automaton: Automaton<number> = {
     init: () => initial,
     step(state, call: Call) {
-      if (call.f === 'add') return state + amountOf(call);
+      if (call.f === 'add') return state + addedBy(call);
       return call.outcome !== 'ok' || seenBy(call) === state ? state : undefined;
     },
     observes: (f) => f === 'read',
@@ -49,10 +51,10 @@ export function counterModel(initial: number): ObjectModel<number> {
     noun: 'counter',
     operations: ['add', 'read'],
     verify,
-    decide: (spans, budget) => decideUnits(spans, initial, seenBy) ?? decideBySearch(spans, automaton, budget),
+    decide: (spans, budget) => decideUnits(spans, initial, seenBy, addedBy) ?? decideBySearch(spans, automaton, budget),
     trimmed: (spans) =>
       spans.filter(({ required, source }) => required || source.f !== 'add' || amountOf(source) !== 0),
-    outputs: (_spans, culprit) => near(seenBy(culprit.source)),
+    outputs: (_spans, culprit) => (scale === 1 ? near(seenBy(culprit.source)) : []),
   };
 }
 
@@ -65,10 +67,11 @@ function decideUnits(
   spans: readonly Span[],
   initial: number,
   seenBy: (read: Operation) => number,
+  addedBy: (add: Operation) => number,
 ): Decision<ObjectConflict> | undefined {
   const additions = spans.filter(({ source }) => source.f === 'add');
-  const unit = additions[0] === undefined ? 1 : amountOf(additions[0].source);
-  if (unit === 0 || additions.some(({ source }) => amountOf(source) !== unit)) return undefined;
+  const unit = additions[0] === undefined ? 1 : addedBy(additions[0].source);
+  if (unit === 0 || additions.some(({ source }) => addedBy(source) !== unit)) return undefined;
   const reads = spans.filter(({ source }) => source.f === 'read');
   const counted = reads.map((span) => ({ span, units: (seenBy(span.source) - initial) / unit }));
   const odd = counted.find(({ units }) => !Number.isInteger(units));
