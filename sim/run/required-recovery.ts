@@ -11,7 +11,7 @@ import { GOODPUT_RECOVERS, goodputRecovers } from '../check/goodput.ts';
 import type { Verdict } from '../check/core/verdict.ts';
 import type { World } from '../world/world.ts';
 import type { RequestTotals } from './history-readers.ts';
-import type { Scenario } from './scenario.ts';
+import { USES_DEFAULT_CHECKS, type Scenario } from './scenario.ts';
 
 /** The minimum period over which goodput is measured after the faults. */
 const SHORTEST_AFTERMATH: Micros = s(1);
@@ -34,7 +34,7 @@ export class RequiredRecovery {
     const { recovery } = scenario;
     if (recovery === false || healed === undefined || healed === 0) return;
     // The progress check of programs takes its place, because it allows for TCP's backoff and supervisors' delays.
-    if (scenario.usesDefaultChecks && defaultChecksIn(world).length > 0) return;
+    if (USES_DEFAULT_CHECKS in scenario && defaultChecksIn(world).length > 0) return;
     const recoveryId = titleAndId(GOODPUT_RECOVERS).id;
     const missing = healed + recovery + SHORTEST_AFTERMATH - end;
     if (missing > 0)

@@ -130,6 +130,9 @@ export interface ScenarioSpec<D extends ParamSpecs, T> {
   };
 }
 
+/** Marks a scenario that sets neither `checks` nor `recovery`. A field would make its copy an invalid specification. */
+export const USES_DEFAULT_CHECKS = Symbol.for('orrery.usesDefaultChecks');
+
 /** A validated scenario, as returned by `defineScenario`. The types of its parameters and nodes are erased. */
 export interface Scenario {
   readonly name: string;
@@ -140,8 +143,6 @@ export interface Scenario {
   readonly params: ParamSpecs;
   readonly seed: string;
   readonly recovery: Micros | false;
-  /** Whether the scenario sets neither `checks` nor `recovery`. */
-  readonly usesDefaultChecks?: boolean;
   readonly limits: Partial<Limits>;
   readonly needs?: ScenarioNeeds;
   duration(params: Readonly<Record<string, unknown>>): Micros;
@@ -247,7 +248,7 @@ export function defineScenario<D extends ParamSpecs, T>(spec: ScenarioSpec<D, T>
     params: spec.params ?? {},
     seed: spec.seed ?? name,
     recovery: spec.recovery === false ? false : parseDuration(spec.recovery ?? s(5), `${where}: recovery`),
-    usesDefaultChecks: (spec.checks ?? spec.recovery) === undefined,
+    ...((spec.checks ?? spec.recovery) === undefined && { [USES_DEFAULT_CHECKS]: true }),
     limits: spec.limits ?? {},
     ...(spec.needs === undefined ? {} : { needs: checkNeeds(spec.needs, `${where}: needs`) }),
     duration: (params) =>
