@@ -1,5 +1,5 @@
 /** TLS and HTTPS between simulated machines, and the test certificate authority. */
-import { createPrivateKey, generateKeyPairSync, sign, X509Certificate } from 'node:crypto';
+import { createPrivateKey, generateKeyPairSync, getCipherInfo, sign, X509Certificate } from 'node:crypto';
 import { describe, expect, test } from '@jest/globals';
 import { testAuthority } from '../../programs/index.ts';
 import { OID } from '../../programs/os/tls/certificate.ts';
@@ -168,4 +168,12 @@ describe('testAuthority', () => {
     expect(() => issue(...args)).toThrow(ConfigError);
     expect(() => issue(...args)).toThrow(place);
   });
+});
+
+test('an error that another call left in OpenSSL does not affect an authority', () => {
+  getCipherInfo('aes-128-cbc', { keyLength: 3 });
+  const authority = testAuthority('after an error');
+  const { key } = authority.issue('api');
+  getCipherInfo('aes-128-cbc', { keyLength: 3 });
+  expect(authority.issue('web', { key }).key).toBe(key);
 });

@@ -1,4 +1,5 @@
 /** Node's own `crypto` and Web Crypto, on a deterministic binding. */
+import { clearOpenSslErrors } from '../../os/tls/openssl-errors.ts';
 import { bindingOf, modulesBelow } from '../realm/internals.ts';
 import { replaceMethod } from '../realm/replace.ts';
 import { sharedModule } from '../realm/turn.ts';
@@ -46,7 +47,13 @@ function keysWithoutStores(): Exports {
 
 export const cryptoFeature = (thread: Thread): Feature => ({
   fresh: (fresh ??= ['crypto', ...modulesBelow('internal/crypto/').filter((id) => !SHARED.test(id))]),
-  bindings: { crypto: () => cryptoBinding(thread), constants: constantsBinding },
+  bindings: {
+    crypto() {
+      clearOpenSslErrors();
+      return cryptoBinding(thread);
+    },
+    constants: constantsBinding,
+  },
   modules: { [KEYS]: () => ('kKeyFormatStore' in bindingOf('crypto') ? keysWithoutStores() : sharedModule(KEYS)) },
   loaded: { crypto: (exports) => void Object.assign(exports, { setEngine, setFips }) },
   install() {

@@ -8,6 +8,7 @@ import { checkOptions, ConfigError, type OptionFields } from '../../../sim/index
 import { parseIsoDate } from '../base/iso-date.ts';
 import { KEY_USAGE, OID, type Certificate, type Validity } from './certificate.ts';
 import { encode, encodeTime, TAG, toPem } from './der.ts';
+import { clearOpenSslErrors } from './openssl-errors.ts';
 
 export interface CertificateOptions {
   /**
@@ -85,6 +86,7 @@ interface Party {
 }
 
 function createAuthority(name: string): TestAuthority {
+  clearOpenSslErrors();
   const key = createPrivateKey({ key: Buffer.concat([ED25519_PREFIX, hash(name)]), format: 'der', type: 'pkcs8' });
   const self = { name, key };
   const ca = certify(self, self, validityFrom({}), [
@@ -134,6 +136,7 @@ function validityFrom({ validFrom = '1950-01-01', validTo = '9999-12-31' }: Cert
 }
 
 function readKey(pem: string): KeyObject {
+  clearOpenSslErrors();
   try {
     return createPrivateKey(pem);
   } catch {
