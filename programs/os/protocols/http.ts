@@ -14,18 +14,43 @@ export interface HttpRequest {
   readonly body: string;
 }
 
-interface Head {
+/** The head of a message. The default checks decode every message, and few names need its fields, so they are parsed on demand. */
+class Head implements HttpRequest {
+  readonly text: string;
   /** The words of the first line. */
   readonly words: readonly string[];
-  readonly headers: HttpRequest['headers'];
+  readonly method: string;
+  readonly target: string;
+  /** What has arrived of a POST's body. */
+  body = '';
+
+  constructor(text: string) {
+    const end = text.indexOf('\r\n');
+    this.text = text;
+    this.words = (end < 0 ? text : text.slice(0, end)).split(' ');
+    this.method = this.words[0] ?? '';
+    this.target = this.words[1] ?? '';
+  }
+
+  get headers(): HttpRequest['headers'] {
+    const lines = this.text.split('\r\n').slice(1);
+    const fields = lines.map((line) => [
+      line.split(':', 1)[0]?.toLowerCase(),
+      line.slice(line.indexOf(':') + 1).trim(),
+    ]);
+    return Object.fromEntries(fields) as HttpRequest['headers'];
+  }
 }
 
 /** The size of a body, or how it is delimited. */
 type Framing = number | 'chunked';
 
-const framingOf = ({ headers }: Head): Framing | undefined => {
-  if (/chunked/i.test(headers['transfer-encoding'] ?? '')) return 'chunked';
-  const length = headers['content-length'];
+const CHUNKED = /\r\ntransfer-encoding:.*chunked/i;
+const LENGTH = /\r\ncontent-length:(.*)/i;
+
+const framingOf = ({ text }: Head): Framing | undefined => {
+  if (CHUNKED.test(text)) return 'chunked';
+  const length = LENGTH.exec(text)?.[1]?.trim();
   if (length !== undefined && !/^\d+$/.test(length)) throw new Error('invalid Content-Length');
   return length === undefined ? undefined : Number(length);
 };
@@ -34,9 +59,8 @@ const framingOf = ({ headers }: Head): Framing | undefined => {
 class MessageReader {
   private readonly unread = new Unread();
   private readonly began: (head: Head) => Framing;
-  private readonly ended: (head: Head, body: string) => void;
+  private readonly ended: (head: Head) => void;
   private head: Head | undefined;
-  private body = '';
   /** The bytes that are left of the body or the chunk. */
   private left = 0;
   private next: 'end' | 'size' | 'trailer' = 'end';
@@ -52,26 +76,23 @@ class MessageReader {
   }
 
   private readHead(): boolean {
-    const [first, ...lines] = this.unread.through('\r\n\r\n')?.trim().split('\r\n') ?? [];
-    if (first === undefined) return false;
-    const fields = lines.map((line) => [
-      line.split(':', 1)[0]?.toLowerCase(),
-      line.slice(line.indexOf(':') + 1).trim(),
-    ]);
-    this.head = { words: first.split(' '), headers: Object.fromEntries(fields) as Head['headers'] };
+    const text = this.unread.through('\r\n\r\n');
+    if (text === undefined) return false;
+    this.head = new Head(text.trim());
     const framing = this.began(this.head);
-    [this.left, this.next] = framing === 'chunked' ? [0, 'size'] : [framing, 'end'];
+    this.left = framing === 'chunked' ? 0 : framing;
+    this.next = framing === 'chunked' ? 'size' : 'end';
     return true;
   }
 
   private readBody(head: Head): boolean {
     const { unread } = this;
     const part = unread.take(Math.min(this.left, unread.text.length)) as string;
-    if (head.words[0] === 'POST') this.body += part;
+    if (head.method === 'POST') head.body += part;
     if ((this.left -= part.length) > 0) return false;
     if (this.next === 'end') {
-      this.ended(head, this.body);
-      [this.head, this.body] = [undefined, ''];
+      this.ended(head);
+      this.head = undefined;
       return true;
     }
     const line = unread.through('\r\n')?.trim();
@@ -96,10 +117,6 @@ interface Pending {
 export function httpDecoder(messages: Messages, nameOf: (request: HttpRequest) => string): Decoder {
   const pending: Pending[] = [];
   let latest: Pending;
-  const callOf = (one: Pending, body: string): Call => {
-    const [method = '', target = ''] = one.head.words;
-    return (one.call ??= messages.request(nameOf({ method, target, headers: one.head.headers, body })));
-  };
   const respond = (status: number): void => {
     const one = pending.shift();
     // A server can reject a request before it has all of it.
@@ -110,11 +127,12 @@ export function httpDecoder(messages: Messages, nameOf: (request: HttpRequest) =
       pending.push((latest = { head }));
       return framingOf(head) ?? 0;
     },
-    (_head, body) => void callOf(latest, body),
+    (head) => void (latest.call = messages.request(nameOf(head))),
   );
   const responses = new MessageReader(
     (head) => {
-      const [status, method] = [Number(head.words[1]), pending[0]?.head.words[0]];
+      const status = Number(head.words[1]);
+      const method = pending[0]?.head.method;
       const isUpgrade = status === 101 || (method === 'CONNECT' && status < 300);
       if (!isUpgrade && (status < 200 || status === 204 || status === 304 || method === 'HEAD')) return 0;
       const framing = isUpgrade ? undefined : framingOf(head);
