@@ -19,6 +19,7 @@ import type { Traffic } from '../world/traffic.ts';
 import type { OperationLimits } from '../world/operation-limits.ts';
 import type { RunComponent } from './components.ts';
 import type { Evidence } from './evidence.ts';
+import type { Lesson } from './scenario-labels.ts';
 import type { ScenarioNeeds } from './scenario-needs.ts';
 import type { RouteWarning } from '../check/core/default-checks.ts';
 
@@ -62,7 +63,7 @@ export interface NetworkTotals {
 }
 
 /** The result of a run: verdicts, operation history, metrics and digest. */
-export interface RunResult {
+export interface RunResult extends Lesson {
   readonly schemaVersion: typeof RESULT_SCHEMA_VERSION;
   readonly version: string;
   readonly scenario: string;

@@ -46,6 +46,7 @@ import { HistoryReaders } from './history-readers.ts';
 import { readParams } from './params.ts';
 import { RESULT_SCHEMA_VERSION, type FaultOutcome, type RunResult } from './result.ts';
 import type { Streams } from '../random/seed-key.ts';
+import { lessonOf } from './scenario-labels.ts';
 import { holds, type Scenario } from './scenario.ts';
 import { SERVICE_NAME } from '../trace/service-requests.ts';
 import { sessionsIn } from './session-summary.ts';
@@ -369,6 +370,7 @@ function conclude(
     version: VERSION,
     scenario: scenario.name,
     question: scenario.question,
+    ...lessonOf(scenario),
     ...(scenario.needs && { needs: scenario.needs }),
     params,
     durations: Object.keys(scenario.params).filter((name) => scenario.params[name]?.kind === 'duration'),

@@ -10,6 +10,7 @@ import { profileNamed, USUAL_PROFILES } from '../faults/nemesis/profiles.ts';
 import type { Limits } from '../kernel/limits.ts';
 import type { ParamSpecs, ParamsOf } from './params.ts';
 import type { World } from '../world/world.ts';
+import { labelsFrom, SCENARIO_NAME, type Lesson } from './scenario-labels.ts';
 import { checkNeeds, type ScenarioNeeds } from './scenario-needs.ts';
 
 /** The part of the world that a scenario's `build` function can use. */
@@ -53,6 +54,21 @@ export interface ScenarioSpec<D extends ParamSpecs, T> {
   readonly title?: string;
   /** The question that the scenario answers, in one line. */
   readonly question: string;
+  /**
+   * A few plain sentences that say what goes wrong and why, or why the design works. Reports and `orrery list` show them.
+   * @defaultValue No explanation.
+   */
+  readonly explanation?: string;
+  /**
+   * The names of the scenarios that fix the failure of this one. Reports and `orrery list` link to them.
+   * @defaultValue No links.
+   */
+  readonly fixedBy?: readonly string[];
+  /**
+   * The names of the scenarios whose failure this one fixes. Reports and `orrery list` link to them.
+   * @defaultValue No links.
+   */
+  readonly fixes?: readonly string[];
   /**
    * Search keywords for `orrery list` and the HTML index. The first tag is the topic that the scenario is listed under.
    * Tags do not affect runs or repros.
@@ -134,9 +150,8 @@ export interface ScenarioSpec<D extends ParamSpecs, T> {
 export const USES_DEFAULT_CHECKS = Symbol.for('orrery.usesDefaultChecks');
 
 /** A validated scenario, as returned by `defineScenario`. The types of its parameters and nodes are erased. */
-export interface Scenario {
+export interface Scenario extends Lesson {
   readonly name: string;
-  readonly title?: string;
   readonly question: string;
   /** Search keywords, of which the first is the topic. */
   readonly tags?: readonly string[];
@@ -172,28 +187,14 @@ function nemesisFrom<D extends ParamSpecs>(
   return { profiles, limits: (built) => (typeof limits === 'function' ? limits(built as never) : limits) };
 }
 
-const isOneLine = (value: unknown): value is string =>
-  typeof value === 'string' && value.trim() !== '' && !/[\n\r]/.test(value);
-
-/** Validates the title and the tags, and returns those that are set. */
-function labelsFrom(
-  { title, tags }: Pick<Scenario, 'title' | 'tags'>,
-  where: string,
-): Pick<Scenario, 'title' | 'tags'> {
-  if (title !== undefined && !isOneLine(title))
-    throw new ConfigError(`${where}: title`, title, "one line of text, such as 'Retry storm'");
-  if (tags !== undefined && !Array.isArray(tags))
-    throw new ConfigError(`${where}: tags`, tags, "a list of strings, such as ['caching', 'TTL']");
-  for (const [i, tag] of tags?.entries() ?? [])
-    if (!isOneLine(tag)) throw new ConfigError(`${where}: tags[${i}]`, tag, "a word or phrase, such as 'caching'");
-  return { ...(title === undefined ? {} : { title }), ...(tags === undefined ? {} : { tags: [...tags] }) };
-}
-
 const LONGEST_NAME = 60;
 const SCENARIO_FIELDS = [
   'name',
   'title',
   'question',
+  'explanation',
+  'fixedBy',
+  'fixes',
   'tags',
   'params',
   'seed',
@@ -217,7 +218,7 @@ export function defineScenario<D extends ParamSpecs, T>(spec: ScenarioSpec<D, T>
   if (typeof spec !== 'object' || spec === null)
     throw new ConfigError('scenario', spec, 'an object with name, question, build, checks, expect');
   const { name, question, duration = s(30), expect } = spec;
-  if (typeof name !== 'string' || !/^[a-z0-9]+(-[a-z0-9]+)*$/.test(name)) {
+  if (typeof name !== 'string' || !SCENARIO_NAME.test(name)) {
     throw new ConfigError('scenario.name', name, 'a short kebab-case name such as split-brain');
   }
   if (name.length > LONGEST_NAME) throw new ConfigError('scenario.name', name, `at most ${LONGEST_NAME} characters`);

@@ -23,6 +23,11 @@ describe('defineScenario', () => {
     ['title', { title: '' }],
     ['title', { title: 'two\nlines' }],
     ['title', { title: 7 }],
+    ['explanation', { explanation: ' ' }],
+    ['explanation', { explanation: ['Why.'] }],
+    ['fixedBy', { fixedBy: 'safe-shop' }],
+    ['fixedBy[1]', { fixedBy: ['safe-shop', '../shop'] }],
+    ['fixes[0]', { fixes: ['shop'] }],
     ['tags', { tags: 'caching' }],
     ['tags[1]', { tags: ['caching', ' '] }],
     ['tags[0]', { tags: [null] }],
@@ -32,9 +37,16 @@ describe('defineScenario', () => {
     );
   });
 
+  test('passes the title, the explanation and the links on to the result', () => {
+    const lesson = { title: 'Shop', explanation: 'It sells.', fixedBy: ['safe-shop'], fixes: ['old-shop'] };
+    expect(run(defineScenario({ ...spec, ...lesson }), { seed: '1' })).toMatchObject(lesson);
+    expect(Object.keys(run(defineScenario(spec), { seed: '1' })).filter((key) => key in lesson)).toEqual([]);
+  });
+
   test('labels change neither the digest nor the repro', () => {
     const canary = scenarios.find(({ name }) => name === 'canary') as Scenario;
-    const [before, after] = [canary, { ...canary, title: 'Other', tags: [] }].map((one) => run(one, { seed: '1' }));
+    const relabelled = { ...canary, title: 'Other', explanation: 'Other.', fixedBy: ['other'], tags: [] };
+    const [before, after] = [canary, relabelled].map((one) => run(one, { seed: '1' }));
     expect(after && reproOf(after)).toEqual(before && reproOf(before));
     expect(after?.digest).toBe(before?.digest);
   });
