@@ -4,6 +4,8 @@ import { readDocument, scenarioOf } from 'orrery/models/documents';
 import { figuresOf, run, type RunResult, type Scenario } from 'orrery';
 import { designSchema } from 'orrery/design';
 import { stringify } from 'yaml';
+import { SETTINGS } from '../../programs/compose/settings-schema.ts';
+import { composeSchema } from '../../scripts/compose-schema.mjs';
 import { checkNames, metricNames, missing, released, schemaNames } from './surface.ts';
 
 interface Design {
@@ -23,14 +25,21 @@ function load(design: object): Scenario {
   return scenarioOf(reading.design);
 }
 
+/** Returns the released keys and enum values that a JSON Schema lacks, each with its path. */
+function lostNames(schema: unknown, list: Record<string, string[]>): string[] {
+  const current = schemaNames(schema);
+  return Object.entries(list).flatMap(([all, paths]) =>
+    paths.flatMap((path) => missing(all.split('|'), current.get(path) ?? []).map((name) => `${path}: ${name}`)),
+  );
+}
+
 describe('YAML keys', () => {
-  test('the schema has every key and enum value of release 0.3.0', () => {
-    const current = schemaNames(designSchema());
-    const lost = Object.entries(released<Record<string, string[]>>('yaml-names.json', '0.3.0')).flatMap(
-      ([all, paths]) =>
-        paths.flatMap((path) => missing(all.split('|'), current.get(path) ?? []).map((name) => `${path}: ${name}`)),
-    );
-    expect(lost).toEqual([]);
+  test.each(['0.3.0', '0.4.0'])('the schema has every key and enum value of release %s', (release) => {
+    expect(lostNames(designSchema(), released('yaml-names.json', release))).toEqual([]);
+  });
+
+  test('x-orrery has every key of release 0.4.0', () => {
+    expect(lostNames(composeSchema(SETTINGS), released('compose-names.json', '0.4.0'))).toEqual([]);
   });
 
   test.each(components)('%s: %s accepts %j', (name, component, fields) => {
