@@ -28,7 +28,7 @@ export default [
     expect: violates(OUTCOME_KNOWN),
   }),
   // The surviving participants finish every transaction without the coordinator. This is guaranteed only for crashes:
-  // three-phase commit assumes that a silent node is dead, and split-commit shows what happens when that is wrong.
+  // three-phase commit assumes that a silent node is dead, and partitioned-commit-three-phase shows what happens when that is wrong.
   design({
     name: 'blocked-commit-three-phase',
     title: 'Non-blocking three-phase commit',

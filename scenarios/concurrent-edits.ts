@@ -49,7 +49,7 @@ export default [
   // The basket is an OR-set and the counter a PN-counter, so concurrent edits merge regardless of clocks. An
   // acknowledged edit is not guaranteed to survive if its node is permanently lost before replicating it.
   design({
-    name: 'concurrent-edits-merged',
+    name: 'concurrent-edits-crdt',
     title: 'Concurrent edits with CRDTs',
     question: 'Do edits on both sides of a partition survive when the values are CRDTs?',
     with: { baskets: mergedSet(), visitors: mergedCounter() },

@@ -40,7 +40,7 @@ export default [
   // Requests are idempotent, so one that times out is retried on another server. A dead server adds 100 ms to the
   // requests sent to it, and receives none after two failed health checks.
   design({
-    name: 'dead-backend-probed',
+    name: 'dead-backend-health-checks',
     title: 'Load balancer with health checks and retries',
     question: 'Does a load balancer with health checks and retries lose any request when one of five servers crashes?',
     with: {

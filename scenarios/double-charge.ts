@@ -40,7 +40,7 @@ export default [
   // Idempotency keys are held in a cache, apart from the charges. That handles lost responses, but if the server
   // restarts between two attempts it keeps the charge and loses the key.
   design({
-    name: 'double-charge-forgotten',
+    name: 'double-charge-volatile-keys',
     title: 'Idempotency keys lost on restart',
     question: 'Are customers charged twice when the payment server keeps idempotency keys only in memory and restarts?',
     with: { keys: 'in-memory' },
@@ -52,7 +52,7 @@ export default [
   }),
   // Every attempt of a payment has the same key, and the key is stored in the same record as the charge.
   design({
-    name: 'double-charge-keys',
+    name: 'double-charge-idempotency-keys',
     title: 'Durable idempotency keys',
     question: 'Do durable idempotency keys prevent double charges when responses are lost for 3 s?',
     ...lossy,

@@ -33,7 +33,7 @@ export default [
   // The primary acknowledges writes that are only on its own disk. The operator promotes the first replica in the
   // failover order, and the writes that it had not received are truncated when the old primary rejoins.
   design({
-    name: 'failover-behind',
+    name: 'failover-lagging-replica',
     title: 'Failover to a lagging replica',
     question: 'Do acknowledged writes survive failover to a lagging replica when replication is asynchronous?',
     params: {
@@ -55,7 +55,7 @@ export default [
   // the one with the longer log, which has every acknowledged write. Reads are not guaranteed to be linearizable: an
   // isolated primary serves reads until it learns of its successor.
   design({
-    name: 'failover-freshest',
+    name: 'failover-semi-sync',
     title: 'Failover with semi-synchronous replication',
     question:
       'Do acknowledged writes survive failover to the most up-to-date replica when replication is semi-synchronous?',

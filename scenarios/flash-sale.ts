@@ -160,7 +160,7 @@ export default [
   }),
   // A waiting customer clicks again, and the shop treats the click as a new order.
   design({
-    name: 'flash-sale-clicked-again',
+    name: 'flash-sale-duplicate-orders',
     title: 'Flash sale with duplicate orders',
     question: 'Do customers pay twice when they click again while the shop is slow?',
     with: { oneOrder: 'request' },

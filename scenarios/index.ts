@@ -4,269 +4,278 @@
  *
  * @module orrery/scenarios
  */
+import { underOldName } from '../compat/scenario-names.ts';
 import type { Scenario } from '../sim/index.ts';
+import absentMetrics from './absent-metrics.ts';
 import asymmetricPartition from './asymmetric-partition.ts';
 import badRelease from './bad-release.ts';
-import badSector from './bad-sector.ts';
-import blamedCanary from './blamed-canary.ts';
+import bankTransfer from './bank-transfer.ts';
 import blockedCommit from './blocked-commit.ts';
-import brokenLog from './broken-log.ts';
+import btreeSplit from './btree-split.ts';
 import cacheRace from './cache-race.ts';
+import cacheSharding from './cache-sharding.ts';
+import cacheTiers from './cache-tiers.ts';
+import callerId from './caller-id.ts';
+import canaryColdStart from './canary-cold-start.ts';
 import canary from './canary.ts';
 import cap from './cap.ts';
+import cardinalityExplosion from './cardinality-explosion.ts';
 import cascadingFailure from './cascading-failure.ts';
-import changedSides from './changed-sides.ts';
-import coldEdge from './cold-edge.ts';
+import cdnColdCache from './cdn-cold-cache.ts';
+import cdnOutage from './cdn-outage.ts';
+import chat from './chat.ts';
+import chessClock from './chess-clock.ts';
+import clusterSplit from './cluster-split.ts';
 import concurrentEdits from './concurrent-edits.ts';
-import contractTooEarly from './contract-too-early.ts';
-import copiedDeletion from './copied-deletion.ts';
-import copiedOrder from './copied-order.ts';
+import consistencyLevel from './consistency-level.ts';
+import cqrsProjection from './cqrs-projection.ts';
+import datingMatch from './dating-match.ts';
 import deadBackend from './dead-backend.ts';
-import deadEdge from './dead-edge.ts';
-import deadRegion from './dead-region.ts';
+import deduplicationWindow from './deduplication-window.ts';
+import dnsFailover from './dns-failover.ts';
 import doubleCharge from './double-charge.ts';
-import earlyAnswer from './early-answer.ts';
-import edgeBurst from './edge-burst.ts';
-import endlessLabel from './endless-label.ts';
+import dualWrite from './dual-write.ts';
 import engineChoice from './engine-choice.ts';
-import expiredHold from './expired-hold.ts';
+import eventHandler from './event-handler.ts';
+import expiredAuthorisation from './expired-authorisation.ts';
 import failoverOverload from './failover-overload.ts';
 import failover from './failover.ts';
-import falseAlarm from './false-alarm.ts';
-import falseOutage from './false-outage.ts';
-import falseWitness from './false-witness.ts';
+import failureDetector from './failure-detector.ts';
 import flappingRegion from './flapping-region.ts';
 import flashSale from './flash-sale.ts';
-import forgottenCall from './forgotten-call.ts';
-import forgottenOrder from './forgotten-order.ts';
-import gapBetweenPolls from './gap-between-polls.ts';
-import garbledChat from './garbled-chat.ts';
-import garbledFeed from './garbled-feed.ts';
-import ghostOnline from './ghost-online.ts';
-import grayBackend from './gray-backend.ts';
-import halfDoneSaga from './half-done-saga.ts';
-import halfSplit from './half-split.ts';
-import halfTransfer from './half-transfer.ts';
-import hastyMerge from './hasty-merge.ts';
-import hotArticle from './hot-article.ts';
-import hotNumber from './hot-number.ts';
-import idClockBack from './id-clock-back.ts';
-import idSameMachine from './id-same-machine.ts';
-import ignoredAge from './ignored-age.ts';
-import lastSeat from './last-seat.ts';
+import gossip from './gossip.ts';
+import grayFailure from './gray-failure.ts';
+import healthCheck from './health-check.ts';
+import hotRow from './hot-row.ts';
+import kafka from './kafka.ts';
 import lateEvents from './late-events.ts';
-import lateRepeat from './late-repeat.ts';
-import lateSamples from './late-samples.ts';
-import leaderLost from './leader-lost.ts';
-import leakyRelease from './leaky-release.ts';
 import leaseDrift from './lease-drift.ts';
-import limitRace from './limit-race.ts';
+import liftDispatch from './lift-dispatch.ts';
 import limiterFail from './limiter-fail.ts';
-import loneBalancer from './lone-balancer.ts';
-import loneTicketServer from './lone-ticket-server.ts';
-import lostCacheNode from './lost-cache-node.ts';
+import loadBalancer from './load-balancer.ts';
+import longPolling from './long-polling.ts';
 import lostCartItem from './lost-cart-item.ts';
-import lostDecision from './lost-decision.ts';
 import lostInvalidation from './lost-invalidation.ts';
+import lostLogs from './lost-logs.ts';
 import lostMessage from './lost-message.ts';
-import lostNode from './lost-node.ts';
-import lostOnTime from './lost-on-time.ts';
 import lostPurge from './lost-purge.ts';
 import lostSession from './lost-session.ts';
 import lostUpdate from './lost-update.ts';
 import lostWriteBehind from './lost-write-behind.ts';
-import missedCallback from './missed-callback.ts';
-import missedMatch from './missed-match.ts';
-import missedRow from './missed-row.ts';
-import missedSale from './missed-sale.ts';
-import mixedDownload from './mixed-download.ts';
-import muddledOrder from './muddled-order.ts';
-import nearbyProfile from './nearby-profile.ts';
+import lsm from './lsm.ts';
+import memoryLeakRollout from './memory-leak-rollout.ts';
+import monitoring from './monitoring.ts';
+import nodeLoss from './node-loss.ts';
 import noisyAlert from './noisy-alert.ts';
+import offsetCommit from './offset-commit.ts';
+import optimisticConcurrency from './optimistic-concurrency.ts';
 import originOutage from './origin-outage.ts';
+import outOfOrderSamples from './out-of-order-samples.ts';
 import overload from './overload.ts';
 import oversold from './oversold.ts';
+import pagination from './pagination.ts';
+import partitionedCommit from './partitioned-commit.ts';
 import paxos from './paxos.ts';
-import poison from './poison.ts';
+import paymentTimeout from './payment-timeout.ts';
+import poisonMessage from './poison-message.ts';
+import proximitySearch from './proximity-search.ts';
 import raftLeaseClock from './raft-lease-clock.ts';
 import raftMembership from './raft-membership.ts';
 import raftPartition from './raft-partition.ts';
 import raftVolatileVote from './raft-volatile-vote.ts';
+import rangeRequest from './range-request.ts';
+import rateLimitLocalCounters from './rate-limit-local-counters.ts';
+import rateLimitRace from './rate-limit-race.ts';
+import rateLimit from './rate-limit.ts';
+import readSkew from './read-skew.ts';
 import rebalance from './rebalance.ts';
 import reconnectStorm from './reconnect-storm.ts';
+import regionShutdown from './region-shutdown.ts';
+import releaseAlert from './release-alert.ts';
+import replicatedDeletion from './replicated-deletion.ts';
+import retryAfter from './retry-after.ts';
 import retryStorm from './retry-storm.ts';
+import rollback from './rollback.ts';
+import sagaChoreography from './saga-choreography.ts';
+import sagaOrchestration from './saga-orchestration.ts';
 import scaleUp from './scale-up.ts';
-import sessionGoesBack from './session-goes-back.ts';
-import sharedAccount from './shared-account.ts';
-import silentMetrics from './silent-metrics.ts';
-import silentProvider from './silent-provider.ts';
+import schemaMigration from './schema-migration.ts';
+import sessionGuarantees from './session-guarantees.ts';
+import shadowTraffic from './shadow-traffic.ts';
+import sharedCache from './shared-cache.ts';
 import skewedClockUpdate from './skewed-clock-update.ts';
-import slowEndpoint from './slow-endpoint.ts';
 import slowReplica from './slow-replica.ts';
-import slowWayBack from './slow-way-back.ts';
+import slowWebhook from './slow-webhook.ts';
+import snowflakeClockStep from './snowflake-clock-step.ts';
+import snowflakeMachineId from './snowflake-machine-id.ts';
 import splitBrain from './split-brain.ts';
-import splitCommit from './split-commit.ts';
 import staleFailback from './stale-failback.ts';
 import staleFlag from './stale-flag.ts';
-import staleOne from './stale-one.ts';
+import stalePresence from './stale-presence.ts';
 import staleRead from './stale-read.ts';
 import staleShardMap from './stale-shard-map.ts';
-import stalledRelease from './stalled-release.ts';
 import stampede from './stampede.ts';
-import surplusSamples from './surplus-samples.ts';
-import switchedOffRegion from './switched-off-region.ts';
+import streamWindow from './stream-window.ts';
+import ticketServer from './ticket-server.ts';
+import timeSeries from './time-series.ts';
 import tornPage from './torn-page.ts';
-import twoSides from './two-sides.ts';
+import trafficSplit from './traffic-split.ts';
+import transport from './transport.ts';
+import twoPhaseCommit from './two-phase-commit.ts';
 import twoTabs from './two-tabs.ts';
-import unansweredOrder from './unanswered-order.ts';
-import unbilledOrder from './unbilled-order.ts';
-import unexplainedFailure from './unexplained-failure.ts';
-import unheededAlert from './unheeded-alert.ts';
-import unheededLimit from './unheeded-limit.ts';
-import unreadBackup from './unread-backup.ts';
-import unseenOutage from './unseen-outage.ts';
-import unsyncedGateways from './unsynced-gateways.ts';
+import unreadyRelease from './unready-release.ts';
+import untestedBackup from './untested-backup.ts';
+import visibilityTimeout from './visibility-timeout.ts';
+import walCorruption from './wal-corruption.ts';
+import walFailure from './wal-failure.ts';
+import wal from './wal.ts';
 import wastedWork from './wasted-work.ts';
-import workedTwice from './worked-twice.ts';
+import webhook from './webhook.ts';
 import writeDuringRestore from './write-during-restore.ts';
 import writeSkew from './write-skew.ts';
-import wrongTotal from './wrong-total.ts';
-import wrongWindow from './wrong-window.ts';
 import zombieRow from './zombie-row.ts';
 
 /**
  * The bundled scenarios, grouped by design problem. In each group, the broken variants come before the correct ones.
  */
-export const questions: readonly (readonly Scenario[])[] = [
+export const scenarioGroups: readonly (readonly Scenario[])[] = [
+  absentMetrics,
   asymmetricPartition,
   badRelease,
-  badSector,
-  blamedCanary,
+  bankTransfer,
   blockedCommit,
-  brokenLog,
+  btreeSplit,
   cacheRace,
+  cacheSharding,
+  cacheTiers,
+  callerId,
+  canaryColdStart,
   [canary],
   cap,
+  cardinalityExplosion,
   cascadingFailure,
-  changedSides,
-  coldEdge,
+  cdnColdCache,
+  cdnOutage,
+  chat,
+  chessClock,
+  clusterSplit,
   concurrentEdits,
-  contractTooEarly,
-  copiedDeletion,
-  copiedOrder,
+  consistencyLevel,
+  cqrsProjection,
+  datingMatch,
   deadBackend,
-  deadEdge,
-  deadRegion,
+  deduplicationWindow,
+  dnsFailover,
   doubleCharge,
-  earlyAnswer,
-  edgeBurst,
-  endlessLabel,
+  dualWrite,
   [engineChoice],
-  expiredHold,
+  eventHandler,
+  expiredAuthorisation,
   failoverOverload,
   failover,
-  falseAlarm,
-  falseOutage,
-  falseWitness,
+  failureDetector,
   flappingRegion,
   flashSale,
-  forgottenCall,
-  forgottenOrder,
-  gapBetweenPolls,
-  garbledChat,
-  garbledFeed,
-  ghostOnline,
-  grayBackend,
-  halfDoneSaga,
-  halfSplit,
-  halfTransfer,
-  hastyMerge,
-  hotArticle,
-  hotNumber,
-  idClockBack,
-  idSameMachine,
-  ignoredAge,
-  lastSeat,
+  gossip,
+  grayFailure,
+  healthCheck,
+  hotRow,
+  kafka,
   lateEvents,
-  lateRepeat,
-  lateSamples,
-  leaderLost,
-  leakyRelease,
   leaseDrift,
-  limitRace,
+  liftDispatch,
   limiterFail,
-  loneBalancer,
-  loneTicketServer,
-  lostCacheNode,
+  loadBalancer,
+  longPolling,
   lostCartItem,
-  lostDecision,
   lostInvalidation,
+  lostLogs,
   lostMessage,
-  lostNode,
-  lostOnTime,
   lostPurge,
   lostSession,
   lostUpdate,
   lostWriteBehind,
-  missedCallback,
-  missedMatch,
-  missedRow,
-  missedSale,
-  mixedDownload,
-  muddledOrder,
-  nearbyProfile,
+  lsm,
+  memoryLeakRollout,
+  monitoring,
+  nodeLoss,
   noisyAlert,
+  offsetCommit,
+  optimisticConcurrency,
   originOutage,
+  outOfOrderSamples,
   overload,
   oversold,
+  pagination,
+  partitionedCommit,
   paxos,
-  poison,
+  paymentTimeout,
+  poisonMessage,
+  proximitySearch,
   [raftLeaseClock],
   [raftMembership],
   [raftPartition],
   [raftVolatileVote],
+  rangeRequest,
+  rateLimitLocalCounters,
+  rateLimitRace,
+  rateLimit,
+  readSkew,
   rebalance,
   reconnectStorm,
+  regionShutdown,
+  releaseAlert,
+  replicatedDeletion,
+  retryAfter,
   retryStorm,
+  rollback,
+  sagaChoreography,
+  sagaOrchestration,
   scaleUp,
-  sessionGoesBack,
-  sharedAccount,
-  silentMetrics,
-  silentProvider,
+  schemaMigration,
+  sessionGuarantees,
+  shadowTraffic,
+  sharedCache,
   skewedClockUpdate,
-  slowEndpoint,
   slowReplica,
-  slowWayBack,
+  slowWebhook,
+  snowflakeClockStep,
+  snowflakeMachineId,
   splitBrain,
-  splitCommit,
   staleFailback,
   staleFlag,
-  staleOne,
+  stalePresence,
   staleRead,
   staleShardMap,
-  stalledRelease,
   stampede,
-  surplusSamples,
-  switchedOffRegion,
+  streamWindow,
+  ticketServer,
+  timeSeries,
   tornPage,
-  twoSides,
+  trafficSplit,
+  transport,
+  twoPhaseCommit,
   twoTabs,
-  unansweredOrder,
-  unbilledOrder,
-  unexplainedFailure,
-  unheededAlert,
-  unheededLimit,
-  unreadBackup,
-  unseenOutage,
-  unsyncedGateways,
+  unreadyRelease,
+  untestedBackup,
+  visibilityTimeout,
+  walCorruption,
+  walFailure,
+  wal,
   wastedWork,
-  workedTwice,
+  webhook,
   writeDuringRestore,
   writeSkew,
-  wrongTotal,
-  wrongWindow,
   zombieRow,
 ];
 
+const byName = (a: Scenario, b: Scenario): number => (a.name < b.name ? -1 : 1);
+
 /** All bundled scenarios, sorted by name. */
-export const scenarios: readonly Scenario[] = questions.flat().sort((a, b) => (a.name < b.name ? -1 : 1));
+export const bundledScenarios: readonly Scenario[] = scenarioGroups.flat().sort(byName);
+
+/** @deprecated Use `scenarioGroups`. Here, a scenario that has been renamed has its old name. */
+export const questions: readonly (readonly Scenario[])[] = scenarioGroups.map((group) => group.map(underOldName));
+
+/** @deprecated Use `bundledScenarios`. Here, a scenario that has been renamed has its old name. */
+export const scenarios: readonly Scenario[] = questions.flat().sort(byName);

@@ -66,7 +66,7 @@ export default [
   }),
   // The first result is emitted as early as before, and each late event emits a correction.
   design({
-    name: 'late-events-allowed',
+    name: 'late-events-allowed-lateness',
     title: 'Windows with allowed lateness',
     question: 'Is every event counted when windows are kept for longer than events can be delayed?',
     with: { lateness: '1m' },

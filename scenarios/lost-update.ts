@@ -54,7 +54,7 @@ export default [
   }),
   // The write succeeds only if the value has not changed since it was read.
   design({
-    name: 'lost-update-compared',
+    name: 'lost-update-compare-and-set',
     title: 'Lost update prevented by compare-and-set',
     question: 'Does compare-and-set prevent lost updates under read committed?',
     with: { by: 'compare and set' },

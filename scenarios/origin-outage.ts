@@ -34,7 +34,7 @@ export default [
     expect: violates(NO_REQUEST_LOST),
   }),
   design({
-    name: 'origin-outage-stale',
+    name: 'origin-outage-stale-if-error',
     title: 'Origin outage with stale-if-error',
     question:
       'Is every request served during an origin outage when caches may return a stale page instead of an error?',

@@ -32,7 +32,7 @@ export default [
   // Consumers commit offsets before processing, which gives at-most-once delivery. One takes over the backlog of a
   // member whose session has expired, commits it and crashes halfway through, so the rest is never processed.
   design({
-    name: 'rebalance-lost',
+    name: 'rebalance-at-most-once',
     title: 'At-most-once consumer group',
     question: 'Is every message processed when consumers commit their offsets before processing?',
     with: { commit: 'before' },
@@ -44,7 +44,7 @@ export default [
   // session timeout and loses its partitions. The new owner processes the same messages, and the paused consumer
   // resumes without knowing it.
   design({
-    name: 'rebalance-duplicate',
+    name: 'rebalance-at-least-once',
     title: 'At-least-once consumer group',
     question: 'Is each message processed only once when consumers commit their offsets after processing?',
     with: { commit: 'after' },

@@ -73,7 +73,7 @@ export default [
   }),
   // Gateways immediately reject connections that would wait too long, and jitter spreads the retries.
   design({
-    name: 'reconnect-storm-spread',
+    name: 'reconnect-storm-jitter',
     title: 'Reconnect with jitter and admission control',
     question:
       'Do devices reconnect soon after a gateway restart when they back off with jitter and gateways shed excess load?',

@@ -2,17 +2,17 @@
 import type { Mutant } from './mutant.ts';
 
 const BILLED = {
-  scenario: 'unbilled-order-outbox',
+  scenario: 'dual-write-outbox',
   profile: 'mixed',
   property: 'each order is billed once',
 } as const;
 const PAID = {
-  scenario: 'silent-provider-same-payment',
+  scenario: 'payment-timeout-same-key',
   profile: 'mixed',
   property: 'each sale has exactly one charge',
 } as const;
-const CHAT = { scenario: 'garbled-chat-places', profile: 'mixed' } as const;
-const MATCH = { scenario: 'missed-match-one-order', profile: 'crashes' } as const;
+const CHAT = { scenario: 'chat-sequence-numbers', profile: 'mixed' } as const;
+const MATCH = { scenario: 'dating-match-ordered-stream', profile: 'crashes' } as const;
 const SALE = { scenario: 'oversold-reserved', profile: 'mixed' } as const;
 
 export const APPLICATION_MUTANTS: readonly Mutant[] = [
@@ -117,7 +117,7 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
   {
     name: 'endpoint-notes-no-ids',
     bug: 'A webhook receiver does not record the events that it has processed.',
-    scenario: 'missed-callback-stored-first',
+    scenario: 'webhook-reliable',
     profile: 'mixed',
     property: 'the shop applies each accepted event exactly once',
     file: 'models/webhooks/webhook-receiver.ts',
@@ -127,7 +127,7 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
   {
     name: 'second-mark-is-a-repeat',
     bug: 'The directory treats a second spam report of a number as a duplicate of the first.',
-    scenario: 'hot-number-merged',
+    scenario: 'caller-id-crdt',
     profile: 'load',
     property: 'every spam report reaches every region',
     file: 'models/multi-primary/multi-primary.ts',
@@ -147,7 +147,7 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
   {
     name: 'flag-falls-on-a-move',
     bug: 'The chess clock stops when the server starts to store a move, not when it receives it.',
-    scenario: 'lost-on-time-stopped',
+    scenario: 'chess-clock-stopped-on-arrival',
     profile: 'disks',
     property: 'no player loses on time while the server holds the move',
     file: 'models/products/chess-server.ts',
@@ -157,7 +157,7 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
   {
     name: 'call-is-done-when-it-is-begun',
     bug: 'A lift acknowledges a call when it departs instead of when it arrives.',
-    scenario: 'forgotten-call-kept',
+    scenario: 'lift-dispatch-ack-on-arrival',
     profile: 'crashes',
     property: 'no call is forgotten',
     file: 'models/products/lift.ts',

@@ -1,7 +1,7 @@
 /** Mutants of the Cassandra-style store. */
 import type { Mutant } from './mutant.ts';
 
-const REGISTER = { scenario: 'stale-one-quorum', property: 'linearizable register' } as const;
+const REGISTER = { scenario: 'consistency-level-quorum', property: 'linearizable register' } as const;
 const DELETED = { scenario: 'zombie-row-repaired', property: 'a deleted row stays deleted' } as const;
 
 export const CASSANDRA_MUTANTS: readonly Mutant[] = [

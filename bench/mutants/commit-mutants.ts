@@ -9,10 +9,10 @@ const STATE = 'models/transactions/participant-state.ts';
 const THREE = 'models/transactions/three-phase-participant.ts';
 const ORCHESTRATOR = 'models/transactions/saga-orchestrator.ts';
 const SERVICE = 'models/transactions/saga-participant.ts';
-const TWO_PHASE = { scenario: 'lost-decision-forced', profile: 'mixed' } as const;
+const TWO_PHASE = { scenario: 'two-phase-commit-forced-log', profile: 'mixed' } as const;
 const THREE_PHASE = { scenario: 'blocked-commit-three-phase', profile: 'crashes' } as const;
 const SAGA = {
-  scenario: 'half-done-saga-logged',
+  scenario: 'saga-orchestration-durable-log',
   profile: 'mixed',
   property: 'each saga completes or is fully compensated',
 } as const;

@@ -1,7 +1,7 @@
 /** Mutants of storage engines, in the order of syncs and in recovery. */
 import type { Mutant } from './mutant.ts';
 
-const LSM = { scenario: 'early-answer-awaited', profile: 'crashes', property: 'linearizable register' } as const;
+const LSM = { scenario: 'wal-group-commit', profile: 'crashes', property: 'linearizable register' } as const;
 const BTREE = { ...LSM, params: { engine: 'btree' } } as const;
 
 export const ENGINE_MUTANTS: readonly Mutant[] = [
@@ -63,7 +63,7 @@ export const ENGINE_MUTANTS: readonly Mutant[] = [
     file: 'models/engines/lsm-read.ts',
     find: 'if (flushing !== undefined) return',
     replace: 'if (flushing) return',
-    scenario: 'hasty-merge-patient',
+    scenario: 'lsm-safe-compaction',
     profile: 'crashes',
     property: 'linearizable register',
   },
@@ -73,7 +73,7 @@ export const ENGINE_MUTANTS: readonly Mutant[] = [
     file: 'models/engines/lsm-background.ts',
     find: '(level <= from && inputs.length > 0)',
     replace: '(level !== into && inputs.length > 0)',
-    scenario: 'hasty-merge-patient',
+    scenario: 'lsm-safe-compaction',
     profile: 'crashes',
     property: 'linearizable register',
   },
@@ -83,7 +83,7 @@ export const ENGINE_MUTANTS: readonly Mutant[] = [
     file: 'models/engines/write-ahead-log.ts',
     find: 'if (kept > 0) segmentFile(end.segment).cut(disk, kept);',
     replace: 'if (kept > 0) return begun(now);',
-    scenario: 'broken-log-cut-off',
+    scenario: 'wal-failure-safe-recovery',
     profile: 'disks',
     property: 'linearizable register',
   },
@@ -93,7 +93,7 @@ export const ENGINE_MUTANTS: readonly Mutant[] = [
     file: 'models/engines/engine-commit.ts',
     find: '(state.failed = true)',
     replace: '(state.synced = written)',
-    scenario: 'broken-log-cut-off',
+    scenario: 'wal-failure-safe-recovery',
     profile: 'disks',
     property: 'linearizable register',
   },
@@ -103,7 +103,7 @@ export const ENGINE_MUTANTS: readonly Mutant[] = [
     file: 'models/engines/write-ahead-log.ts',
     find: 'isNext && !isDamaged;',
     replace: 'isNext;',
-    scenario: 'bad-sector-refused',
+    scenario: 'wal-corruption-rejected',
     profile: 'crashes',
     property: 'linearizable register',
   },
@@ -113,7 +113,7 @@ export const ENGINE_MUTANTS: readonly Mutant[] = [
     file: 'models/engines/btree-recovery.ts',
     find: 'if (!images.has(page)) images.set',
     replace: 'images.set',
-    scenario: 'half-split-logged',
+    scenario: 'btree-split-page-images',
     profile: 'disks',
     property: 'a row that was stored is found',
   },
@@ -123,7 +123,7 @@ export const ENGINE_MUTANTS: readonly Mutant[] = [
     file: 'models/engines/btree.ts',
     find: 'if (contents !== undefined) images.push',
     replace: "if (contents?.kind === 'leaf') images.push",
-    scenario: 'half-split-logged',
+    scenario: 'btree-split-page-images',
     profile: 'disks',
     property: 'a row that was stored is found',
   },
@@ -133,7 +133,7 @@ export const ENGINE_MUTANTS: readonly Mutant[] = [
     file: 'models/engines/btree-recovery.ts',
     find: 'begun?.serial !== serial + 1',
     replace: 'begun?.serial !== serial',
-    scenario: 'half-split-logged',
+    scenario: 'btree-split-page-images',
     params: { protection: 'double-write' },
     profile: 'disks',
     property: 'a row that was stored is found',

@@ -2,7 +2,7 @@
 import type { Mutant } from './mutant.ts';
 
 const MISSED = {
-  scenario: 'missed-sale-gaps-remembered',
+  scenario: 'cqrs-projection-gap-tracking',
   profile: 'crashes',
   property: 'the sales report counts every sale once',
 } as const;
@@ -34,7 +34,7 @@ export const EVENT_MUTANTS: readonly Mutant[] = [
     file: 'models/outbox/inbox-worker.ts',
     find: '< this.keepFor) return',
     replace: '< this.keepFor / 1_000) return',
-    scenario: 'late-repeat-remembered',
+    scenario: 'deduplication-window-long',
     profile: 'network',
     property: 'each order is billed once',
   },
@@ -44,7 +44,7 @@ export const EVENT_MUTANTS: readonly Mutant[] = [
     file: 'models/event-sourcing/command-server.ts',
     find: "version < 0 ? 'no-stream'",
     replace: "version < 0 ? 'any'",
-    scenario: 'last-seat-decided-again',
+    scenario: 'optimistic-concurrency-revalidation',
     profile: 'mixed',
     property: 'no seat is sold twice',
   },
@@ -54,7 +54,7 @@ export const EVENT_MUTANTS: readonly Mutant[] = [
     file: 'models/webhooks/webhook-receiver.ts',
     find: 'known.add(id);',
     replace: 'known.clear();\n    known.add(id);',
-    scenario: 'slow-endpoint-idempotent',
+    scenario: 'slow-webhook-idempotent',
     profile: 'mixed',
     property: 'the shop applies each accepted event exactly once',
   },
@@ -64,7 +64,7 @@ export const EVENT_MUTANTS: readonly Mutant[] = [
     file: 'models/applications/card-provider.ts',
     find: "throw reject('expired', `the authorisation of ${payment} has expired`);",
     replace: 'return undefined;',
-    scenario: 'expired-hold-heeded',
+    scenario: 'expired-authorisation-capture-first',
     profile: 'crashes',
     property: 'each sale has exactly one charge',
   },
@@ -74,7 +74,7 @@ export const EVENT_MUTANTS: readonly Mutant[] = [
     file: 'models/applications/warehouse.ts',
     find: 'state.free++;',
     replace: '',
-    scenario: 'muddled-order-careful',
+    scenario: 'saga-choreography-correct',
     profile: 'mixed',
     property: 'free, reserved and sold items add up to the initial stock',
   },

@@ -3,7 +3,7 @@ import type { Mutant } from './mutant.ts';
 
 const OPERATOR = 'models/replication/failover-operator.ts';
 const SHIPPING = 'models/replication/log-shipping.ts';
-const FRESHEST = { scenario: 'failover-freshest' } as const;
+const FRESHEST = { scenario: 'failover-semi-sync' } as const;
 const INHERITS = 'a new primary has every acknowledged entry';
 
 export const FAILOVER_MUTANTS: readonly Mutant[] = [

@@ -6,9 +6,9 @@ const SNOWFLAKE = 'models/ids/snowflake.ts';
 const REGISTRY = 'models/ids/machine-registry.ts';
 const TICKETS = 'models/ids/ticket-server.ts';
 const property = 'linearizable unique ids';
-const CLOCK = { scenario: 'id-clock-back-waits', profile: 'mixed', property } as const;
-const LEASED = { scenario: 'id-same-machine-leased', profile: 'mixed', property } as const;
-const TICKET = { scenario: 'lone-ticket-server-pair', profile: 'crashes', property } as const;
+const CLOCK = { scenario: 'snowflake-clock-step-wait', profile: 'mixed', property } as const;
+const LEASED = { scenario: 'snowflake-machine-id-leased', profile: 'mixed', property } as const;
+const TICKET = { scenario: 'ticket-server-redundant', profile: 'crashes', property } as const;
 
 export const ID_MUTANTS: readonly Mutant[] = [
   {

@@ -6,11 +6,11 @@ const SWIM = 'models/membership/swim.ts';
 const OPINION = 'models/membership/opinion.ts';
 const GOSSIP = 'models/membership/gossip-membership.ts';
 const FALSE_ALARM = {
-  scenario: 'false-alarm-swim',
+  scenario: 'failure-detector-swim',
   property: 'no reachable live node is declared dead',
 } as const;
 const ONE_WITNESS = {
-  scenario: 'false-witness-second',
+  scenario: 'gossip-confirmation',
   property: 'no live node is declared dead on the evidence of one member',
 } as const;
 

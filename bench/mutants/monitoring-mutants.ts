@@ -2,7 +2,7 @@
 import type { Mutant } from './mutant.ts';
 
 const SILENCE = {
-  scenario: 'silent-metrics-up',
+  scenario: 'absent-metrics-alert',
   profile: 'crashes',
   property: 'an alert fires within 2 s of an outage',
 } as const;
@@ -25,7 +25,7 @@ export const MONITORING_MUTANTS: readonly Mutant[] = [
     replace: 'const began = Math.max(since ?? at, at);',
   },
   {
-    scenario: 'endless-label-dropped',
+    scenario: 'cardinality-explosion-label-dropped',
     profile: 'crashes',
     property: 'an alert fires within 2 s of an outage',
     name: 'dropped-labels-are-kept',

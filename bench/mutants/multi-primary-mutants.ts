@@ -4,7 +4,7 @@ import type { Mutant } from './mutant.ts';
 const NODE = 'models/multi-primary/multi-primary.ts';
 const CELLS = 'models/multi-primary/cells.ts';
 const OR_SET = 'models/crdt/or-set.ts';
-const MERGED = { scenario: 'concurrent-edits-merged' } as const;
+const MERGED = { scenario: 'concurrent-edits-crdt' } as const;
 const BASKETS = 'every acknowledged basket edit survives';
 const VISITORS = 'every acknowledged visitor is counted';
 

@@ -3,7 +3,7 @@ import type { Mutant } from './mutant.ts';
 
 const SERVER = 'models/session-guarantees/session-server.ts';
 const CLIENT = 'models/session-guarantees/session-client.ts';
-const TOKENS = { scenario: 'session-goes-back-tokens' } as const;
+const TOKENS = { scenario: 'session-guarantees-version-vectors' } as const;
 
 export const SESSION_MUTANTS: readonly Mutant[] = [
   {

@@ -3,8 +3,8 @@ import type { Mutant } from './mutant.ts';
 
 const CHANGE = 'models/split-brain/view-change.ts';
 const MEMBER = 'models/split-brain/member.ts';
-const LOST = { scenario: 'two-sides-majority', property: 'no acknowledged write is lost' } as const;
-const ACTIVE = { scenario: 'two-sides-majority', property: 'at most one side is active' } as const;
+const LOST = { scenario: 'cluster-split-resolver', property: 'no acknowledged write is lost' } as const;
+const ACTIVE = { scenario: 'cluster-split-resolver', property: 'at most one side is active' } as const;
 
 export const SPLIT_BRAIN_MUTANTS: readonly Mutant[] = [
   {

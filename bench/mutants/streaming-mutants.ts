@@ -2,7 +2,7 @@
 import type { Mutant } from './mutant.ts';
 
 const ADDED_UP = {
-  scenario: 'wrong-window-checkpoints',
+  scenario: 'stream-window-checkpoints',
   profile: 'mixed',
   property: "each window's total matches its events",
 } as const;
@@ -30,7 +30,7 @@ export const STREAMING_MUTANTS: readonly Mutant[] = [
     file: 'models/streaming/keyed-windows.ts',
     find: 'state.watermark - lateness;',
     replace: 'state.watermark;',
-    scenario: 'late-events-allowed',
+    scenario: 'late-events-allowed-lateness',
     profile: 'network',
     property: 'no late event is dropped',
   },

@@ -2,7 +2,7 @@
 import type { Mutant } from './mutant.ts';
 
 const LATE = {
-  scenario: 'late-samples-window',
+  scenario: 'out-of-order-samples-window',
   profile: 'mixed',
   property: 'no acknowledged write is lost',
   file: 'models/engines/time-series-background.ts',
@@ -29,7 +29,7 @@ export const TIME_SERIES_MUTANTS: readonly Mutant[] = [
     file: 'models/engines/time-series-admission.ts',
     find: 'this.series = state.head.size;',
     replace: 'this.series = 0;',
-    scenario: 'surplus-samples-refused',
+    scenario: 'time-series-series-limit',
     profile: 'mixed',
     property: 'the series fit into memory',
   },

@@ -4,7 +4,7 @@ import type { Mutant } from './mutant.ts';
 const HOST = 'models/transport/stream-host.ts';
 const SENDING = 'models/transport/stream-sending.ts';
 const GARBLED = {
-  scenario: 'garbled-feed-stream',
+  scenario: 'transport-tcp',
   property: 'messages arrive in order, without gaps or duplicates',
 } as const;
 

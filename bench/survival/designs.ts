@@ -1,7 +1,7 @@
 /** Lists the correct designs, with their claimed profiles and a hash of their code. */
 import { createHash } from 'node:crypto';
 import { nemesisOf, readParams, searchSchedules, type NemesisProfile, type Scenario } from '../../sim/index.ts';
-import { scenarios } from '../../scenarios/index.ts';
+import { bundledScenarios } from '../../scenarios/index.ts';
 import { bundled } from '../base/bundled.ts';
 import { inPackage, scenarioFile } from '../../cli/host/package-paths.ts';
 import { REACTIVE, SEED, type Task } from './ledger.ts';
@@ -18,18 +18,18 @@ export interface SoundDesign {
  * `orrery search` uses the default load.
  */
 const LIGHTER: Readonly<Record<string, Readonly<Record<string, number>>>> = {
-  'copied-deletion-undone': { rate: 50 },
+  'replicated-deletion-pitr': { rate: 50 },
   'engine-choice': { rate: 100, keys: 1_000 },
-  'forgotten-order-taken-up': { rate: 20, pieces: 75 },
-  'missed-sale-gaps-remembered': { rate: 50 },
+  'event-handler-idempotent': { rate: 20, pieces: 75 },
+  'cqrs-projection-gap-tracking': { rate: 50 },
   'torn-page-protected': { rate: 150 },
-  'unanswered-order-transactions': { rate: 10 },
-  'unbilled-order-outbox': { rate: 30 },
-  'unread-backup-drilled': { rate: 50 },
+  'offset-commit-transactional': { rate: 10 },
+  'dual-write-outbox': { rate: 30 },
+  'untested-backup-restore-drills': { rate: 50 },
 };
 
 export const soundDesigns = (): readonly SoundDesign[] =>
-  scenarios
+  bundledScenarios
     .filter((scenario) => scenario.expect(readParams(scenario.params)).kind === 'holds')
     .map((scenario) => ({ name: scenario.name, scenario, profiles: nemesisOf(scenario).profiles }));
 

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { nemesisOf, type SearchOutcome } from '../../sim/index.ts';
 import { MixedSearch } from '../../sim/search/mixed-search.ts';
-import { scenarios } from '../../scenarios/index.ts';
+import { bundledScenarios } from '../../scenarios/index.ts';
 import { REACTIVE, SAMPLE, SEED, type SurvivalResult, type Task } from './ledger.ts';
 
 /**
@@ -45,7 +45,7 @@ export default function runSurvivalTask(task: Task): SurvivalResult {
 export const sampleOf = (task: Task): string => digestOf([...outcomesOf(task, Math.min(SAMPLE, task.schedules))]);
 
 function* outcomesOf({ scenario: name, params = {}, profile: named }: Task, count: number): Iterable<SearchOutcome> {
-  const scenario = scenarios.find((one) => one.name === name);
+  const scenario = bundledScenarios.find((one) => one.name === name);
   const isReactive = named === REACTIVE;
   const profiles = scenario ? nemesisOf(scenario).profiles.filter((one) => isReactive || one.name === named) : [];
   if (scenario === undefined || profiles.length === 0) throw new Error(`there is no ${name} under ${named}`);

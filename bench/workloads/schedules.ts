@@ -6,6 +6,7 @@
  */
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { currentName } from '../../compat/scenario-names.ts';
 import { sum } from '../../sim/base/collections.ts';
 import { inPackage } from '../../cli/host/package-paths.ts';
 import type * as Engine from '../../sim/index.ts';
@@ -19,11 +20,11 @@ const SCENARIOS = [
   'stale-read-write-back',
   'write-skew-serializable',
   'torn-page-protected',
-  'leader-lost-in-sync',
+  'kafka-acks-all',
   'cache-race-leases',
-  'double-charge-keys',
+  'double-charge-idempotency-keys',
   'retry-storm-budgeted',
-  'unbilled-order-outbox',
+  'dual-write-outbox',
   'stale-shard-map-fenced',
 ];
 
@@ -46,7 +47,8 @@ async function searcherIn(folder: string, name: string): Promise<Searcher> {
   const load = (path: string): Promise<unknown> => import(pathToFileURL(join(folder, path)).href);
   const { nemesisOf, run, coverageOf } = (await load(ENGINE_BUNDLE)) as typeof Engine;
   const { scenarios } = (await load('dist/scenarios/index.js')) as { readonly scenarios: readonly Scenario[] };
-  const scenario = scenarios.find((one) => one.name === name);
+  // Every release has this export, with the old names.
+  const scenario = scenarios.find((one) => currentName(one.name) === name);
   if (scenario === undefined) throw new Error(`the build in ${folder} has no scenario ${name}`);
   const { profiles, draw } = nemesisOf(scenario);
   return {

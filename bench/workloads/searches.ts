@@ -4,7 +4,7 @@
  */
 import { SearchPool } from '../../cli/search/search-pool.ts';
 import type { SearchSetting } from '../../cli/search/search-task.ts';
-import { scenarios } from '../../scenarios/index.ts';
+import { bundledScenarios } from '../../scenarios/index.ts';
 import { nemesisOf, readParams, type Scenario } from '../../sim/index.ts';
 import type { Row, Scale, SearchLine } from '../base/row.ts';
 import { perRound, spreadOf } from '../base/statistics.ts';
@@ -95,8 +95,8 @@ const QUICK_SCENARIOS = 8;
 export const searches: Row = {
   name: 'searches',
   async measure(scale) {
-    const every = scale.size < 1 ? Math.ceil(scenarios.length / QUICK_SCENARIOS) : 1;
-    const chosen = scenarios.filter((_, i) => i % every === 0);
+    const every = scale.size < 1 ? Math.ceil(bundledScenarios.length / QUICK_SCENARIOS) : 1;
+    const chosen = bundledScenarios.filter((_, i) => i % every === 0);
     const turnMs = scale.size * Math.min(LONGEST_TURN_MS, ALL_TURNS_MS / (chosen.length * scale.rounds * 2));
     const lines: SearchLine[] = [];
     for (const scenario of chosen) lines.push(await searchLine(scenario, scale, turnMs));

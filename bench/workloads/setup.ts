@@ -1,7 +1,7 @@
 /** Measures the fixed cost of a run, before its first event and after its last. */
 import { World } from '../../sim/index.ts';
 import { run } from '../../sim/run/run.ts';
-import { scenarios } from '../../scenarios/index.ts';
+import { bundledScenarios } from '../../scenarios/index.ts';
 import type { Scenario } from '../../sim/index.ts';
 import { contest } from '../base/contest.ts';
 import type { Row } from '../base/row.ts';
@@ -12,7 +12,7 @@ const WORLDS = 100;
 const TEN_NODES = 'split-brain-fenced';
 
 function tenNodes(): Scenario {
-  const scenario = scenarios.find(({ name }) => name === TEN_NODES);
+  const scenario = bundledScenarios.find(({ name }) => name === TEN_NODES);
   if (scenario === undefined) throw new Error(`there is no scenario ${TEN_NODES}`);
   return scenario;
 }

@@ -6,6 +6,7 @@
  * shell completes itself.
  */
 import { basename } from 'node:path';
+import { currentName } from '../../compat/scenario-names.ts';
 import { bundledList } from '../load/bundled-list.ts';
 import { COMMANDS, commandIn, type Command } from './registry.ts';
 import { deprecatedFlagsOf, withCurrentFlags } from '../args/deprecated-flags.ts';
@@ -126,7 +127,7 @@ function paramWords(params: readonly ListedParam[], current: string): string[] {
 
 /** Returns the parameters of the first bundled scenario named in `words`. Completion never executes a user's file. */
 async function paramsOf(words: readonly string[]): Promise<readonly ListedParam[]> {
-  return (await bundledScenarios()).find(({ name }) => words.includes(name))?.params ?? [];
+  return (await bundledScenarios()).find(({ name }) => words.map(currentName).includes(name))?.params ?? [];
 }
 
 const bundledScenarios = async (): Promise<readonly ListedScenario[]> => (await bundledList()).flat();

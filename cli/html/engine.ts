@@ -5,10 +5,11 @@
  */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { currentName } from '../../compat/scenario-names.ts';
 import { inPackage, scenarioFile } from '../host/package-paths.ts';
 import { hasPrograms } from '../load/entry-points.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
-import { bundleForPages } from './scenario-bundle.ts';
+import { bundleForPages, type PageScenario } from './scenario-bundle.ts';
 import { singleModule } from '../load/single-scenario.ts';
 
 let shared: string | undefined;
@@ -24,6 +25,19 @@ function fileOf({ scenario: { name } }: LoadedScenario): string {
   return built === undefined ? scenarioFile(name) : fileURLToPath(built);
 }
 
+/** Returns the module of a bundled scenario. A run under an old name needs a module that offers that name. */
+function moduleOf(one: LoadedScenario): PageScenario {
+  const { name } = one.scenario;
+  if (currentName(name) === name) return { file: fileOf(one) };
+  const [file, current, old] = [fileOf(one), currentName(name), name].map((text) => JSON.stringify(text));
+  return {
+    code: `import variants from ${file};
+export default { ...[variants].flat().find(({ name }) => name === ${current}), name: ${old} };`,
+  };
+}
+
+const keyOf = (one: LoadedScenario): string => one.bundle ?? JSON.stringify(moduleOf(one));
+
 /** Returns the scenario with the script for its reports. */
 export async function withPageEngine(one: LoadedScenario): Promise<LoadedScenario> {
   const [withEngine = one] = await withPageEngines([one]);
@@ -36,14 +50,14 @@ export async function withPageEngine(one: LoadedScenario): Promise<LoadedScenari
  */
 export async function withPageEngines(loaded: readonly LoadedScenario[]): Promise<LoadedScenario[]> {
   // Variants of one scenario share a file, and therefore a script.
-  const ours = [...new Set(loaded.filter(({ bundle }) => bundle === undefined).map(fileOf))];
+  const ours = new Map(loaded.filter(({ bundle }) => bundle === undefined).map((one) => [keyOf(one), moduleOf(one)]));
   // Programs always need Node, which the bundler would only report after reading all their runtime.
   const own = [...new Set(loaded.flatMap(({ bundle }) => bundle ?? []))].filter((code) => !hasPrograms(code));
   const parts = new Map<string, string>();
   await Promise.all([
     // Bundling them together is much faster than bundling each one.
-    bundleForPages(ours.map((file) => ({ file }))).then((scripts) =>
-      scripts.forEach((script, i) => parts.set(ours[i] as string, script)),
+    bundleForPages([...ours.values()]).then((scripts) =>
+      [...ours.keys()].forEach((key, i) => parts.set(key, scripts[i] as string)),
     ),
     ...own.map((code) =>
       bundleForPages([{ code }]).then(
@@ -53,7 +67,7 @@ export async function withPageEngines(loaded: readonly LoadedScenario[]): Promis
     ),
   ]);
   return loaded.map((one) => {
-    const part = parts.get(one.bundle ?? fileOf(one));
+    const part = parts.get(keyOf(one));
     return part === undefined ? one : { ...one, pageScript: part };
   });
 }

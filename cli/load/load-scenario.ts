@@ -11,6 +11,7 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, extname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { inspect } from 'node:util';
+import { currentName, SCENARIO_FILES, SCENARIO_NAMES, underOldName } from '../../compat/scenario-names.ts';
 import { ConfigError, nearest, textDigest, type Scenario } from '../../sim/index.ts';
 import type { ScenarioPlan } from '../../programs/compose/model.ts';
 import { isComposeFile } from '../compose/files.ts';
@@ -18,7 +19,7 @@ import { bundler } from './bundler.ts';
 import { DataFiles, dataFilesPlugin, IMPORT_META, withBuiltinAdvice } from './data-files.ts';
 import { designBundle, designJsonIn, scenarioOfJson } from './design-bundle.ts';
 import { encodingPlugin } from './encoding-plugin.ts';
-import { inPackage } from '../host/package-paths.ts';
+import { inPackage, scenarioFile } from '../host/package-paths.ts';
 import { ENTRY_POINTS, hasPrograms, inFolder, entryPointPlugin } from './entry-points.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { withoutExit } from '../host/host-guard.ts';
@@ -60,7 +61,8 @@ export function parseFileArgument(word: string): { readonly path: string; readon
  * Loads the bundled scenarios on demand. With all their models, they take longer to load than a typical user's scenario
  * takes to run.
  */
-const bundledScenarios = async (): Promise<readonly Scenario[]> => (await import('../../scenarios/index.ts')).scenarios;
+const bundledScenarios = async (): Promise<readonly Scenario[]> =>
+  (await import('../../scenarios/index.ts')).bundledScenarios;
 
 /** The scenarios whose names take precedence over the bundled ones. */
 export interface ProjectScenarios {
@@ -95,14 +97,15 @@ export async function resolveScenarios(words: readonly string[]): Promise<Loaded
   return found;
 }
 
-/** A bundled scenario may have been loaded twice: alone, and with all the others. */
+/** A bundled scenario may have been loaded twice: alone and with all the others, or under both of its names. */
 const isSame = (a: LoadedScenario, b: LoadedScenario): boolean =>
-  a.scenario === b.scenario || (!a.bundle && !b.bundle && a.scenario.name === b.scenario.name);
+  a.scenario === b.scenario ||
+  (!a.bundle && !b.bundle && currentName(a.scenario.name) === currentName(b.scenario.name));
 
 async function byPath(word: string): Promise<LoadedScenario[]> {
   const { path, name } = parseFileArgument(word) ?? { path: word };
-  const instead = existsSync(path) ? undefined : await bundledFallback(path);
-  const loaded = instead === undefined ? await loadFile(path) : [instead];
+  const instead = existsSync(path) ? [] : await bundledFallback(path);
+  const loaded = instead.length === 0 ? await loadFile(path) : instead;
   if (name === undefined) return loaded;
   const one = loaded.filter(({ scenario }) => scenario.name === name);
   if (one.length > 0) return one;
@@ -114,41 +117,50 @@ async function byPath(word: string): Promise<LoadedScenario[]> {
 }
 
 /**
- * Falls back to the bundled scenario named like a missing file, and reports that on stderr. A file can define several
- * scenarios, and a scenario may have moved since its path was stored.
+ * Falls back to the bundled scenarios that a missing file stands for, and reports that on stderr. These are all
+ * scenarios of a bundled file that has been renamed, or else the scenario that is named like the file. If `wanted` is
+ * given, no other scenario is returned.
  */
-export async function bundledFallback(path: string): Promise<LoadedScenario | undefined> {
-  const name = nameIn(path);
-  const scenario = (await bundledScenarios()).find((one) => one.name === name);
-  if (scenario === undefined) return undefined;
-  terminalOf(process, process.argv).err(`${path} does not exist; using the bundled scenario ${name}`);
-  return { scenario };
+export async function bundledFallback(path: string, wanted?: string): Promise<LoadedScenario[]> {
+  const stem = nameIn(path);
+  const renamed = basename(dirname(resolve(path))) === 'scenarios' ? SCENARIO_FILES.get(stem) : undefined;
+  const all = await bundledScenarios();
+  const candidates =
+    renamed === undefined
+      ? [...all, ...all.map(underOldName)].filter(({ name }) => name === stem).slice(0, 1)
+      : all.filter(({ name }) => nameIn(scenarioFile(name)) === renamed).map(underOldName);
+  const found = candidates.filter(({ name }) => wanted === undefined || name === wanted);
+  for (const { name } of found)
+    terminalOf(process, process.argv).err(`${path} does not exist; using the bundled scenario ${name}`);
+  return found.map((scenario) => ({ scenario }));
 }
 
 /** `scenarios/split-brain.ts` → `split-brain`. */
-export const nameIn = (path: string): string => basename(path, EXTENSIONS.includes(extname(path)) ? extname(path) : '');
+const nameIn = (path: string): string => basename(path, EXTENSIONS.includes(extname(path)) ? extname(path) : '');
 
 async function byName(word: string): Promise<readonly LoadedScenario[]> {
   const single = await singleScenario(word);
   const bundled = (single ? [single] : await bundledScenarios()).map((scenario): LoadedScenario => ({ scenario }));
   const own = ownScenarios.getStore();
   const { loaded, failures } = (await own?.load()) ?? { loaded: [], failures: [] };
-  const [mine, theirs] = [loaded, bundled].map((all) => all.filter(({ scenario }) => isNamed(scenario, word)));
-  if (mine?.length) {
-    if (theirs?.length) own?.notify(`using the project’s scenario ${word}; pass --bundled for the bundled one`);
+  const mine = loaded.filter(({ scenario }) => isNamed(scenario, word));
+  const theirs = bundled.flatMap(({ scenario }) => {
+    const named = [scenario, underOldName(scenario)].find((one) => isNamed(one, word));
+    return named === undefined ? [] : [{ scenario: named }];
+  });
+  if (mine.length > 0) {
+    if (theirs.length > 0) own?.notify(`using the project’s scenario ${word}; pass --bundled for the bundled one`);
     return mine;
   }
   const unreported = failures.map(({ message }) => message);
-  if (theirs?.length) {
+  if (theirs.length > 0) {
     for (const message of unreported) own?.notify(`warning: ${message}`);
     return theirs;
   }
   if (unreported.length > 0) throw new Exit(ExitCode.usage, unreported.join('\n'));
   if (word.includes('*')) throw new Exit(ExitCode.nothingMatched, `no scenario matches ${word}; see orrery list`);
-  const meant = nearest(
-    word,
-    [...loaded, ...bundled].map(({ scenario }) => scenario.name),
-  );
+  const names = [...loaded, ...bundled].map(({ scenario }) => scenario.name);
+  const meant = nearest(word, names) ?? SCENARIO_NAMES.get(nearest(word, [...SCENARIO_NAMES.keys()]) ?? '');
   if (existsSync(word))
     throw new Exit(
       ExitCode.usage,

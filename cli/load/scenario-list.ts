@@ -1,5 +1,5 @@
 /** Describes scenarios as plain data, for `orrery list` and shell completion. */
-import { questions } from '../../scenarios/index.ts';
+import { scenarioGroups } from '../../scenarios/index.ts';
 import { durationText, hasOpenParams, type Param, type Scenario } from '../../sim/index.ts';
 
 export interface ListedParam {
@@ -45,4 +45,4 @@ export const toListedScenario = ({ name, title, question, tags = [], seed, param
 
 /** Returns the bundled scenarios, with the variants of each design grouped together. */
 export const bundledList = (): readonly (readonly ListedScenario[])[] =>
-  questions.map((variants) => variants.map(toListedScenario));
+  scenarioGroups.map((variants) => variants.map(toListedScenario));

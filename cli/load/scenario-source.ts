@@ -4,12 +4,12 @@
  */
 import { existsSync, statSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
+import { currentName } from '../../compat/scenario-names.ts';
 import { printable } from '../../reports/base/markup.ts';
 import { ConfigError, type ReproSource } from '../../sim/index.ts';
 import {
   bundledFallback,
   loadFile,
-  nameIn,
   parseFileArgument,
   resolveScenarios,
   withProjectScenarios,
@@ -69,7 +69,7 @@ export async function scenarioFrom(
     if (one !== undefined) return one;
     others ??= `${relative('.', place)} defines ${loaded.map(({ scenario }) => scenario.name).join(', ')}`;
   }
-  const bundled = nameIn(wanted.file) === wanted.scenario ? await bundledFallback(wanted.file) : undefined;
+  const [bundled] = await bundledFallback(wanted.file, wanted.scenario);
   if (bundled !== undefined) return bundled;
   const shown = places.map((place) => pathFrom('.', place)).join(', ');
   const what = `a file that defines the scenario ${wanted.scenario}: ${others ?? `found none at ${shown}`}`;
@@ -93,6 +93,10 @@ async function announce(file: string, storedFile: string, terminal: Terminal): P
 function named(loaded: readonly LoadedScenario[], name: string, field: string, value: string): LoadedScenario {
   const one = loaded.find(({ scenario }) => scenario.name === name);
   if (one !== undefined) return one;
+  const renamed = loaded.find(
+    ({ scenario, file }) => file === undefined && currentName(scenario.name) === currentName(name),
+  );
+  if (renamed !== undefined) return renamed;
   const found = loaded.map(({ scenario }) => scenario.name).join(', ');
   throw new ConfigError(field, value, `the scenario ${name}, not ${found}`);
 }

@@ -83,7 +83,7 @@ const TOKEN_PAUSE = ms(100);
 const TOKEN_ATTEMPTS = 20;
 
 /**
- * Creates a shop that sells several articles from sharded counters or with cache tokens. See the `hot-article*` scenarios.
+ * Creates a shop that sells several articles from sharded counters or with cache tokens. See the `hot-row*` scenarios.
  * @throws ConfigError if an option is invalid.
  */
 export function articleSale(world: Pick<WorldBuilder, 'node'>, options: ArticleSaleOptions): ArticleSale {

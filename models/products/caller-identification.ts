@@ -66,7 +66,7 @@ const BOUNDED = { threads: 50, maxQueueTime: '500ms' };
 
 /**
  * Creates a caller ID service with a load balancer and, in each region, a server, a cache and a multi-primary replica.
- * Each spam report counts once in every region. See the `hot-number*` scenarios.
+ * Each spam report counts once in every region. See the `caller-id*` scenarios.
  * @throws ConfigError if an option is invalid.
  */
 export function callerIdentification(

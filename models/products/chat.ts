@@ -114,7 +114,7 @@ const CONNECTS = { connectTimeout: s(1), silence: s(2), reconnect: { first: ms(2
 
 /**
  * Creates a chat service from event streams, inboxes, gateways, devices and push notifications. Every member receives
- * each message once and in the same order, and a read message stays read. See the `garbled-chat*` scenarios.
+ * each message once and in the same order, and a read message stays read. See the `chat*` scenarios.
  * @throws ConfigError if an option is invalid.
  */
 export function chat(world: Pick<WorldBuilder, 'links' | 'node' | 'refs'>, options: ChatOptions): Chat {

@@ -38,7 +38,7 @@ export interface ChessClub {
 
 /**
  * Creates an online chess service with a server and two players per game. No clock runs while the server processes a
- * move, and retried moves are idempotent. See the `lost-on-time*` scenarios.
+ * move, and retried moves are idempotent. See the `chess-clock*` scenarios.
  * @throws ConfigError if an option is invalid.
  */
 export function chessClub(world: Pick<WorldBuilder, 'node'>, given: ChessClubOptions = {}): ChessClub {

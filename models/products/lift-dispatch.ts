@@ -50,7 +50,7 @@ export interface LiftDispatch {
 
 /**
  * Creates a lift dispatch system in which lifts consume calls from a work queue, so that no call is lost. See the
- * `forgotten-call*` scenarios.
+ * `lift-dispatch*` scenarios.
  * @throws ConfigError if an option is invalid.
  */
 export function liftDispatch(

@@ -100,7 +100,7 @@ export interface Matching {
 
 /**
  * Creates a dating-app matching service, including a chat. Both users see each match once, and no user sees a profile
- * twice. See the `missed-match*` and `nearby-profile*` scenarios.
+ * twice. See the `dating-match*` and `proximity-search*` scenarios.
  * @throws ConfigError if an option is invalid.
  */
 export function matching(world: Pick<WorldBuilder, 'links' | 'node' | 'refs'>, options: MatchingOptions): Matching {

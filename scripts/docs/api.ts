@@ -1,5 +1,6 @@
 /** Generates the reference pages for faults, checks, models and the other entry points from the doc comments of their exports. */
 import { readdirSync } from 'node:fs';
+import { SCENARIO_NAMES } from '../../compat/scenario-names.ts';
 import { apiEntry, functionOf, markdownOf, paragraphs, returnTypeOf, table } from './api-entry.ts';
 import { exportedNames, findDeclaration, headerOf, sourceFile, type Declaration } from './declarations.ts';
 
@@ -135,6 +136,13 @@ function deprecatedPage(): string {
     'These names keep working. Your editor shows the replacement of a deprecated option. See also the deprecated [flags](commands.md) and [YAML keys](yaml.md).',
     'The import path `orrery/models/documents` is replaced by `orrery/design`, and `orrery/models/parts` by `orrery/models/base`.',
     table(['Deprecated export', 'Use'], rows),
+    '## Scenario names',
+    'Commands, `*` patterns, repros and search files accept the old name of a bundled scenario. A run that is started under that name reports it, and names its files after it. `orrery list` and `orrery run --bundled` use the current names, and so does a pattern that matches both.',
+    'In `orrery/scenarios`, the exports `scenarios` and `questions` have the old names. They are replaced by `bundledScenarios` and `scenarioGroups`.',
+    table(
+      ['Old name', 'Use'],
+      [...SCENARIO_NAMES].map((names) => names.map((name) => `\`${name}\``)),
+    ),
   );
 }
 

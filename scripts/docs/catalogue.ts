@@ -1,6 +1,6 @@
 /** Generates the reference of the bundled scenarios from their registry. */
 import { groupByTopic } from '../../reports/base/scenario-search.ts';
-import { questions } from '../../scenarios/index.ts';
+import { scenarioGroups } from '../../scenarios/index.ts';
 import { isNamed } from '../../scenarios/worlds/check-ids.ts';
 import { readParams, type Check, type Scenario } from '../../sim/index.ts';
 import { World } from '../../sim/world/world.ts';
@@ -15,7 +15,7 @@ expected to violate the listed checks, and a **correct** variant to pass all of 
 \`\`\`sh
 orrery list rate limit                           # search names, titles, tags and questions; show parameters
 orrery run dead-backend                          # run one scenario
-orrery compare dead-backend dead-backend-probed  # compare a broken design with its fix
+orrery compare dead-backend dead-backend-health-checks  # compare a broken design with its fix
 \`\`\`
 
 The source is in \`scenarios/\`, with one file per design problem. Its comments explain each failure and its fix.`;
@@ -60,7 +60,7 @@ function formatProblem(variants: Variants): string {
 
 /** Returns the generated Markdown pages, by path. */
 export function cataloguePages(): Record<string, string> {
-  const topics = groupByTopic(questions, (variants) => firstOf(variants).tags);
+  const topics = groupByTopic(scenarioGroups, (variants) => firstOf(variants).tags);
   const contents = topics.map(
     ({ heading = '', items }) => `- [${heading}](#${anchorOf(heading)}) (${items.flat().length} scenarios)`,
   );

@@ -5,7 +5,7 @@ import { transformSync } from 'esbuild';
 import { mutated, type Mutant } from '../../bench/mutants/mutant.ts';
 import { MUTANTS } from '../../bench/mutants/mutants.ts';
 import { nemesisOf, readParams } from '../../sim/index.ts';
-import { scenarios } from '../../scenarios/index.ts';
+import { bundledScenarios } from '../../scenarios/index.ts';
 
 const sourceOf = ({ file }: Mutant): string => readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8');
 const toy: Mutant = { ...(MUTANTS[0] as Mutant), find: 'b', replace: 'B' };
@@ -17,7 +17,7 @@ describe.each(MUTANTS)('$name', (mutant) => {
   });
 
   test('is in a correct design that claims to tolerate the profile', () => {
-    const scenario = scenarios.find(({ name }) => name === mutant.scenario);
+    const scenario = bundledScenarios.find(({ name }) => name === mutant.scenario);
     if (scenario === undefined) throw new Error(`there is no scenario ${mutant.scenario}`);
     expect(scenario.expect(readParams(scenario.params, mutant.params)).kind).toBe('holds');
     expect(nemesisOf(scenario, readParams(scenario.params, mutant.params)).profiles.map(({ name }) => name)).toContain(

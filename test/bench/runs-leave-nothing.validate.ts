@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { build } from 'esbuild';
-import { scenarios } from '../../scenarios/index.ts';
+import { bundledScenarios } from '../../scenarios/index.ts';
 import { s, type Scenario } from '../../sim/index.ts';
 import { run } from '../../sim/run/run.ts';
 
@@ -76,7 +76,7 @@ test('earlier runs, recorded or not, do not affect any scenario', () => {
     };
     return run(short, { seed: 'order', record }).digest;
   };
-  const first = scenarios.map((scenario) => digestOf(scenario, false));
-  const second = scenarios.toReversed().map((scenario, i) => digestOf(scenario, i % 2 === 0));
+  const first = bundledScenarios.map((scenario) => digestOf(scenario, false));
+  const second = bundledScenarios.toReversed().map((scenario, i) => digestOf(scenario, i % 2 === 0));
   expect(second.toReversed()).toEqual(first);
 });

@@ -13,7 +13,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { scenarios } from '../../scenarios/index.ts';
+import { bundledScenarios } from '../../scenarios/index.ts';
 import { VERSION } from '../../sim/index.ts';
 import { attempt } from '../support/attempt-command.ts';
 
@@ -192,10 +192,10 @@ describe('the built command line', () => {
       const { runs } = JSON.parse(orrery('run', ...args, '--json').out) as { runs: [{ replayCommand: string }] };
       return runs[0].replayCommand;
     };
-    const command = commandOf('split-commit-two-phase', '--faults', faults);
+    const command = commandOf('partitioned-commit-two-phase', '--faults', faults);
     const [, given] = /--faults '(.*)'$/.exec(command) as unknown as [string, string];
     expect(JSON.parse(given)).toMatchObject([{ kind: 'pause', node: 'c1', at: 3_000_000, for: 10_000 }]);
-    expect(commandOf('split-commit-two-phase', '--faults', given)).toBe(command);
+    expect(commandOf('partitioned-commit-two-phase', '--faults', given)).toBe(command);
   });
 
   test('selects one scenario from a file that has several', async () => {
@@ -315,6 +315,6 @@ describe('a repro of a custom scenario', () => {
 describe('orrery list', () => {
   test('names every bundled scenario with its question', () => {
     const { out } = orrery('list');
-    for (const { name, title, question } of scenarios) expect(out).toContain(`${name}  ${title}\n  ${question}`);
+    for (const { name, title, question } of bundledScenarios) expect(out).toContain(`${name}  ${title}\n  ${question}`);
   });
 });

@@ -3,11 +3,11 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { scenarios } from '../../scenarios/index.ts';
+import { bundledScenarios } from '../../scenarios/index.ts';
 import { attempt } from '../support/attempt-command.ts';
 import { describeIfPresent } from '../support/shared.ts';
 
-const NAMES = scenarios.map(({ name }) => name);
+const NAMES = bundledScenarios.map(({ name }) => name);
 
 /**
  * Returns the candidates after these words, the last of which is incomplete. `files` is true if file names are offered

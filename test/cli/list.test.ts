@@ -16,18 +16,18 @@ test('shows the matches under their topic, with title, question and parameters',
   const { status, stdout } = list('Rate', 'limit');
   expect(status).toBe(0);
   expect(stdout).toMatch(
-    /^# Rate limiting\n\nedge-burst {2}Fixed window rate limiter\n {2}Does .*\n {2}--param limit=100 /,
+    /^# Rate limiting\n\nlimiter-fail-open {2}Rate limiter that fails open\n {2}Does .*\n {2}--param limit=100 /,
   );
   expect(stdout).not.toContain('split-brain');
 });
 
 test('--json has titles and tags, and only the matches', () => {
-  expect(JSON.parse(list('--json', 'high-cardinality').stdout).scenarios).toEqual([
+  expect(JSON.parse(list('--json', 'label-dropped').stdout).scenarios).toEqual([
     expect.objectContaining({
-      name: 'endless-label-dropped',
+      name: 'cardinality-explosion-label-dropped',
       title: 'High-cardinality label dropped',
       tags: expect.arrayContaining(['observability']),
-      others: ['endless-label'],
+      others: ['cardinality-explosion'],
     }),
   ]);
 });

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { afterAll, describe, expect, test } from '@jest/globals';
 import { configurationIn } from '../../cli/project/configuration.ts';
-import { scenarios } from '../../scenarios/index.ts';
+import { bundledScenarios } from '../../scenarios/index.ts';
 
 const scratch = realpathSync(mkdtempSync(join(tmpdir(), 'orrery-project-')));
 afterAll(() => rmSync(scratch, { recursive: true, force: true }));
@@ -106,7 +106,7 @@ describe('names @slow', () => {
         ({ name }) => name,
       );
     expect(listed()).toEqual(['canary', 'mine']);
-    expect(listed('--bundled').toSorted()).toEqual(scenarios.map(({ name }) => name).toSorted());
+    expect(listed('--bundled').toSorted()).toEqual(bundledScenarios.map(({ name }) => name).toSorted());
   });
 });
 

@@ -116,7 +116,7 @@ describe('several scenarios', () => {
 
   test('give the same list and index with abridged and with full results @slow', () => {
     // One loses a write, one reports node metrics, and one passes.
-    const words = ['run', 'split-brain', 'bad-sector', 'two-tabs*', '--pages', 'quick', '-r', 'list', '-r', 'html'];
+    const words = ['run', 'split-brain', 'wal-corruption', 'two-tabs*', '--pages', 'quick', '-r', 'list', '-r', 'html'];
     const [brief, whole] = [orrery(...words), orrery(...words, '-r', 'junit=all.xml')];
     expect(brief.out).toBe(whole.out);
     expect(brief.files['orrery-report/index.html']).toMatch(/held over [1-9][\d,]* operations|acknowledged/);

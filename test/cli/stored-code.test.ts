@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeEach, expect, test } from '@jest/globals';
 import { main } from '../../cli/main.ts';
-import { scenarios } from '../../scenarios/index.ts';
+import { bundledScenarios } from '../../scenarios/index.ts';
 import { reproOf, run, type Scenario } from '../../sim/index.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'orrery-stored-code-'));
@@ -26,7 +26,7 @@ beforeEach(() => {
 const orrery = (...args: string[]) => main(args, { out: () => {}, err: (line) => void log.push(line), colour: false });
 const linesBeforeScript = (): string[] => log.slice(0, Math.max(0, log.indexOf('the script ran')));
 
-const scenario = scenarios.find(({ name }) => name === 'two-tabs') as Scenario;
+const scenario = bundledScenarios.find(({ name }) => name === 'two-tabs') as Scenario;
 const repro = reproOf(run(scenario, { seed: '1' }));
 const script = write('script.mjs', SCRIPT);
 

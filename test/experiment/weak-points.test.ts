@@ -13,9 +13,9 @@ import {
   type NodeRef,
   type Scenario,
 } from '../../sim/index.ts';
-import { scenarios } from '../../scenarios/index.ts';
+import { bundledScenarios } from '../../scenarios/index.ts';
 
-const named = (name: string): Scenario => scenarios.find((one) => one.name === name) as Scenario;
+const named = (name: string): Scenario => bundledScenarios.find((one) => one.name === name) as Scenario;
 
 /** Returns the components, or pairs of components, whose loss takes the service down. */
 const takesDown = (name: string, params: Record<string, unknown> = {}): string[] => [
@@ -28,15 +28,15 @@ const takesDown = (name: string, params: Record<string, unknown> = {}): string[]
 
 describe('weak points', () => {
   test('a single load balancer is a single point of failure, and the servers behind it are not @slow', () => {
-    expect(takesDown('lone-balancer', { rate: 30 })).toEqual(['lb1']);
+    expect(takesDown('load-balancer-spof', { rate: 30 })).toEqual(['lb1']);
   });
 
   test('two load balancers that clients know take the service down only together @slow', () => {
-    expect(takesDown('lone-balancer-pair', { redundancy: 'both-known', rate: 30 })).toEqual(['lb1 + lb2']);
+    expect(takesDown('load-balancer-redundant', { redundancy: 'both-known', rate: 30 })).toEqual(['lb1 + lb2']);
   });
 
   test('a certificate that both share is a single point of failure @slow', () => {
-    const scenario = named('lone-balancer-pair');
+    const scenario = named('load-balancer-redundant');
     const without = baselineRun(scenario, {
       params: { redundancy: 'both-known' },
       shared: { certificate: ['lb1', 'lb2'] },
@@ -48,7 +48,7 @@ describe('weak points', () => {
   });
 
   test('a zone with all components is a single point of failure if clients are elsewhere', () => {
-    const scenario = named('unseen-outage');
+    const scenario = named('monitoring-same-zone');
     const without = baselineRun(scenario);
     const blows = singleFaults(scenario, without).filter(({ shared }) => shared?.is === 'zone');
     expect(blows.map((blow) => faultImpact(scenario, blow, without).takesDown)).toEqual([true, true, false, true]);
@@ -69,18 +69,18 @@ describe('weak points', () => {
   });
 
   test('a component that records its own operations is not a client', () => {
-    expect(baselineRun(named('forgotten-call-kept')).clients).toEqual(['people']);
+    expect(baselineRun(named('lift-dispatch-ack-on-arrival')).clients).toEqual(['people']);
   });
 
   test('the recovery time is unknown if no request follows the fault', () => {
-    const scenario = named('gap-between-polls-connection');
+    const scenario = named('long-polling-websocket');
     expect(faultImpact(scenario, { kind: 'kill', nodes: ['g1'] }, baselineRun(scenario)).backAfter).toBe('unknown');
   });
 
   test('a scenario without successful requests in the fault window is rejected', () => {
-    expect(() => baselineRun(named('lone-balancer'), { at: '9s', for: '2s' })).toThrow('ends before the run does');
+    expect(() => baselineRun(named('load-balancer-spof'), { at: '9s', for: '2s' })).toThrow('ends before the run does');
     const silent = defineScenario({
-      ...named('lone-balancer'),
+      ...named('load-balancer-spof'),
       name: 'silent',
       build: () => ({ balancers: [], clients: [] }),
       checks: () => [],

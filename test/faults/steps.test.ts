@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { earlyAck } from '../../bench/deep-bugs/early-ack.ts';
-import { scenarios } from '../../scenarios/index.ts';
+import { bundledScenarios } from '../../scenarios/index.ts';
 import {
   ConfigError,
   crash,
@@ -22,7 +22,7 @@ import {
 import { pilotRun } from '../../sim/run/pilot.ts';
 import { anyFault } from './arbitraries.ts';
 
-const raft = scenarios.find(({ name }) => name === 'raft-partition');
+const raft = bundledScenarios.find(({ name }) => name === 'raft-partition');
 const commits = (faults, more = {}) => run(earlyAck, { seed: 'a', params: { fixed: true }, faults, ...more });
 
 /** Returns the times of the steps in which `node` does `verb` to `name`, in the run with these faults. */

@@ -11,7 +11,7 @@ import { readResponse, readTask, type FleetTask } from '../../cli/fleet/messages
 import { Signer } from '../../cli/fleet/signature.ts';
 import { classifyBrokerError } from '../../cli/fleet/broker-errors.ts';
 import { profileNamed, searchSchedules } from '../../sim/index.ts';
-import { scenarios } from '../../scenarios/index.ts';
+import { bundledScenarios } from '../../scenarios/index.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'orrery-guards-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -40,7 +40,7 @@ describe('a signed message', () => {
 });
 
 describe('a result', () => {
-  const scenario = scenarios.find(({ name }) => name === 'split-brain') ?? scenarios[0];
+  const scenario = bundledScenarios.find(({ name }) => name === 'split-brain') ?? scenarios[0];
   const seeding = { seed: 'x', strategy: 'alternate' } as const;
   const options = { ...seeding, profile: profileNamed('crashes'), from: 4, count: 2 };
   const outcomes = scenario === undefined ? [] : [...searchSchedules(scenario, options)];
@@ -152,7 +152,7 @@ describe('no secret is revealed', () => {
 });
 
 test('differences between two machines’ code are named', () => {
-  const [one] = scenarios;
+  const [one] = bundledScenarios;
   if (one === undefined) throw new Error('there are scenarios');
   const code = codeOf({ scenario: one });
   expect(differences(code, codeOf({ scenario: one }))).toEqual([]);

@@ -178,8 +178,10 @@ describe.each(ways)('installed from %s', (way, source) => {
   });
 
   test('the report of a bundled scenario includes the simulator, even if it reads YAML', () => {
-    command(folder, 'npx', 'orrery', 'run', 'edge-burst', '--reporter', 'html');
-    expect(readFileSync(join(folder, 'orrery-report/edge-burst-edge-burst.html'), 'utf8')).toContain('id="engine"');
+    command(folder, 'npx', 'orrery', 'run', 'rate-limit-fixed-window', '--reporter', 'html');
+    expect(readFileSync(join(folder, 'orrery-report/rate-limit-fixed-window-edge-burst.html'), 'utf8')).toContain(
+      'id="engine"',
+    );
   });
 
   test.each([

@@ -11,8 +11,8 @@ describeInBrowser('the dashboard in a report', (browser) => {
   let folder: PageFolder;
   let url: string;
   beforeAll(async () => {
-    folder = await PageFolder.of(['gray-backend']);
-    ({ url } = folder.write(named('gray-backend'), { necessity: [], kind: 'quick' }));
+    folder = await PageFolder.of(['gray-failure-round-robin']);
+    ({ url } = folder.write(named('gray-failure-round-robin'), { necessity: [], kind: 'quick' }));
   });
   afterAll(() => folder.remove());
 

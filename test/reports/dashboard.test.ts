@@ -8,7 +8,7 @@ import { markerList, panelFrame, subjectButtons } from '../../reports/dashboard/
 import { panelsOf } from '../../reports/dashboard/panels.ts';
 import { countedRequests } from '../../reports/dashboard/request-series.ts';
 import { htmlReport } from '../../reports/index.ts';
-import { scenarios } from '../../scenarios/index.ts';
+import { bundledScenarios } from '../../scenarios/index.ts';
 import { run, s, type RunResult } from '../../sim/index.ts';
 import { designOf } from '../support/design.ts';
 import { runDesign } from '../support/run-design.ts';
@@ -267,7 +267,7 @@ describe('a report', () => {
   });
 
   test('of a protocol has no dashboard', () => {
-    const scenario = designOf(scenarios, 'lease-drift');
+    const scenario = designOf(bundledScenarios, 'lease-drift');
     expect(order(run(scenario, { seed: scenario.seed }))).toEqual(['space-time']);
   });
 });

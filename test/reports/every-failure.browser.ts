@@ -1,14 +1,14 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { Page } from 'playwright-core';
 import { headline } from '../../reports/index.ts';
-import { scenarios } from '../../scenarios/index.ts';
+import { bundledScenarios } from '../../scenarios/index.ts';
 import { necessity, parseSchedule, readParams, run, type NecessityRow, type Scenario } from '../../sim/index.ts';
 import { describeInBrowser } from '../support/browser.ts';
 import { inShard, SHARDS } from '../support/shard.ts';
 import { compared, PageFolder, saidAgain, visit } from './recorded-page.ts';
 
 /** scenarios.test.ts verifies that each of these meets its expectation. */
-const failing = inShard(scenarios.filter((one) => one.expect(readParams(one.params)).kind === 'violates'));
+const failing = inShard(bundledScenarios.filter((one) => one.expect(readParams(one.params)).kind === 'violates'));
 const names = failing.map(({ name }) => name);
 
 /** Returns the outcome of a failing scenario without each of its faults. */

@@ -7,8 +7,8 @@ describeInBrowser('the map in a report', (browser) => {
   let folder: PageFolder;
   let url: string;
   beforeAll(async () => {
-    folder = await PageFolder.of(['gray-backend', 'canary']);
-    ({ url } = folder.write(named('gray-backend'), { necessity: [] }));
+    folder = await PageFolder.of(['gray-failure-round-robin', 'canary']);
+    ({ url } = folder.write(named('gray-failure-round-robin'), { necessity: [] }));
   });
   afterAll(() => folder.remove());
 

@@ -9,7 +9,7 @@ import type { MapNode } from '../../reports/map/map-nodes.ts';
 import { boxesOf } from '../../reports/map/boxes.ts';
 import { listComponents } from '../../sim/run/components.ts';
 import { describeMap, mapTable } from '../../reports/map/description.ts';
-import { scenarios } from '../../scenarios/index.ts';
+import { bundledScenarios } from '../../scenarios/index.ts';
 import {
   crash,
   defineActor,
@@ -23,7 +23,7 @@ import {
 } from '../../sim/index.ts';
 
 const resultOf = (name: string): RunResult => {
-  const scenario = scenarios.find((one) => one.name === name) as Scenario;
+  const scenario = bundledScenarios.find((one) => one.name === name) as Scenario;
   return run(scenario, { seed: scenario.seed, record: true });
 };
 const mapFor = (name: string): MapData => mapOf(resultOf(name)) as MapData;
@@ -131,7 +131,7 @@ describe('the map of a run', () => {
   });
 
   test('includes all traffic between nodes @slow', () => {
-    const result = resultOf('gray-backend');
+    const result = resultOf('gray-failure-round-robin');
     const sent = (result.traffic?.links ?? []).map(({ calls, messages }) => sum(calls) + sum(messages));
     expect(sum((mapOf(result) as MapData).links.map((link) => sum(link.sent)))).toBe(sum(sent));
   });
@@ -148,7 +148,7 @@ describe('the map of a run', () => {
   });
 
   test('shows which backends a load balancer has ejected @slow', () => {
-    const map = mapFor('dead-backend-probed');
+    const map = mapFor('dead-backend-health-checks');
     const dead = nodeOf(map, 's1');
     const [from = 0, until = 0] = dead.ejected?.[0] ?? [];
     // Health checks mark it down before its ejection ends, and up again after it restarts.

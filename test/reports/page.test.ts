@@ -10,7 +10,7 @@ import { contentSecurityPolicy } from '../../reports/html/csp.ts';
 import { packTrace, unpackTrace } from '../../reports/packing/trace-columns.ts';
 import { VarintReader, VarintWriter } from '../../reports/packing/varint.ts';
 import { run, type RunResult, type Scenario } from '../../sim/index.ts';
-import { scenarios } from '../../scenarios/index.ts';
+import { bundledScenarios } from '../../scenarios/index.ts';
 import type { TraceData } from '../../sim/trace/trace.ts';
 import { heldRun, staleRead } from '../support/register-result.ts';
 import { busyTrace } from './busy-trace.ts';
@@ -267,7 +267,7 @@ describe('embedded data', () => {
   });
 
   test('a real trace round-trips in a quarter of its JSON size', () => {
-    const scenario = scenarios.find(({ name }) => name === 'lease-drift') as Scenario;
+    const scenario = bundledScenarios.find(({ name }) => name === 'lease-drift') as Scenario;
     const trace = run(scenario, { seed: scenario.seed, record: true }).trace as TraceData;
     const packed = packTrace(trace);
     const read = unpackTrace(packed);

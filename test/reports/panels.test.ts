@@ -10,7 +10,7 @@ import { html } from '../../reports/base/markup.ts';
 import { explainOperations, type OperationExplanation } from '../../reports/analysis/operation-explanation.ts';
 import { clockLines, instantField, localClock } from '../../reports/analysis/node-clock.ts';
 import { stateStrips } from '../../reports/analysis/state-strips.ts';
-import { scenarios } from '../../scenarios/index.ts';
+import { bundledScenarios } from '../../scenarios/index.ts';
 import { Metrics, run, type RunResult, type Scenario } from '../../sim/index.ts';
 import { NodeClock } from '../../sim/world/node-clock.ts';
 import { heldRun, staleRead } from '../support/register-result.ts';
@@ -18,7 +18,7 @@ import { heldRun, staleRead } from '../support/register-result.ts';
 const runs = new Map<string, RunResult>();
 /** Returns the cached default run of a bundled scenario. */
 function recorded(name: string, record = true): RunResult {
-  const scenario = scenarios.find((one) => one.name === name) as Scenario;
+  const scenario = bundledScenarios.find((one) => one.name === name) as Scenario;
   const result = runs.get(name) ?? run(scenario, { seed: scenario.seed, record });
   runs.set(name, result);
   return result;

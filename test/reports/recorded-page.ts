@@ -8,14 +8,14 @@ import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { sharedEngine, withPageEngines } from '../../cli/html/engine.ts';
 
 import { htmlReport, quickReport, seedReport } from '../../reports/index.ts';
-import { scenarios } from '../../scenarios/index.ts';
+import { bundledScenarios } from '../../scenarios/index.ts';
 import { designOf } from '../support/design.ts';
 import { pageAssets } from '../support/page-assets.ts';
 import { reproOf, run, type NecessityRow, type RunOptions, type Scenario, type TraceOptions } from '../../sim/index.ts';
 
 const REPORTS = { recorded: htmlReport, seed: seedReport, quick: quickReport };
 
-export const named = (name: string): Scenario => designOf(scenarios, name);
+export const named = (name: string): Scenario => designOf(bundledScenarios, name);
 
 export interface Visit {
   readonly page: Page;
@@ -54,7 +54,7 @@ export class PageFolder {
 
   /** Creates a folder for the named scenarios. */
   static async of(names: readonly string[]): Promise<PageFolder> {
-    const chosen = scenarios.filter(({ name }) => names.includes(name));
+    const chosen = bundledScenarios.filter(({ name }) => names.includes(name));
     const withEngine = await withPageEngines(chosen.map((scenario) => ({ scenario })));
     return new PageFolder(new Map(withEngine.map((one) => [one.scenario.name, one.pageScript])));
   }

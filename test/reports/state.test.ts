@@ -17,10 +17,10 @@ import { StateHistory } from '../../reports/analysis/state-history.ts';
 import { statesAt, trackOf } from '../../reports/page/engine/states-at.ts';
 import { serve, type Port } from '../../reports/page/engine/serve.ts';
 import type { EngineResponse, EngineRequest, RequestName, Reply } from '../../reports/page/engine/messages.ts';
-import { scenarios } from '../../scenarios/index.ts';
+import { bundledScenarios } from '../../scenarios/index.ts';
 import { canonicalJson, reproOf, run, type RunResult, type Scenario, type TraceData } from '../../sim/index.ts';
 
-const named = (name: string): Scenario => scenarios.find((scenario) => scenario.name === name) as Scenario;
+const named = (name: string): Scenario => bundledScenarios.find((scenario) => scenario.name === name) as Scenario;
 const recorded = (name: string, from = 0): RunResult =>
   run(named(name), { seed: named(name).seed, record: from === 0 ? true : { from } });
 const traceOf = (result: RunResult): TraceData => result.trace as TraceData;

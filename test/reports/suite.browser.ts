@@ -7,13 +7,13 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { BrowserContextOptions, Page } from 'playwright-core';
 import { searchScenarios } from '../../reports/base/scenario-search.ts';
 import { suiteIndex, type ReportEntry } from '../../reports/index.ts';
-import { scenarios } from '../../scenarios/index.ts';
+import { bundledScenarios } from '../../scenarios/index.ts';
 import { readParams, type Scenario } from '../../sim/index.ts';
 import { describeInBrowser } from '../support/browser.ts';
 import { heldRun, staleRead } from '../support/register-result.ts';
 import { accessibilityViolations } from './accessibility.ts';
 
-const listed = scenarios.filter(({ tags }) => /^(rate limiting|overload|storage)/.test(tags?.[0] ?? ''));
+const listed = bundledScenarios.filter(({ tags }) => /^(rate limiting|overload|storage)/.test(tags?.[0] ?? ''));
 const isBrokenDesign = (scenario: Scenario): boolean =>
   scenario.expect(readParams(scenario.params)).kind === 'violates';
 

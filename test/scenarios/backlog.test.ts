@@ -2,24 +2,24 @@
 import { expect, test } from '@jest/globals';
 import { bandwidth, nemesisOf, pause, run, s, trafficSpike, type Fault, type Scenario } from '../../sim/index.ts';
 import { restrictionsOf } from '../../sim/search/restrictions.ts';
-import { scenarios } from '../../scenarios/index.ts';
+import { bundledScenarios } from '../../scenarios/index.ts';
 
-const named = (name: string): Scenario => scenarios.find((one) => one.name === name) as Scenario;
+const named = (name: string): Scenario => bundledScenarios.find((one) => one.name === name) as Scenario;
 
 /** Pauses a node until after the run has ended, so that its input builds up. */
 const stalls = (node: string, at: number): Fault => pause({ node, at: s(at), for: s(60) });
 
 test.each<[string, readonly Fault[]]>([
-  ['slow-endpoint-idempotent', [trafficSpike({ nodes: '*', at: s(8), for: s(2), factor: 150 })]],
-  ['unbilled-order-outbox', [stalls('billing', 4), stalls('relay', 6)]],
-  ['forgotten-order-taken-up', [stalls('shipping', 2)]],
-  ['wrong-window-checkpoints', [stalls('worker1', 6)]],
+  ['slow-webhook-idempotent', [trafficSpike({ nodes: '*', at: s(8), for: s(2), factor: 150 })]],
+  ['dual-write-outbox', [stalls('billing', 4), stalls('relay', 6)]],
+  ['event-handler-idempotent', [stalls('shipping', 2)]],
+  ['stream-window-checkpoints', [stalls('worker1', 6)]],
   // Events arrive after their windows have closed, until the run ends.
   [
-    'wrong-window-checkpoints',
+    'stream-window-checkpoints',
     [bandwidth({ from: ['device1', 'device2'], to: '*', at: s(2), for: s(9), bytesPerSecond: 5_000 })],
   ],
-  ['garbled-chat-places', [stalls('delivery', 8), stalls('notices', 8)]],
+  ['chat-sequence-numbers', [stalls('delivery', 8), stalls('notices', 8)]],
 ])('%s reports its backlog as pending @slow', (name, faults) => {
   const { verdicts } = run(named(name), { seed: 'backlog', faults });
   expect(verdicts.filter(({ status }) => status === 'violated')).toEqual([]);
@@ -27,11 +27,11 @@ test.each<[string, readonly Fault[]]>([
 });
 
 test.each([
-  'forgotten-order-taken-up',
-  'garbled-chat-places',
-  'missed-callback-stored-first',
-  'slow-endpoint-idempotent',
-  'unbilled-order-outbox',
+  'event-handler-idempotent',
+  'chat-sequence-numbers',
+  'webhook-reliable',
+  'slow-webhook-idempotent',
+  'dual-write-outbox',
 ])('%s claims to tolerate traffic spikes', (name) => {
   const nemesis = nemesisOf(named(name));
   expect(restrictionsOf(nemesis, nemesis.profiles).exemptRoles['client'] ?? []).not.toContain('load');

@@ -1,16 +1,16 @@
 import { describe, expect, test } from '@jest/globals';
 import { run, type RunResult, type Scenario } from '../../sim/index.ts';
 import deadBackendDesigns from '../../scenarios/dead-backend.ts';
-import grayBackendDesigns from '../../scenarios/gray-backend.ts';
-import loneBalancerDesigns from '../../scenarios/lone-balancer.ts';
+import grayFailureDesigns from '../../scenarios/gray-failure.ts';
+import loadBalancerDesigns from '../../scenarios/load-balancer.ts';
 import { designOf } from '../support/design.ts';
 
 const deadBackend = designOf(deadBackendDesigns, 'dead-backend');
-const deadBackendProbed = designOf(deadBackendDesigns, 'dead-backend-probed');
-const grayBackend = designOf(grayBackendDesigns, 'gray-backend');
-const grayBackendAvoided = designOf(grayBackendDesigns, 'gray-backend-avoided');
-const loneBalancer = designOf(loneBalancerDesigns, 'lone-balancer');
-const loneBalancerPair = designOf(loneBalancerDesigns, 'lone-balancer-pair');
+const deadBackendHealthChecks = designOf(deadBackendDesigns, 'dead-backend-health-checks');
+const grayFailureRoundRobin = designOf(grayFailureDesigns, 'gray-failure-round-robin');
+const grayFailureLoadAware = designOf(grayFailureDesigns, 'gray-failure-load-aware');
+const loadBalancerSpof = designOf(loadBalancerDesigns, 'load-balancer-spof');
+const loadBalancerRedundant = designOf(loadBalancerDesigns, 'load-balancer-redundant');
 
 const SEEDS = ['third', 'fourth'];
 
@@ -32,7 +32,7 @@ const expectAsDeclared = (all: readonly RunResult[]): void => {
 
 describe('one of five servers is dead', () => {
   test('one request in five is lost without health checks; with them none is lost and few reach the dead server', () => {
-    const [naive, sound] = [results(deadBackend), results(deadBackendProbed)];
+    const [naive, sound] = [results(deadBackend), results(deadBackendHealthChecks)];
     expectAsDeclared([...naive, ...sound]);
     for (const [i, lossy] of naive.entries()) {
       const offered = count(lossy, 'offered', /^c\d/) * (3 / 8.5);
@@ -44,10 +44,10 @@ describe('one of five servers is dead', () => {
 });
 
 describe('one of five servers is slow', () => {
-  test('round robin misses the SLO', () => expectAsDeclared(results(grayBackend)));
+  test('round robin misses the SLO', () => expectAsDeclared(results(grayFailureRoundRobin)));
 
   test.each(['peak-ewma', 'least-connections', 'two-choices'])('%s meets the SLO', (policy) =>
-    expectAsDeclared(results(grayBackendAvoided, { policy })),
+    expectAsDeclared(results(grayFailureLoadAware, { policy })),
   );
 
   test('peak EWMA beats least connections, which beats round robin', () => {
@@ -59,9 +59,9 @@ describe('one of five servers is slow', () => {
         )
         .reduce((sum, x) => sum + x, 0);
     const [ewma, least, inTurn] = [
-      late(grayBackendAvoided, { policy: 'peak-ewma' }),
-      late(grayBackendAvoided, { policy: 'least-connections' }),
-      late(grayBackend),
+      late(grayFailureLoadAware, { policy: 'peak-ewma' }),
+      late(grayFailureLoadAware, { policy: 'least-connections' }),
+      late(grayFailureRoundRobin),
     ];
     expect(ewma).toBeLessThan(least);
     expect(least).toBeLessThan(inTurn / 2);
@@ -69,10 +69,10 @@ describe('one of five servers is slow', () => {
 });
 
 describe('the load balancer crashes', () => {
-  test('a single load balancer loses all requests', () => expectAsDeclared(results(loneBalancer)));
+  test('a single load balancer loses all requests', () => expectAsDeclared(results(loadBalancerSpof)));
 
   test.each(['shared-address', 'both-known'])('the second load balancer takes over (%s)', (redundancy) => {
-    const all = results(loneBalancerPair, { redundancy });
+    const all = results(loadBalancerRedundant, { redundancy });
     expectAsDeclared(all);
     for (const result of all) {
       expect(count(result, 'info', /^c\d/) + count(result, 'fail', /^c\d/)).toBe(0);

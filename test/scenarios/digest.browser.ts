@@ -9,9 +9,9 @@ import { describeInBrowser } from '../support/browser.ts';
 async function engineScript(): Promise<string> {
   const entry = `
     import { run } from './sim/index.ts';
-    import { scenarios } from './scenarios/index.ts';
+    import { bundledScenarios } from './scenarios/index.ts';
     globalThis.digests = () =>
-      Object.fromEntries(scenarios.map((scenario) => [scenario.name, run(scenario, { seed: scenario.seed }).digest]));
+      Object.fromEntries(bundledScenarios.map((scenario) => [scenario.name, run(scenario, { seed: scenario.seed }).digest]));
   `;
   const built = await build({
     stdin: { contents: entry, resolveDir: process.cwd(), loader: 'ts' },

@@ -1,13 +1,13 @@
 /** Titles, tags and check IDs: their validation, the labels of the bundled scenarios, and the generated reference. */
 import { describe, expect, test } from '@jest/globals';
 import { groupByTopic, searchScenarios } from '../../reports/base/scenario-search.ts';
-import { questions, scenarios } from '../../scenarios/index.ts';
+import { scenarioGroups, bundledScenarios } from '../../scenarios/index.ts';
 import { isNamed } from '../../scenarios/worlds/check-ids.ts';
 import { cataloguePages, checksOf } from '../../scripts/docs/catalogue.ts';
 import { defineScenario, holds, reproOf, run, type Scenario } from '../../sim/index.ts';
 
 const spec = { name: 'shop', question: 'Does it work?', build: () => ({}), checks: () => [], expect: holds() };
-const found = (query: string, among: readonly Scenario[] = scenarios): string[] =>
+const found = (query: string, among: readonly Scenario[] = bundledScenarios): string[] =>
   searchScenarios(among, query).map(({ name }) => name);
 
 describe('defineScenario', () => {
@@ -44,7 +44,7 @@ describe('defineScenario', () => {
   });
 
   test('labels change neither the digest nor the repro', () => {
-    const canary = scenarios.find(({ name }) => name === 'canary') as Scenario;
+    const canary = bundledScenarios.find(({ name }) => name === 'canary') as Scenario;
     const relabelled = { ...canary, title: 'Other', explanation: 'Other.', fixedBy: ['other'], tags: [] };
     const [before, after] = [canary, relabelled].map((one) => run(one, { seed: '1' }));
     expect(after && reproOf(after)).toEqual(before && reproOf(before));
@@ -86,56 +86,56 @@ describe('search', () => {
 
 describe('the bundled scenarios', () => {
   test('have distinct titles', () => {
-    expect(new Set(scenarios.flatMap(({ title }) => title ?? [])).size).toBe(scenarios.length);
+    expect(new Set(bundledScenarios.flatMap(({ title }) => title ?? [])).size).toBe(bundledScenarios.length);
   });
 
   test('have one seed per file, by which the HTML index groups variants', () => {
-    expect(new Set(scenarios.map(({ seed }) => seed)).size).toBe(questions.length);
+    expect(new Set(bundledScenarios.map(({ seed }) => seed)).size).toBe(scenarioGroups.length);
   });
 
   test.each([
     ['linearizability', 'split-brain'],
     ['load balancer', 'dead-backend'],
     ['circuit breaker', 'cascading-failure-contained'],
-    ['rate limiter', 'edge-burst'],
-    ['consistent hashing', 'lost-cache-node-ring'],
+    ['rate limiter', 'rate-limit-fixed-window'],
+    ['consistent hashing', 'cache-sharding-consistent-hashing'],
     ['leader election', 'raft-partition'],
     ['quorum', 'stale-read'],
-    ['split brain', 'two-sides-go-on'],
+    ['split brain', 'cluster-split-auto-downing'],
     ['clock skew', 'skewed-clock-update'],
     ['cascading failure', 'cascading-failure'],
     ['retry budget', 'retry-storm-budgeted'],
-    ['backpressure', 'hasty-merge-patient'],
+    ['backpressure', 'lsm-safe-compaction'],
     ['autoscaling', 'scale-up-lag'],
-    ['replication lag', 'failover-behind'],
-    ['idempotency key', 'double-charge-keys'],
-    ['exactly-once', 'unanswered-order-transactions'],
-    ['outbox', 'unbilled-order-outbox'],
-    ['saga', 'half-done-saga'],
-    ['CQRS', 'missed-sale'],
+    ['replication lag', 'failover-lagging-replica'],
+    ['idempotency key', 'double-charge-idempotency-keys'],
+    ['exactly-once', 'offset-commit-transactional'],
+    ['outbox', 'dual-write-outbox'],
+    ['saga', 'saga-orchestration-in-memory'],
+    ['CQRS', 'cqrs-projection-skipped-gap'],
     ['MVCC', 'write-skew'],
-    ['WAL', 'early-answer'],
-    ['LSM tree', 'hasty-merge'],
-    ['TTL', 'ignored-age'],
+    ['WAL', 'wal-ack-before-fsync'],
+    ['LSM tree', 'lsm-early-table-deletion'],
+    ['TTL', 'cache-tiers-ttl-stacking'],
     ['SLO', 'scale-up-lag'],
-    ['RPO', 'unread-backup'],
-    ['single point of failure', 'lone-balancer'],
+    ['RPO', 'untested-backup'],
+    ['single point of failure', 'load-balancer-spof'],
   ])('a search for %s finds %s', (query, name) => {
     expect(found(query)).toContain(name);
   });
 
   test('a reworded check keeps its released title as its ID', () => {
-    const checks = checksOf(scenarios.find(({ name }) => name === 'endless-label') as Scenario);
+    const checks = checksOf(bundledScenarios.find(({ name }) => name === 'cardinality-explosion') as Scenario);
     const check = checks.find((one) => isNamed(one, 'somebody is woken within two seconds of an outage'));
     expect(check?.name).toBe('an alert fires within 2 s of an outage');
   });
 
   test('the reference lists every scenario with its expected outcome', () => {
     const page = cataloguePages()['docs/reference/scenarios.md'] ?? '';
-    expect(scenarios.filter(({ name }) => !page.includes(`\`${name}\` |`))).toEqual([]);
+    expect(bundledScenarios.filter(({ name }) => !page.includes(`\`${name}\` |`))).toEqual([]);
     expect(page).toMatch(
-      /`endless-label` \|.*\| \*\*Broken\*\*: violates \*an alert fires within 2 s of an outage\* \|/,
+      /`cardinality-explosion` \|.*\| \*\*Broken\*\*: violates \*an alert fires within 2 s of an outage\* \|/,
     );
-    expect(page).toMatch(/`endless-label-dropped` \|.*\| \*\*Correct\*\* \|/);
+    expect(page).toMatch(/`cardinality-explosion-label-dropped` \|.*\| \*\*Correct\*\* \|/);
   });
 });

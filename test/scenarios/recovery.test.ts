@@ -4,9 +4,9 @@ import { nemesisOf, parseSchedule, run, s, type RunResult, type Scenario } from 
 import { GOODPUT_RECOVERS } from '../../sim/check/goodput.ts';
 import { RandomStream } from '../../sim/random/stream.ts';
 import { freezeOutsideCore } from '../../sim/search/quorum-core.ts';
-import { scenarios } from '../../scenarios/index.ts';
+import { bundledScenarios } from '../../scenarios/index.ts';
 
-const named = (name: string): Scenario => scenarios.find((one) => one.name === name) as Scenario;
+const named = (name: string): Scenario => bundledScenarios.find((one) => one.name === name) as Scenario;
 const recovery = ({ verdicts }: RunResult) => verdicts.find(({ check }) => check === GOODPUT_RECOVERS)?.status;
 
 const MACHINES = ['m1', 'm2', 'm3', 'm4'];
@@ -16,7 +16,7 @@ test.each([
   ['survive/r9', { kind: 'loss', at: '1420001us', for: '3.1s', from: MACHINES, to: ['store'], probability: 0.9 }],
   ['survive/r30', { kind: 'partition-one-way', at: '3.7s', for: '3.04s', from: ['store'], to: MACHINES }],
 ])('new samples do not wait for the retransmission of old ones (%s) @slow', (seed, fault) => {
-  const result = run(named('late-samples-window'), { seed, faults: parseSchedule([fault]) });
+  const result = run(named('out-of-order-samples-window'), { seed, faults: parseSchedule([fault]) });
   expect(recovery(result)).toBe('held');
   expect(result.status).toBe('held');
 });
@@ -28,7 +28,7 @@ describe('a broker that is cut off', () => {
   const timed = (faults: object[], timing: object) =>
     parseSchedule(faults.map((one) => ({ ...one, at: '3s', ...timing })));
   const runWith = (faults: object[], timing: object) =>
-    run(named('leader-lost-in-sync'), { seed: 'survive/r26', faults: timed(faults, timing) });
+    run(named('kafka-acks-all'), { seed: 'survive/r26', faults: timed(faults, timing) });
 
   /** Returns whether a search ever makes all of these faults permanent. */
   function mayStay(name: string, faults: object[]): boolean {
@@ -59,7 +59,7 @@ describe('a broker that is cut off', () => {
     ['its followers by a clog', [{ kind: 'clog', from: ['b1'], to: ['b2', 'b3'] }]],
     ['a producer', [{ kind: 'partition-partial', pairs: [['b1', 'p1']] }]],
   ])('from %s, but not from the controller, must be reconnected', (_, faults) => {
-    expect(mayStay('leader-lost-in-sync', faults)).toBe(false);
+    expect(mayStay('kafka-acks-all', faults)).toBe(false);
   });
 
   test('by packet loss must be reconnected in the other designs with a log too', () => {
@@ -73,7 +73,7 @@ describe('a broker that is cut off', () => {
     ['its followers and the controller in one direction', [oneWay(['b2', 'b3', 'controller'], ['b1'])]],
     ['one follower', [oneWay(['b1'], ['b2'])]],
   ])('from %s may stay so, and goodput recovers @slow', (_, faults) => {
-    expect(mayStay('leader-lost-in-sync', faults)).toBe(true);
+    expect(mayStay('kafka-acks-all', faults)).toBe(true);
     expect(recovery(runWith(faults, { stays: true }))).toBe('held');
   });
 });
@@ -90,7 +90,7 @@ test.each([
   ],
 ])('leased IDs keep increasing across a restart with %s', (_name, faults) => {
   const crash = { kind: 'crash', at: '3.145s', for: '1ms', node: 'g1' };
-  const result = run(named('id-same-machine-leased'), {
+  const result = run(named('snowflake-machine-id-leased'), {
     seed: 'survive/r248',
     faults: parseSchedule([...faults, crash]),
   });

@@ -7,8 +7,9 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
+import { currentName } from '../../compat/scenario-names.ts';
 import { run, type RunResult, type Scenario } from '../../sim/index.ts';
-import { questions, scenarios } from '../../scenarios/index.ts';
+import { scenarioGroups, bundledScenarios } from '../../scenarios/index.ts';
 import { checkNames, fieldPaths, metricNames, missing, released, RELEASES } from '../released/surface.ts';
 
 const FILE = new URL('golden-digests.json', import.meta.url);
@@ -21,7 +22,7 @@ const atItsSeed = (scenario: Scenario): RunResult => {
   return known;
 };
 
-const table = scenarios.map((scenario) => ({ name: scenario.name, scenario }));
+const table = bundledScenarios.map((scenario) => ({ name: scenario.name, scenario }));
 
 describe.each(table)('$name', ({ name, scenario }) => {
   test('has the expected outcome', () => {
@@ -64,19 +65,19 @@ test('the same seed gives the same run, and a different seed a different one @sl
 });
 
 test('the golden digests cover exactly the bundled scenarios', () => {
-  const digests = Object.fromEntries(scenarios.map((scenario) => [scenario.name, atItsSeed(scenario).digest]));
+  const digests = Object.fromEntries(bundledScenarios.map((scenario) => [scenario.name, atItsSeed(scenario).digest]));
   if (process.env['ORRERY_UPDATE_GOLDEN'] !== undefined)
     writeFileSync(FILE, `${JSON.stringify(digests, undefined, 2)}\n`);
   else expect(Object.keys(golden)).toEqual(Object.keys(digests));
 });
 
 test('the registry is sorted by name and has no duplicates', () => {
-  const names = scenarios.map(({ name }) => name);
+  const names = bundledScenarios.map(({ name }) => name);
   expect(names).toEqual([...new Set(names)].sort());
 });
 
 test('variants start with a broken design and end with a correct one, with the same seed and faults', () => {
-  for (const designs of questions.filter(({ length }) => length > 1)) {
+  for (const designs of scenarioGroups.filter(({ length }) => length > 1)) {
     const [naive, sound] = [designs[0], designs.at(-1)].map((design) => atItsSeed(design as Scenario)) as [
       RunResult,
       RunResult,
@@ -91,11 +92,11 @@ test('variants start with a broken design and end with a correct one, with the s
 test('the variants of a design claim the same fault profiles', () => {
   const claims = (designs: readonly Scenario[]): Set<string> =>
     new Set(designs.map(({ nemesis }) => nemesis.profiles.join()));
-  expect(questions.filter((designs) => claims(designs).size > 1).map(([first]) => first?.name)).toEqual([]);
+  expect(scenarioGroups.filter((designs) => claims(designs).size > 1).map(([first]) => first?.name)).toEqual([]);
 });
 
 test('the checks catch the self-test store that drops writes', () => {
-  const canary = atItsSeed(scenarios.find(({ name }) => name === 'canary') as Scenario);
+  const canary = atItsSeed(bundledScenarios.find(({ name }) => name === 'canary') as Scenario);
   expect(canary.status).toBe('violated');
   expect(canary.verdicts.filter(({ status }) => status === 'violated').map(({ check }) => check)).toEqual([
     'no acknowledged write is lost',
@@ -107,12 +108,13 @@ describe.each(RELEASES)('release %s', (release) => {
   const checks = released<Record<string, { checks: string[] }>>('scenarios.json', release);
   const { metrics, fields } = released<{ metrics: string[]; fields: string[] }>('scenario-results.json', release);
 
-  test.each(table.filter(({ name }) => name in checks))('$name keeps its check names', ({ name, scenario }) => {
+  test.each(Object.keys(checks))('%s keeps its check names', (name) => {
+    const scenario = bundledScenarios.find((one) => one.name === currentName(name)) as Scenario;
     expect(missing(checks[name]?.checks ?? [], checkNames(atItsSeed(scenario)))).toEqual([]);
   });
 
   test('results keep every metric name and every field', () => {
-    const results = scenarios.map(atItsSeed);
+    const results = bundledScenarios.map(atItsSeed);
     expect(missing(metrics, results.flatMap(metricNames))).toEqual([]);
     const current = results.flatMap((result) => [...fieldPaths(result)]);
     expect(missing(fields, current)).toEqual([]);

@@ -2,7 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { scenarioFile } from '../../cli/host/package-paths.ts';
 import { nemesisOf, readParams, run } from '../../sim/index.ts';
-import { scenarios as all } from '../../scenarios/index.ts';
+import { bundledScenarios as all } from '../../scenarios/index.ts';
 import { inShard } from '../support/shard.ts';
 import { digestsIn } from './run-files.ts';
 

@@ -13,7 +13,7 @@ import {
   type Scenario,
   type SearchOptions,
 } from '../../sim/index.ts';
-import { scenarios } from '../../scenarios/index.ts';
+import { bundledScenarios } from '../../scenarios/index.ts';
 import { inShard } from '../support/shard.ts';
 import { checkTitle } from './named-check.ts';
 import { SMALLEST } from './smallest-schedules.ts';
@@ -25,7 +25,7 @@ const SHRUNK = Number(process.env.ORRERY_SHRINK ?? 1);
 /** The default number of schedules of `orrery search`. */
 const MOST_SCHEDULES = 1_000;
 
-const naive = scenarios.flatMap((scenario) => {
+const naive = bundledScenarios.flatMap((scenario) => {
   const expected = scenario.expect(readParams(scenario.params));
   return expected.kind === 'violates' ? [{ name: scenario.name, scenario, properties: expected.checks }] : [];
 });

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { scenarios } from '../../scenarios/index.ts';
+import { bundledScenarios } from '../../scenarios/index.ts';
 import {
   always,
   defineActor,
@@ -88,12 +88,12 @@ describe('the result of a pilot run equals that of its rerun', () => {
 
   test.each([
     ['stale-shard-map-fenced', 'eventually'],
-    ['wrong-total', 'eventually'],
+    ['read-skew', 'eventually'],
     ['retry-storm-budgeted', 'slo'],
     ['stale-read-write-back', 'slo'],
   ])('for %s, with a check of the kind %s @slow', (name, kind) => {
     const results = pilotResults(
-      scenarios.find((one) => one.name === name),
+      bundledScenarios.find((one) => one.name === name),
       4,
     );
     expect(results.flatMap(({ verdicts }) => verdicts.map((verdict) => verdict.kind))).toContain(kind);
@@ -157,7 +157,7 @@ describe('a reactive search', () => {
 });
 
 test('a search without digests still tells that a system has not recovered @slow', () => {
-  const space = spaceOf(scenarios.find(({ name }) => name === 'retry-storm'));
+  const space = spaceOf(bundledScenarios.find(({ name }) => name === 'retry-storm'));
   const index = [1, 2, 3, 4, 5, 6, 7, 8].find((i) => space.outcome(i).ways.includes('not recovered'));
   expect(index).toBeDefined();
   expect(space.evaluate(index, { needsDigest: false }).ways).toContain('not recovered');

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { scenarios } from '../../scenarios/index.ts';
+import { bundledScenarios } from '../../scenarios/index.ts';
 import {
   defineActor,
   defineScenario,
@@ -17,7 +17,7 @@ import { resolveLimits } from '../../sim/faults/nemesis/limits.ts';
 import { Reactor } from '../../sim/faults/nemesis/reactor.ts';
 import { pilotRun } from '../../sim/run/pilot.ts';
 
-const named = (name) => scenarios.find((one) => one.name === name);
+const named = (name) => bundledScenarios.find((one) => one.name === name);
 
 /** Returns the digests of the events of a pilot run, and of the plain run with its schedule. */
 function digestsOf(scenario, profile, seed) {

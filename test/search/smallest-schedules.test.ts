@@ -1,11 +1,11 @@
 import { expect, test } from '@jest/globals';
-import { scenarios } from '../../scenarios/index.ts';
+import { bundledScenarios } from '../../scenarios/index.ts';
 import { readParams } from '../../sim/index.ts';
 import { checkTitle } from './named-check.ts';
 import { SMALLEST } from './smallest-schedules.ts';
 
 test('every expected violation of a bundled design has a smallest known schedule', () => {
-  const missing = scenarios.flatMap((scenario) => {
+  const missing = bundledScenarios.flatMap((scenario) => {
     const expected = scenario.expect(readParams(scenario.params));
     const titles = expected.kind === 'violates' ? expected.checks.map((name) => checkTitle(scenario, name)) : [];
     return titles

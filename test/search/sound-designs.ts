@@ -4,7 +4,7 @@
  */
 import { afterAll, describe, expect, test } from '@jest/globals';
 import { nemesisOf, readParams, searchSchedules } from '../../sim/index.ts';
-import { scenarios } from '../../scenarios/index.ts';
+import { bundledScenarios } from '../../scenarios/index.ts';
 import { SEED } from '../../bench/survival/ledger.ts';
 import { inShard } from '../support/shard.ts';
 
@@ -12,7 +12,7 @@ const SCHEDULES = Number(process.env.ORRERY_SCHEDULES ?? 4);
 if (!Number.isSafeInteger(SCHEDULES) || SCHEDULES < 1)
   throw new Error('ORRERY_SCHEDULES: expected an integer of at least 1');
 
-const sound = scenarios.filter((scenario) => scenario.expect(readParams(scenario.params)).kind === 'holds');
+const sound = bundledScenarios.filter((scenario) => scenario.expect(readParams(scenario.params)).kind === 'holds');
 
 /** Declares the tests for every second design. The suite is slow, so it is split into two files for two cores. */
 export function describeSoundDesigns(half: 0 | 1): void {

@@ -7,7 +7,7 @@ import { regressionOf, regressionText } from '../../reports/search/regression-te
 import { markdownReport } from '../../reports/index.ts';
 import { rowText } from '../../reports/analysis/row-text.ts';
 import { readerOf } from '../../reports/analysis/trace-reader.ts';
-import earlyAnswer from '../../scenarios/early-answer.ts';
+import walAckBeforeFsync from '../../scenarios/wal.ts';
 import * as orrery from '../../sim/index.ts';
 import { FaultBounds } from '../../sim/search/fault-bounds.ts';
 
@@ -27,9 +27,13 @@ function findingOf(scenario, faults, options) {
 }
 
 test('a finding is dated at its loss, not at the write', () => {
-  const { at, schedule: faults } = findingOf(earlyAnswer[0], [crash({ node: 'store', at: '2.1s', for: '100ms' })], {
-    minimiseRuns: 1,
-  });
+  const { at, schedule: faults } = findingOf(
+    walAckBeforeFsync[0],
+    [crash({ node: 'store', at: '2.1s', for: '100ms' })],
+    {
+      minimiseRuns: 1,
+    },
+  );
   expect(at).toBeGreaterThanOrEqual(parseSchedule(faults)[0].at);
 });
 

@@ -308,8 +308,8 @@ describe('matchers for runs', () => {
 
   test('the message has the violation, the faults, the seed and a command that reproduces the run @slow', async () => {
     const faults = parseSchedule([{ id: 'cut', kind: 'isolate', node: 'n1', at: '3s', for: '4s' }]);
-    const { scenarios } = await import('../../scenarios/index.ts');
-    const scenario = scenarios.find(({ name }) => name === 'stale-read') as Scenario;
+    const { bundledScenarios } = await import('../../scenarios/index.ts');
+    const scenario = bundledScenarios.find(({ name }) => name === 'stale-read') as Scenario;
     const result = run(scenario, { seed: "it's", faults });
     const text = messageOf(() => expect(result).toHold());
     expect(text).toContain('stale-read does not hold: ');

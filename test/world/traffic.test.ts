@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { scenarios } from '../../scenarios/index.ts';
+import { bundledScenarios } from '../../scenarios/index.ts';
 import {
   crash,
   defineActor,
@@ -17,7 +17,7 @@ import type { TrafficCounts } from '../../sim/world/traffic.ts';
 import { drive, runner } from '../support/bare-world.ts';
 import { World } from '../../sim/world/world.ts';
 
-const named = (name: string): Scenario => scenarios.find((one) => one.name === name) as Scenario;
+const named = (name: string): Scenario => bundledScenarios.find((one) => one.name === name) as Scenario;
 const trafficOf = (scenario: Scenario, options: object = {}): Traffic =>
   run(scenario, { seed: 'traffic', traffic: true, ...options }).traffic as Traffic;
 

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { scenarios } from '../../scenarios/index.ts';
+import { bundledScenarios } from '../../scenarios/index.ts';
 import splitBrainDesigns from '../../scenarios/split-brain.ts';
 import * as own from '../../sim/index.ts';
 import { designOf } from '../support/design.ts';
@@ -20,7 +20,7 @@ const golden = JSON.parse(readFileSync(new URL('../scenarios/golden-digests.json
 test('a scenario runs identically in another copy of the engine @slow', () => {
   expect(other.run).not.toBe(own.run);
   fc.assert(
-    fc.property(fc.constantFrom(...scenarios), fc.boolean(), (scenario, record) => {
+    fc.property(fc.constantFrom(...bundledScenarios), fc.boolean(), (scenario, record) => {
       const { digest, expectation } = other.run(scenario, { seed: scenario.seed, record });
       expect({ digest, met: expectation.met }).toEqual({ digest: golden[scenario.name], met: true });
     }),

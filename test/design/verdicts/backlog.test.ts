@@ -1,6 +1,6 @@
 /** A check never holds without evidence, and pending work does not count as lost. */
 import { describe, expect, test } from '@jest/globals';
-import { scenarios } from '../../../scenarios/index.ts';
+import { bundledScenarios } from '../../../scenarios/index.ts';
 import { isolate, partitionOneWay, run } from '../../../sim/index.ts';
 import { runDesign, statuses, verdictOf } from './run-design.ts';
 
@@ -132,7 +132,7 @@ describe('a check is undecided', () => {
     ['requests', isolate({ node: 'payments', at: 0 })],
     ['responses', partitionOneWay({ from: 'payments', to: '*', at: 0 })],
   ])('if a payment service loses all %s', (_what, fault) => {
-    const scenario = scenarios.find(({ name }) => name === 'double-charge-keys');
+    const scenario = bundledScenarios.find(({ name }) => name === 'double-charge-idempotency-keys');
     const { verdicts } = run(scenario, { seed: scenario.seed, faults: [fault] });
     expect(verdicts.filter(({ status }) => status === 'held')).toEqual([]);
   });

@@ -1,6 +1,6 @@
 /** Recovery time: from the end of the last fault until goodput is back and stays back. */
 import { describe, expect, test } from '@jest/globals';
-import { scenarios } from '../../../scenarios/index.ts';
+import { bundledScenarios } from '../../../scenarios/index.ts';
 import { measureRecovery } from '../../../sim/check/recovery-time.ts';
 import { ms, replay, reproOf, run, s } from '../../../sim/index.ts';
 import { runDesign, scenarioFrom, statuses, verdictOf } from './run-design.ts';
@@ -132,7 +132,7 @@ describe('a baseline run', () => {
   });
 
   test.each(['retry-storm', 'split-brain'])('of %s passes', (name) => {
-    const scenario = scenarios.find((one) => one.name === name);
+    const scenario = bundledScenarios.find((one) => one.name === name);
     expect(run(scenario, { seed: '1', faults: [] })).toMatchObject({ status: 'held', expectation: { met: true } });
   });
 

@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { crash, linearizable, ms, register, run, s, type Check, type RunResult } from '../../../sim/index.ts';
 import { backupsRestorable, drillsPass, meetsRpo, meetsRto, type BackupServerOptions } from '../../../models/index.ts';
-import unreadBackup from '../../../scenarios/unread-backup.ts';
+import untestedBackup from '../../../scenarios/untested-backup.ts';
 import { designOf } from '../../support/design.ts';
 import { service, type Service, type ServiceOptions } from './service.ts';
 
@@ -60,7 +60,7 @@ test('a drill finds backups damaged by a power failure and replaces them with a 
 });
 
 test('a run that loses a store reports the data loss and the downtime', () => {
-  const scenario = designOf(unreadBackup, 'unread-backup-drilled');
+  const scenario = designOf(untestedBackup, 'untested-backup-restore-drills');
   const { figures = [] } = run(scenario, { seed: scenario.seed }).metrics;
   const told = figures.filter(({ value }) => Number(value) > 0).map(({ name }) => name);
   expect(told).toEqual(['acknowledged writes lost', 'seconds of loss', 'seconds to return']);

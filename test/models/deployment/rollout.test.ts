@@ -9,7 +9,7 @@ import {
   versionedServer,
   type RolloutState,
 } from '../../../models/index.ts';
-import { scenarios } from '../../../scenarios/index.ts';
+import { bundledScenarios } from '../../../scenarios/index.ts';
 import { newWorld, drive } from '../../support/bare-world.ts';
 
 /** Builds an instance count. All instances are ready by default. */
@@ -126,7 +126,7 @@ test('a version that fails 2% of its requests is stopped with the binomial proba
   // The canary is evaluated after 100 requests, of which at most 1 may fail: 1 − 0.98^100 − 100 · 0.02 · 0.98^99.
   const expected = 1 - 0.98 ** 100 - 100 * 0.02 * 0.98 ** 99;
   const runs = 200;
-  const design = scenarios.find(({ name }) => name === 'bad-release-canary');
+  const design = bundledScenarios.find(({ name }) => name === 'bad-release-canary');
   expect(run(design, { seed: '1' }).status).toBe('held');
   let stopped = 0;
   for (let seed = 0; seed < runs; seed++) {

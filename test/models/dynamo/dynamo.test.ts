@@ -31,13 +31,13 @@ import {
 } from '../../../models/dynamo/membership.ts';
 import { leafOf } from '../../../models/dynamo/merkle-tree.ts';
 import lostCartItemDesigns from '../../../scenarios/lost-cart-item.ts';
-import lostNodeDesigns from '../../../scenarios/lost-node.ts';
+import nodeLossDesigns from '../../../scenarios/node-loss.ts';
 import { statesAfter } from './states-after.ts';
 import { designOf } from '../../support/design.ts';
 
 const lostCartItem = designOf(lostCartItemDesigns, 'lost-cart-item');
-const lostNodeReplaced = designOf(lostNodeDesigns, 'lost-node-replaced');
-const lostNode = designOf(lostNodeDesigns, 'lost-node');
+const nodeLossWriteQuorum2 = designOf(nodeLossDesigns, 'node-loss-write-quorum-2');
+const nodeLossWriteQuorum1 = designOf(nodeLossDesigns, 'node-loss-write-quorum-1');
 
 describe('preference lists', () => {
   const names = fc.uniqueArray(fc.stringMatching(/^[a-z]{1,6}$/), { minLength: 1, maxLength: 12 });
@@ -277,12 +277,12 @@ describe('the store', () => {
 });
 
 describe('the scenarios', () => {
-  const verdict = (scenario: typeof lostNode, check: string, params = {}) =>
+  const verdict = (scenario: typeof nodeLossWriteQuorum1, check: string, params = {}) =>
     run(scenario, { seed: scenario.seed, params }).verdicts.find((one) => one.check === check);
 
   test('losing a node loses acknowledged adds when W = 1, but not when W = 2 @slow', () => {
-    expect(verdict(lostNode, 'no acknowledged add is lost')?.status).toBe('violated');
-    expect(verdict(lostNodeReplaced, 'no acknowledged add is lost')?.status).toBe('held');
+    expect(verdict(nodeLossWriteQuorum1, 'no acknowledged add is lost')?.status).toBe('violated');
+    expect(verdict(nodeLossWriteQuorum2, 'no acknowledged add is lost')?.status).toBe('held');
   });
 
   test('plain vector clocks also lose an item, because two shoppers with one coordinator look sequential @slow', () => {

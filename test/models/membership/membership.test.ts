@@ -40,14 +40,14 @@ import { suspects } from '../../../models/membership/failure-detector.ts';
 import { lnNormalTail } from '../../../models/membership/normal-tail.ts';
 import { overrides } from '../../../models/membership/opinion.ts';
 import { insertProbed, nextProbed, removeProbed, type ProbeOrder } from '../../../models/membership/probe-order.ts';
-import falseAlarmDesigns from '../../../scenarios/false-alarm.ts';
-import falseWitnessDesigns from '../../../scenarios/false-witness.ts';
+import failureDetectorDesigns from '../../../scenarios/failure-detector.ts';
+import gossipDesigns from '../../../scenarios/gossip.ts';
 import { drive } from '../../support/bare-world.ts';
 import { swimWorld } from './epidemics.ts';
 import { designOf } from '../../support/design.ts';
 
-const falseAlarmSwim = designOf(falseAlarmDesigns, 'false-alarm-swim');
-const falseWitnessSecond = designOf(falseWitnessDesigns, 'false-witness-second');
+const failureDetectorSwim = designOf(failureDetectorDesigns, 'failure-detector-swim');
+const gossipConfirmation = designOf(gossipDesigns, 'gossip-confirmation');
 
 /** Returns the length of silence at which φ reaches a level, to the microsecond. */
 function silenceFor<S>(detector: FailureDetector<S>, state: S, last: number, level: number): number {
@@ -309,12 +309,12 @@ describe('SWIM', () => {
         ],
       }),
     ];
-    const result = run(agreeing(falseAlarmSwim), { seed: 'split', faults });
+    const result = run(agreeing(failureDetectorSwim), { seed: 'split', faults });
     expect(result.verdicts.filter(({ status }) => status !== 'held')).toEqual([]);
   });
 
   test('after random fault schedules that fully heal, all members eventually consider each other alive', () => {
-    const scenario = agreeing(falseAlarmSwim);
+    const scenario = agreeing(failureDetectorSwim);
     for (const profile of nemesisOf(scenario).profiles.filter(({ name }) => name === 'mixed' || name === 'partitions'))
       for (const { violated } of searchSchedules(scenario, {
         seed: 'agree',
@@ -412,7 +412,7 @@ describe('gossip membership', () => {
         ],
       }),
     ];
-    const { verdicts } = run(falseWitnessSecond, { seed: 'review/13', params: { detector: 'phi' }, faults });
+    const { verdicts } = run(gossipConfirmation, { seed: 'review/13', params: { detector: 'phi' }, faults });
     expect(verdicts.filter(({ status }) => status !== 'held')).toEqual([]);
     const accuracy = verdicts.find(({ check }) => check.startsWith('no live node is declared dead'));
     expect(accuracy?.message).toMatch(/^0 false positives, and [1-9]/);
@@ -425,7 +425,7 @@ describe('gossip membership', () => {
       { ...crashFault({ at: ms(7143), node: 'n5' }), stays: true },
     ];
     const params = { detector: 'phi', direction: 'pull' };
-    const { verdicts } = run(falseWitnessSecond, { seed: 'review/199', params, faults });
+    const { verdicts } = run(gossipConfirmation, { seed: 'review/199', params, faults });
     expect(verdicts.filter(({ status }) => status !== 'held')).toEqual([]);
   });
 

@@ -34,7 +34,7 @@ const lastWrites = lastWritesKept({
   },
 });
 
-const behind = designOf(failover, 'failover-behind');
+const behind = designOf(failover, 'failover-lagging-replica');
 const watched = {
   ...behind,
   checks: (built: Parameters<typeof behind.checks>[0]) => [...behind.checks(built), lastWrites],

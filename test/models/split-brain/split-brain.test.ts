@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import twoSidesDesigns from '../../../scenarios/two-sides.ts';
+import clusterSplitDesigns from '../../../scenarios/cluster-split.ts';
 import {
   autoDown,
   clusterMember,
@@ -31,8 +31,8 @@ import {
 } from '../../../sim/index.ts';
 import { designOf } from '../../support/design.ts';
 
-const twoSidesGoOn = designOf(twoSidesDesigns, 'two-sides-go-on');
-const twoSidesMajority = designOf(twoSidesDesigns, 'two-sides-majority');
+const clusterSplitAutoDowning = designOf(clusterSplitDesigns, 'cluster-split-auto-downing');
+const clusterSplitResolver = designOf(clusterSplitDesigns, 'cluster-split-resolver');
 
 const names = (n: number): string[] => Array.from({ length: n }, (_, i) => `n${i + 1}`);
 
@@ -217,7 +217,7 @@ describe('a partitioned group', () => {
   test.each(cells)(
     '%s, %s: at most one side survives, and no acknowledged write is lost @slow',
     (_shape, rule, nodes, faults) => {
-      const result = run(twoSidesMajority, { seed: 'shapes', params: { rule, nodes }, faults });
+      const result = run(clusterSplitResolver, { seed: 'shapes', params: { rule, nodes }, faults });
       const judged = result.verdicts.filter(({ kind }) => kind === 'always' || kind === 'history');
       expect(judged.map(({ check, status }) => [check, status])).toEqual([
         ['at most one side is active', 'held'],
@@ -242,14 +242,14 @@ describe('a partitioned group', () => {
     ['the oldest crashes', 'keep-oldest', ['n2', 'n3', 'n4', 'n5']],
   ])('%s, %s: only %j keep serving', (shape, rule, served) => {
     const [, nodes, faults] = SHAPES.find(([name]) => name === shape) as (typeof SHAPES)[number];
-    const by = servedBy(run(twoSidesMajority, { seed: 'shapes', params: { rule, nodes }, faults }));
+    const by = servedBy(run(clusterSplitResolver, { seed: 'shapes', params: { rule, nodes }, faults }));
     expect(by.filter((name) => !served.includes(name))).toEqual([]);
     expect(by.length > 0).toBe(served.length > 0);
   });
 
   test('auto-down: both sides serve, and after healing discard loses the smaller side’s elements while merge loses none', () => {
     const reconciled = ['discard', 'merge'].map((reconcile) =>
-      run(twoSidesGoOn, { seed: 'both', params: { reconcile } }),
+      run(clusterSplitAutoDowning, { seed: 'both', params: { reconcile } }),
     );
     for (const side of [names(2), ['n3', 'n4', 'n5']])
       for (const result of reconciled) expect(servedBy(result).some((name) => side.includes(name))).toBe(true);
@@ -279,7 +279,7 @@ describe('partitions that change during a view change @slow', () => {
             ],
           }),
         ];
-        return unsafe(run(twoSidesMajority, { seed: 'x', params: { rule }, faults }));
+        return unsafe(run(clusterSplitResolver, { seed: 'x', params: { rule }, faults }));
       });
       expect(both.flat()).toEqual([]);
     },
@@ -316,7 +316,7 @@ describe('partitions that change during a view change @slow', () => {
   test.each(rules)('%s: at most one side is active and nothing is lost under any sequence of partitions', (rule) => {
     fc.assert(
       fc.property(cuts, fc.string({ minLength: 1, maxLength: 6 }), (faults, seed) => {
-        expect(unsafe(run(twoSidesMajority, { seed, params: { rule }, faults }))).toEqual([]);
+        expect(unsafe(run(clusterSplitResolver, { seed, params: { rule }, faults }))).toEqual([]);
       }),
       { numRuns: 6 },
     );

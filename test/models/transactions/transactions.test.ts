@@ -41,14 +41,14 @@ import {
   type TransactionProtocol,
 } from '../../../models/index.ts';
 import blockedCommitDesigns from '../../../scenarios/blocked-commit.ts';
-import halfDoneSagaDesigns from '../../../scenarios/half-done-saga.ts';
-import lostDecisionDesigns from '../../../scenarios/lost-decision.ts';
+import sagaOrchestrationDesigns from '../../../scenarios/saga-orchestration.ts';
+import twoPhaseCommitDesigns from '../../../scenarios/two-phase-commit.ts';
 import { runner } from '../../support/bare-world.ts';
 import { designOf } from '../../support/design.ts';
 
 const blockedCommitThreePhase = designOf(blockedCommitDesigns, 'blocked-commit-three-phase');
-const halfDoneSagaLogged = designOf(halfDoneSagaDesigns, 'half-done-saga-logged');
-const lostDecisionForced = designOf(lostDecisionDesigns, 'lost-decision-forced');
+const sagaOrchestrationDurableLog = designOf(sagaOrchestrationDesigns, 'saga-orchestration-durable-log');
+const twoPhaseCommitForcedLog = designOf(twoPhaseCommitDesigns, 'two-phase-commit-forced-log');
 
 const PROTOCOLS = ['two-phase', 'three-phase'] as const;
 type Protocol = (typeof PROTOCOLS)[number];
@@ -331,9 +331,9 @@ const failuresOf = ({ verdicts }: RunResult): string[] =>
 describe('under any crashes', () => {
   const nodes = ['tm', 'p1', 'p2', 'p3'];
   test.each([
-    ['two-phase commit', lostDecisionForced, nodes],
+    ['two-phase commit', twoPhaseCommitForcedLog, nodes],
     ['three-phase commit', blockedCommitThreePhase, nodes],
-    ['sagas', halfDoneSagaLogged, ['orders', 'payments', 'vouchers', 'stock', 'shipping']],
+    ['sagas', sagaOrchestrationDurableLog, ['orders', 'payments', 'vouchers', 'stock', 'shipping']],
   ] as const)('%s keeps its guarantee @slow', (_name, scenario, names) => {
     fc.assert(
       fc.property(crashesOf(names), fc.nat(), (plans, seed) => {

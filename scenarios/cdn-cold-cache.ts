@@ -1,0 +1,56 @@
+/** The edge caches of a CDN restart empty under full load. */
+import { correlated, count, goodputRecovers, holds, ms, s, violates } from '../sim/index.ts';
+import { RECOVERABLE_FAULTS } from './worlds/tolerated-faults.ts';
+import { cdnSite, servesFromCache, SLOW_PAGE, type CdnSiteOptions } from './worlds/cdn-site.ts';
+import { defineVariants } from './worlds/variants.ts';
+
+const design = defineVariants({
+  tags: ['CDN', 'cold cache', 'thundering herd', 'request collapsing', 'origin shield'],
+  seed: 'cold-edge',
+  params: { rate: count(300, { min: 1, max: 2_000, doc: 'reads per second; the origin can serve 100' }) },
+  duration: s(14),
+  build: ({ world, params, duration }, own: Pick<CdnSiteOptions, 'edge' | 'shield'>) =>
+    cdnSite({
+      world,
+      duration,
+      rate: params.rate,
+      control: 'max-age=4',
+      pages: 60,
+      editedFor: s(1),
+      grownBy: s(5),
+      service: SLOW_PAGE,
+      ...own,
+    }),
+  faults: ({ edges }) => [correlated({ nodes: [...edges], at: s(6), for: ms(300), mode: 'crash' })],
+  checks: ({ edges }) => [goodputRecovers({ within: s(3) }), servesFromCache(edges)],
+  nemesis: {
+    profiles: ['crashes', 'mixed'],
+    limits: {
+      roles: { edge: RECOVERABLE_FAULTS, origin: RECOVERABLE_FAULTS, database: [], editor: [], client: [] },
+      families: ['crash', 'slow', 'zone'],
+      quietBefore: s(6),
+      quietAfter: s(5),
+    },
+  },
+});
+
+export default [
+  // Every read of an uncached page goes to the origin. The overloaded origin responds too late for the edges to cache
+  // the response, so they request the page again.
+  design({
+    name: 'cdn-cold-cache',
+    title: 'Cold CDN caches overload the origin',
+    question:
+      'Does the site recover when three edge caches restart empty under load and forward every miss to the origin?',
+    with: { edge: { collapses: false } },
+    expect: violates('goodput recovers'),
+  }),
+  // The whole CDN sends one request per page, and that request continues even after the waiting readers have timed out.
+  design({
+    name: 'cdn-cold-cache-origin-shield',
+    title: 'Origin shield with request collapsing',
+    question: 'Do three empty edge caches warm up under load when the origin receives only one request per page?',
+    with: { shield: true, edge: { timeout: s(5) } },
+    expect: holds(),
+  }),
+];

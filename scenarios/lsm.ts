@@ -1,0 +1,74 @@
+/** An LSM tree compacts its tables while power fails, rows are deleted and the disk is slow. */
+import { always, diskSlow, goodputRecovers, holds, ms, s, violates, type Check } from '../sim/index.ts';
+import { lsm, type EngineStoreState, type LsmOptions, type LsmState } from '../models/index.ts';
+import { singleNodeStoreNemesis } from './worlds/single-node-store.ts';
+import { defineVariants } from './worlds/variants.ts';
+import { STORE_RESTARTS, powerFlickers, slowDisks, slowDisksChecks, type SlowDisks } from './worlds/slow-disks.ts';
+
+const SMALL: LsmOptions = { memoryRows: 4, compactionTrigger: 2, ratio: 2, stopFrom: 3 };
+/** When writes stall, one more memtable may already be full. */
+const MOST_TABLES = 4;
+const FEW_TABLES = `a read has at most ${MOST_TABLES} unmerged tables to look into`;
+
+const checks = (built: SlowDisks): readonly Check[] => [
+  always(
+    FEW_TABLES,
+    (view) => (view.state<EngineStoreState<LsmState>>(built.store)?.engine.levels[0]?.length ?? 0) <= MOST_TABLES,
+    { roles: ['store'] },
+  ),
+  ...slowDisksChecks(built),
+];
+
+const design = defineVariants({
+  tags: ['storage engines', 'LSM tree', 'compaction', 'tombstone', 'write stall', 'backpressure', 'manifest'],
+  seed: 'hasty-merge',
+  duration: s(18),
+  recovery: s(2),
+  build: ({ world, duration }, own: LsmOptions) =>
+    slowDisks({ world, duration, keys: 40, rate: 36, removals: 0.3, store: { engine: lsm({ ...SMALL, ...own }) } }),
+  faults: ({ store }) => [
+    diskSlow({ node: store, at: s(1), for: s(7), factor: 6 }),
+    powerFlickers(store, s(8), s(6.5)),
+  ],
+  checks,
+  nemesis: singleNodeStoreNemesis,
+});
+
+export default [
+  // Power fails after the new table is written but before the manifest is updated, so the manifest lists deleted
+  // tables.
+  design({
+    name: 'lsm-early-table-deletion',
+    title: 'LSM compaction deletes tables too early',
+    question:
+      'Does an LSM tree survive a crash when compaction deletes its input tables before it updates the manifest?',
+    with: { dropsTables: 'before-manifest' },
+    expect: violates(STORE_RESTARTS, { also: ['goodput recovers'] }),
+  }),
+  // A deeper level still holds the row that the tombstone was hiding.
+  design({
+    name: 'lsm-early-tombstone-drop',
+    title: 'LSM compaction drops tombstones too early',
+    question: 'Does a deleted row stay deleted when every compaction drops tombstones?',
+    with: { dropsTombstones: 'any-merge' },
+    expect: violates('linearizable register'),
+  }),
+  // Flushes use all the disk's time, so compaction never runs.
+  design({
+    name: 'lsm-no-write-stalls',
+    title: 'LSM tree without write stalls',
+    question: 'Does read amplification stay bounded when writes never wait for compaction to catch up?',
+    with: { slowFrom: Infinity, stopFrom: Infinity },
+    expect: violates(FEW_TABLES),
+  }),
+  design({
+    name: 'lsm-safe-compaction',
+    title: 'Safe LSM compaction with write stalls',
+    question:
+      'Is an LSM tree correct and fast to read when it keeps tables and tombstones as long as needed and stalls writes?',
+    recovery: false,
+    // After a long partition, a connection retransmits up to 3 s later.
+    checks: (built) => [...checks(built), goodputRecovers({ within: ms(3250) })],
+    expect: holds(),
+  }),
+];

@@ -1,0 +1,61 @@
+/** A payment provider charges a customer, but its response is lost. */
+import { count, holds, s, violates } from '../sim/index.ts';
+import {
+  lostResponses,
+  cardShop,
+  cardShopChecks,
+  cardShopNemesis,
+  ONE_SALE,
+  SETTLED,
+  type CardShopOptions,
+} from './worlds/card-shop.ts';
+import { defineVariants } from './worlds/variants.ts';
+
+const design = defineVariants({
+  tags: ['APIs and payments', 'payment provider', 'timeout', 'idempotency key', 'reconciliation', 'settlement'],
+  seed: 'silent-provider',
+  params: { rate: count(40, { min: 1, max: 500, doc: 'orders per second' }) },
+  duration: s(14),
+  recovery: s(2),
+  build: ({ world, params, duration }, own: Pick<CardShopOptions, 'onTimeout' | 'files'>) =>
+    cardShop({ world, duration, ...params, ...own }),
+  faults: lostResponses,
+  checks: cardShopChecks,
+  // The last payments need two rounds of settlement after the last fault.
+  nemesis: { ...cardShopNemesis, limits: { ...cardShopNemesis.limits, quietAfter: s(5) } },
+});
+
+export default [
+  // The shop rejects an order that the customer has paid for.
+  design({
+    name: 'payment-timeout-as-decline',
+    title: 'Payment timeout treated as a decline',
+    question: 'Are customers charged for rejected orders when the shop treats a payment timeout as a decline?',
+    with: { onTimeout: 'no' },
+    expect: violates(ONE_SALE, { also: [SETTLED] }),
+  }),
+  // The shop starts a second payment for the order, although the first may have succeeded.
+  design({
+    name: 'payment-timeout-new-key',
+    title: 'Payment timeout retried with a new key',
+    question: 'Do customers pay twice when the shop starts a new payment after a timeout?',
+    with: { onTimeout: 'new-payment' },
+    expect: violates(ONE_SALE, { also: [SETTLED] }),
+  }),
+  // The payments are correct, but a settlement file is resent when its confirmation is lost.
+  design({
+    name: 'payment-timeout-duplicate-settlement',
+    title: 'Settlement file posted twice',
+    question: 'Does the ledger stay correct when settlement files are posted without deduplication?',
+    with: { files: 'as-they-come' },
+    expect: violates(SETTLED),
+  }),
+  // The shop records each payment before it starts, retries with the same idempotency key until the provider responds,
+  // and deduplicates settlement files by number.
+  design({
+    name: 'payment-timeout-same-key',
+    title: 'Payment retried with the same idempotency key',
+    question: 'Do charges, sales and settlement agree when payments are retried with the same idempotency key?',
+    expect: holds(),
+  }),
+];

@@ -1,0 +1,38 @@
+/**
+ * A poison message always fails and is redelivered forever, in a queue that preserves order within each message group.
+ */
+import { holds, s, violates } from '../sim/index.ts';
+import { defineVariants } from './worlds/variants.ts';
+import { GROUPED, orderedGroupChecks, workGroup, workGroupFaults, workGroupNemesis } from './worlds/work-group.ts';
+
+const design = defineVariants({
+  tags: ['queues and logs', 'poison message', 'dead-letter queue', 'DLQ', 'head-of-line blocking', 'FIFO'],
+  seed: 'poison-blocks',
+  duration: s(16),
+  build: ({ world, duration }, own: { maxAttempts: number }) =>
+    workGroup({ world, duration, ...GROUPED, queue: { ...GROUPED.queue, ...own } }),
+  faults: workGroupFaults,
+  checks: orderedGroupChecks,
+  nemesis: workGroupNemesis,
+});
+
+export default [
+  // Every later message of the same group is blocked.
+  design({
+    name: 'poison-message',
+    title: 'Poison message blocks a queue',
+    question: 'Does a message that always fails block the messages behind it in a FIFO queue?',
+    with: { maxAttempts: Infinity },
+    recovery: false,
+    expect: violates('the queue empties'),
+  }),
+  // After three deliveries the message moves to the dead-letter queue, and its group continues.
+  design({
+    name: 'poison-message-dead-letter-queue',
+    title: 'Dead-letter queue',
+    question: 'Does a dead-letter queue keep a message group moving when one of its messages always fails?',
+    with: { maxAttempts: 3 },
+    recovery: s(2),
+    expect: holds(),
+  }),
+];

@@ -1,0 +1,36 @@
+/** The only server that issues IDs crashes. */
+import { LATENCY_SLO, latencySlo, holds, number, s, violates } from '../sim/index.ts';
+import { ticketChecks, ticketFaults, ticketIds, ticketNemesis } from './worlds/id-group.ts';
+import { defineVariants } from './worlds/variants.ts';
+
+const design = defineVariants({
+  tags: ['sharding and unique IDs', 'ticket server', 'ID generation', 'single point of failure'],
+  seed: 'lone-ticket-server',
+  params: { rate: number(200, { min: 30, max: 3_000, doc: 'IDs per second' }) },
+  duration: s(7),
+  recovery: s(1),
+  build: ({ world, params, duration }, own: { servers: 1 | 2 }) =>
+    ticketIds({ world, duration, rate: params.rate, ...own }),
+  faults: ticketFaults,
+  checks: () => [...ticketChecks(), latencySlo({ within: '150ms', share: 0.95 })],
+  nemesis: ticketNemesis,
+});
+
+export default [
+  // The server never issues an ID twice, but issues none while it is down.
+  design({
+    name: 'ticket-server-spof',
+    title: 'Single ticket server',
+    question: 'Can clients get IDs while the only ticket server is down?',
+    with: { servers: 1 },
+    expect: violates(LATENCY_SLO),
+  }),
+  // The first server issues odd numbers and the second even numbers.
+  design({
+    name: 'ticket-server-redundant',
+    title: 'Two ticket servers',
+    question: 'Are IDs available and unique while one of two ticket servers is down?',
+    with: { servers: 2 },
+    expect: holds(),
+  }),
+];

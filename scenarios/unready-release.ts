@@ -1,0 +1,53 @@
+/** A new version starts but never becomes ready, after the old version has been stopped to make room for it. */
+import { LATENCY_SLO, latencySlo, count, holds, ms, s, violates } from '../sim/index.ts';
+import { recreate, rolling, rollout, type RolloutStrategy } from '../models/index.ts';
+import { isReleased, rolloutService, RELEASE_LIMITS, type Server } from './worlds/rollout-service.ts';
+import { defineVariants } from './worlds/variants.ts';
+
+interface Released {
+  readonly servers: readonly Server[];
+}
+
+interface Own {
+  readonly strategy: RolloutStrategy;
+}
+
+const PACE = { progressDeadline: s(3), takesBack: true } as const;
+
+const design = defineVariants({
+  tags: ['deployment', 'rolling update', 'recreate', 'readiness check', 'Kubernetes'],
+  seed: 'stalled-release',
+  params: { rate: count(200, { min: 10, max: 2_000, doc: 'requests per second' }) },
+  duration: s(16),
+  recovery: false,
+  build({ world, duration, params: { rate } }, { strategy }: Own): Released {
+    const versions = { old: {}, new: { getsReady: false } };
+    const server = { versions, startUp: ms(500) };
+    // Admission is limited because the servers' queues are unbounded: a traffic spike would keep them busy long after
+    // it ended.
+    const servers = rolloutService({ world, duration, servers: 8, spare: 2, server, rate, admits: 3_000 });
+    world.node('release', { actor: rollout({ servers, replicas: 6, from: 'old', to: 'new', at: s(3), strategy }) });
+    return { servers };
+  },
+  faults: () => [],
+  checks: ({ servers }) => [latencySlo({ within: ms(500), share: 0.95, excuse: 'faults' }), isReleased(servers)],
+  nemesis: { profiles: ['crashes', 'clocks', 'load'], limits: { ...RELEASE_LIMITS, spare: ['gate'] } },
+});
+
+export default [
+  design({
+    name: 'unready-release-recreate',
+    title: 'Recreate deployment that never becomes ready',
+    question: 'Are requests served when all old servers are stopped first and the new version never becomes ready?',
+    with: { strategy: recreate(PACE) },
+    expect: violates(LATENCY_SLO),
+  }),
+  // Old servers stop only when new ones are ready, which never happens.
+  design({
+    name: 'unready-release-rolling',
+    title: 'Rolling update that never becomes ready',
+    question: 'Does a rolling update keep enough old servers when the new version never becomes ready?',
+    with: { strategy: rolling(PACE) },
+    expect: holds(),
+  }),
+];
