@@ -2,7 +2,7 @@
 import { constant, count, crash, holds, ms, s, violates, type NodeRef } from '../sim/index.ts';
 import { requestMix, client, openLoop, scrapingMonitor, serverNode } from '../models/index.ts';
 import { ALERT_FIRES, alertsOnOutage, CUSTOMER_TIMEOUT } from './worlds/outage-alert.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 import { someOperation } from './worlds/stateful-checks.ts';
 
 interface Watched {
@@ -51,12 +51,14 @@ const design = defineVariants({
   nemesis: { profiles: ['crashes'], limits: { families: ['crash'], spare: ['customers', 'watch'] } },
 });
 
-export default [
-  // Without samples the error ratio has no value, so it never exceeds the threshold.
+export default linkFixes([
   design({
     name: 'absent-metrics',
     title: 'Error-rate alert on a dead service',
     question: 'Does an error-rate alert fire when the service that counts the errors has crashed?',
+    explanation:
+      'The alert is based on the error ratio that the service itself reports. A crashed service reports nothing, so the ratio has no value and never exceeds the threshold.',
+    fixedBy: ['absent-metrics-alert'],
     with: { rules: ERRORS },
     expect: violates(ALERT_FIRES),
   }),
@@ -64,7 +66,9 @@ export default [
     name: 'absent-metrics-alert',
     title: 'Alert on missing metrics',
     question: 'Does an outage trigger an alert when there is also a rule for failed scrapes and absent metrics?',
+    explanation:
+      "A second rule fires when a scrape fails or the service's metrics are absent. The monitor then treats silence as a failure instead of as the absence of errors.",
     with: { rules: AND_SILENCE },
     expect: holds(),
   }),
-];
+]);

@@ -2,7 +2,7 @@
 import { holds, partitionOneWay, s, violates } from '../sim/index.ts';
 import { groupParams } from './worlds/group-params.ts';
 import { leasedNemesis, replicatedGroup, replicatedGroupChecks } from './worlds/replicated-group.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
   tags: ['replication', 'network partition', 'failover', 'quorum', 'split brain'],
@@ -19,24 +19,24 @@ const design = defineVariants({
   nemesis: leasedNemesis,
 });
 
-export default [
-  // A firewall rule or a faulty link blocks one direction. The replicas consider the primary dead, so n2 takes over,
-  // while clients still reach the old primary and it keeps acknowledging writes. A failure detector that tests only one
-  // direction misses this.
+export default linkFixes([
   design({
     name: 'asymmetric-partition',
     title: 'Asymmetric network partition',
     question: 'Are acknowledged writes lost when the primary can receive from its replicas but cannot send to them?',
+    explanation:
+      "The primary's messages do not reach its replicas, so they consider it dead and n2 takes over. Clients still reach the old primary, which keeps acknowledging writes that it cannot replicate. Those writes are discarded when it rejoins.",
+    fixedBy: ['asymmetric-partition-quorum'],
     with: { failover: 'naive' },
     expect: violates('no acknowledged write is lost', { also: ['linearizable register'] }),
   }),
-  // A primary that gets no responses from a majority steps down within one lease period, before its voters may elect
-  // another primary.
   design({
     name: 'asymmetric-partition-quorum',
     title: 'Asymmetric partition with a majority quorum',
     question: 'Are acknowledged writes safe in a one-way partition when the primary needs responses from a majority?',
+    explanation:
+      'A primary that gets no responses from a majority steps down within one lease period, before its voters may elect another primary. Two primaries therefore never acknowledge writes at the same time.',
     with: { failover: 'quorum' },
     expect: holds(),
   }),
-];
+]);

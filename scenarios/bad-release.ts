@@ -16,7 +16,7 @@ import {
 } from '../models/index.ts';
 import { endCheck, held, violated } from '../models/base/end-check.ts';
 import { RECOVERABLE_FAULTS, CLIENT_FAULTS } from './worlds/tolerated-faults.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 interface Released {
   readonly servers: readonly NodeRef[];
@@ -95,21 +95,23 @@ const design = defineVariants({
   },
 });
 
-export default [
-  // Each server passes its readiness check, so the rollout continues with the next one.
+export default linkFixes([
   design({
     name: 'bad-release',
     title: 'Bad release that passes readiness checks',
     question: 'Does a version with a 20 % error rate reach every server when the rollout checks only readiness?',
+    explanation:
+      'The new version fails one request in five, but it passes its readiness check. The rollout looks at nothing else, so it continues until every server runs the bad version.',
+    fixedBy: ['bad-release-canary'],
     expect: violates(BUDGET),
   }),
-  // One server in ten receives the new version, serves a few requests and is rolled back. The canary tolerates one
-  // failure in 70 requests, which this version achieves with a probability of three in a million.
   design({
     name: 'bad-release-canary',
     title: 'Bad release stopped by a canary',
     question: 'Does a canary that is evaluated by its error rate keep a bad version away from most customers?',
+    explanation:
+      'One server in ten receives the new version first, and its error rate is measured over 70 requests. It fails too many of them, so it is rolled back before any other server is updated.',
     with: { canary: { requests: 70, failures: 0.02 } },
     expect: holds(),
   }),
-];
+]);

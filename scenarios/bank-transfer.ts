@@ -14,7 +14,7 @@ import {
 } from '../models/index.ts';
 import { openedAccounts, SUM_STAYS, sumNeverChanges } from './worlds/bank.ts';
 import { databaseNemesis, somethingCommitted } from './worlds/database.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const ACCOUNTS = 2;
 const NO_DEADLOCK = 'no deadlock is left unresolved';
@@ -58,21 +58,24 @@ const design = defineVariants({
   nemesis: databaseNemesis,
 });
 
-export default [
-  // The debit has reached the disk, but the credit has not.
+export default linkFixes([
   design({
     name: 'bank-transfer-non-atomic',
     title: 'Non-atomic commit',
     question: 'Is the total balance preserved across crashes when each row of a transaction has its own WAL record?',
+    explanation:
+      'Each row of a transaction has its own record in the write-ahead log. A crash between the two records keeps the debit and loses the credit, so money disappears.',
+    fixedBy: ['bank-transfer-atomic'],
     with: { logs: 'row' },
     expect: violates(SUM_STAYS),
   }),
-  // Two transactions have read an account and both want to write it. They block each other, and every later
-  // transaction, until a client times out.
   design({
     name: 'bank-transfer-deadlock',
     title: 'Deadlock without detection',
     question: 'Do transfers make progress with no deadlock detection and a lock timeout of 50 s?',
+    explanation:
+      'Two transactions hold read locks on an account, and each waits for the other in order to write it. Nothing detects the deadlock, so they block every later transaction until a client times out.',
+    fixedBy: ['bank-transfer-atomic'],
     with: { level: twoPhaseLocking({ deadlocks: 'timeout', lockTimeout: s(50) }) },
     // Recovery is not required: goodput is close to zero even without faults.
     recovery: false,
@@ -83,6 +86,8 @@ export default [
     title: 'Atomic commit with deadlock detection',
     question:
       'Does every transfer commit or abort completely with one WAL record per transaction and a wait-for graph?',
+    explanation:
+      'One log record holds the whole transaction, so a crash keeps all of it or none. Two-phase locking isolates transfers, and a cycle in the wait-for graph aborts one of them at once. Together this gives the ACID guarantees, and the total balance never changes.',
     expect: holds(),
   }),
-];
+]);

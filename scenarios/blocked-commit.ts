@@ -1,7 +1,7 @@
 /** All participants have voted yes, and the coordinator crashes before it decides. */
 import { holds, number, s, violates } from '../sim/index.ts';
 import { blockedChecks, blockedFaults, commitGroup, crashesOnly, OUTCOME_KNOWN } from './worlds/commit-group.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
   tags: ['transactions', 'two-phase commit', '2PC', 'three-phase commit', '3PC', 'distributed transaction'],
@@ -15,27 +15,28 @@ const design = defineVariants({
   nemesis: crashesOnly,
 });
 
-export default [
-  // Two-phase commit is atomic but blocking. Only the coordinator may decide, so participants hold their locks until it
-  // restarts, however long that takes.
+export default linkFixes([
   design({
     name: 'blocked-commit',
     title: 'Two-phase commit blocked by a coordinator crash',
     question:
       'How long do participants hold their locks when the coordinator crashes between the vote and the decision?',
+    explanation:
+      'All participants have voted yes when the coordinator crashes. In two-phase commit only the coordinator may decide, so they hold their locks until it restarts, however long that takes.',
+    fixedBy: ['blocked-commit-three-phase'],
     with: { protocol: 'two-phase' },
     checks: (group) => blockedChecks(group, true),
     expect: violates(OUTCOME_KNOWN),
   }),
-  // The surviving participants finish every transaction without the coordinator. This is guaranteed only for crashes:
-  // three-phase commit assumes that a silent node is dead, and partitioned-commit-three-phase shows what happens when that is wrong.
   design({
     name: 'blocked-commit-three-phase',
     title: 'Non-blocking three-phase commit',
     question:
       'With three-phase commit, do the surviving participants finish their transactions while the coordinator is down?',
+    explanation:
+      'An extra phase tells every participant that all have voted yes before any of them commits, so the survivors can finish without the coordinator. This is safe only for crashes: in a network partition, the two sides can decide differently.',
     with: { protocol: 'three-phase' },
     checks: (group) => blockedChecks(group, false),
     expect: holds(),
   }),
-];
+]);

@@ -3,7 +3,7 @@ import { choice, diskFull, goodputRecovers, holds, ms, s, violates } from '../si
 import { btree, type BtreeOptions } from '../models/index.ts';
 import { finalCheck } from './worlds/final-check.ts';
 import { singleNodeStoreChecks, singleNodeStoreNemesis } from './worlds/single-node-store.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 import { powerFlickers, slowDisks } from './worlds/slow-disks.ts';
 
 const FOUND = 'a row that was stored is found';
@@ -55,21 +55,24 @@ const design = defineVariants({
 
 const LOSES_ROWS = violates(FOUND, { also: ['linearizable register', 'goodput recovers'] });
 
-export default [
-  // The leaf is on disk without its upper half while its parent does not yet point to the new leaf, or the other way
-  // round.
+export default linkFixes([
   design({
     name: 'btree-split-crash',
     title: 'Incomplete B+ tree page split',
     question: 'Can a B+ tree without page images lose rows in a crash, even on a disk that never tears a page?',
+    explanation:
+      'A split changes several pages, and power fails after only some of them are written. The old leaf has lost its upper half while its parent does not yet point to the new leaf, or the other way round, so rows can no longer be found.',
+    fixedBy: ['btree-split-page-images'],
     with: { protection: 'none' },
     expect: LOSES_ROWS,
   }),
-  // The write is rejected, but the aborted split loses other rows.
   design({
     name: 'btree-split-full-disk',
     title: 'B+ tree split on a full disk',
     question: 'Does a B+ tree lose rows when it splits a leaf in place before it knows that the disk has space?',
+    explanation:
+      'The tree splits a leaf in place, and only then finds that the disk has no space for the new page. The write is rejected, but the aborted split loses rows that were already stored.',
+    fixedBy: ['btree-split-page-images'],
     with: { splits: 'in-place' },
     expect: LOSES_ROWS,
   }),
@@ -78,6 +81,8 @@ export default [
     title: 'B+ tree split logged with page images',
     question:
       'Does a B+ tree keep its rows when a split takes effect only after it is logged with images of its pages?',
+    explanation:
+      'A split takes effect only after complete images of all its pages are on disk. Recovery restores those images, so a split happens completely or not at all.',
     params: {
       protection: choice('page-images', ['page-images', 'double-write'], 'protection against partial page writes'),
     },
@@ -87,4 +92,4 @@ export default [
     checks: (built) => [storedIsFound, ...singleNodeStoreChecks(built), goodputRecovers({ within: ms(3250) })],
     expect: holds(),
   }),
-];
+]);

@@ -8,7 +8,7 @@ import {
   shardedTierChecks,
   shardedTierNemesis,
 } from './worlds/sharded-tier.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
   tags: ['sharding and unique IDs', 'consistent hashing', 'hash ring', 'cache cluster', 'rehashing'],
@@ -23,22 +23,24 @@ const design = defineVariants({
   nemesis: shardedTierNemesis,
 });
 
-export default [
-  // Keys are placed by their hash modulo the number of cache servers. When one of eight fails, seven keys in eight map
-  // to a different server that does not have them, so nearly every read goes to the database.
+export default linkFixes([
   design({
     name: 'cache-sharding-modulo',
     title: 'Cache sharded by modulo',
     question: 'How much load reaches the database when one of eight cache servers fails and keys are placed by modulo?',
+    explanation:
+      'Keys are placed by their hash modulo the number of cache servers. When one of eight fails, seven keys in eight map to a different server that does not have them, so nearly every read goes to the database.',
+    fixedBy: ['cache-sharding-consistent-hashing'],
     with: { placement: (members) => modulo({ members }) },
     expect: violates(DATABASE_READS),
   }),
-  // On a hash ring, only the failed server's keys move.
   design({
     name: 'cache-sharding-consistent-hashing',
     title: 'Cache sharded by consistent hashing',
     question: 'Does consistent hashing keep the other caches warm when one of eight cache servers fails?',
+    explanation:
+      "Keys and servers are hashed onto a ring, and a key belongs to the next server on it, so only the failed server's keys move. Each server has many virtual nodes on the ring, which spreads those keys over all the others.",
     with: { placement: (members) => hashRing({ members }) },
     expect: holds(),
   }),
-];
+]);

@@ -2,7 +2,7 @@
 import { count, holds, s, violates } from '../sim/index.ts';
 import { RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH, healingNemesis } from './worlds/tolerated-faults.ts';
 import { cdnSite, freshnessChecks, CACHE_FAULTS } from './worlds/cdn-site.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
   tags: ['CDN', 'HTTP caching', 'TTL', 'Age header', 'staleness'],
@@ -26,21 +26,24 @@ const design = defineVariants({
   }),
 });
 
-export default [
-  // A page stays in the shield for nearly three seconds and then at an edge for three more, so the TTLs add up.
+export default linkFixes([
   design({
     name: 'cache-tiers-ttl-stacking',
     title: 'TTLs add up across cache tiers',
     question: 'Can a page with a TTL of 3 s be served older than that behind two caches that ignore the Age header?',
+    explanation:
+      'Each cache starts the TTL from zero when it receives the page. A page stays in the origin shield for nearly three seconds and then at an edge for three more, so readers get it at almost twice its TTL.',
+    fixedBy: ['cache-tiers-age-header'],
     with: { age: false },
     expect: violates('staleness within 3s'),
   }),
-  // Each response carries the age of the page.
   design({
     name: 'cache-tiers-age-header',
     title: 'Cache tiers with the Age header',
     question: 'Does a TTL of 3 s hold across two cache tiers when the first one sends the Age header?',
+    explanation:
+      'Each response says in its Age header how long the page has already been cached. The edge subtracts that from the TTL, so the page expires at the same time in both tiers.',
     with: { age: true },
     expect: holds(),
   }),
-];
+]);

@@ -14,7 +14,7 @@ import {
   type MultiPrimaryState,
 } from '../models/index.ts';
 import { EXCEPT_BANDWIDTH, CLIENT_FAULTS, healingNemesis, recoverable } from './worlds/tolerated-faults.ts';
-import { defineVariants, type BuildContext } from './worlds/variants.ts';
+import { defineVariants, linkFixes, type BuildContext } from './worlds/variants.ts';
 import { someCount, someSuccess } from './worlds/stateful-checks.ts';
 
 const NUMBERS = 1_000;
@@ -83,21 +83,24 @@ const design = defineVariants({
   }),
 });
 
-export default [
-  // Two regions each add one reporter to the list and overwrite each other's version.
+export default linkFixes([
   design({
     name: 'caller-id-lww',
     title: 'Spam reports with last write wins',
     question: 'Does every spam report for a hot number count when regions overwrite the list of reports?',
+    explanation:
+      'The spam reports for a number are one value, and the last write wins. Two regions each add a reporter to the list at the same time, and one version overwrites the other.',
+    fixedBy: ['caller-id-crdt'],
     with: { marks: 'last-write-wins' },
     expect: violates(EVERY_MARK_COUNTS),
   }),
-  // The set of reporters merges the additions of all regions.
   design({
     name: 'caller-id-crdt',
     title: 'Spam reports merged as a CRDT',
     question: "Does every spam report for a hot number count when the regions' reports are merged as a set?",
+    explanation:
+      'The reporters of a number are a set that merges by union, which is a CRDT. Concurrent additions in different regions all survive, in whatever order they are replicated.',
     with: { marks: 'merged' },
     expect: holds(),
   }),
-];
+]);

@@ -3,7 +3,7 @@ import { count, holds, ms, s, violates, type Check, type NodeRef } from '../sim/
 import { rollout, steppedCanary, type RolloutState } from '../models/index.ts';
 import { endCheck, held, violated } from '../models/base/end-check.ts';
 import { isReleased, rolloutService, RELEASE_LIMITS, type Server } from './worlds/rollout-service.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 interface Released {
   readonly servers: readonly Server[];
@@ -56,11 +56,14 @@ const design = defineVariants({
   nemesis: { profiles: ['clocks'], limits: { roles: { ...RELEASE_LIMITS.roles, server: [] } } },
 });
 
-export default [
+export default linkFixes([
   design({
     name: 'canary-cold-start',
     title: 'Canary rolled back for a cold start',
     question: 'Is a good version rolled back only because its servers are still warming up?',
+    explanation:
+      'The canary has just started, so it is slow until it has warmed up, as any server would be. The analysis compares it with a fixed threshold, blames the new version and rolls it back.',
+    fixedBy: ['canary-cold-start-baseline'],
     with: { baseline: 0 },
     expect: violates(REACHES),
   }),
@@ -68,7 +71,9 @@ export default [
     name: 'canary-cold-start-baseline',
     title: 'Canary compared with a fresh baseline',
     question: 'Is a good version released when the canary is compared with a baseline of freshly started old servers?',
+    explanation:
+      'A server with the old version starts at the same time as the canary, and the analysis compares the two. Both are equally slow while they warm up, so the good version is released.',
     with: { baseline: 1 },
     expect: holds(),
   }),
-];
+]);

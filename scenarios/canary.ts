@@ -1,7 +1,4 @@
-/**
- * A self-test of the checks: a store acknowledges every write but occasionally drops one. There are no faults. If this
- * run ever passes, the checks are broken and no other result can be trusted.
- */
+/** A self-test of the checks, without faults: a store acknowledges every write but occasionally drops one. */
 import {
   count,
   defineActor,
@@ -57,6 +54,8 @@ export default bundledScenario({
   name: 'canary',
   title: 'Self-test: a store that drops writes',
   question: 'Do the checks detect a store that loses acknowledged writes?',
+  explanation:
+    'The store acknowledges every write but deliberately drops every 20th. This is a self-test of Orrery: if the checks do not report the lost writes, no other result can be trusted.',
   tags: ['storage engines', 'self-test', 'linearizability', 'durability'],
   params: { forgetsEvery: count(20, { min: 2, max: 1_000, doc: 'the store drops every n-th write' }) },
   duration: s(5),

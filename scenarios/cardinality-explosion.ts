@@ -9,7 +9,7 @@ import {
   type ScrapingMonitorOptions,
 } from '../models/index.ts';
 import { ALERT_FIRES, alertsOnOutage, CUSTOMER_TIMEOUT } from './worlds/outage-alert.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 import { someOperation } from './worlds/stateful-checks.ts';
 
 interface Watched {
@@ -59,19 +59,23 @@ const design = defineVariants({
   nemesis: { profiles: ['crashes'], limits: { families: ['crash'], spare: ['customers', 'watch'] } },
 });
 
-export default [
-  // The monitor runs out of memory at about the thousandth customer, and nothing monitors the monitor.
+export default linkFixes([
   design({
     name: 'cardinality-explosion',
     title: 'Cardinality explosion',
     question: 'Does an outage trigger an alert when a per-customer label creates one time series for each customer?',
+    explanation:
+      "A label with the customer's ID creates one time series for each customer. The monitor runs out of memory at about the thousandth, so no alert fires when the shop goes down.",
+    fixedBy: ['cardinality-explosion-label-dropped'],
     expect: violates(ALERT_FIRES),
   }),
   design({
     name: 'cardinality-explosion-label-dropped',
     title: 'High-cardinality label dropped',
     question: 'Does an outage trigger an alert when the monitor drops the series with the per-customer label?',
+    explanation:
+      'The monitor drops the series that have the per-customer label when it scrapes them. The number of series stays small, so the monitor is still running when the shop goes down.',
     with: { dropLabels: ['key'] },
     expect: holds(),
   }),
-];
+]);

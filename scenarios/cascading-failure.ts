@@ -1,7 +1,7 @@
 /** One slow, non-essential service at the end of a call chain exhausts every thread pool upstream. */
 import { count, holds, ms, s, slow, span, violates } from '../sim/index.ts';
 import { bulkhead, circuitBreaker, errorRate, fallback, timeoutPolicy } from '../models/index.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 import { PAGE_SLO, shopChecks, shopGraph, shopNemesis, type ShopOptions } from './worlds/shop-graph.ts';
 import { someCount } from './worlds/stateful-checks.ts';
 
@@ -40,24 +40,25 @@ const contained = [
   timeoutPolicy({ after: ms(250) }),
 ];
 
-export default [
-  // Each caller of the slow service blocks a thread, and so do their callers. Soon every thread of the shop is waiting
-  // for reviews, and even pages that need no reviews fail.
+export default linkFixes([
   design({
     name: 'cascading-failure',
     title: 'Cascading failure',
     question:
       'Does the shop keep serving pages when the ratings service is slow for 5 s and every caller waits for it?',
+    explanation:
+      'Each call to the slow ratings service blocks a thread of the reviews service, and each call to that blocks a thread of the shop. Soon every thread of the shop is waiting for reviews, and even pages that need no reviews fail.',
+    fixedBy: ['cascading-failure-contained'],
     with: { reviews: { timeout: s(10) } },
     expect: violates(PAGE_SLO),
   }),
-  // The shop waits at most 250 ms for reviews, uses at most six of its 20 threads for them, stops calling while they
-  // fail, and serves pages without them.
   design({
     name: 'cascading-failure-contained',
     title: 'Cascading failure contained by a circuit breaker',
     question:
       'Do a circuit breaker, a bulkhead and a fallback keep the shop serving pages while ratings are slow for 5 s?',
+    explanation:
+      'The shop waits at most 250 ms for reviews, uses at most six of its 20 threads for them, stops calling while they fail, and serves pages without them.',
     with: { reviews: { policies: contained, propagates: 'always' } },
     // The breaker can open before the ratings service runs out of threads, so the evidence of the slowdown is a page
     // served without reviews.
@@ -67,4 +68,4 @@ export default [
     ],
     expect: holds(),
   }),
-];
+]);

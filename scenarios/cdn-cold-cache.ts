@@ -2,7 +2,7 @@
 import { correlated, count, goodputRecovers, holds, ms, s, violates } from '../sim/index.ts';
 import { RECOVERABLE_FAULTS } from './worlds/tolerated-faults.ts';
 import { cdnSite, servesFromCache, SLOW_PAGE, type CdnSiteOptions } from './worlds/cdn-site.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
   tags: ['CDN', 'cold cache', 'thundering herd', 'request collapsing', 'origin shield'],
@@ -34,23 +34,25 @@ const design = defineVariants({
   },
 });
 
-export default [
-  // Every read of an uncached page goes to the origin. The overloaded origin responds too late for the edges to cache
-  // the response, so they request the page again.
+export default linkFixes([
   design({
     name: 'cdn-cold-cache',
     title: 'Cold CDN caches overload the origin',
     question:
       'Does the site recover when three edge caches restart empty under load and forward every miss to the origin?',
+    explanation:
+      'The edges restart with empty caches and forward every miss to the origin. The overloaded origin responds after the edges have timed out, so nothing is cached and the overload continues.',
+    fixedBy: ['cdn-cold-cache-origin-shield'],
     with: { edge: { collapses: false } },
     expect: violates('goodput recovers'),
   }),
-  // The whole CDN sends one request per page, and that request continues even after the waiting readers have timed out.
   design({
     name: 'cdn-cold-cache-origin-shield',
     title: 'Origin shield with request collapsing',
     question: 'Do three empty edge caches warm up under load when the origin receives only one request per page?',
+    explanation:
+      'Edges collapse concurrent misses for a page into one request, and send it through a shared cache in front of the origin. The origin gets one request per page, which continues even after its readers have timed out, so the caches fill.',
     with: { shield: true, edge: { timeout: s(5) } },
     expect: holds(),
   }),
-];
+]);

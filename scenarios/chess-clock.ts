@@ -5,7 +5,7 @@ import { always, count, diskSlow, exponential, holds, loss, ms, s, violates } fr
 import type { Check, Fault, WorldBuilder } from '../sim/index.ts';
 import { chessClub, type ChessClub, type ChessClubOptions, type ChessState } from '../models/index.ts';
 import { RECOVERABLE_FAULTS, healingNemesis } from './worlds/tolerated-faults.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 import { someSuccess } from './worlds/stateful-checks.ts';
 
 const FAIR_CLOCK = 'no player loses on time while the server holds the move';
@@ -49,21 +49,24 @@ const design = defineVariants({
   nemesis: healingNemesis({ roles: { 'chess-server': RECOVERABLE_FAULTS } }),
 });
 
-export default [
-  // The move has arrived, but the player's time runs out before it is stored. The player reconnects to a lost game.
+export default linkFixes([
   design({
     name: 'chess-clock-stopped-after-write',
     title: 'Chess clock stopped after the write',
     question:
       'Can a player lose on time after the server has received the move, if the clock runs until the move is stored?',
+    explanation:
+      "The player's clock runs until the move is stored. The move arrives in time, but the server's disk is slow, so the player loses on time while the server holds the move.",
+    fixedBy: ['chess-clock-stopped-on-arrival'],
     with: { clock: 'until-stored' },
     expect: violates(FAIR_CLOCK),
   }),
-  // The clock stops when the move arrives. A retry is recognised as the same move.
   design({
     name: 'chess-clock-stopped-on-arrival',
     title: 'Chess clock stopped on arrival',
     question: 'Is the game clock fair when it stops as soon as a move arrives?',
+    explanation:
+      "The clock stops when the move arrives, so the server's own delays do not count against the player. A retry is recognised as the same move.",
     expect: holds(),
   }),
-];
+]);

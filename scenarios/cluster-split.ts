@@ -11,7 +11,7 @@ import {
   type ArbiterProtocol,
   type SplitBrainResolver,
 } from '../models/index.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 import {
   splitGroup,
   splitGroupChecks,
@@ -63,14 +63,14 @@ function ruleOf(rule: Rule, nodes: readonly NodeRef[], arbiter: NodeRef<ArbiterP
   return rule === 'lease-majority' || rule === 'person' ? leaseMajority({ arbiter }) : keepMajority();
 }
 
-export default [
-  // Each side continues alone and acknowledges writes. When the partition heals, one side yields and its acknowledged
-  // writes are lost. With `latest`, the most recently changed version of each set wins. With `merge`, the sets are
-  // united, which loses nothing for grow-only sets.
+export default linkFixes([
   design({
     name: 'cluster-split-auto-downing',
     title: 'Split brain with auto-downing',
     question: 'Are acknowledged writes lost when each side of a partition removes the other from the cluster?',
+    explanation:
+      'Each side of the partition presumes that the other is dead, removes it from the cluster and keeps acknowledging writes. When the partition heals, one side yields and its acknowledged writes are lost.',
+    fixedBy: ['cluster-split-resolver'],
     params: {
       reconcile: choice<'discard' | 'latest' | 'merge'>(
         'discard',
@@ -84,12 +84,12 @@ export default [
         ? violates('at most one side is active')
         : violates(['no acknowledged write is lost', 'at most one side is active']),
   }),
-  // A resolver lets only one side continue. It chooses by majority, a static quorum, the oldest member, a referee, an
-  // external lease, a preferred data centre, or an operator, who takes some time to decide.
   design({
     name: 'cluster-split-resolver',
     title: 'Split-brain resolver',
     question: 'Does a split-brain resolver keep acknowledged writes by letting at most one side continue?',
+    explanation:
+      'A resolver lets only one side continue. It chooses by majority, a static quorum, the oldest member, a referee, an external lease, a preferred data centre, or an operator, who takes some time to decide.',
     params: { rule: choice<Rule>('keep-majority', RULES, 'strategy that chooses the surviving side') },
     with: ({ rule }) => ({
       resolver: (nodes, arbiter) => ruleOf(rule, nodes, arbiter),
@@ -97,4 +97,4 @@ export default [
     }),
     expect: holds(),
   }),
-];
+]);

@@ -11,7 +11,7 @@ import {
   VISITORS_COUNTED,
   type MultiPrimaryGroupOptions,
 } from './worlds/multi-primary-group.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
   tags: ['replication', 'multi-primary', 'conflict resolution', 'last write wins', 'LWW', 'CRDT', 'clock skew'],
@@ -26,33 +26,34 @@ const design = defineVariants({
   nemesis: multiPrimaryNemesis,
 });
 
-export default [
-  // The last write wins according to the clock of the node that accepted it, and a basket or counter is a single value.
-  // Each side's changes overwrite the other's, and a node whose clock is behind loses even edits that had no conflict.
+export default linkFixes([
   design({
     name: 'concurrent-edits-lww',
     title: 'Concurrent edits with last write wins',
     question: 'Do edits on both sides of a partition survive when the last write wins?',
+    explanation:
+      "The last write wins according to the clock of the node that accepted it, and a basket or counter is a single value. Each side's changes overwrite the other's, and a node whose clock is behind loses even edits that had no conflict.",
+    fixedBy: ['concurrent-edits-crdt'],
     with: { baskets: lwwValues(), visitors: lwwValues() },
     expect: violates([BASKET_EDITS_SURVIVE, VISITORS_COUNTED]),
   }),
-  // Concurrent values are kept as siblings, and the application takes the union of the baskets. No added item is lost,
-  // but an item removed on one side reappears from the other (Dynamo, SOSP 2007, §4.4: "deleted items can resurface").
-  // Counters lose increments, because the maximum of two counts is not their sum.
   design({
     name: 'concurrent-edits-siblings',
     title: 'Concurrent edits merged by union',
     question: 'Do edits on both sides of a partition survive when the application merges siblings by union?',
+    explanation:
+      'Concurrent values are kept as siblings, and the application takes the union of the baskets. No added item is lost, but an item removed on one side reappears from the other (Dynamo, SOSP 2007, §4.4: "deleted items can resurface"). Counters lose increments, because the maximum of two counts is not their sum.',
+    fixedBy: ['concurrent-edits-crdt'],
     with: { baskets: siblings(), visitors: siblings() },
     expect: violates(VISITORS_COUNTED, { also: [BASKET_EDITS_SURVIVE] }),
   }),
-  // The basket is an OR-set and the counter a PN-counter, so concurrent edits merge regardless of clocks. An
-  // acknowledged edit is not guaranteed to survive if its node is permanently lost before replicating it.
   design({
     name: 'concurrent-edits-crdt',
     title: 'Concurrent edits with CRDTs',
     question: 'Do edits on both sides of a partition survive when the values are CRDTs?',
+    explanation:
+      'The basket is an OR-set and the counter a PN-counter, so concurrent edits merge regardless of clocks. An acknowledged edit is not guaranteed to survive if its node is permanently lost before replicating it.',
     with: { baskets: mergedSet(), visitors: mergedCounter() },
     expect: holds(),
   }),
-];
+]);

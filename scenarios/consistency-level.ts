@@ -7,7 +7,7 @@ import {
   type CassandraGroupOptions,
 } from './worlds/cassandra-group.ts';
 import { HEALING_PROFILES } from './worlds/tolerated-faults.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
   tags: ['replication', 'Cassandra', 'consistency level', 'quorum', 'stale read', 'linearizability'],
@@ -22,22 +22,24 @@ const design = defineVariants({
   nemesis: { profiles: HEALING_PROFILES },
 });
 
-export default [
-  // With reads and writes at ONE, any node can always respond. n3 accepts writes that the others do not see.
+export default linkFixes([
   design({
     name: 'consistency-level-one',
     title: 'Consistency level ONE',
     question: 'Can a read at consistency level ONE miss an earlier write that was acknowledged at ONE?',
+    explanation:
+      "At consistency level ONE, a single replica is enough for a read or a write. The isolated n3 keeps serving both, so it misses the others' writes and they miss its writes.",
+    fixedBy: ['consistency-level-quorum'],
     params: { writeLevel: choice<'ONE' | 'QUORUM'>('ONE', ['ONE', 'QUORUM'], 'consistency level of writes') },
     with: ({ writeLevel }) => ({ writeLevel, readLevel: 'ONE' }),
     expect: violates('linearizable register'),
   }),
-  // Any two of three replicas overlap with any other two, and a read repairs two replicas before it returns. The
-  // isolated n3 rejects requests. Each row has one writer with increasing timestamps.
   design({
     name: 'consistency-level-quorum',
     title: 'Consistency level QUORUM',
     question: 'Does every read at QUORUM see the latest write at QUORUM?',
+    explanation:
+      'Any two of three replicas overlap with any other two, and a read repairs two replicas before it returns. The isolated n3 rejects requests. Each row has one writer with increasing timestamps.',
     params: {
       level: choice<'QUORUM' | 'LOCAL_QUORUM'>(
         'QUORUM',
@@ -48,4 +50,4 @@ export default [
     with: ({ level }) => ({ writeLevel: level, readLevel: level }),
     expect: holds(),
   }),
-];
+]);

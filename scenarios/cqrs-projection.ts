@@ -11,7 +11,7 @@ import {
   reportCrashes,
   type EventShopOptions,
 } from './worlds/event-shop.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
   tags: ['event-driven systems', 'CQRS', 'projection', 'read model', 'event sourcing', 'checkpoint', 'exactly-once'],
@@ -26,22 +26,25 @@ const design = defineVariants({
   nemesis: eventShopNemesis,
 });
 
-export default [
-  // Of two concurrent sales, the second commits first. The projection sees its sequence number and never asks for the
-  // lower one.
+export default linkFixes([
   design({
     name: 'cqrs-projection-skipped-gap',
     title: 'Projection skips gaps in the event log',
     question:
       'Does a CQRS projection count every sale when it polls for events after the highest sequence number seen?',
+    explanation:
+      'Of two concurrent sales, the one with the higher sequence number commits first. The projection advances to that number and never asks for the lower one, so the read model misses a sale.',
+    fixedBy: ['cqrs-projection-gap-tracking'],
     with: { gaps: 'skipped' },
     expect: violates(EVERY_SALE),
   }),
-  // The report is saved first, and its position in the log is saved later.
   design({
     name: 'cqrs-projection-separate-checkpoint',
     title: 'Projection with a separate checkpoint',
     question: 'Does a projection count each sale once when it stores its log position separately from its data?',
+    explanation:
+      'The projection saves the report first, and its position in the event log later. After a crash between the two, it resumes from the old position and counts some sales twice.',
+    fixedBy: ['cqrs-projection-gap-tracking'],
     with: { checkpoint: 'apart' },
     expect: violates(EVERY_SALE),
   }),
@@ -50,6 +53,8 @@ export default [
     title: 'Projection that tracks gaps',
     question:
       'Does a projection count each sale once when it tracks gaps and stores its position atomically with its data?',
+    explanation:
+      'The projection remembers the sequence numbers that it has skipped, and keeps asking for them. It saves its position in the same write as the report, so a crash cannot separate the two.',
     expect: holds(),
   }),
-];
+]);

@@ -8,7 +8,7 @@ import {
   type BalancedServiceOptions,
   type Policy,
 } from './worlds/balanced-service.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
   tags: ['load balancing', 'load balancer', 'health check', 'retry', 'outlier detection'],
@@ -27,22 +27,24 @@ const design = defineVariants({
   nemesis: deadServerNemesis,
 });
 
-export default [
-  // Without health checks, one request in five is lost until the outage ends, even though four servers are healthy.
+export default linkFixes([
   design({
     name: 'dead-backend',
     title: 'Load balancer without health checks',
     question:
       'How long does a load balancer without health checks keep losing requests after one of five servers crashes?',
+    explanation:
+      'The load balancer does not know that a server has crashed, and keeps sending it one request in five. Those requests are lost until the outage ends, even though four servers are healthy.',
+    fixedBy: ['dead-backend-health-checks'],
     with: { passive: false, attempts: 1 },
     expect: violates(NO_REQUEST_LOST),
   }),
-  // Requests are idempotent, so one that times out is retried on another server. A dead server adds 100 ms to the
-  // requests sent to it, and receives none after two failed health checks.
   design({
     name: 'dead-backend-health-checks',
     title: 'Load balancer with health checks and retries',
     question: 'Does a load balancer with health checks and retries lose any request when one of five servers crashes?',
+    explanation:
+      'Requests are idempotent, so one that times out is retried on another server. A dead server adds 100 ms to the requests sent to it, and receives none after two failed health checks.',
     with: {
       idempotent: ['request'],
       timeout: ms(100),
@@ -51,4 +53,4 @@ export default [
     },
     expect: holds(),
   }),
-];
+]);

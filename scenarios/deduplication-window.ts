@@ -7,7 +7,7 @@ import { queuedMessages } from '../design/index.ts';
 import { client, inboxWorker, openLoop, transactionalStore, workQueue, type QueueProtocol } from '../models/index.ts';
 import { BILLED_ONCE, billsIn } from './worlds/billed-orders.ts';
 import { CLIENT_FAULTS, healingNemesis, recoverable } from './worlds/tolerated-faults.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 import { someOperation } from './worlds/stateful-checks.ts';
 
 const design = defineVariants({
@@ -46,12 +46,14 @@ const design = defineVariants({
   }),
 });
 
-export default [
-  // Five minutes is the deduplication window of Amazon SQS. This queue redelivers after six.
+export default linkFixes([
   design({
     name: 'deduplication-window-short',
     title: 'Deduplication window too short',
     question: 'Is each order billed once when duplicates are detected for 5 minutes but redelivery takes 6?',
+    explanation:
+      'The consumer remembers processed IDs for five minutes. An acknowledgement is lost and the queue redelivers the order after six, so the consumer no longer recognises it and bills it again.',
+    fixedBy: ['deduplication-window-long'],
     with: { keepFor: '5m' },
     expect: violates(BILLED_ONCE),
   }),
@@ -59,7 +61,9 @@ export default [
     name: 'deduplication-window-long',
     title: 'Long deduplication window',
     question: 'Is each order billed once when IDs are kept for longer than any outage and redelivery?',
+    explanation:
+      'The consumer remembers processed IDs for a day, which is longer than any outage and redelivery here. It recognises every duplicate and does not bill it again.',
     with: { keepFor: '24h' },
     expect: holds(),
   }),
-];
+]);

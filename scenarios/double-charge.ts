@@ -1,6 +1,6 @@
 /** The response to a charge is lost, and the customer retries after the timeout, as clients should. */
 import { count, crash, holds, linkDelay, loss, ms, s, span, violates, type Micros } from '../sim/index.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 import {
   CHARGED_ONCE,
   paymentService,
@@ -28,21 +28,25 @@ const lossy = {
   ],
 };
 
-export default [
+export default linkFixes([
   design({
     name: 'double-charge',
     title: 'Double charge on retry',
     question: 'Are customers charged twice when responses are lost for 3 s and they retry?',
+    explanation:
+      'The server charges the customer, but its response is lost. The customer cannot tell that from a lost request and retries, and the server treats the retry as a new payment.',
+    fixedBy: ['double-charge-idempotency-keys'],
     ...lossy,
     with: { keys: 'ignored' },
     expect: violates(CHARGED_ONCE),
   }),
-  // Idempotency keys are held in a cache, apart from the charges. That handles lost responses, but if the server
-  // restarts between two attempts it keeps the charge and loses the key.
   design({
     name: 'double-charge-volatile-keys',
     title: 'Idempotency keys lost on restart',
     question: 'Are customers charged twice when the payment server keeps idempotency keys only in memory and restarts?',
+    explanation:
+      'Idempotency keys are held in memory, apart from the charges. If the server restarts between two attempts, it keeps the charge and loses the key, so it charges the retry again.',
+    fixedBy: ['double-charge-idempotency-keys'],
     with: { keys: 'in-memory' },
     faults: ({ server, customers }) => [
       linkDelay({ from: server, to: customers, at: s(3), for: ms(500), extra: { kind: 'constant', value: ms(300) } }),
@@ -50,13 +54,14 @@ export default [
     ],
     expect: violates(CHARGED_ONCE),
   }),
-  // Every attempt of a payment has the same key, and the key is stored in the same record as the charge.
   design({
     name: 'double-charge-idempotency-keys',
     title: 'Durable idempotency keys',
     question: 'Do durable idempotency keys prevent double charges when responses are lost for 3 s?',
+    explanation:
+      'Every attempt of a payment has the same idempotency key, which is stored in the same record as the charge. The server recognises a retry, even after a restart, and does not charge again.',
     ...lossy,
     with: { keys: 'durable' },
     expect: holds(),
   }),
-];
+]);

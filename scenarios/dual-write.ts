@@ -11,7 +11,7 @@ import {
   shopAndBillingCrashes,
   type BilledOrdersOptions,
 } from './worlds/billed-orders.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
   tags: [
@@ -52,37 +52,43 @@ const ways = Object.keys(WAYS) as (keyof typeof WAYS)[];
  */
 const SOUND: readonly (keyof typeof WAYS)[] = ['outbox', 'change-feed', 'window'];
 
-export default [
-  // The two writes are not atomic. The shop crashes after the commit and before the publish, so the event is never
-  // sent.
+export default linkFixes([
   design({
     name: 'dual-write',
     title: 'Dual write: commit, then publish',
     question: 'Is every order billed when the shop publishes the event after it commits the order?',
+    explanation:
+      'The shop commits an order to its database and then publishes an event, and the two writes are not atomic. It crashes between them, so the event is never sent and the order is never billed.',
+    fixedBy: ['dual-write-outbox'],
     with: { announce: 'after-commit' },
     expect: violates(BILLED_ONCE),
   }),
-  // In the opposite order, the event is published but the order is never committed.
   design({
     name: 'dual-write-publish-first',
     title: 'Dual write: publish, then commit',
     question: 'Does every bill have an order when the shop publishes the event before it commits the order?',
+    explanation:
+      'The shop publishes the event first, and crashes before it commits the order. The billing service bills an order that does not exist.',
+    fixedBy: ['dual-write-outbox'],
     with: { announce: 'before-commit' },
     expect: violates(BILLED_ONCE),
   }),
-  // The outbox loses no event, but the relay and the queue may each deliver one twice.
   design({
     name: 'dual-write-no-inbox',
     title: 'Outbox without an inbox',
     question: 'Is each order billed only once when events are never lost but may be delivered twice?',
+    explanation:
+      'The outbox loses no event, but the relay and the queue may each deliver one twice. The billing service keeps no record of the events that it has processed, so it bills the order again.',
+    fixedBy: ['dual-write-outbox'],
     with: { announce: 'outbox', inbox: false },
     expect: violates(BILLED_ONCE),
   }),
-  // One transaction writes the order and its event, and another writes the bill and its inbox entry.
   design({
     name: 'dual-write-outbox',
     title: 'Transactional outbox and inbox',
     question: 'Do an outbox in the shop and an inbox in the billing service bill each order exactly once?',
+    explanation:
+      "One transaction writes the order and its event to an outbox table, and a relay publishes the event at least once. The billing service writes the bill and the event's ID in one transaction too, so it ignores duplicates.",
     params: {
       tells: choice('outbox', ways, 'how the billing service is notified of an order'),
       timed: flag(false, 'measure the time from order to bill'),
@@ -90,4 +96,4 @@ export default [
     with: ({ tells, timed }) => ({ ...WAYS[tells], timed, audited: true }),
     expect: ({ tells }) => (SOUND.includes(tells) ? holds() : violates(BILLED_ONCE)),
   }),
-];
+]);

@@ -9,7 +9,7 @@ import {
   NOTIFIED_ONCE,
   type ChoreographedShopOptions,
 } from './worlds/choreographed-shop.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
   tags: ['event-driven systems', 'choreography', 'saga', 'at-most-once', 'idempotency key'],
@@ -27,20 +27,23 @@ const design = defineVariants({
   nemesis: choreographedShopNemesis,
 });
 
-export default [
-  // The service has already marked the event as processed, so the event is not redelivered.
+export default linkFixes([
   design({
     name: 'event-handler-at-most-once',
     title: 'Event marked as processed too early',
     question: 'Does every order complete when services mark an event as processed before they act on it?',
+    explanation:
+      'A service marks an event as processed, and crashes before it acts on it. The event is not delivered again, so the order never completes.',
+    fixedBy: ['event-handler-idempotent'],
     with: { checkpoint: 'first' },
     expect: violates(NOTIFIED_ONCE, { also: [PAID_IS_SHIPPED] }),
   }),
-  // Interrupted work is repeated with the same idempotency key.
   design({
     name: 'event-handler-idempotent',
     title: 'Idempotent event handlers',
     question: 'Is every order shipped or refunded when services act before marking an event, and use idempotency keys?',
+    explanation:
+      'A service acts first and marks the event afterwards, so an event is delivered again after a crash. The repeated work has the same idempotency key, and takes effect only once.',
     expect: holds(),
   }),
-];
+]);

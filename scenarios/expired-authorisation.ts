@@ -8,7 +8,7 @@ import {
   SETTLED,
   type CardShopOptions,
 } from './worlds/card-shop.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
   tags: ['APIs and payments', 'card payment', 'authorisation', 'capture', 'reconciliation'],
@@ -23,12 +23,14 @@ const design = defineVariants({
   nemesis: { ...cardShopNemesis, limits: { ...cardShopNemesis.limits, quietAfter: s(8) } },
 });
 
-export default [
-  // The sale is recorded, but the money never arrives.
+export default linkFixes([
   design({
     name: 'expired-authorisation',
     title: 'Expired card authorisation',
     question: 'Is every sale paid for when the shop treats an authorisation as a completed payment?',
+    explanation:
+      'The shop records a sale as soon as the card is authorised, and captures the payment after packing. An outage delays the capture until the authorisation has expired, so the money never arrives.',
+    fixedBy: ['expired-authorisation-capture-first'],
     with: { soldWhen: 'authorised' },
     expect: violates(ONE_SALE, { also: [SETTLED] }),
   }),
@@ -36,7 +38,9 @@ export default [
     name: 'expired-authorisation-capture-first',
     title: 'Sale confirmed only after capture',
     question: 'Is every sale paid for when the shop rejects an order whose capture is declined?',
+    explanation:
+      'The shop confirms a sale only after the capture has succeeded. If the authorisation has expired, it rejects the order, so every sale is paid for.',
     with: { soldWhen: 'captured' },
     expect: holds(),
   }),
-];
+]);

@@ -1,7 +1,7 @@
 /** Two regions each run at 60 % utilisation, and one of them must take over all traffic. */
 import { latencySlo, count, crash, holds, ms, s, violates } from '../sim/index.ts';
 import { globalService, siteMarkedUnhealthy, type GlobalServiceOptions } from './worlds/global-service.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const SERVED = '80 % of requests meet the latency SLO';
 
@@ -28,23 +28,25 @@ const design = defineVariants({
   },
 });
 
-export default [
-  // All clients move to the remaining region, queue there, time out and retry.
+export default linkFixes([
   design({
     name: 'failover-overload',
     title: 'Failover overloads the remaining region',
     question:
       'Is the latency SLO met when one of two regions at 60 % utilisation fails and the other accepts all traffic?',
+    explanation:
+      'When one region fails, the other receives 120 % of its capacity. Requests queue there until they time out, and their retries add more load, so few are served in time.',
+    fixedBy: ['failover-overload-shedding', 'failover-overload-headroom'],
     with: { workers: 2 },
     expect: violates(SERVED),
   }),
-  // Some requests are rejected so that the rest are served. There is no capacity for a second migration, so a flapping
-  // region stays out of rotation.
   design({
     name: 'failover-overload-shedding',
     title: 'Regional failover with load shedding',
     question:
       'Is the latency SLO met when one of two regions at 60 % utilisation fails and the other sheds excess load?',
+    explanation:
+      'The remaining region bounds its queue and immediately rejects the requests that do not fit. The queue stays short, so the requests that it accepts are served in time.',
     with: { workers: 2, queue: 12, up: 8 },
     expect: holds(),
   }),
@@ -52,7 +54,9 @@ export default [
     name: 'failover-overload-headroom',
     title: 'Regional failover with spare capacity',
     question: 'Is the latency SLO met when one of two regions fails and each has capacity for all traffic?',
+    explanation:
+      'Each region has enough capacity for all traffic, so one can take over from the other without queueing. The cost is that most of this capacity is idle in normal operation.',
     with: { workers: 4 },
     expect: holds(),
   }),
-];
+]);

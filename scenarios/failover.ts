@@ -7,7 +7,7 @@ import {
   promotedNemesis,
   type PromotedGroupOptions,
 } from './worlds/promoted-group.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
   tags: [
@@ -29,13 +29,14 @@ const design = defineVariants({
   nemesis: promotedNemesis,
 });
 
-export default [
-  // The primary acknowledges writes that are only on its own disk. The operator promotes the first replica in the
-  // failover order, and the writes that it had not received are truncated when the old primary rejoins.
+export default linkFixes([
   design({
     name: 'failover-lagging-replica',
     title: 'Failover to a lagging replica',
     question: 'Do acknowledged writes survive failover to a lagging replica when replication is asynchronous?',
+    explanation:
+      'The primary acknowledges writes that are only on its own disk. The operator promotes the first replica in the failover order, and the writes that it had not received are truncated when the old primary rejoins.',
+    fixedBy: ['failover-semi-sync'],
     params: {
       lostTail: choice<'cut' | 'fetch'>(
         'cut',
@@ -51,15 +52,14 @@ export default [
         'a new primary has every acknowledged entry',
       ]),
   }),
-  // A write is acknowledged once a replica also has it on disk. The operator fences two of the three nodes and promotes
-  // the one with the longer log, which has every acknowledged write. Reads are not guaranteed to be linearizable: an
-  // isolated primary serves reads until it learns of its successor.
   design({
     name: 'failover-semi-sync',
     title: 'Failover with semi-synchronous replication',
     question:
       'Do acknowledged writes survive failover to the most up-to-date replica when replication is semi-synchronous?',
+    explanation:
+      'A write is acknowledged once a replica also has it on disk. The operator fences two of the three nodes and promotes the one with the longer log, which has every acknowledged write. Reads are not guaranteed to be linearizable: an isolated primary serves reads until it learns of its successor.',
     with: { replication: 'semi-sync' },
     expect: holds(),
   }),
-];
+]);

@@ -1,7 +1,7 @@
 /** A link works in only one direction, and the whole group declares a live node dead. */
 import { count, holds, s, span, violates } from '../sim/index.ts';
 import type { SwimOptions } from '../models/index.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 import { swimGroup, swimGroupChecks, swimGroupFaults, swimGroupNemesis } from './worlds/swim-group.ts';
 
 const design = defineVariants({
@@ -16,22 +16,23 @@ const design = defineVariants({
   nemesis: swimGroupNemesis,
 });
 
-export default [
-  // A node that misses one ping is declared dead. n1 cannot hear n2 and declares it dead, and the other members believe
-  // n1 even though they can all reach n2.
+export default linkFixes([
   design({
     name: 'failure-detector-single-ping',
     title: 'Failure detection by a single ping',
     question: 'Is a node that only one member cannot reach declared dead when one missed ping counts as proof?',
+    explanation:
+      'A node that misses one ping is declared dead. n1 cannot hear n2 and declares it dead, and the other members believe n1 even though they can all reach n2.',
+    fixedBy: ['failure-detector-swim'],
     with: { suspicion: 0, indirect: 0 },
     expect: violates('no reachable live node is declared dead'),
   }),
-  // A member asks others to ping a node that it cannot reach, a suspect has time to refute the suspicion, and a report
-  // of a death only raises a suspicion. All members still detect the real crash of n4.
   design({
     name: 'failure-detector-swim',
     title: 'SWIM failure detection',
     question: 'Does SWIM keep a node that one member cannot reach, and still detect every crash?',
+    explanation:
+      'A member asks others to ping a node that it cannot reach, a suspect has time to refute the suspicion, and a report of a death only raises a suspicion. All members still detect the real crash of n4.',
     params: {
       suspicion: count(8, { min: 6, max: 50, doc: 'protocol periods in which a suspect can refute the suspicion' }),
       indirect: count(3, { min: 1, max: 5, doc: 'number of members asked to send an indirect ping' }),
@@ -39,4 +40,4 @@ export default [
     with: ({ suspicion, indirect }) => ({ suspicion, indirect, trustDeaths: false }),
     expect: holds(),
   }),
-];
+]);

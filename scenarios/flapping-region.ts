@@ -1,7 +1,7 @@
 /** A region repeatedly fails and recovers, and traffic returns to it each time. */
 import { latencySlo, choice, count, crashLoop, holds, ms, s, violates } from '../sim/index.ts';
 import { globalService, siteMarkedUnhealthy, type GlobalServiceOptions } from './worlds/global-service.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const SERVED = '90 % of requests meet the latency SLO';
 
@@ -30,13 +30,14 @@ const design = defineVariants({
   },
 });
 
-export default [
-  // After three successful health checks all clients return to the region, and their requests fail when it goes down
-  // again.
+export default linkFixes([
   design({
     name: 'flapping-region',
     title: 'Flapping region',
     question: 'Is the latency SLO met when traffic fails back to a flapping region as soon as it looks healthy?',
+    explanation:
+      'The region keeps crashing and restarting. After three successful health checks all clients return to the region, and their requests fail when it goes down again.',
+    fixedBy: ['flapping-region-hysteresis'],
     expect: violates(SERVED),
   }),
   design({
@@ -44,6 +45,8 @@ export default [
     title: 'Failback with hysteresis',
     question:
       'Is the latency SLO met when traffic fails back to a flapping region only after it has been stable for a while?',
+    explanation:
+      'Traffic leaves a failing region quickly, but returns only after the region has been healthy for several seconds. The flapping region never stays up that long, so clients remain in the stable one.',
     params: {
       by: choice<'quiet' | 'checks'>(
         'quiet',
@@ -54,4 +57,4 @@ export default [
     with: ({ by }) => (by === 'quiet' ? { failBack: QUIET } : { up: MANY_CHECKS }),
     expect: holds(),
   }),
-];
+]);

@@ -28,7 +28,7 @@ import {
   type WarehouseState,
 } from '../models/index.ts';
 import { CLIENT_FAULTS, healingNemesis, recoverable } from './worlds/tolerated-faults.ts';
-import { defineVariants, type BuildContext } from './worlds/variants.ts';
+import { defineVariants, linkFixes, type BuildContext } from './worlds/variants.ts';
 import { someSuccess } from './worlds/stateful-checks.ts';
 
 const NO_OVERSELL = 'stock is never oversold';
@@ -149,29 +149,33 @@ const design = defineVariants({
   }),
 });
 
-export default [
-  // The stock level on the page is a second old, and hundreds of customers have bought since then.
+export default linkFixes([
   design({
     name: 'flash-sale',
     title: 'Flash sale with cached stock levels',
     question: 'Does a shop oversell when checkout trusts the cached stock level shown on its pages?',
+    explanation:
+      'Checkout trusts the cached stock level that the page showed. That level is a second old and hundreds of customers have bought since then, so the shop sells items that it no longer has.',
+    fixedBy: ['flash-sale-reserved'],
     with: { stock: 'as-shown' },
     expect: violates(NO_OVERSELL),
   }),
-  // A waiting customer clicks again, and the shop treats the click as a new order.
   design({
     name: 'flash-sale-duplicate-orders',
     title: 'Flash sale with duplicate orders',
     question: 'Do customers pay twice when they click again while the shop is slow?',
+    explanation:
+      'The shop is slow during the sale, so a waiting customer clicks again. The shop treats the second click as a new order, and the customer pays twice.',
+    fixedBy: ['flash-sale-reserved'],
     with: { oneOrder: 'request' },
     expect: violates(PAID_ONCE),
   }),
-  // Pages may be stale, but checkout is not: it reserves an item under the order's idempotency key before it takes the
-  // payment.
   design({
     name: 'flash-sale-reserved',
     title: 'Flash sale with reservations and a waiting room',
     question: 'Do stock, payments and shipments stay consistent in a flash sale with reservations and a waiting room?',
+    explanation:
+      "Pages may be stale, but checkout is not: it reserves an item under the order's idempotency key before it takes the payment.",
     expect: holds(),
   }),
-];
+]);

@@ -7,7 +7,7 @@ import {
   gossipGroupNemesis,
   gossipGroupParams,
 } from './worlds/gossip-group.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
   tags: ['consensus and coordination', 'failure detector', 'gossip', 'membership', 'heartbeat', 'false positive'],
@@ -22,24 +22,25 @@ const design = defineVariants({
   nemesis: gossipGroupNemesis,
 });
 
-export default [
-  // Each member trusts its own failure detector. n1 acts as if it were alone, while the others can all reach each
-  // other.
+export default linkFixes([
   design({
     name: 'gossip-false-positive',
     title: 'Gossip failure detection without confirmation',
     question:
       'Does a member that temporarily receives no messages declare live nodes dead when it needs no confirmation?',
+    explanation:
+      'n1 temporarily receives no messages, so it sees no heartbeats from the other members. It trusts its own failure detector and declares them all dead, although they are alive and can reach each other.',
+    fixedBy: ['gossip-confirmation'],
     with: { witnesses: 1 },
     expect: violates('no live node is declared dead on the evidence of one member'),
   }),
-  // A second member must confirm each suspicion, and none does, so n1 suspects all members but declares none dead. All
-  // members miss n4, which really crashes, and declare it dead.
   design({
     name: 'gossip-confirmation',
     title: 'Gossip failure detection with confirmation',
     question: 'Does requiring a second witness stop a member that receives no messages from declaring the group dead?',
+    explanation:
+      'A second member must confirm each suspicion, and none does, so n1 suspects all members but declares none dead. All members miss n4, which really crashes, and declare it dead.',
     with: { witnesses: 2 },
     expect: holds(),
   }),
-];
+]);

@@ -5,7 +5,7 @@
 import { LATENCY_SLO, choice, count, holds, ms, number, s, slow, sometimes, span, violates } from '../sim/index.ts';
 import { leastConnections, peakEwma, powerOfChoices, roundRobin } from '../models/index.ts';
 import { balancedService, latencyChecks, slowServerNemesis, type Policy } from './worlds/balanced-service.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
   tags: [
@@ -43,23 +43,25 @@ const POLICIES = {
   'two-choices': () => powerOfChoices() as Policy,
 };
 
-export default [
-  // Round robin gives the slow server every fifth request.
+export default linkFixes([
   design({
     name: 'gray-failure-round-robin',
     title: 'Round robin with a slow server',
     question:
       'Does round robin meet the latency SLO when one of five servers is 20 times slower but passes its health checks?',
+    explanation:
+      'The slow server passes its health checks and fails no request, so it stays in rotation. Round robin ignores load and gives it every fifth request, and those requests queue up and miss the SLO.',
+    fixedBy: ['gray-failure-load-aware'],
     with: { policy: roundRobin() as Policy },
     expect: violates(LATENCY_SLO),
   }),
-  // Peak EWMA avoids the slow server after its first slow response. Least connections and power of two choices need no
-  // timing: a slow server has more requests in flight, so it gets fewer new ones.
   design({
     name: 'gray-failure-load-aware',
     title: 'Load-aware balancing around a slow server',
     question:
       'Does a load-aware policy meet the latency SLO when one of five servers is 20 times slower but passes its health checks?',
+    explanation:
+      'Peak EWMA avoids the slow server after its first slow response. Least connections and power of two choices need no timing: a slow server has more requests in flight, so it gets fewer new ones.',
     params: {
       policy: choice<keyof typeof POLICIES>(
         'peak-ewma',
@@ -80,4 +82,4 @@ export default [
     ],
     expect: holds(),
   }),
-];
+]);

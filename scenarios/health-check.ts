@@ -3,7 +3,7 @@ import { count, holds, ms, partitionPartial, s, violates } from '../sim/index.ts
 import type { Check, RunView, Witness } from '../sim/index.ts';
 import type { NameServerState } from '../models/index.ts';
 import { globalService, type GlobalService } from './worlds/global-service.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 import { someCount } from './worlds/stateful-checks.ts';
 
 const TAKEN_OUT = 'no healthy region is taken out of rotation';
@@ -82,11 +82,14 @@ const design = defineVariants({
   },
 });
 
-export default [
+export default linkFixes([
   design({
     name: 'health-check-single-location',
     title: 'False outage from a single health checker',
     question: 'Is a healthy region taken out of rotation when the only health checker cannot reach it?',
+    explanation:
+      'The only health checker cannot reach a region that all clients can reach. It cannot tell its own network problem from an outage, so it takes the healthy region out of DNS.',
+    fixedBy: ['health-check-multi-location'],
     with: { checkers: 1 },
     expect: violates(TAKEN_OUT),
   }),
@@ -95,7 +98,9 @@ export default [
     title: 'Health checks from five locations',
     question:
       'Does a region stay in rotation when one of five health checkers cannot reach it and one success is enough?',
+    explanation:
+      "Five checkers probe each region from different locations, and the region stays in DNS while any of them succeeds. One checker's network problem is then not mistaken for an outage.",
     with: { checkers: 5 },
     expect: holds(),
   }),
-];
+]);

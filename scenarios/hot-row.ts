@@ -22,7 +22,7 @@ import { articleSale, client, openLoop, requestMix } from '../models/index.ts';
 import type { ArticleSale, ArticleSaleOptions, StockTableState } from '../models/index.ts';
 import { finalCheck } from './worlds/final-check.ts';
 import { CLIENT_FAULTS, RECOVERABLE_FAULTS, healingNemesis } from './worlds/tolerated-faults.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const SOLD_ONCE = 'no item is sold twice';
 const REALLY_SOLD_OUT = 'no buyer is turned away while stock remains';
@@ -97,39 +97,46 @@ const design = defineVariants({
   }),
 });
 
-export default [
+export default linkFixes([
   design({
     name: 'hot-row-cached-tokens',
     title: 'Stock tokens in a cache that crashes',
     question: 'Is an item sold twice when the database trusts the tokens that a cache hands out?',
+    explanation:
+      'A cache hands out one token per item, and the database trusts every token. The cache restarts while sales are still on their way to the database, so it loads their tokens again and the items are sold twice.',
+    fixedBy: ['hot-row-unique-tokens'],
     with: { stock: 'tokens', uniqueTokens: false },
     faults: spikeAndCrash,
     expect: violates(SOLD_ONCE),
   }),
-  // Orders are not spread evenly, so some shards are empty long before the others.
   design({
     name: 'hot-row-single-shard',
     title: 'Sharded counter without a fallback',
     question: 'Is a buyer turned away while stock remains when each order tries only one shard of the counter?',
+    explanation:
+      'The stock of an article is split over 32 rows, and each order tries only one of them. Some rows are empty long before the others, so buyers are turned away while stock remains.',
+    fixedBy: ['hot-row-sharded-counter'],
     with: { shards: 32, otherShards: false },
     expect: violates(REALLY_SOLD_OUT),
   }),
-  // With `shards=1`, all orders for an article wait for one row lock.
   design({
     name: 'hot-row-sharded-counter',
     title: 'Sharded stock counters',
     question: 'Is the stock sold exactly when an order tries every shard of the counter?',
+    explanation:
+      'The stock of an article is split over several rows, so orders do not all wait for one row lock. An order that finds its row empty tries the others, so an article is sold out only when all of them are empty.',
     params: { shards: count(8, { min: 1, max: 64, doc: 'number of rows for the stock of each article' }) },
     with: ({ shards }) => ({ shards }),
     expect: holds(),
   }),
-  // The cache only spreads the load. The database decides who gets an item.
   design({
     name: 'hot-row-unique-tokens',
     title: 'Stock tokens with a unique key',
     question: 'Is the stock sold exactly, despite a crash of the cache, when the database accepts each token once?',
+    explanation:
+      'The cache only spreads the load, and the database decides who gets an item. A unique key rejects a token that the restarted cache hands out for a second time.',
     with: { stock: 'tokens' },
     faults: spikeAndCrash,
     expect: holds(),
   }),
-];
+]);

@@ -12,7 +12,7 @@ import {
 } from '../models/index.ts';
 import { windowedSumsChecks, windowedSumsNemesis, WINDOWING } from './worlds/windowed-sums.ts';
 import { finalCheck } from './worlds/final-check.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const ALL_COUNT = 'no late event is dropped';
 
@@ -54,22 +54,24 @@ const design = defineVariants({
   nemesis: { ...windowedSumsNemesis, limits: { ...windowedSumsNemesis.limits, quietAfter: s(8) } },
 });
 
-export default [
-  // A watermark is only an estimate. Each window correctly sums the events that arrived in time, but its total is too
-  // low.
+export default linkFixes([
   design({
     name: 'late-events',
     title: 'Late events dropped at the watermark',
     question: 'Is every event counted when a window is discarded as soon as the watermark passes it?',
+    explanation:
+      "A watermark only estimates that all earlier events have arrived. One device's events are delayed until the watermark has closed their windows, so they are dropped and the totals are too low.",
+    fixedBy: ['late-events-allowed-lateness'],
     with: { lateness: 0 },
     expect: violates(ALL_COUNT),
   }),
-  // The first result is emitted as early as before, and each late event emits a correction.
   design({
     name: 'late-events-allowed-lateness',
     title: 'Windows with allowed lateness',
     question: 'Is every event counted when windows are kept for longer than events can be delayed?',
+    explanation:
+      'Windows are kept for a minute after the watermark has passed them. The first result is emitted just as early, and each late event emits a correction.',
     with: { lateness: '1m' },
     expect: holds(),
   }),
-];
+]);

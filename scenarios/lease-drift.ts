@@ -12,7 +12,7 @@ import {
   leaseGroupNemesis,
   staleTokenRefused,
 } from './worlds/lease-group.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
   tags: ['consensus and coordination', 'distributed lock', 'lease', 'fencing token', 'clock skew', 'clock drift'],
@@ -35,24 +35,26 @@ const design = defineVariants({
   nemesis: leaseGroupNemesis,
 });
 
-export default [
-  // Each holder overwrites changes that it has not seen.
+export default linkFixes([
   design({
     name: 'lease-drift',
     title: 'Distributed lock with clock drift',
     question: "Does a lease give exclusive access to a shared document when the holder's clock runs slow?",
+    explanation:
+      'A holder with a slow clock keeps working after its lease has expired and been granted to another. The document accepts writes from both, so each overwrites changes that it has not seen.',
+    fixedBy: ['lease-drift-fenced'],
     with: { fencing: false },
     expect: violates(['at most one holder acts', 'no work is overwritten']),
   }),
-  // Two holders still believe that they hold the lease at the same time, but the document rejects the lower token, so
-  // only one can write.
   design({
     name: 'lease-drift-fenced',
     title: 'Distributed lock with fencing tokens',
     question:
       'Do fencing tokens protect a shared document from a holder that does not know that its lease has expired?',
+    explanation:
+      'Each lease comes with a higher fencing token, and the document rejects a token that is lower than one it has seen. Two holders can still believe that they hold the lease, but only the newer one can write.',
     with: { fencing: true },
     checks: (group) => [...leaseGroupChecks(group), staleTokenRefused(group)],
     expect: holds(),
   }),
-];
+]);

@@ -11,7 +11,7 @@ import {
   type QueueState,
 } from '../models/index.ts';
 import { RECOVERABLE_FAULTS, CLIENT_FAULTS, healingNemesis } from './worlds/tolerated-faults.ts';
-import { defineVariants, type BuildContext } from './worlds/variants.ts';
+import { defineVariants, linkFixes, type BuildContext } from './worlds/variants.ts';
 import { someSuccess } from './worlds/stateful-checks.ts';
 
 const NO_CALL_FORGOTTEN = 'no call is forgotten';
@@ -64,20 +64,23 @@ const design = defineVariants({
   nemesis: healingNemesis({ roles: { broker: RECOVERABLE_FAULTS, lift: RECOVERABLE_FAULTS, client: CLIENT_FAULTS } }),
 });
 
-export default [
-  // The lift has removed the call from the queue, so the call is lost when the lift fails.
+export default linkFixes([
   design({
     name: 'lift-dispatch-early-ack',
     title: 'Lift call acknowledged on assignment',
     question: 'Does another lift come when the assigned one breaks down and the call was removed on assignment?',
+    explanation:
+      'A lift removes a call from the queue as soon as it accepts it. When the lift breaks down on its way, no record of the call remains and no other lift comes.',
+    fixedBy: ['lift-dispatch-ack-on-arrival'],
     with: { answered: 'taken' },
     expect: violates(NO_CALL_FORGOTTEN),
   }),
-  // When a lift stops reporting that it is on its way, its call becomes available to the other lifts.
   design({
     name: 'lift-dispatch-ack-on-arrival',
     title: 'Lift call acknowledged on arrival',
     question: 'Is every call served when it stays in the queue until a lift has arrived?',
+    explanation:
+      'A call stays in the queue until a lift has arrived. When a lift stops reporting that it is on its way, its call becomes available to the other lifts.',
     expect: holds(),
   }),
-];
+]);

@@ -2,7 +2,7 @@
 import { count, goodputRecovers, holds, partition, s, span, violates } from '../sim/index.ts';
 import { scripted } from '../models/index.ts';
 import { centralService, limitChecks, limitNemesis } from './worlds/limited-service.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
   tags: ['rate limiting', 'rate limiter', 'fail open', 'fail closed', 'network partition'],
@@ -25,22 +25,24 @@ const design = defineVariants({
   nemesis: limitNemesis,
 });
 
-export default [
-  // The service stays available, but no tenant is limited.
+export default linkFixes([
   design({
     name: 'limiter-fail-open',
     title: 'Rate limiter that fails open',
     question: 'Does the rate limit hold when gateways admit every request while the counter store is unreachable?',
+    explanation:
+      'Gateways that cannot reach the counter store admit every request. The service stays available, but the tenant exceeds its limit for as long as the partition lasts.',
+    fixedBy: ['limiter-fail-closed'],
     with: { onStoreFailure: 'open' },
     expect: violates('the limit holds in any second'),
   }),
-  // Gateways reject requests that they cannot count. The limit holds, no request is served during the outage, and
-  // service resumes as soon as the store is reachable.
   design({
     name: 'limiter-fail-closed',
     title: 'Rate limiter that fails closed',
     question: 'Does the rate limit hold when gateways reject every request while the counter store is unreachable?',
+    explanation:
+      'Gateways reject requests that they cannot count. The limit holds, no request is served during the outage, and service resumes as soon as the store is reachable.',
     with: { onStoreFailure: 'closed' },
     expect: holds(),
   }),
-];
+]);

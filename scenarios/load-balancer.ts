@@ -10,7 +10,7 @@ import {
   type Policy,
   type Redundancy,
 } from './worlds/balanced-service.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
   tags: ['load balancing', 'load balancer', 'single point of failure', 'VRRP', 'virtual IP', 'failover'],
@@ -42,23 +42,23 @@ const design = defineVariants({
   nemesis: deadBalancerNemesis,
 });
 
-export default [
-  // The load balancer has health checks and retries, but no standby. Five healthy servers are unreachable, and client
-  // retries do not help.
+export default linkFixes([
   design({
     name: 'load-balancer-spof',
     title: 'Load balancer as a single point of failure',
     question: 'Can clients reach five healthy servers when the only load balancer crashes?',
+    explanation:
+      'All traffic passes through one load balancer, which has no standby. When it crashes, five healthy servers are unreachable, and neither health checks nor client retries help.',
+    fixedBy: ['load-balancer-redundant'],
     with: { redundancy: 'one' },
     expect: violates(NO_REQUEST_LOST),
   }),
-  // With a virtual IP address, the standby takes over after it has missed a little more than three advertisements
-  // (VRRP, RFC 5798). If clients know both load balancers, they use the other one on the next attempt. Either way, a
-  // retried request succeeds.
   design({
     name: 'load-balancer-redundant',
     title: 'Redundant load balancers',
     question: 'When one of two load balancers crashes, does the other take over before clients run out of retries?',
+    explanation:
+      'With a virtual IP address, the standby takes over after it has missed a little more than three advertisements (VRRP, RFC 5798). If clients know both load balancers, they use the other one on the next attempt. Either way, a retried request succeeds.',
     params: {
       redundancy: choice<Redundancy>(
         'shared-address',
@@ -69,4 +69,4 @@ export default [
     with: ({ redundancy }) => ({ redundancy }),
     expect: holds(),
   }),
-];
+]);

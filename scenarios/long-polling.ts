@@ -3,7 +3,7 @@ import { count, crash, holds, ms, s, violates } from '../sim/index.ts';
 import type { DeviceOptions } from '../models/index.ts';
 import { RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH, healingNemesis } from './worlds/tolerated-faults.ts';
 import { RECEIVED_BY_ALL, receivedByAll, liveChannel, messageReceived } from './worlds/live-channel.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const POLLS = { by: 'long-polling', pollInterval: ms(20), hold: s(1), connectTimeout: s(1) } as const;
 const COMES_AGAIN = { first: ms(200), most: s(1) } as const;
@@ -34,12 +34,14 @@ const design = defineVariants({
   }),
 });
 
-export default [
-  // The gateway notifies only open polls, and none is open between one response and the next request.
+export default linkFixes([
   design({
     name: 'long-polling-gap',
     title: 'Long polling without a cursor',
     question: 'Does a device miss messages when it receives only those that arrive while a long poll is open?',
+    explanation:
+      'The gateway sends a message only to the polls that are open when it arrives. A device has no poll open between one response and its next request, so it never receives the messages of that gap.',
+    fixedBy: ['long-polling-cursor', 'long-polling-websocket'],
     with: { ...POLLS, resumes: false },
     expect: violates(RECEIVED_BY_ALL),
   }),
@@ -47,6 +49,8 @@ export default [
     name: 'long-polling-cursor',
     title: 'Long polling with a cursor',
     question: 'Does a device receive every message when each poll carries the position of the last one received?',
+    explanation:
+      'Each poll carries the position of the last message that the device has received. The gateway responds with everything after it, including the messages that arrived between two polls.',
     with: POLLS,
     expect: holds(),
   }),
@@ -55,7 +59,9 @@ export default [
     title: 'WebSocket that resumes from a cursor',
     question:
       'Does a device receive every message over a WebSocket that resumes from its last position on another gateway?',
+    explanation:
+      'A WebSocket stays open, so there is no gap between requests. When its gateway crashes, the device connects to another and resumes from the position of its last message.',
     with: { by: 'websocket', connectTimeout: s(1), idleTimeout: s(1) },
     expect: holds(),
   }),
-];
+]);

@@ -4,7 +4,7 @@ import { dottedVersionVectors, timestamps, vectorClocks, type Versioning } from 
 import { HEALING_PROFILES } from './worlds/tolerated-faults.ts';
 import { dynamoGroupChecks } from './worlds/dynamo-checks.ts';
 import { dynamoGroup, dynamoGroupFaults, dynamoGroupLimits, type DynamoGroupOptions } from './worlds/dynamo-group.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
   tags: ['replication', 'Dynamo', 'version vectors', 'vector clocks', 'siblings', 'sloppy quorum', 'hinted handoff'],
@@ -29,13 +29,14 @@ const LOSING = {
   'vector-clocks': () => vectorClocks() as Versioning,
 };
 
-export default [
-  // The cart with the later timestamp wins. Both shoppers get an acknowledgement, but the store keeps only one of the
-  // two carts.
+export default linkFixes([
   design({
     name: 'lost-cart-item',
     title: 'Shopping cart with last write wins',
     question: 'Are items lost when two shoppers add to one cart concurrently and the last write wins?',
+    explanation:
+      'Two shoppers read the same cart, and each writes it back with a new item. Both get an acknowledgement, but the cart with the later timestamp replaces the other, and its item is lost.',
+    fixedBy: ['lost-cart-item-siblings'],
     params: {
       versions: choice<keyof typeof LOSING>(
         'timestamps',
@@ -46,13 +47,13 @@ export default [
     with: ({ versions }) => ({ versioning: LOSING[versions]() }),
     expect: violates('no acknowledged add is lost'),
   }),
-  // Concurrent carts are kept as siblings, and the next shopper merges them. Fallback nodes store writes for
-  // unreachable owners and hand them over later (hinted handoff).
   design({
     name: 'lost-cart-item-siblings',
     title: 'Shopping cart with siblings',
     question:
       'Does a store that keeps concurrent carts as siblings accept writes on both sides of a partition and lose none?',
+    explanation:
+      'Version vectors detect concurrent carts, which are kept as siblings until the next shopper merges them. Fallback nodes store writes for unreachable owners and hand them over later (hinted handoff), and replicas compare Merkle trees to repair any remaining differences.',
     params: {
       writeQuorum: count(2, { min: 1, max: 3, doc: 'write quorum W: durable replicas that a put needs, out of 3' }),
       readQuorum: count(2, { min: 1, max: 3, doc: 'read quorum R: responses that a get needs, out of 3' }),
@@ -66,4 +67,4 @@ export default [
     }),
     expect: holds(),
   }),
-];
+]);

@@ -3,7 +3,7 @@ import { count, crash, holds, ms, s, violates, type Check, type NodeRef } from '
 import { logCollector, type LogCollectorState } from '../models/index.ts';
 import { endCheck, held, violated } from '../models/base/end-check.ts';
 import { rolloutService, RELEASE_LIMITS, type Server } from './worlds/rollout-service.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 import { someOperation } from './worlds/stateful-checks.ts';
 
 interface Logged {
@@ -57,20 +57,24 @@ const design = defineVariants({
   nemesis: { profiles: ['crashes'], limits: { roles: { ...RELEASE_LIMITS.roles, logs: [] } } },
 });
 
-export default [
+export default linkFixes([
   design({
     name: 'lost-logs',
     title: 'Logs lost with a crashed server',
     question: 'Do the server logs record the outcome of a request whose server has crashed?',
+    explanation:
+      'Only the servers log requests, and a collector fetches their logs once a second. A crashed server loses its last lines and logs nothing while it is down, so the requests that failed leave no trace.',
+    fixedBy: ['lost-logs-every-hop'],
     with: { isWhole: false },
     expect: violates(EXPLAINED),
   }),
-  // A request keeps one ID across all hops, so searching for it also finds the load balancer's log line.
   design({
     name: 'lost-logs-every-hop',
     title: 'Logging at every hop',
     question: 'Is every failed request in the logs when the load balancer also logs it?',
+    explanation:
+      "The load balancer also logs the outcome of each request. A request keeps one correlation ID across all hops, so searching for it finds that line even when the server's log is lost.",
     with: { isWhole: true },
     expect: holds(),
   }),
-];
+]);

@@ -3,7 +3,7 @@ import { holds, s, violates, type Check } from '../sim/index.ts';
 import { increments, postgres, type IncrementBy, type TransactionalStoreState } from '../models/index.ts';
 import { endCheck, held, violated } from '../models/base/end-check.ts';
 import { database, databaseNemesis, somethingCommitted, type Database } from './worlds/database.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const NAME = 'every acknowledged increment counts';
 
@@ -35,29 +35,33 @@ const design = defineVariants({
   nemesis: databaseNemesis,
 });
 
-export default [
-  // The second transaction overwrites what the first committed after the second had read.
+export default linkFixes([
   design({
     name: 'lost-update',
     title: 'Lost update under read committed',
     question: 'Is an update lost under read committed when two transactions read, modify and write the same row?',
+    explanation:
+      'Two transactions read the same value of a counter, and each writes back that value plus one. Read committed allows this, so the second overwrites the first and one increment is lost.',
+    fixedBy: ['lost-update-locked', 'lost-update-compare-and-set'],
     with: { by: 'read then write' },
     expect: violates(NAME),
   }),
-  // With SELECT … FOR UPDATE, the second transaction reads only after the first has committed.
   design({
     name: 'lost-update-locked',
     title: 'Lost update prevented by a locking read',
     question: 'Does SELECT FOR UPDATE prevent lost updates under read committed?',
+    explanation:
+      'SELECT … FOR UPDATE locks the row when it is read. The second transaction reads only after the first has committed, so it adds to the new value.',
     with: { by: 'locking read' },
     expect: holds(),
   }),
-  // The write succeeds only if the value has not changed since it was read.
   design({
     name: 'lost-update-compare-and-set',
     title: 'Lost update prevented by compare-and-set',
     question: 'Does compare-and-set prevent lost updates under read committed?',
+    explanation:
+      "The write succeeds only if the counter still has the value that was read. A transaction that has lost the race changes nothing and tries again, so it cannot overwrite the other's increment.",
     with: { by: 'compare and set' },
     expect: holds(),
   }),
-];
+]);

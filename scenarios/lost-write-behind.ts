@@ -1,6 +1,6 @@
 /** A write-behind cache loses power with writes that it has acknowledged but not flushed. */
 import { count, holds, s, span, violates } from '../sim/index.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 import { cacheCrash, writeBehindChecks, writeBehindNemesis, writeBehindOrders } from './worlds/write-behind-orders.ts';
 
 const design = defineVariants({
@@ -19,23 +19,24 @@ const design = defineVariants({
   nemesis: writeBehindNemesis,
 });
 
-export default [
-  // The cache acknowledges writes from memory and flushes them within 500 ms. The crash loses orders that were
-  // confirmed to clients.
+export default linkFixes([
   design({
     name: 'lost-write-behind',
     title: 'Write-behind cache loses power',
     question: 'Do acknowledged orders survive when a write-behind cache loses power before it flushes them?',
+    explanation:
+      'The cache acknowledges writes from memory and flushes them within 500 ms. The crash loses orders that were confirmed to clients.',
+    fixedBy: ['lost-write-behind-journal'],
     with: { journal: false },
     expect: violates('no acknowledged write is lost', { also: ['linearizable register'] }),
   }),
-  // An order is acknowledged once it is in a journal on the cache's own disk. After the crash, the cache flushes the
-  // remaining orders from the journal.
   design({
     name: 'lost-write-behind-journal',
     title: 'Write-behind cache with a journal',
     question: 'Does a journal preserve acknowledged orders when a write-behind cache loses power?',
+    explanation:
+      "An order is acknowledged once it is in a journal on the cache's own disk. After the crash, the cache flushes the remaining orders from the journal.",
     with: { journal: true },
     expect: holds(),
   }),
-];
+]);

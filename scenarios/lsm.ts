@@ -2,7 +2,7 @@
 import { always, diskSlow, goodputRecovers, holds, ms, s, violates, type Check } from '../sim/index.ts';
 import { lsm, type EngineStoreState, type LsmOptions, type LsmState } from '../models/index.ts';
 import { singleNodeStoreNemesis } from './worlds/single-node-store.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 import { STORE_RESTARTS, powerFlickers, slowDisks, slowDisksChecks, type SlowDisks } from './worlds/slow-disks.ts';
 
 const SMALL: LsmOptions = { memoryRows: 4, compactionTrigger: 2, ratio: 2, stopFrom: 3 };
@@ -34,30 +34,35 @@ const design = defineVariants({
   nemesis: singleNodeStoreNemesis,
 });
 
-export default [
-  // Power fails after the new table is written but before the manifest is updated, so the manifest lists deleted
-  // tables.
+export default linkFixes([
   design({
     name: 'lsm-early-table-deletion',
     title: 'LSM compaction deletes tables too early',
     question:
       'Does an LSM tree survive a crash when compaction deletes its input tables before it updates the manifest?',
+    explanation:
+      'Compaction deletes its input tables before it updates the manifest, which lists the live tables. Power fails between the two steps, so the manifest lists tables that no longer exist and the store cannot start.',
+    fixedBy: ['lsm-safe-compaction'],
     with: { dropsTables: 'before-manifest' },
     expect: violates(STORE_RESTARTS, { also: ['goodput recovers'] }),
   }),
-  // A deeper level still holds the row that the tombstone was hiding.
   design({
     name: 'lsm-early-tombstone-drop',
     title: 'LSM compaction drops tombstones too early',
     question: 'Does a deleted row stay deleted when every compaction drops tombstones?',
+    explanation:
+      'A deletion is stored as a tombstone that hides older versions of the row. Compaction drops the tombstone while a deeper level still holds the row, so the row reappears.',
+    fixedBy: ['lsm-safe-compaction'],
     with: { dropsTombstones: 'any-merge' },
     expect: violates('linearizable register'),
   }),
-  // Flushes use all the disk's time, so compaction never runs.
   design({
     name: 'lsm-no-write-stalls',
     title: 'LSM tree without write stalls',
     question: 'Does read amplification stay bounded when writes never wait for compaction to catch up?',
+    explanation:
+      'Writes never wait, so flushes use all the time of the slow disk and compaction falls behind. Unmerged tables pile up, and every read has more of them to consult.',
+    fixedBy: ['lsm-safe-compaction'],
     with: { slowFrom: Infinity, stopFrom: Infinity },
     expect: violates(FEW_TABLES),
   }),
@@ -66,9 +71,11 @@ export default [
     title: 'Safe LSM compaction with write stalls',
     question:
       'Is an LSM tree correct and fast to read when it keeps tables and tombstones as long as needed and stalls writes?',
+    explanation:
+      'Compaction deletes its input tables only after the manifest is updated, and keeps a tombstone while a deeper level may hold its row. Writes stall when compaction falls behind, which bounds the number of tables per read.',
     recovery: false,
     // After a long partition, a connection retransmits up to 3 s later.
     checks: (built) => [...checks(built), goodputRecovers({ within: ms(3250) })],
     expect: holds(),
   }),
-];
+]);

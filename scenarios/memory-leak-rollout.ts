@@ -4,7 +4,7 @@
 import { LATENCY_SLO, latencySlo, badVersion, count, holds, ms, s, violates } from '../sim/index.ts';
 import { regionByRegion, rolling, rollout, type RolloutStrategy } from '../models/index.ts';
 import { isReleased, rolloutService, RELEASE_LIMITS, type Server } from './worlds/rollout-service.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 interface Released {
   readonly servers: readonly Server[];
@@ -48,25 +48,28 @@ const design = defineVariants({
   },
 });
 
-export default [
+export default linkFixes([
   design({
     name: 'memory-leak-rollout',
     title: 'Memory leak released everywhere',
     question:
       'Does a service stay available when a version with a slow memory leak is rolled out to all regions at once?',
+    explanation:
+      'The new version works for ten minutes before it runs out of memory, and the rollout reaches every server much sooner. All servers then crash at about the same time.',
+    fixedBy: ['memory-leak-rollout-bake-time'],
     with: { strategy: () => rolling() },
     expect: violates(LATENCY_SLO),
   }),
-  // Two servers crash while the others still run the old version. A crashed server has no responses for the analysis to
-  // evaluate.
   design({
     name: 'memory-leak-rollout-bake-time',
     title: 'Regional rollout with bake time',
     question: 'Does a bake time of 15 minutes per region keep a version with a memory leak out of the other regions?',
+    explanation:
+      "The rollout waits for 15 minutes after each region, which is longer than the leak takes to show. Only the first region's servers crash, while the other regions keep serving with the old version.",
     with: {
       strategy: (regions) =>
         regionByRegion({ regions, bake: 15 * MINUTE, analysis: { interval: s(20), consecutiveErrorLimit: 1 } }),
     },
     expect: holds(),
   }),
-];
+]);

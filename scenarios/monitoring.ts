@@ -2,7 +2,7 @@
 import { choice, constant, count, holds, ms, s, violates, zoneOutage, type Fault, type NodeRef } from '../sim/index.ts';
 import { requestMix, client, failingAlert, kvStore, monitor, openLoop } from '../models/index.ts';
 import { ALERT_FIRES, alertsOnOutage, CUSTOMER_TIMEOUT } from './worlds/outage-alert.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 import { someOperation } from './worlds/stateful-checks.ts';
 
 interface Watched {
@@ -45,20 +45,24 @@ const design = defineVariants({
   },
 });
 
-export default [
-  // The monitor fails with the zone, and its last report says that all is healthy.
+export default linkFixes([
   design({
     name: 'monitoring-same-zone',
     title: 'Monitor in the same failure domain',
     question: 'Does a zone outage trigger an alert when the monitor runs in the same zone as the service?',
+    explanation:
+      'The monitor runs in the same zone as the shop, and fails together with it. Its last report says that all is healthy, and no alert fires.',
+    fixedBy: ['monitoring-external'],
     with: { zone: 'east' },
     expect: violates(ALERT_FIRES),
   }),
-  // The monitor and the shop are both up and can reach each other, so the shop looks healthy.
   design({
     name: 'monitoring-partitioned',
     title: 'Monitor on the wrong side of a partition',
     question: 'Does an alert fire when a partition cuts off customers but leaves the monitor with the service?',
+    explanation:
+      'The zone is cut off from the customers, but the monitor is inside it. The monitor can still reach the shop, so the shop looks healthy and no alert fires.',
+    fixedBy: ['monitoring-external'],
     with: { zone: 'east' },
     faults: () => eastGoes('isolate'),
     expect: violates(ALERT_FIRES),
@@ -67,9 +71,11 @@ export default [
     name: 'monitoring-external',
     title: 'External monitoring',
     question: "Does a zone outage trigger an alert when the monitor probes from the customers' zone?",
+    explanation:
+      "The monitor probes the shop from the customers' zone. It survives the outage and sees the same failures as they do, whether the shop's zone has crashed or is cut off.",
     params: { outage: choice('crash', ['crash', 'isolate'], 'whether the zone crashes or is isolated') },
     with: { zone: 'west' },
     faults: ({ params }) => eastGoes(params.outage),
     expect: holds(),
   }),
-];
+]);

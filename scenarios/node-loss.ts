@@ -4,7 +4,7 @@ import { dottedVersionVectors } from '../models/index.ts';
 import { HEALING_PROFILES } from './worlds/tolerated-faults.ts';
 import { dynamoGroupChecks, takenOver } from './worlds/dynamo-checks.ts';
 import { dynamoGroup, nodeLost, replacement, replacementLimits } from './worlds/dynamo-group.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
   tags: ['replication', 'Dynamo', 'quorum', 'durability', 'node replacement'],
@@ -19,22 +19,23 @@ const design = defineVariants({
   nemesis: { profiles: HEALING_PROFILES, limits: replacementLimits },
 });
 
-export default [
-  // A put needs one replica and a get needs one response, so the store is fast and always available. An isolated node
-  // keeps accepting puts, and they are lost with it.
+export default linkFixes([
   design({
     name: 'node-loss-write-quorum-1',
     title: 'Node lost with a write quorum of one',
     question: 'Is an acknowledged put lost with the node that accepted it when one replica is enough (W = 1)?',
+    explanation:
+      'A put needs one replica and a get needs one response, so the store is fast and always available. An isolated node keeps accepting puts, and they are lost with it.',
+    fixedBy: ['node-loss-write-quorum-2'],
     with: { writeQuorum: 1, readQuorum: 1 },
     expect: violates('acknowledged writes are on W replicas', { also: ['no acknowledged add is lost'] }),
   }),
-  // A put needs two of three replicas on disk, so one node may be permanently lost. The operator removes it from the
-  // ring and adds a new node, whose key ranges are filled while the store keeps serving.
   design({
     name: 'node-loss-write-quorum-2',
     title: 'Node replaced with a write quorum of two',
     question: 'Does every acknowledged put survive the permanent loss and replacement of a node, with W = 2 and N = 3?',
+    explanation:
+      'A put needs two of three replicas on disk, so one node may be permanently lost. The operator removes it from the ring and adds a new node, whose key ranges are filled while the store keeps serving.',
     params: {
       writeQuorum: count(2, { min: 1, max: 3, doc: 'write quorum W: durable replicas that a put needs, out of 3' }),
       readQuorum: count(2, { min: 1, max: 3, doc: 'read quorum R: responses that a get needs, out of 3' }),
@@ -46,4 +47,4 @@ export default [
     ],
     expect: holds(),
   }),
-];
+]);

@@ -8,7 +8,7 @@ import { burnRateAlert, client, failingAlert, kvStore, monitor, openLoop, reques
 import type { AlertRule, MonitorState } from '../models/index.ts';
 import { finalCheck } from './worlds/final-check.ts';
 import { ALERT_FIRES, alertsOnOutage, CUSTOMER_TIMEOUT } from './worlds/outage-alert.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const NO_FALSE_ALARM = 'no alert fires for a blip that spends little error budget';
 const CLEARS = 'every alert clears within 4 s of the last error';
@@ -112,37 +112,44 @@ const design = defineVariants({
   },
 });
 
-export default [
-  // The error rate of ten minutes exceeds the SLO after a blip that spends 0.5 % of a month's budget.
+export default linkFixes([
   design({
     name: 'noisy-alert',
     title: 'Alert on the error rate of a short window',
     question: 'Does a blip page the on-call engineer when the alert compares a short window with the SLO?',
+    explanation:
+      "The alert fires whenever the error rate of a short window exceeds the SLO. A brief blip is enough for that, so the on-call engineer is paged for 0.5 % of a month's error budget.",
+    fixedBy: ['noisy-alert-multi-window'],
     with: { alerts: [failingAlert({ name: 'errors', share: 1 - OBJECTIVE, over: HOUR / 6 })] },
     expect: violates(NO_FALSE_ALARM),
   }),
-  // The wait is the same for a total outage as for an error rate just above the SLO.
   design({
     name: 'noisy-alert-for-duration',
     title: 'Alert that must persist for an hour',
     question: 'Is an outage detected in time when a long `for` duration suppresses blips?',
+    explanation:
+      'The alert fires only after the errors have lasted for an hour, which suppresses blips. It waits just as long for a total outage as for a slightly raised error rate, so the outage is not reported in time.',
+    fixedBy: ['noisy-alert-multi-window'],
     with: { alerts: [failingAlert({ name: 'errors', share: 1 - OBJECTIVE, over: HOUR / 60, for: HOUR })] },
     expect: violates(ALERT_FIRES),
   }),
-  // The errors stay in the window long after the outage has ended.
   design({
     name: 'noisy-alert-long-window',
     title: 'Burn-rate alerts with only a long window',
     question: 'Does an alert clear soon after an outage when its burn rate is measured over one long window?',
+    explanation:
+      'The burn rate is measured over one long window, which ignores the blip and detects the outage. But the errors stay in that window, so the alert keeps firing long after the outage has ended.',
+    fixedBy: ['noisy-alert-multi-window'],
     with: { alerts: BURNS.map((burn) => burnRateAlert({ ...burn, objective: OBJECTIVE, short: burn.long })) },
     expect: violates(CLEARS),
   }),
-  // The long window ignores the blip, and the short one clears the alert.
   design({
     name: 'noisy-alert-multi-window',
     title: 'Multi-window, multi-burn-rate alerts',
     question: 'Do burn-rate alerts with a long and a short window ignore a blip, detect an outage and clear soon?',
+    explanation:
+      'An alert fires only while the error budget burns too fast in both a long and a short window. The long window ignores the blip, and the short one clears the alert soon after the outage.',
     with: { alerts: BURNS.map((burn) => burnRateAlert({ ...burn, objective: OBJECTIVE })) },
     expect: holds(),
   }),
-];
+]);

@@ -8,7 +8,7 @@ import {
   processorFaults,
   type OrderProcessorsOptions,
 } from './worlds/order-processors.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
   tags: [
@@ -30,32 +30,34 @@ const design = defineVariants({
   nemesis: orderProcessorsNemesis,
 });
 
-export default [
-  // The processor commits the batch's offset first. The partition's next owner starts after that offset, so the missing
-  // bills are never written.
+export default linkFixes([
   design({
     name: 'offset-commit-before-output',
     title: 'Offset committed before the output',
     question: 'Does every order get a bill when the processor commits its offset before it writes the bill?',
+    explanation:
+      "The processor commits a batch's offset, and crashes before it has written the bills. The partition's next owner starts after that offset, so the missing bills are never written.",
+    fixedBy: ['offset-commit-transactional'],
     with: { commit: 'before' },
     expect: violates(BILLED_ONCE),
   }),
-  // The processor writes first. An idempotent producer does not help, because the next owner writes new messages for
-  // the same orders.
   design({
     name: 'offset-commit-after-output',
     title: 'Offset committed after the output',
     question: 'Does each order get only one bill when the processor commits its offset after it writes the bill?',
+    explanation:
+      "The processor writes the bills, and crashes before it has committed the offset. The partition's next owner bills the same orders again. An idempotent producer does not help, because these are new messages from another producer.",
+    fixedBy: ['offset-commit-transactional'],
     with: { commit: 'after' },
     expect: violates(BILLED_ONCE),
   }),
-  // Bills and offsets are committed in one transaction. The partition's next owner takes over the transactional ID,
-  // which aborts the previous owner's transaction and fences it if it resumes.
   design({
     name: 'offset-commit-transactional',
     title: 'Exactly-once processing with transactions',
     question: 'Does each order get exactly one bill when bills and offsets are committed in one transaction?',
+    explanation:
+      "Bills and offsets are committed in one transaction. The partition's next owner takes over the transactional ID, which aborts the previous owner's transaction and fences it if it resumes.",
     with: { commit: 'together' },
     expect: holds(),
   }),
-];
+]);

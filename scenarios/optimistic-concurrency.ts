@@ -11,7 +11,7 @@ import {
 } from '../models/index.ts';
 import { finalCheck } from './worlds/final-check.ts';
 import { RECOVERABLE_FAULTS, CLIENT_FAULTS, healingNemesis } from './worlds/tolerated-faults.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 import { someCount } from './worlds/stateful-checks.ts';
 
 const SOLD_ONCE = 'no seat is sold twice';
@@ -60,13 +60,14 @@ const design = defineVariants({
   }),
 });
 
-export default [
-  // The store rejects the second append. The box office treats that as a transient error and appends the same sale at
-  // the new version.
+export default linkFixes([
   design({
     name: 'optimistic-concurrency-blind-retry',
     title: 'Version conflict retried blindly',
     question: 'Is a seat sold twice when a writer responds to a version conflict by appending the same event again?',
+    explanation:
+      'Two box offices see the last seat as free, and the event store rejects the second sale with a version conflict. That office treats the conflict as a transient error and appends the same sale at the new version, so the seat is sold twice.',
+    fixedBy: ['optimistic-concurrency-revalidation'],
     with: { conflicts: 'append-again' },
     expect: violates(SOLD_ONCE),
   }),
@@ -75,7 +76,9 @@ export default [
     title: 'Optimistic concurrency with re-validation',
     question:
       'Is a seat sold only once when a writer responds to a version conflict by re-reading the stream and deciding again?',
+    explanation:
+      'A version conflict means that the decision was based on old state. The box office reads the stream again, finds that the seat is taken and does not sell it.',
     with: { conflicts: 'decide-again' },
     expect: holds(),
   }),
-];
+]);

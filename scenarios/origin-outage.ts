@@ -1,7 +1,7 @@
 /** The origin is down, but every page is in some cache. */
 import { count, crash, holds, NO_REQUEST_LOST, noRequestLost, s, violates } from '../sim/index.ts';
 import { cdnSite, servesFromCache, type CdnSiteOptions } from './worlds/cdn-site.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
   tags: ['CDN', 'HTTP caching', 'stale-if-error', 'TTL', 'origin failover'],
@@ -24,12 +24,14 @@ const design = defineVariants({
   },
 });
 
-export default [
-  // Pages have a TTL of one second. An expired page is not served, even though no fresher one is available.
+export default linkFixes([
   design({
     name: 'origin-outage',
     title: 'Origin outage with a short TTL',
     question: 'Are requests lost when the origin is down for 3 s and cached pages expire after 1 s?',
+    explanation:
+      'Cached pages expire after one second, and an edge must then ask the origin. While the origin is down, the edge returns errors, even though it still has the expired page.',
+    fixedBy: ['origin-outage-stale-if-error', 'origin-outage-second-origin'],
     with: { control: 'max-age=1' },
     expect: violates(NO_REQUEST_LOST),
   }),
@@ -38,6 +40,8 @@ export default [
     title: 'Origin outage with stale-if-error',
     question:
       'Is every request served during an origin outage when caches may return a stale page instead of an error?',
+    explanation:
+      'The stale-if-error directive allows a cache to serve an expired page when the origin fails. Readers get a slightly old page instead of an error.',
     with: { control: 'max-age=1, stale-if-error=60' },
     expect: holds(),
   }),
@@ -45,7 +49,9 @@ export default [
     name: 'origin-outage-second-origin',
     title: 'Origin failover',
     question: 'Is every request served during an origin outage when the caches can fail over to a second origin?',
+    explanation:
+      'An edge that gets no response from the first origin asks a second one. Expired pages are still refreshed, so readers get neither errors nor stale pages.',
     with: { control: 'max-age=1', origins: 2 },
     expect: holds(),
   }),
-];
+]);

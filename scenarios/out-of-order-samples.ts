@@ -27,7 +27,7 @@ import {
   type TimeSeriesState,
 } from '../models/index.ts';
 import { RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH, healingNemesis } from './worlds/tolerated-faults.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 interface Measured {
   readonly machines: readonly NodeRef[];
@@ -106,22 +106,24 @@ const design = defineVariants({
   nemesis: healingNemesis({ roles: { store: RECOVERABLE_FAULTS }, families: EXCEPT_BANDWIDTH, quietAfter: s(6) }),
 });
 
-export default [
-  // By default, Prometheus requires samples to arrive in order and to be not much older than the newest sample of any
-  // series. It rejects all samples until real time catches up with the wrong clock.
+export default linkFixes([
   design({
     name: 'out-of-order-samples',
     title: 'Samples rejected after clock skew',
     question: "Does a time-series database keep accepting samples after one machine's clock has been ahead?",
+    explanation:
+      "Like Prometheus by default, the store rejects samples that are much older than the newest one of any series. One machine's clock is briefly ahead, so correct samples look too old until real time has caught up.",
+    fixedBy: ['out-of-order-samples-window'],
     with: { outOfOrder: 0 },
     expect: violates(NONE_LATE, { also: ['goodput recovers'] }),
   }),
-  // The out-of-order window is longer than the largest clock skew.
   design({
     name: 'out-of-order-samples-window',
     title: 'Out-of-order window for samples',
     question: 'Are all samples accepted when the out-of-order window is longer than the clock skew?',
+    explanation:
+      'The store accepts samples that are up to two minutes older than its newest one. That is longer than the clock skew, so a sample from the future does not make the others too old.',
     with: { outOfOrder: '2m' },
     expect: holds(),
   }),
-];
+]);

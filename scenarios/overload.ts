@@ -2,7 +2,7 @@
 import { count, holds, s, span, trafficSpike, violates } from '../sim/index.ts';
 import { adaptiveLifo, controlledDelay, type QueueDiscipline } from '../models/index.ts';
 import { overloadedServer, overloadedServerChecks, overloadedServerNemesis } from './worlds/overloaded-server.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
   tags: ['overload and resilience', 'metastable failure', 'load shedding', 'backpressure', 'CoDel', 'traffic spike'],
@@ -19,24 +19,23 @@ const design = defineVariants({
   nemesis: overloadedServerNemesis,
 });
 
-export default [
-  // This overload is metastable without any retries. The queue is seven seconds long and served in order, so every
-  // client has timed out before its turn. The server is fully busy with useless work and has little spare capacity to
-  // catch up.
+export default linkFixes([
   design({
     name: 'overload-fifo',
     title: 'Overload with a FIFO queue',
     question: 'Does a server with a FIFO queue recover from a 3 s traffic spike?',
+    explanation:
+      'The spike leaves a queue that is seven seconds long and is served in order, so every client has timed out before its turn. The server is fully busy with useless work, and has little spare capacity to catch up. The overload outlasts the spike even without retries.',
+    fixedBy: ['overload-adaptive-lifo'],
     expect: violates('goodput recovers'),
   }),
-  // This is Facebook's queue discipline. While the queue does not drain, requests may wait at most 20 ms and the newest
-  // is served first. The server sheds requests that it cannot serve in time, and works only for clients that are still
-  // waiting.
   design({
     name: 'overload-adaptive-lifo',
     title: 'Overload with adaptive LIFO and CoDel',
     question: 'Does a server recover from a 3 s traffic spike when its queue uses adaptive LIFO and controlled delay?',
+    explanation:
+      'While the queue does not drain, requests may wait at most 20 ms and the newest is served first. The server sheds the requests that it cannot serve in time, and works only for clients that are still waiting.',
     with: { discipline: controlledDelay({ target: '20ms', interval: '200ms', order: adaptiveLifo() }) },
     expect: holds(),
   }),
-];
+]);

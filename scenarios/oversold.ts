@@ -8,7 +8,7 @@ import {
   paymentsAreSlow,
   type FlashSaleOptions,
 } from './worlds/flash-sale.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
   tags: ['applications', 'e-commerce', 'inventory', 'overselling', 'reservation', 'check-then-act', 'race condition'],
@@ -26,21 +26,24 @@ const design = defineVariants({
   nemesis: flashSaleNemesis,
 });
 
-export default [
-  // Every customer who checks while the last item is being paid for still sees it in stock.
+export default linkFixes([
   design({
     name: 'oversold',
     title: 'Overselling by check-then-act',
     question: 'Does a shop oversell when it checks its stock before it takes the payment?',
+    explanation:
+      'The shop checks the stock, takes the payment and only then removes the item. Every customer who checks while the last item is being paid for still sees it in stock, so it is sold several times.',
+    fixedBy: ['oversold-reserved'],
     with: { goods: 'look-first' },
     expect: violates(NO_OVERSELL),
   }),
-  // An item is reserved for as long as a payment may take. A payment that arrives later is refunded.
   design({
     name: 'oversold-reserved',
     title: 'Stock reservations that expire',
     question: 'Do reservations that expire keep stock and payments consistent during a sale?',
+    explanation:
+      'The shop reserves an item before it takes the payment, so no other customer can buy it meanwhile. The reservation expires if the payment takes too long, and a payment that arrives later is refunded.',
     with: { goods: 'reserve' },
     expect: holds(),
   }),
-];
+]);

@@ -11,7 +11,7 @@ import {
   type TransactionalStoreProtocol,
 } from '../models/index.ts';
 import { RECOVERABLE_FAULTS, CLIENT_FAULTS, healingNemesis } from './worlds/tolerated-faults.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 import { someSuccess } from './worlds/stateful-checks.ts';
 
 const LIST = 'mail/';
@@ -55,29 +55,34 @@ const design = defineVariants({
   nemesis: healingNemesis({ roles: { store: RECOVERABLE_FAULTS, client: CLIENT_FAULTS, reader: CLIENT_FAULTS } }),
 });
 
-export default [
+export default linkFixes([
   design({
     name: 'pagination-offset',
     title: 'Offset pagination',
     question: 'Does a client that pages with LIMIT and OFFSET see every row once while the list changes?',
+    explanation:
+      'An offset counts rows from the start of the list. When an earlier row is inserted or deleted between two pages, all later rows shift, so the client sees one twice or skips one.',
+    fixedBy: ['pagination-cursor', 'pagination-snapshot'],
     with: { by: 'offset' },
     expect: violates(NAME),
   }),
-  // Each page starts after the last key of the previous page, wherever that key now is.
   design({
     name: 'pagination-cursor',
     title: 'Cursor pagination',
     question: 'Does a client that pages from the last key seen get every permanent row once while the list changes?',
+    explanation:
+      'Each page starts after the last key of the previous page. Inserting or deleting earlier rows does not change which rows follow that key, so none is skipped or repeated.',
     with: { by: 'cursor' },
     expect: holds(),
   }),
-  // All pages come from one snapshot, which the database retains for as long as the client reads.
   design({
     name: 'pagination-snapshot',
     title: 'Snapshot pagination',
     question:
       'Does a client that reads all pages in one transaction get every permanent row once while the list changes?',
+    explanation:
+      'All pages come from one snapshot, so concurrent changes cannot shift the rows. The database must retain that snapshot for as long as the client reads.',
     with: { by: 'snapshot' },
     expect: holds(),
   }),
-];
+]);

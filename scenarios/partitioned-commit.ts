@@ -1,7 +1,7 @@
 /** The network partitions during distributed transactions, and each side presumes that the other is dead. */
 import { holds, ms, number, s, violates } from '../sim/index.ts';
 import { commitGroup, splitChecks, splitFaults, splitNemesis } from './worlds/commit-group.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
   tags: ['transactions', 'three-phase commit', '3PC', 'two-phase commit', '2PC', 'network partition', 'atomicity'],
@@ -15,24 +15,26 @@ const design = defineVariants({
   nemesis: splitNemesis,
 });
 
-export default [
-  // Three-phase commit does not block, so each side finishes the transactions independently. Participants that know
-  // that all voted yes commit, and the others abort.
+export default linkFixes([
   design({
     name: 'partitioned-commit-three-phase',
     title: 'Three-phase commit in a partition',
     question: 'Is three-phase commit atomic during a network partition?',
+    explanation:
+      'Three-phase commit assumes that a silent node is dead, so each side of the partition finishes the transaction by itself. Participants that know that all have voted yes commit, and those on the other side abort.',
+    fixedBy: ['partitioned-commit-two-phase'],
     with: { protocol: 'three-phase' },
     checks: (group) => splitChecks(group, false),
     expect: violates('all nodes reach the same decision', { also: ['the total balance is conserved'] }),
   }),
-  // Two-phase commit blocks until the partition heals, and stays atomic.
   design({
     name: 'partitioned-commit-two-phase',
     title: 'Two-phase commit in a partition',
     question: 'Is two-phase commit atomic during a network partition?',
+    explanation:
+      'Only the coordinator decides, so participants that cannot reach it wait until the partition heals. They are blocked meanwhile, but all of them reach the same decision.',
     with: { protocol: 'two-phase' },
     checks: (group) => splitChecks(group, true),
     expect: holds(),
   }),
-];
+]);

@@ -2,7 +2,7 @@
 import { holds, s, violates } from '../sim/index.ts';
 import { HEALING_PROFILES } from './worlds/tolerated-faults.ts';
 import { forgetfulAcceptorFaults, paxosGroup, paxosGroupChecks } from './worlds/paxos-group.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
   tags: ['consensus and coordination', 'Paxos', 'quorum', 'durability', 'fsync', 'linearizability'],
@@ -15,14 +15,14 @@ const design = defineVariants({
   nemesis: { profiles: HEALING_PROFILES },
 });
 
-export default [
-  // Acceptors respond before fsync. While n3 is down, n1 and n2 choose every value. Then n1 is isolated and n2 loses
-  // power at the same moment, with its promises and votes still in the page cache. After the restart, n2 and n3 form a
-  // quorum that knows nothing of the chosen values, and chooses different ones for the same slots.
+export default linkFixes([
   design({
     name: 'paxos-lost-promise',
     title: 'Paxos without fsync',
     question: 'Is Paxos safe when an acceptor responds before its promises and votes are on disk?',
+    explanation:
+      'Acceptors respond before their promises and votes are on disk. n1 and n2 choose values while n3 is down, and then n2 loses power while n1 is isolated. n2 and n3 now form a quorum that knows nothing of those values, and chooses different ones for the same slots.',
+    fixedBy: ['paxos-durable-promise'],
     with: { paxos: { sync: 'never' } },
     recovery: false,
     expect: violates('promises never go back', {
@@ -37,13 +37,13 @@ export default [
       ],
     }),
   }),
-  // Acceptors sync before they respond. n2 restarts with its promises and votes, from which a new leader learns the
-  // values that it must propose again.
   design({
     name: 'paxos-durable-promise',
     title: 'Multi-Paxos with durable acceptors',
     question: 'Does Multi-Paxos stay linearizable and make progress through power failures and a network partition?',
+    explanation:
+      'Acceptors sync before they respond. n2 restarts with its promises and votes, from which a new leader learns the values that it must propose again.',
     recovery: s(2),
     expect: holds(),
   }),
-];
+]);

@@ -4,7 +4,7 @@ import type { Check, Operation, RunView } from '../sim/index.ts';
 import { matching, type Geography, type MatchingOptions } from '../models/index.ts';
 import { finalCheck } from './worlds/final-check.ts';
 import { LIMIT, matchChecks, matchNemesis, NOT_TWICE } from './worlds/match-group.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 import { someSuccess } from './worlds/stateful-checks.ts';
 
 const IN_RANGE = 'each user is offered exactly the profiles in range';
@@ -98,20 +98,24 @@ const design = defineVariants({
   nemesis: matchNemesis,
 });
 
-export default [
-  // Ann and Cy live 4 km apart, on different sides of a cell's border.
+export default linkFixes([
   design({
     name: 'proximity-search-one-cell',
     title: 'Proximity search in one grid cell',
     question: "Is every nearby user offered when the search reads only the user's own grid cell?",
+    explanation:
+      "The search reads only the grid cell that the user is in. Ann and Cy live 4 km apart but on different sides of a cell's border, so they are never offered to each other.",
+    fixedBy: ['proximity-search-neighbour-cells'],
     with: { cells: 'own' },
     expect: violates(IN_RANGE),
   }),
-  // The phone fetched its deck before the block.
   design({
     name: 'proximity-search-stale-blocks',
     title: 'Blocks applied only to recommendations',
     question: 'Does a blocked user still see the profile when blocks only filter the prefetched recommendations?',
+    explanation:
+      'Blocks only filter the list of recommendations when it is fetched. A phone that fetched its list before the block still shows the profile afterwards.',
+    fixedBy: ['proximity-search-neighbour-cells'],
     with: { blockCheck: 'in-recommendations' },
     expect: violates(BLOCKED),
   }),
@@ -120,6 +124,8 @@ export default [
     title: 'Proximity search with a block check before each profile',
     question:
       'Are distance and blocks respected when neighbouring cells are searched and each profile is checked first?',
+    explanation:
+      'The search reads the neighbouring cells too, and filters the profiles by their real distance. The phone checks for a block just before it shows each profile.',
     expect: holds(),
   }),
-];
+]);

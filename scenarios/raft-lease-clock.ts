@@ -13,6 +13,8 @@ export default bundledScenario({
   name: 'raft-lease-clock',
   title: 'Raft lease reads with clock drift',
   question: "Are lease reads linearizable when the leader's clock runs slow?",
+  explanation:
+    'The leader serves reads locally while its lease lasts, and it is isolated while its clock runs slow. The lease is shortened by the largest expected drift, so it expires before the others elect a new leader. With `--param driftBoundPpm=0` it does not, and the old leader returns overwritten values.',
   tags: ['consensus and coordination', 'Raft', 'leader lease', 'clock skew', 'clock drift', 'linearizability'],
   params: {
     driftPpm: number(-700_000, {

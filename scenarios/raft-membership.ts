@@ -1,9 +1,4 @@
-/**
- * Servers crash while a Raft group moves from three machines to three others. The new servers catch up on the log,
- * decisions need both majorities during the change (joint consensus), and the old leader steps down afterwards. Old and
- * new servers crash meanwhile, and each new leader continues the change. Finally, the operator transfers leadership to
- * a chosen server.
- */
+/** Servers crash while a Raft group moves from three machines to three others, and then transfers its leadership. */
 import { count, crash, holds, s, sometimes, span, type Fault } from '../sim/index.ts';
 import { healingNemesis } from './worlds/tolerated-faults.ts';
 import { leads, raftGroup, raftGroupChecks } from './worlds/raft-group.ts';
@@ -13,6 +8,8 @@ export default bundledScenario({
   name: 'raft-membership',
   title: 'Raft membership change',
   question: 'Can a Raft group move to other machines under load and crashes without losing data?',
+  explanation:
+    'New servers first catch up on the log, and during the change every decision needs a majority of both the old and the new servers (joint consensus). The two sets can therefore never decide separately. The change is itself in the log, so each new leader continues it after a crash.',
   tags: ['consensus and coordination', 'Raft', 'membership change', 'joint consensus', 'reconfiguration'],
   params: {
     clients: count(4, { min: 1, max: 20, doc: 'number of clients' }),

@@ -1,8 +1,4 @@
-/**
- * Raft servers crash in turn, and then a partition isolates two servers and two clients. Raft is designed for this: a
- * leader in the minority commits nothing and steps down, the majority elects a new leader, and every acknowledged write
- * is present after the partition heals.
- */
+/** Raft servers crash in turn, and then a partition isolates two servers and two clients. */
 import { count, crash, holds, ms, partition, s, span, type Fault } from '../sim/index.ts';
 import { HEALING_PROFILES } from './worlds/tolerated-faults.ts';
 import { raftGroup, raftGroupChecks, type RaftGroup } from './worlds/raft-group.ts';
@@ -12,6 +8,8 @@ export default bundledScenario({
   name: 'raft-partition',
   title: 'Raft leader election under crashes and partitions',
   question: 'Does a Raft group stay linearizable and make progress through crashes and a network partition?',
+  explanation:
+    'A Raft leader commits an entry only when a majority has it, so a leader in the minority commits nothing and steps down. The majority elects a new leader whose log has every committed entry, so no acknowledged write is lost.',
   tags: ['consensus and coordination', 'Raft', 'leader election', 'quorum', 'network partition', 'linearizability'],
   params: {
     nodes: count(5, { min: 3, max: 9, doc: 'number of servers in the group' }),

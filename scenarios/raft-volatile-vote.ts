@@ -13,6 +13,8 @@ export default bundledScenario({
   name: 'raft-volatile-vote',
   title: 'Raft without a persisted vote',
   question: 'Can a term have two leaders when a Raft server loses its vote in a crash?',
+  explanation:
+    "n3 votes for n1, loses power and forgets its vote, and then votes for n2 in the same term. The term has two leaders, which mistake each other's entries for their own. With `--param persistence=full`, n3 writes its vote to disk and cannot vote twice.",
   tags: ['consensus and coordination', 'Raft', 'leader election', 'split brain', 'durability'],
   params: {
     persistence: choice<'no-vote' | 'full'>('no-vote', ['no-vote', 'full'], 'whether a server persists its vote'),

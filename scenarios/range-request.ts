@@ -4,7 +4,7 @@ import { requestMix, cdnCache, client, downloader, kvStore, lru, openLoop, webOr
 import type { ComponentProtocol, CdnCacheProtocol, KvProtocol, KvStoreState } from '../models/index.ts';
 import { endCheck, held, violated } from '../models/base/end-check.ts';
 import { EXCEPT_BANDWIDTH, healingNemesis, recoverable } from './worlds/tolerated-faults.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const ONE_PAGE = 'every download is a single version of the page';
 const PAGES = ['k1', 'k2', 'k3'];
@@ -84,11 +84,14 @@ const design = defineVariants({
   }),
 });
 
-export default [
+export default linkFixes([
   design({
     name: 'range-request-mixed-versions',
     title: 'Range requests mix two versions',
     question: 'Can a download contain parts of two versions when the page changes between range requests?',
+    explanation:
+      'A client downloads a page in several range requests, and the page changes between two of them. The client joins parts of two versions into a page that never existed.',
+    fixedBy: ['range-request-if-range'],
     with: { checks: false },
     expect: violates(ONE_PAGE),
   }),
@@ -96,7 +99,9 @@ export default [
     name: 'range-request-if-range',
     title: 'Range requests with If-Range',
     question: 'Is a download a single version when the page changes but each range request carries If-Range?',
+    explanation:
+      'Each range request carries the ETag of the first part in an If-Range header. If the page has changed, the server sends the whole new version instead of a range, so parts are never mixed.',
     with: { checks: true },
     expect: holds(),
   }),
-];
+]);

@@ -2,7 +2,7 @@
 import { count, holds, s, span, trafficSpike, violates } from '../sim/index.ts';
 import { limiter, slidingWindowLog } from '../models/index.ts';
 import { limitChecks, limitedService, limitNemesis, tenantOf } from './worlds/limited-service.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
   tags: ['rate limiting', 'rate limiter', 'per-tenant quota', 'local counters', 'sticky routing'],
@@ -30,22 +30,24 @@ const design = defineVariants({
   nemesis: limitNemesis,
 });
 
-export default [
-  // Together the gateways admit four times the limit.
+export default linkFixes([
   design({
     name: 'rate-limit-local-counters',
     title: 'Rate limiter with local counters',
     question: 'Does a per-tenant rate limit hold when each gateway counts only its own requests?',
+    explanation:
+      'Each of four gateways counts only the requests that it receives, and grants a tenant the full limit. Together they admit up to four times the limit.',
+    fixedBy: ['rate-limit-local-counters-sticky'],
     with: { sticky: false },
     expect: violates('the limit holds in any second'),
   }),
-  // Each tenant uses one gateway, which sees all its requests, so no shared store is needed. A tenant is not served
-  // while its gateway is down, because another gateway would start counting from zero.
   design({
     name: 'rate-limit-local-counters-sticky',
     title: 'Rate limiter with sticky routing',
     question: 'Does a per-tenant rate limit hold with local counters when each tenant always uses the same gateway?',
+    explanation:
+      'Each tenant uses one gateway, which sees all its requests, so no shared store is needed. A tenant is not served while its gateway is down, because another gateway would start counting from zero.',
     with: { sticky: true },
     expect: holds(),
   }),
-];
+]);

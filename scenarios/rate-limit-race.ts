@@ -2,7 +2,7 @@
 import { count, holds, s, span, trafficSpike, violates } from '../sim/index.ts';
 import { readThenWrite, scripted } from '../models/index.ts';
 import { centralService, limitChecks, limitNemesis, type CentralServiceOptions } from './worlds/limited-service.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
   tags: ['rate limiting', 'rate limiter', 'distributed counter', 'race condition', 'Redis', 'atomic'],
@@ -21,23 +21,24 @@ const design = defineVariants({
   nemesis: limitNemesis,
 });
 
-export default [
-  // When two gateways read the counter before either writes it, two requests are admitted and one is counted. Races
-  // become more frequent with load, so the limit fails when it is needed most.
+export default linkFixes([
   design({
     name: 'rate-limit-race',
     title: 'Rate limiter with a read-modify-write race',
     question: 'Does a shared rate limit hold when each gateway reads the counter and then writes it back?',
+    explanation:
+      'When two gateways read the counter before either writes it, two requests are admitted and one is counted. Races become more frequent with load, so the limit fails when it is needed most.',
+    fixedBy: ['rate-limit-race-atomic'],
     with: { counting: readThenWrite },
     expect: violates('the limit holds in any second'),
   }),
-  // A script in the store counts and decides atomically, so no two requests see the same count. It also saves a round
-  // trip.
   design({
     name: 'rate-limit-race-atomic',
     title: 'Rate limiter with an atomic script',
     question: 'Does a shared rate limit hold when the store counts and decides in one atomic step?',
+    explanation:
+      'A script in the store counts and decides atomically, so no two requests see the same count. It also saves a round trip.',
     with: { counting: scripted },
     expect: holds(),
   }),
-];
+]);

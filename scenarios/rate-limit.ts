@@ -17,7 +17,7 @@ import {
   limitNemesis,
   tenantOf,
 } from './worlds/limited-service.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 type Policy = LimiterPolicy<unknown>;
 
@@ -49,13 +49,14 @@ const SLIDING = {
   'sliding-window-counter': (limit: number) => slidingWindowCounter({ limit }) as Policy,
 };
 
-export default [
-  // A fixed window counter admits its full limit at the end of one window and again at the start of the next, so a
-  // burst across the boundary gets nearly twice the limit within half a second.
+export default linkFixes([
   design({
     name: 'rate-limit-fixed-window',
     title: 'Fixed window rate limiter',
     question: 'Does a fixed window enforce a per-second limit when a burst straddles the boundary between two windows?',
+    explanation:
+      'A fixed window counter admits its full limit at the end of one window and again at the start of the next, so a burst across the boundary gets nearly twice the limit within half a second.',
+    fixedBy: ['rate-limit-sliding-window'],
     with: ({ limit }) => ({ policy: fixedWindow({ limit }) as Policy }),
     checks: (built) => {
       const { limit } = built.params;
@@ -63,13 +64,12 @@ export default [
     },
     expect: violates(['the limit holds in any second', GATE_KEEPS]),
   }),
-  // The sliding window log enforces the limit in every second. The sliding window counter stores two numbers instead of
-  // a hundred timestamps and gives the guarantee of a token bucket: a burst up to the limit, then no more than the
-  // limit's rate.
   design({
     name: 'rate-limit-sliding-window',
     title: 'Sliding window rate limiter',
     question: 'Does a sliding window enforce a per-second limit under the same burst?',
+    explanation:
+      "The sliding window log enforces the limit in every second. The sliding window counter stores two numbers instead of a hundred timestamps and gives the guarantee of a token bucket: a burst up to the limit, then no more than the limit's rate.",
     params: {
       policy: choice<keyof typeof SLIDING>(
         'sliding-window-log',
@@ -88,4 +88,4 @@ export default [
     },
     expect: holds(),
   }),
-];
+]);

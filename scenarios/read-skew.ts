@@ -10,7 +10,7 @@ import {
 } from '../models/index.ts';
 import { openedAccounts, SUM_STAYS, sumNeverChanges } from './worlds/bank.ts';
 import { database, databaseNemesis, somethingCommitted } from './worlds/database.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const MECHANISMS = {
   snapshots: postgres('repeatable read'),
@@ -66,13 +66,14 @@ const design = defineVariants({
   nemesis: databaseNemesis,
 });
 
-export default [
-  // The report reads some accounts before a transfer and others after it. A transfer that reads and then writes can
-  // also overwrite another transfer.
+export default linkFixes([
   design({
     name: 'read-skew',
     title: 'Read skew under read committed',
     question: 'Is the sum of all accounts correct under read committed while transfers are running?',
+    explanation:
+      'Under read committed, each read sees the latest commit. The report reads some accounts before a transfer and others after it, so its sum is wrong. A transfer that reads and then writes can also overwrite another transfer.',
+    fixedBy: ['read-skew-isolated'],
     with: { level: postgres('read committed') },
     expect: violates(SUM_STAYS),
   }),
@@ -81,8 +82,10 @@ export default [
     title: 'Concurrency control mechanisms compared',
     question:
       'Do MVCC snapshots, locks and optimistic validation keep the sum correct, and what do they cost under contention?',
+    explanation:
+      'With MVCC, the report reads all accounts from one snapshot, and one of two conflicting transfers is aborted. Locks and optimistic validation also keep the sum correct. They differ in how often transactions wait or abort under contention.',
     params: { mechanism: choice('snapshots', mechanisms, 'concurrency control mechanism') },
     with: ({ mechanism }) => ({ level: MECHANISMS[mechanism] }),
     expect: holds(),
   }),
-];
+]);

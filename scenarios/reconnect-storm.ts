@@ -3,7 +3,7 @@ import { count, crash, eventually, holds, ms, s, violates } from '../sim/index.t
 import type { DeviceState, PushGatewayOptions, ReconnectOptions } from '../models/index.ts';
 import { RECOVERABLE_FAULTS } from './worlds/tolerated-faults.ts';
 import { liveChannel, messageReceived, type LiveChannel } from './worlds/live-channel.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const CONNECTED = '90 % of devices reconnect';
 
@@ -61,23 +61,25 @@ const design = defineVariants({
   },
 });
 
-export default [
-  // All devices retry after the same 100 ms. Those at the back of the queue time out before their turn, but the gateway
-  // still performs their handshakes, and they queue again.
+export default linkFixes([
   design({
     name: 'reconnect-storm',
     title: 'Reconnect storm',
     question: 'Do devices get reconnected when gateways restart and all devices retry at the same time?',
+    explanation:
+      'All devices retry after the same 100 ms. Those at the back of the queue time out before their turn, but the gateway still performs their handshakes, and they queue again.',
+    fixedBy: ['reconnect-storm-jitter'],
     with: { reconnect: { first: ms(100), max: ms(100), spread: 0 } },
     expect: violates(CONNECTED),
   }),
-  // Gateways immediately reject connections that would wait too long, and jitter spreads the retries.
   design({
     name: 'reconnect-storm-jitter',
     title: 'Reconnect with jitter and admission control',
     question:
       'Do devices reconnect soon after a gateway restart when they back off with jitter and gateways shed excess load?',
+    explanation:
+      'Gateways immediately reject connections that would wait too long, so they waste no handshake on a device that has timed out. Backoff with jitter spreads the retries over time.',
     with: { reconnect: { first: ms(400), max: s(2), spread: 0.5 }, maxHandshakes: 4 },
     expect: holds(),
   }),
-];
+]);

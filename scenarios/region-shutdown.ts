@@ -1,7 +1,7 @@
 /** A region is shut down for planned maintenance. */
 import { count, crash, holds, NO_REQUEST_LOST, noRequestLost, s, sometimes, violates } from '../sim/index.ts';
 import { globalService, type GlobalServiceOptions } from './worlds/global-service.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const DRAINED = { from: s(3), until: s(13) } as const;
 
@@ -32,11 +32,14 @@ const design = defineVariants({
   },
 });
 
-export default [
+export default linkFixes([
   design({
     name: 'region-shutdown',
     title: 'Region shut down without draining',
     question: 'Do health checks move users away in time when a region is shut down for maintenance?',
+    explanation:
+      'The region is shut down while it still has users. Health checks and DNS need time to react, and the requests that are sent to it meanwhile are lost.',
+    fixedBy: ['region-shutdown-drained'],
     with: { connectedFor: s(1) },
     expect: violates(NO_REQUEST_LOST),
   }),
@@ -44,7 +47,9 @@ export default [
     name: 'region-shutdown-drained',
     title: 'Region drained before maintenance',
     question: 'Is any request lost when a region is drained 4 s before shutdown and connections last for 1 s?',
+    explanation:
+      'The region is removed from DNS four seconds before it is shut down. Cached records and open connections expire in that time, so no user is left when it stops.',
     with: { drained: DRAINED, connectedFor: s(1) },
     expect: holds(),
   }),
-];
+]);

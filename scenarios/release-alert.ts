@@ -15,7 +15,7 @@ import { rolling, rollout, scrapingMonitor, type AlertProtocol } from '../models
 import { endCheck, held, violated } from '../models/base/end-check.ts';
 import { RECOVERABLE_FAULTS } from './worlds/tolerated-faults.ts';
 import { isReleased, rolloutService, RELEASE_LIMITS, type Server } from './worlds/rollout-service.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 interface Released {
   readonly servers: readonly Server[];
@@ -94,20 +94,24 @@ const design = defineVariants({
   },
 });
 
-export default [
+export default linkFixes([
   design({
     name: 'release-alert-no-rollback',
     title: 'Alert without automatic rollback',
     question: 'Does an alert stop the rollout that triggered it when only people are notified?',
+    explanation:
+      "The monitor detects the new version's errors and fires an alert, but only people are notified. The rollout controller does not know of it, so the failing version stays in service.",
+    fixedBy: ['release-alert-automatic-rollback'],
     with: { isTold: false },
     expect: violates(GONE),
   }),
-  // The bake time is longer than the monitor can be partitioned from the rollout controller.
   design({
     name: 'release-alert-automatic-rollback',
     title: 'Automatic rollback on an alert',
     question: 'Is a failing version rolled back when the rollout controller receives the alert?',
+    explanation:
+      'The monitor sends its alert to the rollout controller, which rolls the version back. The controller keeps watching for a bake time after the rollout, so a late alert still has that effect.',
     with: { isTold: true },
     expect: holds(),
   }),
-];
+]);

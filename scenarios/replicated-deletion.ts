@@ -3,7 +3,7 @@ import { count, diskSlow, holds, ms, s, violates } from '../sim/index.ts';
 import type { PlannedRestore } from '../models/index.ts';
 import { backedUpStore, mistakenDeletion, noWriteMissing, objectives } from './worlds/backed-up-store.ts';
 import { RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH, healingNemesis } from './worlds/tolerated-faults.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
   tags: ['disaster recovery', 'backup', 'point-in-time recovery', 'PITR', 'hot standby', 'RPO', 'RTO'],
@@ -42,20 +42,23 @@ const design = defineVariants({
   }),
 });
 
-export default [
-  // A hot standby mirrors the store, including its deletions, so failing over to it restores nothing.
+export default linkFixes([
   design({
     name: 'replicated-deletion',
     title: 'Replication is not a backup',
     question: 'Does failing over to a hot standby restore data that was deleted by mistake?',
+    explanation:
+      'An operator deletes orders by mistake. The hot standby mirrors the store, including its deletions, so failing over to it restores nothing.',
+    fixedBy: ['replicated-deletion-pitr'],
     expect: violates('the last acknowledged write is kept'),
   }),
-  // The restore loads the latest backup from before the mistake and replays every later change except the deletions.
   design({
     name: 'replicated-deletion-pitr',
     title: 'Point-in-time recovery',
     question: 'Do a backup and log replay restore deleted data without losing later writes?',
+    explanation:
+      'The restore loads the latest backup from before the mistake and replays every later change except the deletions. The deleted orders return, and no later write is lost.',
     with: { undo: { from: s(6), to: s(12) } },
     expect: holds(),
   }),
-];
+]);

@@ -2,7 +2,7 @@
 import { latencySlo, count, fullJitter, holds, ms, s, trafficSpike, violates, type RetryPolicy } from '../sim/index.ts';
 import { requestMix, client, fixedWindow, respectRetryAfter, limiter, openLoop, serverNode } from '../models/index.ts';
 import type { ComponentProtocol } from '../models/index.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 import { someCount } from './worlds/stateful-checks.ts';
 
 const SERVED = 'every request eventually succeeds';
@@ -56,12 +56,15 @@ const design = defineVariants({
   },
 });
 
-export default [
+export default linkFixes([
   design({
     name: 'retry-after-ignored',
     title: 'Clients that ignore Retry-After',
     question:
       'Does every request eventually succeed after a 1 s spike when rate-limited clients retry almost immediately?',
+    explanation:
+      "Rejected clients retry within 100 ms, while the limiter's one-second window is still full. They use up their attempts before there is room for them, and their requests fail.",
+    fixedBy: ['retry-after-respected'],
     with: { retry: BACKOFF },
     expect: violates(SERVED),
   }),
@@ -70,7 +73,9 @@ export default [
     title: 'Clients that respect Retry-After',
     question:
       'Does every request eventually succeed after a 1 s spike when rate-limited clients wait as long as Retry-After says?',
+    explanation:
+      'Each rejection says in Retry-After when the limiter will have room again, and clients wait that long. Their attempts are spread over the following windows, so every request succeeds.',
     with: { retry: respectRetryAfter(BACKOFF) },
     expect: holds(),
   }),
-];
+]);

@@ -6,7 +6,7 @@ import {
   dependentServiceNemesis,
   type DependentServiceOptions,
 } from './worlds/dependent-service.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
   tags: [
@@ -32,25 +32,25 @@ const design = defineVariants({
   nemesis: dependentServiceNemesis,
 });
 
-export default [
-  // This is a metastable failure (Bronson et al., HotOS 2021). The database's queue fills with requests whose callers
-  // have timed out and retried, for up to five attempts. After it recovers, retries alone exceed its capacity, every
-  // response is late, and every late response causes another retry. The outage outlasts its trigger indefinitely.
+export default linkFixes([
   design({
     name: 'retry-storm',
     title: 'Retry storm',
     question:
       'Does a service recover by itself from a three-second slowdown of its database when clients retry aggressively?',
+    explanation:
+      'While the database is slow, its queue fills with requests whose callers have timed out and retried. After it recovers, the retries alone exceed its capacity, so every response is late and causes another retry. The outage outlasts its trigger, which is called a metastable failure.',
+    fixedBy: ['retry-storm-budgeted'],
     with: ({ attempts }) => ({ retry: fixedBackoff({ attempts, base: ms(10), cap: ms(10) }), sheds: false }),
     expect: violates('goodput recovers'),
   }),
-  // Retries are limited to 10 % of requests and spread by jitter, queues shed requests that have waited for 50 ms, and
-  // expired requests are not processed. The service recovers as soon as its database does.
   design({
     name: 'retry-storm-budgeted',
     title: 'Retry storm with a retry budget',
     question:
       'Does a service recover from a three-second slowdown of its database with a retry budget, jitter and load shedding?',
+    explanation:
+      'Retries are limited to 10 % of requests and spread by jitter, queues shed requests that have waited for 50 ms, and expired requests are not processed. The service recovers as soon as its database does.',
     with: ({ attempts }) => ({
       retry: fullJitter({ attempts, base: ms(20), cap: ms(500) }),
       budget: { share: 0.1 },
@@ -58,4 +58,4 @@ export default [
     }),
     expect: holds(),
   }),
-];
+]);

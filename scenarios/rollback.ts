@@ -21,7 +21,7 @@ import {
 } from '../models/index.ts';
 import { violated } from '../models/base/end-check.ts';
 import { isReleased, RELEASE_LIMITS, type Server } from './worlds/rollout-service.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 interface Released {
   readonly servers: readonly Server[];
@@ -115,11 +115,14 @@ const design = defineVariants({
   nemesis: { profiles: ['crashes', 'load'], limits: { roles: { ...RELEASE_LIMITS.roles, split: [], client: [] } } },
 });
 
-export default [
+export default linkFixes([
   design({
     name: 'rollback-slow',
     title: 'Slow rollback',
     question: 'How long do requests fail after a bad version is detected, if the old version has to start again?',
+    explanation:
+      'The new version has replaced the old one on every server by the time that its errors are detected. The old version needs two seconds to start again, and requests keep failing until then.',
+    fixedBy: ['rollback-blue-green'],
     with: { strategy: () => steppedCanary({ steps: AT_ONCE, unavailable: '100%', analysis: ANALYSIS }) },
     expect: violates(BACK),
   }),
@@ -127,7 +130,9 @@ export default [
     name: 'rollback-blue-green',
     title: 'Blue-green rollback',
     question: 'Is a bad version rolled back immediately when the old version is kept warm?',
+    explanation:
+      'The new version runs on a second group of servers, while the old group stays running. Rolling back only switches the traffic to the old group, which takes effect at once.',
     with: { strategy: (second) => blueGreen({ ...second, analysis: ANALYSIS, keepWarm: s(5) }) },
     expect: holds(),
   }),
-];
+]);

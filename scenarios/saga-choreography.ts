@@ -12,7 +12,7 @@ import {
 } from './worlds/choreographed-shop.ts';
 import { RECOVERABLE_FAULTS } from './worlds/tolerated-faults.ts';
 import { IN_ORDER, orderTracking, notifiedInOrder } from './worlds/order-tracking.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const { profiles, limits } = choreographedShopNemesis;
 
@@ -62,37 +62,45 @@ const design = defineVariants({
   },
 });
 
-export default [
-  // The event stream records the order as refunded, but the provider still has the money.
+export default linkFixes([
   design({
     name: 'saga-choreography-failed-compensation',
     title: 'Saga compensation tried only once',
     question: 'Is every order shipped or refunded when a failed refund is not retried?',
+    explanation:
+      'A refund is due while the payment provider is down, and the billing service tries it only once. The event stream records the order as refunded, but the provider still has the money.',
+    fixedBy: ['saga-choreography-correct'],
     with: { shortcut: 'refund-tried-once' },
     expect: violates(PAID_IS_SHIPPED),
   }),
-  // After a crash, the most recent events are redelivered.
   design({
     name: 'saga-choreography-duplicate-event',
     title: 'Saga step that is not idempotent',
     question: 'Is each order shipped once when the shipping service creates a parcel for every delivery of the event?',
+    explanation:
+      'The shipping service crashes after the carrier has accepted its parcels, so the most recent events are delivered again. It creates a parcel for each delivery, and ships those orders twice.',
+    fixedBy: ['saga-choreography-correct'],
     with: { shortcut: 'parcel-for-each-delivery' },
     expect: violates(PAID_IS_SHIPPED, { also: [LEFT_THE_STOCK] }),
   }),
-  // The item is available again and will be sold to another customer.
   design({
     name: 'saga-choreography-expired-reservation',
     title: 'Saga that trusts an expired reservation',
     question:
       'Is the stock correct when an order is packed even though its payment arrived after the reservation expired?',
+    explanation:
+      'A payment arrives after its reservation has expired, and the order is packed anyway. The item is already back in the stock, so it can be sold to another customer too.',
+    fixedBy: ['saga-choreography-correct'],
     with: { shortcut: 'reservation-trusted' },
     expect: violates(LEFT_THE_STOCK),
   }),
-  // The last notification for a shipped order says that it has only been received.
   design({
     name: 'saga-choreography-out-of-order',
     title: 'Saga events handled out of order',
     question: 'Do customers see the latest state of an order when its events are handled concurrently?',
+    explanation:
+      "The tracking service handles the events of one order concurrently, and an early notification is resent after a later one. The customer's last notification for a shipped order says that it has only been received.",
+    fixedBy: ['saga-choreography-correct'],
     with: { inOrder: false },
     expect: violates(IN_ORDER),
   }),
@@ -101,6 +109,8 @@ export default [
     title: 'Correct choreographed saga',
     question:
       'Does every order end correctly with retried refunds, idempotent shipping, expiry checks and per-stream ordering?',
+    explanation:
+      'Refunds are retried until they succeed, and shipping uses an idempotency key. A payment whose reservation has expired is refunded, and the events of one order are handled in sequence.',
     expect: holds(),
   }),
-];
+]);

@@ -5,7 +5,7 @@
 import { LATENCY_SLO, latencySlo, count, holds, linearizable, ms, register, s, violates } from '../sim/index.ts';
 import { columnTable, rolling, schemaChange, type SchemaStep, type ServerVersion } from '../models/index.ts';
 import { isReleased, rolloutService, RELEASE_LIMITS, type Server } from './worlds/rollout-service.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 interface Changed {
   readonly servers: readonly Server[];
@@ -54,21 +54,25 @@ const design = defineVariants({
   },
 });
 
-export default [
-  // The version that reads the new column still writes the old one.
+export default linkFixes([
   design({
     name: 'schema-migration-early-drop',
     title: 'Column dropped too early',
     question:
       'Do requests fail when a migration drops a column that the current version no longer reads but still writes?',
+    explanation:
+      'The migration drops the old column as soon as no version reads it. The running version still writes it, so its writes fail until the next version is rolled out.',
+    fixedBy: ['schema-migration-expand-contract'],
     with: { steps: [...EXPAND, ...MIGRATE, { drop: 'name' }, { release: 'new' }] },
     expect: violates(LATENCY_SLO),
   }),
-  // During the rollout, the new servers read a column that the old servers do not write.
   design({
     name: 'schema-migration-one-step',
     title: 'Schema and code changed in one step',
     question: 'Do customers read their own writes when a new column ships together with the version that uses it?',
+    explanation:
+      'The new column ships together with the version that uses it. During the rollout, old servers write only the old column while new servers read only the new one, so customers miss their own writes.',
+    fixedBy: ['schema-migration-expand-contract'],
     with: { steps: [{ add: 'full_name' }, { copy: { from: 'name', to: 'full_name' } }, { release: 'new' }] },
     expect: violates('linearizable register'),
   }),
@@ -77,7 +81,9 @@ export default [
     title: 'Expand-and-contract migration',
     question:
       'Is a column rename invisible to users when successive versions write both columns, read the new one, and stop writing the old one?',
+    explanation:
+      'The migration adds the new column, writes both, copies the old rows, reads the new column, stops writing the old one and only then drops it. At every step, the two versions that run together work with the same schema.',
     with: { steps: [...EXPAND, ...MIGRATE, { release: 'new' }, { drop: 'name' }] },
     expect: holds(),
   }),
-];
+]);

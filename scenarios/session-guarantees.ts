@@ -5,7 +5,7 @@
 import { holds, ms, s, span, violates } from '../sim/index.ts';
 import { SESSION_GUARANTEES, type SessionGuarantee } from '../models/index.ts';
 import { serversApart, sessionGroup, sessionGroupChecks, sessionNemesis } from './worlds/session-group.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
   tags: [
@@ -27,26 +27,26 @@ const design = defineVariants({
   nemesis: sessionNemesis,
 });
 
-export default [
-  // Sessions use any server and keep no state. A client misses its own recent write, and data that it has read
-  // disappears at the next server.
+export default linkFixes([
   design({
     name: 'session-guarantees-none',
     title: 'Eventual consistency without session guarantees',
     question: 'Does a session that moves between replicas get read-your-writes and monotonic reads?',
+    explanation:
+      'Sessions use any server and keep no state. A client misses its own recent write, and data that it has read disappears at the next server.',
+    fixedBy: ['session-guarantees-version-vectors'],
     with: { promises: [] },
     expect: violates(['read your writes', 'monotonic reads', 'causally consistent'], {
       also: ['monotonic writes', 'writes follow reads'],
     }),
   }),
-  // A session carries version vectors of its reads and writes, and a server that is behind them sends the session
-  // elsewhere (Terry et al., 1994). That gives all four session guarantees, and so causal consistency. Availability is
-  // not guaranteed while the only sufficiently recent server is unreachable.
   design({
     name: 'session-guarantees-version-vectors',
     title: 'Session guarantees with version vectors',
     question: 'Do version vectors carried by the session preserve its guarantees on every replica?',
+    explanation:
+      'A session carries version vectors of its reads and writes, and a server that is behind them sends the session elsewhere (Terry et al., 1994). That gives all four session guarantees, and so causal consistency. Availability is not guaranteed while the only sufficiently recent server is unreachable.',
     with: { promises: SESSION_GUARANTEES },
     expect: holds(),
   }),
-];
+]);

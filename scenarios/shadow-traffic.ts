@@ -11,7 +11,7 @@ import {
   type PaymentsState,
 } from '../models/index.ts';
 import { CLIENT_FAULTS, recoverable } from './worlds/tolerated-faults.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 import { someCount } from './worlds/stateful-checks.ts';
 
 interface Copied {
@@ -71,12 +71,15 @@ const design = defineVariants({
   },
 });
 
-export default [
+export default linkFixes([
   design({
     name: 'shadow-traffic',
     title: 'Shadow traffic with real side effects',
     question:
       'Are customers charged twice when their orders are mirrored to a new version that uses the production ledger?',
+    explanation:
+      'Each order is mirrored to the new version, whose response is discarded but whose side effects are real. It charges the production ledger under its own idempotency keys, so every customer pays twice.',
+    fixedBy: ['shadow-traffic-isolated'],
     with: { isApart: false },
     expect: violates(CHARGED),
   }),
@@ -84,7 +87,9 @@ export default [
     name: 'shadow-traffic-isolated',
     title: 'Shadow traffic with an isolated ledger',
     question: 'Are customers unaffected by mirrored orders when the new version writes to a separate ledger?',
+    explanation:
+      'The new version writes to a ledger of its own. It is tested with real traffic, but only the old version charges customers.',
     with: { isApart: true },
     expect: holds(),
   }),
-];
+]);

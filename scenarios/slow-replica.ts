@@ -7,7 +7,7 @@ import {
   replicatedServiceChecks,
   replicatedServiceNemesis,
 } from './worlds/replicated-service.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
   tags: ['overload and resilience', 'tail latency', 'p99', 'hedged requests', 'gray failure'],
@@ -25,24 +25,25 @@ const design = defineVariants({
   nemesis: replicatedServiceNemesis,
 });
 
-export default [
-  // One request in five waits in the slow replica's queue.
+export default linkFixes([
   design({
     name: 'slow-replica',
     title: 'Tail latency from a slow replica',
     question: 'Does p99 latency stay low with round robin when one of five replicas is slow for 5 s?',
+    explanation:
+      'Round robin sends one request in five to the slow replica, where it waits in a queue. The median hardly changes, but p99 latency is that of the slowest replica.',
+    fixedBy: ['slow-replica-hedged'],
     with: { policies: [] },
     expect: violates(P99_SLO),
   }),
-  // A request with no response after 25 ms, five times the mean, is also sent to the next replica, and the first
-  // response wins. The other attempt is cancelled, so that the slow replica's queue does not fill with finished
-  // requests.
   design({
     name: 'slow-replica-hedged',
     title: 'Hedged requests',
     question: 'Does p99 latency stay low with hedged requests when one of five replicas is slow for 5 s?',
+    explanation:
+      "A request with no response after 25 ms, five times the mean, is also sent to the next replica, and the first response wins. The other attempt is cancelled, so that the slow replica's queue does not fill with finished requests.",
     // The budget covers the 20 % of requests that go to the slow replica, plus the usual 1 %.
     with: { policies: [hedge({ after: ms(25), budget: { share: 0.3, initial: 50, max: 200 } })] },
     expect: holds(),
   }),
-];
+]);

@@ -8,7 +8,7 @@ import {
   webhookDeliveryNemesis,
   APPLIED_ONCE,
 } from './worlds/webhook-delivery.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
   tags: ['APIs and payments', 'webhook', 'timeout', 'idempotency key', 'exactly-once', 'duplicate'],
@@ -22,13 +22,14 @@ const design = defineVariants({
   nemesis: webhookDeliveryNemesis,
 });
 
-export default [
-  // No message is lost and no node crashes. A timeout means only that no response arrived, not that the call had no
-  // effect.
+export default linkFixes([
   design({
     name: 'slow-webhook',
     title: 'Slow webhook endpoint applies duplicates',
     question: 'Is each event applied once when a slow endpoint applies every call, including retries?',
+    explanation:
+      "The endpoint takes longer than the sender's timeout, so the sender retries an event that is still being processed. A timeout does not mean that the call had no effect, and the endpoint applies both calls.",
+    fixedBy: ['slow-webhook-idempotent'],
     with: { idempotent: false },
     expect: violates(APPLIED_ONCE),
   }),
@@ -36,7 +37,9 @@ export default [
     name: 'slow-webhook-idempotent',
     title: 'Idempotent webhook endpoint',
     question: 'Is each event applied once when a slow endpoint stores the event ID together with its effect?',
+    explanation:
+      "The endpoint stores each event's ID together with its effect. It recognises a retry by that ID, and acknowledges it without applying the event again.",
     with: { idempotent: true },
     expect: holds(),
   }),
-];
+]);

@@ -1,7 +1,7 @@
 /** NTP steps back the clock of a Snowflake ID generator, whose IDs are unique only if time moves forward. */
 import { choice, holds, ms, number, s, span, violates } from '../sim/index.ts';
 import { clockedIds, clockFaults, idNemesis, IN_ORDER, snowflakeChecks, UNIQUE } from './worlds/id-group.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
   tags: ['sharding and unique IDs', 'Snowflake', 'clock skew', 'NTP'],
@@ -19,21 +19,23 @@ const design = defineVariants({
   nemesis: idNemesis,
 });
 
-export default [
-  // The generator trusts its clock, passes through the same milliseconds again and issues the same IDs.
+export default linkFixes([
   design({
     name: 'snowflake-clock-step',
     title: 'Snowflake IDs after a clock step',
     question: "Are Snowflake IDs unique when NTP steps a generator's clock back?",
+    explanation:
+      'A Snowflake ID consists of a timestamp, a machine ID and a sequence number. When its clock steps back, the generator passes through the same milliseconds again and issues the same IDs.',
+    fixedBy: ['snowflake-clock-step-wait'],
     with: { clockBack: 'trust' },
     expect: violates([UNIQUE, IN_ORDER]),
   }),
-  // The generator issues no IDs until its clock has caught up, and its clients use another generator. It reserves
-  // timestamps on disk in advance, so a restart cannot make it reuse them.
   design({
     name: 'snowflake-clock-step-wait',
     title: 'Snowflake generator that waits for its clock',
     question: 'Are Snowflake IDs unique when a generator waits for its clock to catch up?',
+    explanation:
+      'The generator issues no IDs until its clock has caught up, and its clients use another generator. It reserves timestamps on disk in advance, so a restart cannot make it reuse them.',
     params: {
       clockBack: choice<'wait' | 'refuse'>(
         'wait',
@@ -44,4 +46,4 @@ export default [
     with: ({ clockBack }) => ({ clockBack }),
     expect: holds(),
   }),
-];
+]);

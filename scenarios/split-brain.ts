@@ -11,7 +11,7 @@ import {
   type ReplicatedGroupOptions,
   type Spread,
 } from './worlds/replicated-group.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const { replication, ...params } = groupParams;
 
@@ -40,25 +40,25 @@ const design = defineVariants({
   nemesis: fencedNemesis,
 });
 
-export default [
-  // Failover is triggered by a timeout alone. n3 promotes itself, both sides acknowledge writes, and after the
-  // partition heals n1 truncates writes that it had acknowledged. Synchronous replication does not help, because a
-  // primary that may continue alone stops waiting for replicas that it presumes dead.
+export default linkFixes([
   design({
     name: 'split-brain',
     title: 'Split brain',
     question:
       'Do acknowledged writes survive when a partition creates a second primary and the old primary later rejoins?',
+    explanation:
+      'Failover is triggered by a timeout alone. n3 promotes itself, both sides acknowledge writes, and after the partition heals n1 truncates writes that it had acknowledged. Synchronous replication does not help, because a primary that may continue alone stops waiting for replicas that it presumes dead.',
+    fixedBy: ['split-brain-fenced'],
     params: { replication },
     with: (own) => ({ failover: 'naive', replication: own.replication }),
     expect: violates(['no acknowledged write is lost', 'linearizable register']),
   }),
-  // A new primary needs a majority of votes, appends carry the term as a fencing token, and writes need a majority. The
-  // minority side rejects its clients and loses nothing.
   design({
     name: 'split-brain-fenced',
     title: 'Split brain prevented by quorum and fencing',
     question: 'Does fenced failover with a majority quorum keep every acknowledged write during a network partition?',
+    explanation:
+      'A new primary needs a majority of votes, appends carry the term as a fencing token, and writes need a majority. The minority side rejects its clients and loses nothing.',
     params: {
       spread: choice<Spread>(
         'zone',
@@ -70,4 +70,4 @@ export default [
     with: ({ spread, fsync }) => ({ failover: 'fenced', replication: 'sync', spread, fsync }),
     expect: holds(),
   }),
-];
+]);

@@ -16,7 +16,7 @@ import {
   type ComponentProtocol,
   type ReplicaProtocol,
 } from '../models/index.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 /** The primary is in the first region. */
 const REGIONS = ['west', 'east'];
@@ -97,18 +97,23 @@ const design = defineVariants({
   },
 });
 
-export default [
+export default linkFixes([
   design({
     name: 'stale-failback',
     title: 'Failback to a lagging region',
     question: 'Are reads at most 2 s old when traffic returns to a region as soon as it passes its health checks?',
+    explanation:
+      'The region passes its health checks as soon as it is up, so traffic returns to it. Its replica still has to apply the writes that it missed, so users read data that is several seconds old.',
+    fixedBy: ['stale-failback-caught-up'],
     expect: violates(FRESH),
   }),
   design({
     name: 'stale-failback-caught-up',
     title: 'Failback after the replica has caught up',
     question: 'Are reads at most 2 s old when traffic returns to a region only after its replica has caught up?',
+    explanation:
+      'The health check also measures replication lag. The region stays out of DNS until its replica is at most 300 ms behind, so the returning users read fresh data.',
     with: { maxLag: ms(300) },
     expect: holds(),
   }),
-];
+]);

@@ -14,7 +14,7 @@ import {
 import { flagStore, type FlagOptions } from '../models/index.ts';
 import { endCheck, held, violated } from '../models/base/end-check.ts';
 import { rolloutService, RELEASE_LIMITS, type Server } from './worlds/rollout-service.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 interface Flagged {
   readonly servers: readonly Server[];
@@ -61,18 +61,23 @@ const design = defineVariants({
   nemesis: { profiles: ['crashes', 'partitions'], limits: RELEASE_LIMITS },
 });
 
-export default [
+export default linkFixes([
   design({
     name: 'stale-flag',
     title: 'Stale feature flag',
     question: 'Does a server that cannot reach the flag store keep running a feature that was disabled?',
+    explanation:
+      'Servers poll for feature flags, and keep the last values when a poll fails. A server that cannot reach the flag store never learns that the faulty feature was disabled, and keeps running it.',
+    fixedBy: ['stale-flag-expires'],
     expect: violates(OFF),
   }),
   design({
     name: 'stale-flag-expires',
     title: 'Feature flags with a TTL',
     question: 'Is a feature disabled everywhere in time when flags that cannot be refreshed default to off?',
+    explanation:
+      'A server trusts its flags for only 1.2 s after the last successful poll, and then treats them as off. An isolated server therefore disables the feature by itself.',
     with: { trust: ms(1_200) },
     expect: holds(),
   }),
-];
+]);

@@ -4,7 +4,7 @@ import { connectionsOf, type ConnectionDirectoryState, type DeviceState } from '
 import { endCheck, held, violated } from '../models/base/end-check.ts';
 import { RECOVERABLE_FAULTS } from './worlds/tolerated-faults.ts';
 import { liveChannel, messageReceived, type LiveChannel } from './worlds/live-channel.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const PRESENCE = 'the presence directory matches the open connections';
 
@@ -60,13 +60,15 @@ const design = defineVariants({
   },
 });
 
-export default [
-  // A crashed gateway sends no disconnect events for its users.
+export default linkFixes([
   design({
     name: 'stale-presence',
     title: 'Stale presence after a gateway crash',
     question:
       'Are disconnected users still shown as online after a gateway crash, if presence relies on connect and disconnect events?',
+    explanation:
+      'The directory marks a user as offline only when the gateway reports a disconnect. A crashed gateway reports nothing, so its entries stay and users who have left are still shown as online.',
+    fixedBy: ['stale-presence-ttl'],
     with: { expires: hours(24) },
     expect: violates(PRESENCE),
   }),
@@ -75,7 +77,9 @@ export default [
     title: 'Presence with heartbeats and a TTL',
     question:
       'Does presence become correct after a gateway crash when gateways refresh their entries and stale ones expire?',
+    explanation:
+      'Gateways refresh their entries every 500 ms, and an entry expires after 1.5 s without a refresh. The entries of a crashed gateway therefore disappear by themselves.',
     with: { expires: ms(1_500) },
     expect: holds(),
   }),
-];
+]);

@@ -3,7 +3,7 @@ import { choice, count, holds, s, violates } from '../sim/index.ts';
 import { loadOnMiss, singleFlight, staleWhileRevalidate, xFetch, type RefreshPolicy } from '../models/index.ts';
 import { ONE_LOADER } from './worlds/cache-checks.ts';
 import { hotKeyChecks, hotKeyNemesis, hotKeys, slowDatabase } from './worlds/hot-keys.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
   tags: [
@@ -33,13 +33,14 @@ const REFRESH = {
   xfetch: xFetch(),
 } as const;
 
-export default [
-  // The database is overloaded and no load finishes before its reader times out, so nothing is cached again and the
-  // outage outlasts its cause. Early recomputation (XFetch) helps only if loads are no slower than the previous one.
+export default linkFixes([
   design({
     name: 'stampede',
     title: 'Cache stampede',
     question: 'When hot keys expire while the database is slow, is each key loaded once, or once per reader?',
+    explanation:
+      'When a hot key expires, every reader misses the cache and queries the slow database. No query finishes before its reader times out, so nothing is cached again and the overload outlasts its cause.',
+    fixedBy: ['stampede-single-flight'],
     params: {
       refresh: choice<keyof typeof REFRESH>(
         'none',
@@ -53,12 +54,12 @@ export default [
       return refresh === 'xfetch' ? violates(ONE_LOADER, { also: ['goodput recovers'] }) : holds();
     },
   }),
-  // A reader that misses waits for the load already in flight, so the database gets one request per key.
   design({
     name: 'stampede-single-flight',
     title: 'Cache stampede prevented by single flight',
     question: 'Does single flight protect a slow database when hot keys expire?',
+    explanation: 'A reader that misses waits for the load already in flight, so the database gets one request per key.',
     with: { refresh: REFRESH['single-flight'] },
     expect: holds(),
   }),
-];
+]);

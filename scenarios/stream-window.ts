@@ -11,7 +11,7 @@ import {
   workerCrashes,
   type WindowedSumsOptions,
 } from './worlds/windowed-sums.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
   tags: ['event-driven systems', 'stream processing', 'Flink', 'checkpoint', 'exactly-once', 'watermark', 'windowing'],
@@ -26,28 +26,34 @@ const design = defineVariants({
   nemesis: windowedSumsNemesis,
 });
 
-export default [
-  // The worker restores its checkpoint, replays the events and emits the same results again.
+export default linkFixes([
   design({
     name: 'stream-window-early-emit',
     title: 'Results emitted before the checkpoint',
     question: 'Is each event counted once when a worker emits results before it takes a checkpoint?',
+    explanation:
+      'A worker emits the result of a window, and crashes before its next checkpoint. It restores the previous checkpoint, replays the events and emits the result again, so they are counted twice.',
+    fixedBy: ['stream-window-checkpoints'],
     with: { emit: 'at-once' },
     expect: violates(WINDOW_TOTALS),
   }),
-  // The opposite error: the worker resumes after events that are not in its restored state.
   design({
     name: 'stream-window-separate-offsets',
     title: 'Offsets saved without the state',
     question: 'Is every event counted when a worker saves its stream offsets separately from its partial sums?',
+    explanation:
+      'A worker saves its stream offsets separately from its partial sums. After a crash it resumes after events that are not in its restored sums, so they are never counted.',
+    fixedBy: ['stream-window-checkpoints'],
     with: { positions: 'apart' },
     expect: violates(WINDOW_TOTALS),
   }),
-  // There is no error, but also no output, because the watermark follows the slowest source.
   design({
     name: 'stream-window-idle-source',
     title: 'Idle source stalls the watermark',
     question: 'Is every window emitted when one of two sources has no more events?',
+    explanation:
+      'A window is emitted when the watermark passes it, and the watermark follows the slowest source. One source has no more events, so the watermark stops and the later windows are never emitted.',
+    fixedBy: ['stream-window-checkpoints'],
     with: { goesOn: false },
     expect: violates(WINDOW_TOTALS),
   }),
@@ -55,6 +61,8 @@ export default [
     name: 'stream-window-checkpoints',
     title: 'Exactly-once windows with checkpoints',
     question: 'Is each event counted exactly once when results, state and offsets are committed in one checkpoint?',
+    explanation:
+      'Results, partial sums and offsets are committed in one checkpoint, so a worker restores a consistent state and no result is published twice. An idle source does not hold the watermark back.',
     expect: holds(),
   }),
-];
+]);

@@ -1,7 +1,7 @@
 /** The only server that issues IDs crashes. */
 import { LATENCY_SLO, latencySlo, holds, number, s, violates } from '../sim/index.ts';
 import { ticketChecks, ticketFaults, ticketIds, ticketNemesis } from './worlds/id-group.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
   tags: ['sharding and unique IDs', 'ticket server', 'ID generation', 'single point of failure'],
@@ -16,21 +16,24 @@ const design = defineVariants({
   nemesis: ticketNemesis,
 });
 
-export default [
-  // The server never issues an ID twice, but issues none while it is down.
+export default linkFixes([
   design({
     name: 'ticket-server-spof',
     title: 'Single ticket server',
     question: 'Can clients get IDs while the only ticket server is down?',
+    explanation:
+      'All IDs come from the counter of one server. It never issues an ID twice, but it issues none while it is down, so every client has to wait.',
+    fixedBy: ['ticket-server-redundant'],
     with: { servers: 1 },
     expect: violates(LATENCY_SLO),
   }),
-  // The first server issues odd numbers and the second even numbers.
   design({
     name: 'ticket-server-redundant',
     title: 'Two ticket servers',
     question: 'Are IDs available and unique while one of two ticket servers is down?',
+    explanation:
+      'One server issues odd numbers and the other even numbers, so their IDs never collide and they need no coordination. When one is down, clients use the other.',
     with: { servers: 2 },
     expect: holds(),
   }),
-];
+]);

@@ -10,7 +10,7 @@ import type {
   TimeSeriesState,
 } from '../models/index.ts';
 import { RECOVERABLE_FAULTS, CLIENT_FAULTS, healingNemesis } from './worlds/tolerated-faults.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 /**
  * The timestamp of a sample when the clock reads 0. It keeps timestamps positive if a clock steps back to before the
@@ -78,29 +78,33 @@ const design = defineVariants({
   nemesis: healingNemesis({ roles: { store: RECOVERABLE_FAULTS, client: CLIENT_FAULTS }, quietAfter: s(6) }),
 });
 
-export default [
-  // The response is lost, and the retried sample gets a different timestamp.
+export default linkFixes([
   design({
     name: 'time-series-duplicate-samples',
     title: 'Samples timestamped by the server',
     question: 'Is each sample stored once when the database assigns the timestamps and clients retry?',
+    explanation:
+      'The database gives each sample a timestamp when it arrives. When a response is lost, the retried sample gets a different timestamp, so it is stored a second time.',
+    fixedBy: ['time-series-series-limit'],
     with: { stampedBy: 'store' },
     expect: violates(ONCE),
   }),
-  // Each series uses memory, however few samples it has.
   design({
     name: 'time-series-high-cardinality',
     title: 'Unbounded series cardinality',
     question: 'Does a time-series database without a series limit run out of memory when a label holds request IDs?',
+    explanation:
+      'A label holds request IDs, so each request creates a new time series. Each series uses memory however few samples it has, and nothing limits their number.',
+    fixedBy: ['time-series-series-limit'],
     with: { mostSeries: Infinity },
     expect: violates(FITS),
   }),
-  // A duplicate is detected by its series and timestamp. New series are rejected at the limit, and existing ones are
-  // unaffected.
   design({
     name: 'time-series-series-limit',
     title: 'Source timestamps and a series limit',
     question: 'Do source timestamps and a series limit prevent duplicate samples and a cardinality explosion?',
+    explanation:
+      'The source assigns the timestamps, so a duplicate is detected by its series and timestamp. New series are rejected at a limit, and existing ones are unaffected.',
     expect: holds(),
   }),
-];
+]);

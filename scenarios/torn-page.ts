@@ -6,7 +6,7 @@ import {
   singleNodeStoreNemesis,
   type SingleNodeStoreOptions,
 } from './worlds/single-node-store.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
   tags: ['storage engines', 'B-tree', 'torn write', 'WAL', 'full page writes', 'doublewrite buffer', 'checkpoint'],
@@ -25,22 +25,24 @@ const design = defineVariants({
   nemesis: singleNodeStoreNemesis,
 });
 
-export default [
-  // A checkpoint overwrites live pages, and power fails partway through. One page is torn, or some pages are new and
-  // others old, so the WAL is replayed onto pages that it does not match.
+export default linkFixes([
   design({
     name: 'torn-page',
     title: 'Torn page',
     question: 'Does a B+ tree survive a power failure while its pages are being overwritten?',
+    explanation:
+      'A checkpoint overwrites live pages, and power fails partway through. One page is torn, or some pages are new and others old, so the WAL is replayed onto pages that it does not match.',
+    fixedBy: ['torn-page-protected'],
     with: { engine: 'btree', protection: 'none' },
     expect: violates('goodput recovers', { also: ['linearizable register'] }),
   }),
-  // The WAL or a doublewrite buffer holds a complete copy of each page.
   design({
     name: 'torn-page-protected',
     title: 'Torn page protection',
     question:
       'Do page images or double writes keep a B+ tree intact when power fails while its pages are being overwritten?',
+    explanation:
+      'A complete copy of each page is written to the write-ahead log or a doublewrite buffer before the page is overwritten. Recovery replaces a torn page with that copy.',
     params: {
       protection: choice<'page-images' | 'double-write'>(
         'page-images',
@@ -51,4 +53,4 @@ export default [
     with: ({ protection }) => ({ engine: 'btree', protection }),
     expect: holds(),
   }),
-];
+]);

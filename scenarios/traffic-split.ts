@@ -13,7 +13,7 @@ import {
 } from '../models/index.ts';
 import { endCheck, held, violated } from '../models/base/end-check.ts';
 import { RECOVERABLE_FAULTS, CLIENT_FAULTS } from './worlds/tolerated-faults.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const STAYS = 'a user who has seen the new version stays on it';
 
@@ -91,20 +91,24 @@ const design = defineVariants({
   },
 });
 
-export default [
+export default linkFixes([
   design({
     name: 'traffic-split-by-request',
     title: 'Traffic split by request',
     question: 'Do users stay on the new version when half of all requests are routed to it?',
+    explanation:
+      'The router chooses a version for each request, regardless of who sent it. A user who has seen the new version gets the old one again on about half of the later requests.',
+    fixedBy: ['traffic-split-by-user'],
     with: { isPinned: false },
     expect: violates(STAYS),
   }),
-  // The route depends only on the user, so the router keeps no state that a crash could lose.
   design({
     name: 'traffic-split-by-user',
     title: 'Traffic split by user',
     question: 'Do users stay on the new version when half of all users are routed to it, even if servers crash?',
+    explanation:
+      "The router chooses the version from the user's identity, so each user always gets the same one. It keeps no state that a crash could lose.",
     with: { isPinned: true },
     expect: holds(),
   }),
-];
+]);

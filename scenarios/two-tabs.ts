@@ -3,7 +3,7 @@ import { count, crash, holds, ms, s, violates } from '../sim/index.ts';
 import type { PushGatewayOptions } from '../models/index.ts';
 import { RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH } from './worlds/tolerated-faults.ts';
 import { RECEIVED_BY_ALL, receivedByAll, liveChannel, messageReceived } from './worlds/live-channel.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
   tags: ['real-time messaging', 'WebSocket', 'fan-out', 'multiple devices', 'push gateway'],
@@ -33,13 +33,14 @@ const design = defineVariants({
   },
 });
 
-export default [
-  // This works while the tabs use different gateways. On the same gateway the second connection replaces the first,
-  // which stays open but receives nothing.
+export default linkFixes([
   design({
     name: 'two-tabs',
     title: 'One connection tracked per user',
     question: "Do both of a user's tabs receive every message when a gateway tracks one connection per user?",
+    explanation:
+      'The gateway tracks one connection per user. When both tabs connect to the same gateway, the second connection replaces the first, which stays open but receives nothing.',
+    fixedBy: ['two-tabs-each-connection'],
     with: { sendsTo: 'newest' },
     expect: violates(RECEIVED_BY_ALL),
   }),
@@ -47,7 +48,9 @@ export default [
     name: 'two-tabs-each-connection',
     title: 'One cursor per connection',
     question: 'Do both tabs receive every message when each connection has its own cursor?',
+    explanation:
+      'The gateway tracks every connection of a user, each with its own position in the feed. It sends each message to all of them, so one tab does not affect the other.',
     with: { sendsTo: 'all' },
     expect: holds(),
   }),
-];
+]);

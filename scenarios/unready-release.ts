@@ -2,7 +2,7 @@
 import { LATENCY_SLO, latencySlo, count, holds, ms, s, violates } from '../sim/index.ts';
 import { recreate, rolling, rollout, type RolloutStrategy } from '../models/index.ts';
 import { isReleased, rolloutService, RELEASE_LIMITS, type Server } from './worlds/rollout-service.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 interface Released {
   readonly servers: readonly Server[];
@@ -34,20 +34,24 @@ const design = defineVariants({
   nemesis: { profiles: ['crashes', 'clocks', 'load'], limits: { ...RELEASE_LIMITS, spare: ['gate'] } },
 });
 
-export default [
+export default linkFixes([
   design({
     name: 'unready-release-recreate',
     title: 'Recreate deployment that never becomes ready',
     question: 'Are requests served when all old servers are stopped first and the new version never becomes ready?',
+    explanation:
+      'The recreate strategy stops all old servers before it starts the new ones. The new version never becomes ready, so no server is left until the rollout times out and is rolled back.',
+    fixedBy: ['unready-release-rolling'],
     with: { strategy: recreate(PACE) },
     expect: violates(LATENCY_SLO),
   }),
-  // Old servers stop only when new ones are ready, which never happens.
   design({
     name: 'unready-release-rolling',
     title: 'Rolling update that never becomes ready',
     question: 'Does a rolling update keep enough old servers when the new version never becomes ready?',
+    explanation:
+      'A rolling update replaces a few servers at a time, and continues only when the new ones are ready. They never are, so the rollout stalls while the remaining old servers keep serving.',
     with: { strategy: rolling(PACE) },
     expect: holds(),
   }),
-];
+]);

@@ -2,7 +2,7 @@
 import { count, crash, holds, ms, s, span, violates, type Micros } from '../sim/index.ts';
 import { backedUpStore, drilled, objectives } from './worlds/backed-up-store.ts';
 import { RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH, healingNemesis } from './worlds/tolerated-faults.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 /**
  * The faults allowed on the backup server exclude network faults. Faults continue until shortly before the store is
@@ -37,24 +37,26 @@ const design = defineVariants({
   }),
 });
 
-export default [
-  // The backup server loses power before some backups reach its disk. It continues from its catalogue, and the backups
-  // are not read until they are needed.
+export default linkFixes([
   design({
     name: 'untested-backup',
     title: 'Untested backups',
     question: 'Is the RPO met after the loss of a store when its backups have never been test-restored?',
+    explanation:
+      'The backup server loses power before some backups reach its disk, but its catalogue still lists them. Nothing reads the backups until the store is lost, and by then the missing data cannot be recovered.',
+    fixedBy: ['untested-backup-restore-drills'],
     with: { drills: 'off' },
     expect: violates('loss is within the objective'),
   }),
-  // Each drill restores all backups to a scratch table. If that fails, a new full backup is taken immediately.
   design({
     name: 'untested-backup-restore-drills',
     title: 'Backups verified by restore drills',
     question: 'Are the RPO and RTO met after the loss of a store when drills continually restore its backups?',
+    explanation:
+      'Regular drills restore all backups to a scratch table, so a damaged one is found while the store still exists. A new full backup is then taken immediately.',
     params: { drills: span('500ms', 'interval between restore drills') },
     with: ({ drills }) => ({ drills }),
     checks: (built) => [...objectives(built, { loss: s(1), away: s(4) }), ...drilled(built)],
     expect: holds(),
   }),
-];
+]);

@@ -2,7 +2,7 @@
 import { crash, holds, ms, s, violates } from '../sim/index.ts';
 import { lsm, type LogRecovery, type LsmState, type StorageEngine } from '../models/index.ts';
 import { singleNodeStoreChecks, singleNodeStoreNemesis } from './worlds/single-node-store.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 import { slowDisks } from './worlds/slow-disks.ts';
 
 /** The location of the bad sector. It is part of the setup, because faults that heal never damage durable data. */
@@ -35,22 +35,25 @@ const design = defineVariants({
   nemesis: singleNodeStoreNemesis,
 });
 
-export default [
-  // Recovery mistakes the corruption for a torn tail, and the database silently serves rows that are three seconds old.
+export default linkFixes([
   design({
     name: 'wal-corruption',
     title: 'Corrupt WAL record silently truncated',
     question:
       'Does a database return correct data when it replays its WAL only up to the first corrupt record and then resumes?',
+    explanation:
+      'A record in the middle of the write-ahead log is corrupt. Recovery mistakes it for a torn tail and drops every later record, so the database silently serves rows that are three seconds old.',
+    fixedBy: ['wal-corruption-rejected'],
     with: { recovery: 'point-in-time' },
     expect: violates('linearizable register'),
   }),
-  // The database stays offline, so it returns no wrong data. wal-failure-torn-record shows the cost of this policy.
   design({
     name: 'wal-corruption-rejected',
     title: 'Corrupt WAL rejected at startup',
     question: 'Does a database avoid returning wrong data when it does not start with a corrupt WAL?',
+    explanation:
+      'The database finds the corrupt record at startup and stays offline, so it returns no wrong data. The cost is availability: it must be restored from a backup or a replica.',
     with: { recovery: 'absolute' },
     expect: holds(),
   }),
-];
+]);

@@ -2,7 +2,7 @@
 import { fsyncFail, holds, ms, restart, s, violates } from '../sim/index.ts';
 import { lsm, type LogRecovery } from '../models/index.ts';
 import { singleNodeStoreNemesis } from './worlds/single-node-store.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 import { STORE_RESTARTS, powerFlickers, slowDisks, slowDisksChecks } from './worlds/slow-disks.ts';
 
 interface Logging {
@@ -37,21 +37,24 @@ const design = defineVariants({
   nemesis: singleNodeStoreNemesis,
 });
 
-export default [
-  // The second fsync succeeds because the failed one marked its pages as clean. The log now has a gap, and recovery
-  // stops there at the next restart.
+export default linkFixes([
   design({
     name: 'wal-failure-fsync-retry',
     title: 'Retrying a failed fsync',
     question: 'Does a database keep acknowledged writes when it retries a failed fsync?',
+    explanation:
+      'A failed fsync marks its pages as clean, so the retry succeeds without writing them and the write is acknowledged. The log now has a gap, and recovery stops there at the next restart.',
+    fixedBy: ['wal-failure-safe-recovery'],
     with: { afterFailedSync: 'retry' },
     expect: violates('linearizable register'),
   }),
-  // The torn record was never acknowledged, so dropping it would lose nothing. The store still does not start.
   design({
     name: 'wal-failure-torn-record',
     title: 'Torn WAL record blocks startup',
     question: 'Does a database recover from a power failure when it rejects a WAL with any damage?',
+    explanation:
+      'A power failure tears the last record of the write-ahead log. That record was never acknowledged, so dropping it would lose nothing, but the store treats any damage as fatal and never starts again.',
+    fixedBy: ['wal-failure-safe-recovery'],
     with: { recovery: 'absolute' },
     expect: violates(STORE_RESTARTS, { also: ['goodput recovers'] }),
   }),
@@ -60,6 +63,8 @@ export default [
     title: 'Stop on a failed fsync, truncate a torn record',
     question:
       'Does a database keep acknowledged writes when it stops after a failed fsync and truncates a torn WAL record?',
+    explanation:
+      'After a failed fsync the store stops and recovers from what is really on disk, so it acknowledges no write that is missing there. A torn last record was never acknowledged, so recovery can truncate it.',
     expect: holds(),
   }),
-];
+]);

@@ -6,7 +6,7 @@ import {
   singleNodeStoreNemesis,
   type SingleNodeStoreOptions,
 } from './worlds/single-node-store.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
   tags: ['storage engines', 'WAL', 'write-ahead log', 'fsync', 'group commit', 'durability'],
@@ -24,22 +24,24 @@ const design = defineVariants({
   nemesis: singleNodeStoreNemesis,
 });
 
-export default [
-  // The log is synced every 200 ms and responses do not wait for it, so the last writes acknowledged before the crash
-  // are lost.
+export default linkFixes([
   design({
     name: 'wal-ack-before-fsync',
     title: 'Acknowledging before fsync',
     question: 'Do acknowledged writes survive a power failure when the database responds before its WAL is on disk?',
+    explanation:
+      'The write-ahead log is synced every 200 ms, and responses do not wait for that. The last writes that were acknowledged before the power failure are only in memory, and are lost.',
+    fixedBy: ['wal-group-commit'],
     with: { fsync: 'interval' },
     expect: violates('linearizable register'),
   }),
-  // Each response waits for the fsync. Writes that arrive while the disk is busy share the next one.
   design({
     name: 'wal-group-commit',
     title: 'Group commit',
     question: 'Do acknowledged writes survive a power failure when each response waits for the WAL to reach the disk?',
+    explanation:
+      'Each response waits until its log record is on disk, so a power failure loses no acknowledged write. Writes that arrive while the disk is busy share the next fsync, which keeps throughput high.',
     with: { fsync: 'group' },
     expect: holds(),
   }),
-];
+]);

@@ -3,7 +3,7 @@ import { choice, count, crash, holds, linearizable, ms, register, s, violates } 
 import type { PlannedRestore, ProtectedStoreOptions } from '../models/index.ts';
 import { backedUpStore, objectives } from './worlds/backed-up-store.ts';
 import { RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH, healingNemesis } from './worlds/tolerated-faults.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
   tags: ['disaster recovery', 'backup', 'restore', 'cutover', 'data migration', 'RPO'],
@@ -29,23 +29,24 @@ const design = defineVariants({
   }),
 });
 
-export default [
-  // To avoid downtime, the old store serves until the new one is ready. The writes that it acknowledges after the
-  // backup was taken are lost.
+export default linkFixes([
   design({
     name: 'write-during-restore',
     title: 'Writes lost during a restore',
     question: 'Are writes lost when a store is replaced by its restored backup while clients keep writing?',
+    explanation:
+      'To avoid downtime, the old store serves until the new one is ready. The writes that it acknowledges after the backup was taken are lost.',
+    fixedBy: ['write-during-restore-drained'],
     with: { old: 'on' },
     expect: violates('loss is within the objective', { also: ['linearizable register'] }),
   }),
-  // Most data is copied while the old store serves. It is then drained: it stops accepting requests, and the rest of
-  // its log is replayed before the new store serves.
   design({
     name: 'write-during-restore-drained',
     title: 'Restore with a drained cutover',
     question: 'Can a store be replaced by its restored backup without data loss if it is drained first?',
+    explanation:
+      'Most data is copied while the old store serves. It is then drained: it stops accepting requests, and the rest of its log is replayed before the new store serves.',
     with: { old: 'drained' },
     expect: holds(),
   }),
-];
+]);

@@ -1,7 +1,7 @@
 /** A deleted row reappears from a replica that was down for longer than hints and tombstones are retained. */
 import { holds, ms, s, span, violates, type Micros } from '../sim/index.ts';
 import { cassandraGroup, deletionChecks, rowsStayDeleted, crashThirdNode } from './worlds/cassandra-group.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
   tags: ['replication', 'Cassandra', 'tombstone', 'gc_grace', 'anti-entropy repair', 'zombie data'],
@@ -28,23 +28,24 @@ const design = defineVariants({
   nemesis: rowsStayDeleted,
 });
 
-export default [
-  // Rows are deleted while n3 is down, and the other nodes purge the tombstones. n3 returns with the rows, no record of
-  // the deletions remains, and read repair spreads them.
+export default linkFixes([
   design({
     name: 'zombie-row',
     title: 'Deleted rows resurrected',
     question: 'Does a deleted row reappear when a node was down for longer than gc_grace?',
+    explanation:
+      'Rows are deleted while n3 is down, and the other nodes purge the tombstones. n3 returns with the rows, no record of the deletions remains, and read repair spreads them.',
+    fixedBy: ['zombie-row-repaired'],
     expect: violates('a deleted row stays deleted', { also: ['linearizable register'] }),
   }),
-  // Repairs run continually, and an expired tombstone is purged only after a repair has seen it on the disks of all
-  // replicas. n3 therefore learns of the deletions, however long it was down.
   design({
     name: 'zombie-row-repaired',
     title: 'Tombstones purged only after repair',
     question: 'Do deleted rows stay deleted when only repaired tombstones are purged?',
+    explanation:
+      'Repairs run continually, and an expired tombstone is purged only after a repair has seen it on the disks of all replicas. n3 therefore learns of the deletions, however long it was down.',
     params: { repairEvery: span('600ms', 'interval between repairs on each node') },
     with: ({ repairEvery }) => ({ purge: 'repaired', repairEvery }),
     expect: holds(),
   }),
-];
+]);

@@ -18,9 +18,10 @@ import {
 import { withStableIds } from './check-ids.ts';
 import type { Tags } from './topics.ts';
 
-/** A bundled scenario always has a title, and its first tag is one of the topics. */
+/** A bundled scenario always has a title and an explanation, and its first tag is one of the topics. */
 interface BundledSpec<D extends ParamSpecs, T> extends ScenarioSpec<D, T> {
   readonly title: string;
+  readonly explanation: string;
   readonly tags: Tags;
 }
 
@@ -57,6 +58,9 @@ interface Design<D extends ParamSpecs, P extends ParamSpecs, O extends object, T
   readonly name: string;
   readonly title: string;
   readonly question: string;
+  readonly explanation: string;
+  /** The variants that fix this one. `linkFixes` adds the links back. */
+  readonly fixedBy?: readonly string[];
   readonly params?: P;
   readonly with?: O | ((params: ParamsOf<D & P>) => O);
   readonly recovery?: Duration | false;
@@ -80,3 +84,10 @@ export const defineVariants =
       params: { ...shared.params, ...design.params },
       build: (context) => shared.build(context, typeof own === 'function' ? own(context.params) : own),
     } as BundledSpec<D & P, T>);
+
+/** Gives each variant the `fixes` that follow from the `fixedBy` of the others. */
+export const linkFixes = (variants: readonly Scenario[]): readonly Scenario[] =>
+  variants.map((variant) => {
+    const fixes = variants.filter(({ fixedBy }) => fixedBy?.includes(variant.name)).map(({ name }) => name);
+    return fixes.length === 0 ? variant : { ...variant, fixes };
+  });

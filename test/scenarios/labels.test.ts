@@ -4,7 +4,7 @@ import { groupByTopic, searchScenarios } from '../../reports/base/scenario-searc
 import { scenarioGroups, bundledScenarios } from '../../scenarios/index.ts';
 import { isNamed } from '../../scenarios/worlds/check-ids.ts';
 import { cataloguePages, checksOf } from '../../scripts/docs/catalogue.ts';
-import { defineScenario, holds, reproOf, run, type Scenario } from '../../sim/index.ts';
+import { defineScenario, holds, readParams, reproOf, run, type Scenario } from '../../sim/index.ts';
 
 const spec = { name: 'shop', question: 'Does it work?', build: () => ({}), checks: () => [], expect: holds() };
 const found = (query: string, among: readonly Scenario[] = bundledScenarios): string[] =>
@@ -87,6 +87,28 @@ describe('search', () => {
 describe('the bundled scenarios', () => {
   test('have distinct titles', () => {
     expect(new Set(bundledScenarios.flatMap(({ title }) => title ?? [])).size).toBe(bundledScenarios.length);
+  });
+
+  test('have distinct explanations of one to three sentences', () => {
+    const sentences = ({ explanation = '' }: Scenario) => explanation.match(/\.( |$)/g)?.length ?? 0;
+    expect(bundledScenarios.filter((one) => sentences(one) < 1 || sentences(one) > 3).map(({ name }) => name)).toEqual(
+      [],
+    );
+    expect(new Set(bundledScenarios.map(({ explanation }) => explanation)).size).toBe(bundledScenarios.length);
+  });
+
+  test('link each broken variant to a correct one of its design, and back', () => {
+    for (const group of scenarioGroups) {
+      const correct = group.filter((one) => one.expect(readParams(one.params)).kind === 'holds');
+      const broken = group.filter((one) => !correct.includes(one));
+      const forwards = group.flatMap(({ name, fixedBy = [] }) => fixedBy.map((fix) => `${name} ${fix}`));
+      const backwards = group.flatMap(({ name, fixes = [] }) => fixes.map((failure) => `${failure} ${name}`));
+      const possible = broken.flatMap((failure) => correct.map((fix) => `${failure.name} ${fix.name}`));
+      expect(forwards.toSorted()).toEqual(backwards.toSorted());
+      expect(possible).toEqual(expect.arrayContaining(forwards));
+      const unlinked = group.filter(({ fixedBy = [], fixes = [] }) => fixedBy.length + fixes.length === 0);
+      if (group.length > 1) expect(unlinked.map(({ name }) => name)).toEqual([]);
+    }
   });
 
   test('have one seed per file, by which the HTML index groups variants', () => {
