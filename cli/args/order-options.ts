@@ -17,6 +17,7 @@ export interface OrderArguments {
   readonly prune: boolean;
   readonly liveness: boolean;
   readonly choices?: number | undefined;
+  readonly randomValues?: number | undefined;
   readonly drops?: number | undefined;
   readonly duplicates?: number | undefined;
   readonly timers?: OrderRules['timers'] | undefined;
@@ -60,6 +61,7 @@ export const orderOptions = <T>(command: Argv<T>) =>
         'prune',
         'liveness',
         'choices',
+        'random-values',
         'drops',
         'duplicates',
         'timers',
@@ -73,6 +75,13 @@ export const orderOptions = <T>(command: Argv<T>) =>
 const boundOptions = <T>(command: Argv<T>) =>
   command
     .option('choices', numberOption('Maximum scheduling decisions per run; later events use the default order', '1000'))
+    .option(
+      'random-values',
+      numberOption(
+        'Explore the draws of ctx.random that have at most this many values; the seed fixes the others',
+        '16 for exhaustive, otherwise 0',
+      ),
+    )
     .option('drops', numberOption('Maximum datagrams dropped per run', '0'))
     .option('duplicates', numberOption('Maximum datagrams duplicated per run', '0'))
     .option('timers', {

@@ -35,9 +35,10 @@ export function strategyFrom(order: StrategyChoice['kind'], args: OrderArguments
   }
 }
 
-export function rulesFrom({ choices, drops, duplicates, timers, latency }: OrderArguments): OrderRules {
+export function rulesFrom({ choices, randomValues, drops, duplicates, timers, latency }: OrderArguments): OrderRules {
   const options: OrderOptions = {
     ...(choices === undefined ? {} : { choices: requireInteger('--choices', choices, 0) }),
+    ...(randomValues === undefined ? {} : { randomValues: requireInteger('--random-values', randomValues, 0) }),
     ...(drops === undefined ? {} : { drops: requireInteger('--drops', drops, 0) }),
     ...(duplicates === undefined ? {} : { duplicates: requireInteger('--duplicates', duplicates, 0) }),
     ...(timers === undefined ? {} : { timers }),
@@ -77,6 +78,7 @@ export function rejectOrderOptions({ prune, liveness, ...given }: OrderArguments
     'faults',
   ] as const;
   for (const name of names) need(`--${name}`, given[name], '--order');
+  need('--random-values', given.randomValues, '--order');
   need('--no-prune', prune ? undefined : true, '--order exhaustive');
   need('--liveness', liveness ? true : undefined, '--order');
 }

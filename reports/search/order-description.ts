@@ -2,6 +2,7 @@
 import type { OrderFinding } from '../../sim/search/order-finding.ts';
 import type { OrderSummary } from '../../sim/search/explore-orders.ts';
 import { counted, grouped, instant, length } from '../base/quantity.ts';
+import { fixedDrawsText } from './fixed-draws.ts';
 import type { OrderReport } from './order-entry.ts';
 
 /** Formats the counts of verdicts: `1,000 orders (pct, depth 3): 988 held, 12 violated`. */
@@ -40,8 +41,11 @@ export const orderWorkTexts = ({ findings, virtualTime, mostChoices, states }: O
 
 /** States whether the exploration covered all orders and, if not, why. */
 export function completenessText(summary: OrderSummary): string {
-  const { complete, ended, rules, mostChoices, strategy } = summary;
-  if (complete) return 'complete: every order that the rules allow was explored, up to equivalence';
+  const { complete, everyOrder, ended, rules, mostChoices, strategy } = summary;
+  if (complete)
+    return `complete: every order that the rules allow was explored, up to equivalence${earlyText(summary)}`;
+  const fixed = fixedDrawsText(summary);
+  if (everyOrder === true) return `not complete: every order was explored, but ${fixed}`;
   const why: Record<OrderSummary['ended'], string> = {
     exhausted: 'every order within the bounds was explored, but more orders exist beyond them',
     runs: strategy.startsWith('exhaustive')
@@ -52,8 +56,14 @@ export function completenessText(summary: OrderSummary): string {
   };
   const cut =
     mostChoices >= rules.choices ? `; only the first ${grouped(rules.choices)} decisions of a run are explored` : '';
-  return `not complete: ${why[ended]}${cut}${boundText(summary)}`;
+  return `not complete: ${why[ended]}${cut}${boundText(summary)}${fixed === undefined ? '' : `; ${fixed}`}`;
 }
+
+/** States the simplification of `timers: 'clock'`, if latencies can vary. */
+const earlyText = ({ rules: { timers, latency } }: OrderSummary): string =>
+  timers === 'clock' && latency.atLeast !== latency.atMost
+    ? ', with each message as early as its order allows; --timers node also delays the timers that it starts'
+    : '';
 
 /**
  * Describes PCT's guarantee: one run finds a bug of depth d with probability at least 1 / (n · k^(d−1)). n and k are
@@ -68,7 +78,8 @@ function boundText({ strategy, mostChains, mostChoices }: OrderSummary): string 
 }
 
 /** Formats the rules: `timers: clock, latency 0 µs to 50 ms, 1 drop, 0 duplicates, at most 1,000 decisions`. */
-export function rulesText({ rules: { timers, latency, drops, duplicates, choices } }: OrderSummary): string {
+export function rulesText({ rules }: OrderSummary): string {
+  const { timers, latency, drops, duplicates, choices, randomValues = 0 } = rules;
   const { atLeast, atMost } = latency;
   const flight = atMost === undefined ? `${length(atLeast)} or more` : `${length(atLeast)} to ${length(atMost)}`;
   return [
@@ -76,6 +87,7 @@ export function rulesText({ rules: { timers, latency, drops, duplicates, choices
     `latency ${flight}`,
     counted(drops, 'drop'),
     counted(duplicates, 'duplicate'),
+    ...(randomValues < 2 ? [] : [`random choices among up to ${grouped(randomValues)} values`]),
     `at most ${counted(choices, 'decision')}`,
   ].join(', ');
 }

@@ -30,7 +30,7 @@ export function orderPage({ summary, findings }: OrderEntry, { style }: Pick<Pag
       <h1>orders <span class="scenario">${isolated(scenario)}</span></h1>
       <p class="sentence">${orderCountsText(summary)}</p>
       <p>${orderWorkTexts(summary).join(' · ')}</p>
-      <p class="${summary.complete ? 'quiet' : 'warning'}">${completenessText(summary)}</p>
+      <p class="${summary.complete ? 'quiet' : 'warning'}">${isolated(completenessText(summary))}</p>
       ${noVerdictTexts(summary.reasons, 'order').map((text) => html`<p class="warning">${isolated(text)}</p>`)}
       ${leftOut === undefined ? '' : html`<p class="warning">not evaluated: ${isolated(leftOut)}</p>`}
       <p class="quiet">${isolated(question)}</p>

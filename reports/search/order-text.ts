@@ -28,7 +28,7 @@ export function orderText(
   { paint = PLAIN }: Pick<TextOptions, 'paint'> = {},
 ): string {
   const { neverHappened } = summary;
-  const completeness = completenessText(summary);
+  const completeness = printable(completenessText(summary));
   const leftOut = leftOutText(summary);
   return [
     ...findings.flatMap((finding) => findingLines(finding, summary, paint)),

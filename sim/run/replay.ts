@@ -42,6 +42,7 @@ const schema = v.strictObject({
       drops: wholeNumber,
       duplicates: wholeNumber,
       choices: wholeNumber,
+      randomValues: v.optional(wholeNumber),
       taken: v.array(wholeNumber),
     }),
   ),

@@ -72,6 +72,7 @@ type ReproOrder = {
   drops: number;
   duplicates: number;
   choices: number;
+  randomValues?: number | undefined;
   /** The index of the alternative chosen at each decision. Trailing zeros are omitted. */
   taken: number[];
 };

@@ -61,7 +61,8 @@ import type { World } from '../world/world.ts';
 import { worldOf } from './world-of.ts';
 import type { WorldOptions } from '../world/world-options.ts';
 import type { ChosenOrder, Director } from '../world/director.ts';
-import { runDirected } from '../world/directed-run.ts';
+import { DirectedRun } from '../world/directed-run.ts';
+import { withDrawControls } from '../random/draw-control.ts';
 import type { TrafficOptions } from '../world/traffic.ts';
 import type { OperationLimits } from '../world/operation-limits.ts';
 import { warningsOf } from './warnings.ts';
@@ -190,8 +191,10 @@ function runOnce(scenario: Scenario, options: RunOptions, known: Resolved | unde
   const end = guarded('duration', () => scenario.duration(params));
   const trace = record === false ? undefined : new Trace(record === true ? {} : record);
   const world = worldOf(options, trace, limits);
+  const directed = options.director && new DirectedRun(world, options.director);
+  const setup = { params, end, limits, trace, known, directed };
   try {
-    const result = simulate(scenario, world, options, { params, end, limits, trace, known });
+    const result = withDrawControls(directed?.draws, () => simulate(scenario, world, options, setup));
     if (!world.history.isMissed) return result;
   } catch (error) {
     if (!world.history.isMissed) throw error;
@@ -208,13 +211,14 @@ interface Setup {
   readonly limits: Limits;
   readonly trace: Trace | undefined;
   readonly known: Resolved | undefined;
+  readonly directed: DirectedRun | undefined;
 }
 
 function simulate(
   scenario: Scenario,
   world: World,
   options: RunOptions,
-  { params, end, limits, trace, known }: Setup,
+  { params, end, limits, trace, known, directed }: Setup,
 ): RunResult | Unresolved {
   const { redraw } = options;
   const built = guarded('build', () => scenario.build({ world, params, duration: end }));
@@ -237,9 +241,11 @@ function simulate(
   if (options.history === 'auto' && !isInspected && checks.every(({ needsHistory }) => needsHistory === false))
     world.history.allowDropping();
   if (redraw !== undefined) world.at(redraw.at, { fire: () => world.redraw(redraw.salt) });
+  directed?.begin();
   guarded('the nodes, booting', () => world.start());
   injector.arm();
-  const { engine, order } = played(world, options, end, limits);
+  const engine = played(world, options, end, limits, directed);
+  const order = directed?.order;
   const ended = { params, planned, injector, healed, recovery, readers, isBaseline, engine, order, trace };
   return evaluate(scenario, world, options, { ...ended, declared, checks, board, known });
 }
@@ -298,18 +304,18 @@ export function spanOf(planned: FaultSchedule, end: Micros, owedFrom?: Micros): 
 /** Handles every event until `end`, in time order or in the order that the director chooses. */
 function played(
   world: World,
-  { operations, director }: RunOptions,
+  { operations }: RunOptions,
   end: Micros,
   limits: Limits,
-): { readonly engine: EngineStatistics; readonly order: ChosenOrder | undefined } {
+  directed: DirectedRun | undefined,
+): EngineStatistics {
   const dispatch = operations === undefined ? () => world.dispatch() : () => world.dispatchWithholding();
   return guarded(
     () => currentEventText(world),
     () =>
-      withEventContext(world, () =>
-        director === undefined
-          ? { engine: runUntil(world.queue, end, limits, dispatch), order: undefined }
-          : runDirected(world, director, end, limits, dispatch),
+      withEventContext(
+        world,
+        () => directed?.runUntil(end, limits, dispatch) ?? runUntil(world.queue, end, limits, dispatch),
       ),
     // A ConfigError caused by an actor's own code is a failure of the run, like any other exception.
     (error) => isConfigOrInternalError(error) && isEngineEvent(world),

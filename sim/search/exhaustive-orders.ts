@@ -9,6 +9,8 @@
  * normal order. A bound on deviations excludes the most unusual orders (the delay bound of Emmi, Qadeer, Rakamarić,
  * POPL 2011, counted once per decision).
  *
+ * A small random draw is a decision too, like VeriSoft's `VS_toss`. Its first alternative is the seed's value.
+ *
  * If two prefixes reach the same state (see OrderState), its successors are explored only once. This is partial-order
  * reduction by state caching, so the second prefix still has to run. Memory use is one prefix per untried alternative.
  */
@@ -38,7 +40,12 @@ export interface ExhaustiveOptions {
 
 const EXHAUSTIVE_OPTIONS: OptionFields<ExhaustiveOptions> = { runs: true, deviations: true, prune: true };
 
-/** Creates a strategy that tries every event order (stateless model checking), starting with the least unusual. */
+const RANDOM_VALUES = 16;
+
+/**
+ * Creates a strategy that tries every event order and every value of small random draws (stateless model checking),
+ * starting with the least unusual.
+ */
 export function exhaustive(options: ExhaustiveOptions = {}): Strategy {
   checkOptions(options, EXHAUSTIVE_OPTIONS, 'exhaustive');
   const { runs = 100_000, deviations = Infinity, prune = true } = options;
@@ -48,6 +55,7 @@ export function exhaustive(options: ExhaustiveOptions = {}): Strategy {
   return {
     name: `exhaustive${bound}`,
     runs: wholeNumber(runs, 'runs'),
+    randomValues: RANDOM_VALUES,
     start: () => new Tree(deviations, prune),
   };
 }

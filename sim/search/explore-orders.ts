@@ -2,8 +2,9 @@
  * Explores event orders (interleavings): the same scenario, seed and fault schedule run repeatedly, each time in a
  * different order.
  *
- * Random values (losses, job sizes, flush times) stay the same, and only the order changes. By default only safety is
- * checked, because an order that starves a node for a while violates any liveness check. A strategy's choices may
+ * Small draws of `ctx.random` can be decisions too. The seed fixes all other random values (losses, job sizes, flush
+ * times), and an exploration that meets one is not complete. By default only safety is checked,
+ * because an order that starves a node for a while violates any liveness check. A strategy's choices may
  * depend on earlier runs, so one exploration cannot be split across workers. Different seeds, schedules and parameters
  * can.
  */
@@ -11,9 +12,11 @@ import { checkOptions, type OptionFields } from '../base/options.ts';
 import { ConfigError } from '../base/errors.ts';
 import type { Fault } from '../faults/core/fault.ts';
 import { schedule, scheduleJson, type FaultSchedule } from '../faults/core/schedule.ts';
+import { withDrawControls } from '../random/draw-control.ts';
 import { readParams } from '../run/params.ts';
 import type { Scenario } from '../run/scenario.ts';
 import { VERSION } from '../run/version.ts';
+import { directedDraws } from '../world/directed-draws.ts';
 import { orderRules, type ChosenOrder, type OrderOptions, type OrderRules } from '../world/director.ts';
 import { World } from '../world/world.ts';
 import { mergeCoverage, neverFired, NO_COVERAGE, type Coverage } from './coverage.ts';
@@ -101,8 +104,15 @@ export interface OrderSummary {
   readonly broke: number;
   /** The reasons why orders were undecided or not evaluated. Absent if there are none. */
   readonly reasons?: Coverage['reasons'];
-  /** True if every order that the rules allow, or an equivalent one, has been tried. */
+  /** True if `everyOrder` is true and `fixedBySeed` is empty. */
   readonly complete: boolean;
+  /** True if every order that the rules allow, or an equivalent one, has been tried. Absent before release 0.5.0. */
+  readonly everyOrder?: boolean;
+  /**
+   * The random streams with draws that were not explored, such as `node/n1` or `workload/c1/gaps`. Another seed gives
+   * them other values. Absent before release 0.5.0.
+   */
+  readonly fixedBySeed?: readonly string[];
   /** The reason why the exploration ended. `exhausted` means that the strategy has no order left within its bounds. */
   readonly ended: 'exhausted' | 'runs' | 'bail' | 'stopped';
   /** The number of distinct states at decision points, if the strategy tracks states. */
@@ -173,6 +183,7 @@ class Exploration {
   private mostChains = 0;
   private readonly findings = new Map<string, OrderFinding>();
   private readonly leftOut = new Set<string>();
+  private readonly fixed = new Set<string>();
 
   constructor(scenario: Scenario, strategy: Strategy, options: ExploreOrdersOptions, stop: () => boolean) {
     const { seed } = options;
@@ -181,9 +192,13 @@ class Exploration {
     this.strategy = strategy;
     this.stop = stop;
     this.options = options;
-    this.rules = orderRules(options.rules);
+    const rules = orderRules(options.rules);
+    const randomValues = rules.randomValues ?? strategy.randomValues;
+    this.rules = randomValues === undefined ? rules : { ...rules, randomValues };
     const params = readParams(scenario.params, options.params);
-    this.trial = { seed, params, faults: plannedFaults(scenario, seed, params, options.faults) };
+    const draws = directedDraws(seed, (stream) => this.fixed.add(stream));
+    const faults = withDrawControls(draws, () => plannedFaults(scenario, seed, params, options.faults));
+    this.trial = { seed, params, faults };
     this.course = strategy.start(seed, this.rules);
   }
 
@@ -201,6 +216,7 @@ class Exploration {
     const choices = recorder.taken.length;
     this.course.end({ choices, chains: recorder.chains, cut: choices >= this.rules.choices });
     const outcome = { ...outcomeFrom(this.runs, this.trial, attempted, safetyOnly), order: recorder.order };
+    for (const stream of recorder.fixed) this.fixed.add(stream);
     this.mostChoices = Math.max(this.mostChoices, choices);
     this.mostChains = Math.max(this.mostChains, recorder.chains);
     this.counts[outcome.status]++;
@@ -244,7 +260,9 @@ class Exploration {
       runs: this.runs,
       ...this.counts,
       ...(this.coverage.reasons && { reasons: this.coverage.reasons }),
-      complete: this.course.complete,
+      complete: this.course.complete && this.fixed.size === 0,
+      everyOrder: this.course.complete,
+      fixedBySeed: [...this.fixed].sort(),
       ended,
       ...(states === undefined ? {} : { states }),
       mostChoices: this.mostChoices,

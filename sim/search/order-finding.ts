@@ -22,7 +22,7 @@ export interface OrderFinding {
   readonly count: number;
   /** The failing order with the fewest deviations found. */
   readonly order: ChosenOrder;
-  /** One line for each deviation, naming the chosen event and the event that it overtook. */
+  /** One line for each deviation, naming the chosen event and the event that it overtook, or the value of a draw. */
   readonly deviations: readonly string[];
   /** The repro of the shrunk run. Absent if the failure is an error that ends the run. */
   readonly repro?: Repro;
@@ -33,6 +33,8 @@ export class DecisionRecorder implements Director {
   private readonly director: Director;
   readonly taken: number[] = [];
   readonly deviations: string[] = [];
+  /** The random streams with a draw that the seed determined. */
+  readonly fixed = new Set<string>();
   chains = 0;
 
   constructor(director: Director) {
@@ -52,12 +54,17 @@ export class DecisionRecorder implements Director {
     return index;
   };
 
+  fixedBySeed(stream: string): void {
+    this.fixed.add(stream);
+  }
+
   get order(): ChosenOrder {
     return { ...this.rules, taken: this.taken.slice(0, this.taken.findLastIndex((index) => index > 0) + 1) };
   }
 }
 
 function deviationText(chosen: Alternative, first: Alternative): string {
+  if (chosen.act === 'draw') return chosen.text();
   if (chosen.act === 'drop') return `${chosen.text()} (${chosen.event}) is lost`;
   const what = chosen.act === 'happen' ? 'comes' : 'comes twice, the first time';
   const instead = chosen.event === first.event ? '' : ` before ${first.text()} (${first.event})`;

@@ -32,6 +32,8 @@ export interface Strategy {
   readonly name: string;
   /** The maximum number of runs. */
   readonly runs: number;
+  /** The default of the rule `randomValues`. */
+  readonly randomValues?: number;
   /** Starts an exploration. All random choices derive from `seed`. */
   start(seed: string, rules: OrderRules): StrategyState;
 }

@@ -110,6 +110,7 @@ function chooser(random: RandomStream, rules: OrderRules, depth: number, steps: 
     return best;
   };
   return (alternatives: readonly Alternative[], { choices }: Position): number => {
+    if (alternatives[0]?.act === 'draw') return random.int(alternatives.length);
     const change = changes.get(choices);
     if (change !== undefined) priorities.set((alternatives[highest(alternatives)] as Alternative).chain, change);
     const best = highest(alternatives);

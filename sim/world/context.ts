@@ -88,6 +88,16 @@ export class Context<S = unknown> {
   #clock: ClockView | undefined = undefined;
   #meters: Meters | undefined = undefined;
 
+  // Scenario files run without type checking, and a comparison with an undefined time is silently false.
+  static {
+    Object.defineProperty(this.prototype, 'now', {
+      get(): never {
+        const instead = 'use ctx.clock.monotonic for timeouts and durations, or ctx.clock.wall for timestamps';
+        throw new TypeError(`ctx.now does not exist: ${instead}`);
+      },
+    });
+  }
+
   constructor(world: World, node: Node) {
     this.#world = world;
     this.#index = node.index;

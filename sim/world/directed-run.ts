@@ -3,6 +3,8 @@ import { SimulationError } from '../base/errors.ts';
 import { instantText, type Micros } from '../base/time.ts';
 import { runUntil, type EngineStatistics } from '../kernel/engine.ts';
 import type { Limits } from '../kernel/limits.ts';
+import type { Draw, DrawControls } from '../random/draw-control.ts';
+import { directedDraws } from './directed-draws.ts';
 import type { Alternative, ChosenOrder, Director, OrderRules, Position } from './director.ts';
 import { EventKind } from './event-kind.ts';
 import type { Node } from './node.ts';
@@ -11,59 +13,56 @@ import { OrderState } from './order-state.ts';
 import { eventText, PendingEvents, type Candidate } from './pending-events.ts';
 import type { World } from './world.ts';
 
-export interface DirectedRun {
-  readonly engine: EngineStatistics;
-  readonly order: ChosenOrder;
-}
-
-/**
- * Runs every event up to and including `until` in the order that the director chooses, then advances the clock to
- * `until`. It is the counterpart of `runUntil`, with the same limits.
- */
-export function runDirected(
-  world: World,
-  director: Director,
-  until: Micros,
-  limits: Limits,
-  dispatch: () => void,
-): DirectedRun {
-  const course = new Course(world, director, dispatch);
-  const { engine, isCut } = course.run(until, limits);
-  if (!isCut) {
-    if (!world.queue.isClosed) world.queue.advanceTo(until);
-    return { engine: { ...engine, reached: world.now }, order: course.order };
-  }
-  course.catchUp();
-  const rest = runUntil(world.queue, until, { ...limits, maxEvents: limits.maxEvents - engine.events }, dispatch);
-  const mostAtOneInstant = Math.max(engine.mostAtOneInstant, rest.mostAtOneInstant);
-  return {
-    engine: { events: engine.events + rest.events, reached: rest.reached, mostAtOneInstant },
-    order: course.order,
-  };
-}
-
 interface Offer extends Candidate {
-  readonly act: Alternative['act'];
+  readonly act: Exclude<Alternative['act'], 'draw'>;
 }
 
-class Course implements Position {
+export class DirectedRun implements Position {
+  /** The controls for the generators of this run. */
+  readonly draws: DrawControls;
   private readonly world: World;
   private readonly director: Director;
   private readonly rules: OrderRules;
-  private readonly dispatch: () => void;
   private readonly pending: PendingEvents;
   private readonly present: OrderState;
+  /** True from the boot of the nodes to the last event. Draws in `build` and in checks of the result are no decisions. */
+  private isRunning = false;
   private readonly taken: number[] = [];
   private drops = 0;
   private duplicates = 0;
 
-  constructor(world: World, director: Director, dispatch: () => void) {
+  constructor(world: World, director: Director) {
     this.world = world;
     this.director = director;
     this.rules = director.rules;
-    this.dispatch = dispatch;
-    this.pending = new PendingEvents(world, director.rules);
-    this.present = new OrderState(world.nodes.length, world.history);
+    const fixed = (stream: string): void => director.fixedBySeed?.(stream);
+    this.pending = new PendingEvents(world, director.rules, fixed);
+    this.present = new OrderState(world);
+    this.draws = directedDraws(world.seed, fixed, (draw, source) => this.draw(draw, source));
+  }
+
+  /** Must be called before the nodes boot. */
+  begin(): void {
+    this.isRunning = true;
+  }
+
+  /**
+   * Runs every event up to and including `until` in the order that the director chooses, then advances the clock to
+   * `until`. It is the counterpart of `runUntil`, with the same limits.
+   */
+  runUntil(until: Micros, limits: Limits, dispatch: () => void): EngineStatistics {
+    const { world } = this;
+    this.present.booted();
+    const { engine, isCut } = this.direct(until, limits, dispatch);
+    this.isRunning = false;
+    if (!isCut) {
+      if (!world.queue.isClosed) world.queue.advanceTo(until);
+      return { ...engine, reached: world.now };
+    }
+    this.catchUp();
+    const rest = runUntil(world.queue, until, { ...limits, maxEvents: limits.maxEvents - engine.events }, dispatch);
+    const mostAtOneInstant = Math.max(engine.mostAtOneInstant, rest.mostAtOneInstant);
+    return { events: engine.events + rest.events, reached: rest.reached, mostAtOneInstant };
   }
 
   get choices(): number {
@@ -84,7 +83,11 @@ class Course implements Position {
   }
 
   /** Runs until no event is left, or until the limit on decisions is reached (`isCut`). */
-  run(until: Micros, limits: Limits): { readonly engine: EngineStatistics; readonly isCut: boolean } {
+  private direct(
+    until: Micros,
+    limits: Limits,
+    dispatch: () => void,
+  ): { readonly engine: EngineStatistics; readonly isCut: boolean } {
     const { world } = this;
     let [events, instant, atInstant, mostAtOneInstant] = [0, -1, 0, 0];
     if (until > limits.maxTime)
@@ -93,7 +96,7 @@ class Course implements Position {
     while (this.choices < this.rules.choices) {
       const candidates = world.queue.isClosed ? [] : this.pending.candidates(until);
       if (candidates.length === 0) return { engine: { events, reached: world.now, mostAtOneInstant }, isCut: false };
-      this.perform(this.decide(candidates));
+      this.perform(this.decide(candidates), dispatch);
       atInstant = world.now === instant ? atInstant + 1 : 1;
       instant = world.now;
       mostAtOneInstant = Math.max(mostAtOneInstant, atInstant);
@@ -115,15 +118,35 @@ class Course implements Position {
     const alternatives = offers.map(({ act, event }): Alternative => {
       return { act, event: event.name, chain: event.chain, text: () => eventText(this.world, event) };
     });
-    const index = this.director.choose(alternatives, this);
-    const offer = offers[index];
-    if (offer === undefined) refuse('order', `the director chose alternative ${index} of ${offers.length}`);
-    this.taken.push(index);
+    const index = this.choose(alternatives);
+    const offer = offers[index] as Offer;
     if (offer.act === 'happen') this.pending.delay(candidates.slice(0, index));
     return offer;
   }
 
-  private perform({ event, at, act }: Offer): void {
+  /** Returns the value of a random draw, or undefined if the draw is not a decision. */
+  private draw({ size, sampled, text }: Draw, source: string): number | undefined {
+    const { randomValues = 0, choices } = this.rules;
+    if (!this.isRunning || size > randomValues || this.choices >= choices) return undefined;
+    const others = Array.from({ length: size }, (_, value) => value).filter((value) => value !== sampled);
+    const values = [sampled, ...others];
+    const alternatives = values.map((value): Alternative => {
+      return { act: 'draw', event: source, chain: -1, text: () => `${source}: ${text(value)}` };
+    });
+    const value = values[this.choose(alternatives)] as number;
+    this.present.drew(value);
+    return value;
+  }
+
+  private choose(alternatives: readonly Alternative[]): number {
+    const index = this.director.choose(alternatives, this);
+    if (alternatives[index] === undefined)
+      refuse('order', `the director chose alternative ${index} of ${alternatives.length}`);
+    this.taken.push(index);
+    return index;
+  }
+
+  private perform({ event, at, act }: Offer, dispatch: () => void): void {
     const { world, present } = this;
     const { queue, network } = world;
     queue.take(event.handle, at);
@@ -142,8 +165,9 @@ class Course implements Position {
         this.duplicates++;
         this.reschedule(Math.max(event.due, at + 1));
       }
-      this.dispatch();
-      present.handled(event.node, act === 'duplicate' ? `${event.name} twice` : event.name, at);
+      present.begin(act === 'duplicate' ? `${event.name} twice` : event.name);
+      dispatch();
+      present.handled(event.node, at);
     }
     this.pending.update(event);
   }
@@ -159,7 +183,7 @@ class Course implements Position {
   }
 
   /** Reschedules the events that the director made overdue for the current time. */
-  catchUp(): void {
+  private catchUp(): void {
     const { world } = this;
     for (const event of this.pending.all.filter(({ due }) => due < world.now)) {
       world.queue.take(event.handle, world.now);

@@ -15,6 +15,8 @@
  *   message arrives as early as its position in the order allows. The timers that it sets are due correspondingly
  *   early, so `'clock'` misses some races between timers of different nodes.
  * - *Drops and duplicates.* A limited number of datagrams per run may be lost on arrival, or leave a copy in flight.
+ * - *Random choices.* A draw of `ctx.random` from at most `randomValues` values may have any of them. So may the choice of
+ *   the unsynced writes that survive a crash. The seed determines all other draws.
  * - *Exemptions.* A scenario can exempt links, nodes and periods with `Topology.mayDelay`, such as the setup of a test.
  *
  * After `choices` decisions, the run continues undirected with its sampled latencies.
@@ -52,6 +54,12 @@ export interface OrderRules {
    * @defaultValue `1_000`
    */
   readonly choices: number;
+  /**
+   * The largest number of values for which a draw of `ctx.random` is a decision, as in `int(8)`, `chance` or `pick`. The
+   * seed determines larger draws. It is at most 10,000.
+   * @defaultValue 16 for `exhaustive`, otherwise 0.
+   */
+  readonly randomValues?: number;
 }
 
 /** Ordering rules in which every field is optional. */
@@ -62,13 +70,20 @@ const ORDER_OPTIONS: OptionFields<OrderOptions> = {
   drops: true,
   duplicates: true,
   choices: true,
+  randomValues: true,
   latency: true,
 };
 
+/** Each value of a draw is an alternative, so this bounds the memory of one decision. */
+const MAX_RANDOM_VALUES = 10_000;
+
 /** One possible next step of a directed run. */
 export interface Alternative {
-  /** The action: deliver or fire the event, drop the message, or deliver it and leave a copy in flight. */
-  readonly act: 'happen' | 'drop' | 'duplicate';
+  /**
+   * The action: deliver or fire the event, drop the message, or deliver it and leave a copy in flight. With `draw`, all
+   * alternatives are values of one random draw, and the first is the seed's.
+   */
+  readonly act: 'happen' | 'drop' | 'duplicate' | 'draw';
   /**
    * The event's name, such as `a→b#3` or `n2@7`. It is the same in every run in which the nodes involved have the same
    * history.
@@ -104,6 +119,8 @@ export interface Director {
    * next. A message that has been passed over moves behind all other messages, to just before the clock advances.
    */
   choose(alternatives: readonly Alternative[], position: Position): number;
+  /** Called with the name of a random stream, such as `node/n1`, if the seed and not a decision determines a draw. */
+  fixedBySeed?(stream: string): void;
 }
 
 /** The decisions of a directed run, as plain data that can be replayed. */
@@ -118,7 +135,7 @@ export interface ChosenOrder extends OrderRules {
  */
 export function orderRules(options: OrderOptions = {}): OrderRules {
   checkOptions(options, ORDER_OPTIONS, 'orderRules');
-  const { timers = 'clock', latency = {}, drops = 0, duplicates = 0, choices = 1_000 } = options;
+  const { timers = 'clock', latency = {}, drops = 0, duplicates = 0, choices = 1_000, randomValues } = options;
   const { atLeast = 0, atMost } = latency;
   oneOf(timers, ['clock', 'node', 'any'], 'order.timers');
   wholeNumber(atLeast, 'order.latency.atLeast', { min: 0 });
@@ -132,6 +149,9 @@ export function orderRules(options: OrderOptions = {}): OrderRules {
     drops,
     duplicates,
     choices: wholeNumber(choices, 'order.choices', { min: 0 }),
+    ...(randomValues === undefined
+      ? {}
+      : { randomValues: wholeNumber(randomValues, 'order.randomValues', { min: 0, max: MAX_RANDOM_VALUES }) }),
   };
 }
 

@@ -46,6 +46,7 @@ type Found = Omit<PendingEvent, 'travels' | 'line' | 'since' | 'name' | 'chain'>
 export class PendingEvents {
   private readonly world: World;
   private readonly rules: OrderRules;
+  private readonly fixed: (stream: string) => void;
   /** The pending events, in scheduling order. */
   private events: PendingEvent[] = [];
   private lastSequence = 0;
@@ -56,9 +57,11 @@ export class PendingEvents {
   /** The number of causal chains so far. */
   chains = 0;
 
-  constructor(world: World, rules: OrderRules) {
+  /** `fixed` is called with the name of a link whose sampled latency the director cannot replace. */
+  constructor(world: World, rules: OrderRules, fixed: (stream: string) => void) {
     this.world = world;
     this.rules = rules;
+    this.fixed = fixed;
   }
 
   /** Adds newly scheduled events and removes those that are no longer pending. `handled` is the event that just ran. */
@@ -75,6 +78,7 @@ export class PendingEvents {
     let open = handled !== undefined && (handled.travels || this.isFree(handled)) ? handled.chain : undefined;
     for (const event of found) {
       const taken = this.entry(event, open, handled?.node ?? -1);
+      if (!taken.travels) this.reportLatency(taken, handled);
       if (taken.chain === open) open = undefined;
       this.events.push(taken);
     }
@@ -101,6 +105,16 @@ export class PendingEvents {
     const chain = travels || this.isFree(event) ? (open ?? this.chains++) : this.timerChain(line);
     const name = `${place}${travels ? '#' : '@'}${serial}`;
     return { handle, sequence, due, kind, node, a, from, index, payload, travels, line, since: world.now, name, chain };
+  }
+
+  /** Reports a message that keeps its sampled latency, because its link is exempt or the sample is 0. */
+  private reportLatency({ kind, from, node, index, due }: Found, handled: PendingEvent | undefined): void {
+    const { now, nodes, network } = this.world;
+    if (kind > EventKind.response || from === node || index < 0) return;
+    // The end of a pause schedules the messages that had already arrived.
+    if (due === now && handled?.node === -1) return;
+    const link = network.link(nodes[from] as Node, nodes[node] as Node);
+    if (link.law.latency.spec.kind !== 'constant') this.fixed(`latency/${link.from.id}→${link.to.id}`);
   }
 
   /** Names a group of timers after the node that owns or caused them, so that the name is the same in every order. */

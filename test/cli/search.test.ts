@@ -341,6 +341,7 @@ describe('orrery search', () => {
     [['search', 'split-brain', '--order', 'dfs'], 2, '--order: got "dfs", expected one of random, pct, exhaustive'],
     [['search', 'split-brain', '--order', 'pct', '--profile', 'mixed'], 2, '--profile cannot be combined with --order'],
     [['search', 'split-brain', '--order', 'random', '--depth', '2'], 2, '--depth needs --order pct'],
+    [['search', 'split-brain', '--random-values', '8'], 2, '--random-values needs --order'],
     [['search', 'split-brain', '--order', 'pct', '--no-prune'], 2, '--no-prune needs --order exhaustive'],
     [
       ['search', 'split-brain', '--order', 'pct', '--depth', '0'],

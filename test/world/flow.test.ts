@@ -266,6 +266,12 @@ describe('the rules of flows and steps', () => {
     expect(() => drive(world, 1)).toThrow('ctx.update is for flows');
   });
 
+  test('reading ctx.now is an error that names both clocks', () => {
+    const world = newWorld();
+    world.node('n', { actor: { role: 'x', init: (ctx) => ({ isLate: ctx.now > 0 }) } });
+    expect(() => drive(world, 1)).toThrow(/ctx\.clock\.monotonic.*ctx\.clock\.wall/);
+  });
+
   test('a message without a handler is an error that names node, role and message', () => {
     const world = newWorld();
     const mute = world.node<object, Echo>('mute', { actor: { role: 'mute', init: () => ({}) } });
