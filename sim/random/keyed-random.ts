@@ -7,7 +7,7 @@
  * 32-bit finalizer with full avalanche. `at` applies two rounds to the index. Each value takes one more round over a
  * Weyl sequence, as in G. Steele et al., "Fast splittable pseudorandom number generators", 2014.
  */
-import { drawControlOf, type DrawControl } from './draw-control.ts';
+import { announceGenerator } from './generator-watcher.ts';
 import { GOLDEN, mix } from './mix.ts';
 import type { RandomSource } from './random-source.ts';
 import { keysFor } from './seed-key.ts';
@@ -18,7 +18,6 @@ export class KeyedRandom implements RandomSource {
   #key1: number;
   /** The state of the current lane. It advances by GOLDEN. */
   #lane = 0;
-  readonly #control: DrawControl | undefined;
 
   /**
    * Creates a generator at index 0. `seed` is the run's seed, and `name` identifies the consumer, such as
@@ -28,8 +27,8 @@ export class KeyedRandom implements RandomSource {
     const { key0, key1 } = keysFor(seed, name);
     this.#key0 = key0;
     this.#key1 = key1;
-    this.#control = drawControlOf(seed, name);
     this.at(0);
+    announceGenerator(this, seed, name);
   }
 
   /** Moves to lane 0 of `index`, an integer from 0 to 2⁵³ − 1. */
@@ -56,7 +55,6 @@ export class KeyedRandom implements RandomSource {
 
   /** Returns the next value of the current index: uniform in [0, 1), and a multiple of 2⁻³². */
   next(): number {
-    this.#control?.sampled();
     return (mix((this.#lane = (this.#lane + GOLDEN) | 0)) >>> 0) * 2 ** -32;
   }
 }

@@ -62,7 +62,7 @@ import { worldOf } from './world-of.ts';
 import type { WorldOptions } from '../world/world-options.ts';
 import type { ChosenOrder, Director } from '../world/director.ts';
 import { DirectedRun } from '../world/directed-run.ts';
-import { withDrawControls } from '../random/draw-control.ts';
+import { watchGenerators } from '../random/generator-watcher.ts';
 import type { TrafficOptions } from '../world/traffic.ts';
 import type { OperationLimits } from '../world/operation-limits.ts';
 import { warningsOf } from './warnings.ts';
@@ -194,7 +194,7 @@ function runOnce(scenario: Scenario, options: RunOptions, known: Resolved | unde
   const directed = options.director && new DirectedRun(world, options.director);
   const setup = { params, end, limits, trace, known, directed };
   try {
-    const result = withDrawControls(directed?.draws, () => simulate(scenario, world, options, setup));
+    const result = watchGenerators(directed?.draws, () => simulate(scenario, world, options, setup));
     if (!world.history.isMissed) return result;
   } catch (error) {
     if (!world.history.isMissed) throw error;

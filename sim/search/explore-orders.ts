@@ -12,7 +12,7 @@ import { checkOptions, type OptionFields } from '../base/options.ts';
 import { ConfigError } from '../base/errors.ts';
 import type { Fault } from '../faults/core/fault.ts';
 import { schedule, scheduleJson, type FaultSchedule } from '../faults/core/schedule.ts';
-import { withDrawControls } from '../random/draw-control.ts';
+import { watchGenerators } from '../random/generator-watcher.ts';
 import { readParams } from '../run/params.ts';
 import type { Scenario } from '../run/scenario.ts';
 import { VERSION } from '../run/version.ts';
@@ -197,7 +197,7 @@ class Exploration {
     this.rules = randomValues === undefined ? rules : { ...rules, randomValues };
     const params = readParams(scenario.params, options.params);
     const draws = directedDraws(seed, (stream) => this.fixed.add(stream));
-    const faults = withDrawControls(draws, () => plannedFaults(scenario, seed, params, options.faults));
+    const faults = watchGenerators(draws, () => plannedFaults(scenario, seed, params, options.faults));
     this.trial = { seed, params, faults };
     this.course = strategy.start(seed, this.rules);
   }

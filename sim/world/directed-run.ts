@@ -3,8 +3,8 @@ import { SimulationError } from '../base/errors.ts';
 import { instantText, type Micros } from '../base/time.ts';
 import { runUntil, type EngineStatistics } from '../kernel/engine.ts';
 import type { Limits } from '../kernel/limits.ts';
-import type { Draw, DrawControls } from '../random/draw-control.ts';
-import { directedDraws } from './directed-draws.ts';
+import type { GeneratorWatcher } from '../random/generator-watcher.ts';
+import { directedDraws, type Draw } from './directed-draws.ts';
 import type { Alternative, ChosenOrder, Director, OrderRules, Position } from './director.ts';
 import { EventKind } from './event-kind.ts';
 import type { Node } from './node.ts';
@@ -18,8 +18,8 @@ interface Offer extends Candidate {
 }
 
 export class DirectedRun implements Position {
-  /** The controls for the generators of this run. */
-  readonly draws: DrawControls;
+  /** The watcher for the generators of this run. */
+  readonly draws: GeneratorWatcher;
   private readonly world: World;
   private readonly director: Director;
   private readonly rules: OrderRules;
@@ -38,7 +38,7 @@ export class DirectedRun implements Position {
     const fixed = (stream: string): void => director.fixedBySeed?.(stream);
     this.pending = new PendingEvents(world, director.rules, fixed);
     this.present = new OrderState(world);
-    this.draws = directedDraws(world.seed, fixed, (draw, source) => this.draw(draw, source));
+    this.draws = directedDraws(world.seed, fixed, (draw) => this.draw(draw));
   }
 
   /** Must be called before the nodes boot. */
@@ -125,13 +125,13 @@ export class DirectedRun implements Position {
   }
 
   /** Returns the value of a random draw, or undefined if the draw is not a decision. */
-  private draw({ size, sampled, text }: Draw, source: string): number | undefined {
+  private draw({ size, sampled, text }: Draw): number | undefined {
     const { randomValues = 0, choices } = this.rules;
     if (!this.isRunning || size > randomValues || this.choices >= choices) return undefined;
     const others = Array.from({ length: size }, (_, value) => value).filter((value) => value !== sampled);
     const values = [sampled, ...others];
     const alternatives = values.map((value): Alternative => {
-      return { act: 'draw', event: source, chain: -1, text: () => `${source}: ${text(value)}` };
+      return { act: 'draw', event: `draw ${value}`, chain: -1, text: () => text(value) };
     });
     const value = values[this.choose(alternatives)] as number;
     this.present.drew(value);
