@@ -14,8 +14,8 @@ import {
   type Verdict,
 } from '../../sim/index.ts';
 import { JOURNAL, type JournalRecord } from '../../models/queue/queue-state.ts';
+import { queuedMessages } from '../../models/queue/queued-messages.ts';
 import { deliverableMessages, pendingRequests, type BacklogSource } from './backlog.ts';
-import { queuedMessages } from './state-readers.ts';
 import {
   DELIVERY_OPTIONS,
   inHistory,
@@ -133,7 +133,7 @@ export function noMessageLost(options: NoMessageLostOptions): Check {
 function queueVerdict(
   view: RunView,
   { name, queue, backlog = [] }: NoMessageLostOptions,
-  held: Required<QueueContents>,
+  held: QueueContents & { readonly finished: readonly string[] },
   { requests, keysOf }: RequiredRequests,
 ): Verdict {
   const [finished, queued, dead] = [keysOf(held.finished), keysOf(held.queued), keysOf(held.dead)];

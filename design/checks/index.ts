@@ -22,3 +22,4 @@ export { withinScope, type RequestScope } from './request-scope.ts';
 export { noStaleLockWrites, type StaleLockWritesOptions } from './stale-lock-writes.ts';
 export * from './state-readers.ts';
 export { withoutUnknownReads } from './unknown-reads.ts';
+export { queuedMessages } from '../../models/queue/queued-messages.ts';

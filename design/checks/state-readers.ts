@@ -1,5 +1,5 @@
 /** State readers for checks. Each takes nodes and returns a function that reads their state at the end of a run, or undefined if they are down. */
-import type { DiskView, NodeRef, QueueContents, RunView } from '../../sim/index.ts';
+import type { DiskView, NodeRef, RunView } from '../../sim/index.ts';
 import type { CourierState } from '../../models/applications/courier.ts';
 import type { PaymentsState } from '../../models/applications/payments.ts';
 import { valuesIn, type EngineStoreState } from '../../models/engines/engine-store.ts';
@@ -8,7 +8,6 @@ import type { EventStoreState } from '../../models/event-sourcing/event-store.ts
 import { rowsAfter } from '../../models/isolation/replicated-database.ts';
 import type { TransactionalStoreState } from '../../models/isolation/transactional-store.ts';
 import { leadingReplica, messagesIn } from '../../models/log/log-inspection.ts';
-import type { QueueState } from '../../models/queue/queue-state.ts';
 import type { ReplicaState } from '../../models/replication/replica-state.ts';
 import type { KvStoreState } from '../../models/storage/kv-store.ts';
 import type { EventSourceState } from '../../models/streaming/event-source.ts';
@@ -76,18 +75,6 @@ export const engineValues =
       return state && valuesIn(engine, state, view.node(node).disk as DiskView);
     });
     return values.includes(undefined) ? undefined : new Map(values.flatMap((some) => [...(some ?? [])]));
-  };
-
-/** Reads the ids of the queued and the dead-lettered messages of a `workQueue`. */
-export const queuedMessages =
-  (node: NodeRef) =>
-  (view: RunView): QueueContents | undefined => {
-    const state = view.state<QueueState>(node);
-    if (state === undefined) return undefined;
-    return {
-      queued: [...state.ready.map(({ id }) => id), ...Object.keys(state.inFlight)],
-      dead: state.dead.map(({ id }) => id),
-    };
   };
 
 /** Reads the value of each row in a `transactionalStore`, or in the current primary of a `replicatedDatabase`. */

@@ -10,7 +10,7 @@
 import { NEVER, checkOptions, durationText, instantText, parsePeriod, type OptionFields } from '../../sim/index.ts';
 import type { Check, Duration, Micros, Operation, RunView } from '../../sim/index.ts';
 import { groupBy } from '../../sim/base/collections.ts';
-import { endCheck, held, violated, type CheckOutcome } from '../base/end-check.ts';
+import { endCheck, held, unevaluated, violated, type CheckOutcome } from '../base/end-check.ts';
 
 /** An upper bound on the requests in any time interval. */
 export interface RequestBound {
@@ -73,6 +73,8 @@ export function requestsWithin(bound: RequestBound, options: RequestBoundOptions
   const { name = 'requests stay within the limit', counts = () => true } = options;
   const evaluate = (view: RunView): CheckOutcome => {
     const passed = view.operations.filter((op) => op.outcome === 'ok' && counts(op));
+    if (passed.length === 0 && options.counts !== undefined)
+      return unevaluated('`counts` selects no successful operation');
     const breach = worstBreach(passed, bound);
     if (breach === undefined) return held(`${passed.length} admitted, ${bound.text}`);
     const { key, from, to, operations } = breach;

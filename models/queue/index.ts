@@ -17,5 +17,6 @@ export { queueConsumer, type ConsumerOptions, type ConsumerState } from './queue
 export { queueProducer, type ProducerOptions, type ProducerState } from './queue-producer.ts';
 export { queueWorker, type QueueWorkerOptions, type WorkerState } from './queue-worker.ts';
 export type { Delivered, Delivery, QueuedMessage, QueueState } from './queue-state.ts';
+export { queuedMessages } from './queued-messages.ts';
 export { workQueue, type QueueProtocol, type WorkQueueOptions } from './work-queue.ts';
 export { scalableWorker, type ScalableWorkerOptions, type ScalableWorkerProtocol } from './scalable-worker.ts';

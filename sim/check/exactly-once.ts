@@ -9,6 +9,7 @@ import type { Operation } from '../history/operation.ts';
 import type { Check, RunView } from './core/check.ts';
 import { withPending } from './core/pending.ts';
 import { noneSucceeded, notEvaluated } from './core/not-evaluated.ts';
+import { noneNamed } from './core/operation-names.ts';
 import type { Verdict } from './core/verdict.ts';
 
 export interface ExactlyOnceOptions {
@@ -75,7 +76,7 @@ export function exactlyOnce(options: ExactlyOnceOptions): Check {
     // No operation has this name, so the effects cannot be attributed. That is probably a mismatched name, not a
     // violation.
     if (asked === 0 && (view.operations.length > 0 || done === 0))
-      return notEvaluated({ name, kind: 'history' }, noneSucceeded([f], view.operations));
+      return notEvaluated({ name, kind: 'history' }, noneNamed(f, 'f', view.operations));
     if (books.fault === undefined) {
       if (ok === 0)
         return notEvaluated(

@@ -11,7 +11,8 @@ import type { Operation } from '../history/operation.ts';
 import { titleAndId } from './core/built-in-ids.ts';
 import type { Check, CheckRun, RunView } from './core/check.ts';
 import type { LossProbe } from './core/loss.ts';
-import { noneSucceeded, notEvaluated } from './core/not-evaluated.ts';
+import { notEvaluated } from './core/not-evaluated.ts';
+import { noneNamed } from './core/operation-names.ts';
 import type { Verdict } from './core/verdict.ts';
 
 export interface LastWritesOptions {
@@ -53,7 +54,7 @@ export function lastWritesKept(options: LastWritesOptions): Check {
       };
     const written = view.operations.filter((op) => op.f === f && op.key !== undefined);
     const last = lastAcknowledged(written);
-    if (last.size === 0) return notEvaluated({ name, kind: 'history' }, noneSucceeded([f], view.operations));
+    if (last.size === 0) return notEvaluated({ name, kind: 'history' }, noneNamed(f, 'f', view.operations));
     const writers = new Map(written.map((op) => [`${op.key} ${canonicalJson(op.input)}`, op]));
     const lost = [...last.values()].filter((op) => {
       const value = held.get(op.key as string);

@@ -10,6 +10,7 @@ import type { LinearizabilityResult } from './linearizability/per-object.ts';
 import { withObservers } from './linearizability/placed-observers.ts';
 import type { Specification } from './specification.ts';
 import { noneSucceeded, notEvaluated } from './core/not-evaluated.ts';
+import { ignoredUpdates } from './core/operation-names.ts';
 
 export interface LinearizableOptions {
   /**
@@ -50,6 +51,8 @@ export function linearizable(specification: Specification, options: Linearizable
             { name, kind: 'history' },
             noneSucceeded(informativeOperations(specification), view.operations),
           );
+        const misnamed = ignoredUpdates(specification, view.operations, result);
+        if (misnamed !== undefined) return notEvaluated({ name, kind: 'history' }, misnamed);
         return { check: name, kind: 'history', status, message, steps, ...(witness === undefined ? {} : { witness }) };
       },
     }),

@@ -6,14 +6,15 @@
  * optional: no message is processed twice. No consumer may process a message that was never published.
  *
  * Producers must record `publish` operations and consumers `process` operations, each with the message id as input.
+ * A message with a derived id, such as `users-7/1`, belongs to the publish of `users-7`.
  */
 import { checkOptions, type OptionFields } from '../base/options.ts';
-import { canonicalJson } from '../base/json.ts';
 import { instantText } from '../base/time.ts';
 import type { Operation } from '../history/operation.ts';
 import type { Check, RunView } from './core/check.ts';
 import { withPending } from './core/pending.ts';
 import { noneSucceeded, notEvaluated } from './core/not-evaluated.ts';
+import { messageIdOf as idOf, misnamedPublishes, nameList, requestBehind } from './core/operation-names.ts';
 import type { Verdict } from './core/verdict.ts';
 
 /** The messages that a broker holds at the end of a run. */
@@ -27,6 +28,11 @@ export interface QueueContents {
    * operations.
    */
   readonly finished?: Iterable<string>;
+  /**
+   * Returns whether a consumer has acknowledged a message. It does not count as processed for that. It shows that a
+   * producer or consumer was at work even if the history has none of its operations.
+   */
+  readonly wasAcknowledged?: (id: string) => boolean;
 }
 
 export interface QueueDeliveryOptions {
@@ -50,10 +56,10 @@ export interface QueueDeliveryOptions {
    */
   readonly late?: 'open' | 'allowed';
   /**
-   * The name of the operation that publishes a message.
+   * The name of the operation that publishes a message, or several names. `requestMix` records `write` or `do`.
    * @defaultValue `'publish'`
    */
-  readonly published?: string;
+  readonly published?: string | readonly string[];
   /**
    * The title of the check.
    * @defaultValue `'no acknowledged message is lost'`
@@ -71,7 +77,6 @@ const QUEUE_DELIVERY_OPTIONS: OptionFields<QueueDeliveryOptions> = {
 };
 
 const SHOWN = 5;
-const idOf = (op: Operation): string => (typeof op.input === 'string' ? op.input : canonicalJson(op.input));
 
 /**
  * Checks at-least-once delivery by a message queue: no acknowledged message is lost, and none is processed that was
@@ -84,9 +89,9 @@ export function messageQueueDelivery(options: QueueDeliveryOptions): Check {
     atMostOnce = false,
     subscriber,
     late: lateness = 'open',
-    published = 'publish',
     name = 'no acknowledged message is lost',
   } = options;
+  const published = nameList(options.published ?? 'publish', 'messageQueueDelivery.published');
   const verdict = (view: RunView): Verdict => {
     const base = { check: name, kind: 'history' } as const;
     const held = contents(view);
@@ -101,6 +106,8 @@ export function messageQueueDelivery(options: QueueDeliveryOptions): Check {
         ? view.operations
         : view.operations.filter(({ f, key }) => f !== 'process' || key === subscriber);
     const books = balance(evaluated, published, held);
+    const misnamed = misnamedPublishes(published, evaluated) ?? unrecorded(books, held, view.operations, subscriber);
+    if (misnamed !== undefined) return notEvaluated({ name, kind: 'history' }, misnamed);
     const fault = atFault(books, atMostOnce, view);
     if (fault !== undefined) {
       const [first] = books.lost;
@@ -125,7 +132,7 @@ export function messageQueueDelivery(options: QueueDeliveryOptions): Check {
         message: `${numbers}; ${late} still queued when the run ended`,
         pending: late,
       };
-    if (acknowledged === 0) return notEvaluated({ name, kind: 'history' }, noneSucceeded([published], view.operations));
+    if (acknowledged === 0) return notEvaluated({ name, kind: 'history' }, noneSucceeded(published, view.operations));
     return withPending(
       { ...base, status: 'held', message: numbers },
       { pending: late, done: acknowledged, isKnown: true },
@@ -152,9 +159,10 @@ interface Books {
   >;
 }
 
-function balance(operations: readonly Operation[], f: string, held: QueueContents): Books {
-  const published = operations.filter((op) => op.f === f);
+function balance(operations: readonly Operation[], names: readonly string[], held: QueueContents): Books {
+  const published = operations.filter((op) => names.includes(op.f));
   const known = new Set(published.map(idOf));
+  const originOf = (id: string): string => (known.has(id) || !known.has(requestBehind(id)) ? id : requestBehind(id));
   const acknowledged = published.filter((op) => op.outcome === 'ok');
   const processed = new Set<string>();
   const unknown = new Set<string>();
@@ -165,16 +173,17 @@ function balance(operations: readonly Operation[], f: string, held: QueueContent
     const id = idOf(op);
     // A consumer that crashed or stalled while processing a message may have finished it, so the message does not count
     // as lost.
-    if (op.outcome === 'info' || op.outcome === 'pending') unknown.add(id);
+    if (op.outcome === 'info' || op.outcome === 'pending') unknown.add(originOf(id));
     if (op.outcome !== 'ok') continue;
-    if (!known.has(id)) strays.push(op);
+    if (!known.has(originOf(id))) strays.push(op);
     if (processed.has(id)) again.push(op);
     processed.add(id);
   }
   for (const id of held.finished ?? []) processed.add(id);
-  const queued = new Set(held.queued);
+  const queued = new Set([...held.queued].map(originOf));
   const dead = new Set(held.dead);
-  const open = acknowledged.filter((op) => !processed.has(idOf(op)) && !dead.has(idOf(op)));
+  const settled = new Set([...processed, ...dead].map(originOf));
+  const open = acknowledged.filter((op) => !settled.has(idOf(op)));
   const missing = open.filter((op) => !queued.has(idOf(op)));
   const lost = missing.filter((op) => !unknown.has(idOf(op)));
   return {
@@ -193,6 +202,36 @@ function balance(operations: readonly Operation[], f: string, held: QueueContent
       fromNowhere: strays.length,
     },
   };
+}
+
+/** Returns a reason if the violation only means that producers or consumers do not record the expected operations. */
+function unrecorded(
+  { lost, strays, facts }: Books,
+  { wasAcknowledged = () => false }: QueueContents,
+  operations: readonly Operation[],
+  subscriber: string | undefined,
+): string | undefined {
+  const [stray] = strays;
+  if (facts.published === 0 && stray !== undefined && wasAcknowledged(idOf(stray)))
+    return 'the queue received messages, but producers recorded no operations; record each as publish, with the message id as input';
+  const [first] = lost;
+  const jobs = operations.filter(({ f }) => f === 'process');
+  if (first === undefined || jobs.some(({ key }) => subscriber === undefined || key === subscriber)) return undefined;
+  const id = idOf(first);
+  const other = operations.find(
+    (op) =>
+      op.id > first.id &&
+      op.client !== first.client &&
+      op.f !== first.f &&
+      op.f !== 'process' &&
+      op.input === first.input,
+  );
+  if (other === undefined && !wasAcknowledged(id)) return undefined;
+  if (jobs[0] !== undefined && other === undefined)
+    return `no process operation has the key ${subscriber}; set \`subscriber\` to the right key, such as '${jobs[0].key}'`;
+  const evidence =
+    other === undefined ? `a consumer acknowledged ${id}` : `${other.client} recorded ${id} as ${other.f}`;
+  return `${evidence}, but no operation is named process; consumers must record process, with the message id as input`;
 }
 
 interface QueueFault {

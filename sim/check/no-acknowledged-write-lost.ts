@@ -11,7 +11,8 @@ import { instantText } from '../base/time.ts';
 import type { Operation } from '../history/operation.ts';
 import type { Check, CheckRun, RunView } from './core/check.ts';
 import type { LossProbe } from './core/loss.ts';
-import { noneSucceeded, notEvaluated } from './core/not-evaluated.ts';
+import { notEvaluated } from './core/not-evaluated.ts';
+import { noneNamed } from './core/operation-names.ts';
 import type { Verdict, Witness } from './core/verdict.ts';
 
 export interface AcknowledgedWritesOptions {
@@ -65,14 +66,14 @@ export function noAcknowledgedWriteLost(options: AcknowledgedWritesOptions): Che
     // No operation has this name, so the stored values cannot be attributed. That is probably a mismatched name, not a
     // violation.
     if (written.length === 0 && view.operations.length > 0)
-      return notEvaluated({ name, kind: 'history' }, noneSucceeded([f], view.operations));
+      return notEvaluated({ name, kind: 'history' }, noneNamed(f, 'f', view.operations));
     const lost = acknowledged.filter((op) => !surviving.has(canonicalJson(op.input)));
     const facts = balance(surviving, written, acknowledged, lost);
     const { unacknowledgedPresent, fromNowhere } = facts;
     const also =
       unacknowledgedPresent === 0 ? '' : `; ${writesText(unacknowledgedPresent, 'unacknowledged')} took effect`;
     if (acknowledged.length === 0 && fromNowhere === 0)
-      return notEvaluated({ name, kind: 'history' }, noneSucceeded([f], view.operations));
+      return notEvaluated({ name, kind: 'history' }, noneNamed(f, 'f', view.operations));
     if (lost.length === 0 && fromNowhere === 0)
       return {
         ...base,

@@ -2,9 +2,12 @@
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { canonicalJson } from '../../base/json.ts';
 import { durationText, instantText, parseDuration, type Duration } from '../../base/time.ts';
+import type { Operation } from '../../history/operation.ts';
 import type { Check, NodeView, RunView } from '../core/check.ts';
 import { nodesOfRoles } from '../core/roles.ts';
 import { notEvaluated } from '../core/not-evaluated.ts';
+import { namesOf, noneNamed } from '../core/operation-names.ts';
+import type { ConsistencyResult } from './consistency-witness.ts';
 import { checkConvergence, StrongConvergence, type Elements, type ReplicaState } from './convergence.ts';
 
 export interface ConvergesOptions {
@@ -67,10 +70,29 @@ export function converges(options: ConvergesOptions): Check {
             message: `the run ended at ${instantText(view.end)}, less than ${durationText(rest)} after ${instantText(busy)}, when the last fault or operation ended`,
           };
         }
-        return { ...base, ...checkConvergence([...states(view)], view.operations, view.end, elements) };
+        const result = checkConvergence([...states(view)], view.operations, view.end, elements);
+        const misnamed = elements && misnamedChanges(elements, view.operations, result);
+        return misnamed === undefined ? { ...base, ...result } : notEvaluated({ name, kind: 'eventually' }, misnamed);
       },
     }),
   };
+}
+
+/** Returns a reason if clients add or remove elements under other names. Replicas that differ are a violation anyway. */
+function misnamedChanges(
+  { add = 'add', remove = 'remove' }: Elements,
+  operations: readonly Operation[],
+  { status, witness }: ConsistencyResult,
+): string | undefined {
+  if (status === 'undecided' || witness?.facts?.['kind'] === 'diverged') return undefined;
+  const others = operations.filter(({ f, input }) => f !== add && f !== remove && input !== undefined);
+  if (others.length === 0) return undefined;
+  const recorded = namesOf(operations);
+  if (!recorded.includes(add)) return noneNamed(add, 'add', operations, (one) => others.includes(one));
+  if (witness?.facts?.['wrong'] !== 'lost' || recorded.includes(remove)) return undefined;
+  const lost = canonicalJson(operations.find(({ id }) => id === witness.operations[0])?.input ?? null);
+  const removal = others.find(({ input }) => canonicalJson(input) === lost);
+  return removal && noneNamed(remove, 'remove', operations, (one) => one === removal);
 }
 
 export interface StronglyConvergesOptions {

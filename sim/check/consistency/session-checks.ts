@@ -11,6 +11,7 @@ import { checkStaleness, checkVersionsBehind } from './bounded-staleness.ts';
 import { checkGuarantee } from './check-guarantee.ts';
 import { SEQUENTIAL_OPTIONS, checkCausal, checkSequential, type SequentialOptions } from './check-sessions.ts';
 import { noneSucceeded, notEvaluated } from '../core/not-evaluated.ts';
+import { ignoredUpdates } from '../core/operation-names.ts';
 import type { ConsistencyResult } from './consistency-witness.ts';
 import { SESSION_OPTIONS, type SessionOptions } from './session-steps.ts';
 import { VERSION_OPTIONS, type VersionOptions } from './session-versions.ts';
@@ -35,6 +36,8 @@ function historyCheck(
         const wasAnswered = view.operations.some(({ f, outcome }) => outcome === 'ok' && informative.includes(f));
         if (result.status === 'held' && !wasAnswered)
           return notEvaluated({ name, kind: 'history' }, noneSucceeded(informative, view.operations));
+        const misnamed = ignoredUpdates({ operations: CHECKED, blind: ['write'] }, view.operations, result);
+        if (misnamed !== undefined) return notEvaluated({ name, kind: 'history' }, misnamed);
         return { check: name, kind: 'history', ...result };
       },
     }),

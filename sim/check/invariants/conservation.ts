@@ -10,7 +10,8 @@ import { canonicalJson } from '../../base/json.ts';
 import { ConfigError } from '../../base/errors.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Check, RunView } from '../core/check.ts';
-import { noneSucceeded, notEvaluated } from '../core/not-evaluated.ts';
+import { notEvaluated } from '../core/not-evaluated.ts';
+import { noneNamed } from '../core/operation-names.ts';
 import type { Verdict } from '../core/verdict.ts';
 
 export interface ConservationOptions {
@@ -70,7 +71,11 @@ export function conservation(options: ConservationOptions): Check {
       };
       return { ...base, status: 'violated', message: sentence, witness };
     }
-    if (reads.length === 0) return notEvaluated({ name, kind: 'history' }, noneSucceeded([f], view.operations));
+    if (reads.length === 0)
+      return notEvaluated(
+        { name, kind: 'history' },
+        noneNamed(f, 'f', view.operations, ({ output }) => output !== undefined),
+      );
     return { ...base, status: 'held', message: `${total} in ${reads.length} reads of ${accounts.length} accounts` };
   };
   return {

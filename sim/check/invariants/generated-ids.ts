@@ -13,7 +13,8 @@ import { canonicalJson } from '../../base/json.ts';
 import { durationText, instantText, parseDuration, type Duration, type Micros } from '../../base/time.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Check, RunView } from '../core/check.ts';
-import { noneSucceeded, notEvaluated } from '../core/not-evaluated.ts';
+import { notEvaluated } from '../core/not-evaluated.ts';
+import { noneNamed } from '../core/operation-names.ts';
 import type { Verdict, Witness } from '../core/verdict.ts';
 
 /** The decoded fields of an id. */
@@ -100,7 +101,11 @@ export function generatedIds(given: GeneratedIdsOptions = {}): Check {
     const base = { check: name, kind: 'history' } as const;
     const made = view.operations.filter((op) => op.f === f && op.outcome === 'ok' && op.output !== undefined);
     const fault = faultIn(made);
-    if (made.length === 0) return notEvaluated({ name, kind: 'history' }, noneSucceeded([f], view.operations));
+    if (made.length === 0)
+      return notEvaluated(
+        { name, kind: 'history' },
+        noneNamed(f, 'f', view.operations, ({ output }) => output !== undefined),
+      );
     if (fault === undefined) return { ...base, status: 'held', message: `${made.length} ids` };
     const operations = fault.operations.map(({ id }) => id);
     const { sentence, facts } = fault;

@@ -7,10 +7,10 @@
  */
 import { appendTo } from '../../base/collections.ts';
 import { checkOptions, renamedTo, type OptionFields } from '../../base/options.ts';
-import { canonicalJson } from '../../base/json.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Check, RunView } from '../core/check.ts';
 import { notEvaluated } from '../core/not-evaluated.ts';
+import { messageIdOf as idOf, misnamedPublishes, nameList, requestBehind } from '../core/operation-names.ts';
 import type { Verdict } from '../core/verdict.ts';
 
 export interface MessageOrderOptions {
@@ -27,6 +27,11 @@ export interface MessageOrderOptions {
    * @defaultValue All subscribers.
    */
   readonly subscriber?: string;
+  /**
+   * The name of the operation that publishes a message, or several names. `requestMix` records `write` or `do`.
+   * @defaultValue `'publish'`
+   */
+  readonly published?: string | readonly string[];
   /**
    * Returns the ids of dead-lettered messages. They are exempt, because a consumer that received one earlier may still
    * process it after later messages.
@@ -46,6 +51,7 @@ const MESSAGE_ORDER_OPTIONS: OptionFields<MessageOrderOptions> = {
   orderingKey: true,
   lane: renamedTo('orderingKey'),
   subscriber: true,
+  published: true,
   deadLettered: true,
   setAside: renamedTo('deadLettered'),
   name: true,
@@ -55,8 +61,6 @@ interface Message {
   readonly publish: Operation;
   readonly process: Operation;
 }
-
-const idOf = ({ input }: Operation): string => (typeof input === 'string' ? input : canonicalJson(input));
 
 /**
  * Checks FIFO message order: no message is processed before one that was published earlier in the same ordering group.
@@ -69,12 +73,13 @@ export function messageOrder(given: MessageOrderOptions = {}): Check {
     deadLettered = () => [],
     name = 'messages of one producer are processed in order',
   } = options;
+  const published = nameList(options.published ?? 'publish', 'messageOrder.published');
   const verdict = (view: RunView): Verdict => {
     const base = { check: name, kind: 'history' } as const;
-    const aside = new Set(deadLettered(view));
+    const aside = new Set([...deadLettered(view)].flatMap((id) => [id, requestBehind(id)]));
     const kept = (publish: Operation): string | undefined =>
       aside.has(idOf(publish)) ? undefined : orderingKey(publish);
-    const lanes = lanesOf(view.operations, kept, subscriber);
+    const lanes = lanesOf(view.operations, published, kept, subscriber);
     let compared = 0;
     for (const [which, messages] of lanes) {
       compared += messages.length;
@@ -96,7 +101,9 @@ export function messageOrder(given: MessageOrderOptions = {}): Check {
     }
     if (compared === 0) {
       const whose = subscriber === undefined ? '' : ` for ${subscriber}`;
-      return notEvaluated({ name, kind: 'history' }, `no message was published and processed${whose}`);
+      const misnamed = misnamedPublishes(published, view.operations);
+      const why = `no message was published and processed${whose}`;
+      return notEvaluated({ name, kind: 'history' }, misnamed === undefined ? why : `${why}: ${misnamed}`);
     }
     return { ...base, status: 'held', message: `${compared} messages in ${lanes.size} ordering groups` };
   };
@@ -111,6 +118,7 @@ export function messageOrder(given: MessageOrderOptions = {}): Check {
 /** Returns the messages that were both acknowledged and processed, by ordering group and in publication order. */
 function lanesOf(
   operations: readonly Operation[],
+  published: readonly string[],
   lane: (publish: Operation) => string | undefined,
   subscriber: string | undefined,
 ): Map<string, Message[]> {
@@ -120,10 +128,12 @@ function lanesOf(
     const known = processed.get(idOf(op));
     if (known === undefined || op.completed < known.completed) processed.set(idOf(op), op);
   }
+  // A queue without deduplication derives the message id from that of the request.
+  const derived = new Map([...processed.values()].toReversed().map((op) => [requestBehind(idOf(op)), op]));
   const lanes = new Map<string, Message[]>();
   for (const publish of operations) {
-    if (publish.f !== 'publish' || publish.outcome !== 'ok') continue;
-    const process = processed.get(idOf(publish));
+    if (!published.includes(publish.f) || publish.outcome !== 'ok') continue;
+    const process = processed.get(idOf(publish)) ?? derived.get(idOf(publish));
     const which = lane(publish);
     if (process === undefined || which === undefined) continue;
     appendTo(lanes, which, { publish, process });
