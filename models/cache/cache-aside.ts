@@ -20,12 +20,14 @@
 import { checkOptions, compile, defineActor, parseDuration, renamedTo, type OptionFields } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, NodeRef, Op, Payload, Sampler } from '../../sim/index.ts';
 import type { KvFound, KvProtocol, KvValue } from '../storage/kv-protocol.ts';
+import type { ComponentProtocol, ComponentRequest, ComponentResponse } from '../base/component-request.ts';
 import type { ServiceTimeOptions } from '../base/service-time.ts';
 import { ASIDE_OPTIONS, Aside, type AsideOptions, type AsideState } from './cache-aside-core.ts';
+import { keyOf, loadFrom, responseOf, writeTo } from './cache-requests.ts';
 
 export interface CacheAsideOptions extends AsideOptions, ServiceTimeOptions {
-  /** The key-value store that holds the data. */
-  readonly store: NodeRef<KvProtocol>;
+  /** The store that holds the data. If the callers send the generic request `ask`, it can be any component. */
+  readonly store: NodeRef<KvProtocol> | NodeRef<ComponentProtocol>;
   /**
    * The timeout for each call to the store.
    * @defaultValue `'1s'`
@@ -57,7 +59,7 @@ export type CacheAsideState = AsideState;
  * store. Counters: `hits`, `misses`, `waited`, `loads`, `refused`, `past-the-cache`, `away`, `undropped`.
  * @throws ConfigError if an option is invalid.
  */
-export function cacheAside(given: CacheAsideOptions): Actor<CacheAsideState, KvProtocol> {
+export function cacheAside(given: CacheAsideOptions): Actor<CacheAsideState, KvProtocol & ComponentProtocol> {
   const options = checkOptions(given, CACHE_ASIDE_OPTIONS, 'cacheAside');
   const { store } = options;
   const aside = new Aside(options, 'cacheAside');
@@ -65,8 +67,8 @@ export function cacheAside(given: CacheAsideOptions): Actor<CacheAsideState, KvP
   const service =
     options.serviceTime === undefined ? undefined : compile(options.serviceTime, 'cacheAside.serviceTime');
 
-  function get(key: string, ctx: Context<CacheAsideState>): Flow<KvFound> {
-    const read = aside.reads.get(key, () => ctx.call(store, 'get', { key }, { timeout }), ctx);
+  function get(key: string, ctx: Context<CacheAsideState>, asked?: ComponentRequest): Flow<KvFound> {
+    const read = aside.reads.get(key, () => loadFrom(store, key, asked, timeout, ctx), ctx);
     return service === undefined ? read : afterWork(service, read, ctx);
   }
 
@@ -80,7 +82,14 @@ export function cacheAside(given: CacheAsideOptions): Actor<CacheAsideState, KvP
     return aside.writes.write((payload as { readonly key: string }).key, send, written, ctx);
   }
 
-  return defineActor<CacheAsideState, KvProtocol>({
+  function* ask(asked: ComponentRequest, ctx: Context<CacheAsideState>): Flow<ComponentResponse> {
+    const key = keyOf(asked);
+    if (asked.op === 'read') return responseOf(yield* get(key, ctx, asked), ctx);
+    const send = () => writeTo(store, asked, options.onWrite === 'set', timeout, ctx);
+    return (yield* aside.writes.write(key, send, ({ value }) => value, ctx)).response;
+  }
+
+  return defineActor<CacheAsideState, KvProtocol & ComponentProtocol>({
     role: options.role ?? 'application',
     init: () => aside.init(),
     on: { health: () => ({ ok: true }) },
@@ -91,6 +100,7 @@ export function cacheAside(given: CacheAsideOptions): Actor<CacheAsideState, KvP
       add: (payload, ctx) => write('add', payload, ctx, (reply) => reply.value),
       remove: (payload, ctx) => write('remove', payload, ctx, () => undefined),
     },
+    optionalFlows: { ask },
   });
 }
 

@@ -1,8 +1,10 @@
 /** The read path of a read-through cache: hits, loads, coalesced loads and background refreshes. */
 import { CallError, copyOf } from '../../sim/index.ts';
-import type { Context, Flow, Micros, NodeRef, Sampler } from '../../sim/index.ts';
-import type { KvFound, KvProtocol } from '../storage/kv-protocol.ts';
+import type { Context, Flow, Micros, Sampler } from '../../sim/index.ts';
+import type { KvFound } from '../storage/kv-protocol.ts';
 import { attempt } from '../base/attempt.ts';
+import type { ComponentRequest } from '../base/component-request.ts';
+import { loadFrom, type CachedStore } from './cache-requests.ts';
 import type { CacheShape } from './cache-table.ts';
 import type { CacheState } from './cache.ts';
 import type { Expiry } from './expiry.ts';
@@ -19,7 +21,7 @@ export interface Fill {
 export interface ReadOptions<S> {
   readonly shape: CacheShape<KvFound, S>;
   readonly expiry: Expiry;
-  readonly store: NodeRef<KvProtocol>;
+  readonly store: CachedStore;
   readonly timeout: Micros;
   readonly service: Sampler | undefined;
   readonly refresh: RefreshPolicy;
@@ -56,31 +58,32 @@ export class CacheReads<S> {
     this.options = options;
   }
 
-  *get(key: string, ctx: CacheContext<S>): Flow<KvFound> {
+  /** Reads a key. If the read is a generic request, a load passes it on. */
+  *get(key: string, ctx: CacheContext<S>, asked?: ComponentRequest): Flow<KvFound> {
     const { service } = this.options;
     if (service !== undefined) yield* ctx.work(service.sample(ctx.random));
-    return this.hit(key, ctx) ?? (yield* this.miss(key, ctx)).found;
+    return this.hit(key, ctx, asked) ?? (yield* this.miss(key, ctx, asked)).found;
   }
 
-  *fetch(key: string, ctx: CacheContext<S>): Flow<Fetched> {
+  *fetch(key: string, ctx: CacheContext<S>, asked?: ComponentRequest): Flow<Fetched> {
     const { service } = this.options;
     if (service !== undefined) yield* ctx.work(service.sample(ctx.random));
-    const found = this.hit(key, ctx);
-    return found === undefined ? yield* this.miss(key, ctx) : { found, held: true };
+    const found = this.hit(key, ctx, asked);
+    return found === undefined ? yield* this.miss(key, ctx, asked) : { found, held: true };
   }
 
   /** Returns the cached value if it may be served without a load, and starts a background refresh if one is due. */
-  private hit(key: string, ctx: CacheContext<S>): KvFound | undefined {
+  private hit(key: string, ctx: CacheContext<S>, asked?: ComponentRequest): KvFound | undefined {
     const { step, found } = ctx.update((state) => this.look(state, key, ctx));
     ctx.count(step === 'load' ? 'misses' : 'hits');
     if (step === 'load') return undefined;
-    if (step === 'serve-and-load' && !ctx.state.fills.has(key)) ctx.spawn(this.loadBehind(key, ctx));
+    if (step === 'serve-and-load' && !ctx.state.fills.has(key)) ctx.spawn(this.loadBehind(key, ctx, asked));
     return found;
   }
 
-  private miss(key: string, ctx: CacheContext<S>): Flow<Fetched> {
+  private miss(key: string, ctx: CacheContext<S>, asked?: ComponentRequest): Flow<Fetched> {
     const running = this.options.refresh.shares ? ctx.state.fills.get(key)?.number : undefined;
-    return running === undefined ? this.load(key, ctx) : this.join(running, ctx);
+    return running === undefined ? this.load(key, ctx, asked) : this.join(running, ctx);
   }
 
   /** Waits for another reader's load. */
@@ -108,16 +111,16 @@ export class CacheReads<S> {
   }
 
   /** Refreshes a key in the background. If the load fails, the next reader tries again. */
-  private *loadBehind(key: string, ctx: CacheContext<S>): Flow {
+  private *loadBehind(key: string, ctx: CacheContext<S>, asked?: ComponentRequest): Flow {
     ctx.count('refreshed');
-    yield* attempt(this.load(key, ctx));
+    yield* attempt(this.load(key, ctx, asked));
   }
 
   *warm(keys: readonly string[], ctx: CacheContext<S>): Flow {
     for (const key of keys) yield* this.loadBehind(key, ctx);
   }
 
-  private *load(key: string, ctx: CacheContext<S>): Flow<Fetched> {
+  private *load(key: string, ctx: CacheContext<S>, asked?: ComponentRequest): Flow<Fetched> {
     ctx.count('fills');
     const number = ctx.update((state) => {
       const running = state.fills.get(key);
@@ -131,7 +134,7 @@ export class CacheReads<S> {
     const from = ctx.clock.monotonic;
     let read: Read;
     try {
-      const found = yield* ctx.call(this.options.store, 'get', { key }, { timeout: this.options.timeout });
+      const found = yield* loadFrom(this.options.store, key, asked, this.options.timeout, ctx);
       read = ctx.update((state) => this.loaded(state, key, number, found, ctx.clock.monotonic - from, ctx));
     } catch (error) {
       if (!(error instanceof CallError)) throw error;

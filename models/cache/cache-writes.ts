@@ -1,6 +1,8 @@
 /** The write path of a read-through cache: write to the store first, then invalidate or update the cached value. */
-import type { Context, Flow, Micros, NodeRef, Payload, Sampler } from '../../sim/index.ts';
+import type { Context, Flow, Micros, NodeRef, Op, Payload, Sampler, Waitable } from '../../sim/index.ts';
 import type { KvProtocol, KvValue } from '../storage/kv-protocol.ts';
+import type { ComponentRequest, ComponentResponse } from '../base/component-request.ts';
+import { keyOf, writeTo, type CachedStore } from './cache-requests.ts';
 import type { CacheReads } from './cache-reads.ts';
 import type { CacheState } from './cache.ts';
 import type { InvalidationFeed } from './invalidation-feed.ts';
@@ -12,7 +14,7 @@ export interface OpenWrites {
 }
 
 export interface WriteOptions {
-  readonly store: NodeRef<KvProtocol>;
+  readonly store: CachedStore;
   readonly timeout: Micros;
   readonly service: Sampler | undefined;
   readonly fillGuard: boolean;
@@ -35,14 +37,32 @@ export class CacheWrites<S> {
    * Forwards a write to the store. `written` returns the key's value after a successful write, or undefined if it is
    * unknown or removed.
    */
-  *write<M extends 'put' | 'cas' | 'add' | 'remove'>(
+  write<M extends 'put' | 'cas' | 'add' | 'remove'>(
     message: M,
     key: string,
     payload: Payload<KvProtocol, M>,
     ctx: Context<CacheState<S>>,
     written: (reply: ReturnType<KvProtocol[M]>) => KvValue | undefined,
   ): Flow<ReturnType<KvProtocol[M]>> {
-    const { service, store, timeout, fillGuard } = this.options;
+    const { store, timeout } = this.options;
+    const send = () => ctx.forward(store as NodeRef, message, payload, { timeout }) as Op<ReturnType<KvProtocol[M]>>;
+    return this.around(key, send, written, ctx);
+  }
+
+  /** Forwards a generic request that is not a read. */
+  *ask(asked: ComponentRequest, ctx: Context<CacheState<S>>): Flow<ComponentResponse> {
+    const { store, timeout, keepsWritten } = this.options;
+    const send = () => writeTo(store, asked, keepsWritten, timeout, ctx);
+    return (yield* this.around(keyOf(asked), send, ({ value }) => value, ctx)).response;
+  }
+
+  private *around<R>(
+    key: string,
+    send: () => Waitable<R>,
+    written: (reply: R) => KvValue | undefined,
+    ctx: Context<CacheState<S>>,
+  ): Flow<R> {
+    const { service, fillGuard } = this.options;
     if (service !== undefined) yield* ctx.work(service.sample(ctx.random));
     ctx.update((state) => {
       if (fillGuard) state.fills.delete(key);
@@ -52,7 +72,7 @@ export class CacheWrites<S> {
     const from = ctx.clock.monotonic;
     let value: KvValue | undefined;
     try {
-      const reply = (yield* ctx.forward(store as NodeRef, message, payload, { timeout })) as ReturnType<KvProtocol[M]>;
+      const reply = yield* send();
       value = written(reply);
       return reply;
     } finally {

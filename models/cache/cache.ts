@@ -31,8 +31,10 @@ import {
   type NodeRef,
 } from '../../sim/index.ts';
 import type { KvFound, KvProtocol } from '../storage/kv-protocol.ts';
+import type { ComponentProtocol, ComponentRequest } from '../base/component-request.ts';
 import type { ServiceTimeOptions } from '../base/service-time.ts';
 import { CacheReads, type Fetched, type Fill } from './cache-reads.ts';
+import { keyOf, responseOf } from './cache-requests.ts';
 import { CacheShape, type CacheTable } from './cache-table.ts';
 import { CacheWrites, type OpenWrites } from './cache-writes.ts';
 import { EXPIRY_OPTIONS, Expiry, type ExpiryOptions } from './expiry.ts';
@@ -47,21 +49,21 @@ import { loadOnMiss } from './load-on-miss.ts';
 import type { EvictionPolicy } from './policy.ts';
 import type { RefreshPolicy } from './refresh-policy.ts';
 
-export interface CacheProtocol extends KvProtocol {
+export interface CacheProtocol extends KvProtocol, ComponentProtocol {
   /** Removes a key from the cache. */
   invalidate(payload: { readonly key: string }): Record<never, never>;
   /**
    * Reads a key for a near cache. `held` is true if this cache holds the value, so that the near cache is notified when
-   * it changes.
+   * it changes. On a miss, `asked` is passed on to the store.
    */
-  fetch(payload: { readonly key: string }): Fetched;
+  fetch(payload: { readonly key: string; readonly asked?: ComponentRequest }): Fetched;
   /** Returns the invalidations since a position, so that a near cache can catch up. */
   changes(payload: FeedPosition): Changes;
 }
 
 export interface CacheOptions<S> extends ExpiryOptions, ServiceTimeOptions {
-  /** The key-value store that holds the data. */
-  readonly store: NodeRef<KvProtocol>;
+  /** The store that holds the data. If the callers send the generic request `ask`, it can be any component. */
+  readonly store: NodeRef<KvProtocol> | NodeRef<ComponentProtocol>;
   /** The maximum number of keys, at least 1. */
   readonly capacity: number;
   /** The eviction policy, such as `lru()`. */
@@ -72,7 +74,8 @@ export interface CacheOptions<S> extends ExpiryOptions, ServiceTimeOptions {
    */
   readonly refresh?: RefreshPolicy;
   /**
-   * Whether a write invalidates the cached value (write-around) or updates it (write-through).
+   * Whether a write invalidates the cached value (write-around) or updates it (write-through). After an `ask`, an update
+   * reads the value back from the store.
    * @defaultValue `'invalidate'`
    */
   readonly onWrite?: 'invalidate' | 'update';
@@ -87,7 +90,8 @@ export interface CacheOptions<S> extends ExpiryOptions, ServiceTimeOptions {
    */
   readonly feed?: FeedOptions;
   /**
-   * The keys to load, one at a time and in order, to warm the cache after every boot.
+   * The keys to load, one at a time and in order, to warm the cache after every boot. They are read with `get`, so
+   * `store` must be a key-value store.
    * @defaultValue None.
    */
   readonly warm?: readonly string[];
@@ -133,8 +137,8 @@ export interface CacheState<S> {
 }
 
 /**
- * Creates a read-through cache with a TTL and an eviction policy, in front of a key-value store. Counters: `hits`,
- * `misses`, `shared`, `stale`, `refreshed`, `fills`, `voided`, `evicted`, `invalidated`.
+ * Creates a read-through cache with a TTL and an eviction policy, in front of a store or a server. Counters:
+ * `hits`, `misses`, `shared`, `stale`, `refreshed`, `fills`, `voided`, `evicted`, `invalidated`.
  * @throws ConfigError if an option is invalid.
  */
 export function cache<S>(given: CacheOptions<S>): Actor<CacheState<S>, CacheProtocol> {
@@ -184,12 +188,18 @@ export function cache<S>(given: CacheOptions<S>): Actor<CacheState<S>, CacheProt
     },
     flows: {
       get: ({ key }, ctx) => reads.get(key, ctx),
-      fetch: ({ key }, ctx) => reads.fetch(key, ctx),
+      fetch: ({ key, asked }, ctx) => reads.fetch(key, ctx, asked),
       put: (payload, ctx) => writes.write('put', payload.key, payload, ctx, () => payload.value),
       cas: (payload, ctx) =>
         writes.write('cas', payload.key, payload, ctx, (reply) => (reply.swapped ? payload.to : undefined)),
       add: (payload, ctx) => writes.write('add', payload.key, payload, ctx, (reply) => reply.value),
       remove: (payload, ctx) => writes.write('remove', payload.key, payload, ctx, () => undefined),
+    },
+    optionalFlows: {
+      *ask(asked, ctx) {
+        if (asked.op !== 'read') return yield* writes.ask(asked, ctx);
+        return responseOf(yield* reads.get(keyOf(asked), ctx, asked), ctx);
+      },
     },
   });
 }

@@ -1,7 +1,7 @@
 /**
  * Caches: a read-through cache, cache-aside with tiers of cache servers, near caches and write-behind, with TTLs, nine
- * eviction policies and protection against cache stampedes. Every strategy speaks the store's protocol, so it can
- * replace a store. An eviction policy picks the key to evict, a refresh policy decides whether a value is served,
+ * eviction policies and protection against cache stampedes. Every strategy accepts the key-value protocol and
+ * the generic request `ask`, so it can replace a store. An eviction policy picks the key to evict, a refresh policy decides whether a value is served,
  * loaded or both, and a tier maps keys to cache servers.
  *
  * The models follow Memcached's leases (Nishtala et al. 2013), ARC (2003), 2Q (1994), W-TinyLFU (2017), SIEVE (2024),

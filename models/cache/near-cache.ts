@@ -30,13 +30,15 @@ import {
 } from '../../sim/index.ts';
 import type { KvFound, KvProtocol } from '../storage/kv-protocol.ts';
 import { attempt } from '../base/attempt.ts';
+import type { ComponentProtocol, ComponentRequest } from '../base/component-request.ts';
+import { keyOf, responseOf } from './cache-requests.ts';
 import { CacheShape, type CacheTable } from './cache-table.ts';
 import type { CacheProtocol } from './cache.ts';
 import { Expiry, type ExpiryOptions } from './expiry.ts';
 import type { Changes, FeedProtocol, Invalidated } from './invalidation-feed.ts';
 import type { EvictionPolicy } from './policy.ts';
 
-export interface NearCacheProtocol extends KvProtocol, FeedProtocol {}
+export interface NearCacheProtocol extends KvProtocol, ComponentProtocol, FeedProtocol {}
 
 export interface NearCacheOptions<S> extends Omit<ExpiryOptions, 'renewOnHit'> {
   /** The shared cache. Its `feed` must list this node as a subscriber. */
@@ -116,10 +118,16 @@ export function nearCache<S>(given: NearCacheOptions<S>): Actor<NearCacheState<S
     },
     flows: {
       get: ({ key }, ctx) => behaviour.get(key, ctx),
-      put: (payload, ctx) => behaviour.write('put', payload, ctx),
-      cas: (payload, ctx) => behaviour.write('cas', payload, ctx),
-      add: (payload, ctx) => behaviour.write('add', payload, ctx),
-      remove: (payload, ctx) => behaviour.write('remove', payload, ctx),
+      put: (payload, ctx) => behaviour.write('put', payload.key, payload, ctx),
+      cas: (payload, ctx) => behaviour.write('cas', payload.key, payload, ctx),
+      add: (payload, ctx) => behaviour.write('add', payload.key, payload, ctx),
+      remove: (payload, ctx) => behaviour.write('remove', payload.key, payload, ctx),
+    },
+    optionalFlows: {
+      *ask(asked, ctx) {
+        if (asked.op !== 'read') return yield* behaviour.write('ask', keyOf(asked), asked, ctx);
+        return responseOf(yield* behaviour.get(keyOf(asked), ctx, asked), ctx);
+      },
     },
   });
 }
@@ -151,7 +159,7 @@ class NearCacheBehaviour<S> {
     return { table: this.shape.empty(), fills: new Map(), nextFill: 1, epoch: -1, heard: 0, trustedUntil: 0 };
   }
 
-  *get(key: string, ctx: NearContext<S>): Flow<KvFound> {
+  *get(key: string, ctx: NearContext<S>, asked?: ComponentRequest): Flow<KvFound> {
     const from = ctx.clock.monotonic;
     const trusted = !this.syncs || from < ctx.state.trustedUntil;
     const hit = trusted ? ctx.update((state) => copyOf(this.shape.lookup(state.table, key, from)?.value)) : undefined;
@@ -164,7 +172,8 @@ class NearCacheBehaviour<S> {
     });
     let keeps: KvFound | undefined;
     try {
-      const { found, held } = yield* ctx.call(this.remote, 'fetch', { key }, { timeout: this.timeout });
+      const request = asked === undefined ? { key } : { key, asked };
+      const { found, held } = yield* ctx.call(this.remote, 'fetch', request, { timeout: this.timeout });
       // The shared cache sends invalidations only for the values that it holds.
       if (held) keeps = found;
       return found;
@@ -191,11 +200,11 @@ class NearCacheBehaviour<S> {
 
   /** Forwards a write and invalidates the local copy, so that local readers see their own writes. */
   *write(
-    message: 'put' | 'cas' | 'add' | 'remove',
-    payload: { readonly key: string },
+    message: 'put' | 'cas' | 'add' | 'remove' | 'ask',
+    key: string,
+    payload: object,
     ctx: NearContext<S>,
   ): Flow<never> {
-    const { key } = payload;
     ctx.update((state) => this.drop(state, key));
     try {
       return (yield* ctx.forward(this.remote as NodeRef, message, payload, { timeout: this.timeout })) as never;

@@ -14,6 +14,8 @@
  *
  * When `maxDirty` keys are dirty, writes to other keys wait for a flush. A long store outage therefore blocks writes
  * eventually.
+ *
+ * The cache ignores the retry of a generic `ask` write that it has applied, unless it has crashed in between.
  */
 import {
   CallError,
@@ -40,13 +42,16 @@ import {
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import type { KvFound, KvProtocol, KvValue } from '../storage/kv-protocol.ts';
 import { attempt } from '../base/attempt.ts';
+import type { ComponentProtocol, ComponentRequest, ComponentResponse } from '../base/component-request.ts';
 import type { ServiceTimeOptions } from '../base/service-time.ts';
+import { isNew, memoryFrom, rememberRequest, type Memory } from '../storage/request-memory.ts';
+import { keyOf, responseOf } from './cache-requests.ts';
 import { CacheShape, type CacheTable } from './cache-table.ts';
 import { DirtyKeys, type Dirty, type DirtyState } from './dirty-keys.ts';
 import type { EvictionPolicy } from './policy.ts';
 
 export interface WriteBehindOptions<S> extends ServiceTimeOptions {
-  /** The key-value store that holds the data. */
+  /** The key-value store that holds the data. It must support `cas`, as `kvStore` does. */
   readonly store: NodeRef<KvProtocol>;
   /** The maximum number of clean keys, at least 1. Dirty keys do not count towards it. */
   readonly capacity: number;
@@ -113,6 +118,8 @@ export interface WriteBehindState<S> extends DirtyState {
   flushing: boolean;
   /** True after a failed fsync. All requests are rejected until a restart. */
   failed: boolean;
+  /** The idempotency keys of the `ask` writes since the last boot. Absent until there is one. */
+  memory?: Memory;
 }
 
 type BehindContext<S> = Context<WriteBehindState<S>>;
@@ -122,10 +129,12 @@ type BehindContext<S> = Context<WriteBehindState<S>>;
  * `hits`, `misses`, `writes`, `coalesced`, `flushed`, `flush-failed`, `held-up`.
  * @throws ConfigError if an option is invalid.
  */
-export function writeBehind<S>(given: WriteBehindOptions<S>): Actor<WriteBehindState<S>, KvProtocol> {
+export function writeBehind<S>(
+  given: WriteBehindOptions<S>,
+): Actor<WriteBehindState<S>, KvProtocol & ComponentProtocol> {
   const options = checkOptions(given, WRITE_BEHIND_OPTIONS, 'writeBehind');
   const behaviour = new WriteBehindBehaviour(options);
-  return defineActor<WriteBehindState<S>, KvProtocol>({
+  return defineActor<WriteBehindState<S>, KvProtocol & ComponentProtocol>({
     role: options.role ?? 'cache',
     init: () => behaviour.initial({ dirty: new Map(), next: 1, generation: 0, records: 0, compacting: false }),
     recover: (disk) => behaviour.initial(behaviour.keys.recovered(disk)),
@@ -156,6 +165,7 @@ export function writeBehind<S>(given: WriteBehindOptions<S>): Actor<WriteBehindS
           return { value, reply: { value } };
         }),
     },
+    optionalFlows: { ask: (asked, ctx) => behaviour.ask(asked, ctx) },
     phase: (state) => (state.flushing ? 'flushing' : 'waiting'),
   });
 }
@@ -212,14 +222,33 @@ class WriteBehindBehaviour<S> {
     return found;
   }
 
+  *ask(asked: ComponentRequest, ctx: BehindContext<S>): Flow<ComponentResponse> {
+    const key = keyOf(asked);
+    if (asked.op === 'read') return responseOf(yield* this.get(key, ctx), ctx);
+    const { operation, value = operation ?? '' } = asked;
+    const reply = { by: ctx.self.id };
+    const apply = (_now: KvValue, state: WriteBehindState<S>): Written<ComponentResponse> => {
+      if (operation === undefined) return { value, reply };
+      if (!isNew(state.memory, asked, { key, fencing: false }, ctx)) return { reply };
+      rememberRequest((state.memory ??= memoryFrom()), { key, operation });
+      return { value, reply };
+    };
+    return yield* this.write(key, ctx, apply, false);
+  }
+
   /** Applies a write. `looks` is true if the write depends on the key's current value. */
-  *write<R>(key: string, ctx: BehindContext<S>, make: (now: KvValue) => Written<R>, looks = true): Flow<R> {
+  *write<R>(
+    key: string,
+    ctx: BehindContext<S>,
+    make: (now: KvValue, state: WriteBehindState<S>) => Written<R>,
+    looks = true,
+  ): Flow<R> {
     yield* this.admit(ctx);
     yield* this.waitForCapacity(key, ctx);
     for (let attempt = 1; attempt <= MOST_ATTEMPTS; attempt++) {
       const written = ctx.update((state) => {
         const now = this.held(state, key);
-        return now === undefined && looks ? undefined : this.change(state, key, make(valueOf(now)), ctx);
+        return now === undefined && looks ? undefined : this.change(state, key, make(valueOf(now), state), ctx);
       });
       if (written !== undefined) {
         yield* this.settled(ctx);

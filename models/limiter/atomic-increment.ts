@@ -9,6 +9,7 @@
  */
 import { NEVER, checkOptions } from '../../sim/index.ts';
 import type { Counting } from './counting.ts';
+import { addToWindow } from './window-counter.ts';
 import { WINDOW_OPTIONS, readWindow, type WindowOptions } from './window-options.ts';
 
 /**
@@ -22,9 +23,7 @@ export function atomicIncrement(options: WindowOptions): Counting {
     name: 'atomic-increment',
     *decide({ key, cost }, store, timeout, ctx) {
       const number = Math.floor(ctx.clock.monotonic / window);
-      // Keep the counter for two windows, because the store's clock may lag behind the gateway's.
-      const payload = { key: `${number}/${key}`, by: cost, lasts: 2 * window };
-      const { total } = yield* ctx.call(store, 'add', payload, { timeout });
+      const total = yield* addToWindow(store, { key, by: cost, number, window }, timeout, ctx);
       const left = Math.max(0, (number + 1) * window - ctx.clock.monotonic);
       const admitted = total <= limit;
       return {

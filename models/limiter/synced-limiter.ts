@@ -26,6 +26,7 @@ import {
 } from '../../sim/index.ts';
 import { GATE_OPTIONS, Gate, openGate, type Arrival, type Decision, type GateOptions, type GateState } from './gate.ts';
 import type { LimitStoreProtocol } from './limit-store.ts';
+import { addToWindow } from './window-counter.ts';
 import { WINDOW_OPTIONS, readWindow, type WindowOptions } from './window-options.ts';
 
 export interface SyncedLimiterOptions<P> extends GateOptions<P>, WindowOptions {
@@ -161,9 +162,7 @@ class Shares {
     });
     let known: number | undefined;
     try {
-      // Keep the counter for two windows, because the store's clock may lag behind the gateway's.
-      const payload = { key: `${number}/${key}`, by, lasts: 2 * this.window };
-      known = (yield* ctx.call(this.store, 'add', payload, { timeout: this.timeout })).total;
+      known = yield* addToWindow(this.store, { key, by, number, window: this.window }, this.timeout, ctx);
       ctx.count('exchanges');
     } catch (error) {
       if (!(error instanceof CallError)) throw error;

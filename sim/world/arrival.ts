@@ -1,5 +1,4 @@
 /** Delivers messages, requests and responses to nodes. */
-import { SimulationError } from '../base/errors.ts';
 import { NEVER, type Micros } from '../base/time.ts';
 import type { Flow } from './actor.ts';
 import { refuseConnection } from './broken-connection.ts';
@@ -15,6 +14,7 @@ import type { Envelope } from './network.ts';
 import type { Node } from './node.ts';
 import type { LogPosition } from './logs.ts';
 import { NOT_PROMPT } from './node-columns.ts';
+import { unhandledMessage } from './unhandled-message.ts';
 import type { World } from './world.ts';
 
 /** The value of an event's field `c` once a slow node has already delayed the message. */
@@ -118,7 +118,7 @@ function handle(world: World, index: number, kind: number, message: number, payl
   call?.to.callObserver?.('arrived', call, world.now);
   call?.to.connections?.reuse(call);
   const body = call === undefined ? payload : call.payload;
-  const { steps, flows, spec } = columns.actors[index] as CompiledActor;
+  const { steps, flows } = columns.actors[index] as CompiledActor;
   const step = steps[message];
   if (step !== undefined) {
     runStep(world, index, step, body, call);
@@ -137,12 +137,8 @@ function handle(world: World, index: number, kind: number, message: number, payl
     runStep(world, index, alive, body, call);
     return;
   }
-  if (flow === undefined) {
-    throw new SimulationError(
-      'handler',
-      `${node.id} (${spec.role}) has no handler for message ${world.messages.names[message]}`,
-    );
-  }
+  if (flow === undefined)
+    throw unhandledMessage(world, node, world.messages.names[message] as string, call?.callerNode);
   new FlowRun(node, flow(body, node.ctx), call).advance();
 }
 
