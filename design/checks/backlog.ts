@@ -67,8 +67,9 @@ export function deliverableMessages(queue: NodeRef, view: RunView): readonly str
   if (state === undefined) return undefined;
   const jobs = view.operations.filter(({ f, key }) => f === 'process' && key === queue.id);
   const lastOutcomes = new Map(jobs.map(({ input, outcome }) => [input, outcome]));
+  // The deadline is below FOREVER if the broker's wall clock is behind.
   const isAbandoned = ({ message, visibleAt }: Delivery): boolean =>
-    visibleAt >= FOREVER && ['fail', 'info'].includes(lastOutcomes.get(message.id) ?? '');
+    visibleAt >= FOREVER / 2 && ['fail', 'info'].includes(lastOutcomes.get(message.id) ?? '');
   const inFlight = Object.values(state.inFlight).filter((delivery) => !isAbandoned(delivery));
   return [...state.ready, ...inFlight.map(({ message }) => message)].map(({ id }) => id);
 }

@@ -11,7 +11,7 @@ import { flushCache } from '../framework/action-handlers.ts';
 import { cacheNodesOf, HIT_RATE, LOOKUP_TIME, ringOf } from '../framework/cache-calls.ts';
 import { listedCacheProblems } from '../framework/listed-caches.ts';
 import { isProxy } from '../framework/replication.ts';
-import { CAPACITY, CORES, cpuOf, instancesField } from '../framework/standard-fields.ts';
+import { CAPACITY, CLOCK, clockOptionOf, CORES, cpuOf, instancesField } from '../framework/standard-fields.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
 import { asNode, defined, type Site } from '../framework/site.ts';
 import { pathTo, problemIf } from '../framework/validation.ts';
@@ -41,11 +41,15 @@ const SINGLE_FLIGHT = field(
   { default: 'no', key: 'on miss', synonyms: ['singleflight', 'request coalescing'] },
 );
 
+/** Returns whether anything in a cache expires: its entries, or the leases of `single flight`. */
+export const expires = (cache: Component): boolean =>
+  valueOf(cache, TTL) !== undefined || valueOf(cache, SINGLE_FLIGHT) === 'one loads';
+
 export const CACHE: ComponentType = {
   ...term('cache', { synonyms: ['redis', 'memcached'] }),
   description:
     'An in-memory cache for the cache-aside pattern. List it under `calls` before the store that it caches, or name it in the `cache` option of a call. A call with no store after it is a plain lookup.',
-  fields: [NODES, CAPACITY, TTL, HIT_RATE, WORKING_SET, SINGLE_FLIGHT, LOOKUP_TIME, CORES],
+  fields: [NODES, CAPACITY, TTL, CLOCK, HIT_RATE, WORKING_SET, SINGLE_FLIGHT, LOOKUP_TIME, CORES],
   rejectCaller: (caller, cache, design) =>
     isProxy(caller) && design.valuesOf(cache, NODES).some((nodes) => nodes > 1)
       ? `type ${caller.type.name} cannot route requests to the node that holds their key; put a server in front of "${cache.name}"`
@@ -72,6 +76,7 @@ export const CACHE: ComponentType = {
         policy: use.lru(),
         tokens: valueOf(component, SINGLE_FLIGHT) === 'one loads' ? 'exclusive' : 'none',
         ...defined({ ttl: valueOf(component, TTL), serviceTime: valueOf(component, LOOKUP_TIME) }),
+        ...(expires(component) ? clockOptionOf(component) : {}),
         ...hitRateOptions(component, site),
       }),
     });

@@ -4,7 +4,7 @@ import { field, valueOf } from '../core/field.ts';
 import { FOREVER, forever, noLimit } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
 import { period } from '../core/value-types.ts';
-import { instancesField } from '../framework/standard-fields.ts';
+import { CLOCK, clockOptionOf, instancesField } from '../framework/standard-fields.ts';
 import type { ComponentType } from '../framework/component-type.ts';
 import { asNode, refsOf } from '../framework/site.ts';
 
@@ -21,13 +21,17 @@ const LEASE = field('lease', period, 'The time after which a lock that has not b
 export const LOCK_SERVICE: ComponentType = {
   ...term('lock service', { synonyms: ['lock server'] }),
   description: 'A replicated service that grants locks with leases and fencing tokens to workers that set `lock`.',
-  fields: [MEMBERS, LEASE],
+  fields: [MEMBERS, LEASE, CLOCK],
   isConsensusGroup: true,
   isRequiredBy: ['locks'],
   build: (component, site) =>
     asNode({
       actor: site
         .use({ lockServer })
-        .lockServer({ nodes: refsOf(site, component.name), term: valueOf(component, LEASE) }),
+        .lockServer({
+          nodes: refsOf(site, component.name),
+          term: valueOf(component, LEASE),
+          ...clockOptionOf(component),
+        }),
     }),
 };

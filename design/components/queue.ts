@@ -9,7 +9,7 @@ import { LIMITS, upTo } from '../core/limits.ts';
 import { FOREVER, noLimit } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
 import { after, count, deliveryCount, yesOrNo, type LatencyTarget } from '../core/value-types.ts';
-import { CORES, cpuOf, optionalServiceTimeField } from '../framework/standard-fields.ts';
+import { CLOCK, clockOptionOf, CORES, cpuOf, optionalServiceTimeField } from '../framework/standard-fields.ts';
 import { deliveryOptions, ownWrites, type ComponentCheck, type Subject } from '../framework/component-checks.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
 import { DEAD_LETTER_QUEUE, deadLetterQueueOf } from '../framework/dead-letters.ts';
@@ -124,6 +124,7 @@ export const QUEUE: ComponentType = {
   description: 'A durable message queue with at-least-once delivery to workers. It ignores reads.',
   fields: [
     VISIBILITY_TIMEOUT,
+    CLOCK,
     MAX_ATTEMPTS,
     DEAD_LETTER_QUEUE,
     PRIORITIES,
@@ -148,6 +149,7 @@ export const QUEUE: ComponentType = {
       ...cpuOf(component),
       actor: site.use({ workQueue }).workQueue({
         visibilityTimeout: valueOf(component, VISIBILITY_TIMEOUT),
+        ...clockOptionOf(component),
         maxAttempts: valueOf(component, MAX_ATTEMPTS),
         priorities: valueOf(component, PRIORITIES),
         ...defined({

@@ -13,6 +13,7 @@ import {
   every,
   keyCount,
   nameList,
+  oneOf,
   period,
   type ValueType,
 } from '../core/value-types.ts';
@@ -83,6 +84,17 @@ export const serviceTimeField = (description: string, usual = '1ms'): Field<Dist
 
 export const optionalServiceTimeField = (description: string, absent = 'none'): Field<Distribution | undefined> =>
   field('service time', distribution, description, { ...SERVICE_TIME_ALIASES, absent });
+
+export const CLOCK = field(
+  'clock',
+  oneOf('monotonic', 'wall'),
+  'The clock by which TTLs, visibility timeouts or leases expire. Only `wall`, as in Redis, is affected by `clock offset` and `clock step` faults.',
+  { default: 'monotonic' },
+);
+
+/** Returns the model's `clock` option, unless the component uses the default. */
+export const clockOptionOf = (component: Component): { readonly clock?: 'wall' } =>
+  valueOf(component, CLOCK) === 'wall' ? { clock: 'wall' } : {};
 
 export const timeoutField = (description: string, usual: string): Field<Micros> =>
   field('timeout', period, description, { default: usual, keywords: noLimit(FOREVER) });

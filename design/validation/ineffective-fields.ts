@@ -1,4 +1,5 @@
 /** Warns about the fields of components and of the network that have no effect without some other part of the design. */
+import { expires } from '../components/cache.ts';
 import * as types from '../components/index.ts';
 import { releaseOf } from '../components/release.ts';
 import { hasLocalSessions } from '../components/server.ts';
@@ -79,6 +80,7 @@ const RULES: readonly Rule[] = [
     when: (one) => settingOf(one, 'keys') === 1,
     because: 'there is only one key; raise `keys`',
   },
+  { types: [types.CACHE], fields: ['clock'], when: (one) => !expires(one), because: 'nothing expires; set `ttl`' },
   { fields: ['mttr'], when: lacks('mtbf'), because: 'the nodes never fail; set `mtbf`' },
   {
     fields: ['cores', 'threads', 'service time'],

@@ -5,6 +5,7 @@
  */
 import { checkOptions, copyOf, parsePeriod, renamedTo, wholeNumber } from '../../sim/index.ts';
 import type { Context, Duration, Micros, OptionFields } from '../../sim/index.ts';
+import { clockOf, type ClockName } from '../base/clock-option.ts';
 
 export interface ReplyCacheOptions {
   /** Returns the cache key of a request, or undefined if the request must bypass the cache. */
@@ -14,6 +15,11 @@ export interface ReplyCacheOptions {
    * @defaultValue `'1s'`
    */
   readonly for?: Duration;
+  /**
+   * The clock of expiry times. With `wall`, as in NGINX, a jump shortens or extends the TTL.
+   * @defaultValue `'monotonic'`
+   */
+  readonly clock?: 'monotonic' | 'wall';
   /**
    * The maximum number of cached responses, at least 1. The oldest is evicted first.
    * @defaultValue `1_000`
@@ -26,6 +32,7 @@ export interface ReplyCacheOptions {
 const OPTIONS: OptionFields<ReplyCacheOptions> = {
   keyOf: 'a function of a message and its payload',
   for: true,
+  clock: true,
   maxEntries: true,
   most: renamedTo('maxEntries'),
 };
@@ -46,6 +53,7 @@ interface HasReplies {
 export class ReplyCache {
   readonly keyOf: ReplyCacheOptions['keyOf'];
   private readonly life: Micros;
+  private readonly clock: ClockName;
   private readonly most: number;
 
   /** @throws ConfigError if an option is invalid. */
@@ -53,6 +61,7 @@ export class ReplyCache {
     const options = checkOptions(given, OPTIONS, 'balancer.cached');
     this.keyOf = options.keyOf;
     this.life = parsePeriod(options.for ?? '1s', 'balancer.cached.for');
+    this.clock = clockOf(options, 'monotonic', 'balancer.cached');
     this.most = wholeNumber(options.maxEntries ?? 1_000, 'balancer.cached.maxEntries');
   }
 
@@ -62,17 +71,18 @@ export class ReplyCache {
    */
   find<S extends HasReplies>(key: string, ctx: Context<S>): readonly [reply: unknown] | undefined {
     const kept = ctx.state.replies?.get(key);
-    if (kept === undefined || ctx.clock.monotonic >= kept.until) return undefined;
+    if (kept === undefined || ctx.clock[this.clock] >= kept.until) return undefined;
     ctx.count('cached');
     return [copyOf(kept.reply)];
   }
 
   /** Stores a response. Its TTL counts from `askedAt`, the time at which the request was sent. */
   keep<S extends HasReplies>(key: string, reply: unknown, askedAt: Micros, ctx: Context<S>): void {
+    const until = ctx.clock[this.clock] - (ctx.clock.monotonic - askedAt) + this.life;
     ctx.update((state) => {
       const replies = (state.replies ??= new Map());
       replies.delete(key);
-      replies.set(key, { reply: copyOf(reply), until: askedAt + this.life });
+      replies.set(key, { reply: copyOf(reply), until });
       if (replies.size > this.most) replies.delete(replies.keys().next().value as string);
     });
   }

@@ -96,7 +96,7 @@ export class CacheReads<S> {
 
   private look(state: CacheState<S>, key: string, ctx: CacheContext<S>): Look {
     const { shape, refresh, expiry, feed } = this.options;
-    const now = ctx.clock.monotonic;
+    const now = ctx.clock[expiry.clock];
     const { size } = state.table.entries;
     const entry = shape.lookup(state.table, key, now, refresh.grace);
     if (entry === undefined) {
@@ -169,7 +169,7 @@ export class CacheReads<S> {
     const current = this.endFill(state, key, number);
     if (this.options.fillGuard && (!current || state.writes.has(key))) {
       ctx.count('voided');
-      const entry = this.options.shape.lookup(state.table, key, ctx.clock.monotonic);
+      const entry = this.options.shape.lookup(state.table, key, ctx.clock[this.options.expiry.clock]);
       return entry === undefined ? { found, held: false } : { found: copyOf(entry.value), held: true };
     }
     this.keep(state, key, found, took, ctx);
@@ -178,7 +178,7 @@ export class CacheReads<S> {
 
   keep(state: CacheState<S>, key: string, found: KvFound, took: Micros, ctx: CacheContext<S>): void {
     const { shape, expiry, feed } = this.options;
-    const filled = ctx.clock.monotonic;
+    const filled = ctx.clock[expiry.clock];
     const entry = { value: copyOf(found), filled, expires: expiry.after(filled, ctx.random), took };
     // Near caches may still hold the value that is being replaced.
     if (state.table.entries.has(key)) feed.publish(state.feed, key, ctx);

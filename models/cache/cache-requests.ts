@@ -10,7 +10,7 @@ export type CachedStore = NodeRef<KvProtocol> | NodeRef<ComponentProtocol>;
 type Caller = Pick<Context, 'call' | 'forward'>;
 
 /** Passes a request on to the component behind a cache. */
-export function* passOn(
+function* passOn(
   store: NodeRef,
   asked: ComponentRequest,
   timeout: Micros,

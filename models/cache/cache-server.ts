@@ -77,7 +77,7 @@ export interface CacheServerOptions<S> extends ExpiryOptions, HitRateOptions {
    */
   readonly tokens?: 'none' | 'shared' | 'exclusive';
   /**
-   * The time on the server's clock after which an unused token expires. Must be positive.
+   * The time on the server's `clock` after which an unused token expires. Must be positive.
    * @defaultValue `'10s'`, as at Facebook.
    */
   readonly tokenFor?: Duration;
@@ -186,7 +186,7 @@ class CacheServerBehaviour<S> {
     const { tokens = 'none' } = options;
     oneOf(tokens, ['none', 'shared', 'exclusive'], 'cacheServer.tokens');
     this.shape = new CacheShape(options.capacity, options.policy);
-    this.expiry = new Expiry(options, 'cacheServer');
+    this.expiry = new Expiry(options, 'cacheServer', tokens !== 'none');
     this.tokens = tokens;
     this.tokenFor = parsePeriod(options.tokenFor ?? '10s', 'cacheServer.tokenFor');
     this.hitRate = HitRate.of(options, 'cacheServer');
@@ -204,12 +204,12 @@ class CacheServerBehaviour<S> {
     ctx: Context<CacheServerState<S>>,
     name = key,
   ): KvFound | undefined {
-    const now = ctx.clock.monotonic;
+    const now = ctx.clock[this.expiry.clock];
     const entry = this.shape.lookup(state.table, name, now);
     if (entry !== undefined) this.expiry.hit(entry, now, ctx.random);
     const { warmth, handovers } = state;
     let found = entry && copyOf(entry.value);
-    if (warmth !== undefined && (found === undefined || (handovers?.get(name) ?? 0) <= now)) {
+    if (warmth !== undefined && (found === undefined || (handovers?.get(name) ?? 0) <= ctx.clock.monotonic)) {
       handovers?.delete(name);
       const isHit = this.hitRate?.isHit(warmth, key, ctx) === true;
       found = isHit ? (found ?? { found: true, value: UNKNOWN_VALUE }) : undefined;
@@ -225,7 +225,7 @@ class CacheServerBehaviour<S> {
     ctx: Context<CacheServerState<S>>,
     name = key,
   ): void {
-    const now = ctx.clock.monotonic;
+    const now = ctx.clock[this.expiry.clock];
     const entry = { value: copyOf(found), filled: now, expires: this.expiry.after(now, ctx.random), took: 0 };
     if (this.shape.insert(state.table, name, entry, ctx.random) !== undefined) ctx.count('evicted');
     if (state.warmth !== undefined) this.hitRate?.filled(state.warmth, key, ctx);
@@ -244,7 +244,7 @@ class CacheServerBehaviour<S> {
     const hit = this.find(state, key, ctx);
     if (hit !== undefined) return { hit };
     if (this.tokens === 'none') return {};
-    const token = this.tokens === 'exclusive' ? this.validToken(state, key, ctx.clock.monotonic) : undefined;
+    const token = this.tokens === 'exclusive' ? this.validToken(state, key, ctx.clock[this.expiry.clock]) : undefined;
     if (token !== undefined) {
       ctx.count('waits');
       if (this.hitRate !== undefined) state.tokens.set(key, { ...token, isAwaited: true });
@@ -260,7 +260,7 @@ class CacheServerBehaviour<S> {
 
   /** Issues a lease token. With `shared` tokens, it reuses the key's valid token. */
   grant(state: CacheServerState<S>, key: string, ctx: Context<CacheServerState<S>>): number {
-    const now = ctx.clock.monotonic;
+    const now = ctx.clock[this.expiry.clock];
     const known = this.tokens === 'shared' ? this.validToken(state, key, now) : undefined;
     if (known !== undefined) return known.number;
     const number = ctx.random.int(2 ** 32);
@@ -278,14 +278,14 @@ class CacheServerBehaviour<S> {
     number: number | undefined,
     ctx: Context<CacheServerState<S>>,
   ): { readonly stored: boolean } {
-    const now = ctx.clock.monotonic;
+    const now = ctx.clock[this.expiry.clock];
     const token = this.validToken(state, key, now);
     if (this.tokens !== 'none' && (token === undefined || token.number !== number)) {
       ctx.count('refused');
       return { stored: false };
     }
     state.tokens.delete(key);
-    if (token?.isAwaited === true) state.handovers?.set(key, now + HANDOVER);
+    if (token?.isAwaited === true) state.handovers?.set(key, ctx.clock.monotonic + HANDOVER);
     this.store(state, key, found, ctx);
     return { stored: true };
   }

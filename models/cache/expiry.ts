@@ -5,8 +5,9 @@
  * With Poisson requests at rate λ, a TTL of T and instant loads, a key's hit ratio is λT/(1 + λT). If each hit renews
  * the TTL, it is 1 − e^(−λT), and a popular value never expires however stale it is (N. Choungmo Fofack et al., 2012).
  */
-import { NEVER, parsePeriod, checkFraction, type OptionFields } from '../../sim/index.ts';
+import { ConfigError, NEVER, parsePeriod, checkFraction, type OptionFields } from '../../sim/index.ts';
 import type { Duration, Micros, RandomStream } from '../../sim/index.ts';
+import { clockOf, type ClockName } from '../base/clock-option.ts';
 import type { CacheEntry } from './cache-table.ts';
 
 export interface ExpiryOptions {
@@ -25,18 +26,32 @@ export interface ExpiryOptions {
    * @defaultValue `false`
    */
   readonly renewOnHit?: boolean;
+  /**
+   * The clock of expiry times. Memcached and Caffeine use the monotonic clock. With `wall`, as in Redis, a forward
+   * jump expires values early, and a backward jump keeps them beyond their TTL.
+   * @defaultValue `'monotonic'`
+   */
+  readonly clock?: 'monotonic' | 'wall';
 }
 
-export const EXPIRY_OPTIONS: OptionFields<ExpiryOptions> = { ttl: true, jitter: true, renewOnHit: true };
+export const EXPIRY_OPTIONS: OptionFields<ExpiryOptions> = { ttl: true, jitter: true, renewOnHit: true, clock: true };
 
 /** Computes expiry times from a TTL with optional jitter. Holds configuration only, no simulation state. */
 export class Expiry {
   readonly ttl: Micros;
+  readonly clock: ClockName;
   private readonly jitter: number;
   private readonly renews: boolean;
 
-  /** @throws ConfigError if an option is invalid. `field` is the prefix of the field name. */
-  constructor({ ttl, jitter = 0, renewOnHit = false }: ExpiryOptions, field: string) {
+  /**
+   * `field` is the prefix of the field name. `hasLeases` is true if the cache also uses the clock for lease tokens.
+   * @throws ConfigError if an option is invalid.
+   */
+  constructor(options: ExpiryOptions, field: string, hasLeases = false) {
+    const { ttl, jitter = 0, renewOnHit = false } = options;
+    this.clock = clockOf(options, 'monotonic', field);
+    if (this.clock === 'wall' && ttl === undefined && !hasLeases)
+      throw new ConfigError(`${field}.ttl`, ttl, "a duration, because nothing else expires by clock: 'wall'");
     this.ttl = ttl === undefined ? NEVER : parsePeriod(ttl, `${field}.ttl`);
     checkFraction(jitter, `${field}.jitter`);
     this.jitter = jitter;

@@ -76,6 +76,7 @@ export interface NearCacheOptions<S> extends Omit<ExpiryOptions, 'renewOnHit'> {
 const NEAR_CACHE_OPTIONS: OptionFields<NearCacheOptions<never>> = {
   ttl: true,
   jitter: true,
+  clock: true,
   remote: 'a shared cache node',
   capacity: 'an integer of at least 1',
   policy: 'an eviction policy, such as lru()',
@@ -161,8 +162,9 @@ class NearCacheBehaviour<S> {
 
   *get(key: string, ctx: NearContext<S>, asked?: ComponentRequest): Flow<KvFound> {
     const from = ctx.clock.monotonic;
+    const now = ctx.clock[this.expiry.clock];
     const trusted = !this.syncs || from < ctx.state.trustedUntil;
-    const hit = trusted ? ctx.update((state) => copyOf(this.shape.lookup(state.table, key, from)?.value)) : undefined;
+    const hit = trusted ? ctx.update((state) => copyOf(this.shape.lookup(state.table, key, now)?.value)) : undefined;
     if (!trusted) ctx.count('distrusted');
     ctx.count(hit === undefined ? 'misses' : 'hits');
     if (hit !== undefined) return hit;
@@ -194,7 +196,8 @@ class NearCacheBehaviour<S> {
     state.fills.delete(key);
     if (found === undefined) return;
     const took = ctx.clock.monotonic - from;
-    const entry = { value: copyOf(found), filled: from, expires: this.expiry.after(from, ctx.random), took };
+    const filled = ctx.clock[this.expiry.clock] - took;
+    const entry = { value: copyOf(found), filled, expires: this.expiry.after(filled, ctx.random), took };
     this.shape.insert(state.table, key, entry, ctx.random);
   }
 

@@ -10,12 +10,12 @@
  * and fresh. Otherwise the URL is marked as uncacheable for a while, so that later requests do not queue in vain
  * (Varnish's hit-for-miss). A crash empties the cache.
  */
-import { checkOptions, compile, defineActor, oneOf, reject, renamedTo, s } from '../../sim/index.ts';
-import type { Actor, Context, Flow, Micros, OptionFields, Sampler } from '../../sim/index.ts';
-import type { EvictionPolicy } from '../cache/policy.ts';
+import { compile, defineActor, oneOf, reject, s } from '../../sim/index.ts';
+import type { Actor, Context, Flow, Micros, Sampler } from '../../sim/index.ts';
+import { clockOf, type ClockName } from '../base/clock-option.ts';
 import type { ComponentResponse, ComponentRequest } from '../base/component-request.ts';
-import type { ServiceTimeOptions } from '../base/service-time.ts';
 import { piecesIn } from './byte-ranges.ts';
+import { checkCdnOptions, type CdnCacheOptions } from './cdn-cache-options.ts';
 import {
   responseForRequest,
   revalidationHeaders,
@@ -32,15 +32,9 @@ import {
   type HttpRequest,
   type HttpResponse,
 } from './http-message.ts';
-import { HTTP_RULES_OPTIONS, HttpRules, type HttpRulesOptions } from './http-rules.ts';
-import {
-  NOTHING_HEARD,
-  PurgeSync,
-  type HeardPurges,
-  type PurgedProtocol,
-  type PurgeSyncOptions,
-} from './purge-sync.ts';
-import { REQUEST_RULES_OPTIONS, RequestRules, type RequestRulesOptions } from './request-rules.ts';
+import { HttpRules } from './http-rules.ts';
+import { NOTHING_HEARD, PurgeSync, type HeardPurges, type PurgedProtocol } from './purge-sync.ts';
+import { RequestRules } from './request-rules.ts';
 import {
   mergeStoredParts,
   freshFor,
@@ -52,101 +46,13 @@ import {
   type StoredResponse,
   type StoredTable,
 } from './response-store.ts';
-import { UPSTREAM_OPTIONS, Upstreams, type UpstreamOptions, type UpstreamProtocol } from './upstreams.ts';
+import { Upstreams, type UpstreamProtocol } from './upstreams.ts';
+
+export type { CdnCacheOptions };
 
 export interface CdnCacheProtocol extends UpstreamProtocol, PurgedProtocol {
   /** Purges this cache only. `met` is the number of cached URLs that matched. */
   purge(purge: Purge): { readonly met: number };
-}
-
-export interface CdnCacheOptions<S> extends HttpRulesOptions, RequestRulesOptions, UpstreamOptions, ServiceTimeOptions {
-  /** The maximum number of URLs, at least 1. */
-  readonly capacity: number;
-  /** The eviction policy, such as `lru()`. */
-  readonly policy: EvictionPolicy<S>;
-  /**
-   * Whether concurrent misses for a URL wait for one fetch (request collapsing).
-   * @defaultValue `true`
-   */
-  readonly collapses?: boolean;
-  /**
-   * Whether stale responses are revalidated with a conditional request instead of fetched again.
-   * @defaultValue `true`
-   */
-  readonly revalidates?: boolean;
-  /**
-   * How to handle a range request that misses: fetch the `whole` body, or fetch only that range and store it as one of
-   * several `pieces`. With `ignore`, the client always gets the whole body.
-   * @defaultValue `'whole'`
-   */
-  readonly ranges?: 'whole' | 'pieces' | 'ignore';
-  /**
-   * Whether an unsafe request, such as `POST`, invalidates the stored responses for its URL (RFC 9111, 4.4).
-   * @defaultValue `true`
-   */
-  readonly invalidates?: boolean;
-  /**
-   * Whether an unsafe request also invalidates the URLs in the response's `Location` and `Content-Location`.
-   * @defaultValue `true`
-   */
-  readonly invalidatesLocations?: boolean;
-  /**
-   * Whether a 304 updates the stored header fields (RFC 9111, 3.2). If false, it only renews their freshness.
-   * @defaultValue `true`
-   */
-  readonly updatesHeaders?: boolean;
-  /**
-   * Whether `staleIfError` also applies when no upstream responds. If false, it applies only to server errors.
-   * @defaultValue `true`
-   */
-  readonly staleIfUnreachable?: boolean;
-  /**
-   * Polls a purge log for missed purges, which bounds staleness.
-   * @defaultValue Only the purge messages that arrive are applied.
-   */
-  readonly purges?: PurgeSyncOptions;
-  /**
-   * The role of the node.
-   * @defaultValue `'edge'`
-   */
-  readonly role?: string;
-}
-
-const OPTIONS: OptionFields<CdnCacheOptions<never>> = {
-  ...HTTP_RULES_OPTIONS,
-  ...REQUEST_RULES_OPTIONS,
-  ...UPSTREAM_OPTIONS,
-  capacity: 'an integer of at least 1',
-  policy: 'an eviction policy, such as lru()',
-  collapses: true,
-  revalidates: true,
-  ranges: true,
-  invalidates: true,
-  invalidatesLocations: true,
-  updatesHeaders: true,
-  staleIfUnreachable: true,
-  purges: true,
-  serviceTime: true,
-  service: renamedTo('serviceTime'),
-  role: true,
-};
-
-/** The preset options that have a deprecated name, with that name. */
-const PRESET_ALIASES = { timeout: 'deadline', ignoreDirectives: 'overlooks' };
-
-/**
- * Resolves an option that is given under both names because a preset was spread beside it. As with any spread, the
- * later property wins.
- */
-function withPresetOverrides<S>(given: CdnCacheOptions<S>): CdnCacheOptions<S> {
-  if (typeof given !== 'object' || given === null) return given;
-  const options: Record<string, unknown> = { ...given };
-  const order = Object.keys(options);
-  for (const [name, alias] of Object.entries(PRESET_ALIASES)) {
-    if (options[name] === undefined || options[alias] === undefined) continue;
-    delete options[order.indexOf(name) < order.indexOf(alias) ? name : alias];
-  }
-  return options as unknown as CdnCacheOptions<S>;
 }
 
 export interface CdnCacheState<S> {
@@ -176,7 +82,7 @@ const ALONE_FOR = s(120);
  * @throws ConfigError if an option is invalid.
  */
 export function cdnCache<S>(given: CdnCacheOptions<S>): Actor<CdnCacheState<S>, CdnCacheProtocol> {
-  const options = checkOptions(withPresetOverrides(given), OPTIONS, 'cdnCache');
+  const options = checkCdnOptions(given);
   const behaviour = new CdnBehaviour(options);
   return defineActor<CdnCacheState<S>, CdnCacheProtocol>({
     role: options.role ?? 'edge',
@@ -240,10 +146,12 @@ class CdnBehaviour<S> {
   private readonly upstreams: Upstreams;
   private readonly service: Sampler | undefined;
   private readonly keepsPieces: boolean;
+  private readonly clock: ClockName;
   private readonly options: CdnCacheOptions<S>;
 
   constructor(options: CdnCacheOptions<S>) {
     this.options = options;
+    this.clock = clockOf(options, 'monotonic', 'cdnCache');
     this.rules = new HttpRules(options, 'cdnCache');
     this.requestRules = new RequestRules(options, 'cdnCache');
     this.pages = new ResponseStore(options.capacity, options.policy, this.rules.keep);
@@ -312,7 +220,7 @@ class CdnBehaviour<S> {
 
   private *get(request: HttpRequest, ctx: CdnContext<S>): Flow<HttpResponse> {
     const { url, headers = {} } = request;
-    const now = ctx.clock.monotonic;
+    const now = ctx.clock[this.clock];
     const stored = ctx.update((state) => this.pages.find(state.table, url, headers, now));
     const left = stored === undefined ? -Infinity : this.freshFor(stored, request, now, ctx);
     const page = stored && responseFrom(stored, headers);
@@ -348,7 +256,7 @@ class CdnBehaviour<S> {
     const { url, headers = {} } = request;
     for (;;) {
       const running = ctx.state.leading.get(url);
-      const isAlone = this.options.collapses === false || (ctx.state.alone.get(url) ?? 0) > ctx.clock.monotonic;
+      const isAlone = this.options.collapses === false || (ctx.state.alone.get(url) ?? 0) > ctx.clock[this.clock];
       if (running === undefined || isAlone) return undefined;
       ctx.count('shared');
       const { failure, isCoverable = true, answer } = (yield* ctx.wait(fetchSignal(running), LONGEST_FETCH)) as Fetched;
@@ -362,7 +270,7 @@ class CdnBehaviour<S> {
 
   private *fetch(request: HttpRequest, stored: StoredResponse | undefined, ctx: CdnContext<S>): Flow<HttpResponse> {
     const { url, headers = {} } = request;
-    const askedAt = ctx.clock.monotonic;
+    const askedAt = ctx.clock[this.clock];
     const number = ctx.update((state) => {
       state.fetches.set(state.nextFetch, url);
       if (!state.leading.has(url)) state.leading.set(url, state.nextFetch);
@@ -383,7 +291,7 @@ class CdnBehaviour<S> {
     const brought = renewed && isFrozen ? { ...renewed, headers: confirmed.headers } : renewed;
     const isFailure = isServerError(response.status);
     const fresh = ctx.update((state) => {
-      const now = ctx.clock.monotonic;
+      const now = ctx.clock[this.clock];
       const old = brought?.pieces === undefined ? undefined : this.pages.find(state.table, url, headers, now);
       const whole = brought && mergeStoredParts(brought, old);
       const isShared = whole !== undefined && freshFor(whole, askedAt) > 0;
@@ -458,7 +366,7 @@ class CdnBehaviour<S> {
    */
   private covered(request: HttpRequest, failure: HttpResponse, ctx: CdnContext<S>): HttpResponse {
     const { url, headers = {} } = request;
-    const now = ctx.clock.monotonic;
+    const now = ctx.clock[this.clock];
     const stored = ctx.update((state) => this.pages.find(state.table, url, headers, now));
     const page = stored && responseFrom(stored, headers);
     if (stored === undefined || page === undefined) return failure;
@@ -469,7 +377,7 @@ class CdnBehaviour<S> {
 
   /** Serves a stored response. `Age` is rounded up to whole seconds, so that no cache understates it. */
   private served({ age, askedAt }: StoredResponse, page: HttpResponse, ctx: CdnContext<S>): HttpResponse {
-    const passed = age + ctx.clock.monotonic - askedAt;
+    const passed = age + Math.max(0, ctx.clock[this.clock] - askedAt);
     ctx.observe('age', passed);
     if (!this.rules.tellsAge) return page;
     return { ...page, headers: { ...page.headers, age: String(Math.ceil(passed / s(1))) } };
@@ -479,7 +387,7 @@ class CdnBehaviour<S> {
   readonly forget = (state: CdnCacheState<S>, purges: readonly Purge[], ctx: CdnContext<S>): number => {
     let met = 0;
     for (const purge of purges) {
-      met += this.pages.purge(state.table, purge, ctx.clock.monotonic);
+      met += this.pages.purge(state.table, purge, ctx.clock[this.clock]);
       // A fetch in progress may return content from before the purge.
       for (const [number, url] of state.fetches) {
         if (purge.url !== undefined && purge.url !== url) continue;

@@ -25,6 +25,7 @@ import {
   type NodeRef,
   type OptionFields,
 } from '../../sim/index.ts';
+import { clockOf } from '../base/clock-option.ts';
 import type { NameAnswer, NameQuestion, ResolverProtocol } from './dns-protocol.ts';
 
 export interface ResolverOptions {
@@ -44,6 +45,12 @@ export interface ResolverOptions {
    */
   readonly staleFor?: Duration;
   /**
+   * The clock of expiry times. With `wall`, as in BIND and Unbound, a jump shortens or extends the TTL of cached
+   * answers.
+   * @defaultValue `'monotonic'`
+   */
+  readonly clock?: 'monotonic' | 'wall';
+  /**
    * The timeout for each query to a name server. Must be positive.
    * @defaultValue `'1s'`
    */
@@ -62,6 +69,7 @@ const OPTIONS: OptionFields<ResolverOptions> = {
   minTtl: true,
   holds: renamedTo('minTtl'),
   staleFor: true,
+  clock: true,
   timeout: true,
   deadline: renamedTo('timeout'),
   role: true,
@@ -90,6 +98,7 @@ export function resolver(given: ResolverOptions): Actor<ResolverState, ResolverP
   const { servers, role = 'resolver' } = options;
   const holds = parseDuration(options.minTtl ?? 0, 'resolver.minTtl');
   const staleFor = parseDuration(options.staleFor ?? 0, 'resolver.staleFor');
+  const clock = clockOf(options, 'monotonic', 'resolver');
   const timeout = parsePeriod(options.timeout ?? s(1), 'resolver.timeout');
 
   function* asked(question: NameQuestion, ctx: Context<ResolverState>): Flow<NameAnswer> {
@@ -107,7 +116,7 @@ export function resolver(given: ResolverOptions): Actor<ResolverState, ResolverP
 
   function* resolve(question: NameQuestion, ctx: Context<ResolverState>): Flow<NameAnswer> {
     const key = `${question.name} ${question.from}`;
-    const now = ctx.clock.monotonic;
+    const now = ctx.clock[clock];
     const known = copyOf(ctx.state.answers.get(key));
     if (known !== undefined && now < known.expires) {
       ctx.count('hits');
@@ -118,7 +127,7 @@ export function resolver(given: ResolverOptions): Actor<ResolverState, ResolverP
     try {
       const answer = yield* asked(question, ctx);
       const ttl = Math.max(answer.ttl, holds);
-      const expires = ctx.clock.monotonic + ttl;
+      const expires = ctx.clock[clock] + ttl;
       ctx.update(({ answers }) => answers.set(key, { ...copyOf(answer), expires }) && undefined);
       return { addresses: answer.addresses, ttl };
     } catch (error) {
@@ -127,7 +136,7 @@ export function resolver(given: ResolverOptions): Actor<ResolverState, ResolverP
         ctx.update(({ answers }) => void answers.delete(key));
         throw error;
       }
-      const recheckAt = Math.min(ctx.clock.monotonic + STALE_PERIOD, known.expires + staleFor);
+      const recheckAt = Math.min(ctx.clock[clock] + STALE_PERIOD, known.expires + staleFor);
       ctx.update(({ answers }) => {
         const cached = answers.get(key);
         // A concurrent query may have refreshed the answer.

@@ -26,6 +26,7 @@ import {
   type OptionFields,
   type Sampler,
 } from '../../sim/index.ts';
+import { clockOf, type ClockName } from '../base/clock-option.ts';
 import { sequentialLoop, type Pace } from '../base/sequential-loop.ts';
 import { attempt } from '../base/attempt.ts';
 import type { LeaseServiceProtocol } from './lease-service.ts';
@@ -34,7 +35,7 @@ import type { ProtectedResourceProtocol } from './protected-resource.ts';
 export interface LeaseHolderState {
   /** The fencing token of the lease that the worker believes it holds, or 0 if it holds none. */
   token: number;
-  /** The time until which the worker trusts its lease, on its monotonic clock. */
+  /** The time until which the worker trusts its lease, on its `clock`. */
   validUntil: number;
   /** The number of changes that it has saved. */
   saved: number;
@@ -52,6 +53,12 @@ export interface LeaseHolderOptions {
    * @defaultValue `0`
    */
   readonly margin?: Duration;
+  /**
+   * The clock by which the worker trusts its lease. With `wall`, a backward jump extends that trust. If the service
+   * also uses `wall`, the worker relies on the absolute expiry time, so a constant clock skew does too.
+   * @defaultValue `'monotonic'`
+   */
+  readonly clock?: 'monotonic' | 'wall';
   /**
    * The maximum number of changes under one lease, after which the worker releases it.
    * @defaultValue No limit.
@@ -85,6 +92,7 @@ const LEASE_HOLDER_OPTIONS: OptionFields<LeaseHolderOptions> = {
   service: 'the node of a lease service',
   resource: 'the node of a resource',
   margin: true,
+  clock: true,
   changes: true,
   work: true,
   rest: true,
@@ -97,6 +105,7 @@ interface Settings extends Pace {
   readonly service: NodeRef<LeaseServiceProtocol>;
   readonly resource: NodeRef<ProtectedResourceProtocol>;
   readonly margin: Micros;
+  readonly clock: ClockName;
   readonly changes: number;
   readonly work: Sampler;
   readonly deadline: Micros;
@@ -118,6 +127,7 @@ export function leaseHolder(given: LeaseHolderOptions): Actor<LeaseHolderState, 
     resource: options.resource,
     changes,
     margin: parseDuration(options.margin ?? 0, 'leaseHolder.margin'),
+    clock: clockOf(options, 'monotonic', 'leaseHolder'),
     work: compile(options.work ?? exponential({ mean: ms(30) })),
     pause: compile(options.rest ?? exponential({ mean: ms(100) })),
     deadline: parseDuration(options.timeout ?? ms(200), 'leaseHolder.timeout'),
@@ -133,15 +143,16 @@ export function leaseHolder(given: LeaseHolderOptions): Actor<LeaseHolderState, 
 
 /** Tries to acquire one lease and works under it. */
 function* tenure(settings: Settings, ctx: HolderContext): Flow {
-  const asked = ctx.clock.monotonic;
+  const asked = ctx.clock[settings.clock];
   const grant = yield* attempt(
     ctx.call(settings.service, 'acquire', { holder: ctx.self.id }, { timeout: settings.deadline }),
   );
   if (grant === undefined) return;
   const { token, term } = grant;
+  const expiresAt = (settings.clock === 'wall' ? grant.expiresAt : undefined) ?? asked + term;
   ctx.update((state) => {
     state.token = token;
-    state.validUntil = asked + term - settings.margin;
+    state.validUntil = expiresAt - settings.margin;
     state.grants++;
   });
   yield* useLease(token, settings, ctx);
@@ -150,16 +161,16 @@ function* tenure(settings: Settings, ctx: HolderContext): Flow {
   });
 }
 
-const believes = (ctx: HolderContext): boolean => ctx.clock.monotonic < ctx.state.validUntil;
+const believes = (clock: ClockName, ctx: HolderContext): boolean => ctx.clock[clock] < ctx.state.validUntil;
 
 /** Makes changes until the lease expires on the local clock, a change fails or the limit on changes is reached. */
 function* useLease(token: number, settings: Settings, ctx: HolderContext): Flow {
-  const { service, deadline } = settings;
-  for (let n = 0; n < settings.changes && believes(ctx); n++) {
+  const { service, deadline, clock } = settings;
+  for (let n = 0; n < settings.changes && believes(clock, ctx); n++) {
     // Accesses under one token are numbered. Each change takes two: a load and a save.
     if (!(yield* change(token, 2 * n + 1, settings, ctx))) return;
   }
-  if (!believes(ctx)) return;
+  if (!believes(clock, ctx)) return;
   // If the release fails, the lease simply expires.
   yield* attempt(ctx.call(service, 'release', { holder: ctx.self.id, token }, { timeout: deadline }));
 }
@@ -171,7 +182,7 @@ function* useLease(token: number, settings: Settings, ctx: HolderContext): Flow 
 function* change(
   token: number,
   seq: number,
-  { resource, work, deadline }: Settings,
+  { resource, work, deadline, clock }: Settings,
   ctx: HolderContext,
 ): Flow<boolean> {
   const access = { holder: ctx.self.id, token, seq };
@@ -179,7 +190,7 @@ function* change(
   try {
     const { version } = yield* ctx.call(resource, 'load', access, { timeout: deadline });
     yield* ctx.sleep(work.sample(ctx.random));
-    if (!believes(ctx)) {
+    if (!believes(clock, ctx)) {
       ctx.completed(id, 'fail', 'lease-over');
       return false;
     }

@@ -25,6 +25,7 @@ import {
   type Duration,
   type OptionFields,
 } from '../../sim/index.ts';
+import { clockOf, type ClockName } from '../base/clock-option.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import { recoverLog } from '../base/recover-log.ts';
 
@@ -45,6 +46,8 @@ export interface LeaseGrant {
   readonly token: number;
   /** The remaining duration of the lease, in microseconds. */
   readonly term: number;
+  /** The time at which the lease expires, if the service uses its wall clock. */
+  readonly expiresAt?: number;
 }
 
 export interface LeaseServiceState {
@@ -52,7 +55,7 @@ export interface LeaseServiceState {
   holder: string;
   /** The token of the current or most recent lease. */
   token: number;
-  /** The time at which the lease expires, on the service's monotonic clock. */
+  /** The time at which the lease expires, on the service's `clock`. */
   expiresAt: number;
   /** After a restart, the service grants nothing before this time on its monotonic clock. */
   closedUntil: number;
@@ -71,13 +74,25 @@ export interface LeaseServiceOptions {
    * @defaultValue `'1s'`
    */
   readonly term?: Duration;
+  /**
+   * The clock by which leases expire. With `wall`, as for a lock in Redis, a forward jump ends a lease while its
+   * holder still trusts it, and each grant includes its absolute expiry time.
+   * @defaultValue `'monotonic'`
+   */
+  readonly clock?: 'monotonic' | 'wall';
 }
 
-const LEASE_SERVICE_OPTIONS: OptionFields<LeaseServiceOptions> = { term: true };
+const LEASE_SERVICE_OPTIONS: OptionFields<LeaseServiceOptions> = { term: true, clock: true };
 
 const TOKENS = 'tokens';
 const NOT_GRANTED: LeaseServiceState['latest'] = { holder: '', token: 0, from: 0, until: 0 };
 type LeaseContext = Context<LeaseServiceState>;
+
+const grantOf = ({ token, expiresAt }: LeaseServiceState, clock: ClockName, now: number): LeaseGrant => ({
+  token,
+  term: expiresAt - now,
+  ...(clock === 'wall' && { expiresAt }),
+});
 
 /**
  * Creates a single-node lock service that grants leases, each with a fencing token.
@@ -86,16 +101,17 @@ type LeaseContext = Context<LeaseServiceState>;
 export function leaseService(options: LeaseServiceOptions = {}): Actor<LeaseServiceState, LeaseServiceProtocol> {
   checkOptions(options, LEASE_SERVICE_OPTIONS, 'leaseService');
   const term = parsePeriod(options.term ?? '1s', 'leaseService.term');
+  const clock = clockOf(options, 'monotonic', 'leaseService');
 
   const mustHold = (state: LeaseServiceState, holder: string, token: number, ctx: LeaseContext): void => {
-    if (state.holder !== holder || state.token !== token || ctx.clock.monotonic >= state.expiresAt) {
+    if (state.holder !== holder || state.token !== token || ctx.clock[clock] >= state.expiresAt) {
       throw reject('expired', `${holder} does not hold lease ${token} any more`);
     }
   };
   const grant = (state: LeaseServiceState, holder: string, ctx: LeaseContext): LeaseGrant => {
     if (state.broken) throw reject('disk-failed');
-    const now = ctx.clock.monotonic;
-    if (now < state.closedUntil)
+    const now = ctx.clock[clock];
+    if (ctx.clock.monotonic < state.closedUntil)
       throw reject('recovering', `${ctx.self.id} is waiting for leases from before its restart to expire`);
     const held = state.holder !== '' && now < state.expiresAt;
     if (held && state.holder !== holder) throw reject('held', `${state.holder} holds the lease`);
@@ -104,7 +120,7 @@ export function leaseService(options: LeaseServiceOptions = {}): Actor<LeaseServ
     state.holder = holder;
     if (!held) state.expiresAt = now + term;
     ctx.note(`grants ${held ? 'the rest of its lease as' : 'lease'} ${state.token} to ${holder}`);
-    return { token: state.token, term: state.expiresAt - now };
+    return grantOf(state, clock, now);
   };
 
   return defineActor<LeaseServiceState, LeaseServiceProtocol>({
@@ -124,9 +140,10 @@ export function leaseService(options: LeaseServiceOptions = {}): Actor<LeaseServ
     on: {
       renew(state, { holder, token }, ctx) {
         mustHold(state, holder, token, ctx);
-        state.expiresAt = ctx.clock.monotonic + term;
-        state.latest.until = state.expiresAt;
-        return { token, term };
+        const now = ctx.clock[clock];
+        state.expiresAt = now + term;
+        state.latest.until = ctx.clock.monotonic + term;
+        return grantOf(state, clock, now);
       },
       release(state, { holder, token }, ctx) {
         mustHold(state, holder, token, ctx);

@@ -11,6 +11,7 @@
  */
 import { checkOptions, defineActor, parsePeriod, reject, byName } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
+import { clockOf } from '../base/clock-option.ts';
 import { raft } from '../raft/raft.ts';
 import type { RaftProtocol } from '../raft/raft-protocol.ts';
 import type { RaftState } from '../raft/raft-state.ts';
@@ -46,9 +47,15 @@ export interface LockServerOptions extends Omit<RaftOptions, 'nodes'> {
    * @defaultValue `'1s'`
    */
   readonly term?: Duration;
+  /**
+   * The clock by which the leader measures leases. etcd uses the monotonic clock. With `wall`, a forward jump ends a
+   * lease while its holder still trusts it.
+   * @defaultValue `'monotonic'`
+   */
+  readonly clock?: 'monotonic' | 'wall';
 }
 
-const LOCK_SERVER_OPTIONS: OptionFields<LockServerOptions> = { ...RAFT_OPTIONS, term: true };
+const LOCK_SERVER_OPTIONS: OptionFields<LockServerOptions> = { ...RAFT_OPTIONS, term: true, clock: true };
 
 /** The value that the store holds for a resource. `holder` is `''` if the lock is free. */
 export interface Lock {
@@ -57,7 +64,7 @@ export interface Lock {
 }
 
 export interface LockServerState extends RaftState {
-  /** For each resource, the grant that this server has observed as leader, and since when on its monotonic clock. */
+  /** For each resource, the grant that this server has observed as leader, and since when on its `clock`. */
   seen?: Record<string, { readonly grant: string; readonly since: Micros }>;
 }
 
@@ -83,8 +90,9 @@ function lockIn(value: unknown): Lock {
  */
 export function lockServer(given: LockServerOptions): Actor<LockServerState, LockServerProtocol> {
   const options = checkOptions(given, LOCK_SERVER_OPTIONS, 'lockServer');
-  const { term: length, ...group } = options;
+  const { term: length, clock: _clock, ...group } = options;
   const term = parsePeriod(length ?? '1s', 'lockServer.term');
+  const clock = clockOf(options, 'monotonic', 'lockServer');
   const server = raft(group as RaftOptions) as unknown as Actor<LockServerState, LockServerProtocol>;
   const { read, update } = server.flows as unknown as { read: OwnFlow<'read'>; update: OwnFlow<'update'> };
   const byLeader = leaderForwarder<LockServerState>(options.nodes as readonly NodeRef[], term, otherLeader);
@@ -101,11 +109,11 @@ export function lockServer(given: LockServerOptions): Actor<LockServerState, Loc
   function* grant({ resource, holder }: LockRequest, ctx: LockContext): Flow<LeaseGrant> {
     const { value } = yield* read({ key: resource }, ctx);
     const held = lockIn(value);
-    if (held.holder !== '' && held.holder !== holder && !isOver(resource, textOf(held), term, ctx))
+    if (held.holder !== '' && held.holder !== holder && !isOver(resource, textOf(held), term, ctx.clock[clock], ctx))
       throw reject('held', `${held.holder} holds ${resource}`);
     const next = { token: held.token + 1, holder };
     if (!(yield* replace(resource, held, next, ctx))) throw reject('held', `another client was granted ${resource}`);
-    isOver(resource, textOf(next), term, ctx);
+    isOver(resource, textOf(next), term, ctx.clock[clock], ctx);
     ctx.note(`grants ${resource} to ${holder}, token ${next.token}`);
     ctx.count('granted');
     return { token: next.token, term };
@@ -130,8 +138,7 @@ export function lockServer(given: LockServerOptions): Actor<LockServerState, Loc
 }
 
 /** Returns whether this server has observed the grant unchanged for a full term. */
-function isOver(resource: string, grant: string, term: Micros, ctx: LockContext): boolean {
-  const now = ctx.clock.monotonic;
+function isOver(resource: string, grant: string, term: Micros, now: Micros, ctx: LockContext): boolean {
   const known = ctx.state.seen?.[resource];
   if (known?.grant === grant) return now - known.since >= term;
   ctx.update((state) => {

@@ -18,8 +18,10 @@ import {
   type Context,
   type Micros,
 } from '../../sim/index.ts';
+import { clockOf } from '../base/clock-option.ts';
 import type { Decision } from './gate.ts';
 import type { LimiterPolicy } from './policy.ts';
+import { policyTime, type PolicyTimeState } from './policy-time.ts';
 
 export interface LimitStoreProtocol {
   /** Counts and decides atomically, like a Redis script (EVAL). */
@@ -50,6 +52,12 @@ export interface LimitStoreOptions<S> {
    */
   readonly keys?: number;
   /**
+   * The clock of the policy and of the counters' expiry. Redis uses the wall clock, so a forward jump resets the
+   * counts.
+   * @defaultValue `'wall'`
+   */
+  readonly clock?: 'monotonic' | 'wall';
+  /**
    * The role of the node.
    * @defaultValue `'limit-store'`
    */
@@ -60,10 +68,11 @@ const LIMIT_STORE_OPTIONS: OptionFields<LimitStoreOptions<never>> = {
   policy: 'a policy, such as tokenBucket({ rate: 10 })',
   afterCrash: true,
   keys: true,
+  clock: true,
   role: true,
 };
 
-export interface LimitStoreState<S> {
+export interface LimitStoreState<S> extends PolicyTimeState {
   counts: Map<string, S>;
   totals: Map<string, { total: number; until: Micros }>;
   sweepAt: number;
@@ -80,6 +89,7 @@ export function limitStore<S>(options: LimitStoreOptions<S>): Actor<LimitStoreSt
   checkMethods(policy, ['init', 'admit'], 'limitStore.policy', 'a policy, such as tokenBucket({ rate: 10 })');
   wholeNumber(keys, 'limitStore.keys');
   oneOf(afterCrash, ['fresh', 'wait'], 'limitStore.afterCrash');
+  const clock = clockOf(options, 'wall', 'limitStore');
   const boot = (blindUntil: Micros): LimitStoreState<S> => ({
     counts: new Map(),
     totals: new Map(),
@@ -92,8 +102,8 @@ export function limitStore<S>(options: LimitStoreOptions<S>): Actor<LimitStoreSt
    * crash.
    */
   const ready = (state: LimitStoreState<S>, ctx: Context<LimitStoreState<S>>): Micros => {
-    const now = ctx.clock.monotonic;
-    if (now < state.blindUntil) throw reject('counts-lost', `${ctx.self.id} has lost its counts`);
+    if (ctx.clock.monotonic < state.blindUntil) throw reject('counts-lost', `${ctx.self.id} has lost its counts`);
+    const now = policyTime(state, clock, ctx);
     if (state.counts.size + state.totals.size >= state.sweepAt) {
       for (const [key, count] of [...state.counts]) if (policy.idle(count, now)) state.counts.delete(key);
       for (const [key, { until }] of [...state.totals]) if (until <= now) state.totals.delete(key);

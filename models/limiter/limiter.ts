@@ -3,7 +3,7 @@
  * `rate-limited` and a retry-after time. There is one limit (global, or per key with `keyOf`), or a set of rules. With
  * rules, a request passes only if all matching limits admit it, and a rejected request counts against none.
  *
- * The limiter uses the node's monotonic clock, so wall-clock jumps have no effect, but a fast clock admits too much. A
+ * By default it uses the monotonic clock, so wall-clock jumps have no effect, but a fast clock admits too much. A
  * crash loses all counts. With `afterCrash: 'fresh'`, a full limit is then available immediately. With `'wait'`, all
  * requests are rejected until the lost counts would have expired, so the policy's guarantee holds across crashes.
  *
@@ -25,9 +25,11 @@ import {
   type Context,
   type Micros,
 } from '../../sim/index.ts';
+import { clockOf, type ClockName } from '../base/clock-option.ts';
 import { fixedWindow } from './fixed-window.ts';
 import { GATE_OPTIONS, Gate, openGate, type Arrival, type Decision, type GateOptions, type GateState } from './gate.ts';
 import type { LimiterPolicy } from './policy.ts';
+import { policyTime, type PolicyTimeState } from './policy-time.ts';
 import { rejectAll } from './reject-all.ts';
 import { RuleUpdates, type RuleUpdateOptions } from './rule-updates.ts';
 import { parseLimitRules, type Descriptor, type LimitRules, type RuleLimit } from './rules.ts';
@@ -44,9 +46,19 @@ interface CommonOptions<P> extends GateOptions<P> {
    * @defaultValue `10_000`
    */
   readonly keys?: number;
+  /**
+   * The clock of the policy. With `wall`, as in limiters that call `Date.now()`, a forward jump resets the counts.
+   * @defaultValue `'monotonic'`
+   */
+  readonly clock?: 'monotonic' | 'wall';
 }
 
-const COMMON_OPTIONS: OptionFields<CommonOptions<never>> = { ...GATE_OPTIONS, afterCrash: true, keys: true };
+const COMMON_OPTIONS: OptionFields<CommonOptions<never>> = {
+  ...GATE_OPTIONS,
+  afterCrash: true,
+  keys: true,
+  clock: true,
+};
 
 /** The options of a rate limiter with one limit, either global or per key. */
 export interface LimiterOptions<P, S> extends CommonOptions<P> {
@@ -85,7 +97,7 @@ const RULE_LIMITER_OPTIONS: OptionFields<RuleLimiterOptions<never>> = {
   updates: true,
 };
 
-export interface LimiterState<S> extends GateState {
+export interface LimiterState<S> extends GateState, PolicyTimeState {
   counts: Map<string, Counted<S>>;
   /** The number of requests admitted since boot, across all keys. */
   admitted: number;
@@ -207,6 +219,7 @@ class LocalCounts<P, S> {
   private readonly first: ActiveRules<S>;
   private readonly updates: RuleUpdates<ActiveRules<S>> | undefined;
   private readonly keys: number;
+  private readonly clock: ClockName;
   private readonly blindFor: Micros;
 
   constructor(options: CommonOptions<P>, first: ActiveRules<S>, updates?: RuleUpdates<ActiveRules<S>>) {
@@ -217,6 +230,7 @@ class LocalCounts<P, S> {
     this.first = first;
     this.updates = updates;
     this.keys = keys;
+    this.clock = clockOf(options, 'monotonic', 'limiter');
     this.blindFor = afterCrash === 'wait' ? Math.max(0, ...first.policies.map(({ memory }) => memory)) : 0;
   }
 
@@ -247,9 +261,10 @@ class LocalCounts<P, S> {
     const claims = activeRules.claimsOf(arrival);
     const [only] = claims;
     if (only === undefined) return UNLIMITED;
-    const now = ctx.clock.monotonic;
+    const blindFor = ctx.state.blindUntil - ctx.clock.monotonic;
     return ctx.update((state) => {
-      if (now < state.blindUntil) return blind(policyOf(activeRules, only).limit, state.blindUntil - now);
+      if (blindFor > 0) return blind(policyOf(activeRules, only).limit, blindFor);
+      const now = policyTime(state, this.clock, ctx);
       if (state.counts.size + claims.length > state.sweepAt) sweep(state, activeRules, this.keys, now);
       for (const { count, policy } of claims) {
         if (!state.counts.has(count))

@@ -7,7 +7,7 @@
  * admit limit + (n − 1) · (limit − known total). That is n times the limit for a single burst, and it shrinks as syncs
  * become more frequent than requests. While the store is unreachable, each gateway uses its last known total.
  *
- * It uses fixed windows on each gateway's monotonic clock. See fixed-window.ts for their weakness.
+ * It uses fixed windows on each gateway's wall clock. See fixed-window.ts for their weakness.
  */
 import {
   CallError,
@@ -24,12 +24,13 @@ import {
   type Micros,
   type NodeRef,
 } from '../../sim/index.ts';
+import { clockOf, type ClockName } from '../base/clock-option.ts';
 import { GATE_OPTIONS, Gate, openGate, type Arrival, type Decision, type GateOptions, type GateState } from './gate.ts';
 import type { LimitStoreProtocol } from './limit-store.ts';
-import { addToWindow } from './window-counter.ts';
-import { WINDOW_OPTIONS, readWindow, type WindowOptions } from './window-options.ts';
+import { SHARED_WINDOW_OPTIONS, addToWindow, type SharedWindowOptions } from './window-counter.ts';
+import { readWindow } from './window-options.ts';
 
-export interface SyncedLimiterOptions<P> extends GateOptions<P>, WindowOptions {
+export interface SyncedLimiterOptions<P> extends GateOptions<P>, SharedWindowOptions {
   /** The `limitStore` node that the gateways share. */
   readonly store: NodeRef<LimitStoreProtocol>;
   /**
@@ -48,7 +49,7 @@ export interface SyncedLimiterOptions<P> extends GateOptions<P>, WindowOptions {
 
 const SYNCED_LIMITER_OPTIONS: OptionFields<SyncedLimiterOptions<never>> = {
   ...GATE_OPTIONS,
-  ...WINDOW_OPTIONS,
+  ...SHARED_WINDOW_OPTIONS,
   store: 'a limit store node',
   every: true,
   storeTimeout: true,
@@ -104,6 +105,7 @@ class Shares {
   private readonly store: NodeRef<LimitStoreProtocol>;
   private readonly limit: number;
   private readonly window: Micros;
+  private readonly clock: ClockName;
   private readonly timeout: Micros;
 
   constructor(options: SyncedLimiterOptions<unknown>) {
@@ -111,13 +113,14 @@ class Shares {
     this.store = options.store;
     this.limit = limit;
     this.window = window;
+    this.clock = clockOf(options, 'wall', 'syncedLimiter');
     this.every = parsePeriod(options.every ?? '100ms', 'syncedLimiter.every');
     this.timeout = parsePeriod(options.storeTimeout ?? this.every, 'syncedLimiter.storeTimeout');
   }
 
   decide({ key, cost }: Arrival, ctx: Context<SyncedLimiterState>): Decision {
     const { limit } = this;
-    const now = ctx.clock.monotonic;
+    const now = ctx.clock[this.clock];
     return ctx.update((state) => {
       const left = (this.turnTo(state, now) + 1) * this.window - now;
       const share = state.shares.get(key) ?? { known: 0, sent: 0, mine: 0, busy: false };
@@ -139,11 +142,11 @@ class Shares {
   }
 
   exchangeAll(state: SyncedLimiterState, ctx: Context<SyncedLimiterState>): void {
-    const number = this.turnTo(state, ctx.clock.monotonic);
+    const number = this.turnTo(state, ctx.clock[this.clock]);
     for (const [key, { busy }] of state.shares) if (!busy) ctx.spawn(this.exchange(key, number, ctx));
   }
 
-  /** Returns the number of the current window, and discards the counts of any earlier one. */
+  /** Returns the number of the current window, and discards the counts of any other one. */
   private turnTo(state: SyncedLimiterState, now: Micros): number {
     const number = Math.floor(now / this.window);
     if (number !== state.window) state.shares.clear();

@@ -1,6 +1,18 @@
 /** The counter of one fixed window, which gateways share in a store. */
-import { ConfigError, type Context, type Flow, type Micros, type NodeRef } from '../../sim/index.ts';
+import { ConfigError, type OptionFields, type Context, type Flow, type Micros, type NodeRef } from '../../sim/index.ts';
 import type { LimitStoreProtocol } from './limit-store.ts';
+import { WINDOW_OPTIONS, type WindowOptions } from './window-options.ts';
+
+export interface SharedWindowOptions extends WindowOptions {
+  /**
+   * The clock by which a gateway numbers the windows. With clock skew, gateways count in different windows and
+   * together exceed the limit. `monotonic` ignores skew.
+   * @defaultValue `'wall'`
+   */
+  readonly clock?: 'monotonic' | 'wall';
+}
+
+export const SHARED_WINDOW_OPTIONS: OptionFields<SharedWindowOptions> = { ...WINDOW_OPTIONS, clock: true };
 
 interface Increment {
   readonly key: string;

@@ -15,6 +15,7 @@ import {
   type OptionFields,
   type Sampler,
 } from '../../sim/index.ts';
+import { clockOf, type ClockName } from '../base/clock-option.ts';
 import { QueueDelay } from './queue-delay.ts';
 import type { QueueProtocol } from './queue-protocol.ts';
 
@@ -41,6 +42,12 @@ export interface WorkQueueOptions {
    * @defaultValue `'1s'`
    */
   readonly visibilityTimeout?: Duration;
+  /**
+   * The clock of visibility timeouts. With `wall`, as in queues that keep a deadline in Redis or in a table, a forward
+   * jump redelivers the messages in flight, and a backward jump delays redelivery.
+   * @defaultValue `'monotonic'`
+   */
+  readonly clock?: 'monotonic' | 'wall';
   /**
    * The number of deliveries after which a message moves to the dead-letter queue. At least 1, or Infinity for never.
    * @defaultValue `5`
@@ -93,6 +100,7 @@ const WORK_QUEUE_OPTIONS: OptionFields<WorkQueueOptions> = {
   fsync: true,
   groupEvery: true,
   visibilityTimeout: true,
+  clock: true,
   maxAttempts: true,
   deadLetterQueue: true,
   priorities: true,
@@ -111,6 +119,7 @@ export interface Settings {
   readonly fsync: 'always' | 'group' | 'never';
   readonly groupEvery: Micros;
   readonly visibilityTimeout: Micros;
+  readonly clock: ClockName;
   readonly maxAttempts: number;
   readonly deadLetterQueue: NodeRef<QueueProtocol> | undefined;
   readonly priorities: boolean;
@@ -136,10 +145,17 @@ export function settingsOf(given: WorkQueueOptions): Settings {
     max: Infinity,
   });
   const visibilityTimeout = parsePeriod(options.visibilityTimeout ?? '1s', 'workQueue.visibilityTimeout');
+  const clock = clockOf(options, 'monotonic', 'workQueue');
+  if (clock === 'wall' && delivery === 'at-most-once')
+    throw new ConfigError(
+      'workQueue.clock',
+      clock,
+      'no clock with at-most-once delivery, which has no visibility timeout',
+    );
   const groupEvery = parsePeriod(options.groupEvery ?? '10ms', 'workQueue.groupEvery');
   const fullWait = parseDuration(options.fullWait ?? 0, 'workQueue.fullWait');
   const serviceTime =
     options.serviceTime === undefined ? undefined : compile(options.serviceTime, 'workQueue.serviceTime');
-  const limits = { maxAttempts, capacity, dedupeWindow, deduplication, visibilityTimeout, fullWait };
+  const limits = { maxAttempts, capacity, dedupeWindow, deduplication, visibilityTimeout, clock, fullWait };
   return { delivery, fsync, groupEvery, serviceTime, deadLetterQueue, priorities, ...limits, delay: new QueueDelay() };
 }

@@ -28,7 +28,7 @@ export interface Delivery {
   readonly consumer: string;
   /** The receipt handle of this delivery. An acknowledgement with the receipt of an earlier delivery is rejected. */
   readonly receipt: number;
-  /** The time at which the visibility timeout expires, on the broker's monotonic clock. */
+  /** The time at which the visibility timeout expires, on the broker's `clock`. */
   readonly visibleAt: number;
 }
 

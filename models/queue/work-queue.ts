@@ -26,7 +26,8 @@
  * Simplifications: there is one broker with one queue, the journal is never compacted, and a broker crash ends all
  * deliveries in flight.
  */
-import { copyOf, defineActor, reject, type Actor, type Flow } from '../../sim/index.ts';
+import { copyOf, defineActor, ms, reject, type Actor, type Flow, type Micros } from '../../sim/index.ts';
+import type { ClockName } from '../base/clock-option.ts';
 import type { ComponentResponse, ComponentRequest } from '../base/component-request.ts';
 import { newIdempotencyKey } from '../replication/component-requests.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
@@ -59,6 +60,7 @@ export type { MessageBody, PublishRequest, QueueProtocol, ReceiveRequest, WorkQu
 const ARRIVED = 'arrived';
 const FLUSHED = 'flushed';
 const ROOM = 'room';
+const WALL_CLOCK_POLL = ms(100);
 
 /**
  * Creates a message queue broker with visibility timeouts, a dead-letter queue, priorities, FIFO message groups and
@@ -103,7 +105,7 @@ export function workQueue(given: WorkQueueOptions = {}): Actor<QueueState, Queue
       extend: (state, request, ctx) => extend(state, request, settings, ctx),
     },
     timers: {
-      visibility: (state, ctx) => redeliver(state, ctx),
+      visibility: (state, ctx) => redeliver(state, settings, ctx),
       flush(_state, ctx) {
         ctx.setTimer('flush', settings.groupEvery);
         if (ctx.disk.unsynced > 0) ctx.spawn(flush(ctx));
@@ -286,7 +288,7 @@ function nextPlace(state: QueueState, maxAttempts: number, prefers: readonly str
 function deliver(
   state: QueueState,
   { consumer, prefers = [] }: ReceiveRequest,
-  { visibilityTimeout, delivery, dedupeWindow, maxAttempts, delay }: Settings,
+  { visibilityTimeout, clock, delivery, dedupeWindow, maxAttempts, delay }: Settings,
   ctx: QueueContext,
 ): Delivered | undefined {
   if (state.broken) throw reject('disk-failed');
@@ -310,8 +312,8 @@ function deliver(
   const message: QueuedMessage = { ...copyOf(next), attempts: next.attempts + 1 };
   const receipt = ++state.receipts;
   delete state.lapsed[next.id];
-  state.inFlight[message.id] = { message, consumer, receipt, visibleAt: ctx.clock.monotonic + visibilityTimeout };
-  if (!ctx.timerArmed('visibility')) ctx.setTimer('visibility', visibilityTimeout);
+  state.inFlight[message.id] = { message, consumer, receipt, visibleAt: ctx.clock[clock] + visibilityTimeout };
+  if (!ctx.timerArmed('visibility')) checkVisibilityIn(visibilityTimeout, clock, ctx);
   return { id: message.id, body: copyOf(message.body), receipt, attempt: message.attempts };
 }
 
@@ -345,17 +347,22 @@ function finish(
 function extend(
   state: QueueState,
   { id, receipt }: { readonly id: string; readonly receipt: number },
-  { visibilityTimeout }: Settings,
+  { visibilityTimeout, clock }: Settings,
   ctx: QueueContext,
 ): void {
   const delivery = state.inFlight[id];
   if (delivery?.receipt !== receipt) return;
-  state.inFlight[id] = { ...delivery, visibleAt: ctx.clock.monotonic + visibilityTimeout };
+  state.inFlight[id] = { ...delivery, visibleAt: ctx.clock[clock] + visibilityTimeout };
+}
+
+/** Timers do not follow a jump of the wall clock, so a broker on that clock polls its deadlines. */
+function checkVisibilityIn(delay: Micros, clock: ClockName, ctx: QueueContext): void {
+  ctx.setTimer('visibility', clock === 'wall' ? Math.min(delay, WALL_CLOCK_POLL) : delay);
 }
 
 /** Requeues the messages whose visibility timeout has expired. */
-function redeliver(state: QueueState, ctx: QueueContext): void {
-  const now = ctx.clock.monotonic;
+function redeliver(state: QueueState, { clock }: Settings, ctx: QueueContext): void {
+  const now = ctx.clock[clock];
   let next = Infinity;
   for (const [id, { message, receipt, visibleAt }] of Object.entries(state.inFlight)) {
     if (visibleAt > now) {
@@ -367,6 +374,6 @@ function redeliver(state: QueueState, ctx: QueueContext): void {
     enqueue(state.ready, message);
   }
   ctx.gauge('waiting', state.ready.length);
-  if (next < Infinity) ctx.setTimer('visibility', next - now);
+  if (next < Infinity) checkVisibilityIn(next - now, clock, ctx);
   if (state.ready.length > 0) ctx.signal(ARRIVED);
 }

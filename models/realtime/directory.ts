@@ -8,6 +8,7 @@
  */
 import { checkOptions, copyOf, defineActor, parsePeriod, reject, s, renamedTo } from '../../sim/index.ts';
 import type { Actor, Duration, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
+import { clockOf } from '../base/clock-option.ts';
 import type { ComponentProtocol } from '../base/component-request.ts';
 import { isOn, type Channels } from './live-messages.ts';
 
@@ -40,13 +41,23 @@ export interface ConnectionDirectoryOptions {
   /** @deprecated Use `ttl`. */
   readonly expires?: Duration;
   /**
+   * The clock of expiry times. With `wall`, as in Redis, a jump shortens or extends the TTL of the entries.
+   * @defaultValue `'monotonic'`
+   */
+  readonly clock?: 'monotonic' | 'wall';
+  /**
    * The role of the node.
    * @defaultValue `'directory'`
    */
   readonly role?: string;
 }
 
-const OPTIONS: OptionFields<ConnectionDirectoryOptions> = { ttl: true, expires: renamedTo('ttl'), role: true };
+const OPTIONS: OptionFields<ConnectionDirectoryOptions> = {
+  ttl: true,
+  expires: renamedTo('ttl'),
+  clock: true,
+  role: true,
+};
 
 interface Known extends HeldConnection {
   readonly gateway: NodeRef;
@@ -78,12 +89,13 @@ export function connectionDirectory(
 ): Actor<ConnectionDirectoryState, ConnectionDirectoryProtocol> {
   const options = checkOptions(given, OPTIONS, 'connectionDirectory');
   const expires = parsePeriod(options.ttl ?? s(10), 'connectionDirectory.ttl');
+  const clock = clockOf(options, 'monotonic', 'connectionDirectory');
   return defineActor<ConnectionDirectoryState, ConnectionDirectoryProtocol>({
     role: options.role ?? 'directory',
     init: () => ({ connections: new Map() }),
     on: {
       holds({ connections }, report, ctx) {
-        const now = ctx.clock.monotonic;
+        const now = ctx.clock[clock];
         for (const { device, attempt, channel } of report.connections) {
           const known = (connections.get(device) ?? []).filter(({ until }) => now < until);
           const same = known.find((one) => isSame(one, report.gateway, attempt));
@@ -98,14 +110,14 @@ export function connectionDirectory(
         else connections.set(device, left);
       },
       where: (state, { device }, ctx) =>
-        connectionsOf(state, device, ctx.clock.monotonic).map(({ gateway }) => copyOf(gateway)),
+        connectionsOf(state, device, ctx.clock[clock]).map(({ gateway }) => copyOf(gateway)),
       present: (state, { channel }, ctx) =>
         [...state.connections.keys()].filter((device) =>
-          connectionsOf(state, device, ctx.clock.monotonic).some((one) => isOn(one.channel, channel)),
+          connectionsOf(state, device, ctx.clock[clock]).some((one) => isOn(one.channel, channel)),
         ),
       ask(state, { op, key = '' }, ctx) {
         if (op !== 'read') throw reject('read-only', `${ctx.self.id} accepts writes only from gateways`);
-        return { by: ctx.self.id, value: connectionsOf(state, key, ctx.clock.monotonic)[0]?.gateway.id ?? null };
+        return { by: ctx.self.id, value: connectionsOf(state, key, ctx.clock[clock])[0]?.gateway.id ?? null };
       },
     },
   });

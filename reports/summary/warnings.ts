@@ -101,6 +101,10 @@ function faultGroups({ faults }: RunResult, components: readonly RunComponent[])
   return [...groups.values()];
 }
 
+const WALL_CLOCK_UNUSED =
+  ': the node did not read its wall clock. Timers and timeouts use the monotonic clock, which only drift changes. ' +
+  "For TTLs, rate limits, visibility timeouts and leases on the wall clock, set `clock: 'wall'` on the cache, limiter, queue or lease";
+
 function faultWarning(fault: FaultOutcome, result: RunResult, idle: ReadonlySet<string>): readonly RunWarning[] {
   const { id, text, at, nodes, effects } = fault;
   // `result.warnings` already has the faults that start after the end.
@@ -108,7 +112,7 @@ function faultWarning(fault: FaultOutcome, result: RunResult, idle: ReadonlySet<
   const warn = (reason: string): readonly RunWarning[] => [
     { code: 'fault-without-effect', subject: id, message: `fault ${id} (${text}) had no effect${reason}` },
   ];
-  if (effects === 0) return warn('');
+  if (effects === 0) return warn(text.startsWith('wall clock of ') ? WALL_CLOCK_UNUSED : '');
   // A crash or a pause always counts as an effect. It can violate a check on stored state without affecting any request.
   const { traffic, status } = result;
   if (traffic === undefined || status === 'violated' || nodes.length === 0) return [];

@@ -20,6 +20,7 @@ const SWITCH = 'no, yes';
 const LONG = 'duration: 6s';
 const BUSY = 'it: { service time: 60ms }';
 const CRASH = fault('crash: it');
+const CLOCK_AHEAD = fault('clock offset: it, by: 60s');
 const RESTARTS = fault('crash loop: it, every: 200ms, down: 10ms', '1s');
 const REPLICATED = 'it: { replicas: 1 }';
 const CACHED = `users: { calls: api }, api: { type: server, calls: [it, db] }, db: { type: kv store, service time: 30ms }`;
@@ -300,6 +301,14 @@ export const COMPONENT_WITNESSES: Witnesses = {
   'workers: startup time': [TIMES, BUSY, 'actions: [{ scale: it, to: 3, at: 1200ms }]'],
   queue: source('queue'),
   inbox: [SWITCH, 'it: { calls: { db: {} } }, db: { type: sql database }', RESTARTS],
+  'cache: clock': ['monotonic, wall', CACHED, 'it: { ttl: 10s }, users: { reads: 100% }', CLOCK_AHEAD],
+  'queue: clock': ['monotonic, wall', 'it-workers: { service time: 300ms, concurrency: 20 }', CLOCK_AHEAD],
+  'lock service: clock': [
+    'monotonic, wall',
+    `users: null, it: { instances: 1 }, files: { type: kv store },
+      crew: { type: workers, instances: 2, lock: page, service time: 600ms, calls: [it, files] }`,
+    CLOCK_AHEAD,
+  ],
   lock: ['null, page', `it: { ${LOCKING} }`],
   'poison messages': ['10%, 60%'],
 };
