@@ -30,3 +30,30 @@ test('an entry lists inherited options with their defaults, and no deprecated on
   expect(entry).toMatch(/^\| `from` /m);
   expect(Object.values(pages).filter((text) => text.includes('@deprecated'))).toEqual([]);
 });
+
+test('every type that an option of a model mentions has an entry', () => {
+  const headings = Object.values(pages).flatMap((text) => [...text.matchAll(/^### (\w+)$/gm)].map(([, name]) => name));
+  // `Cell` and the capitals are type parameters or constants.
+  const builtIn = /^(Readonly\w*|Record|Partial|Pick|Omit|Map|Set|Iterable|NonNullable|Exclude|NodeRef|Cell|[A-Z_]+)$/;
+  const cells = Object.entries(pages)
+    .filter(([path]) => path.includes('/models/'))
+    .flatMap(([, text]) => [...text.matchAll(/^\| `[\w.]+` \| `(.*?)` \|/gm)].map(([, type]) => type));
+  // The arguments of functions and the protocols of nodes are not options.
+  const names = cells
+    .filter((type) => !type.includes('=>'))
+    .flatMap((type) => type.replace(/(NodeRef|Actor)<[^>]*>|'[^']*'/g, '').match(/\b[A-Z]\w*/g) ?? []);
+  expect(names).toEqual(expect.arrayContaining(['DownstreamCall', 'ActiveHealth', 'SuccessRate']));
+  expect([...new Set(names)].filter((name) => !builtIn.test(name) && !headings.includes(name))).toEqual([]);
+});
+
+test.each([
+  ['clockSkew', 'clockOffset'],
+  ['rateLimiter', 'limiter'],
+  ['leakyBucket', 'leakingBucket'],
+  ['messageQueue', 'workQueue'],
+  ['powerOfTwoChoices', 'powerOfChoices'],
+  ['ipHash', 'sourceHash'],
+])('a search for %s finds the entry of %s', (term, name) => {
+  const entries = Object.values(pages).flatMap((text) => text.split(/^### /m));
+  expect(entries.filter((entry) => entry.startsWith(`${name}\n`) && entry.includes(term))).toHaveLength(1);
+});

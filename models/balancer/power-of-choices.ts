@@ -23,6 +23,8 @@ const POWER_OF_CHOICES_OPTIONS: OptionFields<PowerOfChoicesOptions> = { choices:
 
 /**
  * Creates a "power of two choices" load balancing policy, which picks the less loaded of two random backends.
+ *
+ * Other names: P2C, least request, powerOfTwoChoices.
  * @throws ConfigError if an option is invalid.
  */
 export function powerOfChoices(options: PowerOfChoicesOptions = {}): BalancerPolicy<Record<never, never>> {

@@ -22,6 +22,8 @@ const SOURCE_HASH_OPTIONS: OptionFields<SourceHashOptions> = { hash: true };
 
 /**
  * Creates a load balancing policy that picks a backend by a modulo hash of the client (IP hash).
+ *
+ * Other names: source IP affinity, ipHash.
  * @throws ConfigError if an option is invalid.
  */
 export function sourceHash(options: SourceHashOptions = {}): BalancerPolicy<Record<never, never>> {

@@ -43,6 +43,8 @@ export interface LeakingBucketState {
 
 /**
  * Creates a leaky bucket policy for a rate limiter, which smooths bursts by delaying requests.
+ *
+ * Other names: leaky bucket, leakyBucket.
  * @throws ConfigError if an option is invalid.
  */
 export function leakingBucket(options: LeakingBucketOptions): LimiterPolicy<LeakingBucketState> {

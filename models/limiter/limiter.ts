@@ -133,6 +133,8 @@ interface ActiveRules<S> {
 /**
  * Creates a rate limiter that is a proxy in front of any service and keeps its counts in memory. Counters: `admitted`,
  * `limited`, `enqueued`.
+ *
+ * Other names: throttle, rateLimiter.
  * @throws ConfigError if an option is invalid.
  */
 export function limiter<P, S>(given: LimiterOptions<P, S>): Actor<LimiterState<S>, P> {

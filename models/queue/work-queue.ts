@@ -66,6 +66,8 @@ const WALL_CLOCK_POLL = ms(100);
  * Creates a message queue broker with visibility timeouts, a dead-letter queue, priorities, FIFO message groups and
  * backpressure.
  *
+ * Other names: job queue, task queue, messageQueue.
+ *
  * Metrics: the counters `queue.enqueued`, `queue.rejected` and `queue.dead-lettered`,
  * the histogram `queue.delay` (µs from enqueue to first delivery), and the
  * gauges `waiting` (the queue length), `queue.undelivered` (messages that were never delivered) and `queue.oldestAt`

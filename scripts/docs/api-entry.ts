@@ -1,9 +1,9 @@
 /** Formats the reference entry of one export as Markdown. */
 import type { Function as FunctionNode, Node } from '@babel/types';
 import { docOf, nameOf, sourceOf, type Declaration, type SourceFile } from './declarations.ts';
-import { optionsOf, type Option } from './options.ts';
+import { optionsOf, typePartsOf, type Option } from './options.ts';
 
-const oneLine = (text: string): string =>
+export const oneLine = (text: string): string =>
   text
     .replace(/\/\*\*[\s\S]*?\*\//g, '')
     .replace(/\breadonly /g, '')
@@ -28,15 +28,26 @@ export const tableRow = (cells: readonly string[]): string =>
 export const table = (header: readonly string[], rows: readonly (readonly string[])[]): string =>
   [tableRow(header), `|${header.map(() => '---').join('|')}|`, ...rows.map(tableRow)].join('\n');
 
-const isDeprecated = ({ doc }: { readonly doc: string }): boolean => doc.includes('@deprecated');
+export const isDeprecated = ({ doc }: { readonly doc: string }): boolean => doc.includes('@deprecated');
+
+/** Returns the current options. Each is followed by the documented properties of an object type written inline. */
+function withInlineOptions(options: readonly Option[]): Option[] {
+  return options
+    .filter((option) => !isDeprecated(option))
+    .flatMap((option) => {
+      const { name, annotation } = option;
+      const inner = typePartsOf(annotation?.node)
+        .flatMap((part) => (part.type === 'TSTypeLiteral' ? optionsOf(annotation!.file, part) : []))
+        .filter(({ doc }) => doc !== '');
+      return [option, ...withInlineOptions(inner).map((one) => ({ ...one, name: `${name}.${one.name}` }))];
+    });
+}
 
 export function optionTable(options: readonly Option[]): string {
-  const rows = options
-    .filter((option) => !isDeprecated(option))
-    .map(({ name, type, isOptional, doc }) => {
-      const fallback = /@defaultValue\s+([^@]*)/.exec(doc)?.[1] ?? (isOptional ? '' : 'Required');
-      return [`\`${name}\``, `\`${oneLine(type).replaceAll('`', "'")}\``, markdownOf(fallback), markdownOf(doc)];
-    });
+  const rows = withInlineOptions(options).map(({ name, type, isOptional, doc }) => {
+    const fallback = /@defaultValue\s+([^@]*)/.exec(doc)?.[1] ?? (isOptional ? '' : 'Required');
+    return [`\`${name}\``, `\`${oneLine(type).replaceAll('`', "'")}\``, markdownOf(fallback), markdownOf(doc)];
+  });
   return rows.length === 0 ? '' : table(['Option', 'Type', 'Default', 'Description'], rows);
 }
 
@@ -59,12 +70,15 @@ interface Parameter {
   readonly options: readonly Option[];
 }
 
+/** A parameter of such a type is a state or a result. It holds no options, even if the function destructures it. */
+const DATA = /^(Pick<)?\w*(State|Result|Run|Entry|Coverage|Trial|Tables?|Ledger|BloomFilter|Chunk)\b/;
+
 function parameterOf(file: SourceFile, node: Node): Parameter {
   const target = node.type === 'AssignmentPattern' ? node.left : node;
   const type = 'typeAnnotation' in target ? annotationOf(target.typeAnnotation) : undefined;
   const typeText = type === undefined ? '' : oneLine(sourceOf(file, type));
   const isOptions =
-    target.type === 'ObjectPattern' ||
+    (target.type === 'ObjectPattern' && !DATA.test(typeText)) ||
     /Options\b|^(Timed|Instant|ScenarioSpec|ProjectConfig)/.test(typeText) ||
     /^(options|given|fault)$/.test(nameOf(target));
   const name =
@@ -108,23 +122,27 @@ function memberTable({ file, node }: Declaration): string {
 
 export const paragraphs = (...parts: readonly string[]): string => parts.filter((part) => part !== '').join('\n\n');
 
+/** Returns the option tables of a declaration: one for each parameter, or one for the properties of an interface. */
+export function optionListsOf(declaration: Declaration): (readonly Option[])[] {
+  const { file, node } = declaration;
+  const fn = functionOf(declaration);
+  if (fn !== undefined) return parametersOf(file, fn).map((one) => one.options);
+  return [node.type === 'TSInterfaceDeclaration' ? optionsOf(file, node) : []];
+}
+
 /** Returns the heading, description, signature and options of an export. Options for which `isShown` is false are left out. */
 export function apiEntry(
   name: string,
   declaration: Declaration,
   isShown: (option: Option) => boolean = () => true,
 ): string {
-  const { file, node, doc } = declaration;
+  const { file, doc } = declaration;
   const fn = functionOf(declaration);
-  const options =
-    fn === undefined
-      ? [node.type === 'TSInterfaceDeclaration' ? optionsOf(file, node) : []]
-      : parametersOf(file, fn).map((one) => one.options);
   return paragraphs(
     `### ${name}`,
     markdownOf(doc),
     fn === undefined ? '' : `\`\`\`ts\n${signature(name, file, fn)}\n\`\`\``,
-    ...options.map((list) => optionTable(list.filter(isShown))),
+    ...optionListsOf(declaration).map((list) => optionTable(list.filter(isShown))),
     memberTable(declaration),
   );
 }

@@ -2,11 +2,10 @@
 import { readdirSync } from 'node:fs';
 import { SCENARIO_NAMES } from '../../compat/scenario-names.ts';
 import { apiEntry, functionOf, markdownOf, paragraphs, returnTypeOf, table } from './api-entry.ts';
-import { exportedNames, findDeclaration, headerOf, sourceFile, type Declaration } from './declarations.ts';
+import { exportedNames, findDeclaration, headerOf, sourceFile } from './declarations.ts';
+import { optionTypeSections, type ApiPage, type Named as Export } from './option-types.ts';
 
-type Export = readonly [name: string, declaration: Declaration];
-
-/** Types are documented through the functions that take them. These are documented on their own. */
+/** Types are documented through the functions that take them, or as option types. These are among the exports. */
 const TYPES = [
   'Actor',
   'Context',
@@ -89,10 +88,13 @@ function faultsPage(): string {
 const page = (title: string, index: string, subpath: string, body: string): string =>
   paragraphs(`# ${title}`, introduction(index, subpath), body);
 
-function modelPages(): Record<string, string> {
-  const topics = readdirSync('models', { withFileTypes: true })
+const modelTopics = (): string[] =>
+  readdirSync('models', { withFileTypes: true })
     .flatMap((entry) => (entry.isDirectory() ? [entry.name] : []))
     .sort();
+
+function modelPages(): Record<string, string> {
+  const topics = modelTopics();
   const pages = topics.map((topic) => {
     const index = `models/${topic}/index.ts`;
     const body = sections('Actors', exportsOf(index), returns(/^Actor</));
@@ -152,7 +154,7 @@ export function apiPages(): Record<string, string> {
   );
   const core = exportsOf('sim/index.ts').filter(([name]) => !elsewhere.has(name));
   const checks = sections('Checks', exportsOf('sim/check/index.ts'), returns(/\bCheck\b/));
-  return {
+  const pages: Record<string, string> = {
     'docs/reference/deprecated.md': deprecatedPage(),
     'docs/reference/faults.md': faultsPage(),
     'docs/reference/checks.md': page('Checks', 'sim/check/index.ts', 'orrery/check', checks),
@@ -165,4 +167,18 @@ export function apiPages(): Record<string, string> {
     ),
     ...modelPages(),
   };
+  const apiPage = (name: string, index: string, entries = exportsOf(index)): ApiPage => ({
+    path: `docs/reference/${name}.md`,
+    index,
+    entries,
+  });
+  const optionTypes = optionTypeSections([
+    apiPage('faults', 'sim/faults/index.ts'),
+    apiPage('checks', 'sim/check/index.ts'),
+    ...modelTopics().map((topic) => apiPage(`models/${topic}`, `models/${topic}/index.ts`)),
+    ...OTHER_ENTRY_POINTS.map(([name, , index]) => apiPage(`api/${name}`, index)),
+    apiPage('api/core', 'sim/index.ts', core),
+  ]);
+  for (const [path, text] of optionTypes) pages[path] = paragraphs(pages[path]!, text);
+  return pages;
 }

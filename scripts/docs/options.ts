@@ -7,6 +7,8 @@ export interface Option {
   readonly type: string;
   readonly isOptional: boolean;
   readonly doc: string;
+  /** The type as syntax, unless the property is a method. */
+  readonly annotation?: { readonly file: SourceFile; readonly node: Node };
 }
 
 /** Returns the properties of a type. A union has those of all its members. */
@@ -34,7 +36,8 @@ export function optionsOf(file: SourceFile, node: Node): Option[] {
     case 'TSMethodSignature': {
       const declared = node.type === 'TSPropertySignature' ? node.typeAnnotation?.typeAnnotation : undefined;
       const type = declared === undefined ? 'function' : sourceOf(file, declared);
-      return [{ name: nameOf(node.key), type, isOptional: node.optional === true, doc: docOf(file, node) }];
+      const option = { name: nameOf(node.key), type, isOptional: node.optional === true, doc: docOf(file, node) };
+      return [declared === undefined ? option : { ...option, annotation: { file, node: declared } }];
     }
     default:
       return [];
@@ -59,4 +62,35 @@ function keysOf(file: SourceFile, node: Node): string[] {
   if (node.type === 'TSTypeOperator') return optionsOf(file, node.typeAnnotation).map(({ name }) => name);
   const alias = node.type === 'TSTypeReference' ? findDeclaration(file, nameOf(node.typeName)) : undefined;
   return alias?.node.type === 'TSTypeAliasDeclaration' ? keysOf(alias.file, alias.node.typeAnnotation) : [];
+}
+
+/** The type arguments of these are protocols and states, which users do not write as options. */
+const OPAQUE = ['NodeRef', 'Actor'];
+
+/** Returns the named types and the object literals that a value of this type consists of. Functions have none. */
+export function typePartsOf(node: Node | undefined): Node[] {
+  switch (node?.type) {
+    case 'TSUnionType':
+    case 'TSIntersectionType':
+      return node.types.flatMap(typePartsOf);
+    case 'TSArrayType':
+    case 'TSNamedTupleMember':
+      return typePartsOf(node.elementType);
+    case 'TSIndexedAccessType':
+      return typePartsOf(node.objectType);
+    case 'TSTupleType':
+      return node.elementTypes.flatMap(typePartsOf);
+    case 'TSTypeOperator':
+    case 'TSParenthesizedType':
+      return typePartsOf(node.typeAnnotation);
+    case 'TSTypeReference':
+      return [
+        node,
+        ...(OPAQUE.includes(nameOf(node.typeName)) ? [] : (node.typeParameters?.params ?? [])).flatMap(typePartsOf),
+      ];
+    case 'TSTypeLiteral':
+      return [node];
+    default:
+      return [];
+  }
 }

@@ -15,6 +15,8 @@ export interface ClockOffsetOptions extends TimedOnNode {
 /**
  * Skews a node's wall clock by a fixed offset for the duration of the fault (clock skew). NTP does not correct it, as
  * if the time source were wrong. Timers are not affected.
+ *
+ * Other names: clock skew, clockSkew.
  */
 export const clockOffset = (fault: ClockOffsetOptions): FaultOf<'clock-offset'> => plan('clock-offset', fault);
 
