@@ -4,11 +4,30 @@ import {
   replayOptionsOf,
   reproOf,
   run,
+  s,
   type RunOptions,
   type RunResult,
   type Scenario,
+  type TraceOptions,
 } from '../../sim/index.ts';
+import { chooseRecordingWindow } from '../../reports/analysis/recording.ts';
 import { focusOn, withCallLog } from '../../programs/os/base/explained.ts';
+
+/** A run with more events is traced only in its most relevant window, and the report says so. */
+export const WHOLE_RUN_EVENTS = 250_000;
+const WINDOW_EVENTS = 100_000;
+/** The maximum number of trace rows. An event takes two or three. */
+const MOST_ROWS = 800_000;
+
+/** Records the whole run. */
+export const WHOLE: TraceOptions = { maxRows: MOST_ROWS };
+
+/** Returns the part of a run to record for its report. */
+export function recordingOf(result: RunResult): TraceOptions {
+  if (result.engine.events <= WHOLE_RUN_EVENTS) return WHOLE;
+  const span = Math.max(s(1), Math.round((result.engine.reached * WINDOW_EVENTS) / result.engine.events));
+  return { ...chooseRecordingWindow(result, span), maxRows: MOST_ROWS };
+}
 
 /** If the run has failed or warns about routes, the recording includes the call log. */
 export function repeatRecorded(

@@ -12,13 +12,13 @@ import {
   reproOf,
   run,
   SimulationError,
-  s,
   type Inevitability,
   type NecessityRow,
   type RunOptions,
   type RunResult,
-  type TraceOptions,
+  type Scenario,
 } from '../../sim/index.ts';
+import { readParams } from '../../sim/run/params.ts';
 import { isStatedByStep } from '../../sim/run/resolve-steps.ts';
 import { Timing } from '../../sim/search/timing.ts';
 import {
@@ -33,7 +33,6 @@ import {
   searchPage,
   seedReport,
   suiteIndex,
-  chooseRecordingWindow,
   type OrderEntry,
   type PageAssets,
   type ReportEntry,
@@ -44,16 +43,10 @@ import type { PageKind } from '../args/shared-options.ts';
 import { writeAtomically } from '../host/files.ts';
 import { inPackage } from '../host/package-paths.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
-import { repeatRecorded } from './repeat-run.ts';
+import { recordingOf, repeatRecorded, WHOLE, WHOLE_RUN_EVENTS } from './repeat-run.ts';
 import { sharedEngine } from './engine.ts';
 import { safeFileName } from './file-names.ts';
 import { sourceFor } from '../load/scenario-source.ts';
-
-/** A run with more events is traced only in its most relevant window, and the report says so. */
-const WHOLE_RUN_EVENTS = 250_000;
-const WINDOW_EVENTS = 100_000;
-/** The maximum number of trace rows. An event takes two or three. */
-const MOST_ROWS = 800_000;
 
 function assetsIn(folder: string): PageAssets {
   const text = (name: string): string => readFileSync(join(folder, name), 'utf8');
@@ -80,25 +73,19 @@ const compress = (bytes: Uint8Array): Uint8Array => gzipSync(bytes, { level: 7 }
 /** Records the durations of calls, for the dashboard. */
 const TIMED = { latency: true } as const;
 
-/** Records the whole run. */
-const WHOLE: TraceOptions = { maxRows: MOST_ROWS };
-
 /**
  * Runs a scenario once, with the recording that its report needs. This suffices if tracing is known not to change the
  * digest. Returns undefined if the run is too long to record in full; the best window is only known after the run.
  */
 export function runForPage({ scenario }: LoadedScenario, options: RunOptions, kind: PageKind): RunResult | undefined {
-  if (kind === 'quick') return run(scenario, { ...options, traffic: true });
-  const result = run(scenario, { ...options, record: WHOLE, traffic: TIMED });
+  if (kind === 'quick' && !expectsViolation(scenario, options)) return run(scenario, { ...options, traffic: true });
+  const recording = kind === 'quick' ? { record: { ...WHOLE, isLight: true } } : { record: WHOLE, traffic: TIMED };
+  const result = run(scenario, { ...options, ...recording });
   return result.engine.events <= WHOLE_RUN_EVENTS ? result : undefined;
 }
 
-/** Returns the part of a run to record for its report. */
-function recordingOf(result: RunResult): TraceOptions {
-  if (result.engine.events <= WHOLE_RUN_EVENTS) return WHOLE;
-  const span = Math.max(s(1), Math.round((result.engine.reached * WINDOW_EVENTS) / result.engine.events));
-  return { ...chooseRecordingWindow(result, span), maxRows: MOST_ROWS };
-}
+const expectsViolation = (scenario: Scenario, { params }: RunOptions): boolean =>
+  scenario.expect(readParams(scenario.params, params)).kind === 'violates';
 
 /** A scenario that cannot run in a browser needs a recorded trace. */
 const kindFor = ({ pageScript }: LoadedScenario, kind: PageKind = 'recorded'): PageKind =>
@@ -201,6 +188,7 @@ export function writeRunReport(folder: string, one: LoadedScenario, entry: RunEn
     faults: result.faults,
     verdicts: result.verdicts,
     ...(result.evidence && { evidence: result.evidence }),
+    ...(result.steps && { steps: result.steps }),
   };
   if (recorded.digest !== result.digest) {
     const why =

@@ -23,6 +23,7 @@ import { withEvidence } from './evidence.ts';
 import { limitHeapGrowth } from './heap-growth.ts';
 import { runForList } from './listed-run.ts';
 import { withServiceRequests } from './service-requests.ts';
+import { withSteps } from './steps.ts';
 import { commandFor, replayCommandFor } from '../load/command-text.ts';
 import type { PageKind } from '../args/shared-options.ts';
 import { messageOf } from '../host/error-location.ts';
@@ -78,7 +79,9 @@ function runOne(
   // The summary and the warnings need the traffic between nodes. Counting it does not change the run.
   const counted = recorded ?? (plan.needsHistory ? run : runForList)(one.scenario, { ...options, traffic: true });
   const paged = recorded ?? pages?.repeatForPage(one, counted, kind);
-  const result = explain(unrecorded(counted), one, paged);
+  const explained = explain(unrecorded(counted), one, paged);
+  const showsSteps = pages !== undefined || plan.summary || !explained.expectation.met;
+  const result = showsSteps ? withSteps(explained, one.scenario, paged) : explained;
   const name = nameOfRun(result, Object.keys(params).length > 0 || faults !== undefined);
   let replayCommand = commandOf(one, plan);
   if (!result.expectation.met || (result.status === 'violated' && pages !== undefined)) {
@@ -155,7 +158,7 @@ export async function replayForEntry(
   return inOwnTurn(() => {
     const recorded = html?.repeatForPage(one, result, kind);
     const bare = {
-      result: explain(result, one, recorded),
+      result: withSteps(explain(result, one, recorded), one.scenario, recorded),
       replayCommand: replayCommandFor(path),
     };
     const page = recorded && html?.writeRunReport(pages as string, one, bare, { kind, recorded, write });

@@ -6,10 +6,12 @@ import type { FindingEntry } from '../../reports/index.ts';
 import { violationTime } from '../../reports/analysis/violation-time.ts';
 import { regressionOf, type ScenarioFormat } from '../../reports/search/regression-text.ts';
 import { evidenceLines } from '../../reports/evidence/text.ts';
+import { stepRows } from '../../reports/formats/text.ts';
 import { isComposeFile } from '../compose/files.ts';
 import { withDatedLoss } from '../run/date-loss.ts';
 import { withEvidence } from '../run/evidence.ts';
 import { withServiceRequests } from '../run/service-requests.ts';
+import { withSteps } from '../run/steps.ts';
 import type { PageKind } from '../args/shared-options.ts';
 import { unrecorded } from '../html/repeat-run.ts';
 import { repeatForPage, runForPage, writeRunReport } from '../html/write-reports.ts';
@@ -44,8 +46,9 @@ export function withPage(
   );
   const recorded = whole ?? repeatForPage(one, result, kind);
   const regression = regressionOf(finding, formatOf(one));
+  const explained = withEvidence(withServiceRequests(result, one.scenario, recorded), one.scenario, finding);
   const entry = {
-    result: withEvidence(withServiceRequests(result, one.scenario, recorded), one.scenario, finding),
+    result: withSteps(explained, one.scenario, recorded),
     replayCommand,
     ...(regression && { regression }),
   };
@@ -55,7 +58,10 @@ export function withPage(
   return {
     finding: at === undefined ? finding : { ...finding, at },
     replayCommand,
-    evidence: evidenceLines(entry.result, verdict),
+    evidence: [
+      ...(explained.evidence === undefined ? stepRows(entry.result) : []),
+      ...evidenceLines(entry.result, verdict),
+    ],
     page,
     pagePath: join(folder, page),
   };

@@ -6,6 +6,7 @@ import { basename, dirname, join } from 'node:path';
 import type { Where } from './finding-report.ts';
 import { replay, type OrderFinding } from '../../sim/index.ts';
 import type { OrderEntry, OrderFindingEntry } from '../../reports/index.ts';
+import { withSteps } from '../run/steps.ts';
 import { replayCommandFor } from '../load/command-text.ts';
 import { writeAtomically } from '../host/files.ts';
 import type { PageKind } from '../args/shared-options.ts';
@@ -35,7 +36,7 @@ function publishFinding(finding: OrderFinding, name: string, { folder, index, on
   writeAtomically(path, text);
   writeAtomically(join(folder, 'last.repro.json'), text);
   const replayCommand = replayCommandFor(path);
-  const { result } = replay(one.scenario, repro);
+  const result = withSteps(replay(one.scenario, repro).result, one.scenario, undefined);
   const page = writeRunReport(folder, one, { result, replayCommand }, { name, index, kind });
   return { finding, replayCommand, page, pagePath: join(folder, page) };
 }

@@ -3,7 +3,9 @@ import { clientNodeOf } from '../../sim/history/client-groups.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
 import type { ClockTurn } from '../../sim/world/node-clock.ts';
-import { witnessOperations, isActiveAt, type Step } from './steps.ts';
+import type { Step } from './steps.ts';
+import { isActiveAt } from './steps/fault-steps.ts';
+import { witnessOperations } from './steps/witness-steps.ts';
 import { leadingVerdict } from './headline.ts';
 import { idleOptionalNodes } from './maelstrom-run.ts';
 

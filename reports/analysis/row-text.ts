@@ -42,6 +42,8 @@ function describe(
       return `${node} completes ${label}${more}`;
     case 'note':
       return `${node}: ${untabbed(label)}`;
+    case 'timeout':
+      return `${node} → ${peer}  ${label} timed out`;
     case 'wake':
       return `${node} resumes`;
     case 'timer':

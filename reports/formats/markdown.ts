@@ -12,7 +12,8 @@ import { counted, instant, length } from '../base/quantity.ts';
 import { codeBlock, md } from '../base/markdown-text.ts';
 import { regressionMarkdown } from '../base/regression-block.ts';
 import { isRecorded, recordedWindowOf } from '../analysis/recording.ts';
-import { witnessOperations, stepsOf } from '../analysis/steps.ts';
+import { stepsOf } from '../analysis/steps.ts';
+import { witnessOperations } from '../analysis/steps/witness-steps.ts';
 import { rowText } from '../analysis/row-text.ts';
 import { versionsText } from '../analysis/versions.ts';
 import { evidenceLines } from '../evidence/text.ts';
@@ -61,7 +62,13 @@ function verdictPart(result: RunResult, replayCommand: string): string {
     '',
     md(sentence),
     '',
+    ...(result.title === undefined ? [] : [`- title: ${md(result.title)}`]),
     `- question: ${md(result.question)}`,
+    ...(result.explanation === undefined || !result.expectation.met
+      ? []
+      : [`- explanation: ${md(result.explanation)}`]),
+    ...(result.fixedBy?.length ? [`- fixed by: ${result.fixedBy.map(code).join(', ')}`] : []),
+    ...(result.fixes?.length ? [`- fixes: ${result.fixes.map(code).join(', ')}`] : []),
     `- outcome: ${md(formatOutcome(result))}`,
     ...failureInstants(summary).map(([name, at]) => `- ${name}: ${at}`),
     `- seed: ${code(result.seed)}`,

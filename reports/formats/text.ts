@@ -56,7 +56,11 @@ export function entryText(entry: ReportEntry, options: TextOptions = {}): string
   if (isBroken(entry)) return [line, ...linesOf(brokenRows(entry))].join('\n');
   const { result } = entry;
   const details = isAsExpected(entry)
-    ? endedRows(entry)
+    ? [
+        ...(summary && result.status === 'violated' ? stepRows(result, paint) : []),
+        ...(summary ? lessonRows(result) : []),
+        ...endedRows(entry),
+      ]
     : [...(summary ? [] : checkRows(entry, paint)), ...runRows(entry, paint)];
   const rest = linesOf([...figureRows(entry), ...maelstromRows(result), ...details]);
   if (!summary) return [line, ...rest].join('\n');
@@ -140,11 +144,26 @@ function checkRows({ result }: RunEntry, paint: Paint): Row[] {
   });
 }
 
+/** Returns a label and a line for each step. */
+export const stepRows = (result: RunEntry['result'], paint: Paint = PLAIN): Row[] =>
+  stepsOf(result).map(({ number, at, text }) => [
+    `${number}.`,
+    `${paint.dim(instant(at).padStart(12))}  ${printable(text)}`,
+  ]);
+
+/** Returns the scenario's own explanation, which describes its expected outcome, and the related scenarios. */
+function lessonRows({ explanation, fixedBy = [], fixes = [], expectation }: RunEntry['result']): Row[] {
+  const rows: Row[] = [
+    ['why', expectation.met ? (explanation ?? '') : ''],
+    ['fixed by', fixedBy.join(', ')],
+    ['fixes', fixes.join(', ')],
+  ];
+  return rows.filter(([, text]) => text !== '').map(([label, text]) => [label, printable(text)]);
+}
+
 function runRows(entry: RunEntry, paint: Paint): Row[] {
   const { result } = entry;
-  const rows: Row[] = [];
-  for (const step of stepsOf(result))
-    rows.push([`${step.number}.`, `${paint.dim(instant(step.at).padStart(12))}  ${printable(step.text)}`]);
+  const rows = stepRows(result, paint);
   rows.push(...evidenceLines(result, headline(result).verdict));
   for (const fault of result.faults) {
     const effect = fault.effects === 0 ? paint.warn('had no effect') : `affected ${counted(fault.effects, 'event')}`;

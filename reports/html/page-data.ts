@@ -11,7 +11,8 @@ import { bandNodes, type Lane, lanesOf } from '../analysis/lanes.ts';
 import { idleOptionalNodes, isMaelstromRun } from '../analysis/maelstrom-run.ts';
 import { type MapData, mapOf } from '../map/map-data.ts';
 import { isRecorded, recordedWindowOf } from '../analysis/recording.ts';
-import { witnessOperations, type Step, stepsOf } from '../analysis/steps.ts';
+import { type Step, stepsOf } from '../analysis/steps.ts';
+import { witnessOperations } from '../analysis/steps/witness-steps.ts';
 import { readerOf } from '../analysis/trace-reader.ts';
 
 export interface PageFault extends Pick<FaultOutcome, 'id' | 'text' | 'whole' | 'timing' | 'at' | 'effects'> {
@@ -41,6 +42,8 @@ export interface PageData {
   readonly focus?: number;
   readonly faults: readonly PageFault[];
   readonly steps: readonly Step[];
+  /** The rows that the steps have in the replay, in a report without a trace whose steps come from a recorded run. */
+  readonly stepRows?: readonly number[];
   /** The ids of the operations in the violation. The last has the wrong response. */
   readonly contradiction: readonly number[];
   /** The rows that caused the steps about operations. The diagram emphasises them. */
@@ -171,7 +174,7 @@ function highlightedRows(result: RunResult, steps: readonly Step[]): readonly nu
   const reader = readerOf(result.trace);
   const rows = new Set<number>();
   for (const step of steps) {
-    if (step.row === 0 || !['operation', 'answer', 'violation'].includes(step.kind)) continue;
+    if (step.row === 0 || !['operation', 'event', 'violation'].includes(step.kind)) continue;
     const since = result.operations[step.operation ?? -1]?.invokedAt;
     const chain = reader.causes(step.row, since === undefined ? 4 : 40);
     for (const row of chain) if (since === undefined || reader.row(row).at >= since) rows.add(row);

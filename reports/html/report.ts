@@ -137,7 +137,8 @@ function replayingReport(result: RunResult, options: HtmlOptions, small: boolean
   const written = unmeasuredData(result);
   // Rows do not exist until the run has been replayed.
   const steps = written.steps.map((step) => ({ ...step, row: 0 }));
-  const page = { ...written, steps, highlighted: [], charts: chartsOf(unmeasured) };
+  const stepRows = result.steps?.map(({ row }) => row);
+  const page = { ...written, steps, ...(stepRows && { stepRows }), highlighted: [], charts: chartsOf(unmeasured) };
   const body = html`${bodyOf(bare, options, { worker: true, parts, trace: false })}
   ${blockOfPage(page, small ? options : {})}${carried(options)}${engineBlocks(options)}`;
   return documentOf({ title: titleOf(result), body, assets, worker: true, compress, packStyle: small });

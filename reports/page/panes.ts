@@ -77,7 +77,7 @@ export class Panes {
     const { store, stage } = this;
     if (!store.past || store.row === 0) return undefined;
     const key = `${stage.version}:${store.row}`;
-    if (this.#past?.key !== key) this.#past = { key, flags: causalPast(stage.trace, store.row) };
+    if (this.#past?.key !== key) this.#past = { key, flags: causalPast(stage.trace, [store.row]) };
     return this.#past.flags;
   }
 

@@ -37,7 +37,15 @@ export async function rerun({ engine, panes, parts, trace }: RerunParts): Promis
   try {
     const show = trace === undefined;
     const plan = planOf(repro);
-    const { outcome, shown } = await engine.ask<'run'>({ name: 'run', which: 'recorded', plan, record, show });
+    const steps = page.stepRows && page.steps.map((step, i) => ({ ...step, row: page.stepRows?.[i] ?? 0 }));
+    const { outcome, shown } = await engine.ask<'run'>({
+      name: 'run',
+      which: 'recorded',
+      plan,
+      record,
+      show,
+      ...(steps && { steps }),
+    });
     const equal = notify(outcome, repro);
     const findings = embedded<Findings>('findings') ?? {};
     const whole = equal && shown !== undefined ? completed(parts, shown.parts, findings) : parts;

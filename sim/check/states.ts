@@ -67,7 +67,9 @@ export function always(
         if (witness !== undefined) return;
         evaluations++;
         const answer = requireSynchronous(predicate(view), name);
-        if (answer !== true) witness = witnessOf(answer, name, view.now);
+        if (answer === true) return;
+        witness = witnessOf(answer, name, view.now);
+        view.recordReads?.(name, predicate);
       };
       return {
         handled: evaluate,
@@ -169,6 +171,7 @@ export function eventually(name: string, predicate: (view: RunView) => boolean, 
               message: `the run ended at ${instantText(view.end)}, before the deadline ${instantText(deadline)}`,
             };
           }
+          view.recordReads?.(name, predicate);
           const sentence = `${name} had not become true by ${instantText(deadline)}, ${durationText(within)} after the last fault healed`;
           return {
             ...base,

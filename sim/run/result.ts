@@ -20,6 +20,7 @@ import type { OperationLimits } from '../world/operation-limits.ts';
 import type { RunComponent } from './components.ts';
 import type { Evidence } from './evidence.ts';
 import type { Lesson } from './scenario-labels.ts';
+import type { Step } from './report-step.ts';
 import type { ScenarioNeeds } from './scenario-needs.ts';
 import type { RouteWarning } from '../check/core/default-checks.ts';
 
@@ -156,6 +157,8 @@ export interface RunResult extends Lesson {
   readonly serviceRequests?: { readonly requests: readonly RecordedRequest[]; readonly omitted: number };
   /** The operations that each load generator with sessions reached. */
   readonly sessions?: readonly SessionSummary[];
+  /** The steps that explain a violation. The command line adds them from a recorded run; otherwise use `stepsOf`. */
+  readonly steps?: readonly Step[];
   /** The events that explain the violation in a run of programs. The command line adds them. */
   readonly evidence?: Evidence;
   /** The calls and exits of programs, with their causes and source lines. The command line adds it to a run that has failed. */

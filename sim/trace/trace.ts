@@ -7,6 +7,7 @@
  * includes that count, so truncation is always visible.
  */
 import type { Micros } from '../base/time.ts';
+import type { StateChange, StatePath } from './state-changes.ts';
 
 /** The kinds of trace row. Stored traces refer to them by index, so only append to this list. */
 export const TRACE_KINDS = [
@@ -32,6 +33,7 @@ export const TRACE_KINDS = [
   'hold',
   'write',
   'sync',
+  'timeout',
 ] as const;
 /** The kind of a trace row. */
 export type TraceKind = (typeof TRACE_KINDS)[number];
@@ -60,6 +62,27 @@ export interface TraceOptions {
    * @internal
    */
   listener?: (kind: TraceKind, at: Micros, node: number, peer: number, label: string, detail?: string) => void;
+  /**
+   * Records only what explains a failure: `changes`, but no `patches`, from which a state could be rebuilt.
+   * @internal
+   */
+  isLight?: boolean;
+}
+
+/** The parts of the nodes' states that a check read when it found its violation, in the order of reading. */
+export interface CheckReads {
+  readonly check: string;
+  /** The row of the event after which the check failed, or 0 if it failed at the end of the run. */
+  readonly row: number;
+  readonly reads: readonly StateRead[];
+}
+
+/** A scalar that a check read, or a collection whose size or keys it read. */
+export interface StateRead {
+  readonly node: string;
+  readonly path: StatePath;
+  readonly value?: unknown;
+  readonly size?: number;
 }
 
 /** One change to a node's state, as an immer patch. */
@@ -89,6 +112,18 @@ export interface TraceData {
   readonly detail: Readonly<Record<number, string>>;
   /** The state changes, by row. */
   readonly patches: Readonly<Record<number, readonly StatePatch[]>>;
+  /**
+   * For a row of a flow, the flow's previous row, and for a timeout, the row of its request. Otherwise 0.
+   * @internal
+   */
+  readonly previous?: readonly number[];
+  /**
+   * The state changes with their old values. Entry i describes row i + 1.
+   * @internal
+   */
+  readonly changes?: readonly (readonly StateChange[] | undefined)[];
+  /** @internal */
+  readonly checkReads?: readonly CheckReads[];
   /** The state of each node when recording started, by name. */
   readonly initial: Readonly<Record<string, unknown>>;
   readonly from: Micros;
@@ -102,6 +137,10 @@ export class Trace {
   readonly from: Micros;
   readonly to: Micros;
   readonly listener: TraceOptions['listener'];
+  readonly isLight: boolean;
+  readonly checkReads: CheckReads[] = [];
+  /** The last row of the flow that is running, or 0 outside flows. */
+  flowRow = 0;
   private size = 0;
   private omitted = 0;
   private readonly stringNumbers = new Map<string, number>();
@@ -113,6 +152,8 @@ export class Trace {
     label: [] as number[],
     cause: [] as number[],
     sending: [] as number[],
+    previous: [] as number[],
+    changes: [] as (readonly StateChange[] | undefined)[],
   };
   private readonly detail: Record<number, string> = {};
   private readonly patches: Record<number, readonly StatePatch[]> = {};
@@ -120,6 +161,7 @@ export class Trace {
   constructor(options: TraceOptions = {}) {
     this.maxRows = options.maxRows ?? 250_000;
     this.listener = options.listener;
+    this.isLight = options.isLight === true;
     this.from = options.from ?? 0;
     this.to = options.to ?? Number.MAX_SAFE_INTEGER;
   }
@@ -131,6 +173,11 @@ export class Trace {
   /** Returns the time of a stored row. */
   timeOf(row: number): Micros {
     return this.columns.at[row - 1] as number;
+  }
+
+  /** Returns the index of the node of a stored row. */
+  nodeOf(row: number): number {
+    return this.columns.node[row - 1] as number;
   }
 
   covers(at: Micros): boolean {
@@ -162,12 +209,22 @@ export class Trace {
     columns.label.push(this.stringNumber(label));
     columns.cause.push(cause);
     columns.sending.push(sending);
+    columns.previous.push(this.flowRow);
+    columns.changes.push(undefined);
     this.size++;
+    if (this.flowRow > 0) this.flowRow = this.size;
     if (detail !== undefined) this.detail[this.size] = detail;
     return this.size;
   }
 
   /** Attaches state changes to a row. */
+  addChanges(row: number, changes: readonly StateChange[]): void {
+    if (row === 0 || changes.length === 0) return;
+    const earlier = this.columns.changes[row - 1];
+    this.columns.changes[row - 1] = earlier === undefined ? changes : [...earlier, ...changes];
+  }
+
+  /** Attaches patches to a row. */
   change(row: number, patches: readonly StatePatch[]): void {
     if (row === 0 || patches.length === 0) return;
     const earlier = this.patches[row];
@@ -188,6 +245,7 @@ export class Trace {
       ...this.columns,
       detail: this.detail,
       patches: this.patches,
+      checkReads: this.checkReads,
       initial,
       from: this.from,
       to: Math.min(this.to, end),

@@ -65,6 +65,7 @@ export class CallOp extends Op<unknown> implements FlowEnd {
 
   override wake(): void {
     this.alarm = NO_EVENT;
+    this.from?.world.trace?.timedOut(this.from, this);
     this.from?.world.traffic?.timedOut(this.from.index, this.to.index, this);
     const failure = timeout(`${this.to.id} did not answer ${this.message} within ${durationText(this.timeout)}`);
     this.from?.world.logs?.failed(this, failure);

@@ -31,8 +31,9 @@ function bootUnguarded(world: World, node: Node, fresh: boolean): void {
   node.reconsider();
   if (world.trace !== undefined) queue.currentCause = world.trace.at('boot', node, spec.role, before);
   world.steps?.note(node, 'boots', spec.role);
+  const lostState = fresh ? undefined : node.state;
   node.state = !fresh && spec.recover !== undefined ? spec.recover(node.disk, node.ctx) : spec.init(node.ctx);
-  world.recorder?.replaced(node, queue.currentCause);
+  world.recorder?.replaced(node, queue.currentCause, lostState);
   const { start } = spec;
   if (start !== undefined) world.begin(node, (state) => start.call(spec, state, node.ctx));
   world.drain();

@@ -3,6 +3,8 @@
  *
  * It also enforces rules that unrecorded runs cannot afford to check. A payload must not contain a draft (a part of the
  * state). It is frozen when sent, which catches handlers that mutate a received message.
+ *
+ * A light recording does neither. It has the same rows, and only lists the changes of each step.
  */
 import { isPlainRecord } from '../base/same-data.ts';
 import { byName } from '../base/by-name.ts';
@@ -10,10 +12,12 @@ import { enableMapSet, enablePatches, isDraft, produceWithPatches, setAutoFreeze
 import { copyOf } from '../base/json.ts';
 import { SimulationError } from '../base/errors.ts';
 import type { EventQueue } from '../kernel/event-queue.ts';
+import { addChanges, type StateChange } from '../trace/state-changes.ts';
 import type { StatePatch, Trace } from '../trace/trace.ts';
 import { CallError } from './call-error.ts';
 import type { Node } from './node.ts';
 import { OperationWithheld } from './operation-limits.ts';
+import { WriteTracker } from './write-tracker.ts';
 
 enablePatches();
 enableMapSet();
@@ -24,21 +28,23 @@ const DEEPEST = 100;
 
 export class RecordedPath {
   private readonly trace: Trace;
+  private readonly tracker: WriteTracker | undefined;
   /** The state of each node when recording started. */
   readonly initial = byName<unknown>();
 
   constructor(trace: Trace) {
     this.trace = trace;
+    this.tracker = trace.isLight ? new WriteTracker() : undefined;
   }
 
   /** Starts recording, with the current states as the base for patches. */
   open(nodes: readonly Node[]): void {
-    for (const node of nodes) this.initial[node.id] = copyOf(node.state);
+    if (this.tracker === undefined) for (const node of nodes) this.initial[node.id] = copyOf(node.state);
   }
 
   /** Stops recording. Steps mutate states in place again, so the states must share nothing with the trace. */
   close(nodes: readonly Node[]): void {
-    for (const node of nodes) node.state = copyOf(node.state);
+    if (this.tracker === undefined) for (const node of nodes) node.state = copyOf(node.state);
   }
 
   /**
@@ -46,6 +52,17 @@ export class RecordedPath {
    * run.
    */
   step<R>(node: Node, queue: Pick<EventQueue, 'now' | 'currentCause'>, recipe: (state: unknown) => R): R {
+    const row = this.rowOf(node, queue);
+    const { tracker } = this;
+    if (tracker === undefined) return this.produce(node, row, recipe);
+    try {
+      return recipe(tracker.view(node.state, undefined, undefined));
+    } finally {
+      this.trace.addChanges(row, tracker.finish());
+    }
+  }
+
+  private produce<R>(node: Node, row: number, recipe: (state: unknown) => R): R {
     let result: R | undefined;
     let refusal: CallError | OperationWithheld | undefined;
     const base = node.state;
@@ -67,7 +84,10 @@ export class RecordedPath {
       node.state = next;
       patches = changes;
     }
-    if (patches.length > 0) this.trace.change(this.rowOf(node, queue), patches.map(copyPatch));
+    if (patches.length > 0) {
+      this.trace.change(row, patches.map(copyPatch));
+      this.compare(node, row, base);
+    }
     if (refusal !== undefined) throw refusal;
     return result as R;
   }
@@ -78,18 +98,26 @@ export class RecordedPath {
    */
   private rowOf(node: Node, queue: Pick<EventQueue, 'now' | 'currentCause'>): number {
     const row = queue.currentCause;
-    if (row > 0 && this.trace.timeOf(row) === queue.now) return row;
+    if (row > 0 && this.trace.timeOf(row) === queue.now && this.trace.nodeOf(row) === node.index) return row;
     queue.currentCause = this.trace.add('wake', queue.now, node.index, -1, '', row);
     return queue.currentCause;
   }
 
-  /** Records that the whole state was replaced at boot. */
-  replaced(node: Node, row: number): void {
-    this.trace.change(row, [{ op: 'replace', path: [], value: copyOf(node.state) }]);
+  private compare(node: Node, row: number, before: unknown): void {
+    const changes: StateChange[] = [];
+    addChanges(changes, [], before, node.state);
+    this.trace.addChanges(row, changes);
+  }
+
+  /** Records that the whole state was replaced at boot. `before` is the state of the previous incarnation, if any. */
+  replaced(node: Node, row: number, before: unknown): void {
+    if (this.tracker === undefined) this.trace.change(row, [{ op: 'replace', path: [], value: copyOf(node.state) }]);
+    if (before !== undefined) this.compare(node, row, before);
   }
 
   /** Checks and freezes a payload before it is sent. */
   seal(payload: unknown, node: string, message: string): void {
+    if (this.tracker !== undefined) return;
     rejectDrafts(payload, `${node} sends ${message}: the payload`, 0);
     deepFreeze(payload, 0);
   }

@@ -1,5 +1,5 @@
 /** Translates the world's events into trace rows. */
-import { canonicalJson } from '../base/json.ts';
+import { CanonicalWriter } from '../base/json.ts';
 import type { Trace, TraceKind } from '../trace/trace.ts';
 import { EventKind } from './event-kind.ts';
 import type { Flow } from './actor.ts';
@@ -14,6 +14,9 @@ export class Tracer {
   readonly trace: Trace;
   private readonly phases: string[] = [];
   private lastDisk = { key: '', row: 0 };
+  private readonly json = new CanonicalWriter();
+  /** The last row of each flow, and the row in which each call was sent. */
+  private readonly lastRows = new WeakMap<Flow<unknown> | CallOp, number>();
 
   constructor(world: World, trace: Trace) {
     this.world = world;
@@ -29,15 +32,15 @@ export class Tracer {
   }
 
   private detail(kind: number, payload: unknown): string {
-    if (kind === EventKind.request) return canonicalJson((payload as CallOp).payload);
-    if (kind === EventKind.response) return canonicalJson((payload as Response).value);
-    return canonicalJson(payload);
+    if (kind === EventKind.request) return this.json.write((payload as CallOp).payload);
+    if (kind === EventKind.response) return this.json.write((payload as Response).value);
+    return this.json.write(payload);
   }
 
   sent(from: Node, to: Node, kind: number, message: number, payload: unknown): number {
     const { now, queue } = this.world;
     const detail = this.trace.covers(now) ? this.detail(kind, payload) : undefined;
-    return this.trace.add(
+    const row = this.trace.add(
       'send',
       now,
       from.index,
@@ -47,6 +50,17 @@ export class Tracer {
       0,
       detail,
     );
+    if (kind === EventKind.request) this.lastRows.set(payload as CallOp, row);
+    return row;
+  }
+
+  /** Records the timeout of a call, as the cause of what its caller does next. */
+  timedOut(from: Node, call: CallOp): void {
+    const { now, queue } = this.world;
+    const { trace } = this;
+    trace.flowRow = this.lastRows.get(call) ?? 0;
+    queue.currentCause = trace.add('timeout', now, from.index, call.to.index, call.message, queue.currentCause);
+    trace.flowRow = 0;
   }
 
   duplicated(from: Node, to: Node, e: Envelope): void {
@@ -83,13 +97,20 @@ export class Tracer {
     return this.trace.add('deliver', this.world.now, to.index, from, this.label(kind, message, payload), cause, cause);
   }
 
-  /** Runs a flow until its next wait. Rows follow events, but a subclass can follow flows. */
+  /** Runs a flow until its next wait. Its rows are linked, whichever events resume it. */
   advance(flow: FlowRun): void {
+    const { trace, lastRows } = this;
+    const outer = trace.flowRow;
+    trace.flowRow = lastRows.get(flow.generator) ?? (outer || this.world.queue.currentCause);
     flow.proceed();
+    lastRows.set(flow.generator, trace.flowRow);
+    trace.flowRow = outer;
   }
 
   /** Called when a handler has asked for a background flow. */
-  spawned(_flow: Flow<unknown>): void {}
+  spawned(flow: Flow<unknown>): void {
+    if (this.trace.flowRow > 0) this.lastRows.set(flow, this.trace.flowRow);
+  }
 
   /** Records an event of a single node. */
   at(kind: TraceKind, node: Node | undefined, label: string, cause: number, detail?: string): number {

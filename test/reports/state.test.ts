@@ -115,7 +115,7 @@ describe('the causal past', () => {
           sending: made.map(({ far }, i) => (far === 0 ? 0 : Math.max(0, i + 1 - far))),
         };
         const row = Math.min(made.length, pick + 1);
-        const flags = causalPast(columns, row);
+        const flags = causalPast(columns, [row]);
         const found = new Set<number>();
         const walk = (at: number): void => {
           if (at === 0 || found.has(at)) return;

@@ -2,6 +2,7 @@
  * The requests and responses between a report and its simulator worker. They are plain data, so that they can be posted
  * between threads.
  */
+import type { Step } from '../../../sim/run/report-step.ts';
 import type { Status } from '../../../sim/check/core/verdict.ts';
 import type { InevitabilityPoint } from '../../../sim/search/inevitability.ts';
 import type { NecessityRow } from '../../../sim/search/necessity.ts';
@@ -89,7 +90,14 @@ export interface EngineProtocol {
   describe: { ask: { readonly scenario: string }; answer: { readonly params: readonly ParamForm[] } };
   /** Runs and records a plan, and keeps the result for later requests. */
   run: {
-    ask: { readonly which: RunKind; readonly plan: Plan; readonly record: TraceOptions; readonly show: boolean };
+    ask: {
+      readonly which: RunKind;
+      readonly plan: Plan;
+      readonly record: TraceOptions;
+      readonly show: boolean;
+      /** The steps that the report was written with. */
+      readonly steps?: readonly Step[];
+    };
     answer: { readonly outcome: Outcome; readonly repro: Repro; readonly shown?: DisplayData };
   };
   /**

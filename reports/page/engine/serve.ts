@@ -76,13 +76,17 @@ class RequestHandler {
     }
   }
 
-  private run({ which, plan, record, show }: EngineRequest<'run'>): EngineResponse<'run'> {
+  private run({ which, plan, record, show, steps }: EngineRequest<'run'>): EngineResponse<'run'> {
     const began = performance.now();
     const result = execute(this.scenario(plan.scenario), plan, { record, traffic: { latency: true } });
     const outcome = outcomeOf(result, performance.now() - began);
     this.kept.set(which, result);
     this.histories.delete(which);
-    return { outcome, repro: reproOf(result), ...(show ? { shown: displayDataOf(result) } : {}) };
+    return {
+      outcome,
+      repro: reproOf(result),
+      ...(show ? { shown: displayDataOf({ ...result, ...(steps && { steps }) }) } : {}),
+    };
   }
 
   private compare(): EngineResponse<'compare'> {

@@ -14,6 +14,7 @@ import { withCauses, type Disturbance } from './loss.ts';
 import { DisruptionRecorder } from './disruptions.ts';
 import { gapsIn } from './gaps.ts';
 import { notEvaluated } from './not-evaluated.ts';
+import { stateReads } from './state-reads.ts';
 import type { Verdict } from './verdict.ts';
 import { beginCheck, validateVerdict } from './validation.ts';
 
@@ -122,6 +123,11 @@ class WorldView implements RunView {
 
   observeResults(ref: NodeRef | string, observer: ResultObserver): void {
     (this.node(ref).resultObservers ??= []).push(observer);
+  }
+
+  recordReads(check: string, predicate: (view: RunView) => unknown): void {
+    const { trace, queue } = this.world;
+    trace?.trace.checkReads.push({ check, row: queue.currentCause, reads: stateReads(this, predicate) });
   }
 
   node(ref: NodeRef | string): Node {

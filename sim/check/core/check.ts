@@ -73,6 +73,11 @@ export interface RunView {
    */
   observeResults?(ref: NodeRef | string, observer: ResultObserver): void;
   /**
+   * Tells a recorded run which state the check's violated predicate reads, so that its report can start there.
+   * @internal
+   */
+  recordReads?(check: string, predicate: (view: RunView) => unknown): void;
+  /**
    * Returns the node with this name.
    * @throws SimulationError if there is no such node.
    */

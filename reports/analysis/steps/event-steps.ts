@@ -1,0 +1,121 @@
+/** Follows a violation back through the trace, and returns the steps for the events that explain it. */
+import { groupBy } from '../../../sim/base/collections.ts';
+import type { Micros } from '../../../sim/base/time.ts';
+import type { StateRead, TraceData } from '../../../sim/trace/trace.ts';
+import { counted } from '../../base/quantity.ts';
+import { causalPast } from '../causal-past.ts';
+import { compactValue } from './compact-value.ts';
+import type { Draft, StepContext } from './context.ts';
+import { EventText, pathText } from './event-text.ts';
+import { Events } from './events.ts';
+import type { Site } from './fault-steps.ts';
+import { Frequencies } from './frequencies.ts';
+import { Relevance, TIE } from './relevance.ts';
+import { Selection, type Analysis, type Choice } from './selection.ts';
+import { Subjects } from './subjects.ts';
+import { programNodes } from './symptom-steps.ts';
+import { witnessOperations, type WitnessSteps } from './witness-steps.ts';
+
+export interface Inquiry {
+  readonly witness: WitnessSteps | undefined;
+  /** The time of the first fault that had an effect, if any. */
+  readonly faultAt: Micros | undefined;
+  /** Events after this time are left out. */
+  readonly latest: Micros;
+  /** Whether the violation is about many requests, so that the steps show when each kind of trouble began. */
+  readonly showsOnsets: boolean;
+  readonly most: number;
+}
+
+export interface EventSteps {
+  readonly steps: readonly Draft[];
+  readonly sites: readonly Site[];
+  /** The values that the check read: `m1.holds = true`. */
+  readonly values: readonly string[];
+}
+
+const MOST_VALUES = 4;
+
+export function eventSteps(context: StepContext, trace: TraceData, inquiry: Inquiry): EventSteps {
+  const { result, verdict } = context;
+  const { witness, showsOnsets } = inquiry;
+  const events = new Events(trace, result.nodes);
+  const described = witness === undefined ? [] : [...witness.operations, witness.violation];
+  const cited = described.flatMap(({ operation }) => result.operations[operation ?? -1] ?? []);
+  const reads = trace.checkReads?.find(({ check }) => check === verdict?.check)?.reads ?? [];
+  // The values of the first slow request say nothing about overload.
+  const clues = showsOnsets ? { sentence: '', cited: [] } : { sentence: verdict?.witness?.sentence ?? '', cited };
+  const subjects = new Subjects(events, { ...clues, operations: result.operations });
+  const operations = context.acknowledged === undefined ? witnessOperations(verdict, result.operations) : cited;
+  const row = witness?.violation.row ?? 0;
+  const relevance = new Relevance(events, subjects, { row, until: inquiry.latest, cited, operations, reads });
+  const firstAnchor = relevance.anchors.reduce((first, one) => Math.min(first, events.at(one)), inquiry.latest);
+  const disturbedAt = inquiry.faultAt ?? Math.min(firstAnchor, showsOnsets ? firstRoleChange(events) : Infinity);
+  const analysis: Analysis = { events, subjects, relevance, frequencies: new Frequencies(events, disturbedAt) };
+  const choices = new Selection(analysis, {
+    eligible: eligibleEvents(context, analysis),
+    since: Math.min(firstAnchor, disturbedAt),
+    settledAt: showsOnsets ? Math.max(context.until, result.healedAt || Infinity) : Infinity,
+    showsOnsets,
+    violation: events.eventOf[row] as number,
+    shown: new Set(
+      described.flatMap((step) => (step.operation === undefined ? [] : (events.eventOf[step.row] as number))),
+    ),
+  }).choose(inquiry.most);
+  const text = new EventText(analysis, new Set(choices.map(({ event }) => event)));
+  const steps = choices.map((choice): Draft => ({
+    at: events.at(choice.event),
+    kind: events.changesRole(choice.event) ? 'phase' : 'event',
+    text: text.of(choice),
+    node: events.node(choice.event),
+    row: choice.event,
+  }));
+  const tied = choices.filter(({ event }) => (relevance.of[event] as number) >= TIE.shared);
+  const siteOf = ({ event }: Choice): Site => ({
+    at: events.at(event),
+    nodes: [events.node(event), events.peer(event)],
+  });
+  return { steps, sites: (tied.length > 0 ? tied : choices).map(siteOf), values: valuesRead(analysis, reads) };
+}
+
+/** Without a fault, overload can follow a change such as a deployment. The first tenth of a run is its start-up. */
+function firstRoleChange(events: Events): Micros {
+  const change = events.all.find((event) => events.at(event) > events.trace.to / 10 && events.changesRole(event));
+  return change === undefined ? Infinity : events.at(change);
+}
+
+/**
+ * Flags the events that may be shown. For an invariant, they are in the causal past of what it read. Other checks can
+ * fail because an event had no effect. Of programs and of runs that held, only changes of role are shown.
+ */
+function eligibleEvents(context: StepContext, { events, relevance }: Analysis): Uint8Array {
+  const isOpenEnded = context.verdict?.kind !== 'always' || relevance.anchors.length === 0;
+  const eligible = isOpenEnded
+    ? new Uint8Array(events.eventOf.length).fill(1)
+    : causalPast(events.trace, relevance.anchors);
+  const programs = programNodes(context);
+  if (programs.size === 0 && context.verdict !== undefined) return eligible;
+  for (const event of events.all) if (!events.changesRole(event)) eligible[event] = 0;
+  return eligible;
+}
+
+/** Formats the values that changed last. Nodes with the same value are counted if there are many. */
+function valuesRead({ relevance }: Analysis, reads: readonly StateRead[]): string[] {
+  const known = reads.filter((read) => read.value !== undefined || read.size !== undefined);
+  const describe = ({ path, value, size }: StateRead): string =>
+    size === undefined
+      ? `${pathText(path)} = ${compactValue(value, 0, () => 0)}`
+      : `${pathText(path)} has ${counted(size, 'item')}`;
+  const values = [...groupBy(known, describe)].flatMap(([text, same]) => {
+    const writers = same
+      .slice(-MOST_VALUES)
+      .map(({ node, path }) => relevance.lastWriter(node, path, relevance.last + 1));
+    if (same.length > MOST_VALUES) return [{ text: `${text} on ${same.length} nodes`, writer: Infinity }];
+    return same.map(({ node }, i) => ({ text: `${node}.${text}`, writer: writers[i] as number }));
+  });
+  const latest = values
+    .filter(({ writer }) => writer > 0)
+    .toSorted((a, b) => b.writer - a.writer || 0)
+    .slice(0, MOST_VALUES);
+  return values.filter((value) => latest.includes(value)).map(({ text }) => text);
+}

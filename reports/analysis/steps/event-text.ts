@@ -1,0 +1,257 @@
+/** Describes an event in the system's own words: its trigger, its changes to the state, and what it sent. */
+import { groupBy } from '../../../sim/base/collections.ts';
+import { phaseRank } from '../../../sim/base/phases.ts';
+import { isSameData } from '../../../sim/base/same-data.ts';
+import type { StateChange, StatePath } from '../../../sim/trace/state-changes.ts';
+import { untabbed } from '../../base/markup.ts';
+import { counted, grouped, instant, length } from '../../base/quantity.ts';
+import { compactValue } from './compact-value.ts';
+import { TIE } from './relevance.ts';
+import { notableChanges, type Analysis, type Choice } from './selection.ts';
+
+/** The widths of values, in characters. */
+const STEP_WIDTH = 210;
+const PAYLOAD_WIDTH = 80;
+const VALUE_WIDTH = 56;
+const MOST_MESSAGES = 2;
+const MOST_NAMES = 3;
+
+export const pathText = (path: StatePath): string =>
+  path.map((key, i) => (typeof key === 'number' ? `[${key}]` : i === 0 ? key : `.${key}`)).join('') || 'state';
+
+const listed = (names: readonly string[]): string =>
+  names.length > MOST_NAMES + 1
+    ? `${names.slice(0, MOST_NAMES).join(', ')} and ${names.length - MOST_NAMES} more`
+    : names.join(', ');
+
+export class EventText {
+  private readonly analysis: Analysis;
+  /** The events that have steps. */
+  private readonly shown: ReadonlySet<number>;
+
+  constructor(analysis: Analysis, shown: ReadonlySet<number>) {
+    this.analysis = analysis;
+    this.shown = shown;
+  }
+
+  of({ event, repeats }: Choice): string {
+    const { events } = this.analysis;
+    const trigger = this.trigger(event);
+    const said = [...this.phases(event), ...this.notes(event)];
+    const [change, ...otherChanges] = this.changes(event);
+    const [message, ...otherMessages] = this.messages(event);
+    const all = [...said, change, ...otherChanges, message, ...otherMessages].filter((part) => part !== undefined);
+    // The first change and the first message come before the others, as long as there is room.
+    let room = STEP_WIDTH - trigger.length;
+    const fitting = [...said, change, message, ...otherChanges, ...otherMessages].filter(
+      (part, i) =>
+        part !== undefined && ((room -= part.length + 2) >= 0 || i <= said.length || (i === 1 && said.length === 0)),
+    );
+    const effects = all.filter((part) => fitting.includes(part));
+    const omitted = this.analysis.frequencies.omittedMessage(event);
+    if (omitted !== undefined) effects.push(`does not send \`${omitted}\` as usual`);
+    const isIgnored =
+      events.kind(event) === 'deliver' &&
+      !events.isResponse(event) &&
+      !events.isContinued(event) &&
+      events.changesOf(event).length === 0 &&
+      this.analysis.frequencies.usuallyChangesState(event);
+    if (isIgnored) effects.unshift('its state does not change');
+    return (effects.length === 0 ? trigger : `${trigger}: ${effects.join('; ')}`) + this.repetitions(event, repeats);
+  }
+
+  /** Returns true if an earlier step shows the same message with the same values of the violation. */
+  private isAgain(event: number): boolean {
+    const { events, subjects } = this.analysis;
+    const values = (subjects.inRow[event] as number) & ~subjects.keys;
+    const isSame = (other: number): boolean =>
+      other < event &&
+      events.kind(other) === 'deliver' &&
+      events.node(other) === events.node(event) &&
+      events.label(other) === events.label(event);
+    return (
+      values !== 0 && [...this.shown].some((other) => isSame(other) && subjects.inRow[other] === subjects.inRow[event])
+    );
+  }
+
+  private value(value: unknown, width: number): string {
+    const { subjects } = this.analysis;
+    return compactValue(value, width, (part) => {
+      const bits = subjects.inValue(part);
+      return (bits & ~subjects.keys) === 0 ? Math.sign(bits) : 2;
+    });
+  }
+
+  /** Returns the name of a message with its payload: `` `put` {key: x} ``. */
+  private message(row: number, width = PAYLOAD_WIDTH): string {
+    const { events } = this.analysis;
+    const [, name, outcome] = /^(.*?)(?: (reply|error))?$/s.exec(events.label(row)) as string[];
+    const payload: unknown = JSON.parse(events.payload(row) ?? 'null');
+    if (outcome === 'error') {
+      const { code, message } = (payload ?? {}) as { readonly code?: string; readonly message?: string };
+      return `${code === 'error' ? 'an error' : `the error ${code ?? ''}`} for \`${name}\`${!message || message === code || code === 'timeout' || width < PAYLOAD_WIDTH - 30 ? '' : ` (${message.slice(0, PAYLOAD_WIDTH)})`}`;
+    }
+    const text = payload === null || width === 0 ? '{}' : this.value(payload, width);
+    const body = text === '{}' ? '' : ` ${text}`;
+    return outcome === 'reply' ? `the \`${name}\` reply${body}` : `\`${name}\`${body}`;
+  }
+
+  private trigger(event: number): string {
+    const { events, frequencies } = this.analysis;
+    const node = events.node(event);
+    const peer = events.peer(event);
+    const label = events.label(event);
+    const since = (row: number): string => length(events.at(event) - events.at(row));
+    const sent = events.sending(event);
+    switch (events.kind(event)) {
+      case 'deliver': {
+        const delay = events.isTooLate(event)
+          ? ', after the call has timed out'
+          : frequencies.isLate(event)
+            ? `, sent ${since(sent)} earlier`
+            : '';
+        return `${node} receives ${this.message(event)}${this.isAgain(event) ? ' again' : ''} from ${peer}${delay}${this.occasion(event)}`;
+      }
+      case 'drop':
+        return `${this.message(event)} from ${peer} to ${node} is lost (${this.lossReason(event)})`;
+      case 'duplicate':
+        return `The network duplicates ${this.message(event)} from ${node} to ${peer}`;
+      case 'timeout':
+        return `${node}'s call ${this.message(event, VALUE_WIDTH)} to ${peer} times out${sent === 0 ? '' : ` after ${since(sent)}`}`;
+      case 'timer':
+        return `${node}'s timer \`${label}\` fires${events.cause(event) === 0 ? '' : ` after ${since(events.cause(event))}`}`;
+      case 'boot':
+        return `${node} restarts`;
+      case 'crash':
+        return `${node} stops`;
+      case 'gone':
+        return `${node} is removed`;
+      case 'sync':
+        return `${node}'s fsync of ${label} ${events.trace.detail[event] ?? 'completes'}`;
+      default:
+        return `${node}${this.handling(event)}`;
+    }
+  }
+
+  /** Says which timer made the sender send a message, unless a step shows that. */
+  private occasion(delivery: number): string {
+    const { events } = this.analysis;
+    const sender = events.eventOf[events.sending(delivery)] as number;
+    return events.kind(sender) === 'timer' && !this.shown.has(sender) && !events.isOnClient(sender)
+      ? ` (on its timer \`${events.label(sender)}\`)`
+      : '';
+  }
+
+  /** Describes the work that a flow resumes after a wait. */
+  private handling(row: number): string {
+    const { events } = this.analysis;
+    const handler =
+      events.handler[row] === row ? (events.eventOf[events.cause(row)] as number) : (events.handler[row] as number);
+    if (events.node(handler) !== events.node(row)) return '';
+    if (events.kind(handler) === 'timer') return `, on its timer \`${events.label(handler)}\``;
+    if (events.kind(handler) !== 'deliver') return '';
+    const waited = events.at(row) - events.at(handler);
+    const when = waited >= 10_000 ? `${length(waited)} after` : 'handling';
+    return `, ${when} ${this.message(handler, VALUE_WIDTH)} from ${events.peer(handler)}`;
+  }
+
+  private lossReason(drop: number): string {
+    const { events } = this.analysis;
+    const why = events.trace.detail[drop] ?? 'dropped';
+    return why === 'crashed' || why === 'restarting' || why === 'gone' ? `${events.node(drop)} is down` : why;
+  }
+
+  private phases(event: number): string[] {
+    const { events } = this.analysis;
+    const row = events.rowsOf(event).findLast((one) => events.isRoleChange(one));
+    if (row === undefined) return [];
+    const phase = events.label(row);
+    const before = events.phaseBefore(row);
+    const rivals =
+      phaseRank(phase) === 'leading'
+        ? events.trace.nodes.filter((node) => node !== events.node(row) && events.phaseBefore(row, node) === phase)
+        : [];
+    if (rivals.length > 0)
+      return [`becomes ${phase} while ${listed(rivals)} still ${rivals.length === 1 ? 'is' : 'are'}`];
+    return [`becomes ${phase}${before === undefined ? '' : ` (was ${before})`}`];
+  }
+
+  private notes(event: number): string[] {
+    const { events } = this.analysis;
+    const notes = events.rowsOf(event).filter((row) => events.kind(row) === 'note');
+    return notes.slice(-2).map((row) => `“${untabbed(events.label(row))}”`);
+  }
+
+  private changes(event: number): string[] {
+    const byPath = groupBy(notableChanges(this.analysis, event), ({ path }) => pathText(path));
+    return [...byPath].map(([path, changes]) => this.change(path, changes)).filter((text) => text !== '');
+  }
+
+  private change(path: string, changes: readonly StateChange[]): string {
+    const first = changes[0] as StateChange;
+    if (!first.isItem) {
+      const { after } = changes.at(-1) as StateChange;
+      if (Object.is(first.before, after)) return '';
+      if (first.before === undefined) return `${path} = ${this.value(after, PAYLOAD_WIDTH)}`;
+      if (after === undefined) return `${path} is deleted (was ${this.value(first.before, VALUE_WIDTH / 2)})`;
+      return `${path}: ${this.value(first.before, VALUE_WIDTH / 2)} → ${this.value(after, VALUE_WIDTH / 2)}`;
+    }
+    const part = (verb: string, items: readonly unknown[]): string[] =>
+      items.length === 0
+        ? []
+        : [
+            `${verb} ${this.value(items[0], VALUE_WIDTH)}${items.length > 1 ? ` and ${grouped(items.length - 1)} more` : ''}`,
+          ];
+    const removed = changes.filter(({ after }) => after === undefined).map(({ before }) => before);
+    const added = changes.filter(({ after }) => after !== undefined).map(({ after }) => after);
+    const isOnlyIn = (others: readonly unknown[]) => (item: unknown) =>
+      !others.some((other) => isSameData(item, other));
+    const lost = removed.filter(isOnlyIn(added));
+    const gained = added.filter(isOnlyIn(removed));
+    if (lost.length + gained.length === 0) return '';
+    return `${path} ${[...part('loses', lost), ...part('gains', gained)].join(', ')}`;
+  }
+
+  /** Lists the messages that the event sent, with those that were lost or delayed. A step may show one as it arrives. */
+  private messages(event: number): string[] {
+    const { events, relevance, frequencies } = this.analysis;
+    if (events.kind(event) === 'drop') return [];
+    const sends = events.rowsOf(event).filter((row) => events.kind(row) === 'send');
+    const byName = groupBy(
+      sends.toSorted((a, b) => (relevance.of[b] as number) - (relevance.of[a] as number)),
+      (row) => events.label(row),
+    );
+    const texts = [...byName.values()].flatMap((rows) => {
+      const first = rows[0] as number;
+      const isShown = rows.some((row) => this.shown.has(events.fate[row] as number));
+      if (isShown && rows.length === 1) return [];
+      const isRelay = events.payload(first) === events.payload(event);
+      const isRelevant = (relevance.of[first] as number) >= TIE.shared || byName.size === 1;
+      const what = isShown || isRelay || !isRelevant ? this.message(first, 0) : this.message(first, VALUE_WIDTH);
+      const targets = rows.map((row) => {
+        const fate = events.fate[row] as number;
+        if (events.kind(fate) === 'drop') return `${events.peer(row)} (lost)`;
+        const delay = frequencies.isLate(fate) ? ` (arrives ${length(events.at(fate) - events.at(row))} later)` : '';
+        return events.peer(row) + delay;
+      });
+      return [`sends ${what} to ${listed([...new Set(targets)])}`];
+    });
+    return texts.slice(0, MOST_MESSAGES);
+  }
+
+  private repetitions(event: number, repeats: readonly number[]): string {
+    const { events } = this.analysis;
+    if (repeats.length === 0) return '';
+    const others = [...new Set(repeats.map((other) => events.node(other)))].filter(
+      (node) => node !== events.node(event),
+    );
+    if (others.length === repeats.length) return `. Likewise ${listed(others)}`;
+    const times = [event, ...repeats].map((one) => events.at(one));
+    const from = times.reduce((a, b) => Math.min(a, b));
+    const to = times.reduce((a, b) => Math.max(a, b));
+    if (others.length === 0 && repeats.length === 1)
+      return `. Also at ${instant(from === events.at(event) ? to : from)}`;
+    const span = from === events.at(event) ? `until ${instant(to)}` : `since ${instant(from)}`;
+    return `. ${counted(times.length, 'time')} ${span}${others.length === 0 ? '' : `, also on ${listed(others)}`}`;
+  }
+}

@@ -1,0 +1,210 @@
+/**
+ * Groups the rows of a trace into events. An event is a trigger, such as a delivery or a timer, with the state changes
+ * and the rows that it produced on its node. An event is identified by its first row.
+ */
+import { countBelow } from '../../../sim/base/binary-search.ts';
+import { appendTo } from '../../../sim/base/collections.ts';
+import { isActivity, phaseRank } from '../../../sim/base/phases.ts';
+import type { Micros } from '../../../sim/base/time.ts';
+import type { RunResult } from '../../../sim/run/result.ts';
+import type { StateChange } from '../../../sim/trace/state-changes.ts';
+import type { TraceData, TraceKind } from '../../../sim/trace/trace.ts';
+import { readerOf, type TraceReader } from '../trace-reader.ts';
+
+/** The rows that belong to the event during which they were written. */
+const OUTPUTS: ReadonlySet<string> = new Set(['send', 'invoke', 'complete', 'note', 'phase', 'write', 'wake']);
+
+/** The phases of a node that changes them more often describe its work, and not its role. */
+const MOST_ROLE_CHANGES = 60;
+
+const NO_CHANGES: readonly StateChange[] = [];
+
+export class Events {
+  readonly trace: TraceData;
+  readonly reader: TraceReader;
+  /** By the name of a node. */
+  readonly roles: ReadonlyMap<string, string>;
+  /** All events, in order. */
+  readonly all: number[] = [];
+  /** By row: its event. */
+  readonly eventOf: Int32Array;
+  /** By row: the next row of its event, or 0. */
+  readonly next: Int32Array;
+  /** By row: the invocation, timer or boot that started the chain of requests to which it belongs. */
+  readonly origin: Int32Array;
+  /** By row: the event that started its flow, or else its own event. */
+  readonly handler: Int32Array;
+  /** By the row of a send: its first delivery or drop, or 0. */
+  readonly fate: Int32Array;
+  /** By the row of a request: its timeout. */
+  private readonly timedOut = new Map<number, number>();
+  /** By node index: whether it invokes operations, and whether it handles messages other than responses. */
+  private readonly invokes: boolean[] = [];
+  private readonly serves: boolean[] = [];
+  /** By label. */
+  private readonly responses: readonly boolean[];
+  private readonly phases = new Map<string, number[]>();
+
+  constructor(trace: TraceData, nodes: RunResult['nodes']) {
+    this.roles = new Map(nodes.map(({ id, role }) => [id, role]));
+    this.trace = trace;
+    this.reader = readerOf(trace);
+    const size = trace.at.length + 1;
+    this.eventOf = new Int32Array(size);
+    this.next = new Int32Array(size);
+    this.origin = new Int32Array(size);
+    this.handler = new Int32Array(size);
+    this.fate = new Int32Array(size);
+    this.responses = trace.strings.map((label) => label.endsWith(' reply') || label.endsWith(' error'));
+    this.group();
+    this.link();
+  }
+
+  kind(row: number): TraceKind {
+    return this.reader.kind(row);
+  }
+
+  at(row: number): Micros {
+    return this.trace.at[row - 1] ?? 0;
+  }
+
+  node(row: number): string {
+    return this.trace.nodes[this.trace.node[row - 1] ?? -1] ?? '';
+  }
+
+  peer(row: number): string {
+    return this.trace.nodes[this.trace.peer[row - 1] ?? -1] ?? '';
+  }
+
+  label(row: number): string {
+    return this.trace.strings[this.trace.label[row - 1] ?? -1] ?? '';
+  }
+
+  cause(row: number): number {
+    return this.trace.cause[row - 1] ?? 0;
+  }
+
+  /** Returns the previous row of the row's flow, or the request of a timeout, or 0. */
+  previous(row: number): number {
+    return this.trace.previous?.[row - 1] ?? 0;
+  }
+
+  /** Returns the row that sent the message of a delivery, a drop or a timeout, or 0. */
+  sending(row: number): number {
+    return this.kind(row) === 'timeout' ? this.previous(row) : (this.trace.sending[row - 1] ?? 0);
+  }
+
+  /** Returns the payload of the row's message as JSON. */
+  payload(row: number): string | undefined {
+    return this.trace.detail[this.kind(row) === 'send' ? row : this.sending(row)];
+  }
+
+  isResponse(row: number): boolean {
+    return this.responses[this.trace.label[row - 1] as number] === true;
+  }
+
+  /** Returns true if the event's handler goes on in a later event. */
+  isContinued(event: number): boolean {
+    return this.handler.includes(event, (this.rowsOf(event).at(-1) as number) + 1);
+  }
+
+  /** Returns true if the row is a change of role, as opposed to one between idle and busy. */
+  isRoleChange(row: number): boolean {
+    if (this.kind(row) !== 'phase' || this.kind(this.eventOf[row] as number) === 'boot') return false;
+    const phase = this.label(row);
+    if (phaseRank(phase) === 'down' || phase === 'program' || phase === 'ended') return false;
+    if (phaseRank(phase) !== 'ordinary' || phaseRank(this.phaseBefore(row) ?? '') !== 'ordinary') return true;
+    return (
+      !isActivity(phase) &&
+      phase !== this.roles.get(this.node(row)) &&
+      this.phaseRows(this.node(row)).length <= MOST_ROLE_CHANGES
+    );
+  }
+
+  changesRole(event: number): boolean {
+    return this.rowsOf(event).some((row) => this.isRoleChange(row));
+  }
+
+  /** Returns the phase that a node had before this row. */
+  phaseBefore(row: number, node = this.node(row)): string | undefined {
+    const rows = this.phaseRows(node);
+    const earlier = rows[countBelow(rows, row) - 1];
+    return earlier === undefined ? undefined : this.label(earlier);
+  }
+
+  /** Returns true if the row delivers a response to a call that has already timed out. */
+  isTooLate(row: number): boolean {
+    if (this.timedOut.size === 0 || !this.isResponse(row)) return false;
+    const request = this.sending(this.handler[this.sending(row)] as number);
+    return (this.timedOut.get(request) ?? row) < row;
+  }
+
+  /** Returns true if the row is on a node that only invokes operations. Its own state is bookkeeping. */
+  isOnClient(row: number): boolean {
+    const node = this.trace.node[row - 1] as number;
+    return this.invokes[node] === true && this.serves[node] !== true;
+  }
+
+  /** Returns the rows in which a node changed its phase. */
+  phaseRows(node: string): readonly number[] {
+    return this.phases.get(node) ?? [];
+  }
+
+  rowsOf(event: number): number[] {
+    const rows: number[] = [];
+    for (let row = event; row > 0; row = this.next[row] as number) rows.push(row);
+    return rows;
+  }
+
+  changesOf(event: number): readonly StateChange[] {
+    let changes = NO_CHANGES;
+    for (let row = event; row > 0; row = this.next[row] as number) {
+      const own = this.trace.changes?.[row - 1];
+      if (own !== undefined) changes = changes === NO_CHANGES ? own : [...changes, ...own];
+    }
+    return changes;
+  }
+
+  private group(): void {
+    const { at, node, kind, kinds, nodes } = this.trace;
+    const isOutput = kinds.map((name) => OUTPUTS.has(name));
+    const lastRows = new Int32Array(nodes.length);
+    for (let row = 1; row <= at.length; row++) {
+      const index = node[row - 1] as number;
+      const last = lastRows[index] ?? 0;
+      if (last > 0 && isOutput[kind[row - 1] as number] === true && at[last - 1] === at[row - 1]) {
+        this.eventOf[row] = this.eventOf[last] as number;
+        this.next[last] = row;
+      } else {
+        this.eventOf[row] = row;
+        this.all.push(row);
+      }
+      if (index >= 0) lastRows[index] = row;
+    }
+  }
+
+  private link(): void {
+    const { origin, handler, eventOf, fate, trace } = this;
+    let invoked = 0;
+    for (let row = 1; row < origin.length; row++) {
+      const kind = this.kind(row);
+      const event = eventOf[row] as number;
+      const previous = this.previous(row);
+      const sending = trace.sending[row - 1] as number;
+      if ((kind === 'deliver' || kind === 'drop') && fate[sending] === 0) fate[sending] = row;
+      handler[row] = previous > 0 ? (handler[previous] as number) : event;
+      if (kind === 'timeout') this.timedOut.set(previous, row);
+      const node = trace.node[row - 1] as number;
+      if (kind === 'invoke') {
+        invoked = row;
+        this.invokes[node] = true;
+      } else if (kind === 'deliver' && !this.isResponse(row)) this.serves[node] = true;
+      if (kind === 'phase') appendTo(this.phases, this.node(row), row);
+      // A handler that invokes an operation can leave its messages to a flow that it spawns.
+      const parent = previous || this.cause(row);
+      if (kind === 'timer' || kind === 'boot' || parent === 0) origin[row] = row;
+      else if (eventOf[invoked] === event && (parent < invoked || row === invoked)) origin[row] = invoked;
+      else origin[row] = origin[parent] as number;
+    }
+  }
+}

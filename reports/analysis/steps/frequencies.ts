@@ -1,0 +1,308 @@
+/**
+ * Measures how unusual each event is, by comparing it with the other events of the same run. Events have the same type
+ * if the same trigger reaches the same kind of node. An event's features are the fields that it changes, with the
+ * direction of each change, and the messages that it sends.
+ */
+import type { StateChange } from '../../../sim/trace/state-changes.ts';
+import type { Events } from './events.ts';
+
+/** A field of the state, in which keys that are data are replaced by one wildcard: `sessions.*.seq`. */
+export class Field {
+  readonly id: number;
+  readonly children = new Map<string, Field>();
+  wildcard: Field | undefined = undefined;
+  count = 0;
+  earlier = 0;
+  /** The changes that added or subtracted one. */
+  increments = 0;
+
+  constructor(id: number) {
+    this.id = id;
+  }
+}
+
+/** An object with more distinct keys is a table. */
+const MOST_FIELDS = 32;
+const NAME = /^[A-Za-z_]+$/;
+const WORD = /^[A-Za-z -]{1,24}$/;
+const ERROR_CODE = /"code":"([^"]*)"/;
+
+/** A change has one of these directions, or else the number of the word that it assigns. */
+const DIRECTION = { other: 0, added: 1, removed: 2, up: 3, down: 4, true: 5, false: 6 } as const;
+const FEATURE = { noChange: -1, noMessage: -2, late: -3, tooLate: -4 } as const;
+const RADIX = 1024;
+
+/** A delay is long if it is at least `LATE` µs, and this many times the geometric mean of the first of its kind. */
+const LATE_FACTOR = 10;
+const LATE = 10_000;
+const FIRST_DELAYS = 20;
+
+interface Tally {
+  count: number;
+  /** The number of those that occurred before the incident. */
+  earlier: number;
+}
+
+interface Feature extends Tally {
+  deviation: number | undefined;
+}
+
+interface EventType extends Tally {
+  readonly features: Map<number, Feature>;
+  /** The sum of the logarithms of its first delays. */
+  delays: number;
+}
+
+export class Frequencies {
+  private readonly events: Events;
+  private readonly nodeNames: ReadonlySet<string>;
+  /** By node index: the number of its kind of node. */
+  private readonly groups: readonly number[];
+  private readonly roots: Field[] = [];
+  private fields = 0;
+  private readonly words = new Map<string, number>();
+  private readonly typeIds = new Map<number, number>();
+  /** The names of the requests and messages, by their feature. */
+  private readonly messages = new Map<number, string>();
+  private readonly since: number;
+  private readonly late: Uint8Array;
+  private readonly types: EventType[] = [];
+  /** By event. */
+  readonly typeOf: Int32Array;
+  private readonly firstFeature: Int32Array;
+  private readonly endOfFeatures: Int32Array;
+  private readonly features: number[] = [];
+
+  /** `since` is the time at which the incident began. */
+  constructor(events: Events, since: number) {
+    this.since = since;
+    this.late = new Uint8Array(events.eventOf.length);
+    this.events = events;
+    this.nodeNames = new Set(events.trace.nodes);
+    this.groups = events.trace.nodes.map((id) => this.word(`${events.roles.get(id)} ${id.replace(/\d+/g, '')}`));
+    this.typeOf = new Int32Array(events.eventOf.length);
+    this.firstFeature = new Int32Array(events.eventOf.length);
+    this.endOfFeatures = new Int32Array(events.eventOf.length);
+    for (const event of events.all) this.count(event);
+  }
+
+  /** Returns a number from 0 for a routine event to 1 for one that is unique. */
+  surprise(event: number): number {
+    const type = this.typeAt(event);
+    return Math.max(this.rarity(type), this.deviation(type, type.features.get(this.rarestFeature(event))));
+  }
+
+  /** Returns the same for one of the event's changes. */
+  surpriseOf(event: number, change: StateChange): number {
+    const type = this.typeAt(event);
+    const field = this.fieldOf(event, change);
+    return Math.max(this.rarity(field), this.deviation(type, type.features.get(this.changeFeature(field, change))));
+  }
+
+  /** Returns a number that events share if they are of one type and unusual in the same way. */
+  pattern(event: number): number {
+    return this.distinctFeature(event) * this.types.length + (this.typeOf[event] as number);
+  }
+
+  /** Returns true if such events were common before the incident too. */
+  isUsual(event: number): boolean {
+    const type = this.typeAt(event);
+    return this.wasCommon(type.features.get(this.distinctFeature(event)) ?? type);
+  }
+
+  /** Returns the number of events that have the pattern of this one. */
+  patternCount(event: number): number {
+    const type = this.typeAt(event);
+    return (type.features.get(this.distinctFeature(event)) ?? type).count;
+  }
+
+  /** Returns the name of a message that most events of this type send, but that this one does not. */
+  omittedMessage(event: number): string | undefined {
+    const { count, features } = this.typeAt(event);
+    const kind = this.events.kind(event);
+    if (kind !== 'deliver' && kind !== 'timer') return undefined;
+    const own = this.features.slice(this.firstFeature[event], this.endOfFeatures[event]);
+    const [feature] =
+      [...features].find(([id, tally]) => this.messages.has(id) && tally.count > count * 0.75 && !own.includes(id)) ??
+      [];
+    return feature === undefined ? undefined : this.messages.get(feature);
+  }
+
+  /** Returns true if the field only counts up or down, as statistics and sequence numbers do. */
+  isCounter(event: number, change: StateChange): boolean {
+    const field = this.fieldOf(event, change);
+    return field.increments > 0.9 * field.count && field.count > MOST_FIELDS && isCount(change);
+  }
+
+  /** Returns true if most events of this type change the state. */
+  usuallyChangesState(event: number): boolean {
+    const { count, features } = this.typeAt(event);
+    return (features.get(FEATURE.noChange)?.count ?? 0) < count / 2;
+  }
+
+  /** Returns true if the event's message, or the wait before it, took unusually long. */
+  isLate(event: number): boolean {
+    return this.late[event] === 1;
+  }
+
+  private typeAt(event: number): EventType {
+    return this.types[this.typeOf[event] as number] as EventType;
+  }
+
+  /** Compares the rate before the incident with the rate over the whole run. */
+  private wasCommon({ count, earlier }: Tally): boolean {
+    return earlier >= 2 && earlier / this.since >= count / this.events.trace.to / 4;
+  }
+
+  private rarity(tally: Tally): number {
+    const rarity = 1 - Math.log(tally.count) / Math.log(Math.max(20, this.events.all.length / 10));
+    return Math.max(0, rarity);
+  }
+
+  /** A feature that one event in a hundred has is nearly as unusual as a unique event. So is one that is new. */
+  private deviation(type: Tally, feature: Tally | undefined): number {
+    if (feature === undefined) return 0;
+    const isNew = feature.earlier === 0 && (type.earlier * feature.count) / type.count >= 3;
+    if (isNew) return Math.max(0.8, this.rarity(feature));
+    if (feature.count >= type.count / 2) return 0;
+    const deviation = Math.max(this.rarity(feature), Math.min(1, Math.log10(type.count / feature.count) / 2) * 0.8);
+    return this.wasCommon(feature) ? deviation * 0.6 : deviation;
+  }
+
+  private distinctFeature(event: number): number {
+    const type = this.typeAt(event);
+    const feature = this.rarestFeature(event);
+    return this.deviation(type, type.features.get(feature)) > 0.4 ? feature : 0;
+  }
+
+  private rarestFeature(event: number): number {
+    const { features } = this.typeAt(event);
+    let rarest = 0;
+    let highest = 0;
+    for (let i = this.firstFeature[event] as number; i < (this.endOfFeatures[event] as number); i++) {
+      const feature = this.features[i] as number;
+      const deviation = ((features.get(feature) as Feature).deviation ??= this.deviation(
+        this.typeAt(event),
+        features.get(feature),
+      ));
+      if (deviation <= highest) continue;
+      highest = deviation;
+      rarest = feature;
+    }
+    return rarest;
+  }
+
+  private word(text: string): number {
+    let id = this.words.get(text);
+    if (id === undefined) this.words.set(text, (id = this.words.size + 8));
+    return id;
+  }
+
+  /** Returns the number of the row's label. Notes that differ only in their numbers are the same. */
+  private labelOf(row: number): number {
+    const { events } = this;
+    const kind = events.kind(row);
+    if (kind === 'send' || kind === 'deliver' || kind === 'timer' || kind === 'phase') {
+      const label = events.label(row);
+      const code = label.endsWith(' error') ? ERROR_CODE.exec(events.payload(row) ?? '')?.[1] : undefined;
+      return this.word(code === undefined ? label : `${label} ${code}`);
+    }
+    const label = events.label(row);
+    return this.word(kind === 'invoke' ? (label.split(' ')[0] as string) : label.replace(/\S*\d\S*/g, '#'));
+  }
+
+  private count(event: number): void {
+    const { events } = this;
+    const { trace } = events;
+    const kind = events.kind(event);
+    // A flow that resumes after a wait has the type of its handler.
+    const isResumed = kind === 'wake' || kind === 'send' || kind === 'invoke' || kind === 'complete';
+    const trigger = isResumed ? (events.handler[event] as number) : event;
+    const group = this.groups[trace.node[event - 1] as number] ?? 0;
+    const label = isResumed && trigger === event ? 0 : this.labelOf(trigger);
+    const key = (label * RADIX + group) * 32 + (isResumed ? 0 : (trace.kind[event - 1] as number));
+    let type = this.typeIds.get(key);
+    if (type === undefined)
+      this.typeIds.set(key, (type = this.types.push({ count: 0, earlier: 0, delays: 0, features: new Map() }) - 1));
+    this.typeOf[event] = type;
+    this.firstFeature[event] = this.features.length;
+    this.tally(event, this.typeAt(event));
+    const changes = events.changesOf(event);
+    for (const change of changes) {
+      const field = this.fieldOf(event, change);
+      this.tally(event, field);
+      if (isCount(change)) field.increments++;
+      if (!events.isOnClient(event)) this.add(event, this.changeFeature(field, change));
+    }
+    let hasMessages = false;
+    for (let row = event; row > 0; row = events.next[row] as number) {
+      const output = events.kind(row);
+      if (output !== 'send' && output !== 'note' && output !== 'write') continue;
+      const feature = -this.labelOf(row);
+      this.add(event, feature);
+      hasMessages ||= output === 'send';
+      if (output === 'send' && !events.isResponse(row)) this.messages.set(feature, events.label(row));
+    }
+    if (changes.length === 0) this.add(event, FEATURE.noChange);
+    if (!hasMessages) this.add(event, FEATURE.noMessage);
+    if (kind === 'deliver' && events.isTooLate(event)) this.add(event, FEATURE.tooLate);
+    if (kind === 'deliver' || isResumed) this.time(event, isResumed ? trigger : events.sending(event));
+    this.endOfFeatures[event] = this.features.length;
+  }
+
+  private add(event: number, feature: number): void {
+    if (this.features.includes(feature, this.firstFeature[event])) return;
+    this.features.push(feature);
+    const { features } = this.typeAt(event);
+    let tally = features.get(feature);
+    if (tally === undefined) features.set(feature, (tally = { count: 0, earlier: 0, deviation: undefined }));
+    this.tally(event, tally);
+  }
+
+  private tally(event: number, tally: Tally): void {
+    tally.count++;
+    if (this.events.at(event) < this.since) tally.earlier++;
+  }
+
+  private time(event: number, start: number): void {
+    const type = this.typeAt(event);
+    const delay = start === 0 ? 0 : this.events.at(event) - this.events.at(start);
+    const samples = Math.min(type.count - 1, FIRST_DELAYS);
+    if (delay >= LATE && samples > 0 && delay >= Math.exp(type.delays / samples) * LATE_FACTOR) {
+      this.late[event] = 1;
+      this.add(event, FEATURE.late);
+    }
+    if (type.count <= FIRST_DELAYS) type.delays += Math.log(1 + delay);
+  }
+
+  private fieldOf(event: number, { path }: StateChange): Field {
+    const group = this.groups[this.events.trace.node[event - 1] as number] ?? 0;
+    let field = (this.roots[group] ??= new Field(++this.fields));
+    for (const key of path) {
+      let child = typeof key === 'string' ? field.children.get(key) : undefined;
+      if (child === undefined && typeof key === 'string' && this.isName(field, key))
+        field.children.set(key, (child = new Field(++this.fields)));
+      field = child ?? (field.wildcard ??= new Field(++this.fields));
+    }
+    return field;
+  }
+
+  private isName(parent: Field, key: string): boolean {
+    return (
+      parent.wildcard === undefined && parent.children.size < MOST_FIELDS && NAME.test(key) && !this.nodeNames.has(key)
+    );
+  }
+
+  private changeFeature(field: Field, { before, after }: StateChange): number {
+    let direction: number = DIRECTION.other;
+    if (before === undefined) direction = DIRECTION.added;
+    else if (after === undefined || after === null) direction = DIRECTION.removed;
+    else if (typeof after === 'boolean') direction = after ? DIRECTION.true : DIRECTION.false;
+    else if (typeof after === 'number') direction = after < (before as number) ? DIRECTION.down : DIRECTION.up;
+    else if (typeof after === 'string' && WORD.test(after) && !this.nodeNames.has(after)) direction = this.word(after);
+    return field.id * RADIX + (direction % RADIX);
+  }
+}
+
+const isCount = ({ before, after }: StateChange): boolean =>
+  typeof before === 'number' && typeof after === 'number' && Math.abs(after - before) === 1;

@@ -1,0 +1,194 @@
+/** Rates how closely each event is tied to a violation, from what the check used and what caused that. */
+import { countAtMost } from '../../../sim/base/binary-search.ts';
+import type { Micros } from '../../../sim/base/time.ts';
+import type { Operation } from '../../../sim/history/operation.ts';
+import type { StateChange, StatePath } from '../../../sim/trace/state-changes.ts';
+import type { CheckReads } from '../../../sim/trace/trace.ts';
+import type { Events } from './events.ts';
+import type { Subjects } from './subjects.ts';
+
+/** The relevance of each kind of tie. */
+export const TIE = {
+  /** The check read what the event wrote, or the event stored a value that the check names. */
+  direct: 1,
+  /** The event handled an operation of the witness, or a message with a value that the check names. */
+  handling: 0.8,
+  /** The event concerns the same key, or one of many operations of the witness. */
+  shared: 0.55,
+  /** The event is in the causal past, at about the same time. */
+  nearby: 0.45,
+} as const;
+
+/** The part of an event's relevance that passes to the event that caused it. */
+export const INHERITED = 0.85;
+
+/** A value that more events have is no identifier. */
+const MOST_MENTIONS = 150;
+
+/** A predicate that scans a collection stops at the offending item, so its last reads matter. */
+const MOST_READS = 24;
+
+export interface Focus {
+  /** The row of the violation, or 0 if it is the absence of an event. */
+  readonly row: number;
+  /** Events after this time cannot have contributed. */
+  readonly until: Micros;
+  /** The operations that have steps of their own, and all that the witness names. */
+  readonly cited: readonly Operation[];
+  readonly operations: readonly Operation[];
+  readonly reads: CheckReads['reads'];
+}
+
+export const overlaps = (a: StatePath, b: StatePath): boolean =>
+  a.every((key, i) => i >= b.length || String(key) === String(b[i]));
+
+export class Relevance {
+  private readonly events: Events;
+  private readonly focus: Focus;
+  /** The last row that can have contributed. */
+  readonly last: number;
+  /** By row. The first row of an event has the highest value of the event. */
+  readonly of: Float32Array;
+  /** The events that the check used. */
+  readonly anchors: number[] = [];
+  /** The events that first stored each value of the violation. */
+  readonly firstStores = new Set<number>();
+  /** By node: the events that changed its state. */
+  private readonly writers = new Map<string, number[]>();
+
+  constructor(events: Events, subjects: Subjects, focus: Focus) {
+    this.events = events;
+    this.focus = focus;
+    this.last = countAtMost(events.trace.at, focus.until);
+    this.of = new Float32Array(events.eventOf.length);
+    for (const event of events.all) {
+      if (event > this.last || events.changesOf(event).length === 0) continue;
+      const writers = this.writers.get(events.node(event));
+      if (writers === undefined) this.writers.set(events.node(event), [event]);
+      else writers.push(event);
+    }
+    if (focus.row > 0) this.anchor(focus.row, TIE.direct);
+    this.rateReads();
+    this.rateOperations();
+    this.rateSubjects(subjects);
+    this.rateEntries(subjects);
+    for (let row = this.last; row > 0; row--) this.passOn(row);
+  }
+
+  /** Returns true if the check read what this change wrote. */
+  isRead(event: number, change: StateChange): boolean {
+    const node = this.events.node(event);
+    return this.focus.reads.some((read) => read.node === node && overlaps(read.path, change.path));
+  }
+
+  /** Returns the last event before `row` that changed this part of a node's state, or 0. */
+  lastWriter(node: string, path: StatePath, row: number): number {
+    const writers = this.writers.get(node) ?? [];
+    for (let i = countAtMost(writers, row - 1) - 1; i >= 0; i--) {
+      const event = writers[i] as number;
+      if (this.events.changesOf(event).some((change) => overlaps(change.path, path))) return event;
+    }
+    return 0;
+  }
+
+  raise(row: number, relevance: number): void {
+    if (row > 0 && row <= this.last && (this.of[row] as number) < relevance) this.of[row] = relevance;
+  }
+
+  /** Passes a row's relevance to its event, to the previous row of its flow, and to its cause. */
+  passOn(row: number): void {
+    const { events } = this;
+    const relevance = this.of[row] as number;
+    if (relevance < TIE.nearby / 2) return;
+    const event = events.eventOf[row] as number;
+    const previous = events.previous(row);
+    this.raise(event, relevance);
+    // An operation starts afresh, whatever its client did before.
+    if (events.kind(row) === 'invoke') return;
+    this.raise(previous, events.eventOf[previous] === event ? relevance : relevance * INHERITED);
+    if (row !== event) return;
+    // A message that this event sent in vain can be why a timer was not cancelled.
+    for (let own = row; own > 0; own = events.next[own] as number)
+      if (events.kind(events.fate[own] as number) === 'drop')
+        this.raise(events.fate[own] as number, Math.min(relevance, TIE.shared));
+    const cause = events.cause(row);
+    const isSameChain = events.origin[cause] === events.origin[row];
+    this.raise(cause, relevance * (isSameChain ? INHERITED : INHERITED / 2));
+  }
+
+  private anchor(row: number, relevance: number): void {
+    if (row === 0 || row > this.last) return;
+    this.raise(row, relevance);
+    this.anchors.push(row);
+  }
+
+  private rateReads(): void {
+    for (const { node, path } of this.focus.reads.slice(-MOST_READS))
+      this.anchor(this.lastWriter(node, path, this.last + 1), TIE.direct);
+  }
+
+  private rateOperations(): void {
+    const { events } = this;
+    const { cited, operations } = this.focus;
+    const started = new Map(operations.map((op) => [events.reader.operation(op.id, 'invoke'), op]));
+    started.delete(0);
+    if (started.size === 0) return;
+    for (let row = Math.min(...started.keys()); row <= this.last; row++) {
+      const op = started.get(events.origin[row] as number);
+      if (op === undefined) continue;
+      const isCited = cited.includes(op);
+      const isOpen = events.at(row) <= op.completedAt;
+      if (isOpen) this.anchor(row, isCited ? TIE.handling : TIE.shared);
+      else if (isCited && events.node(row) !== events.node(events.origin[row] as number)) this.raise(row, TIE.shared);
+    }
+  }
+
+  /** Finds the last event that stored or deleted the key of the wrong response, on each node that handled its request. */
+  private rateEntries(subjects: Subjects): void {
+    const { events, focus } = this;
+    if (subjects.keys === 0 || events.kind(focus.row) !== 'complete') return;
+    const origin = events.origin[focus.row] as number;
+    const seen = new Set<string>();
+    for (let row = origin; row < focus.row; row++) {
+      if (events.origin[row] !== origin || seen.has(events.node(row))) continue;
+      seen.add(events.node(row));
+      const writer = this.writers
+        .get(events.node(row))
+        ?.findLast(
+          (event) =>
+            event < row &&
+            subjects.inChanges[event] !== 0 &&
+            events.changesOf(event).some((change) => subjects.isEntry(change)),
+        );
+      this.anchor(writer ?? 0, TIE.direct);
+    }
+  }
+
+  private rateSubjects({ names, keys, inRow, inChanges }: Subjects): void {
+    const { events, last } = this;
+    const counts = names.map(() => 0);
+    for (let row = 1; row <= last; row++) {
+      const bits = (inChanges[row] as number) | (events.kind(row) === 'send' ? (inRow[row] as number) : 0);
+      if (bits !== 0) for (let i = 0; i < counts.length; i++) counts[i] = (counts[i] as number) + ((bits >> i) & 1);
+    }
+    const hasValues = names.some((_, i) => (keys & (1 << i)) === 0 && counts[i] !== 0);
+    const isCommon = (i: number): boolean => (counts[i] as number) > MOST_MENTIONS;
+    const isShared = (i: number): boolean => ((keys & (1 << i)) !== 0 ? hasValues || isCommon(i) : false);
+    const shared = names.reduce((bits, _, i) => (isShared(i) ? bits | (1 << i) : bits), 0);
+    const common = names.reduce((bits, _, i) => (isCommon(i) ? bits | (1 << i) : bits), 0);
+    const since = Math.min(
+      ...this.focus.cited.map(({ invokedAt }) => invokedAt),
+      this.focus.operations[0]?.invokedAt ?? Infinity,
+    );
+    let seen = 0;
+    for (let row = 1; row <= last; row++) {
+      const stored = inChanges[row] as number;
+      const carried = inRow[row] as number;
+      if ((stored & ~shared & ~seen) !== 0) this.firstStores.add(row);
+      seen |= stored;
+      if ((stored & ~shared & ~common) !== 0 || this.firstStores.has(row)) this.anchor(row, TIE.direct);
+      else if ((carried & ~shared & ~common) !== 0) this.anchor(row, TIE.handling);
+      else if ((stored | carried) !== 0 && (since === Infinity || events.at(row) >= since)) this.raise(row, TIE.shared);
+    }
+  }
+}

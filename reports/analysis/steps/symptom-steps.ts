@@ -1,0 +1,94 @@
+/** The steps that need no analysis of events: exits and notes of programs, failed operations, overload, and the end. */
+import type { Micros } from '../../../sim/base/time.ts';
+import { clientNodeOf } from '../../../sim/history/client-groups.ts';
+import { untabbed } from '../../base/markup.ts';
+import { counted, grouped } from '../../base/quantity.ts';
+import { failedOperationsIn } from '../failed-operations.ts';
+import { hasOnlyServiceWork } from '../headline.ts';
+import { formatRequest, formatResponse } from '../operation-text.ts';
+import { exitsOf } from '../program-exits.ts';
+import type { TraceRow } from '../trace-reader.ts';
+import { rowOn, type Draft, type StepContext } from './context.ts';
+import { exhaustedResources, growingQueues, risingCalls } from './overload.ts';
+import { witnessOperations } from './witness-steps.ts';
+
+/** Returns the machines of programs and services. Their messages are TCP segments, and their state is opaque. */
+export const programNodes = ({ result }: StepContext): ReadonlySet<string> =>
+  new Set(result.nodes.filter(({ role, service }) => role === 'program' || service !== undefined).map(({ id }) => id));
+
+/** Returns the last unexpected exit before the failure, for each of the two programs that exited most recently. */
+export function exitSteps({ result, reader, until }: StepContext): Draft[] {
+  const exits = exitsOf(result).filter(({ at }) => at <= until);
+  const latest = exits.filter((exit) => exit === exits.findLast(({ node }) => node === exit.node));
+  return latest.slice(-2).map(({ at, node, text }) => ({
+    at,
+    kind: 'note',
+    text: `${node} exits with ${text}`,
+    node,
+    row: rowOn(reader, at, [node]),
+  }));
+}
+
+/** Returns the last lines that the programs in the witness logged before the failure. */
+export function programNoteSteps(context: StepContext, since: Micros): Draft[] {
+  const { reader, until, verdict, result } = context;
+  const programs = programNodes(context);
+  if (reader === undefined || verdict === undefined || verdict.gap !== undefined || programs.size === 0) return [];
+  const operations = witnessOperations(verdict, result.operations);
+  const concerned = new Set([...(verdict.witness?.nodes ?? []), ...operations.map((op) => op.node ?? '')]);
+  const exits = exitsOf(result);
+  // An exit has its own step, and the last notes before it are the end of a stack trace.
+  const isOfExit = (note: TraceRow): boolean => exits.some(({ at, node }) => at === note.at && node === note.node);
+  const notes = [...reader.of('note')].filter(
+    (note) =>
+      note.at >= since && note.at <= until && concerned.has(note.node) && programs.has(note.node) && !isOfExit(note),
+  );
+  return notes
+    .slice(-2)
+    .map(({ at, node, label, row }) => ({ at, kind: 'note', text: `${node}: ${untabbed(label)}`, node, row }));
+}
+
+/** Returns the first operation that failed or timed out after the faults started. */
+export function unansweredSteps({ result, reader, until, verdict }: StepContext, since: Micros): Draft[] {
+  const gaveUp = failedOperationsIn(result.operations, since, until);
+  const first = gaveUp[0];
+  // The evidence has the failures that are related to the violation.
+  if (first === undefined || (result.evidence && verdict?.kind !== 'slo')) return [];
+  // The violation step already describes this operation.
+  if (first.completedAt === until && verdict?.witness?.operations.includes(first.id) === true) return [];
+  const others = gaveUp.length === 1 ? '' : `, the first of ${counted(gaveUp.length, 'failed operation')}`;
+  const text = `${first.client}'s ${formatRequest(first)} ${first.outcome === 'fail' ? 'is' : 'gets'} ${formatResponse(first)}${others}`;
+  const row = reader?.operation(first.id, 'complete') ?? 0;
+  return [{ at: first.completedAt, kind: 'note', text, node: clientNodeOf(first), row, operation: first.id }];
+}
+
+const MOST_QUEUES = 3;
+const MOST_RISES = 2;
+
+export function overloadSteps({ result, reader }: StepContext, since: Micros): Draft[] {
+  const symptoms = [
+    ...exhaustedResources(result, since).slice(0, MOST_QUEUES),
+    ...growingQueues(result, since).slice(0, MOST_QUEUES),
+    ...risingCalls(result, since).slice(0, MOST_RISES),
+  ];
+  return symptoms.map(({ at, node, text }) => ({
+    at,
+    kind: 'note',
+    text,
+    ...(node === '' ? {} : { node }),
+    row: reader?.firstAt(at) ?? 0,
+  }));
+}
+
+export function endStep({ result, reader }: StepContext): Draft {
+  const ok =
+    result.tallies?.flatMap(({ latency }) => latency.buckets).reduce((sum, [, count]) => sum + count, 0) ??
+    result.operations.filter((op) => op.outcome === 'ok').length;
+  const tally = `: ${grouped(ok)} of ${counted(result.operations.length, 'operation')} succeeded`;
+  return {
+    at: result.engine.reached,
+    kind: 'end',
+    text: `The run ends${hasOnlyServiceWork(result) ? '' : tally}`,
+    row: reader?.rows ?? 0,
+  };
+}

@@ -1,0 +1,117 @@
+/** The steps that the witness of a violation gives: its operations, and the violation itself. */
+import type { Verdict } from '../../../sim/check/core/verdict.ts';
+import { clientNodeOf } from '../../../sim/history/client-groups.ts';
+import type { Operation } from '../../../sim/history/operation.ts';
+import { counted, withUnits } from '../../base/quantity.ts';
+import { formatRequest, formatResponse, hasResponse, isRead, isUnanswered } from '../operation-text.ts';
+import { rowOn, type Draft, type StepContext } from './context.ts';
+
+/** A witness without ordering constraints has its operations listed individually only up to this number. */
+const MAX_REPORTED = 3;
+const LONGEST_SENTENCE = 170;
+
+/**
+ * Returns the witness's operations in order of completion. The last has the wrong response, and the others contradict
+ * it.
+ */
+export function witnessOperations(
+  verdict: Verdict | undefined,
+  operations: readonly Operation[],
+): readonly Operation[] {
+  const named = (verdict?.witness?.operations ?? []).map((id) => operations[id]).filter((op) => op !== undefined);
+  return named.toSorted((a, b) => a.completedAt - b.completedAt || a.completed - b.completed || a.id - b.id);
+}
+
+export interface WitnessSteps {
+  readonly operations: readonly Draft[];
+  readonly violation: Draft;
+}
+
+export function witnessSteps(context: StepContext, verdict: Verdict): WitnessSteps {
+  const { result, until } = context;
+  if (context.acknowledged !== undefined) return lossSteps(context, verdict, context.acknowledged);
+  const all = witnessOperations(verdict, result.operations);
+  const operations = all.filter((op) => op.invokedAt <= until);
+  const last =
+    operations.findLast((op) => op.completedAt === until) ??
+    operations.findLast((op) => op.completedAt <= until) ??
+    operations.at(verdict.kind === 'slo' ? 0 : -1);
+  const edges = verdict.witness?.edges ?? [];
+  const isDirect = (op: Operation): boolean => edges.some((edge) => edge.before === op.id && edge.after === last?.id);
+  // If there are many operations, keep only those that are linked to the wrong response.
+  const earlier = operations
+    .filter((op) => op !== last && (isDirect(op) || edges.length > 0 || all.length <= MAX_REPORTED))
+    .toSorted((a, b) => Number(isDirect(b)) - Number(isDirect(a)) || b.completedAt - a.completedAt)
+    .slice(0, MAX_REPORTED);
+  const isWrong = last?.completedAt === until;
+  return {
+    operations: (last === undefined || isWrong || all.length > MAX_REPORTED ? earlier : [...earlier, last]).map((op) =>
+      operationStep(context, op),
+    ),
+    violation: isWrong ? wrongResponseStep(context, verdict, last) : violationStep(context, verdict),
+  };
+}
+
+/** Returns the acknowledgement and the cause of the loss, or the time at which it was noticed if the cause is unknown. */
+function lossSteps(context: StepContext, { check, witness }: Verdict, acknowledged: Operation): WitnessSteps {
+  const { loss = { at: context.until, row: 0, text: `${formatRequest(acknowledged)} is missing` } } = context;
+  const step = operationStep(context, { ...acknowledged, output: acknowledged.output ?? undefined });
+  const lost = witness?.lost?.count ?? 1;
+  const among = lost > 1 ? `, the first of ${counted(lost, 'lost operation')}` : '';
+  return {
+    operations: [{ ...step, text: `${step.text}${among}` }],
+    violation: { ...loss, kind: 'violation', text: `${loss.text}: “${check}” is violated` },
+  };
+}
+
+function operationStep({ reader, until }: StepContext, op: Operation): Draft {
+  const answered = (hasResponse(op) || op.outcome === 'info') && op.completedAt <= until;
+  return {
+    at: answered ? op.completedAt : op.invokedAt,
+    kind: 'operation',
+    text: answered ? answeredText(op) : `${op.client} starts ${formatRequest(op)}`,
+    node: clientNodeOf(op),
+    row: reader?.operation(op.id, answered ? 'complete' : 'invoke') ?? 0,
+    operation: op.id,
+  };
+}
+
+function answeredText(op: Operation): string {
+  const by = op.node === undefined || isUnanswered(op) ? '' : ` from ${op.node}`;
+  if (op.outcome === 'fail') return `${op.client}'s ${formatRequest(op)} is ${formatResponse(op)}`;
+  if (isRead(op) || op.outcome === 'info' || op.output !== undefined)
+    return `${op.client} gets ${formatResponse(op)} for ${formatRequest(op)}${by}`;
+  return op.node === undefined
+    ? `${op.client}'s ${formatRequest(op)} is acknowledged`
+    : `${op.node} acknowledges ${formatRequest(op)} to ${op.client}`;
+}
+
+/** Returns the check's own words, unless they only repeat its title, its operations or the evidence. */
+function reason({ result }: StepContext, { check, witness, message }: Verdict): string {
+  const sentence = withUnits(witness?.sentence ?? message).replace(/\n.*/s, '');
+  if (sentence.startsWith(check) || witness?.edges?.length || result.evidence !== undefined) return '';
+  return `: ${sentence.length > LONGEST_SENTENCE ? `${sentence.slice(0, LONGEST_SENTENCE).replace(/\s+\S*$/, '')} …` : sentence}`;
+}
+
+function wrongResponseStep(context: StepContext, verdict: Verdict, op: Operation): Draft {
+  const { check, status } = verdict;
+  const outcome =
+    status === 'undecided' ? `: “${check}” is undecided` : `, which violates “${check}”${reason(context, verdict)}`;
+  return { ...operationStep(context, op), kind: 'violation', text: answeredText(op) + outcome };
+}
+
+function violationStep(context: StepContext, verdict: Verdict): Draft {
+  const { reader, until } = context;
+  const { witness, check, status } = verdict;
+  const nodes = witness?.nodes ?? [];
+  const isDuringRun = verdict.kind === 'always' || until < context.result.engine.reached;
+  const row =
+    witness?.events?.at(-1) ??
+    (reader?.trace.checkReads?.find((reads) => reads.check === check)?.row ||
+      (isDuringRun ? rowOn(reader, until, nodes) || rowOn(reader, until, []) : 0));
+  const node = (row > 0 && reader?.row(row).node) || nodes[0];
+  const outcome =
+    status === 'undecided' ? 'undecided' : `violated${witness?.isFinalState ? ' by the final state' : ''}`;
+  const text = `“${check}” is ${outcome}${status === 'undecided' ? '' : reason(context, verdict)}`;
+  return { at: until, kind: 'violation', text, ...(node === undefined ? {} : { node }), row };
+}

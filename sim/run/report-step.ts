@@ -1,0 +1,24 @@
+/** A step of the account of a run, as plain data. `reports/analysis/steps.ts` selects the steps. */
+import type { Micros } from '../base/time.ts';
+
+/** `event` is an event on a node that no other kind describes, and `note` also a symptom such as a growing queue. */
+export type StepKind = 'fault' | 'heal' | 'phase' | 'operation' | 'answer' | 'event' | 'note' | 'violation' | 'end';
+
+/** One numbered step of the account of a run. */
+export interface Step {
+  /** The position in chronological order, starting at 1. */
+  readonly number: number;
+  readonly at: Micros;
+  readonly kind: StepKind;
+  readonly text: string;
+  /** The node on which the step happened. Absent for system-wide steps. */
+  readonly node?: string;
+  /** The trace row, or 0 if the step was not recorded. */
+  readonly row: number;
+  /** The id of the operation that the step describes. */
+  readonly operation?: number;
+  /** The id of the fault that the step describes. */
+  readonly fault?: string;
+  /** Set if the step is in the causal past of the violating event. Others are concurrent with it, or come later. */
+  readonly isCause?: true;
+}
