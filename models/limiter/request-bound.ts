@@ -47,7 +47,7 @@ export function burstAndRate(burst: number, rate: number, per: Duration): Reques
 export interface RequestBoundOptions {
   /**
    * Selects the operations to count. Only successful ones are ever counted.
-   * @defaultValue All operations.
+   * @defaultValue The requests of clients, without the jobs of workers.
    */
   readonly counts?: (op: Operation) => boolean;
   /**
@@ -70,7 +70,7 @@ interface Breach {
 /** Creates a check that a rate limiter admits no more requests per key than a bound allows, in any time interval. */
 export function requestsWithin(bound: RequestBound, options: RequestBoundOptions = {}): Check {
   checkOptions(options, REQUEST_BOUND_OPTIONS, 'requestsWithin');
-  const { name = 'requests stay within the limit', counts = () => true } = options;
+  const { name = 'requests stay within the limit', counts = ({ background }) => background !== true } = options;
   const evaluate = (view: RunView): CheckOutcome => {
     const passed = view.operations.filter((op) => op.outcome === 'ok' && counts(op));
     if (passed.length === 0 && options.counts !== undefined)
