@@ -7,6 +7,7 @@
 import { underOldName } from '../compat/scenario-names.ts';
 import type { Scenario } from '../sim/index.ts';
 import absentMetrics from './absent-metrics.ts';
+import apiGatewayClockSkew from './api-gateway-clock-skew.ts';
 import asymmetricPartition from './asymmetric-partition.ts';
 import badRelease from './bad-release.ts';
 import bankTransfer from './bank-transfer.ts';
@@ -140,6 +141,7 @@ import zombieRow from './zombie-row.ts';
  */
 export const scenarioGroups: readonly (readonly Scenario[])[] = [
   absentMetrics,
+  apiGatewayClockSkew,
   asymmetricPartition,
   badRelease,
   bankTransfer,

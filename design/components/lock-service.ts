@@ -26,12 +26,10 @@ export const LOCK_SERVICE: ComponentType = {
   isRequiredBy: ['locks'],
   build: (component, site) =>
     asNode({
-      actor: site
-        .use({ lockServer })
-        .lockServer({
-          nodes: refsOf(site, component.name),
-          term: valueOf(component, LEASE),
-          ...clockOptionOf(component),
-        }),
+      actor: site.use({ lockServer }).lockServer({
+        nodes: refsOf(site, component.name),
+        term: valueOf(component, LEASE),
+        ...clockOptionOf(component),
+      }),
     }),
 };

@@ -10,12 +10,7 @@ export type CachedStore = NodeRef<KvProtocol> | NodeRef<ComponentProtocol>;
 type Caller = Pick<Context, 'call' | 'forward'>;
 
 /** Passes a request on to the component behind a cache. */
-function* passOn(
-  store: NodeRef,
-  asked: ComponentRequest,
-  timeout: Micros,
-  ctx: Caller,
-): Flow<ComponentResponse> {
+function* passOn(store: NodeRef, asked: ComponentRequest, timeout: Micros, ctx: Caller): Flow<ComponentResponse> {
   return (yield* ctx.forward(store, 'ask', asked, { timeout })) as ComponentResponse;
 }
 

@@ -223,7 +223,9 @@ describe.each(Object.keys(SUBJECTS))('%s', (name) => {
 
 test('the warning about a clock fault without effect names the option', () => {
   const warnings = (clock) =>
-    runWarnings(probe('cache', { clock, by: s(60), after: ms(500) }).result).filter(({ code }) => code === 'fault-without-effect').map(({ message }) => message);
+    runWarnings(probe('cache', { clock, by: s(60), after: ms(500) }).result)
+      .filter(({ code }) => code === 'fault-without-effect')
+      .map(({ message }) => message);
   expect(warnings(undefined)).toEqual([expect.stringContaining("clock: 'wall'")]);
   expect(warnings('wall')).toEqual([]);
 });

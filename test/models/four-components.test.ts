@@ -2,6 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import * as sim from '../../sim/index.ts';
 import * as models from '../../models/index.ts';
+import apiGateway from '../../scenarios/api-gateway-clock-skew.ts';
 
 const table = { capacity: 2, policy: models.lru() };
 const window = { limit: 500 };
@@ -134,6 +135,15 @@ describe('without faults', () => {
     expect(verdicts[0]).toMatchObject({ status: 'undecided', message: expect.stringContaining("published: 'do'") });
   });
 
+  test('the rate bound counts the requests of clients, and not the jobs of a worker', () => {
+    const statusWith = (limit) =>
+      runChain(['limiter', 'workQueue'], {
+        mix: { sideEffects: true, keys: 10 },
+        checks: () => [models.requestsWithin(models.inAnyWindow(limit, '1s'))],
+      }).status;
+    expect([statusWith(10), statusWith(1)]).toEqual(['held', 'violated']);
+  });
+
   test('a cacheServer answers the generic request too', () => {
     const result = runChain(['loadBalancer', 'limiter', 'cacheServer'], {
       checks: () => [sim.availabilitySlo({ atLeast: 1 })],
@@ -207,4 +217,15 @@ describe('a combination that cannot work names the component to use', () => {
     const build = (add) => send(add, [add({ actor: custom }), store(add)], models.kvOperations({ readShare: 1 }));
     expect(errorOf(build)).toThrow(/get from n2\. It handles gets\..*: n1\..*did you mean "gets"/);
   });
+});
+
+test.each(apiGateway)('in $name, the partition delays jobs and loses none', (scenario) => {
+  const jobsDuringPartition = ({ operations }) =>
+    operations.filter(({ f, invokedAt }) => f === 'process' && invokedAt > sim.s(2.1) && invokedAt < sim.s(4)).length;
+  const result = sim.run(scenario, { seed: scenario.seed });
+  expect(jobsDuringPartition(result)).toBe(0);
+  expect(result.verdicts.slice(1).map(({ status }) => status)).toEqual(['held', 'held']);
+  const faultless = sim.run(scenario, { seed: scenario.seed, faults: [] });
+  expect(jobsDuringPartition(faultless)).toBeGreaterThan(5);
+  expect(faultless.verdicts[0].status).toBe('held');
 });
