@@ -40,7 +40,9 @@ export const stepsOf = memoize((result: RunResult): readonly Step[] => {
   const reader = result.trace === undefined ? undefined : readerOf(result.trace);
   const context: StepContext = { result, reader, until: at ?? result.engine.reached, verdict, acknowledged, loss };
   const drafts = draftsOf(context).map((step) =>
-    step.kind === 'violation' || isRecorded(result, step.at) ? step : { ...step, row: 0 },
+    isRecorded(result, step.kind === 'violation' && reader ? reader.row(step.row).at : step.at)
+      ? step
+      : { ...step, row: 0 },
   );
   const violation = drafts.find(({ kind }) => kind === 'violation');
   const past = result.trace && violation && causalPast(result.trace, [violation.row]);

@@ -135,6 +135,10 @@ export class SpanTracer extends Tracer {
     this.rows++;
   }
 
+  override timedOut(): void {
+    this.rows++;
+  }
+
   override held(): void {
     this.rows++;
   }

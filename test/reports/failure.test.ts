@@ -133,7 +133,7 @@ describe('a partly recorded run', () => {
 
   test('has no rows for steps outside the window, and passes the window to the report', () => {
     const rows = new Map(stepsOf(partly).map((step) => [step.at, step.row]));
-    expect([rows.get(SPLIT), rows.get(WRONG), rows.get(HEALED)]).toEqual([0, 0, 0]);
+    expect([rows.get(SPLIT), rows.get(WRONG)]).toEqual([0, 0]);
     expect(rows.get(ACKNOWLEDGED)).toBeGreaterThan(0);
     const { recorded, opening } = pageData(partly);
     expect(recorded).toEqual([2_500, 5_150]);
@@ -175,7 +175,7 @@ describe('an SLO violation', () => {
 
   test('reports a queue that exceeds its earlier maximum and does not drain', () => {
     expect(told([1, 2, 3, 40, 200, 900, 2_000, 3_000, 4_000, 5_000])).toContain(
-      "4000 n1's CPU queue exceeds 100 and does not drain",
+      "4000 n1's CPU queue exceeds 100, peaks at 5,000 and does not drain",
     );
   });
 

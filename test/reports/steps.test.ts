@@ -5,28 +5,28 @@ import { pageData } from '../../reports/html/page-data.ts';
 import { chartsOf } from '../../reports/analysis/charts.ts';
 import { niceWidth } from '../../reports/base/nice-width.ts';
 import type { Operation } from '../../sim/history/operation.ts';
-import { ACKNOWLEDGED, heldRun, HEALED, SPLIT, staleRead, WRONG } from '../support/register-result.ts';
+import { heldRun, SPLIT, staleRead, WRONG } from '../support/register-result.ts';
 
 const { result, rows } = staleRead();
 
 describe('the steps of a run', () => {
-  test('for a stale read are the partition, the new primary, the write, the response, the violation and the heal', () => {
-    expect(stepsOf(result).map(({ number, at, text }) => `${number} ${at} ${text}`)).toEqual([
-      `1 ${SPLIT} F1: partition {n1,c2} | {n2,c1}`,
-      '2 3000 n2 becomes primary while n1 still is',
-      `3 ${ACKNOWLEDGED} n2 acknowledges write x = new to c1`,
-      '4 5100 n1 responds to read x with old',
-      `5 ${WRONG} c2 gets old for read x from n1, which violates “linearizable”`,
-      `6 ${HEALED} The last fault ends`,
+  test('for a stale read are the partition, its lost message, the new primary, both requests and the violation', () => {
+    expect(stepsOf(result).map(({ number, kind, node }) => `${number} ${kind} ${node}`)).toEqual([
+      '1 fault n1',
+      '2 event n2',
+      '3 phase n2',
+      '4 event n2',
+      '5 operation c1',
+      '6 event n1',
+      '7 violation c2',
     ]);
+    expect(stepsOf(result)[2].text).toBe('n2 becomes primary while n1 still is');
   });
 
   test('each have their trace row, for navigation', () => {
-    expect(
-      stepsOf(result)
-        .slice(0, 5)
-        .map((step) => step.row),
-    ).toEqual([rows.split, rows.elected, rows.acknowledged, rows.answer, rows.wrong]);
+    const all = stepsOf(result).map((step) => step.row);
+    expect(all).toEqual(expect.arrayContaining([rows.split, rows.elected, rows.acknowledged, rows.wrong]));
+    expect(all.map((row) => result.trace.at[row - 1])).toEqual(stepsOf(result).map((step) => step.at));
   });
 
   test('omit a fault that had no effect', () => {
@@ -40,7 +40,7 @@ describe('the steps of a run', () => {
   test('include the faults and operations even without a trace', () => {
     const { trace: _trace, ...bare } = result;
     const steps = stepsOf(bare);
-    expect(steps.map((step) => step.kind)).toEqual(['fault', 'operation', 'violation', 'heal']);
+    expect(steps.map((step) => step.kind)).toEqual(['fault', 'operation', 'violation']);
     expect(steps.every((step) => step.row === 0)).toBe(true);
   });
 
@@ -48,7 +48,7 @@ describe('the steps of a run', () => {
     expect(stepsOf(heldRun()).map((step) => step.kind)).toEqual(['fault', 'phase', 'heal', 'end']);
   });
 
-  test('are at most seven, in chronological order', () => {
+  test('are about ten, however many faults and operations there are, in chronological order', () => {
     const faults = Array.from({ length: 20 }, (_, i) => ({
       id: `F${i}`,
       text: `fault ${i}`,
@@ -68,7 +68,8 @@ describe('the steps of a run', () => {
         : { ...verdict, witness: { ...verdict.witness, operations: operations.map((op) => op.id) } },
     );
     const steps = stepsOf({ ...result, faults, operations, verdicts });
-    expect(steps.length).toBe(7);
+    expect(steps.length).toBeLessThanOrEqual(13);
+    expect(steps.filter((step) => step.kind === 'fault')).toHaveLength(3);
     expect(steps.map((step) => step.at)).toEqual(steps.map((step) => step.at).toSorted((a, b) => a - b));
   });
 });

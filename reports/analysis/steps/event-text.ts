@@ -24,6 +24,15 @@ const listed = (names: readonly string[]): string =>
     ? `${names.slice(0, MOST_NAMES).join(', ')} and ${names.length - MOST_NAMES} more`
     : names.join(', ');
 
+/** A trace that another tool has written can have any text as a payload. */
+function parsed(json = 'null'): unknown {
+  try {
+    return JSON.parse(json);
+  } catch {
+    return json;
+  }
+}
+
 export class EventText {
   private readonly analysis: Analysis;
   /** The events that have steps. */
@@ -57,7 +66,10 @@ export class EventText {
       events.changesOf(event).length === 0 &&
       this.analysis.frequencies.usuallyChangesState(event);
     if (isIgnored) effects.unshift('its state does not change');
-    return (effects.length === 0 ? trigger : `${trigger}: ${effects.join('; ')}`) + this.repetitions(event, repeats);
+    const separator = trigger === events.node(event) && change === undefined ? ' ' : ': ';
+    return (
+      (effects.length === 0 ? trigger : trigger + separator + effects.join('; ')) + this.repetitions(event, repeats)
+    );
   }
 
   /** Returns true if an earlier step shows the same message with the same values of the violation. */
@@ -86,7 +98,7 @@ export class EventText {
   private message(row: number, width = PAYLOAD_WIDTH): string {
     const { events } = this.analysis;
     const [, name, outcome] = /^(.*?)(?: (reply|error))?$/s.exec(events.label(row)) as string[];
-    const payload: unknown = JSON.parse(events.payload(row) ?? 'null');
+    const payload: unknown = parsed(events.payload(row));
     if (outcome === 'error') {
       const { code, message } = (payload ?? {}) as { readonly code?: string; readonly message?: string };
       return `${code === 'error' ? 'an error' : `the error ${code ?? ''}`} for \`${name}\`${!message || message === code || code === 'timeout' || width < PAYLOAD_WIDTH - 30 ? '' : ` (${message.slice(0, PAYLOAD_WIDTH)})`}`;

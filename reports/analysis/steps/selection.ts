@@ -171,6 +171,8 @@ export class Selection {
     )
       return;
     if (kind === 'boot' && events.at(event) === 0) return;
+    // A message is shown where it arrives or is lost, and a flow that only resumes has nothing to show.
+    if (kind === 'send' && events.handler[event] === event) return;
     const surprise = frequencies.surprise(event);
     const trouble = troubleOf(events, event);
     const nearness = this.nearness(event, trouble > 0 ? 1 : surprise > 0.5 && !events.isOnClient(event) ? surprise : 0);
