@@ -9,6 +9,7 @@ import {
   type Scenario,
   type World,
 } from '../sim/index.ts';
+import { inlineSourceMap } from './node/modules/inline-source-map.ts';
 import { isService } from '../services/base/service.ts';
 import { machinesIn, type ProgramOptions } from './machines.ts';
 import { currentHostFiles } from './node/project/file-view.ts';
@@ -21,7 +22,7 @@ import type { Plan } from './workloads/plan.ts';
 const ENTRY = '.workload.cjs';
 
 /** A source map without mappings keeps the entry file out of the evidence. */
-const NO_SOURCE = btoa(JSON.stringify({ version: 3, sources: [], names: [], mappings: '' }));
+const NO_SOURCE = inlineSourceMap({ version: 3, sources: [], names: [], mappings: '' });
 
 /** The entry file exists only on the machine, next to the adapter. `driving` supplies `exports.drive` and `exports.mayRetry`. */
 const entryText = (adapter: string): string => `const { setTimeout: sleep } = require('node:timers/promises');
@@ -32,7 +33,7 @@ import(${JSON.stringify(`./${encodeURIComponent(basename(adapter))}`)})
     console.error('the adapter failed to start:', String(error));
     process.exit(1);
   });
-//# ${'sourceMappingURL'}=data:application/json;base64,${NO_SOURCE}
+${NO_SOURCE}
 `;
 
 const driving = ({ driver }: Role, run: Pick<Client, 'plan' | 'now' | 'unique' | 'contention'>): Recording => ({

@@ -8,6 +8,7 @@ import { asHost } from '../../os/base/as-host.ts';
 import { cached } from '../project/file-view.ts';
 import { isTypeScript } from '../project/tsconfig.ts';
 import { compileTypeScript } from '../project/typescript.ts';
+import { inlineSourceMap } from './inline-source-map.ts';
 import type { Sources } from './sources.ts';
 
 interface Payload {
@@ -32,8 +33,7 @@ export function forDebugger(code: string, file: string | undefined, sources: Sou
     const generated = (): object =>
       isTypeScript(file) ? JSON.parse(compileTypeScript(source, sources.settings)) : { mappings: identity(code) };
     const map = declaredMap(code, url, sources) ?? { ...generated(), sources: [url.href], sourcesContent: [text] };
-    const json = JSON.stringify({ version: 3, names: [], ...map, sourceRoot: '' });
-    return `${code}\n//# sourceMappingURL=data:application/json;base64,${Buffer.from(json).toString('base64')}\n`;
+    return `${code}\n${inlineSourceMap({ version: 3, names: [], ...map, sourceRoot: '' })}\n`;
   };
   const versions = cached(annotated, onHost, () => new Map<string, string>());
   return cached(versions, code, () => asHost(annotate));
