@@ -29,4 +29,5 @@ export const step = record([
   field('nth', count, 'Which of the matching steps is meant.', { absent: '1' }),
   field('since', since, 'The time from which steps count.', { absent: '0' }),
   field('delay', period, 'The time from the step to the fault.', { absent: '1us' }),
+  field('deadline', period, 'Without the step by this time, the fault is left out, or ends.', { absent: 'none' }),
 ]);

@@ -1,6 +1,6 @@
 /**
  * Turns faults that start or end at a step (`after`, `until`) into faults with instants, by a pilot run. A fault whose
- * step never occurs keeps that step, so that a replay looks for it again.
+ * step never occurs keeps that step, so that a replay looks for it again, unless the step has a deadline.
  */
 import { ConfigError } from '../base/errors.ts';
 import { isInstantaneous } from '../base/instantaneous-faults.ts';
@@ -65,9 +65,12 @@ export function resolveSteps(
 export const injectable = (faults: FaultSchedule): FaultSchedule =>
   faults.filter(({ after }) => after === undefined).map(lasting);
 
-/** Gives a fault with `until` an end that the run does not reach, so that it can be shortened. */
-const lasting = (fault: Fault): Fault =>
-  fault.until === undefined ? fault : ({ ...fault, until: undefined, for: Math.max(1, NEVER - 1 - fault.at) } as Fault);
+/** Ends a fault with `until` at its deadline, or at a time that the run does not reach, so that it can be shortened. */
+function lasting(fault: Fault): Fault {
+  if (fault.until === undefined) return fault;
+  const { deadline = NEVER - 1 } = fault.until;
+  return { ...fault, until: undefined, for: Math.max(1, deadline - fault.at) } as Fault;
+}
 
 /** Adds the verdicts of missed steps. A check that held has not been tested under those faults, so it becomes undecided. */
 export function undecidedIfStepsMissed(
@@ -86,6 +89,8 @@ class Resolver implements Pilot {
   private readonly faults: Map<string, Fault>;
   private waits: Wait[] = [];
   private readonly timings = new Map<string, string>();
+  /** The faults whose `after` step missed its deadline, with that time. For `since`, they start and end then. */
+  private readonly leftOut = new Map<string, Micros>();
 
   constructor(planned: FaultSchedule) {
     this.faults = new Map(planned.map((fault) => [fault.id, fault]));
@@ -107,6 +112,7 @@ class Resolver implements Pilot {
   }
 
   step(step: NodeStep, live: LiveFaults): void {
+    this.expire(step.at);
     for (const wait of this.waits) {
       const fault = this.faults.get(wait.id) as Fault;
       if (step.at < this.sinceOf(wait.wanted) || (wait.field === 'until' && step.at <= fault.at)) continue;
@@ -124,9 +130,23 @@ class Resolver implements Pilot {
 
   /** `started` has the order in which the faults were added, which decides ties. */
   outcome(started: readonly Fault[]): Resolved {
+    this.expire(NEVER);
     const ids = new Set([...started.map(({ id }) => id), ...this.faults.keys()]);
-    const faults = [...ids].map((id) => this.withKnownSince(this.faults.get(id) as Fault));
+    const faults = [...ids]
+      .filter((id) => !this.leftOut.has(id))
+      .map((id) => this.withKnownSince(this.faults.get(id) as Fault));
     return { faults: schedule(faults), missed: this.waits.map((wait) => this.verdictOf(wait)), timings: this.timings };
+  }
+
+  /** Stops waiting for the steps whose deadline has come. */
+  private expire(now: Micros): void {
+    for (const wait of this.waits) {
+      const { deadline } = wait.wanted;
+      if (deadline === undefined || now < deadline) continue;
+      this.waits = this.waits.filter((one) => one !== wait);
+      if (wait.field === 'after') this.leftOut.set(wait.id, deadline);
+      else this.faults.set(wait.id, lasting(this.faults.get(wait.id) as Fault));
+    }
   }
 
   private wait(id: string, field: Wait['field'], wanted: FaultStep): void {
@@ -149,6 +169,10 @@ class Resolver implements Pilot {
   }
 
   private end(fault: Fault, at: Micros, live: LiveFaults): void {
+    if (at >= (fault.until?.deadline ?? NEVER)) {
+      this.faults.set(fault.id, lasting(fault));
+      return;
+    }
     this.faults.set(fault.id, parseFault({ ...fault, until: undefined, for: at - fault.at }, `faults.${fault.id}`));
     live.shorten(live.faults.find(({ id }) => id === fault.id) as Fault, at);
   }
@@ -158,7 +182,7 @@ class Resolver implements Pilot {
     if (typeof since === 'number') return since;
     const { id, isEnd } = sinceFault(since) as { id: string; isEnd: boolean };
     const { at, for: length = 0, until } = this.faults.get(id) as Fault;
-    return !isEnd ? at : until === undefined ? Math.min(NEVER, at + length) : NEVER;
+    return this.leftOut.get(id) ?? (!isEnd ? at : until === undefined ? Math.min(NEVER, at + length) : NEVER);
   }
 
   private checkSince({ since }: FaultStep, field: string, own: string | undefined): void {

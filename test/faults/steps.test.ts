@@ -116,6 +116,36 @@ describe('a fault with `after`', () => {
   });
 });
 
+describe('a step with a deadline', () => {
+  const step = { node: 'p1', replies: 'decide', since: '1s' };
+  const timeOfStep = () => timesOf('p1', 'replies', 'decide').find((at) => at >= 1e6);
+
+  test('starts its fault only if it comes before the deadline, and the run is decided either way', () => {
+    const at = timeOfStep();
+    const by = (deadline) => commits([pause({ node: 'p2', after: { ...step, deadline }, for: '1ms' })]);
+    expect(by(at + 1)).toMatchObject({ status: 'held', faults: [{ at: at + 1 }] });
+    expect(by(at)).toMatchObject({ status: 'held', faults: [], schedule: [], digest: commits([]).digest });
+  });
+
+  test('ends its fault at the step or at the deadline, whichever is first', () => {
+    const end = (until) => commits([pause({ node: 'p2', at: '1s', until })]).faults[0].until;
+    const natural = end({ node: 'coordinator', sends: '*' });
+    expect(end({ node: 'coordinator', sends: '*', deadline: natural + 5 })).toBe(natural);
+    expect(end({ node: 'coordinator', sends: '*', deadline: natural - 5 })).toBe(natural - 5);
+    expect(end({ node: 'coordinator', sends: '*', delay: '1s', deadline: natural + 5 })).toBe(natural + 5);
+    expect(end({ fires: 'nothing', deadline: '2s' })).toBe(2e6);
+  });
+
+  test('counts as the start and end of a fault that is left out, and the result replays', () => {
+    const result = commits([
+      pause({ id: 'A', node: 'p2', after: { sends: 'nothing', deadline: '1s' }, for: '1s' }),
+      pause({ id: 'B', node: 'p2', after: { ...step, since: 'A ends' }, for: '1ms' }),
+    ]);
+    expect(result.faults).toMatchObject([{ id: 'B', at: timeOfStep() + 1 }]);
+    expect(replay(earlyAck, reproOf(result)).outcome).toBe('identical');
+  });
+});
+
 describe('the parser of steps', () => {
   const name = fc.string({ minLength: 1 });
   const steps = fc

@@ -42,6 +42,11 @@ export interface FaultStepOptions extends StepActions {
    * @defaultValue `'1us'`
    */
   readonly delay?: Duration;
+  /**
+   * The time before which the step must occur. Otherwise the fault is left out (`after`), or ends at this time (`until`).
+   * @defaultValue None: the run is undecided if the step never occurs.
+   */
+  readonly deadline?: Duration;
 }
 
 /** The options of every fault. It needs either `at` or `after`. */

@@ -23,7 +23,7 @@ const WORDS: Readonly<Record<StepVerb, readonly [past: string, toPeer?: string]>
 
 /** The verbs with which `after` and `until` name a step. */
 export const STEP_VERBS = Object.keys(WORDS) as readonly (keyof StepActions)[];
-const FIELDS = ['node', 'role', ...STEP_VERBS, 'peer', 'nth', 'since', 'delay'];
+const FIELDS = ['node', 'role', ...STEP_VERBS, 'peer', 'nth', 'since', 'delay', 'deadline'];
 
 /** The targets that stand for the node and the peer of a fault's `after` step. */
 export const [NODE, PEER] = ['$node', '$peer'];
@@ -74,7 +74,7 @@ export function parseStep(value: unknown, field: string): FaultStep {
   const [verb, second] = STEP_VERBS.filter((one) => given[one] !== undefined);
   if (verb === undefined || second !== undefined)
     throw new ConfigError(field, value, `exactly one of the fields ${STEP_VERBS.join(', ')}, as in ${example}`);
-  const { node, role, peer, nth, since, delay } = given;
+  const { node, role, peer, nth, since, delay, deadline } = given;
   if (node !== undefined && role !== undefined)
     throw new ConfigError(`${field}.role`, role, 'either `node` or `role`, not both');
   if (peer !== undefined && !hasPeer(verb))
@@ -93,6 +93,7 @@ export function parseStep(value: unknown, field: string): FaultStep {
     ...(nth !== undefined && { nth: nth as number }),
     ...(since !== undefined && { since: sinceFrom(since, `${field}.since`) }),
     ...(delay !== undefined && { delay: parsePeriod(delay, `${field}.delay`) }),
+    ...(deadline !== undefined && { deadline: parsePeriod(deadline, `${field}.deadline`) }),
   };
 }
 
@@ -101,4 +102,5 @@ export const stepJson = (step: FaultStep): Record<string, unknown> => ({
   ...step,
   ...(typeof step.since === 'number' && { since: durationText(step.since) }),
   ...(step.delay !== undefined && { delay: durationText(step.delay) }),
+  ...(step.deadline !== undefined && { deadline: durationText(step.deadline) }),
 });

@@ -43,4 +43,6 @@ export type FaultStep = StepActions & {
   readonly since?: Micros | string;
   /** The time from the step to the start or end of the fault. */
   readonly delay?: Micros;
+  /** The time before which the step must occur. Otherwise the fault is left out (`after`), or ends at this time (`until`). */
+  readonly deadline?: Micros;
 };

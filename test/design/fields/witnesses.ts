@@ -397,6 +397,7 @@ const step = (name: string, start: string): Witnesses =>
     '.nth': ['1, 30'],
     '.since': ['1s, 1500ms'],
     '.delay': PERIODS,
+    '.deadline': ['1us, 3s'],
   });
 
 export const SECTION_WITNESSES: Witnesses = {
