@@ -8,14 +8,9 @@ import type { FaultStep } from '../faults/kinds/step.ts';
 import { pilotRun } from '../run/pilot.ts';
 import type { Scenario } from '../run/scenario.ts';
 import type { Node } from '../world/node.ts';
-import type { Action, NodeStep, StepVerb } from '../world/steps.ts';
+import type { NodeStep } from '../world/steps.ts';
+import { StepNames, type Anchor } from './step-names.ts';
 import { optionsOf, type Trial } from './trial.ts';
-
-/** A step, and the action by which it is named. */
-export interface Anchor {
-  readonly step: NodeStep;
-  readonly action: Action;
-}
 
 /**
  * How closely a stated fault follows the observed run. `exact` names the nodes and counts their steps, `role` counts the
@@ -32,14 +27,6 @@ const NEAR: Micros = ms(1);
 /** Random faults start at whole milliseconds, and so do those that shrinking has rounded. */
 export const mayBeTargeted = (at: Micros): boolean => at % ms(1) !== 0;
 
-/** The verbs that name a step, the most telling first. The last three only say what woke the node. */
-const INFORMATIVE_VERBS: readonly StepVerb[] = [
-  ...(['becomes', 'marks', 'sends', 'replies', 'rejects', 'writes', 'boots', 'syncs', 'reaches'] as const),
-  ...(['receives', 'resumes', 'fires'] as const),
-];
-const weightOf = (verb: StepVerb): number =>
-  INFORMATIVE_VERBS.indexOf(verb) < INFORMATIVE_VERBS.length - 3 && verb !== 'reaches' ? 1 : 2;
-
 export const endOf = ({ at, for: length }: Fault): Micros | undefined =>
   length === undefined ? undefined : at + length;
 
@@ -50,8 +37,7 @@ export class Anchors {
   readonly unsynced = new Set<string>();
   private readonly faults: FaultSchedule;
   private nodes: readonly Node[] = [];
-  /** The number of actions by role, verb and name. */
-  private readonly counts = new Map<string, number>();
+  private readonly names = new StepNames();
 
   constructor(scenario: Scenario, trial: Trial) {
     const faults = (this.faults = schedule(trial.faults));
@@ -63,8 +49,7 @@ export class Anchors {
       },
       step: (step) => {
         this.steps.push(step);
-        for (const key of new Set(step.actions.map((action) => keyOf(step, action))))
-          this.counts.set(key, (this.counts.get(key) ?? 0) + 1);
+        this.names.add(step);
       },
       beforeFault: (world) => {
         for (const fault of faults) {
@@ -91,13 +76,13 @@ export class Anchors {
     // A fault on many nodes is not about the one that happens to be the peer.
     const isAboutPeer = !isTarget(step.node) || targets.length === 2;
     const withTarget = step.actions.filter(({ peer }) => isAboutPeer && peer !== step.node && isTarget(peer));
-    return this.named(step, withTarget.length > 0 ? withTarget : step.actions);
+    return this.names.rarest(step, withTarget.length > 0 ? withTarget : step.actions);
   }
 
   /** Returns the step of any node right after which the fault ends. */
   end(fault: Fault): Anchor | undefined {
     const step = this.before(endOf(fault) ?? 0, 1).at(-1);
-    return step === undefined || step.at <= fault.at ? undefined : this.named(step, step.actions);
+    return step === undefined || step.at <= fault.at ? undefined : this.names.rarest(step, step.actions);
   }
 
   /**
@@ -132,21 +117,12 @@ export class Anchors {
 
   /** Returns a recent step of the same node that is much rarer, such as the message whose handling syncs a busy log. */
   private causeOf(last: Anchor): Anchor {
-    const count = ({ step, action }: Anchor): number => this.counts.get(keyOf(step, action)) as number;
+    const count = (anchor: Anchor): number => this.names.count(anchor);
     const [rarest] = this.before(last.step.at, NEAR)
       .filter(({ node }) => node === last.step.node)
-      .map((step) => this.named(step, step.actions))
+      .map((step) => this.names.rarest(step, step.actions))
       .sort((a, b) => count(a) - count(b));
     return rarest !== undefined && 4 * count(rarest) <= count(last) ? rarest : last;
-  }
-
-  /** Names a step by its rarest action, which is the least likely to be mistaken for another step. */
-  private named(step: NodeStep, actions: readonly Action[]): Anchor {
-    const cost = (action: Action): number => (this.counts.get(keyOf(step, action)) as number) * weightOf(action.verb);
-    const [action] = actions.toSorted(
-      (a, b) => cost(a) - cost(b) || INFORMATIVE_VERBS.indexOf(a.verb) - INFORMATIVE_VERBS.indexOf(b.verb),
-    );
-    return { step, action: action as Action };
   }
 
   private stepOf({ step, action }: Anchor, at: Micros, form: Form, faults: FaultSchedule, earliest: Micros): FaultStep {
@@ -199,5 +175,3 @@ export class Anchors {
     return { ...fields, groups: groups.map((group, i) => (i === rest ? [...group, ...freed].sort() : group)) };
   }
 }
-
-const keyOf = ({ node }: NodeStep, { verb, name }: Action): string => `${node.role} ${verb} ${name}`;

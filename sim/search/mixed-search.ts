@@ -46,7 +46,7 @@ export class MixedSearch {
  * Returns the cycle of profiles for reactive schedules. A chain can combine only the faults of one profile, so the
  * widest comes first. Another one has turns for the moves that it adds.
  */
-function reactiveTurns(profiles: readonly NemesisProfile[]): readonly NemesisProfile[] {
+export function reactiveTurns(profiles: readonly NemesisProfile[]): readonly NemesisProfile[] {
   const widest = profiles.toSorted((a, b) => movesOf(b).length - movesOf(a).length);
   const turns = [false, true].flatMap((unrestricted) => {
     const covered = new Set<Move>();

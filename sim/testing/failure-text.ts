@@ -23,13 +23,16 @@ export function commandOf(result: RunResult, file?: string): string {
 const faultLines = ({ faults }: RunResult): string[] =>
   faults.length === 0
     ? ['  none']
-    : faults.map(({ id, text, at, until, effects }) => {
+    : faults.map(({ id, text, at, until, timing, effects }) => {
         const when = until === undefined ? `at ${instantText(at)}` : `${instantText(at)} to ${instantText(until)}`;
-        return `  ${id}  ${text}, ${when}${effects === 0 ? ' (no effect)' : ''}`;
+        return `  ${id}  ${text}, ${when}${timing === undefined ? '' : `, ${timing}`}${effects === 0 ? ' (no effect)' : ''}`;
       });
 
 const verdictLines = (verdicts: readonly Verdict[]): string[] =>
   verdicts.flatMap(({ check, status, message }) => [`  ${status}: ${check}`, `    ${message}`]);
+
+const STEPS_ADVICE = 'For the steps that led to the violation, run the replay command with --reporter html.';
+const FILE_ADVICE = "the replay command needs its file: give the matcher the option { scenario: 'path/to/file.ts' }.";
 
 /** Formats a failure as the headline, the verdicts, the schedule, the seed and the replay command. */
 export function failureText(
@@ -45,6 +48,8 @@ export function failureText(
     'Fault schedule:',
     ...faultLines(result),
     '',
+    ...(verdicts.some(({ status }) => status === 'violated') ? [STEPS_ADVICE] : []),
+    ...(scenario === undefined ? [`Unless ${result.scenario} is bundled, ${FILE_ADVICE}`] : []),
     `Seed: ${result.seed}`,
     `Replay: ${commandOf(result, scenario)}`,
   ].join('\n');

@@ -32,7 +32,7 @@ export interface Situation {
 }
 
 /** The kinds of fault that count against `maxConcurrentDown`. */
-const TAKES_DOWN = new Set<Fault['kind']>([
+export const TAKES_DOWN = new Set<Fault['kind']>([
   ...(['crash', 'kill', 'terminate', 'failover', 'pause', 'wipe', 'destroy'] as const),
   ...(['disk-full', 'fsync-fail', 'lost-writes'] as const),
 ]);
