@@ -42,6 +42,7 @@ export type { ProgramProtocol, ProgramState } from './os/machine/state.ts';
 export type { DnsChange, DnsNameOptions } from './os/network/options.ts';
 export type { Segment, SegmentKind } from './os/network/segment.ts';
 export { runFile, type RunFileOptions } from './run-file.ts';
+export { assertHolds, type AssertHoldsOptions } from './assert-holds.ts';
 export { NODE_FLAGS } from './node/realm/internals.ts';
 export { inOwnTurn } from './node/realm/own-turn.ts';
 export { finalState } from '../services/base/final-state.ts';

@@ -1,10 +1,16 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { partition, run, s } from 'orrery';
+import { assertHolds } from 'orrery/programs';
 import { faultSchedules, orreryMatchers, seeds } from 'orrery/testing';
 import { hastyStore, store } from './store.ts';
 
 expect.extend(orreryMatchers);
+
+test('a search finds no failure of the store', () => {
+  // A real suite needs thousands of schedules to find a rare bug.
+  assertHolds('store.ts', { scenario: 'majority-store', schedules: 20 });
+});
 
 test('the store is linearizable and recovers under any faults', () => {
   fc.assert(

@@ -29,7 +29,7 @@ beforeAll(() => {
   writeFileSync(join(project, 'hasty.test.ts'), FAILING);
   mkdirSync(join(project, 'node_modules/@jest'), { recursive: true });
   symlinkSync(ROOT, join(project, 'node_modules/orrery'));
-  for (const name of ['jest', 'pure-rand', 'esbuild', 'expect', '@jest/globals']) {
+  for (const name of ['jest', 'jest-environment-node', 'pure-rand', 'esbuild', 'expect', '@jest/globals']) {
     symlinkSync(join(ROOT, 'node_modules', name), join(project, 'node_modules', name));
   }
   copyFastCheck(join(project, 'node_modules/fast-check'));
@@ -85,6 +85,7 @@ describe('a user’s project @slow', () => {
 
   test('passes its correct design under random schedules', () => {
     expect(told).toContain('PASS ./store.test.ts');
+    expect(told).toContain('✓ a search finds no failure of the store');
     expect(told).toContain('✓ the store is linearizable and recovers under any faults');
   });
 

@@ -1,0 +1,141 @@
+/**
+ * Runs `orrery search` from a test. The command runs in a child process, so its schedules, reports and speed do not depend
+ * on the test runner. The call is synchronous, so a test cannot pass because of a missing `await`.
+ */
+import { spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { relative, sep } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { checkOptions, ConfigError, type OptionFields, type SearchStrategy } from '../sim/index.ts';
+import { inBuild } from './os/base/in-build.ts';
+
+/** The options of `assertHolds`. Except for `scenario` and `params`, each is the flag of `orrery search` with that name. */
+export interface AssertHoldsOptions {
+  /**
+   * The name of the scenario, if the file exports several.
+   * @defaultValue The file's only scenario.
+   */
+  readonly scenario?: string;
+  /**
+   * The scenario's parameter values.
+   * @defaultValue The scenario's defaults.
+   */
+  readonly params?: Readonly<Record<string, string | number | boolean>>;
+  /**
+   * The seed from which all schedules derive.
+   * @defaultValue A random one, which a failure shows.
+   */
+  readonly seed?: string;
+  /**
+   * The number of fault schedules.
+   * @defaultValue `1000`, or no limit with `time`.
+   */
+  readonly schedules?: number;
+  /**
+   * The wall-clock time after which no more schedules start, such as `'30s'`. A failure is still shrunk.
+   * @defaultValue `'5m'` for programs without `schedules`, and otherwise no limit.
+   */
+  readonly time?: string;
+  /**
+   * The name of a fault profile, or a list of names.
+   * @defaultValue The scenario's profiles.
+   */
+  readonly profile?: string | readonly string[];
+  /**
+   * How schedules are generated.
+   * @defaultValue `'alternate'`
+   */
+  readonly strategy?: SearchStrategy;
+  /**
+   * The number of worker threads. The result does not depend on it.
+   * @defaultValue The project's configuration, or the number of cores.
+   */
+  readonly jobs?: number;
+  /**
+   * The wall-clock limit of one run, such as `'10s'`.
+   * @defaultValue `'1m'`
+   */
+  readonly timeout?: string;
+  /**
+   * The folder for repros and reports.
+   * @defaultValue The project's configuration, or `'orrery-report'`.
+   */
+  readonly out?: string;
+}
+
+const OPTIONS: OptionFields<AssertHoldsOptions> = {
+  scenario: true,
+  params: true,
+  seed: true,
+  schedules: true,
+  time: true,
+  profile: true,
+  strategy: true,
+  jobs: true,
+  timeout: true,
+  out: true,
+};
+
+/** The exit codes (cli/host/exit-codes.ts) after which stdout explains the result. */
+const VERDICTS: Readonly<Record<number, string>> = { 1: 'does not hold', 3: 'is undecided' };
+
+/**
+ * Searches a scenario file, YAML design or Compose file for a failure, as `orrery search --bail` does. A relative path starts
+ * at the working directory.
+ * @throws Error unless the search ends without a failure. The message has the steps of the shrunk failure, its replay
+ * command and the path of its HTML report, or the reason why the search was undecided or could not run.
+ */
+export function assertHolds(file: string | URL, options: AssertHoldsOptions = {}): void {
+  const { scenario, ...flags } = checkOptions(options, OPTIONS, 'assertHolds');
+  const target = `${pathOf(file)}${scenario === undefined ? '' : `#${scenario}`}`;
+  const command = inBuild('cli/orrery.js');
+  if (command === undefined) throw new ConfigError('orrery', undefined, 'a built package: npm run build');
+  const { status, signal, error, stdout, stderr } = spawnSync(
+    process.execPath,
+    [command, 'search', target, '--bail', '--no-color', ...flagsOf(flags)],
+    // The variable ends the search if the runner kills this process (cli/host/node-flags.ts).
+    { encoding: 'utf8', maxBuffer: Infinity, env: { ...process.env, ORRERY_PARENT_PID: String(process.pid) } },
+  );
+  if (error !== undefined) throw error;
+  if (status === 0) return;
+  const verdict = status === null || stdout === '' ? undefined : VERDICTS[status];
+  const headline = `${target} ${verdict ?? `could not be searched (${signal ?? `exit code ${status}`})`}`;
+  // After a verdict, the rest of stderr is progress.
+  const notices = stderr.split('\n').filter((line) => verdict === undefined || /^(seed|warning:) /.test(line));
+  // The shell in which the user started the tests does not have the project's commands in its path.
+  const findings = stdout.replaceAll(/^( +replay +)orrery /gm, '$1npx orrery ');
+  const failure = new Error([headline, ...notices, findings].join('\n').trimEnd());
+  Error.captureStackTrace(failure, assertHolds);
+  throw failure;
+}
+
+/** Returns the file as an argument of the command. It may end with `#name`. */
+function pathOf(file: string | URL): string {
+  if (typeof file !== 'string' && !(file instanceof URL)) {
+    const expected =
+      'the path of the file that exports the scenario by default, because the worker threads, the replay command and the ' +
+      'report load it from there. For a scenario that exists only in the test, use faultSchedules';
+    throw new ConfigError('assertHolds: file', (file as { name?: unknown } | undefined)?.name ?? file, expected);
+  }
+  const path = relative('.', typeof file === 'string' ? file : fileURLToPath(file));
+  // The command would search a bundled scenario with the name of a missing file.
+  if (![path, path.replace(/#[^#]*$/, '')].some((one) => existsSync(one)))
+    throw new ConfigError(
+      'assertHolds: file',
+      String(file),
+      `an existing file; a relative path starts at ${process.cwd()}`,
+    );
+  return path.startsWith('-') ? `.${sep}${path}` : path;
+}
+
+function flagsOf({ params = {}, ...flags }: Omit<AssertHoldsOptions, 'scenario'>): string[] {
+  if (typeof params !== 'object' || params === null || Array.isArray(params))
+    throw new ConfigError('assertHolds.params', params, 'an object such as { replicas: 5 }');
+  const param = Object.entries(params).map(([name, value]) => `--param=${name}=${value}`);
+  const others = Object.entries(flags).flatMap(([name, value]) => {
+    if (Array.isArray(value) && value.length === 0)
+      throw new ConfigError(`assertHolds.${name}`, value, 'at least one value');
+    return value === undefined ? [] : [value].flat().map((one) => `--${name}=${one}`);
+  });
+  return [...param, ...others];
+}

@@ -1,0 +1,22 @@
+/** A view change that takes the longest log needs two faults at the right steps, which random times miss. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, test } from '@jest/globals';
+import { assertHolds } from '../../programs/index.ts';
+import { casesFolder, describeIfPresent } from '../support/shared.ts';
+
+const file = join(casesFolder, '../inputs/reports/viewstamped-replication/vr.ts');
+
+describeIfPresent(file, 'Viewstamped Replication @slow', () => {
+  test('fails the test of the guide, and passes the same schedules once it is fixed', () => {
+    const out = mkdtempSync(join(tmpdir(), 'orrery-vr-'));
+    const options = { seed: '3', schedules: 10, jobs: 1, out };
+    try {
+      expect(() => assertHolds(file, options)).toThrow(/committed entries agree[^]*orrery replay/);
+      assertHolds(file, { ...options, params: { longestLog: false } });
+    } finally {
+      rmSync(out, { recursive: true, force: true });
+    }
+  });
+});
