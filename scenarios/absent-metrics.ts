@@ -28,7 +28,7 @@ const AND_SILENCE = `${ERRORS}
 `;
 
 const design = defineVariants({
-  tags: ['observability', 'monitoring', 'alerting', 'Prometheus', 'absent metrics', 'error rate'],
+  tags: ['observability', 'monitoring', 'alerting', 'Prometheus', 'absent metrics', 'error rate', 'no data'],
   seed: 'silent-metrics',
   params: { rate: count(50, { min: 1, max: 1_000, doc: 'requests per second' }) },
   duration: s(14),

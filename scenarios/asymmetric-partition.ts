@@ -5,7 +5,7 @@ import { leasedNemesis, replicatedGroup, replicatedGroupChecks } from './worlds/
 import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
-  tags: ['replication', 'network partition', 'failover', 'quorum', 'split brain'],
+  tags: ['replication', 'network partition', 'failover', 'quorum', 'split brain', 'one-way partition'],
   seed: 'asymmetric-partition',
   params: groupParams,
   duration: s(18),

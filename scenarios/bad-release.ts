@@ -41,7 +41,15 @@ const withinBudget = ({ servers }: Released): Check =>
   });
 
 const design = defineVariants({
-  tags: ['deployment', 'canary release', 'rolling deployment', 'error budget', 'rollback'],
+  tags: [
+    'deployment',
+    'canary release',
+    'rolling deployment',
+    'error budget',
+    'rollback',
+    'bad deploy',
+    'blast radius',
+  ],
   seed: 'bad-release',
   params: {
     rate: count(300, { min: 10, max: 5_000, doc: 'requests per second' }),

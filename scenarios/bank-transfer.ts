@@ -20,7 +20,7 @@ const ACCOUNTS = 2;
 const NO_DEADLOCK = 'no deadlock is left unresolved';
 
 const design = defineVariants({
-  tags: ['transactions', 'atomicity', 'WAL', 'deadlock', 'two-phase locking'],
+  tags: ['transactions', 'atomicity', 'WAL', 'deadlock', 'two-phase locking', 'ACID', 'deadlock detection'],
   seed: 'half-transfer',
   duration: s(12),
   recovery: s(2),

@@ -4,7 +4,15 @@ import { blockedChecks, blockedFaults, commitGroup, crashesOnly, OUTCOME_KNOWN }
 import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
-  tags: ['transactions', 'two-phase commit', '2PC', 'three-phase commit', '3PC', 'distributed transaction'],
+  tags: [
+    'transactions',
+    'two-phase commit',
+    '2PC',
+    'three-phase commit',
+    '3PC',
+    'distributed transaction',
+    'atomic commit',
+  ],
   seed: 'blocked-commit',
   params: { rate: number(40, { min: 1, max: 200, doc: 'transfers per second' }) },
   duration: s(9),

@@ -11,7 +11,15 @@ import {
 import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
-  tags: ['sharding and unique IDs', 'consistent hashing', 'hash ring', 'cache cluster', 'rehashing'],
+  tags: [
+    'sharding and unique IDs',
+    'consistent hashing',
+    'hash ring',
+    'cache cluster',
+    'rehashing',
+    'modulo hashing',
+    'distributed cache tier',
+  ],
   seed: 'lost-cache-node',
   params: { rate: count(400, { min: 1, max: 800, doc: 'reads per second; the database can serve 200' }) },
   duration: s(9),

@@ -64,7 +64,7 @@ const checks = ({ directories, caches, marksIn }: HotNumber): readonly Check[] =
 ];
 
 const design = defineVariants({
-  tags: ['applications', 'caller ID', 'hot key', 'CRDT', 'last write wins', 'multi-region'],
+  tags: ['applications', 'caller ID', 'hot key', 'CRDT', 'last write wins', 'multi-region', 'caller identification'],
   seed: 'hot-number',
   params: { rate: count(100, { min: 10, max: 1_000, doc: 'calls per second' }) },
   duration: s(12),

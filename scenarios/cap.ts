@@ -7,7 +7,16 @@ import { HEALING_PROFILES } from './worlds/tolerated-faults.ts';
 import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
-  tags: ['replication', 'CAP theorem', 'network partition', 'linearizability', 'quorum', 'eventual consistency'],
+  tags: [
+    'replication',
+    'CAP theorem',
+    'network partition',
+    'linearizability',
+    'quorum',
+    'eventual consistency',
+    'CP',
+    'AP',
+  ],
   seed: 'cap',
   params: capParams,
   duration: s(10),

@@ -14,6 +14,7 @@ const design = defineVariants({
     'fallback',
     'timeout',
     'microservices',
+    'thread pool exhaustion',
   ],
   seed: 'cascading-failure',
   params: {

@@ -5,7 +5,16 @@ import { cdnSite, servesFromCache, SLOW_PAGE, type CdnSiteOptions } from './worl
 import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
-  tags: ['CDN', 'cold cache', 'thundering herd', 'request collapsing', 'origin shield'],
+  tags: [
+    'CDN',
+    'cold cache',
+    'thundering herd',
+    'request collapsing',
+    'origin shield',
+    'edge cache',
+    'PoP',
+    'cache warm-up',
+  ],
   seed: 'cold-edge',
   params: { rate: count(300, { min: 1, max: 2_000, doc: 'reads per second; the origin can serve 100' }) },
   duration: s(14),

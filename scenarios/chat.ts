@@ -5,7 +5,17 @@ import { chatGroup, chatGroupNemesis, chatFaults, type ChatGroupOptions } from '
 import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
-  tags: ['real-time messaging', 'chat', 'ordering', 'deduplication', 'read receipts', 'clock skew'],
+  tags: [
+    'real-time messaging',
+    'chat',
+    'ordering',
+    'deduplication',
+    'read receipts',
+    'clock skew',
+    'group chat',
+    'offline delivery',
+    'message ordering',
+  ],
   seed: 'garbled-chat',
   params: { rate: count(20, { min: 1, max: 500, doc: 'messages per second' }) },
   duration: s(18),

@@ -29,6 +29,9 @@ const design = defineVariants({
     'quorum',
     'cluster membership',
     'Akka',
+    'keep majority',
+    'keep oldest',
+    'static quorum',
   ],
   seed: 'two-sides-go-on',
   params: {

@@ -14,7 +14,17 @@ import {
 import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
-  tags: ['replication', 'multi-primary', 'conflict resolution', 'last write wins', 'LWW', 'CRDT', 'clock skew'],
+  tags: [
+    'replication',
+    'multi-primary',
+    'conflict resolution',
+    'last write wins',
+    'LWW',
+    'CRDT',
+    'clock skew',
+    'OR-set',
+    'PN-counter',
+  ],
   seed: 'concurrent-edits-lww',
   params: multiPrimaryParams,
   duration: s(9),

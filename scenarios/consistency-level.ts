@@ -10,7 +10,16 @@ import { HEALING_PROFILES } from './worlds/tolerated-faults.ts';
 import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
-  tags: ['replication', 'Cassandra', 'consistency level', 'quorum', 'stale read', 'linearizability'],
+  tags: [
+    'replication',
+    'Cassandra',
+    'consistency level',
+    'quorum',
+    'stale read',
+    'linearizability',
+    'tunable consistency',
+    'LOCAL_QUORUM',
+  ],
   seed: 'stale-one',
   params: { faultFor: span('3s', 'how long n3 is isolated') },
   duration: s(10),

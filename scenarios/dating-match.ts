@@ -12,7 +12,7 @@ import {
 import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
-  tags: ['applications', 'dating app', 'race condition', 'check-then-act', 'event sourcing', 'CQRS'],
+  tags: ['applications', 'dating app', 'race condition', 'check-then-act', 'event sourcing'],
   seed: 'ann-and-bob',
   params: { likes: number(0.8, { min: 0, max: 1, doc: 'fraction of profiles that a user likes' }) },
   duration: s(18),

@@ -11,7 +11,15 @@ import {
 import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
-  tags: ['load balancing', 'load balancer', 'health check', 'retry', 'outlier detection'],
+  tags: [
+    'load balancing',
+    'load balancer',
+    'health check',
+    'retry',
+    'outlier detection',
+    'active health check',
+    'passive health check',
+  ],
   seed: 'dead-backend',
   params: {
     rate: count(150, { min: 10, max: 1_000, doc: 'total requests per second; one server can handle 500' }),

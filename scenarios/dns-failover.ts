@@ -4,7 +4,15 @@ import { globalService, siteMarkedUnhealthy, type GlobalServiceOptions } from '.
 import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
-  tags: ['disaster recovery', 'multi-region', 'DNS failover', 'TTL', 'health check'],
+  tags: [
+    'disaster recovery',
+    'multi-region',
+    'DNS failover',
+    'TTL',
+    'health check',
+    'global server load balancing',
+    'region outage',
+  ],
   seed: 'dead-region',
   params: { rate: count(60, { min: 1, max: 500, doc: 'requests per second' }) },
   duration: s(12),

@@ -10,7 +10,7 @@ import {
 } from './worlds/payment-service.ts';
 
 const design = defineVariants({
-  tags: ['APIs and payments', 'idempotency key', 'retry', 'exactly-once', 'duplicate', 'start here'],
+  tags: ['APIs and payments', 'idempotency key', 'retry', 'exactly-once', 'duplicate', 'idempotent API', 'start here'],
   seed: 'double-charge',
   params: { rate: count(40, { min: 1, max: 1_000, doc: 'payments per second' }) },
   duration: s(12),

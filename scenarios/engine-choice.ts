@@ -61,7 +61,16 @@ export default bundledScenario({
   question: 'Which storage engine performs better for a given mix of reads, scans and writes?',
   explanation:
     "An LSM tree writes sorted tables sequentially and compacts them later, so writes are cheap but a read may consult several tables, which Bloom filters help it skip. A B+ tree updates pages in place, so a read follows one path but a write rewrites a whole page. Both recover from the crash through their write-ahead logs, and the store's metrics show what each costs.",
-  tags: ['storage engines', 'LSM tree', 'B-tree', 'compaction', 'write amplification', 'read amplification'],
+  tags: [
+    'storage engines',
+    'LSM tree',
+    'B-tree',
+    'compaction',
+    'write amplification',
+    'read amplification',
+    'levelled compaction',
+    'size-tiered compaction',
+  ],
   seed: 'engine',
   params: {
     engine: choice<'lsm' | 'btree'>('lsm', ['lsm', 'btree'], 'storage engine: LSM tree or B+ tree'),

@@ -10,7 +10,7 @@ const QUIET = { quiet: s(6) } as const;
 const MANY_CHECKS = 30;
 
 const design = defineVariants({
-  tags: ['disaster recovery', 'multi-region', 'flapping', 'failback', 'hysteresis', 'health check'],
+  tags: ['disaster recovery', 'multi-region', 'flapping', 'failback', 'hysteresis', 'health check', 'crash loop'],
   seed: 'flapping-region',
   params: { rate: count(60, { min: 1, max: 500, doc: 'requests per second' }) },
   duration: s(20),

@@ -10,7 +10,15 @@ import {
 import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
-  tags: ['consensus and coordination', 'failure detector', 'gossip', 'membership', 'heartbeat', 'false positive'],
+  tags: [
+    'consensus and coordination',
+    'failure detector',
+    'gossip',
+    'membership',
+    'heartbeat',
+    'false positive',
+    'phi accrual',
+  ],
   seed: 'false-witness',
   params: gossipGroupParams,
   duration: s(14),

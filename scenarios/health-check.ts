@@ -63,7 +63,15 @@ const checks = (built: GlobalService): readonly Check[] => [
 ];
 
 const design = defineVariants({
-  tags: ['disaster recovery', 'multi-region', 'health check', 'DNS failover', 'false positive', 'network partition'],
+  tags: [
+    'disaster recovery',
+    'multi-region',
+    'health check',
+    'DNS failover',
+    'false positive',
+    'network partition',
+    'partial partition',
+  ],
   seed: 'false-outage',
   params: { rate: count(60, { min: 1, max: 500, doc: 'requests per second' }) },
   duration: s(12),

@@ -7,12 +7,15 @@
 import { underOldName } from '../compat/scenario-names.ts';
 import type { Scenario } from '../sim/index.ts';
 import absentMetrics from './absent-metrics.ts';
+import antiEntropy from './anti-entropy.ts';
 import apiGatewayClockSkew from './api-gateway-clock-skew.ts';
 import asymmetricPartition from './asymmetric-partition.ts';
 import badRelease from './bad-release.ts';
 import bankTransfer from './bank-transfer.ts';
 import blockedCommit from './blocked-commit.ts';
+import bloomFilter from './bloom-filter.ts';
 import btreeSplit from './btree-split.ts';
+import cacheEviction from './cache-eviction.ts';
 import cacheRace from './cache-race.ts';
 import cacheSharding from './cache-sharding.ts';
 import cacheTiers from './cache-tiers.ts';
@@ -54,6 +57,7 @@ import leaseDrift from './lease-drift.ts';
 import liftDispatch from './lift-dispatch.ts';
 import limiterFail from './limiter-fail.ts';
 import loadBalancer from './load-balancer.ts';
+import loadBalancingAlgorithms from './load-balancing-algorithms.ts';
 import longPolling from './long-polling.ts';
 import lostCartItem from './lost-cart-item.ts';
 import lostInvalidation from './lost-invalidation.ts';
@@ -79,7 +83,9 @@ import partitionedCommit from './partitioned-commit.ts';
 import paxos from './paxos.ts';
 import paymentTimeout from './payment-timeout.ts';
 import poisonMessage from './poison-message.ts';
+import priorityQueue from './priority-queue.ts';
 import proximitySearch from './proximity-search.ts';
+import pubSub from './pub-sub.ts';
 import raftLeaseClock from './raft-lease-clock.ts';
 import raftMembership from './raft-membership.ts';
 import raftPartition from './raft-partition.ts';
@@ -126,6 +132,8 @@ import twoPhaseCommit from './two-phase-commit.ts';
 import twoTabs from './two-tabs.ts';
 import unreadyRelease from './unready-release.ts';
 import untestedBackup from './untested-backup.ts';
+import uuid from './uuid.ts';
+import virtualNodes from './virtual-nodes.ts';
 import visibilityTimeout from './visibility-timeout.ts';
 import walCorruption from './wal-corruption.ts';
 import walFailure from './wal-failure.ts';
@@ -141,12 +149,15 @@ import zombieRow from './zombie-row.ts';
  */
 export const scenarioGroups: readonly (readonly Scenario[])[] = [
   absentMetrics,
+  antiEntropy,
   apiGatewayClockSkew,
   asymmetricPartition,
   badRelease,
   bankTransfer,
   blockedCommit,
+  bloomFilter,
   btreeSplit,
+  cacheEviction,
   cacheRace,
   cacheSharding,
   cacheTiers,
@@ -188,6 +199,7 @@ export const scenarioGroups: readonly (readonly Scenario[])[] = [
   liftDispatch,
   limiterFail,
   loadBalancer,
+  [loadBalancingAlgorithms],
   longPolling,
   lostCartItem,
   lostInvalidation,
@@ -213,7 +225,9 @@ export const scenarioGroups: readonly (readonly Scenario[])[] = [
   paxos,
   paymentTimeout,
   poisonMessage,
+  priorityQueue,
   proximitySearch,
+  pubSub,
   [raftLeaseClock],
   [raftMembership],
   [raftPartition],
@@ -260,6 +274,8 @@ export const scenarioGroups: readonly (readonly Scenario[])[] = [
   twoTabs,
   unreadyRelease,
   untestedBackup,
+  [uuid],
+  virtualNodes,
   visibilityTimeout,
   walCorruption,
   walFailure,

@@ -11,7 +11,16 @@ import {
 import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
-  tags: ['queues and logs', 'Kafka', 'in-sync replicas', 'ISR', 'leader election', 'replication', 'durability'],
+  tags: [
+    'queues and logs',
+    'Kafka',
+    'in-sync replicas',
+    'ISR',
+
+    'replication',
+    'durability',
+    'partitioned log',
+  ],
   seed: 'leader-lost',
   duration: s(18),
   // A stream retransmits up to 3 s after a fault has healed, and a producer needs a moment more.

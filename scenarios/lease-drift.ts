@@ -15,7 +15,15 @@ import {
 import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
-  tags: ['consensus and coordination', 'distributed lock', 'lease', 'fencing token', 'clock skew', 'clock drift'],
+  tags: [
+    'consensus and coordination',
+    'distributed lock',
+    'lease',
+    'fencing token',
+    'clock skew',
+    'clock drift',
+    'leader lease',
+  ],
   seed: 'lease-drift',
   params: {
     driftPpm: number(-300_000, {

@@ -13,7 +13,17 @@ import {
 import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
-  tags: ['load balancing', 'load balancer', 'single point of failure', 'VRRP', 'virtual IP', 'failover'],
+  tags: [
+    'load balancing',
+    'load balancer',
+    'single point of failure',
+    'VRRP',
+    'virtual IP',
+    'failover',
+    'high availability',
+    'redundancy',
+    'active-passive',
+  ],
   seed: 'lone-balancer',
   params: {
     rate: count(150, { min: 10, max: 1_000, doc: 'total requests per second; one server can handle 500' }),

@@ -9,7 +9,7 @@ const POLLS = { by: 'long-polling', pollInterval: ms(20), hold: s(1), connectTim
 const COMES_AGAIN = { first: ms(200), most: s(1) } as const;
 
 const design = defineVariants({
-  tags: ['real-time messaging', 'long polling', 'WebSocket', 'cursor', 'reconnect'],
+  tags: ['real-time messaging', 'long polling', 'WebSocket', 'cursor', 'reconnect', 'real-time delivery'],
   seed: 'gap-between-polls',
   params: { rate: count(10, { min: 1, max: 500, doc: 'messages per second' }) },
   duration: s(18),
@@ -41,7 +41,7 @@ export default linkFixes([
     question: 'Does a device miss messages when it receives only those that arrive while a long poll is open?',
     explanation:
       'The gateway sends a message only to the polls that are open when it arrives. A device has no poll open between one response and its next request, so it never receives the messages of that gap.',
-    fixedBy: ['long-polling-cursor', 'long-polling-websocket'],
+    fixedBy: ['long-polling-cursor', 'long-polling-server-sent-events', 'long-polling-websocket'],
     with: { ...POLLS, resumes: false },
     expect: violates(RECEIVED_BY_ALL),
   }),
@@ -52,6 +52,15 @@ export default linkFixes([
     explanation:
       'Each poll carries the position of the last message that the device has received. The gateway responds with everything after it, including the messages that arrived between two polls.',
     with: POLLS,
+    expect: holds(),
+  }),
+  design({
+    name: 'long-polling-server-sent-events',
+    title: 'Server-sent events with Last-Event-ID',
+    question: 'Does a device receive every message over an event stream that resumes from its last event?',
+    explanation:
+      'The gateway keeps one HTTP response open and writes each message to it, so there is no gap between requests. When the stream breaks, the device reconnects with the ID of its last event and receives everything after it.',
+    with: { by: 'events', connectTimeout: s(1), idleTimeout: s(1) },
     expect: holds(),
   }),
   design({

@@ -7,7 +7,18 @@ import { dynamoGroup, dynamoGroupFaults, dynamoGroupLimits, type DynamoGroupOpti
 import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
-  tags: ['replication', 'Dynamo', 'version vectors', 'vector clocks', 'siblings', 'sloppy quorum', 'hinted handoff'],
+  tags: [
+    'replication',
+    'Dynamo',
+    'version vectors',
+    'vector clocks',
+    'siblings',
+    'sloppy quorum',
+    'hinted handoff',
+    'versioning',
+    'leaderless replication',
+    'key-value store',
+  ],
   seed: 'lost-cart-item',
   params: {
     shoppers: count(3, { min: 1, max: 20, doc: 'number of shoppers; each adds about five items per second' }),

@@ -4,7 +4,7 @@ import { queueGroup, queueGroupChecks, queueGroupFaults, queueGroupNemesis } fro
 import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
-  tags: ['queues and logs', 'message broker', 'durability', 'fsync', 'publisher confirms'],
+  tags: ['queues and logs', 'message broker', 'durability', 'fsync', 'publisher confirms', 'message queue'],
   seed: 'lost-message',
   params: {
     producers: count(2, { min: 1, max: 20, doc: 'number of producers; each sends 50 messages per second' }),

@@ -5,7 +5,7 @@ import { cdnSite, freshnessChecks, CACHE_FAULTS, type CdnSiteOptions } from './w
 import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
-  tags: ['CDN', 'purge', 'invalidation', 'TTL', 'staleness', 'cache busting'],
+  tags: ['CDN', 'purge', 'invalidation', 'TTL', 'staleness', 'cache busting', 'cache invalidation'],
   seed: 'lost-purge',
   params: { rate: count(90, { min: 1, max: 1_000, doc: 'reads per second' }) },
   duration: s(12),

@@ -4,7 +4,7 @@ import { defineVariants, linkFixes } from './worlds/variants.ts';
 import { STAYS_LOGGED_IN, webTier, webTierChecks, webTierNemesis } from './worlds/web-tier.ts';
 
 const design = defineVariants({
-  tags: ['load balancing', 'load balancer', 'sticky sessions', 'session store', 'stateless'],
+  tags: ['load balancing', 'load balancer', 'sticky sessions', 'session store', 'stateless', 'stateful web tier'],
   seed: 'lost-session',
   params: {
     visitors: count(12, { min: 1, max: 200, doc: 'number of visitors; each requests a page about every 200 ms' }),

@@ -25,7 +25,15 @@ const everyIncrementCounts = ({ store }: Database): Check =>
   });
 
 const design = defineVariants({
-  tags: ['transactions', 'isolation level', 'read committed', 'SELECT FOR UPDATE', 'compare-and-set', 'MVCC'],
+  tags: [
+    'transactions',
+    'isolation level',
+    'read committed',
+    'SELECT FOR UPDATE',
+    'compare-and-set',
+    'MVCC',
+    'race condition',
+  ],
   seed: 'lost-update',
   duration: s(7),
   recovery: s(1),

@@ -20,7 +20,7 @@ const checks = (built: SlowDisks): readonly Check[] => [
 ];
 
 const design = defineVariants({
-  tags: ['storage engines', 'LSM tree', 'compaction', 'tombstone', 'write stall', 'backpressure', 'manifest'],
+  tags: ['storage engines', 'LSM tree', 'compaction', 'tombstone', 'write stall', 'manifest'],
   seed: 'hasty-merge',
   duration: s(18),
   recovery: s(2),
@@ -72,7 +72,7 @@ export default linkFixes([
     question:
       'Is an LSM tree correct and fast to read when it keeps tables and tombstones as long as needed and stalls writes?',
     explanation:
-      'Compaction deletes its input tables only after the manifest is updated, and keeps a tombstone while a deeper level may hold its row. Writes stall when compaction falls behind, which bounds the number of tables per read.',
+      'Compaction deletes its input tables only after the manifest is updated, and keeps a tombstone while a deeper level may hold its row. Writes stall when compaction falls behind, and this backpressure bounds the number of tables per read.',
     recovery: false,
     // After a long partition, a connection retransmits up to 3 s later.
     checks: (built) => [...checks(built), goodputRecovers({ within: ms(3250) })],

@@ -12,7 +12,15 @@ interface Watched {
 const eastGoes = (mode: 'crash' | 'isolate'): Fault[] => [zoneOutage({ zone: 'east', mode, at: s(4), for: s(4) })];
 
 const design = defineVariants({
-  tags: ['observability', 'monitoring', 'alerting', 'zone outage', 'black-box monitoring', 'failure domain'],
+  tags: [
+    'observability',
+    'monitoring',
+    'alerting',
+    'zone outage',
+    'black-box monitoring',
+    'failure domain',
+    'data centre outage',
+  ],
   seed: 'unseen-outage',
   params: { rate: count(50, { min: 1, max: 1_000, doc: 'requests per second' }) },
   duration: s(14),

@@ -7,7 +7,7 @@ import { dynamoGroup, nodeLost, replacement, replacementLimits } from './worlds/
 import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
-  tags: ['replication', 'Dynamo', 'quorum', 'durability', 'node replacement'],
+  tags: ['replication', 'Dynamo', 'quorum', 'durability', 'node replacement', 'permanent loss'],
   seed: 'lost-node',
   params: { apart: span('800ms', 'how long the node is isolated before it is lost') },
   duration: s(13),

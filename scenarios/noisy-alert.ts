@@ -64,7 +64,16 @@ const clearsSoon = (watch: NodeRef): Check =>
   });
 
 const design = defineVariants({
-  tags: ['observability', 'alerting', 'SLO', 'burn rate', 'error budget', 'multi-window', 'false positive'],
+  tags: [
+    'observability',
+    'alerting',
+    'SLO',
+    'burn rate',
+    'error budget',
+    'multi-window',
+    'false positive',
+    'alert fatigue',
+  ],
   seed: 'noisy-alert',
   params: {
     blip: span('200ms', 'the length of the first, brief failure'),

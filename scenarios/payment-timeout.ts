@@ -12,7 +12,15 @@ import {
 import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
-  tags: ['APIs and payments', 'payment provider', 'timeout', 'idempotency key', 'reconciliation', 'settlement'],
+  tags: [
+    'APIs and payments',
+    'payment provider',
+    'timeout',
+    'idempotency key',
+    'reconciliation',
+    'settlement',
+    'double-entry ledger',
+  ],
   seed: 'silent-provider',
   params: { rate: count(40, { min: 1, max: 500, doc: 'orders per second' }) },
   duration: s(14),

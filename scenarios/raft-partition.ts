@@ -10,7 +10,16 @@ export default bundledScenario({
   question: 'Does a Raft group stay linearizable and make progress through crashes and a network partition?',
   explanation:
     'A Raft leader commits an entry only when a majority has it, so a leader in the minority commits nothing and steps down. The majority elects a new leader whose log has every committed entry, so no acknowledged write is lost.',
-  tags: ['consensus and coordination', 'Raft', 'leader election', 'quorum', 'network partition', 'linearizability'],
+  tags: [
+    'consensus and coordination',
+    'Raft',
+    'leader election',
+    'quorum',
+    'network partition',
+    'linearizability',
+    'log replication',
+    'state machine replication',
+  ],
   params: {
     nodes: count(5, { min: 3, max: 9, doc: 'number of servers in the group' }),
     clients: count(5, { min: 2, max: 20, doc: 'number of clients; the first two are on the minority side' }),

@@ -5,7 +5,15 @@ import { centralService, limitChecks, limitNemesis, type CentralServiceOptions }
 import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
-  tags: ['rate limiting', 'rate limiter', 'distributed counter', 'race condition', 'Redis', 'atomic'],
+  tags: [
+    'rate limiting',
+    'rate limiter',
+    'distributed counter',
+    'race condition',
+    'Redis',
+    'atomic',
+    'distributed rate limiter',
+  ],
   seed: 'limit-race',
   params: {
     limit: count(100, { min: 1, max: 1_000, doc: 'requests per second that a tenant is allowed' }),

@@ -37,6 +37,9 @@ const design = defineVariants({
     'two-phase locking',
     'optimistic concurrency',
     'contention',
+    'read skew',
+    'concurrency control',
+    'repeatable read',
   ],
   seed: 'wrong-total',
   params: {

@@ -16,6 +16,7 @@ const design = defineVariants({
     'exponential backoff',
     'jitter',
     'load shedding',
+    'retry amplification',
     'start here',
   ],
   seed: 'retry-storm',

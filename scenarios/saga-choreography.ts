@@ -17,7 +17,16 @@ import { defineVariants, linkFixes } from './worlds/variants.ts';
 const { profiles, limits } = choreographedShopNemesis;
 
 const design = defineVariants({
-  tags: ['event-driven systems', 'saga', 'choreography', 'compensation', 'idempotency key', 'ordering'],
+  tags: [
+    'event-driven systems',
+    'saga',
+    'choreography',
+    'compensation',
+    'idempotency key',
+    'ordering',
+    'e-commerce',
+    'event-driven shop',
+  ],
   seed: 'muddled-order',
   duration: s(14),
   recovery: ms(500),

@@ -4,7 +4,15 @@ import { STEP_SLO, scaledService, scaledServiceChecks, scaledServiceNemesis } fr
 import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
-  tags: ['overload and resilience', 'autoscaling', 'autoscaler', 'SLO', 'headroom', 'capacity planning'],
+  tags: [
+    'overload and resilience',
+    'autoscaling',
+    'autoscaler',
+    'SLO',
+    'headroom',
+    'capacity planning',
+    'horizontal scaling',
+  ],
   seed: 'scale-up-lag',
   params: {
     rate: count(80, { min: 1, max: 300, doc: 'requests per second before the step; one replica can handle 100' }),

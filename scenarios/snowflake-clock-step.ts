@@ -4,7 +4,7 @@ import { clockedIds, clockFaults, idNemesis, IN_ORDER, snowflakeChecks, UNIQUE }
 import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
-  tags: ['sharding and unique IDs', 'Snowflake', 'clock skew', 'NTP'],
+  tags: ['sharding and unique IDs', 'Snowflake', 'clock skew', 'NTP', 'ID generation'],
   seed: 'id-clock-back',
   params: {
     rate: number(200, { min: 30, max: 3_000, doc: 'IDs per second, across three generators' }),

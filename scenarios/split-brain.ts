@@ -25,6 +25,8 @@ const design = defineVariants({
     'quorum',
     'fencing token',
     'linearizability',
+    'primary-replica replication',
+    'synchronous replication',
     'start here',
   ],
   seed: 'split-brain',

@@ -5,7 +5,17 @@ import { quorumGroup, quorumGroupChecks, quorumGroupFaults, type QuorumGroupOpti
 import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
-  tags: ['replication', 'quorum', 'stale read', 'read repair', 'ABD', 'linearizability', 'replication lag'],
+  tags: [
+    'replication',
+    'quorum',
+    'stale read',
+    'read repair',
+    'ABD',
+    'linearizability',
+    'replication lag',
+    'quorum consensus',
+    'N/R/W',
+  ],
   seed: 'stale-read',
   params: { faultFor: span('4s', 'how long the links are slow and cut') },
   duration: s(12),

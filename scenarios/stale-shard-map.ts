@@ -4,7 +4,16 @@ import { ONE_OWNER, shardGroup, shardGroupChecks, shardGroupFaults, shardGroupNe
 import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
-  tags: ['sharding and unique IDs', 'shard map', 'resharding', 'partitioning', 'epoch', 'fencing token'],
+  tags: [
+    'sharding and unique IDs',
+    'shard map',
+    'resharding',
+    'partitioning',
+    'epoch',
+    'fencing token',
+    'sharding',
+    'shard rebalancing',
+  ],
   seed: 'stale-shard-map',
   duration: s(8),
   recovery: false,

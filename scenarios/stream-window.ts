@@ -14,7 +14,16 @@ import {
 import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
-  tags: ['event-driven systems', 'stream processing', 'Flink', 'checkpoint', 'exactly-once', 'watermark', 'windowing'],
+  tags: [
+    'event-driven systems',
+    'stream processing',
+    'Flink',
+    'checkpoint',
+    'exactly-once',
+    'watermark',
+    'windowing',
+    'tumbling window',
+  ],
   seed: 'wrong-window',
   params: { rate: count(60, { min: 1, max: 500, doc: 'events per second from each device' }) },
   duration: s(16),

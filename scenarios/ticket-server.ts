@@ -4,7 +4,7 @@ import { ticketChecks, ticketFaults, ticketIds, ticketNemesis } from './worlds/i
 import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
-  tags: ['sharding and unique IDs', 'ticket server', 'ID generation', 'single point of failure'],
+  tags: ['sharding and unique IDs', 'ticket server', 'ID generation', 'single point of failure', 'auto-increment'],
   seed: 'lone-ticket-server',
   params: { rate: number(200, { min: 30, max: 3_000, doc: 'IDs per second' }) },
   duration: s(7),

@@ -4,7 +4,16 @@ import { messagePipe, messagePipeChecks, messagePipeFaults, messagePipeNemesis }
 import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
-  tags: ['real-time messaging', 'UDP', 'TCP', 'packet loss', 'reordering', 'duplication'],
+  tags: [
+    'real-time messaging',
+    'UDP',
+    'TCP',
+    'packet loss',
+    'reordering',
+    'duplication',
+    'transport protocol',
+    'retransmission',
+  ],
   seed: 'garbled-feed',
   params: { faultFor: span('4s', 'how long the network is faulty') },
   duration: s(12),

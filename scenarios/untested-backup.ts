@@ -13,7 +13,7 @@ const WITHIN_REACH = RECOVERABLE_FAULTS.filter(
 );
 
 const design = defineVariants({
-  tags: ['disaster recovery', 'backup', 'restore drill', 'RPO', 'RTO', 'fsync'],
+  tags: ['disaster recovery', 'backup', 'restore drill', 'RPO', 'RTO', 'fsync', 'incremental backup'],
   seed: 'unread-backup',
   params: { rate: count(100, { min: 1, max: 1_000, doc: 'operations per second' }) },
   duration: s(18),

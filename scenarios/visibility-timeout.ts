@@ -10,7 +10,15 @@ import {
 } from './worlds/work-group.ts';
 
 const design = defineVariants({
-  tags: ['queues and logs', 'SQS', 'visibility timeout', 'redelivery', 'idempotent consumer', 'exactly-once'],
+  tags: [
+    'queues and logs',
+    'SQS',
+    'visibility timeout',
+    'redelivery',
+    'idempotent consumer',
+    'exactly-once',
+    'work queue',
+  ],
   seed: 'worked-twice',
   duration: s(16),
   recovery: s(2),

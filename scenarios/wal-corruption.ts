@@ -23,7 +23,7 @@ const onBadSector = (engine: StorageEngine<LsmState>): StorageEngine<LsmState> =
 });
 
 const design = defineVariants({
-  tags: ['storage engines', 'WAL', 'write-ahead log', 'corruption', 'crash recovery'],
+  tags: ['storage engines', 'WAL', 'write-ahead log', 'corruption', 'crash recovery', 'checksum'],
   seed: 'bad-sector',
   duration: s(10),
   // Recovery is not required: the sector has no replica, so only a backup can restore it (see untested-backup.ts).

@@ -6,7 +6,7 @@ import { RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH, healingNemesis } from './worlds/t
 import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const design = defineVariants({
-  tags: ['disaster recovery', 'backup', 'restore', 'cutover', 'data migration', 'RPO'],
+  tags: ['disaster recovery', 'backup', 'restore', 'cutover', 'data migration', 'RPO', 'warm standby', 'cold standby'],
   seed: 'write-during-restore',
   params: {
     rate: count(100, { min: 1, max: 1_000, doc: 'operations per second' }),

@@ -46,7 +46,8 @@ export interface DynamoGroup {
   readonly goneForGood: string | undefined;
 }
 
-export interface DynamoGroupOptions extends Pick<DynamoOptions, 'readQuorum' | 'writeQuorum' | 'fsync'>, BuildContext {
+export interface DynamoGroupOptions
+  extends Pick<DynamoOptions, 'readQuorum' | 'writeQuorum' | 'fsync' | 'antiEntropyEvery'>, BuildContext {
   readonly versioning: Versioning;
   /**
    * The number of nodes.

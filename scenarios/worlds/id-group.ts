@@ -30,6 +30,7 @@ import {
   snowflakeFields,
   snowflakeGenerator,
   ticketServer,
+  uuidGenerator,
   type IdProtocol,
   type SnowflakeState,
   type TicketServerState,
@@ -89,6 +90,13 @@ export function numberedIds(options: IdGroupOptions & { readonly numbers: 'confi
   return { generators, clients: idClients(options, generators) };
 }
 
+/** Adds UUID generators g1…g3. */
+export function uuids(options: IdGroupOptions & { readonly version: 4 | 7 }): IdGroup {
+  const actor = uuidGenerator({ version: options.version });
+  const generators = GENERATORS.map((id) => options.world.node(id, { actor }));
+  return { generators, clients: idClients(options, generators) };
+}
+
 /** Adds one ticket server, or two that issue odd and even numbers. */
 export function ticketIds(options: IdGroupOptions & { readonly servers: 1 | 2 }): IdGroup {
   const { world, servers } = options;
@@ -122,8 +130,13 @@ export const IN_ORDER = 'ids are in order and well-formed';
 export const ticketChecks = (form: Pick<GeneratedIdsOptions, 'layout'> = {}): readonly Check[] => [
   linearizable(uniqueIds()),
   generatedIds({ compare, monotonicPerNode: true, name: IN_ORDER, ...form }),
-  sometimes('at least 500 IDs are issued', (view) => answers(view) >= 500, { roles: [] }),
+  enoughIds(),
 ];
+
+const enoughIds = (): Check => sometimes('at least 500 IDs are issued', (view) => answers(view) >= 500, { roles: [] });
+
+/** Checks only that IDs are unique. */
+export const uuidChecks = (): readonly Check[] => [linearizable(uniqueIds()), enoughIds()];
 
 /** Like `ticketChecks`, and also checks that fields are in range and each generator has its own machine ID. */
 export const snowflakeChecks = (): readonly Check[] => ticketChecks({ layout });

@@ -19,6 +19,7 @@ import {
   type RunView,
 } from '../../sim/index.ts';
 import {
+  cache as readThrough,
   client,
   kvOperations,
   kvStore,
@@ -49,6 +50,11 @@ export interface WriteBehindOrdersOptions extends BuildContext {
   readonly flush: Micros;
   /** Whether the cache also writes unflushed entries to its own disk. */
   readonly journal: boolean;
+  /**
+   * Whether the cache writes to the database before it acknowledges, and so has nothing to flush.
+   * @defaultValue `false`
+   */
+  readonly writesThrough?: boolean;
 }
 
 const CLIENTS = 4;
@@ -63,10 +69,14 @@ export function writeBehindOrders(options: WriteBehindOrdersOptions): WriteBehin
     actor: kvStore({ role: 'database' }),
     disk: { crashKeeps: 'nothing' },
   });
-  const cache = world.node<WriteBehindState<KeyOrder>, KvProtocol>('cache', {
-    actor: writeBehind({ store: database, capacity: CAPACITY, policy: lru(), every: flush, journal }),
-    disk: { crashKeeps: 'nothing' },
-  });
+  const table = { store: database, capacity: CAPACITY, policy: lru() };
+  const cache: NodeRef<KvProtocol> =
+    options.writesThrough === true
+      ? world.node('cache', { actor: readThrough({ ...table, onWrite: 'update' }) })
+      : world.node<WriteBehindState<KeyOrder>, KvProtocol>('cache', {
+          actor: writeBehind({ ...table, every: flush, journal }),
+          disk: { crashKeeps: 'nothing' },
+        });
   const actor = client<KvProtocol>({
     target: cache,
     workload: openLoop({ rate: rate / CLIENTS, until: duration - s(2) }),
@@ -96,15 +106,19 @@ export const cacheCrash = ({ cache }: WriteBehindOrders): Fault[] => [crash({ no
 /** Returns the orders that are in the database or waiting to be flushed to it. */
 function orders(view: RunView, { cache, database }: WriteBehindOrders): readonly unknown[] | undefined {
   const stored = view.state<KvStoreState>(database);
-  const held = view.state<WriteBehindState<KeyOrder>>(cache);
+  const held = view.state<Partial<WriteBehindState<KeyOrder>>>(cache);
   if (stored === undefined || held === undefined) return undefined;
-  return [...stored.values.values(), ...[...held.dirty.values()].map(({ value }) => value)];
+  return [...stored.values.values(), ...[...(held.dirty?.values() ?? [])].map(({ value }) => value)];
 }
 
-export const writeBehindChecks = (group: WriteBehindOrders): readonly Check[] => [
+export const orderChecks = (group: WriteBehindOrders): readonly Check[] => [
   noAcknowledgedWriteLost({ survivors: (view) => orders(view, group) }),
   linearizable(register()),
   ...cacheChecks('cache', CAPACITY),
+];
+
+export const writeBehindChecks = (group: WriteBehindOrders): readonly Check[] => [
+  ...orderChecks(group),
   sometimes('orders wait to be flushed', (view) => (orderCount(view, group) ?? 0) >= 10, { roles: ['cache'] }),
 ];
 

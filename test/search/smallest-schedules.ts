@@ -4,6 +4,12 @@
  * The number of faults in the smallest known failing schedule, by design and check title. The canary fails without any fault.
  */
 export const SMALLEST: Readonly<Record<string, Readonly<Record<string, number>>>> = {
+  'anti-entropy-none': { 'the copies of cart-1 converge': 1 },
+  'bloom-filter-undersized': { 'a lookup needs at most 0.5 disk reads on average': 0 },
+  'cache-eviction-lru': { 'at least half of the popular keys stay cached': 0 },
+  'priority-queue-fifo': { 'no urgent message waits behind more than 5 bulk messages': 1 },
+  'pub-sub-ephemeral': { 'the subscriber receives every message': 1 },
+  'virtual-nodes-none': { 'no server holds more than twice its share of the keys': 0 },
   'asymmetric-partition': { 'no acknowledged write is lost': 1 },
   'bad-release': { 'a bad version fails at most 1 % of requests': 0 },
   'wal-corruption': { 'linearizable register': 1 },
