@@ -1,11 +1,17 @@
-/** `orrery list`: lists the scenarios of a project, or the bundled ones, by topic. Words filter the list. */
-import { Chalk } from 'chalk';
-import { groupByTopic, searchScenarios, searchWords } from '../../reports/base/scenario-search.ts';
+/** `orrery list`: lists the scenarios of a project, or the bundled ones, by topic. Words search the list, best match first. */
+import { Chalk, type ChalkInstance } from 'chalk';
+import {
+  groupByTopic,
+  searchScenarios,
+  searchWords,
+  termsOf,
+  type Searchable,
+} from '../../reports/base/scenario-search.ts';
+import { FILLER_WORDS } from '../../reports/base/search-words.ts';
 import { nearest } from '../../sim/base/nearest.ts';
 import { bundledList } from '../load/bundled-list.ts';
 import type { Call } from './registry.ts';
 import { ExitCode } from '../host/exit-codes.ts';
-import type { Terminal } from '../host/terminal.ts';
 import { projectAt } from '../project/project.ts';
 import type { ListedScenario } from '../load/scenario-list.ts';
 
@@ -18,69 +24,117 @@ interface ListArguments {
   readonly bundled: boolean;
 }
 
+/** A search shows the explanations of this many of its best matches. */
+const EXPLAINED = 5;
+
+/** The commands that answer a question about any scenario or design. A search for their topics points to them. */
+const COMMANDS: readonly Searchable[] = [
+  { name: 'estimate', question: 'back-of-the-envelope estimation, QPS, latency numbers, availability nines' },
+  { name: 'journey', question: 'scale from zero to millions of users' },
+  { name: 'capacity', question: 'capacity search, capacity planning' },
+  { name: 'weak-points', question: 'single point of failure scan' },
+];
+
 export async function listScenarios({ words, json, bundled }: ListArguments, call: Call): Promise<ExitCode> {
   const { terminal } = call;
   const own = bundled ? undefined : await projectScenarios(call);
   const listing = own ?? (await bundledList());
   const query = words.join(' ');
-  const matches = new Set(searchScenarios(listing.flat(), query));
+  const isSearch = termsOf(query).length > 0;
+  const matches = searchScenarios(listing.flat(), query);
   if (json) terminal.out(JSON.stringify({ schemaVersion: 1, scenarios: toJson(listing, matches) }, null, 2));
-  else printListing(listing, matches, terminal);
-  if (matches.size > 0 || words.length === 0) return ExitCode.asExpected;
+  else {
+    const style = new Chalk({ level: terminal.colour ? 1 : 0 });
+    const blocks = isSearch ? matches.map((one, i) => linesOf(one, style, i < EXPLAINED)) : byTopic(listing, style);
+    for (const [i, lines] of blocks.entries()) for (const line of i > 0 ? ['', ...lines] : lines) terminal.out(line);
+  }
+  if (isSearch)
+    for (const { name } of searchScenarios(COMMANDS, query)) terminal.err(`See also: orrery ${name} --help`);
+  if (matches.length > 0 || words.length === 0) return ExitCode.asExpected;
   for (const line of noMatchLines(listing.flat(), query, own !== undefined)) terminal.err(line);
   return ExitCode.nothingMatched;
 }
 
-const toJson = (listing: Listing, matches: ReadonlySet<ListedScenario>): readonly object[] =>
-  listing.flatMap((variants) =>
-    variants
-      .filter((scenario) => matches.has(scenario))
-      .map(({ name, title, question, tags, params, seed }) => ({
-        name,
-        title: title ?? null,
-        question,
-        tags,
-        seed,
-        // The other variants of the design, whether or not they match the search.
-        others: variants.flatMap((other) => (other.name === name ? [] : [other.name])),
-        params: params.map((param) => ({ name: param.name, kind: param.kind, default: param.default, doc: param.doc })),
-      })),
-  );
+const toJson = (listing: Listing, matches: readonly ListedScenario[]): readonly object[] =>
+  matches.map((scenario) => {
+    const { name, aliases = [], title, question, explanation, fixedBy, fixes, tags, params, seed } = scenario;
+    const variants = listing.find((file) => file.includes(scenario)) ?? [];
+    return {
+      name,
+      aliases,
+      title: title ?? null,
+      question,
+      explanation: explanation ?? null,
+      fixedBy,
+      fixes,
+      tags,
+      seed,
+      // The other variants of the design, whether or not they match the search.
+      others: variants.flatMap((other) => (other.name === name ? [] : [other.name])),
+      params: params.map((param) => ({ name: param.name, kind: param.kind, default: param.default, doc: param.doc })),
+    };
+  });
 
-/** Prints the matches under their topics, with a blank line between files. */
-function printListing(listing: Listing, matches: ReadonlySet<ListedScenario>, terminal: Terminal): void {
-  const { bold, dim } = new Chalk({ level: terminal.colour ? 1 : 0 });
-  const linesOf = ({ name, title, question, params, hasMore }: ListedScenario): readonly string[] => [
+function linesOf(scenario: ListedScenario, { bold, dim }: ChalkInstance, isExplained: boolean): readonly string[] {
+  const { name, title, question, explanation, fixedBy, fixes, params, hasMore } = scenario;
+  return [
     title === undefined ? bold(name) : `${bold(name)}  ${title}`,
     `  ${question}`,
+    isExplained && explanation !== undefined && `  ${explanation.trim().replaceAll(/\s+/g, ' ')}`,
+    isExplained && fixedBy.length > 0 && `  Fixed by: ${fixedBy.join(', ')}`,
+    isExplained && fixes.length > 0 && `  Fixes: ${fixes.join(', ')}`,
     ...params.map((param) => dim(`  --param ${param.name}=${param.shown}  ${param.doc}`)),
-    ...(hasMore ? [dim('  --param <component>.<field>=<value>  any field of the design')] : []),
-  ];
-  const blocks = groupByTopic([...matches], ({ tags }) => tags).flatMap(({ heading, items }) => [
-    heading === undefined ? [] : [bold.underline(`# ${heading}`)],
-    ...listing.map((variants) => variants.filter((scenario) => items.includes(scenario)).flatMap(linesOf)),
-  ]);
-  for (const [i, lines] of blocks.filter(({ length }) => length > 0).entries()) {
-    if (i > 0) terminal.out('');
-    for (const line of lines) terminal.out(line);
-  }
+    hasMore === true && dim('  --param <component>.<field>=<value>  any field of the design'),
+  ].filter((line) => line !== false);
 }
+
+/** Returns a block of lines for each topic's heading, and one for each of its files. */
+const byTopic = (listing: Listing, style: ChalkInstance): readonly (readonly string[])[] =>
+  groupByTopic(listing.flat(), ({ tags }) => tags)
+    .flatMap(({ heading, items }) => [
+      heading === undefined ? [] : [style.bold.underline(`# ${heading}`)],
+      ...listing.map((variants) =>
+        variants.filter((one) => items.includes(one)).flatMap((one) => linesOf(one, style, false)),
+      ),
+    ])
+    .filter(({ length }) => length > 0);
 
 /** Explains an empty search result, and suggests a corrected or shorter query. */
 function noMatchLines(scenarios: readonly ListedScenario[], query: string, isProject: boolean): readonly string[] {
   const count = (text: string): number => searchScenarios(scenarios, text).length;
-  const terms = searchWords({ name: query, question: '' });
-  const known = [...new Set(scenarios.flatMap(searchWords))];
-  const corrected = terms.map((term) => (count(term) > 0 ? term : (nearest(term, known) ?? term))).join(' ');
+  const terms = termsOf(query).map((term) => ({ term, matches: count(term) }));
+  // Only the words of names, titles and tags are topics. Those of a question include "and" and "when".
+  const subjects = scenarios.flatMap((one) => searchWords({ ...one, question: '' })[0]);
+  const known = [...new Set(subjects)].filter((word) => !FILLER_WORDS.includes(word));
+  const corrected = terms
+    .map(({ term, matches }) => (matches > 0 ? term : (correctionOf(term, known) ?? term)))
+    .join(' ');
+  const isCorrected = count(corrected) > 0;
   const topics = groupByTopic(scenarios, ({ tags }) => tags).flatMap(({ items }) => items[0]?.tags[0] ?? []);
-  const counts = terms.map((term) => `"${term}" matches ${count(term)}`).join(', ');
+  const counts = terms.map(({ term, matches }) => `"${term}" matches ${matches}`).join(', ');
+  const shorter = terms.map((_, i) =>
+    terms
+      .toSpliced(i, 1)
+      .map(({ term }) => term)
+      .join(' '),
+  );
+  const closest = new Set(
+    shorter.flatMap((text) => (text === '' ? [] : (searchScenarios(scenarios, text)[0]?.name ?? []))),
+  );
   return [
-    `No scenario matches "${query}" in its name, title, tags or question.`,
-    count(corrected) > 0 && `Did you mean: orrery list ${corrected}`,
-    count(corrected) === 0 && terms.length > 1 && `All words must match, so try fewer: ${counts}.`,
+    `No scenario matches "${query}" in its name, title, tags, question or explanation.`,
+    isCorrected && `Did you mean: orrery list ${corrected}`,
+    !isCorrected && terms.length > 1 && `All words must match, so try fewer: ${counts}.`,
+    !isCorrected && closest.size > 0 && `Best matches without one of the words: ${[...closest].join(', ')}.`,
     topics.length > 0 && `Topics: ${topics.join(', ')}.`,
     isProject && 'Add --bundled to search the scenarios that come with Orrery.',
   ].filter((line) => line !== false);
+}
+
+/** Two edits turn a short word into many unrelated ones, so it is only corrected to a word with the same letters. */
+function correctionOf(term: string, known: readonly string[]): string | undefined {
+  const letters = (word: string): string => word.split('').sort().join('');
+  return nearest(term, term.length > 4 ? known : known.filter((word) => letters(word) === letters(term)));
 }
 
 /** Returns the project's scenarios by file, or undefined if there is no project. */

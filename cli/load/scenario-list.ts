@@ -1,4 +1,5 @@
 /** Describes scenarios as plain data, for `orrery list` and shell completion. */
+import { oldName } from '../../compat/scenario-names.ts';
 import { scenarioGroups } from '../../scenarios/index.ts';
 import { durationText, hasOpenParams, type Param, type Scenario } from '../../sim/index.ts';
 
@@ -15,7 +16,12 @@ export interface ListedParam {
 export interface ListedScenario {
   readonly name: string;
   readonly title?: string | undefined;
+  /** The old names of a bundled scenario. */
+  readonly aliases?: readonly string[];
   readonly question: string;
+  readonly explanation?: string | undefined;
+  readonly fixedBy: readonly string[];
+  readonly fixes: readonly string[];
   readonly tags: readonly string[];
   readonly seed: string;
   readonly params: readonly ListedParam[];
@@ -26,10 +32,23 @@ export interface ListedScenario {
 const formatDefault = (param: Param<unknown>): string =>
   param.kind === 'duration' ? durationText(param.default as number) : String(param.default);
 
-export const toListedScenario = ({ name, title, question, tags = [], seed, params }: Scenario): ListedScenario => ({
+export const toListedScenario = ({
   name,
   title,
   question,
+  explanation,
+  fixedBy = [],
+  fixes = [],
+  tags = [],
+  seed,
+  params,
+}: Scenario): ListedScenario => ({
+  name,
+  title,
+  question,
+  explanation,
+  fixedBy,
+  fixes,
   tags,
   seed,
   ...(hasOpenParams(params) ? { hasMore: true } : {}),
@@ -45,4 +64,6 @@ export const toListedScenario = ({ name, title, question, tags = [], seed, param
 
 /** Returns the bundled scenarios, with the variants of each design grouped together. */
 export const bundledList = (): readonly (readonly ListedScenario[])[] =>
-  scenarioGroups.map((variants) => variants.map(toListedScenario));
+  scenarioGroups.map((variants) =>
+    variants.map(toListedScenario).map((one) => ({ ...one, aliases: [oldName(one.name) ?? []].flat() })),
+  );

@@ -31,8 +31,9 @@ export function titleLink(entry: ReportEntry): Markup {
 export function suiteCard(entry: ReportEntry, label?: string): Markup {
   const name = nameOf(entry);
   const question = questionOf(entry);
-  const words = searchWords({ name, question, title: entry.title, tags: entry.tags });
-  return html`<article class="card ${categoryOf(entry)}" data-words="${words.join(' ')}">
+  const explanation = isBroken(entry) ? undefined : entry.result.explanation;
+  const [words, more] = searchWords({ name, question, explanation, title: entry.title, tags: entry.tags });
+  return html`<article class="card ${categoryOf(entry)}" data-words="${words.join(' ')}" data-more="${more.join(' ')}">
     <h3>${titleLink(entry)}</h3>
     ${label !== undefined && html`<p class="card-label">${label}</p>`}
     ${question !== '' && html`<p>${isolated(question)}</p>`} ${outcome(entry)}
@@ -63,6 +64,7 @@ function details(entry: ReportEntry): readonly Markup[] {
   const result = isBroken(entry) ? undefined : entry.result;
   const isExpectedFailure = categoryOf(entry) === 'expected-failure';
   const rows: readonly (readonly [name: string, value: string | undefined])[] = [
+    ['why', result?.explanation],
     ['violation', result && isExpectedFailure ? withUnits(headline(result).sentence) : undefined],
     ['tags', tags.length === 0 ? undefined : tags.join(', ')],
     ['seed', seedOf(entry)],

@@ -95,7 +95,7 @@ function controls(entries: Entries): Markup {
         type="search"
         id="scenario-search"
         aria-label="Search scenarios"
-        placeholder="Search titles, questions and tags"
+        placeholder="Search for a topic"
         spellcheck="false"
       />
     </div>

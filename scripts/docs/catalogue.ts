@@ -13,12 +13,12 @@ Each section is one design problem. Its variants have the same seed and differ i
 expected to violate the listed checks, and a **correct** variant to pass all of them.
 
 \`\`\`sh
-orrery list rate limit                           # search names, titles, tags and questions; show parameters
-orrery run dead-backend                          # run one scenario
+orrery list rate limit                                  # search for a topic; show explanations, fixes and parameters
+orrery run dead-backend                                 # run one scenario
 orrery compare dead-backend dead-backend-health-checks  # compare a broken design with its fix
 \`\`\`
 
-The source is in \`scenarios/\`, with one file per design problem. Its comments explain each failure and its fix.`;
+The source is in \`scenarios/\`, with one file per design problem.`;
 
 const firstOf = (variants: Variants): Scenario => variants[0] as Scenario;
 const titleOf = ({ title, name }: Scenario): string => title ?? name;
@@ -43,7 +43,7 @@ function formatExpectation(scenario: Scenario): string {
 }
 
 const formatRow = (scenario: Scenario): string =>
-  `| ${escapeCell(titleOf(scenario))}<br>\`${scenario.name}\` | ${escapeCell(scenario.question)} | ${formatExpectation(scenario)} |`;
+  `| ${escapeCell(titleOf(scenario))}<br>\`${scenario.name}\` | ${escapeCell(scenario.question)}<br>${escapeCell(scenario.explanation ?? '')} | ${formatExpectation(scenario)} |`;
 
 function formatProblem(variants: Variants): string {
   const first = firstOf(variants);
@@ -52,7 +52,7 @@ function formatProblem(variants: Variants): string {
     '',
     `Tags: ${first.tags?.slice(1).join(', ')}.`,
     '',
-    '| Scenario | Question | Expected outcome |',
+    '| Scenario | Question and explanation | Expected outcome |',
     '|---|---|---|',
     ...variants.map(formatRow),
   ].join('\n');

@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
+import { bundledScenarios } from '../../scenarios/index.ts';
 
 const project = mkdtempSync(join(tmpdir(), 'orrery-list-'));
 afterAll(() => rmSync(project, { recursive: true, force: true }));
@@ -12,24 +13,39 @@ const listIn = (cwd: string, ...args: string[]): { status: number | null; stdout
   spawnSync(process.execPath, [resolve('dist/cli/orrery.js'), 'list', ...args], { cwd, encoding: 'utf8' });
 const list = (...args: string[]): ReturnType<typeof listIn> => listIn('.', '--bundled', ...args);
 
-test('shows the matches under their topic, with title, question and parameters', () => {
-  const { status, stdout } = list('Rate', 'limit');
+test('shows the best match first, with its question, explanation, fix and parameters', () => {
+  const { name, title, question, explanation } = bundledScenarios.find((one) => one.name === 'skewed-clock-update')!;
+  const { status, stdout } = list('skewed-clock-update');
   expect(status).toBe(0);
-  expect(stdout).toMatch(
-    /^# Rate limiting\n\nlimiter-fail-open {2}Rate limiter that fails open\n {2}Does .*\n {2}--param limit=100 /,
-  );
+  expect(stdout.split('\n').slice(0, 5)).toEqual([
+    `${name}  ${title}`,
+    `  ${question}`,
+    `  ${explanation}`,
+    expect.stringContaining('skewed-clock-update-client'),
+    expect.stringContaining('--param ahead=400ms'),
+  ]);
   expect(stdout).not.toContain('split-brain');
 });
 
-test('--json has titles and tags, and only the matches', () => {
-  expect(JSON.parse(list('--json', 'label-dropped').stdout).scenarios).toEqual([
+test('--json has only the matches, best first, with their labels, links and old names', () => {
+  const { scenarios } = JSON.parse(list('--json', 'Cardinality', 'explosion', 'dropped').stdout);
+  expect(scenarios).toEqual([
     expect.objectContaining({
       name: 'cardinality-explosion-label-dropped',
+      aliases: ['endless-label-dropped'],
       title: 'High-cardinality label dropped',
+      explanation: expect.any(String),
+      fixedBy: [],
+      fixes: ['cardinality-explosion'],
       tags: expect.arrayContaining(['observability']),
       others: ['cardinality-explosion'],
     }),
   ]);
+});
+
+test('a topic that a command covers points to that command @slow', () => {
+  expect(list('back-of-the-envelope').stderr).toContain('orrery estimate');
+  expect(list('raft').stderr).toBe('');
 });
 
 test('a search without a match exits with 4 and suggests a correction @slow', () => {
@@ -37,6 +53,7 @@ test('a search without a match exits with 4 and suggests a correction @slow', ()
   expect([status, stdout]).toEqual([4, '']);
   expect(stderr).toContain('orrery list circuit breaker');
   expect(list('saga', 'paxos').stderr).toContain('"paxos" matches 2');
+  expect(list('acne').stderr).not.toContain('Did you mean');
   expect(JSON.parse(list('--json', 'banana').stdout).scenarios).toEqual([]);
 });
 

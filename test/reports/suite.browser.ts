@@ -19,9 +19,9 @@ const isBrokenDesign = (scenario: Scenario): boolean =>
 
 /** Creates an entry with the scenario's labels and a stand-in result. */
 function entryOf(scenario: Scenario): ReportEntry {
-  const { name, title, question, tags, seed } = scenario;
+  const { name, title, question, explanation, tags, seed } = scenario;
   const base = isBrokenDesign(scenario) ? staleRead().result : heldRun();
-  const result = { ...base, scenario: name, question, expectation: { ...base.expectation, met: true } };
+  const result = { ...base, scenario: name, question, explanation, expectation: { ...base.expectation, met: true } };
   return { result, title, tags, group: seed, replayCommand: `orrery run ${name}`, page: `${name}.html` };
 }
 
@@ -52,9 +52,25 @@ describeInBrowser('the index of a suite', (browser) => {
 
   test('the search box finds the same scenarios as orrery list', () =>
     visit({}, async (page) => {
-      for (const query of ['Rate limit', 'SLO', 'wal', 'ret', 'circuit breakers', 'B+ tree', 'banana']) {
+      for (const query of [
+        'Rate limit',
+        'SLO',
+        'wal',
+        'ret',
+        'circuit breakers',
+        'B+ tree',
+        'the log-structured merge trees',
+        'throttling',
+        'brings in',
+        'tombstone hides',
+        'banana',
+      ]) {
         await page.fill('#scenario-search', query);
-        expect(await shownNames(page)).toEqual(searchScenarios(listed, query).map(({ name }) => name));
+        expect(await shownNames(page)).toEqual(
+          searchScenarios(listed, query)
+            .map(({ name }) => name)
+            .toSorted(),
+        );
       }
       expect(await page.locator('h2:visible').count()).toBe(0);
       expect(await page.textContent('#match-count')).toContain('No scenario matches');

@@ -7,7 +7,7 @@ import { cataloguePages, checksOf } from '../../scripts/docs/catalogue.ts';
 import { defineScenario, holds, readParams, reproOf, run, type Scenario } from '../../sim/index.ts';
 
 const spec = { name: 'shop', question: 'Does it work?', build: () => ({}), checks: () => [], expect: holds() };
-const found = (query: string, among: readonly Scenario[] = bundledScenarios): string[] =>
+const found = (query: string, among: readonly Scenario[]): string[] =>
   searchScenarios(among, query).map(({ name }) => name);
 
 describe('defineScenario', () => {
@@ -56,12 +56,23 @@ describe('search', () => {
   const own = [
     defineScenario({ ...spec, name: 'rate-limiting', question: 'Is a slow client rejected?' }),
     defineScenario({ ...spec, name: 'gate', title: 'Rate Limiter', tags: ['SLO', 'idempotency key'] }),
-    defineScenario({ ...spec, name: 'other', question: 'Is it accurate? 缓存穿透' }),
+    defineScenario({
+      ...spec,
+      name: 'other',
+      question: 'Is it accurate? 缓存穿透',
+      explanation: 'One client raises utilisation.',
+    }),
   ];
 
   test.each([
     ['rate limit', ['rate-limiting', 'gate']],
     ['LIMIT-rate', ['rate-limiting', 'gate']],
+    ['rate limiter', ['gate', 'rate-limiting']],
+    ['throttling', ['rate-limiting', 'gate']],
+    ['what is a service level objective', ['gate']],
+    ['idempotencykey', ['gate']],
+    ['utilization', ['other']],
+    ['client', ['rate-limiting']],
     ['rate slow', ['rate-limiting']],
     ['slo', ['gate']],
     ['lim', ['rate-limiting', 'gate']],
@@ -113,37 +124,6 @@ describe('the bundled scenarios', () => {
 
   test('have one seed per file, by which the HTML index groups variants', () => {
     expect(new Set(bundledScenarios.map(({ seed }) => seed)).size).toBe(scenarioGroups.length);
-  });
-
-  test.each([
-    ['linearizability', 'split-brain'],
-    ['load balancer', 'dead-backend'],
-    ['circuit breaker', 'cascading-failure-contained'],
-    ['rate limiter', 'rate-limit-fixed-window'],
-    ['consistent hashing', 'cache-sharding-consistent-hashing'],
-    ['leader election', 'raft-partition'],
-    ['quorum', 'stale-read'],
-    ['split brain', 'cluster-split-auto-downing'],
-    ['clock skew', 'skewed-clock-update'],
-    ['cascading failure', 'cascading-failure'],
-    ['retry budget', 'retry-storm-budgeted'],
-    ['backpressure', 'lsm-safe-compaction'],
-    ['autoscaling', 'scale-up-lag'],
-    ['replication lag', 'failover-lagging-replica'],
-    ['idempotency key', 'double-charge-idempotency-keys'],
-    ['exactly-once', 'offset-commit-transactional'],
-    ['outbox', 'dual-write-outbox'],
-    ['saga', 'saga-orchestration-in-memory'],
-    ['CQRS', 'cqrs-projection-skipped-gap'],
-    ['MVCC', 'write-skew'],
-    ['WAL', 'wal-ack-before-fsync'],
-    ['LSM tree', 'lsm-early-table-deletion'],
-    ['TTL', 'cache-tiers-ttl-stacking'],
-    ['SLO', 'scale-up-lag'],
-    ['RPO', 'untested-backup'],
-    ['single point of failure', 'load-balancer-spof'],
-  ])('a search for %s finds %s', (query, name) => {
-    expect(found(query)).toContain(name);
   });
 
   test('a reworded check keeps its released title as its ID', () => {

@@ -1,0 +1,131 @@
+/** The topics of a system design course, in a reader's words, each find a bundled scenario about that topic first. */
+import { expect, test } from '@jest/globals';
+import { bundledList } from '../../cli/load/scenario-list.ts';
+import { searchScenarios } from '../../reports/base/scenario-search.ts';
+import { RELATED, SYNONYMS } from '../../reports/base/search-synonyms.ts';
+
+const listed = bundledList().flat();
+const found = (query: string): string[] => searchScenarios(listed, query).map(({ name }) => name);
+
+test.each([
+  ['load balancing', /^(dead-backend|load-balanc)/],
+  ['weighted round robin', /^load-balancing-algorithms/],
+  ['IP hash', /^load-balancing-algorithms/],
+  ['power of two choices', /^gray-failure/],
+  ['session affinity', /^lost-session/],
+  ['health checks', /^(dead-backend|health-check)/],
+  ['SPOF', /^load-balancer-spof/],
+  ['high availability', /^load-balancer/],
+  ['GSLB', /^dns-failover/],
+  ['multi data center', /^(health-check|dns-failover|failover-overload)/],
+  ['content delivery network', /^cdn-/],
+  ['cache purge', /^lost-purge/],
+  ['token bucket', /^rate-limit-token-bucket/],
+  ['leaky bucket', /^rate-limit-leaky-bucket/],
+  ['fixed window counter', /^rate-limit-fixed-window/],
+  ['sliding window log', /^rate-limit-sliding-window/],
+  ['distributed rate limiter', /^rate-limit-race/],
+  ['exponential backoff', /^retry-storm/],
+  ['circuit breakers', /^cascading-failure-contained/],
+  ['bulkhead pattern', /^cascading-failure-contained/],
+  ['request hedging', /^slow-replica-hedged/],
+  ['back-pressure', /^overload/],
+  ['microservices', /^cascading-failure/],
+  ['long polling', /^long-polling/],
+  ['SSE', /^long-polling-server-sent-events/],
+  ['web sockets', /^long-polling-websocket/],
+  ['TCP vs UDP', /^transport/],
+  ['idempotency keys', /^double-charge/],
+  ['auto scaling', /^scale-up/],
+  ['stateless web tier', /^lost-session/],
+  ['blue/green', /^rollback-blue-green/],
+  ['canary release', /^(bad-release|canary-cold)/],
+  ['feature toggle', /^stale-flag/],
+  ['A/B testing', /^traffic-split/],
+  ['cache-aside', /^cache-race/],
+  ['write-through', /^lost-write-behind-write-through/],
+  ['write-back cache', /^lost-write-behind/],
+  ['cache eviction', /^cache-eviction/],
+  ['least recently used', /^cache-eviction-lru/],
+  ['thundering herd', /^stampede/],
+  ['distributed cache', /^cache-sharding/],
+  ['producer consumer', /^priority-queue/],
+  ['priority queue', /^priority-queue/],
+  ['DLQ', /^poison-message/],
+  ['pub/sub', /^pub-sub/],
+  ['pubsub', /^pub-sub/],
+  ['publish-subscribe', /^pub-sub/],
+  ['consumer groups', /^rebalance/],
+  ['at-least-once', /^rebalance-at-least-once/],
+  ['transactional outbox', /^dual-write-outbox/],
+  ['saga', /^saga-/],
+  ['CQRS', /^cqrs-/],
+  ['event sourcing', /^(cqrs-|optimistic-concurrency)/],
+  ['consistent hashing', /^(cache-sharding-consistent|virtual-nodes)/],
+  ['virtual nodes', /^virtual-nodes/],
+  ['vnodes', /^virtual-nodes/],
+  ['sharding', /^(stale-shard-map|cache-sharding)/],
+  ['horizontal partitioning', /^(stale-shard-map|cache-sharding)/],
+  ['master slave', /^(failover-|split-brain)/],
+  ['leader-follower replication', /^(failover-|split-brain)/],
+  ['multi-master', /^concurrent-edits/],
+  ['CRDTs', /^concurrent-edits-crdt/],
+  ['vector clock', /^lost-cart-item/],
+  ['N/R/W', /^stale-read/],
+  ['hinted handoff', /^lost-cart-item/],
+  ['merkle tree', /^anti-entropy-merkle-tree/],
+  ['tunable consistency', /^consistency-level/],
+  ['CAP theorem', /^cap-/],
+  ['read-after-write', /^session-guarantees/],
+  ['causal consistency', /^session-guarantees/],
+  ['consensus algorithms', /^(raft-|paxos-)/],
+  ['leader election', /^raft-/],
+  ['Multi-Paxos', /^paxos-/],
+  ['fencing tokens', /^lease-drift-fenced/],
+  ['split brain', /^split-brain/],
+  ['2PC', /^.*commit/],
+  ['ACID', /^bank-transfer/],
+  ['isolation levels', /^(write-skew|read-skew|lost-update)/],
+  ['optimistic locking', /^optimistic-concurrency/],
+  ['gossip protocol', /^gossip-/],
+  ['failure detection', /^(failure-detector|gossip-)/],
+  ['WAL', /^wal-/],
+  ['log-structured merge trees', /^(lsm-|engine-choice)/],
+  ['bloom filter', /^bloom-filter/],
+  ['btree', /^btree-/],
+  ['TSDB', /^(time-series|out-of-order-samples)/],
+  ['unique ID generator', /^(snowflake-|uuid)/],
+  ['GUID', /^uuid/],
+  ['instant messaging', /^chat-/],
+  ['dating app', /^dating-match/],
+  ['flash sale', /^flash-sale/],
+  ['alerting', /^(.*alert|absent-metrics|monitoring)/],
+  ['distributed tracing', /^lost-logs/],
+  ['utilization', /^failover-overload/],
+  ['capacity planning', /^(failover-overload|scale-up)/],
+  ['grey failure', /^gray-failure/],
+  ['clock drift', /^(lease-drift|raft-lease-clock)/],
+  ['bit rot', /^wal-corruption/],
+  ['stream processing', /^(stream-window|late-events)/],
+  ['recovery point objective', /^(untested-backup|replicated-deletion)/],
+  ['webhooks', /^.*webhook/],
+  ['card payments', /^(expired-authorisation|payment-)/],
+  ['pagination', /^pagination-/],
+  ['elevator', /^lift-dispatch/],
+])('%s finds %s first', (query, name) => {
+  expect(found(query)[0]).toMatch(name);
+});
+
+test.each(['banana', 'blockchain', 'saga paxos'])('%s finds nothing', (query) => {
+  expect(found(query)).toEqual([]);
+});
+
+test('every name and old name finds its scenario first @slow', () => {
+  const misses = listed.filter(({ name, aliases = [] }) => [name, ...aliases].some((one) => found(one)[0] !== name));
+  expect(misses.map(({ name }) => name)).toEqual([]);
+});
+
+test('every entry of the vocabulary leads to a scenario @slow', () => {
+  const terms = [...SYNONYMS.flat(), ...Object.values(RELATED).flat()];
+  expect(terms.filter((term) => found(term).length === 0)).toEqual([]);
+});
