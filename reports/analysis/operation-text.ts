@@ -11,8 +11,9 @@ export const isRead = (operation: Operation): boolean => operation.input === und
 /** Formats the request: `write k1 = 895`, `read k1`, `cas k1 [1,2]`. */
 export function formatRequest({ f, key, input }: Operation): string {
   const object = key === '' ? f : `${f} ${key}`;
-  if (input === undefined || input === null) return object;
-  return `${object}${f === 'write' || f === 'put' || f === 'set' ? ' =' : ''} ${valueText(input)}`;
+  const isWrite = f === 'write' || f === 'put' || f === 'set';
+  if (input === undefined || (input === null && !isWrite)) return object;
+  return `${object}${isWrite ? ' =' : ''} ${valueText(input)}`;
 }
 
 /** The errors that a client reports itself when it stops waiting or loses its connection. */

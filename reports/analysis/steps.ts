@@ -4,6 +4,7 @@
  * cover faults, operations and overload.
  */
 import type { Micros } from '../../sim/base/time.ts';
+import type { Verdict } from '../../sim/check/core/verdict.ts';
 import type { Step, StepKind } from '../../sim/run/report-step.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import { memoize } from '../base/memoize.ts';
@@ -75,7 +76,10 @@ function draftsOf(context: StepContext): Draft[] {
     : NO_EVENTS;
   const hasCauses = found.steps.length > 0 && verdict !== undefined;
   const events = hasCauses ? found.steps : [...found.steps, ...unansweredSteps(context, since)];
-  const last = witness === undefined ? endStep(context) : completedViolation(witness.violation, found, showsOnsets);
+  const last =
+    verdict === undefined || witness === undefined
+      ? endStep(context)
+      : completedViolation(verdict, witness.violation, found, showsOnsets);
   const sites = [...found.sites, ...[...fixed, last].map(({ at, node = '' }) => ({ at, nodes: [node] }))];
   const faults = faultSteps(context, sites, hasCauses ? Math.max(last.at, ...events.map(({ at }) => at)) : latest);
   return [...faults, ...fixed, ...events, last];
@@ -94,10 +98,15 @@ function latestCause({ result, verdict, until, loss }: StepContext, witness: Wit
  * Adds the values that the check read. A violation that is the lack of an event gets the last event that did happen, and
  * so does one that is dated by a request whose effects came later.
  */
-function completedViolation(violation: Draft, { steps, sites, values }: EventSteps, showsOnsets: boolean): Draft {
+function completedViolation(
+  verdict: Verdict,
+  violation: Draft,
+  { steps, sites, values }: EventSteps,
+  showsOnsets: boolean,
+): Draft {
   const hasReason = violation.text.includes('” is violated: ');
   const text = values.length === 0 || hasReason ? violation.text : `${violation.text}: ${values.join(', ')}`;
-  const isDated = violation.at > 0 && (showsOnsets || violation.operation !== undefined);
+  const isDated = violation.operation !== undefined || (showsOnsets && verdict.kind !== 'history' && violation.at > 0);
   const last = isDated
     ? (steps.findLast(({ at }) => at <= violation.at) ?? steps[0])
     : steps.findLast((step) => sites.some(({ at }) => at === step.at));

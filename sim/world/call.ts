@@ -25,6 +25,8 @@ export class CallOp extends Op<unknown> implements FlowEnd {
   doubled = false;
   /** True if the callee runs a bad version: the request is processed, but the caller gets an error. */
   spoilt = false;
+  /** The trace row of the request, in a recorded run. */
+  row = 0;
   private from: Node | undefined = undefined;
 
   constructor(to: Node, message: string, payload: unknown, timeout: Micros, sizeBytes: number, replySizeBytes: number) {

@@ -25,6 +25,8 @@ export class FlowRun implements Waiter {
   readonly generator: Flow<unknown>;
   private current: Op<unknown> | undefined = undefined;
   private running = false;
+  /** The flow's last trace row, in a recorded run. */
+  row = 0;
   previous: FlowRun | undefined = undefined;
   next: FlowRun | undefined = undefined;
 

@@ -55,6 +55,7 @@ export class RecordedPath {
     const row = this.rowOf(node, queue);
     const { tracker } = this;
     if (tracker === undefined) return this.produce(node, row, recipe);
+    if (isLoadGenerator(node)) return recipe(node.state);
     try {
       return recipe(tracker.view(node.state, undefined, undefined));
     } finally {
@@ -104,6 +105,7 @@ export class RecordedPath {
   }
 
   private compare(node: Node, row: number, before: unknown): void {
+    if (isLoadGenerator(node)) return;
     const changes: StateChange[] = [];
     addChanges(changes, [], before, node.state);
     this.trace.addChanges(row, changes);
@@ -122,6 +124,9 @@ export class RecordedPath {
     deepFreeze(payload, 0);
   }
 }
+
+/** The state of the library's open-loop clients changes with every request, and explains nothing. */
+const isLoadGenerator = (node: Node): boolean => node.actor.spec.waiting !== undefined;
 
 const copyPatch = (patch: Patch): StatePatch => ({
   op: patch.op,

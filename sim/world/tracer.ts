@@ -15,8 +15,9 @@ export class Tracer {
   private readonly phases: string[] = [];
   private lastDisk = { key: '', row: 0 };
   private readonly json = new CanonicalWriter();
-  /** The last row of each flow, and the row in which each call was sent. */
-  private readonly lastRows = new WeakMap<Flow<unknown> | CallOp, number>();
+  /** The row in which a flow spawned each flow that has not yet started. */
+  private readonly spawners = new Map<Flow<unknown>, number>();
+  private readonly responseLabels = { reply: new Map<string, string>(), error: new Map<string, string>() };
 
   constructor(world: World, trace: Trace) {
     this.world = world;
@@ -26,7 +27,11 @@ export class Tracer {
   protected label(kind: number, message: number, payload: unknown): string {
     if (kind === EventKind.response) {
       const response = payload as Response;
-      return `${response.call.message} ${response.succeeded ? 'reply' : 'error'}`;
+      const outcome = response.succeeded ? 'reply' : 'error';
+      const { message: name } = response.call;
+      let label = this.responseLabels[outcome].get(name);
+      if (label === undefined) this.responseLabels[outcome].set(name, (label = `${name} ${outcome}`));
+      return label;
     }
     return this.world.messages.names[message] ?? '';
   }
@@ -50,7 +55,7 @@ export class Tracer {
       0,
       detail,
     );
-    if (kind === EventKind.request) this.lastRows.set(payload as CallOp, row);
+    if (kind === EventKind.request) (payload as CallOp).row = row;
     return row;
   }
 
@@ -58,7 +63,7 @@ export class Tracer {
   timedOut(from: Node, call: CallOp): void {
     const { now, queue } = this.world;
     const { trace } = this;
-    trace.flowRow = this.lastRows.get(call) ?? 0;
+    trace.flowRow = call.row;
     queue.currentCause = trace.add('timeout', now, from.index, call.to.index, call.message, queue.currentCause);
     trace.flowRow = 0;
   }
@@ -99,17 +104,21 @@ export class Tracer {
 
   /** Runs a flow until its next wait. Its rows are linked, whichever events resume it. */
   advance(flow: FlowRun): void {
-    const { trace, lastRows } = this;
+    const { trace, spawners } = this;
     const outer = trace.flowRow;
-    trace.flowRow = lastRows.get(flow.generator) ?? (outer || this.world.queue.currentCause);
+    if (flow.row === 0 && spawners.size > 0) {
+      flow.row = spawners.get(flow.generator) ?? 0;
+      spawners.delete(flow.generator);
+    }
+    trace.flowRow = flow.row || outer || this.world.queue.currentCause;
     flow.proceed();
-    lastRows.set(flow.generator, trace.flowRow);
+    flow.row = trace.flowRow;
     trace.flowRow = outer;
   }
 
   /** Called when a handler has asked for a background flow. */
   spawned(flow: Flow<unknown>): void {
-    if (this.trace.flowRow > 0) this.lastRows.set(flow, this.trace.flowRow);
+    if (this.trace.flowRow > 0) this.spawners.set(flow, this.trace.flowRow);
   }
 
   /** Records an event of a single node. */

@@ -13,7 +13,7 @@ type Method = (this: unknown, ...args: unknown[]) => unknown;
 const trackedOf = (proxy: unknown): Tracked => (proxy as Fields)[TRACKED] as Tracked;
 
 export class WriteTracker {
-  private readonly tracked = new WeakMap<object, Tracked | null>();
+  private readonly tracked = new Map<object, Tracked | null>();
   /** The objects that the current step has changed. */
   private readonly changed: Tracked[] = [];
   /** The objects that the current step has added to the state. It gets them back without proxies, as it would with immer. */

@@ -1,44 +1,53 @@
 /** Formats a payload or a part of a state in few characters: `{key: x, cell: {at: 3722869, value: c1.18}}`. */
+import { NEVER } from '../../../sim/base/time.ts';
 
-/** Returns a positive number if a value has what the reader is looking for. Higher ones survive shortening longer. */
-export type Wanted = (value: unknown) => number;
+/** Returns 2 for a value that has what the reader is looking for, 1 for a related one, and otherwise 0. */
+export type Wanted = (value: unknown, field?: string) => number;
 
 const BARE = /^[\w.:/@+~-]+$/;
 const LONGEST_STRING = 48;
+/** The room that a wanted part gets even if the rest is full. */
+const LEAST_WIDTH = 30;
 
-const isEmpty = (value: unknown): boolean =>
-  value === undefined || value === '' || (typeof value === 'object' && value !== null && entriesOf(value).length === 0);
+const isScalar = (value: unknown): boolean => typeof value !== 'object' || value === null;
 
 function entriesOf(value: object): (readonly [string, unknown])[] {
   if (value instanceof Map) return [...value].map(([key, item]) => [String(key), item]);
   return Object.entries(value instanceof Set ? [...value] : value);
 }
 
+const isEmpty = (value: unknown): boolean =>
+  value === undefined || value === '' || (!isScalar(value) && entriesOf(value as object).length === 0);
+
 function scalarText(value: unknown): string {
   if (value === undefined) return 'nothing';
-  if (typeof value === 'number')
-    return String(Number.isInteger(value) ? value : Number(value.toFixed(Math.abs(value) < 100 ? 3 : 0)));
+  if (value === NEVER) return 'never';
+  if (typeof value === 'number') return String(Number(value.toFixed(Math.abs(value) < 100 ? 3 : 0)));
   if (typeof value !== 'string') return String(value);
   const text = value.length > LONGEST_STRING ? `${value.slice(0, LONGEST_STRING - 1)}…` : value;
   return BARE.test(text) ? text : JSON.stringify(text);
 }
 
-/** Returns about `width` characters. Wanted parts are kept first, then short ones. */
+/** Returns about `width` characters. Scalars come before nested values, because decisions depend on them. */
 export function compactValue(value: unknown, width: number, isWanted: Wanted): string {
-  if (typeof value !== 'object' || value === null) return scalarText(value);
+  if (isScalar(value)) return scalarText(value);
   if (Array.isArray(value) || value instanceof Set || ArrayBuffer.isView(value))
     return listText([...(value as Iterable<unknown>)], width, isWanted);
-  const entries = entriesOf(value).filter(([, item]) => !isEmpty(item));
-  const parts = entries.map(([key, item], place) => {
-    const wanted = Math.max(isWanted(key), isWanted(item));
-    return { place, wanted, text: `${key}: ${compactValue(item, wanted > 0 ? width * 0.8 : width / 2, isWanted)}` };
-  });
+  const fields = entriesOf(value as object)
+    .filter(([, item]) => !isEmpty(item))
+    .map(([key, item]) => ({ key, item, wanted: Math.max(isWanted(key), isWanted(item, key)) }));
+  const urgency = ({ item, wanted }: (typeof fields)[number]): number => (isScalar(item) ? 2 + wanted * 2 : wanted);
   let room = width;
-  const kept = parts
-    .toSorted((a, b) => b.wanted - a.wanted || a.text.length - b.text.length)
-    .filter(({ text }, i) => (room -= text.length + 2) >= 0 || i === 0)
-    .toSorted((a, b) => b.wanted - a.wanted || a.place - b.place);
-  return `{${[...kept.map(({ text }) => text), ...(kept.length < parts.length ? ['…'] : [])].join(', ')}}`;
+  const kept = fields
+    .toSorted((a, b) => urgency(b) - urgency(a) || (a.key < b.key ? -1 : 1))
+    .flatMap((field, i) => {
+      const text = `${field.key}: ${compactValue(field.item, Math.max(room - field.key.length - 2, LEAST_WIDTH), isWanted)}`;
+      if (text.length > room && i > 0 && !(field.wanted === 2 && room > -LEAST_WIDTH)) return [];
+      room -= text.length + 2;
+      return [{ ...field, text }];
+    })
+    .toSorted((a, b) => b.wanted - a.wanted || (a.key < b.key ? -1 : 1));
+  return `{${[...kept.map(({ text }) => text), ...(kept.length < fields.length ? ['…'] : [])].join(', ')}}`;
 }
 
 function listText(items: readonly unknown[], width: number, isWanted: Wanted): string {
@@ -46,7 +55,7 @@ function listText(items: readonly unknown[], width: number, isWanted: Wanted): s
     const whole = `[${items.map((item) => compactValue(item, width / Math.min(2, items.length), isWanted)).join(', ')}]`;
     if (whole.length <= width || items.length <= 1) return whole;
   }
-  const wanted = items.filter((item) => isWanted(item) > 1).slice(0, 2);
-  const among = wanted.map((item) => compactValue(item, (width * 0.75) / wanted.length, isWanted)).join(', ');
+  const wanted = items.filter((item) => isWanted(item) === 2).slice(0, 2);
+  const among = wanted.map((item) => compactValue(item, (width - 20) / wanted.length, isWanted)).join(', ');
   return `[${items.length} items${among === '' ? '' : ` with ${among}`}]`;
 }

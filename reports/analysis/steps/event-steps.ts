@@ -1,4 +1,5 @@
 /** Follows a violation back through the trace, and returns the steps for the events that explain it. */
+import { countAtMost } from '../../../sim/base/binary-search.ts';
 import { groupBy } from '../../../sim/base/collections.ts';
 import type { Micros } from '../../../sim/base/time.ts';
 import type { StateRead, TraceData } from '../../../sim/trace/trace.ts';
@@ -10,8 +11,9 @@ import { EventText, pathText } from './event-text.ts';
 import { Events } from './events.ts';
 import type { Site } from './fault-steps.ts';
 import { Frequencies } from './frequencies.ts';
+import type { Analysis } from './interest.ts';
 import { Relevance, TIE } from './relevance.ts';
-import { Selection, type Analysis, type Choice } from './selection.ts';
+import { Selection, type Choice } from './selection.ts';
 import { Subjects } from './subjects.ts';
 import { programNodes } from './symptom-steps.ts';
 import { witnessOperations, type WitnessSteps } from './witness-steps.ts';
@@ -45,22 +47,24 @@ export function eventSteps(context: StepContext, trace: TraceData, inquiry: Inqu
   const reads = trace.checkReads?.find(({ check }) => check === verdict?.check)?.reads ?? [];
   // The values of the first slow request say nothing about overload.
   const clues = showsOnsets ? { sentence: '', cited: [] } : { sentence: verdict?.witness?.sentence ?? '', cited };
-  const subjects = new Subjects(events, { ...clues, operations: result.operations });
+  const last = countAtMost(trace.at, inquiry.latest);
+  const subjects = new Subjects(events, { ...clues, operations: result.operations, last });
   const operations = context.acknowledged === undefined ? witnessOperations(verdict, result.operations) : cited;
   const row = witness?.violation.row ?? 0;
-  const relevance = new Relevance(events, subjects, { row, until: inquiry.latest, cited, operations, reads });
+  const relevance = new Relevance(events, subjects, { row, last, cited, operations, reads });
   const firstAnchor = relevance.anchors.reduce((first, one) => Math.min(first, events.at(one)), inquiry.latest);
   const disturbedAt = inquiry.faultAt ?? Math.min(firstAnchor, showsOnsets ? firstRoleChange(events) : Infinity);
   const analysis: Analysis = { events, subjects, relevance, frequencies: new Frequencies(events, disturbedAt) };
+  const eligible = eligibleEvents(context, analysis);
+  for (const step of described) if (step.operation !== undefined) eligible[events.eventOf[step.row] as number] = 0;
   const choices = new Selection(analysis, {
-    eligible: eligibleEvents(context, analysis),
+    eligible,
     since: Math.min(firstAnchor, disturbedAt),
     settledAt: showsOnsets ? Math.max(context.until, result.healedAt || Infinity) : Infinity,
     showsOnsets,
     violation: events.eventOf[row] as number,
-    shown: new Set(
-      described.flatMap((step) => (step.operation === undefined ? [] : (events.eventOf[step.row] as number))),
-    ),
+    isAboutState: reads.length > 0 && !showsOnsets,
+    named: new Set([...(verdict?.witness?.nodes ?? []), ...clues.sentence.split(/[\s,:;']+/)]),
   }).choose(inquiry.most);
   const text = new EventText(analysis, new Set(choices.map(({ event }) => event)));
   const steps = choices.map((choice): Draft => ({
@@ -101,7 +105,13 @@ function eligibleEvents(context: StepContext, { events, relevance }: Analysis): 
 
 /** Formats the values that changed last. Nodes with the same value are counted if there are many. */
 function valuesRead({ relevance }: Analysis, reads: readonly StateRead[]): string[] {
-  const known = reads.filter((read) => read.value !== undefined || read.size !== undefined);
+  const isInside = (inner: StateRead, outer: StateRead): boolean =>
+    inner.node === outer.node &&
+    inner.path.length > outer.path.length &&
+    outer.path.every((key, i) => key === inner.path[i]);
+  const known = reads.filter(
+    (read) => read.value !== undefined || (read.size !== undefined && !reads.some((other) => isInside(other, read))),
+  );
   const describe = ({ path, value, size }: StateRead): string =>
     size === undefined
       ? `${pathText(path)} = ${compactValue(value, 0, () => 0)}`

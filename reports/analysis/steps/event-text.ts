@@ -4,10 +4,11 @@ import { phaseRank } from '../../../sim/base/phases.ts';
 import { isSameData } from '../../../sim/base/same-data.ts';
 import type { StateChange, StatePath } from '../../../sim/trace/state-changes.ts';
 import { untabbed } from '../../base/markup.ts';
-import { counted, grouped, instant, length } from '../../base/quantity.ts';
+import { counted, grouped, instant, length, window } from '../../base/quantity.ts';
 import { compactValue } from './compact-value.ts';
+import { notableChanges, type Analysis } from './interest.ts';
 import { TIE } from './relevance.ts';
-import { notableChanges, type Analysis, type Choice } from './selection.ts';
+import type { Choice } from './selection.ts';
 
 /** The widths of values, in characters. */
 const STEP_WIDTH = 210;
@@ -17,7 +18,8 @@ const MOST_MESSAGES = 2;
 const MOST_NAMES = 3;
 
 export const pathText = (path: StatePath): string =>
-  path.map((key, i) => (typeof key === 'number' ? `[${key}]` : i === 0 ? key : `.${key}`)).join('') || 'state';
+  path.map((key, i) => (typeof key === 'number' || key === '' ? `[${key}]` : i === 0 ? key : `.${key}`)).join('') ||
+  'state';
 
 const listed = (names: readonly string[]): string =>
   names.length > MOST_NAMES + 1
@@ -57,8 +59,8 @@ export class EventText {
         part !== undefined && ((room -= part.length + 2) >= 0 || i <= said.length || (i === 1 && said.length === 0)),
     );
     const effects = all.filter((part) => fitting.includes(part));
-    const omitted = this.analysis.frequencies.omittedMessage(event);
-    if (omitted !== undefined) effects.push(`does not send \`${omitted}\` as usual`);
+    const omitted = this.analysis.relevance.isTied(event) ? this.analysis.frequencies.omittedMessage(event) : undefined;
+    if (omitted !== undefined) effects.push(`omits the usual \`${omitted}\``);
     const isIgnored =
       events.kind(event) === 'deliver' &&
       !events.isResponse(event) &&
@@ -66,7 +68,7 @@ export class EventText {
       events.changesOf(event).length === 0 &&
       this.analysis.frequencies.usuallyChangesState(event);
     if (isIgnored) effects.unshift('its state does not change');
-    const separator = trigger === events.node(event) && change === undefined ? ' ' : ': ';
+    const separator = trigger === events.node(event) && effects[0] !== change ? ' ' : ': ';
     return (
       (effects.length === 0 ? trigger : trigger + separator + effects.join('; ')) + this.repetitions(event, repeats)
     );
@@ -88,8 +90,8 @@ export class EventText {
 
   private value(value: unknown, width: number): string {
     const { subjects } = this.analysis;
-    return compactValue(value, width, (part) => {
-      const bits = subjects.inValue(part);
+    return compactValue(value, width, (part, field) => {
+      const bits = subjects.inValue(part, field);
       return (bits & ~subjects.keys) === 0 ? Math.sign(bits) : 2;
     });
   }
@@ -263,7 +265,7 @@ export class EventText {
     const to = times.reduce((a, b) => Math.max(a, b));
     if (others.length === 0 && repeats.length === 1)
       return `. Also at ${instant(from === events.at(event) ? to : from)}`;
-    const span = from === events.at(event) ? `until ${instant(to)}` : `since ${instant(from)}`;
-    return `. ${counted(times.length, 'time')} ${span}${others.length === 0 ? '' : `, also on ${listed(others)}`}`;
+    const also = others.length === 0 ? '' : `, also on ${listed(others)}`;
+    return `. ${counted(times.length, 'time')} in ${window(from, to)}${also}`;
   }
 }

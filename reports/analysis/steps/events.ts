@@ -3,7 +3,7 @@
  * and the rows that it produced on its node. An event is identified by its first row.
  */
 import { countBelow } from '../../../sim/base/binary-search.ts';
-import { appendTo } from '../../../sim/base/collections.ts';
+import { appendTo, valueAt } from '../../../sim/base/collections.ts';
 import { isActivity, phaseRank } from '../../../sim/base/phases.ts';
 import type { Micros } from '../../../sim/base/time.ts';
 import type { RunResult } from '../../../sim/run/result.ts';
@@ -41,8 +41,12 @@ export class Events {
   /** By node index: whether it invokes operations, and whether it handles messages other than responses. */
   private readonly invokes: boolean[] = [];
   private readonly serves: boolean[] = [];
+  /** By kind. */
+  private readonly outputs: readonly boolean[];
   /** By label. */
   private readonly responses: readonly boolean[];
+  private readonly errors: readonly boolean[];
+  private readonly isOrdinary = new Map<string, boolean>();
   private readonly phases = new Map<string, number[]>();
 
   constructor(trace: TraceData, nodes: RunResult['nodes']) {
@@ -56,6 +60,8 @@ export class Events {
     this.handler = new Int32Array(size);
     this.fate = new Int32Array(size);
     this.responses = trace.strings.map((label) => label.endsWith(' reply') || label.endsWith(' error'));
+    this.outputs = trace.kinds.map((kind) => OUTPUTS.has(kind));
+    this.errors = trace.strings.map((label) => label.endsWith(' error'));
     this.group();
     this.link();
   }
@@ -103,6 +109,15 @@ export class Events {
     return this.responses[this.trace.label[row - 1] as number] === true;
   }
 
+  isError(row: number): boolean {
+    return this.errors[this.trace.label[row - 1] as number] === true;
+  }
+
+  /** Returns true if the event has no trigger of its own: a flow goes on after a wait. */
+  isResumed(event: number): boolean {
+    return this.outputs[this.trace.kind[event - 1] as number] === true;
+  }
+
   /** Returns true if the event's handler goes on in a later event. */
   isContinued(event: number): boolean {
     return this.handler.includes(event, (this.rowsOf(event).at(-1) as number) + 1);
@@ -111,6 +126,8 @@ export class Events {
   /** Returns true if the row is a change of role, as opposed to one between idle and busy. */
   isRoleChange(row: number): boolean {
     if (this.kind(row) !== 'phase' || this.kind(this.eventOf[row] as number) === 'boot') return false;
+    if (this.phaseRows(this.node(row)).length > MOST_ROLE_CHANGES && this.hasOnlyOrdinaryPhases(this.node(row)))
+      return false;
     const phase = this.label(row);
     if (phaseRank(phase) === 'down' || phase === 'program' || phase === 'ended') return false;
     if (phaseRank(phase) !== 'ordinary' || phaseRank(this.phaseBefore(row) ?? '') !== 'ordinary') return true;
@@ -121,8 +138,16 @@ export class Events {
     );
   }
 
+  private hasOnlyOrdinaryPhases(node: string): boolean {
+    return valueAt(this.isOrdinary, node, () => {
+      const ranks = [...new Set(this.phaseRows(node).map((row) => this.label(row)))].map(phaseRank);
+      return ranks.every((rank) => rank === 'ordinary' || rank === 'down');
+    });
+  }
+
   changesRole(event: number): boolean {
-    return this.rowsOf(event).some((row) => this.isRoleChange(row));
+    for (let row = event; row > 0; row = this.next[row] as number) if (this.isRoleChange(row)) return true;
+    return false;
   }
 
   /** Returns the phase that a node had before this row. */
@@ -166,13 +191,12 @@ export class Events {
   }
 
   private group(): void {
-    const { at, node, kind, kinds, nodes } = this.trace;
-    const isOutput = kinds.map((name) => OUTPUTS.has(name));
+    const { at, node, nodes } = this.trace;
     const lastRows = new Int32Array(nodes.length);
     for (let row = 1; row <= at.length; row++) {
       const index = node[row - 1] as number;
       const last = lastRows[index] ?? 0;
-      if (last > 0 && isOutput[kind[row - 1] as number] === true && at[last - 1] === at[row - 1]) {
+      if (last > 0 && this.isResumed(row) && at[last - 1] === at[row - 1]) {
         this.eventOf[row] = this.eventOf[last] as number;
         this.next[last] = row;
       } else {

@@ -10,6 +10,8 @@ import type { TraceReader } from '../trace-reader.ts';
 import type { Draft, StepContext } from './context.ts';
 
 const MOST_FAULTS = 3;
+/** Of faults that are equally close, a short one says more. This fraction of a fault's length counts as distance. */
+const LENGTH_AS_DISTANCE = 0.05;
 
 export const matters = (fault: FaultOutcome): boolean => fault.effects > 0 && !fault.unneeded;
 
@@ -32,7 +34,7 @@ export function faultSteps(context: StepContext, sites: readonly Site[], latest:
     const end = faultEnd(fault, result);
     const near = sites.filter(({ nodes }) => fault.nodes.length === 0 || nodes.some((id) => fault.nodes.includes(id)));
     const gaps = near.map(({ at }) => Math.max(0, fault.at - at, at - end));
-    return Math.min(...gaps, result.engine.reached + Math.abs(until - end));
+    return Math.min(...gaps, result.engine.reached + Math.abs(until - end)) + (end - fault.at) * LENGTH_AS_DISTANCE;
   };
   // The loss step already names the fault that caused it.
   const effective = result.faults.filter((fault) => matters(fault) && fault.id !== loss?.fault);

@@ -7,7 +7,7 @@ import type { StateChange } from '../../../sim/trace/state-changes.ts';
 import type { Events } from './events.ts';
 
 /** A field of the state, in which keys that are data are replaced by one wildcard: `sessions.*.seq`. */
-export class Field {
+class Field {
   readonly id: number;
   readonly children = new Map<string, Field>();
   wildcard: Field | undefined = undefined;
@@ -20,6 +20,9 @@ export class Field {
     this.id = id;
   }
 }
+
+/** The surprise from which an event or a change counts as unusual. */
+export const UNUSUAL = 0.45;
 
 /** An object with more distinct keys is a table. */
 const MOST_FIELDS = 32;
@@ -44,11 +47,15 @@ interface Tally {
 }
 
 interface Feature extends Tally {
+  readonly id: number;
+  /** The last event that had it. */
+  event: number;
   deviation: number | undefined;
 }
 
 interface EventType extends Tally {
   readonly features: Map<number, Feature>;
+  readonly events: number[];
   /** The sum of the logarithms of its first delays. */
   delays: number;
 }
@@ -61,21 +68,25 @@ export class Frequencies {
   private readonly roots: Field[] = [];
   private fields = 0;
   private readonly words = new Map<string, number>();
+  private readonly labels: (number | undefined)[] = [];
   private readonly typeIds = new Map<number, number>();
   /** The names of the requests and messages, by their feature. */
   private readonly messages = new Map<number, string>();
   private readonly since: number;
+  /** A tenth of all events is routine. */
+  private readonly logOfRoutine: number;
   private readonly late: Uint8Array;
   private readonly types: EventType[] = [];
   /** By event. */
   readonly typeOf: Int32Array;
   private readonly firstFeature: Int32Array;
   private readonly endOfFeatures: Int32Array;
-  private readonly features: number[] = [];
+  private readonly features: Feature[] = [];
 
   /** `since` is the time at which the incident began. */
   constructor(events: Events, since: number) {
     this.since = since;
+    this.logOfRoutine = Math.log(Math.max(20, events.all.length / 10));
     this.late = new Uint8Array(events.eventOf.length);
     this.events = events;
     this.nodeNames = new Set(events.trace.nodes);
@@ -89,7 +100,7 @@ export class Frequencies {
   /** Returns a number from 0 for a routine event to 1 for one that is unique. */
   surprise(event: number): number {
     const type = this.typeAt(event);
-    return Math.max(this.rarity(type), this.deviation(type, type.features.get(this.rarestFeature(event))));
+    return Math.max(this.rarity(type), this.rarestFeature(event)?.deviation ?? 0);
   }
 
   /** Returns the same for one of the event's changes. */
@@ -101,19 +112,19 @@ export class Frequencies {
 
   /** Returns a number that events share if they are of one type and unusual in the same way. */
   pattern(event: number): number {
-    return this.distinctFeature(event) * this.types.length + (this.typeOf[event] as number);
+    return (this.distinctFeature(event)?.id ?? 0) * this.types.length + (this.typeOf[event] as number);
   }
 
   /** Returns true if such events were common before the incident too. */
   isUsual(event: number): boolean {
     const type = this.typeAt(event);
-    return this.wasCommon(type.features.get(this.distinctFeature(event)) ?? type);
+    return this.wasCommon(this.distinctFeature(event) ?? type);
   }
 
   /** Returns the number of events that have the pattern of this one. */
   patternCount(event: number): number {
     const type = this.typeAt(event);
-    return (type.features.get(this.distinctFeature(event)) ?? type).count;
+    return (this.distinctFeature(event) ?? type).count;
   }
 
   /** Returns the name of a message that most events of this type send, but that this one does not. */
@@ -123,9 +134,21 @@ export class Frequencies {
     if (kind !== 'deliver' && kind !== 'timer') return undefined;
     const own = this.features.slice(this.firstFeature[event], this.endOfFeatures[event]);
     const [feature] =
-      [...features].find(([id, tally]) => this.messages.has(id) && tally.count > count * 0.75 && !own.includes(id)) ??
-      [];
+      [...features].find(
+        ([id, tally]) => this.messages.has(id) && tally.count > count * 0.85 && !own.includes(tally),
+      ) ?? [];
     return feature === undefined ? undefined : this.messages.get(feature);
+  }
+
+  /** Returns the events of the same type, in order. */
+  eventsOfType(event: number): readonly number[] {
+    return this.typeAt(event).events;
+  }
+
+  /** Returns true if the field changes seldom, and not only in a steady stream like a counter. */
+  isRareField(event: number, change: StateChange): boolean {
+    const field = this.fieldOf(event, change);
+    return this.rarity(field) > UNUSUAL && !this.wasCommon(field);
   }
 
   /** Returns true if the field only counts up or down, as statistics and sequence numbers do. */
@@ -155,8 +178,7 @@ export class Frequencies {
   }
 
   private rarity(tally: Tally): number {
-    const rarity = 1 - Math.log(tally.count) / Math.log(Math.max(20, this.events.all.length / 10));
-    return Math.max(0, rarity);
+    return Math.max(0, 1 - Math.log(tally.count) / this.logOfRoutine);
   }
 
   /** A feature that one event in a hundred has is nearly as unusual as a unique event. So is one that is new. */
@@ -169,24 +191,20 @@ export class Frequencies {
     return this.wasCommon(feature) ? deviation * 0.6 : deviation;
   }
 
-  private distinctFeature(event: number): number {
-    const type = this.typeAt(event);
+  private distinctFeature(event: number): Feature | undefined {
     const feature = this.rarestFeature(event);
-    return this.deviation(type, type.features.get(feature)) > 0.4 ? feature : 0;
+    return (feature?.deviation ?? 0) > UNUSUAL ? feature : undefined;
   }
 
-  private rarestFeature(event: number): number {
-    const { features } = this.typeAt(event);
-    let rarest = 0;
+  private rarestFeature(event: number): Feature | undefined {
+    const type = this.typeAt(event);
+    let rarest: Feature | undefined;
     let highest = 0;
     for (let i = this.firstFeature[event] as number; i < (this.endOfFeatures[event] as number); i++) {
-      const feature = this.features[i] as number;
-      const deviation = ((features.get(feature) as Feature).deviation ??= this.deviation(
-        this.typeAt(event),
-        features.get(feature),
-      ));
-      if (deviation <= highest) continue;
-      highest = deviation;
+      const feature = this.features[i] as Feature;
+      feature.deviation ??= this.deviation(type, feature);
+      if (feature.deviation <= highest) continue;
+      highest = feature.deviation;
       rarest = feature;
     }
     return rarest;
@@ -198,17 +216,16 @@ export class Frequencies {
     return id;
   }
 
-  /** Returns the number of the row's label. Notes that differ only in their numbers are the same. */
+  /** Returns the number of the row's label. Errors differ by their codes, and notes not by their numbers. */
   private labelOf(row: number): number {
     const { events } = this;
-    const kind = events.kind(row);
-    if (kind === 'send' || kind === 'deliver' || kind === 'timer' || kind === 'phase') {
-      const label = events.label(row);
-      const code = label.endsWith(' error') ? ERROR_CODE.exec(events.payload(row) ?? '')?.[1] : undefined;
-      return this.word(code === undefined ? label : `${label} ${code}`);
-    }
     const label = events.label(row);
-    return this.word(kind === 'invoke' ? (label.split(' ')[0] as string) : label.replace(/\S*\d\S*/g, '#'));
+    if (events.isError(row)) return this.word(`${label} ${ERROR_CODE.exec(events.payload(row) ?? '')?.[1]}`);
+    const kind = events.kind(row);
+    const isName = kind === 'send' || kind === 'deliver' || kind === 'timer' || kind === 'timeout' || kind === 'drop';
+    return (this.labels[events.trace.label[row - 1] as number] ??= this.word(
+      isName ? label : label.replace(/\S*\d\S*/g, '#'),
+    ));
   }
 
   private count(event: number): void {
@@ -216,15 +233,19 @@ export class Frequencies {
     const { trace } = events;
     const kind = events.kind(event);
     // A flow that resumes after a wait has the type of its handler.
-    const isResumed = kind === 'wake' || kind === 'send' || kind === 'invoke' || kind === 'complete';
+    const isResumed = events.isResumed(event);
     const trigger = isResumed ? (events.handler[event] as number) : event;
     const group = this.groups[trace.node[event - 1] as number] ?? 0;
     const label = isResumed && trigger === event ? 0 : this.labelOf(trigger);
     const key = (label * RADIX + group) * 32 + (isResumed ? 0 : (trace.kind[event - 1] as number));
     let type = this.typeIds.get(key);
     if (type === undefined)
-      this.typeIds.set(key, (type = this.types.push({ count: 0, earlier: 0, delays: 0, features: new Map() }) - 1));
+      this.typeIds.set(
+        key,
+        (type = this.types.push({ count: 0, earlier: 0, delays: 0, events: [], features: new Map() }) - 1),
+      );
     this.typeOf[event] = type;
+    this.typeAt(event).events.push(event);
     this.firstFeature[event] = this.features.length;
     this.tally(event, this.typeAt(event));
     const changes = events.changesOf(event);
@@ -241,7 +262,8 @@ export class Frequencies {
       const feature = -this.labelOf(row);
       this.add(event, feature);
       hasMessages ||= output === 'send';
-      if (output === 'send' && !events.isResponse(row)) this.messages.set(feature, events.label(row));
+      if (output === 'send' && !events.isResponse(row) && !this.messages.has(feature))
+        this.messages.set(feature, events.label(row));
     }
     if (changes.length === 0) this.add(event, FEATURE.noChange);
     if (!hasMessages) this.add(event, FEATURE.noMessage);
@@ -250,13 +272,15 @@ export class Frequencies {
     this.endOfFeatures[event] = this.features.length;
   }
 
-  private add(event: number, feature: number): void {
-    if (this.features.includes(feature, this.firstFeature[event])) return;
-    this.features.push(feature);
+  private add(event: number, id: number): void {
     const { features } = this.typeAt(event);
-    let tally = features.get(feature);
-    if (tally === undefined) features.set(feature, (tally = { count: 0, earlier: 0, deviation: undefined }));
-    this.tally(event, tally);
+    let feature = features.get(id);
+    if (feature === undefined)
+      features.set(id, (feature = { id, event: 0, count: 0, earlier: 0, deviation: undefined }));
+    if (feature.event === event) return;
+    feature.event = event;
+    this.features.push(feature);
+    this.tally(event, feature);
   }
 
   private tally(event: number, tally: Tally): void {

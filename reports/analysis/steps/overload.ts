@@ -29,21 +29,20 @@ const componentOf = ({ components = [] }: RunResult, node: string): string =>
 const LEAST = 10;
 
 /**
- * Returns the longest queue of each component, the longest first, with the time after `since` at which it passed a threshold. The
- * threshold is the power of ten one order of magnitude below the peak, and must be at least twice the earlier maximum.
- * The time is accurate to one bucket.
+ * Returns the longest queue of each component, the longest first, with the time after `since` at which it passed twice
+ * its earlier maximum. The time is accurate to one bucket.
  */
 export function growingQueues(result: RunResult, since: Micros): Symptom[] {
   const grown = result.metrics.gauges.flatMap(({ scope, name, max: peak, series }) => {
-    if (series === undefined || !isQueue(name) || peak < 2 * LEAST) return [];
+    if (series === undefined || !isQueue(name)) return [];
     const { bucketUs, max } = series;
     const start = Math.floor(since / bucketUs);
     const before = Math.max(0, ...max.slice(0, start));
-    const mark = Math.max(LEAST, 10 ** (String(Math.floor(peak)).length - 2));
-    if (mark < before * 2) return [];
+    const mark = Math.max(LEAST, Math.ceil(before * 2));
+    if (peak < mark * 2) return [];
     const bucket = max.findIndex((level, i) => i >= start && level >= mark);
     if (bucket < 0) return [];
-    const drains = series.values.some((level, i) => i > max.indexOf(peak) && level < mark / 10);
+    const drains = series.values.some((level, i) => i > max.indexOf(peak) && level < mark / 2);
     const text = `${queueName(scope, name)} exceeds ${grouped(mark)}, peaks at ${grouped(peak)}${drains ? '' : ' and does not drain'}`;
     return [{ at: Math.max(since, bucket * bucketUs), node: scope, text, peak }];
   });

@@ -1,6 +1,6 @@
 /** Rates how closely each event is tied to a violation, from what the check used and what caused that. */
 import { countAtMost } from '../../../sim/base/binary-search.ts';
-import type { Micros } from '../../../sim/base/time.ts';
+import { appendTo } from '../../../sim/base/collections.ts';
 import type { Operation } from '../../../sim/history/operation.ts';
 import type { StateChange, StatePath } from '../../../sim/trace/state-changes.ts';
 import type { CheckReads } from '../../../sim/trace/trace.ts';
@@ -28,18 +28,21 @@ const MOST_MENTIONS = 150;
 /** A predicate that scans a collection stops at the offending item, so its last reads matter. */
 const MOST_READS = 24;
 
+/** A crash within this many µs can have interrupted a node's work. */
+const INTERRUPTED = 200_000;
+
 export interface Focus {
   /** The row of the violation, or 0 if it is the absence of an event. */
   readonly row: number;
-  /** Events after this time cannot have contributed. */
-  readonly until: Micros;
+  /** The last row that can have contributed. */
+  readonly last: number;
   /** The operations that have steps of their own, and all that the witness names. */
   readonly cited: readonly Operation[];
   readonly operations: readonly Operation[];
   readonly reads: CheckReads['reads'];
 }
 
-export const overlaps = (a: StatePath, b: StatePath): boolean =>
+const overlaps = (a: StatePath, b: StatePath): boolean =>
   a.every((key, i) => i >= b.length || String(key) === String(b[i]));
 
 export class Relevance {
@@ -53,26 +56,36 @@ export class Relevance {
   readonly anchors: number[] = [];
   /** The events that first stored each value of the violation. */
   readonly firstStores = new Set<number>();
+  /** Flags by row: those whose relevance has not yet been passed on. */
+  private readonly isRaised: Uint8Array;
   /** By node: the events that changed its state. */
   private readonly writers = new Map<string, number[]>();
 
   constructor(events: Events, subjects: Subjects, focus: Focus) {
     this.events = events;
     this.focus = focus;
-    this.last = countAtMost(events.trace.at, focus.until);
+    this.last = focus.last;
+    this.isRaised = new Uint8Array(events.eventOf.length);
     this.of = new Float32Array(events.eventOf.length);
-    for (const event of events.all) {
-      if (event > this.last || events.changesOf(event).length === 0) continue;
-      const writers = this.writers.get(events.node(event));
-      if (writers === undefined) this.writers.set(events.node(event), [event]);
-      else writers.push(event);
-    }
+    for (const event of events.all)
+      if (event <= this.last && events.changesOf(event).length > 0) appendTo(this.writers, events.node(event), event);
     if (focus.row > 0) this.anchor(focus.row, TIE.direct);
     this.rateReads();
     this.rateOperations();
     this.rateSubjects(subjects);
     this.rateEntries(subjects);
-    for (let row = this.last; row > 0; row--) this.passOn(row);
+    this.rateRestarts();
+    this.passBack();
+  }
+
+  /** Whether the violation is about particular values that the trace has. */
+  get hasValues(): boolean {
+    return this.firstStores.size > 0;
+  }
+
+  /** Returns true if the event is about the values or operations of the violation, and not only about its key. */
+  isTied(event: number): boolean {
+    return (this.of[event] as number) > Math.fround(TIE.shared);
   }
 
   /** Returns true if the check read what this change wrote. */
@@ -92,11 +105,37 @@ export class Relevance {
   }
 
   raise(row: number, relevance: number): void {
-    if (row > 0 && row <= this.last && (this.of[row] as number) < relevance) this.of[row] = relevance;
+    if (row === 0 || row > this.last || (this.of[row] as number) >= Math.fround(relevance)) return;
+    this.of[row] = relevance;
+    this.isRaised[row] = 1;
+  }
+
+  /** Passes on the relevance of all rows that were raised since the last call, and returns those rows. */
+  passBack(): number[] {
+    const { isRaised } = this;
+    const rows: number[] = [];
+    for (let row = isRaised.lastIndexOf(1); row > 0; row = isRaised.lastIndexOf(1, row - 1)) {
+      isRaised[row] = 0;
+      this.passOn(row);
+      rows.push(row, ...this.rateLosses(row));
+    }
+    return rows;
+  }
+
+  /** A message that a relevant event sent in vain can be why a timer was not cancelled. Returns the drops. */
+  private rateLosses(row: number): number[] {
+    const { events, of } = this;
+    if (events.eventOf[row] !== row) return [];
+    const drops = events
+      .rowsOf(row)
+      .map((own) => events.fate[own] as number)
+      .filter((fate) => events.kind(fate) === 'drop');
+    for (const drop of drops) of[drop] = Math.max(of[drop] as number, Math.min(of[row] as number, TIE.shared));
+    return drops;
   }
 
   /** Passes a row's relevance to its event, to the previous row of its flow, and to its cause. */
-  passOn(row: number): void {
+  private passOn(row: number): void {
     const { events } = this;
     const relevance = this.of[row] as number;
     if (relevance < TIE.nearby / 2) return;
@@ -107,10 +146,6 @@ export class Relevance {
     if (events.kind(row) === 'invoke') return;
     this.raise(previous, events.eventOf[previous] === event ? relevance : relevance * INHERITED);
     if (row !== event) return;
-    // A message that this event sent in vain can be why a timer was not cancelled.
-    for (let own = row; own > 0; own = events.next[own] as number)
-      if (events.kind(events.fate[own] as number) === 'drop')
-        this.raise(events.fate[own] as number, Math.min(relevance, TIE.shared));
     const cause = events.cause(row);
     const isSameChain = events.origin[cause] === events.origin[row];
     this.raise(cause, relevance * (isSameChain ? INHERITED : INHERITED / 2));
@@ -164,7 +199,23 @@ export class Relevance {
     }
   }
 
-  private rateSubjects({ names, keys, inRow, inChanges }: Subjects): void {
+  /** A restart matters if the node crashed soon after it had handled a value of the violation. */
+  private rateRestarts(): void {
+    const { events } = this;
+    const tied = this.anchors.filter((row) => this.isTied(row));
+    for (const { row, node, at } of events.reader.of('crash')) {
+      const isInterrupted = (other: number): boolean =>
+        other < row && at - events.at(other) <= INTERRUPTED && events.node(other) === node;
+      if (!tied.some(isInterrupted)) continue;
+      const boot = events.all.find(
+        (event) => event > row && events.kind(event) === 'boot' && events.node(event) === node,
+      );
+      this.raise(boot ?? 0, TIE.handling);
+    }
+  }
+
+  private rateSubjects(subjects: Subjects): void {
+    const { names, keys, inRow, inChanges } = subjects;
     const { events, last } = this;
     const counts = names.map(() => 0);
     for (let row = 1; row <= last; row++) {
@@ -180,6 +231,10 @@ export class Relevance {
       ...this.focus.cited.map(({ invokedAt }) => invokedAt),
       this.focus.operations[0]?.invokedAt ?? Infinity,
     );
+    const isDuringRequest = (row: number): boolean =>
+      this.focus.cited.some(
+        ({ invokedAt, completedAt }) => events.at(row) >= invokedAt && events.at(row) <= completedAt,
+      ) && events.changesOf(row).some((change) => subjects.isEntry(change));
     let seen = 0;
     for (let row = 1; row <= last; row++) {
       const stored = inChanges[row] as number;
@@ -188,6 +243,7 @@ export class Relevance {
       seen |= stored;
       if ((stored & ~shared & ~common) !== 0 || this.firstStores.has(row)) this.anchor(row, TIE.direct);
       else if ((carried & ~shared & ~common) !== 0) this.anchor(row, TIE.handling);
+      else if (stored !== 0 && isDuringRequest(row)) this.anchor(row, TIE.handling);
       else if ((stored | carried) !== 0 && (since === Infinity || events.at(row) >= since)) this.raise(row, TIE.shared);
     }
   }

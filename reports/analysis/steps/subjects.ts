@@ -6,108 +6,160 @@ import type { Operation } from '../../../sim/history/operation.ts';
 import type { StateChange } from '../../../sim/trace/state-changes.ts';
 import type { Events } from './events.ts';
 
+/** A set of subjects is one byte. */
 const MOST_SUBJECTS = 8;
+const MOST_NAMES_OF_INPUT = 2;
 const TOKEN = /[A-Za-z0-9](?:[\w./+~:-]*[A-Za-z0-9])?/g;
 const QUANTITY = /^[\d.]+(?:us|ms|s|m|st|nd|rd|th|\/s)?$/;
-
-const isWordCharacter = (character: string | undefined): boolean => character !== undefined && /\w/.test(character);
+const WORD_CHARACTER = /\w/;
 
 /** Returns true if `text` has `name` as a whole word. `order/p1.1` has `p1.1`, but `p1.10` and `p1.1.2` do not. */
-export function mentions(text: string, name: string): boolean {
+function mentions(text: string, name: string): boolean {
   for (let at = text.indexOf(name); at >= 0; at = text.indexOf(name, at + 1)) {
     const end = at + name.length;
     const isJoined = (text[end] === '.' || text[end] === '-') && /\d/.test(text[end + 1] ?? '');
-    if (!isWordCharacter(text[at - 1]) && !isWordCharacter(text[end]) && !isJoined) return true;
+    if (!WORD_CHARACTER.test((text[at - 1] ?? '') + (text[end] ?? '')) && !isJoined) return true;
   }
   return false;
 }
 
-/** Returns the strings in a value, and its integers that are too long to occur by chance. */
-export function namesIn(value: unknown): string[] {
+function stringsIn(value: unknown): string[] {
   if (typeof value === 'string') return value === '' ? [] : [value];
-  if (typeof value === 'number') return Number.isInteger(value) && value >= 100 ? [String(value)] : [];
-  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(namesIn) : [];
+  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(stringsIn) : [];
 }
+
+/** A number occurs by chance, so it counts only in the field in which its client sent it: `"value":4`. */
+const numberField = (field: string | number | undefined, value: number): string => `"${field}":${value}`;
 
 export interface Clues {
   readonly sentence: string;
   /** The operations of the witness that have steps of their own. */
   readonly cited: readonly Operation[];
   readonly operations: readonly Operation[];
+  /** The last row to search. */
+  readonly last: number;
+}
+
+/** Returns the payloads that the client of an operation sent for it. */
+function requestsOf(events: Events, { id }: Operation): string[] {
+  const invoked = events.reader.operation(id, 'invoke');
+  const completed = events.reader.operation(id, 'complete');
+  const payloads: string[] = [];
+  for (let row = invoked + 1; row < completed && invoked > 0; row++)
+    if (events.origin[row] === invoked && events.kind(row) === 'send' && events.node(row) === events.node(invoked))
+      payloads.push(events.payload(row) ?? '');
+  return payloads;
+}
+
+function valuesOfInput(events: Events, operation: Operation): string[] {
+  const { input } = operation;
+  if (typeof input !== 'number') return stringsIn(input).slice(0, MOST_NAMES_OF_INPUT);
+  const fields = [...(requestsOf(events, operation)[0] ?? '').matchAll(/"(\w+)":(-?\d+)(?![\d.])/g)];
+  const same = fields.filter(([, , value]) => Number(value) === input);
+  return same.slice(-1).map(([, field]) => numberField(field, input));
+}
+
+/** Returns the values and the keys that the witness and its operations name. */
+function namesOf(events: Events, { sentence, cited, operations }: Clues): { values: string[]; keys: string[] } {
+  const nodes = new Set(events.trace.nodes);
+  const keys = new Set(operations.map(({ key }) => key));
+  const inputs = new Set(operations.map(({ input }) => input));
+  const clients = new Set(operations.map(({ client }) => client));
+  const tokens = (sentence.match(TOKEN) ?? []).flatMap((token) => [
+    token,
+    ...token.split('/').filter((part) => inputs.has(part)),
+  ]);
+  const isValue = (token: string): boolean =>
+    !nodes.has(token) &&
+    (inputs.has(token) || (/[\d/+]/.test(token) && !QUANTITY.test(token) && !keys.has(token) && !clients.has(token)));
+  const own = cited.flatMap((operation) => valuesOfInput(events, operation)).filter((name) => !nodes.has(name));
+  const values = [...own, ...tokens.filter(isValue)];
+  // A key can be qualified by its node, as in `s1.k18`.
+  const unqualified = (key: string): string =>
+    nodes.has(key.split('.')[0] as string) ? key.slice(key.indexOf('.') + 1) : key;
+  const named = [...tokens.filter((token) => keys.has(token)), ...cited.map(({ key }) => key)].filter(
+    (key) => key !== '',
+  );
+  // An operation without a key of its own, such as a transaction, has the keys in its requests.
+  const requested = values.length + named.length > 0 ? [] : cited.flatMap((operation) => requestsOf(events, operation));
+  const inRequests = requested.flatMap((json) => [...json.matchAll(/:"([\w-]*\d)"/g)].map(([, key]) => key as string));
+  const isClient = (node: string): boolean => cited.some(({ client }) => client.startsWith(node));
+  const parties = values.length === 0 ? [] : tokens.filter((token) => nodes.has(token) && !isClient(token));
+  return { values, keys: [...named.map(unqualified), ...inRequests, ...parties] };
 }
 
 export class Subjects {
   readonly names: readonly string[];
   /** The bits of the names that are keys. A key has many values, so it is only relevant around the violation. */
   readonly keys: number;
-  /** By row: one bit for each name that its message, note or operation has. */
+  /** By row: one bit for each name that its message or note has. */
   readonly inRow: Uint8Array;
   /** By event: one bit for each name that its state changes have. */
   readonly inChanges: Uint8Array;
+  /** The bits of strings in states, of which most are repeated. */
+  private readonly known = new Map<string, number>();
+  private readonly hasNumbers: boolean;
 
-  constructor(events: Events, { sentence, cited, operations }: Clues) {
-    const nodes = new Set(events.trace.nodes);
-    const keys = new Set(operations.map(({ key }) => key));
-    const inputs = new Set(operations.map(({ input }) => input));
-    const isName = (token: string): boolean =>
-      keys.has(token) || inputs.has(token) || (/[\d/+]/.test(token) && !QUANTITY.test(token));
-    const isClient = (token: string): boolean => nodes.has(token.replace(/\/.*/, ''));
-    const own = cited.flatMap(({ input }) => namesIn(input).slice(0, 2));
-    const named = (sentence.match(TOKEN) ?? []).filter(isName);
-    // A key can be qualified by its node, as in `s1.k18`.
-    const unqualified = (name: string): string =>
-      keys.has(name) && nodes.has(name.split('.')[0] as string) ? name.slice(name.indexOf('.') + 1) : name;
-    const all = [...own, ...named, ...cited.map(({ key }) => key)].filter(
-      (name) => name !== '' && (inputs.has(name) ? !nodes.has(name) : !isClient(name)),
-    );
-    const unique = [...new Set(all)].slice(0, MOST_SUBJECTS);
-    this.names = unique.map(unqualified);
-    this.keys = unique.reduce((bits, name, i) => (keys.has(name) && !inputs.has(name) ? bits | (1 << i) : bits), 0);
+  constructor(events: Events, clues: Clues) {
+    const { values, keys } = namesOf(events, clues);
+    this.names = [...new Set([...values, ...keys])].slice(0, MOST_SUBJECTS);
+    this.keys = this.names.reduce((bits, name, i) => (values.includes(name) ? bits : bits | (1 << i)), 0);
+    this.hasNumbers = this.names.some((name) => name.startsWith('"'));
     this.inRow = new Uint8Array(events.eventOf.length);
     this.inChanges = new Uint8Array(events.eventOf.length);
-    if (this.names.length > 0) this.find(events);
+    if (this.names.length > 0) this.find(events, clues.last);
   }
 
-  inText(text: string): number {
+  /** `field` is the name under which the value is stored. */
+  inValue(value: unknown, field?: string | number): number {
+    if (typeof value === 'string') {
+      let bits = this.known.get(value);
+      if (bits === undefined) this.known.set(value, (bits = this.inText(value)));
+      return bits;
+    }
+    if (typeof value === 'number') return this.hasNumbers ? this.inText(numberField(field, value)) : 0;
+    if (typeof value !== 'object' || value === null) return 0;
+    let bits = 0;
+    if (Array.isArray(value) || value instanceof Set || value instanceof Map)
+      for (const item of value) bits |= this.inValue(item);
+    else
+      for (const key in value) bits |= this.inValue(key) | this.inValue((value as Record<string, unknown>)[key], key);
+    return bits;
+  }
+
+  inChange({ path, before, after }: StateChange): number {
+    const field = path[path.length - 1];
+    let bits = this.inValue(before, field) | this.inValue(after, field);
+    for (const key of path) if (typeof key === 'string') bits |= this.inValue(key);
+    return bits;
+  }
+
+  /** Returns true if the change stores or deletes the value of a key, as opposed to a link or a counter beside it. */
+  isEntry({ path, before, after }: StateChange): boolean {
+    const entry = after ?? before;
+    const isOwn = (this.inValue(path.at(-1)) & this.keys) !== 0;
+    const isWhole = typeof entry === 'object' && entry !== null ? Object.keys(entry).length > 2 : isOwn;
+    return (this.inValue(path) & this.keys) !== 0 && (isWhole || (this.inValue(entry, path.at(-1)) & ~this.keys) !== 0);
+  }
+
+  private inText(text: string): number {
     let bits = 0;
     for (let i = 0; i < this.names.length; i++) if (mentions(text, this.names[i] as string)) bits |= 1 << i;
     return bits;
   }
 
-  inValue(value: unknown): number {
-    if (typeof value === 'string') return this.inText(value);
-    if (typeof value !== 'object' || value === null) return 0;
-    let bits = 0;
-    if (Array.isArray(value) || value instanceof Set || value instanceof Map)
-      for (const item of value) bits |= this.inValue(item);
-    else for (const key in value) bits |= this.inText(key) | this.inValue((value as Record<string, unknown>)[key]);
-    return bits;
-  }
-
-  inChange({ path, before, after }: StateChange): number {
-    return this.inValue(path) | this.inValue(before) | this.inValue(after);
-  }
-
-  /** Returns true if the change stores or deletes a whole entry under a key, as opposed to a link or a counter. */
-  isEntry({ path, before, after }: StateChange): boolean {
-    const entry = after ?? before;
-    const isWhole = typeof entry === 'object' && entry !== null && Object.keys(entry).length > 2;
-    return (this.inValue(path) & this.keys) !== 0 && (isWhole || (this.inValue(entry) & ~this.keys) !== 0);
-  }
-
-  private find(events: Events): void {
+  private find(events: Events, last: number): void {
     const { inRow, inChanges } = this;
-    const { detail, changes, sending } = events.trace;
-    for (let row = 1; row < inRow.length; row++) {
+    const { detail, changes } = events.trace;
+    for (let row = 1; row <= last; row++) {
       const kind = events.kind(row);
-      const sent = sending[row - 1] || (kind === 'timeout' ? events.previous(row) : 0);
-      if (sent > 0) inRow[row] = inRow[sent] as number;
+      if (kind === 'send') inRow[row] = this.inText(detail[row] ?? '');
       else if (kind === 'note') inRow[row] = this.inText(events.label(row));
-      else if (kind === 'send') inRow[row] = this.inText(detail[row] ?? '');
+      else inRow[row] = inRow[events.sending(row)] as number;
       const own = changes?.[row - 1];
+      if (own === undefined) continue;
       const event = events.eventOf[row] as number;
-      if (own !== undefined)
-        for (const change of own) inChanges[event] = (inChanges[event] as number) | this.inChange(change);
+      for (const change of own) inChanges[event] = (inChanges[event] as number) | this.inChange(change);
     }
   }
 }

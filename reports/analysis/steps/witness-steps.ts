@@ -43,7 +43,15 @@ export function witnessSteps(context: StepContext, verdict: Verdict): WitnessSte
     .filter((op) => op !== last && (isDirect(op) || edges.length > 0 || all.length <= MAX_REPORTED))
     .toSorted((a, b) => Number(isDirect(b)) - Number(isDirect(a)) || b.completedAt - a.completedAt)
     .slice(0, MAX_REPORTED);
-  const isWrong = last?.completedAt === until;
+  // A check of effects dates its violation by the acknowledgement, which is not a wrong response.
+  const isAboutEffects =
+    verdict.kind === 'history' &&
+    edges.length === 0 &&
+    all.length === 1 &&
+    last?.outcome === 'ok' &&
+    !isRead(last) &&
+    last.input !== null;
+  const isWrong = last?.completedAt === until && !isAboutEffects;
   return {
     operations: (last === undefined || isWrong || all.length > MAX_REPORTED ? earlier : [...earlier, last]).map((op) =>
       operationStep(context, op),

@@ -1,0 +1,120 @@
+/** Rates how much an event or a state change would tell a reader, given what it does and how unusual that is. */
+import { phaseRank } from '../../../sim/base/phases.ts';
+import type { StateChange } from '../../../sim/trace/state-changes.ts';
+import type { Events } from './events.ts';
+import { UNUSUAL, type Frequencies } from './frequencies.ts';
+import type { Relevance } from './relevance.ts';
+import type { Subjects } from './subjects.ts';
+
+export interface Analysis {
+  readonly events: Events;
+  readonly frequencies: Frequencies;
+  readonly subjects: Subjects;
+  readonly relevance: Relevance;
+}
+
+/** The interest of each kind of event. */
+const INTEREST = {
+  /** A node gains or loses leadership. */
+  leadership: 1.1,
+  /** A value that the check names is first stored, or a node omits a message that it usually sends. */
+  turningPoint: 0.75,
+  /** A lost message, a timeout, an error, a note, a restart, or a change of phase or mode. */
+  trouble: 0.6,
+  /** A change to a value that the check read or names. */
+  evidence: 0.55,
+  /** A node sends such a value from its own state. */
+  source: 0.4,
+  /** A node changes its state, or sends something other than it received. */
+  routine: 0.2,
+  /** A node passes a message on. */
+  relay: 0.05,
+} as const;
+
+/** An event that is unique in its run gains as much interest as trouble has. */
+const SURPRISE = INTEREST.trouble;
+
+/** The rating of each kind of change. Its surprise, from 0 to 1, is added. */
+const RATING = { read: 3, evidence: 2, mode: 0.9, sameKey: 0.3, other: 0.1, bookkeeping: 0 } as const;
+/** Apart from the first, changes with a lower rating are not shown. */
+const LEAST_RATING = 0.7;
+const MOST_CHANGES = 3;
+
+/** Returns true for a rare change to a scalar at the top of the state, such as a status, a term or a view. */
+const isModeChange = ({ frequencies }: Analysis, event: number, change: StateChange): boolean =>
+  change.path.length === 1 &&
+  !change.isItem &&
+  (typeof change.after !== 'object' || change.after === null) &&
+  frequencies.isRareField(event, change);
+
+function rate(analysis: Analysis, event: number, change: StateChange): number {
+  const { events, frequencies, subjects, relevance } = analysis;
+  const surprise = frequencies.surpriseOf(event, change);
+  if (relevance.isRead(event, change)) return RATING.read + surprise;
+  const bits = subjects.inChanges[event] === 0 ? 0 : subjects.inChange(change);
+  if ((bits & ~subjects.keys) !== 0 || (bits !== 0 && subjects.isEntry(change))) {
+    // Unrelated events routinely replace old values, as in a table of recent requests.
+    const isRemoval = change.after === undefined || subjects.inChange({ ...change, before: undefined }) === 0;
+    const isCleanUp = isRemoval && surprise < UNUSUAL && subjects.inRow[event] === 0 && events.kind(event) !== 'boot';
+    if (!isCleanUp) return RATING.evidence + surprise;
+  }
+  if (events.isOnClient(event)) return RATING.bookkeeping;
+  if (isModeChange(analysis, event, change)) return RATING.mode + surprise;
+  if (bits !== 0 && subjects.inValue(change.path) !== 0) return RATING.sameKey + surprise;
+  return frequencies.isCounter(event, change) ? RATING.bookkeeping : RATING.other + surprise;
+}
+
+/** Returns the changes that are worth showing, the most relevant first. */
+export function notableChanges(analysis: Analysis, event: number): StateChange[] {
+  const rated = analysis.events.changesOf(event).map((change) => ({
+    change,
+    rating: rate(analysis, event, change),
+    name: change.path.join('.'),
+  }));
+  rated.sort((a, b) => b.rating - a.rating || (a.name < b.name ? -1 : Number(a.name > b.name)));
+  const notable = rated.filter(({ rating }, i) => rating >= LEAST_RATING || (i === 0 && rating > RATING.sameKey));
+  const names = [...new Set(notable.map(({ name }) => name))].slice(0, MOST_CHANGES);
+  return rated.filter(({ name }) => names.includes(name)).map(({ change }) => change);
+}
+
+const TROUBLE: ReadonlySet<string> = new Set(['drop', 'timeout', 'note', 'duplicate', 'boot', 'crash']);
+
+/** Returns the interest that an event has whatever it is about, or 0. */
+export function troubleOf(analysis: Analysis, event: number): number {
+  const { events } = analysis;
+  let interest = 0;
+  for (let row = event; row > 0; row = events.next[row] as number) {
+    const kind = events.kind(row);
+    if (kind === 'phase' && events.isRoleChange(row)) {
+      const phases = [events.label(row), events.phaseBefore(row) ?? ''];
+      if (phases.some((phase) => phaseRank(phase) === 'leading')) return INTEREST.leadership;
+      interest = INTEREST.trouble;
+    } else if (TROUBLE.has(kind) || (kind === 'send' && events.isError(row) && !events.isError(event)))
+      interest = INTEREST.trouble;
+  }
+  if (interest > 0 || events.isOnClient(event)) return interest;
+  return events.changesOf(event).some((change) => isModeChange(analysis, event, change)) ? INTEREST.trouble : 0;
+}
+
+export function interestOf(analysis: Analysis, event: number): number {
+  const { events, subjects, relevance, frequencies } = analysis;
+  const best = events.changesOf(event).reduce((most, change) => Math.max(most, rate(analysis, event, change)), 0);
+  const trouble = troubleOf(analysis, event);
+  const isEvidence = best >= RATING.evidence;
+  if (events.isOnClient(event) && trouble === 0 && !isEvidence) return INTEREST.relay;
+  const sends = events.rowsOf(event).filter((row) => events.kind(row) === 'send');
+  if (events.isResumed(event) && trouble === 0 && sends.length === 0 && best <= RATING.sameKey) return 0;
+  const received = subjects.keys | (subjects.inRow[event] as number);
+  const isOwn = (row: number): boolean => ![events.payload(event), '{}', 'null'].includes(events.payload(row));
+  const isTied = relevance.isTied(event);
+  const isTurningPoint =
+    relevance.firstStores.has(event) || (isTied && frequencies.omittedMessage(event) !== undefined);
+  const interest = Math.max(
+    trouble,
+    isTurningPoint ? INTEREST.turningPoint : 0,
+    isEvidence && isTied ? INTEREST.evidence : 0,
+    sends.some((row) => ((subjects.inRow[row] as number) & ~received) !== 0) ? INTEREST.source : 0,
+    best > 0 || sends.some(isOwn) ? INTEREST.routine : INTEREST.relay,
+  );
+  return interest + frequencies.surprise(event) * SURPRISE;
+}
