@@ -40,7 +40,7 @@ describe('a signed message', () => {
 });
 
 describe('a result', () => {
-  const scenario = bundledScenarios.find(({ name }) => name === 'split-brain') ?? scenarios[0];
+  const scenario = bundledScenarios.find(({ name }) => name === 'split-brain') ?? bundledScenarios[0];
   const seeding = { seed: 'x', strategy: 'alternate' } as const;
   const options = { ...seeding, profile: profileNamed('crashes'), from: 4, count: 2 };
   const outcomes = scenario === undefined ? [] : [...searchSchedules(scenario, options)];
