@@ -129,6 +129,7 @@ export class Events {
     if (this.phaseRows(this.node(row)).length > MOST_ROLE_CHANGES && this.hasOnlyOrdinaryPhases(this.node(row)))
       return false;
     const phase = this.label(row);
+    if (this.phaseBefore(row) === undefined) return false;
     if (phaseRank(phase) === 'down' || phase === 'program' || phase === 'ended') return false;
     if (phaseRank(phase) !== 'ordinary' || phaseRank(this.phaseBefore(row) ?? '') !== 'ordinary') return true;
     return (

@@ -117,7 +117,11 @@ export class Selection {
     let nearness = TIE.nearby * (troubleOf(this.analysis, event) > 0 ? 1 : surprise > UNUSUAL ? surprise : 0);
     if (nearness === 0) return 0;
     const kind = events.kind(event);
-    if (events.at(event) < since || events.at(event) > settledAt || frequencies.isUsual(event))
+    if (
+      events.at(event) < since ||
+      events.at(event) > settledAt ||
+      (frequencies.isUsual(event) && !events.changesRole(event))
+    )
       nearness *= FACTOR.unrelated;
     if (kind === 'drop' && events.trace.detail[event] !== 'loss') nearness *= FACTOR.remote;
     // A symptom of overload counts fully once it has occurred 30 times.
@@ -194,9 +198,11 @@ export class Selection {
       frequencies.pattern(other) === pattern && this.valuesOf(other) === values;
     const alike = frequencies.eventsOfType(event).filter((other) => this.open[other] === 1 && isSame(other));
     if (!this.isTied(event)) {
-      const from = Math.min(this.scope.since, events.at(event));
-      for (const other of alike) if (events.at(other) < from && !this.isTied(other)) this.open[other] = 0;
-      return alike.filter((other) => events.at(other) >= from && !this.isTied(other));
+      // An event of the incident does not stand for earlier ones, nor the reverse.
+      const isEarly = (other: number): boolean => events.at(other) < this.scope.since;
+      const untied = alike.filter((other) => !this.isTied(other));
+      for (const other of untied) if (isEarly(other)) this.open[other] = 0;
+      return untied.filter((other) => isEarly(other) === isEarly(event));
     }
     // The first repetition of an effect can be the other side of a conflict, so it may get a step of its own.
     const isRepeated = this.chosen.some((other) => isSame(other.event));
