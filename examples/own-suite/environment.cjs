@@ -1,5 +1,5 @@
 // Jest runs tests in a vm context, where every access to a global such as Math is slow. Constants with the same names
-// bypass that lookup, and make simulations almost three times as fast.
+// bypass that lookup, and make simulations more than twice as fast.
 const { runInContext } = require('node:vm');
 const { TestEnvironment } = require('jest-environment-node');
 

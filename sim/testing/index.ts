@@ -1,6 +1,6 @@
 /**
  * Property-based testing: arbitraries for fast-check, and matchers for Jest and Vitest. fast-check is a peer
- * dependency.
+ * dependency. To run `orrery search` from a test, use `assertHolds` of `orrery/programs`.
  *
  *     expect.extend(orreryMatchers);
  *     fc.assert(

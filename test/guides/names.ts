@@ -25,7 +25,7 @@ const FOREIGN = new Set(
     'LoadBalancer NodePort readinessProbe livenessProbe startupProbe preStop terminationGracePeriodSeconds --autoscale',
     'Server Redis FeignClient serviceId getenv kafkaTemplate sendToQueue KafkaListener',
     // Node, HTTP and npm packages
-    'fsyncSync Connection --import autoResendUnfulfilledCommands',
+    'fsyncSync Connection --import autoResendUnfulfilledCommands testTimeout',
     // The functions of a workload's adapter, and the parameter of `figures`
     'publish subscribe add read write release total',
     // Examples of the reader's own names
