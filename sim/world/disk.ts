@@ -22,6 +22,7 @@ import { credit, type Effect } from './effect.ts';
 import { EventKind } from './event-kind.ts';
 import type { Node } from './node.ts';
 import { Op } from './op.ts';
+import { partialCrashText, type WriteFate } from './partial-crash.ts';
 import { PendingWrites } from './pending-writes.ts';
 
 /** The unsynced writes that survive a crash: none, a prefix, a random subset, or a prefix with a torn last write. */
@@ -147,6 +148,8 @@ export class Disk implements DiskView {
   /** The end time and the event of the flush in progress. */
   private due: Micros = 0;
   private end: EventHandle = NO_EVENT;
+  /** In a recorded run, describes the writes that the last crash left half done, until the node restarts. */
+  partialCrash: string | undefined = undefined;
   readonly faults: DiskFaults = { slow: [], full: [], failing: [], lying: [], tearing: [] };
 
   constructor(node: Node, random: RandomStream, options: DiskOptions = {}) {
@@ -379,7 +382,9 @@ export class Disk implements DiskView {
         credit(tearing);
         keeps = 'torn';
       }
-      const lost = issued[this.keep(issued, keeps)];
+      const fates = this.keep(issued, keeps);
+      if (this.node.world.trace !== undefined) this.partialCrash = partialCrashText(issued, fates);
+      const lost = issued.find((_, i) => fates[i] !== 'intact');
       // A torn write also destroys the previous record, however old.
       this.hide(keeps === 'torn' && lost?.op === 'write' ? 0 : lost?.at, tearing);
     }
@@ -394,22 +399,16 @@ export class Disk implements DiskView {
     return loss;
   }
 
-  /** Applies the surviving writes, and returns the index of the first one that did not survive intact. */
-  private keep(issued: readonly Write[], keeps: CrashKeeps): number {
-    if (keeps === 'nothing') return 0;
-    if (keeps === 'subset') {
-      const kept = issued.map((write) => {
-        const isKept = this.crashRandom.chance(0.5);
-        if (isKept) applyWrite(this.durable, write, 'intact');
-        return isKept;
-      });
-      return kept.includes(false) ? kept.indexOf(false) : kept.length;
-    }
-    const length = this.crashRandom.between(keeps === 'torn' ? 1 : 0, issued.length);
-    issued.slice(0, length).forEach((write, i) => {
-      applyWrite(this.durable, write, keeps === 'torn' && i === length - 1 ? 'torn' : 'intact');
+  /** Applies the surviving writes, and returns the fate of each write. */
+  private keep(issued: readonly Write[], keeps: CrashKeeps): readonly WriteFate[] {
+    const isPrefix = keeps === 'prefix' || keeps === 'torn';
+    const length = isPrefix ? this.crashRandom.between(keeps === 'torn' ? 1 : 0, issued.length) : 0;
+    return issued.map((write, i) => {
+      if (keeps === 'subset' ? !this.crashRandom.chance(0.5) : i >= length) return 'lost';
+      const condition = keeps === 'torn' && i === length - 1 ? 'torn' : 'intact';
+      applyWrite(this.durable, write, condition);
+      return condition;
     });
-    return keeps === 'torn' ? length - 1 : length;
   }
 
   /**

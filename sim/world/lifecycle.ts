@@ -31,6 +31,7 @@ function bootUnguarded(world: World, node: Node, fresh: boolean): void {
   node.reconsider();
   if (world.trace !== undefined) queue.currentCause = world.trace.at('boot', node, spec.role, before);
   world.steps?.note(node, 'boots', spec.role);
+  if (world.trace !== undefined) tracePartialCrash(world, node);
   const lostState = fresh ? undefined : node.state;
   node.state = !fresh && spec.recover !== undefined ? spec.recover(node.disk, node.ctx) : spec.init(node.ctx);
   world.recorder?.replaced(node, queue.currentCause, lostState);
@@ -41,6 +42,14 @@ function bootUnguarded(world: World, node: Node, fresh: boolean): void {
   world.trace?.phase(node, queue.currentCause);
   if (node.watched && !fresh) for (const observer of world.observers) observer.handled(node);
   queue.currentCause = before;
+}
+
+/** The note is not in the process's log, because the process cannot know. A program's files have no readable names here. */
+function tracePartialCrash({ trace, queue }: World, node: Node): void {
+  const { disk } = node.used;
+  if (disk?.partialCrash === undefined) return;
+  if (node.actor.spec.process === undefined) trace?.at('note', node, disk.partialCrash, queue.currentCause);
+  disk.partialCrash = undefined;
 }
 
 function pollNtp(world: World, node: Node): void {
