@@ -254,7 +254,10 @@ class CardTill {
       return 'paid';
     } catch (error) {
       if (!(error instanceof CallError)) throw error;
-      if (error.code === 'expired' && this.trustsHold) return 'paid';
+      if (error.code === 'expired' && this.trustsHold) {
+        ctx.note(`books ${payment} as sold because it was authorised, although the capture failed`);
+        return 'paid';
+      }
       return isFinalRejection(error) ? 'refused' : 'silence';
     }
   }
@@ -295,6 +298,8 @@ class CardTill {
       if (kind === 'dispute') disputed += amount;
     }
     const id = this.postsOnce ? `settlement ${file}` : `settlement ${file}, ${received}`;
+    if (!this.postsOnce && [...ctx.state.ledger.entries].some((entry) => entry.startsWith(`settlement ${file},`)))
+      ctx.note(`posts settlement file ${file} to the ledger a second time`);
     // A disputed payment was booked as a sale, so the sale is reversed.
     const postings = { bank: paid, receivable: disputed - paid, sales: -disputed };
     yield* this.write(ctx, { kind: 'entry', entry: { id, postings } });

@@ -371,6 +371,11 @@ class BackupJobs {
     }
     const found = restorableFrom(ctx.disk, ctx.state.backups, request);
     if (found === undefined) throw reject('nothing-to-restore', `${ctx.self.id} has no backup that can be restored`);
+    const listed = reachOf(ctx.state.backups, found.timeline);
+    if (request.to === undefined && found.position < listed)
+      ctx.note(
+        `restores only up to position ${found.position}: its catalogue lists backups up to ${listed}, but a file is missing or damaged`,
+      );
     if (request.to === undefined && found.position < until)
       throw reject('nothing-to-restore', `${ctx.self.id} can restore up to ${found.position}, not to ${until}`);
     yield* rowWork((found.copy?.rows.length ?? 0) + found.changes.length, this.rowTime, ctx);

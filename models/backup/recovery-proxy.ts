@@ -279,6 +279,9 @@ class FailoverProxy {
       const reached = yield* this.restored(store, step, ctx);
       yield* this.assign({ ...assignmentOf(ctx.state), issued: ctx.state.issued + 1 }, ctx);
       const timeline = ctx.state.issued;
+      ctx.note(
+        `fails over to ${store.id}, which has the changes up to position ${reached.position}${step.old === 'on' ? ', without draining the old store' : ''}`,
+      );
       yield* ctx.call(store, 'adopt', { timeline }, { timeout: RESTORE_DEADLINE });
       const done = ctx.state.done + (isPlanned ? 1 : 0);
       yield* this.assign({ serving: chosen, timeline, issued: timeline, done }, ctx, reached);

@@ -31,6 +31,10 @@ class InnerContext<S, T> {
     return this.ctx.update((state) => recipe(this.partOf(state)));
   }
 
+  note(text: string): void {
+    this.ctx.note(text);
+  }
+
   readonly send: Context['send'] = (to, message, payload, options) => this.ctx.send(to, message, payload, options);
   readonly call: Context['call'] = (to, message, payload, options) => this.ctx.call(to, message, payload, options);
   readonly forward: Context['forward'] = (to, message, payload, options) =>

@@ -55,10 +55,24 @@ export class TierHealth {
     }
   }
 
+  /** Returns how many of 100 sample keys have another first holder without this server. */
+  private movedPercent(id: string): number {
+    const down = new Set([id]);
+    const holder = (i: number, away: ReadonlySet<string>): CacheServerRef | undefined =>
+      this.tier.holders(`key ${i}`, away, this.reader ?? i)[0];
+    let moved = 0;
+    for (let i = 0; i < 100; i++) if (holder(i, NONE_DOWN) !== holder(i, down)) moved++;
+    return moved;
+  }
+
   private failed<S extends EvaluationOptions>(state: S, id: string, ctx: Inner<S>): void {
     const failures = (state.health.get(id)?.failures ?? 0) + 1;
     const isDown = failures >= this.failures;
     if (isDown) ctx.count('away');
+    if (failures === this.failures)
+      ctx.note(
+        `marks ${id} as down: the tier is ${this.tier.name}, so about ${this.movedPercent(id)} % of the keys move`,
+      );
     state.health.set(id, { failures, awayUntil: isDown ? ctx.clock.monotonic + this.awayFor : 0 });
   }
 }

@@ -23,6 +23,7 @@ import {
   invalidatedUrls,
   normaliseResponse,
 } from './http-conditions.ts';
+import { parseHttpDate } from './http-date.ts';
 import {
   isSafe,
   isServerError,
@@ -343,6 +344,12 @@ class CdnBehaviour<S> {
     const { 'content-range': _, ...about } = response.headers;
     const page = pieces === undefined ? response : { status: 200, headers: about };
     const terms = response.status === 416 ? undefined : this.rules.terms(request, page, ctx.clock.wall);
+    if (terms !== undefined && !this.rules.tellsAge) {
+      const age = ctx.clock.wall - (parseHttpDate(page.headers['date']) ?? Infinity);
+      // A date has a resolution of one second.
+      if (age > s(1))
+        ctx.note(`counts the age of ${request.url} from 0, although its Date is ${Math.floor(age / s(1))} s ago`);
+    }
     const kept =
       terms &&
       storedResponse(

@@ -42,7 +42,9 @@ function* evaluate(fleet: Fleet, analysis: CanaryAnalysis, count: Count, baselin
     const verdict = analysis.assess(measurements);
     if (verdict === 'successful') yield* fleet.sleep(FOR_EVER);
     if (verdict === 'running' || verdict === 'successful') continue;
-    fleet.ctx.note(`the analysis ends as ${verdict}: ${latest.failed} of the last ${latest.served} requests failed`);
+    fleet.ctx.note(
+      `the analysis ends as ${verdict}: ${latest.failed} of the last ${latest.served} requests failed or were late${baseline === undefined ? ', compared with no baseline' : ''}`,
+    );
     return verdict === 'inconclusive' ? 'stuck' : 'bad';
   }
 }

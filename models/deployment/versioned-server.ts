@@ -11,6 +11,7 @@ import {
   checkOptions,
   ConfigError,
   defineActor,
+  durationText,
   oneOf,
   parseDuration,
   parsePeriod,
@@ -157,8 +158,9 @@ function deployable(behaviour: VersionedServerBehaviour): VersionedActor {
       if (!state.isReady && state.version !== NONE) behaviour.startVersion(state, ctx);
     },
     timers: {
-      ready(state) {
+      ready(state, ctx) {
         state.isReady = behaviour.running(state).getsReady;
+        behaviour.noteReadiness(state, ctx);
       },
       leave(state, ctx) {
         const { next = NONE } = state;
@@ -320,6 +322,12 @@ class VersionedServerBehaviour {
       if (next === undefined) ctx.setTimer('leave', this.drain);
       ctx.update((state) => void (state.next = version));
     } else ctx.update((state) => this.begin(state, version, ctx));
+  }
+
+  noteReadiness({ isReady, version }: VersionedServerState, ctx: Pick<Context, 'note'>): void {
+    if (!isReady) ctx.note(`version ${version} has started, but does not become ready`);
+    else if (this.warmUp !== undefined)
+      ctx.note(`starts cold: up to ${this.warmUp.factor} times slower for ${durationText(this.warmUp.for)}`);
   }
 
   /** Returns the current slowdown factor of the warm-up. */

@@ -12,6 +12,7 @@ import {
   checkOptions,
   copyOf,
   defineActor,
+  durationText,
   parseDuration,
   parsePeriod,
   reject,
@@ -120,6 +121,10 @@ export function resolver(given: ResolverOptions): Actor<ResolverState, ResolverP
     const known = copyOf(ctx.state.answers.get(key));
     if (known !== undefined && now < known.expires) {
       ctx.count('hits');
+      if (holds > known.ttl && now > known.expires - holds + known.ttl)
+        ctx.note(
+          `serves ${question.name} from its cache after the TTL of ${durationText(known.ttl)}: it keeps records for at least ${durationText(holds)}`,
+        );
       return { addresses: known.addresses, ttl: known.expires - now };
     }
     if (known?.recheckAt !== undefined && now < known.recheckAt) return serveStale(known, ctx);

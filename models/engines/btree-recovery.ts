@@ -89,7 +89,7 @@ function begunCheckpoint(
 export function* settle(host: Host): EngineWork {
   const { state, disk } = host;
   if (state.writing === undefined) disk.remove(DOUBLE);
-  yield* settleLog(disk, { end: state.log, kept: state.kept }, (end) => {
+  yield* settleLog(host, { end: state.log, kept: state.kept }, (end) => {
     host.update((now) => void (now.log = end));
   });
 }

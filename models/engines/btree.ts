@@ -11,7 +11,7 @@
  */
 import { checkOptions, oneOf, wholeNumber, type OptionFields } from '../../sim/index.ts';
 import { TreeChange } from './btree-change.ts';
-import { leafFor, leavesFrom, rowsWithin, type Page } from './btree-pages.ts';
+import { leafFor, leavesFrom, rowsWithin, type Leaf, type Page } from './btree-pages.ts';
 import { checkpoint, install, recovered, settle } from './btree-recovery.ts';
 import {
   pageReader,
@@ -20,7 +20,7 @@ import {
   type BtreeState,
   type PageProtection,
 } from './btree-state.ts';
-import { removeEach, scanned, type EngineMetrics, type EngineHost, type StorageEngine } from './engine.ts';
+import { removeEach, rowsText, scanned, type EngineMetrics, type EngineHost, type StorageEngine } from './engine.ts';
 import { lowerBound } from './sorted-keys.ts';
 import { appendToLog, checkRecovery, logged, type LogRecovery } from './write-ahead-log.ts';
 
@@ -112,13 +112,19 @@ export function btree(options: BtreeOptions = {}): StorageEngine<BtreeState> {
       const change = new TreeChange(read, host.state.tree, settings).make(changes);
       const record: BtreeRecord = { changes: logged(changes), ...imagesFor(host.state, change, loaded, settings) };
       if (settings.splits === 'in-place') host.update((state) => cutLeaves(state, change));
-      host.update((state) => {
-        appendToLog(host.disk, state.log, record);
-        install(state, change);
-        state.reads += loaded.size;
-        state.work.put += changes.length;
-        evict(state, settings);
-      });
+      try {
+        host.update((state) => {
+          appendToLog(host.disk, state.log, record);
+          install(state, change);
+          state.reads += loaded.size;
+          state.work.put += changes.length;
+          evict(state, settings);
+        });
+      } catch (error) {
+        if (settings.splits === 'in-place') noteSplits(host, change, false);
+        throw error;
+      }
+      noteSplits(host, change, true);
     },
     scan: (host, range) => reading(host, settings, (read) => rowsWithin(read, host.state.tree.root, range)),
     snapshot: (host) => {
@@ -156,6 +162,20 @@ function cutLeaves({ pool, changed }: BtreeState, { pages, splitLeaves }: TreeCh
     if (lower?.kind !== 'leaf') continue;
     pool.set(page, lower);
     changed.add(page);
+  }
+}
+
+/** Logs the leaves that a write has split. If the write failed after an in-place split, their upper halves are lost. */
+function noteSplits(host: Host, { pages, splitLeaves }: TreeChange, isLogged: boolean): void {
+  for (const page of splitLeaves) {
+    const lower = pages.get(page);
+    const upper = lower?.kind === 'leaf' ? pages.get(lower.after) : undefined;
+    if (upper?.kind !== 'leaf') continue;
+    const moved = rowsText(upper.keys.map((key, i) => [key, upper.values[i]]));
+    const outcome = isLogged
+      ? `and moves ${moved} to page-${(lower as Leaf).after}`
+      : `in place, and then finds the disk full: ${moved} is in no page`;
+    host.note?.(`splits page-${page} ${outcome}`);
   }
 }
 

@@ -47,7 +47,7 @@ import {
   type CommitSettings,
   type CommitState,
 } from './engine-commit.ts';
-import { costsOf, counting, countStall } from './engine-costs.ts';
+import { costsOf, countStall } from './engine-costs.ts';
 import type {
   EngineChange,
   EngineDisk,
@@ -58,6 +58,7 @@ import type {
   ScanRange,
   StorageEngine,
 } from './engine.ts';
+import { NodeHost } from './node-host.ts';
 
 export interface EngineStoreOptions<S extends EngineState> extends DeadlineOptions {
   /** The storage engine, such as `lsm()` or `btree()`. */
@@ -473,27 +474,3 @@ export class EngineServer<S extends EngineState> {
 }
 
 const logOf = (ctx: unknown): Context<CommitState> => ctx as Context<CommitState>;
-
-/**
- * Adapts a node to `EngineHost`. It is a class because every operation creates one, and an object literal with getters
- * would cost 5% of the run time.
- */
-class NodeHost<S extends EngineState> implements EngineHost<S> {
-  readonly disk: EngineDisk;
-  readonly update: EngineHost<S>['update'];
-  private readonly ctx: StoreContext<S>;
-
-  constructor(ctx: StoreContext<S>) {
-    this.ctx = ctx;
-    this.disk = ctx.disk;
-    this.update = (recipe) => counting(ctx, recipe);
-  }
-
-  get state(): S {
-    return this.ctx.state.engine;
-  }
-
-  get now(): Micros {
-    return this.ctx.clock.wall;
-  }
-}

@@ -6,7 +6,7 @@
  * the write. After a crash the engine contains a prefix of the writes, including all durable ones. A background task is
  * a generator that yields whenever it waits, and reads and writes can run during each wait.
  */
-import type { Context, Micros } from '../../sim/index.ts';
+import { canonicalJson, type Context, type Micros } from '../../sim/index.ts';
 
 /** The disk operations that an engine needs. A node's disk provides them. */
 export type EngineDisk = Pick<Context['disk'], 'read' | 'log' | 'damage' | 'write' | 'append' | 'truncate' | 'remove'>;
@@ -21,6 +21,11 @@ export interface EngineHost<S> {
   readonly now: Micros;
   /** Changes the state. This is the only way to change it. */
   update<R>(recipe: (state: S) => R): R;
+  /**
+   * Logs a rare decision, such as that recovery discards records.
+   * @defaultValue Nothing is logged.
+   */
+  note?(text: string): void;
 }
 
 /**
@@ -153,3 +158,12 @@ export function scanned(rows: Iterable<EngineRow>, range: ScanRange = {}): reado
   const found = [...rows].filter(([key]) => isWithin(key, range)).sort(([a], [b]) => (a < b ? -1 : 1));
   return (range.backwards === true ? found.reverse() : found).slice(0, range.most);
 }
+
+/** Formats rows for a note. */
+export const rowsText = (rows: readonly EngineRow[]): string =>
+  rows
+    .slice(0, MOST_NOTED_ROWS)
+    .map(([key, value]) => `${key} = ${canonicalJson(value)}`)
+    .join(', ') + (rows.length > MOST_NOTED_ROWS ? ` and ${rows.length - MOST_NOTED_ROWS} more` : '');
+
+const MOST_NOTED_ROWS = 3;

@@ -3,7 +3,7 @@ import { bloomFilter } from '../storage/bloom-filter.ts';
 import { sortedTable } from '../storage/sorted-table.ts';
 import type { CompactionSettings, Merge } from './compaction.ts';
 import { writeCurrent } from './current-record.ts';
-import type { EngineHost, EngineWork } from './engine.ts';
+import { rowsText, type EngineHost, type EngineWork } from './engine.ts';
 import { optimalBitsPerKey } from './filter-bits.ts';
 import {
   MANIFEST,
@@ -137,10 +137,14 @@ function* replace(host: Host, replacement: Replacement, settings: LsmSettings): 
   const purges = isOldest || (settings.dropsTombstones === 'any-merge' && inputs.length > 0);
   const kept = purges ? rows.filter(([, cell]) => cell !== null) : rows;
   const hiding = purges ? [] : removed;
+  if (purges && !isOldest) noteUncovered(host, rows, others.slice(from + 1).flat());
   while (others.length <= into) others.push([]);
   const isEmpty = kept.length + hiding.length === 0;
   const added = isEmpty ? [] : [writeTable(host, { rows: kept, removed: hiding }, settings.bitsPerKey)];
-  if (settings.dropsTables === 'before-manifest') dropTables(host, replaced);
+  if (settings.dropsTables === 'before-manifest' && replaced.size > 0) {
+    host.note?.(`compaction deletes ${[...replaced].map(tableFile).join(', ')}, which the manifest still lists`);
+    dropTables(host, replaced);
+  }
   yield 'sync';
   const isInPlace = inputs.length > 0 && from === into;
   const levels: Levels = others.map((tables, level) => {
@@ -169,6 +173,16 @@ function* replace(host: Host, replacement: Replacement, settings: LsmSettings): 
   });
   if (settings.dropsTables === 'after-manifest') dropTables(host, replaced);
   dropSegments(host.disk, before.log.segment, manifest.log.segment);
+}
+
+/** Notes the rows of deeper tables that the tombstones among `rows` no longer hide. */
+function noteUncovered(host: Host, rows: MergedRows['rows'], deeper: readonly Table[]): void {
+  const deleted = new Set(rows.flatMap(([key, cell]) => (cell === null ? [key] : [])));
+  const uncovered = deeper.flatMap(({ keys, values }) =>
+    keys.flatMap((key, i) => (deleted.has(key) && values[i] !== null ? [[key, values[i]?.value] as const] : [])),
+  );
+  if (uncovered.length > 0)
+    host.note?.(`compaction drops tombstones while a deeper level still has ${rowsText(uncovered)}`);
 }
 
 function dropTables({ disk }: Host, serials: Iterable<number>): void {

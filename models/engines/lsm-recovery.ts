@@ -62,7 +62,7 @@ export function* settle(host: EngineHost<LsmState>): EngineWork {
   const { tables, segment } = state.manifest.dropped;
   for (const table of tables) disk.remove(tableFile(table));
   dropSegments(disk, segment, state.manifest.log.segment);
-  yield* settleLog(disk, { end: state.log, kept: state.kept }, (end) => {
+  yield* settleLog(host, { end: state.log, kept: state.kept }, (end) => {
     host.update((now) => void (now.log = end));
   });
 }

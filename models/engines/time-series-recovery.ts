@@ -55,7 +55,7 @@ export function* settle(host: EngineHost<TimeSeriesState>): EngineWork {
   const { blocks, segment } = state.manifest.dropped;
   for (const file of blocks) disk.remove(blockFile(file));
   dropSegments(disk, segment, state.manifest.log.segment);
-  yield* settleLog(disk, { end: state.log, kept: state.kept }, (end) => {
+  yield* settleLog(host, { end: state.log, kept: state.kept }, (end) => {
     host.update((now) => void (now.log = end));
   });
 }

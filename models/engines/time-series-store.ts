@@ -128,6 +128,8 @@ const TIME_SERIES_STORE_OPTIONS: OptionFields<TimeSeriesStoreOptions> = {
 };
 
 const LOOKBACK = 300_000;
+/** The store logs when it moves a timestamp by at least this many ms. */
+const NOTED_DELAY = 100;
 
 /**
  * Creates a single-node time-series database that ingests samples and answers range, rate and downsampling queries.
@@ -164,6 +166,9 @@ export function timeSeriesStore(
           const now = latest + ctx.clock.wall / 1_000;
           const refused: RejectedSample[] = [];
           const arrival = Math.floor(epoch + ctx.clock.wall / 1_000);
+          const delayed = stamps ? samples.find(({ time }) => arrival - time >= NOTED_DELAY) : undefined;
+          if (delayed !== undefined)
+            ctx.note(`stores the sample ${delayed.value} under its arrival time ${arrival}, not under ${delayed.time}`);
           const timed = stamps ? samples.map((sample) => ({ ...sample, time: arrival })) : samples;
           const present = timed.filter((sample) => {
             const refusal = misplaced(sample, now);

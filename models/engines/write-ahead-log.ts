@@ -12,7 +12,7 @@
  */
 import { oneOf } from '../../sim/index.ts';
 import { LogFile } from '../storage/log-file.ts';
-import type { EngineChange, EngineDisk, EngineWork } from './engine.ts';
+import type { EngineChange, EngineDisk, EngineHost, EngineWork } from './engine.ts';
 
 /** The recovery mode for a WAL with damaged or missing records. The modes are RocksDB's. */
 export type LogRecovery =
@@ -158,12 +158,18 @@ function refusing<R>(found: LogFound<R>, disk: Pick<EngineDisk, 'log'>, mode: Lo
 
 /** Durably truncates the records that recovery discarded, and starts a new segment. */
 export function* settleLog(
-  disk: EngineDisk,
+  host: Pick<EngineHost<unknown>, 'disk' | 'note'>,
   { end, kept }: Pick<LogFound<unknown>, 'end' | 'kept'>,
   begun: (end: LogEnd) => void,
 ): EngineWork {
+  const { disk } = host;
   // A segment without valid entries is recreated.
   const now = kept === 0 ? { ...end, segment: end.segment - 1 } : { ...end };
+  const discarded = kept > 0 ? disk.log(segmentName(end.segment)).length - kept : 0;
+  if (discarded > 0)
+    host.note?.(
+      `recovery finds record ${end.last + 1} of the log damaged or missing, and discards the remaining ${discarded} of ${segmentName(end.segment)}`,
+    );
   if (kept > 0) segmentFile(end.segment).cut(disk, kept);
   const unreadable = damagedFiles(disk);
   for (let next = now.segment + 1; ; next++) {

@@ -219,7 +219,10 @@ class CommandHandler<V, C> {
       const { value, version, position, done } = ctx.state.streams.get(stream) as Known<V>;
       const before = done.get(operation);
       if (before !== undefined && this.knowsRepeats) return copyOf(before);
+      if (before !== undefined)
+        ctx.note(`executes ${operation} again, although it is version ${before.version} of ${stream}`);
       if (decided === undefined || this.decidesAgain) decided = this.options.decide(value, command);
+      else ctx.note(`after a conflict on ${stream}, appends the events of ${operation} without deciding again`);
       if (decided.length === 0) return { version, position };
       const events = yield* this.named(decided, operation, ctx);
       const appended = yield* this.append(stream, version, events, ctx);

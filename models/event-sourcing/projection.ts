@@ -180,7 +180,7 @@ export function projection<V>(given: ProjectionOptions<V>): Actor<ProjectionStat
   return defineActor<ProjectionState<V>, ProjectionProtocol>({
     role: 'projection',
     init: () => projector.fresh(),
-    recover: (disk) => projector.recovered(disk),
+    recover: (disk, ctx) => projector.recovered(disk, ctx),
     start(state, ctx) {
       ctx.spawn(projector.works(ctx));
       if (state.beside !== undefined) ctx.spawn(projector.rebuilds(ctx));
@@ -230,14 +230,14 @@ class Projector<V> {
     return { ...fresh(this.options), unkept: 0 };
   }
 
-  recovered(disk: DiskView): ProjectionState<V> {
+  recovered(disk: DiskView, ctx: ProjectionContext<V>): ProjectionState<V> {
     const start = this.fresh();
     if (this.keepsTogether) return { ...start, ...disk.read<TrackedView<V> & { beside?: Rebuilt<V> }>(KEPT) };
-    return {
-      ...start,
-      ...disk.read<TrackedView<V>>(VIEW),
-      followed: disk.read<SubscriptionPosition>(FOLLOWED) ?? start.followed,
-    };
+    const followed = disk.read<SubscriptionPosition>(FOLLOWED) ?? start.followed;
+    ctx.note(
+      `loads its latest view, and resumes after position ${followed.position}, which it saves separately and less often`,
+    );
+    return { ...start, ...disk.read<TrackedView<V>>(VIEW), followed };
   }
 
   *works(ctx: ProjectionContext<V>): Flow {
@@ -308,6 +308,7 @@ class Projector<V> {
       const course = courseOf(state);
       const { revised } = this.options;
       const rules = course.isRevised === true && revised !== undefined ? revised : this.options;
+      if (!this.remembersGaps) noteSkipped(course.followed.position, events, ctx);
       applyEvents(course, events, rules, this.remembersGaps ? this.maxGapOffset : 0);
       state.unkept += events.length;
     });
@@ -338,5 +339,12 @@ class Projector<V> {
     );
     const { view, followed } = ctx.state;
     return { value: copyOf(this.query(view, key)), position: followed.position };
+  }
+}
+
+function noteSkipped(after: number, events: readonly StoredEvent[], ctx: Pick<Context, 'note'>): void {
+  for (const [i, { position }] of events.entries()) {
+    const next = (events[i - 1]?.position ?? after) + 1;
+    if (position > next) ctx.note(`skips position ${next}, which is not committed yet, and goes on from ${position}`);
   }
 }

@@ -109,7 +109,12 @@ export function reactor(given: ReactorOptions): Actor<ReactorState, Record<never
   return defineActor<ReactorState, Record<never, never>>({
     role: options.role ?? 'reactor',
     init: (ctx) => begun(ctx),
-    recover: (disk, ctx) => begun(ctx, disk.read<SubscriptionPosition>(FOLLOWED)),
+    recover(disk, ctx) {
+      const state = begun(ctx, disk.read<SubscriptionPosition>(FOLLOWED));
+      const when = options.checkpoint === 'first' ? 'before' : 'only after';
+      ctx.note(`resumes after position ${state.followed.position}; it saves its position ${when} it handles a batch`);
+      return state;
+    },
     start: (_state, ctx) => void ctx.spawn(handler.works(ctx)),
   });
 }
@@ -170,7 +175,10 @@ class EventHandler {
       yield* this.remember(events, ctx);
     }
     if (this.inOrder) yield* ctx.all(byStream(events).map((those) => this.reactInTurn(those, ctx)));
-    else yield* ctx.all(events.map((event) => this.react(event, ctx)));
+    else {
+      const finished: StoredEvent[] = [];
+      yield* ctx.all(events.map((event) => this.react(event, ctx, finished)));
+    }
     if (this.isFirst) ctx.update((state) => void delete state.unfinished);
     else yield* this.remember(events, ctx);
   }
@@ -188,13 +196,19 @@ class EventHandler {
     for (const event of events) yield* this.react(event, ctx);
   }
 
-  private *react(event: StoredEvent, ctx: ReactorContext): Flow {
+  private *react(event: StoredEvent, ctx: ReactorContext, finished?: StoredEvent[]): Flow {
     const reaction = this.reactions.get(event.type);
     if (reaction === undefined) return;
     for (;;) {
       try {
         const decided = yield* reaction(event, ctx);
         ctx.count('reactions');
+        const later = finished?.find(({ stream, version }) => stream === event.stream && version > event.version);
+        if (later !== undefined && later.type !== event.type)
+          ctx.note(
+            `handles ${event.stream} concurrently, and finishes ${event.type} after the later event ${later.type}`,
+          );
+        finished?.push(event);
         if (decided.length === 0) return;
         const events = decided.map((one, i) => ({ ...one, id: `${event.id}/${ctx.self.id}/${i}` }));
         yield* ctx.call(this.store, 'append', { stream: event.stream, events }, { timeout: this.timeout });

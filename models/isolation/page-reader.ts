@@ -145,6 +145,11 @@ class Paginator {
     for (;;) {
       const page = yield* this.inTransaction((transaction) => this.page(transaction, shown), ctx);
       if (page === undefined) return undefined;
+      const [first] = page;
+      if (first !== undefined && first <= (shown.at(-1) ?? ''))
+        ctx.note(
+          `the page at offset ${shown.length} starts with ${first}, but the previous one ended with ${shown.at(-1)}`,
+        );
       shown.push(...page);
       if (page.length < this.size) return shown;
       yield* ctx.sleep(this.think.sample(ctx.random));

@@ -89,7 +89,12 @@ export function transactionalStore(
     ...transactionHandlers(manager),
     role: options.role ?? 'store',
     init: (ctx) => booted(ctx.self.id, []),
-    recover: (disk, ctx) => booted(nextIncarnation(ctx), LOG.recovered(disk)),
+    recover(disk, ctx) {
+      const committed = LOG.recovered(disk);
+      if (options.logs === 'row')
+        ctx.note(`replays ${committed.length} log records, each with one row of a transaction`);
+      return booted(nextIncarnation(ctx), committed);
+    },
     start: (state, ctx) => LOG.cut(ctx.disk, state.logged),
     optionalFlows: { ask: (asked, ctx) => manager.ask(asked, ctx), changes },
     phase: ({ table }) => (table.waiting.length > 0 ? 'waiting' : 'store'),

@@ -79,7 +79,7 @@ export function requestsWithin(bound: RequestBound, options: RequestBoundOptions
     if (breach === undefined) return held(`${passed.length} admitted, ${bound.text}`);
     const { key, from, to, operations } = breach;
     const sentence =
-      `${operations.length} requests${key === '' ? '' : ` for ${key}`} were admitted between ${instantText(from)} and ` +
+      `${operations.length} requests${key === '' ? '' : ` for ${key}`} were admitted${byNodes(operations)} between ${instantText(from)} and ` +
       `${instantText(to)}; ${bound.most(to - from)} are allowed in ${durationText(to - from)} (${bound.text})`;
     const ids = operations.map(({ id }) => id).toSorted((a, b) => a - b);
     const facts = { key, from, to, letThrough: ids.length, allowed: bound.most(to - from) };
@@ -92,6 +92,15 @@ export function requestsWithin(bound: RequestBound, options: RequestBoundOptions
     evaluate,
   });
 }
+
+/** Says how many requests each node admitted, if there are several. */
+function byNodes(operations: readonly Operation[]): string {
+  const groups = [...groupBy(operations, ({ node }) => node)];
+  if (groups.length < 2 || groups.length > MOST_NODES) return '';
+  return ` (${groups.map(([node, { length }]) => `${length} by ${node}`).join(', ')})`;
+}
+
+const MOST_NODES = 4;
 
 /** Returns the violation with the largest excess, or the earliest of equal ones. */
 function worstBreach(operations: readonly Operation[], bound: RequestBound): Breach | undefined {

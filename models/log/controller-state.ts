@@ -129,8 +129,9 @@ export function electAll(
   for (const current of Object.values(state.partitions)) {
     const next = reelected(copyOf(current), isAlive, unclean);
     if (next === undefined) continue;
+    const wasBehind = next.leader !== '' && !current.isr.includes(next.leader);
     ctx.note(
-      `${next.partition}: leader ${next.leader || 'none'}, epoch ${next.leaderEpoch}, in sync ${next.isr.join(' ')}`,
+      `${next.partition}: leader ${next.leader || 'none'}${wasBehind ? ', which was not in sync' : ''}, epoch ${next.leaderEpoch}, in sync ${next.isr.join(' ')}`,
     );
     decide(state, next, ctx);
     changed = true;

@@ -1,5 +1,6 @@
 /** The client side of a consumer group: joining, heartbeats, reading the assigned partitions and committing offsets. */
-import { CallError, byName, s, type Flow, type Micros, type Sampler } from '../../sim/index.ts';
+import { CallError, byName, s, type Context, type Flow, type Micros, type Sampler } from '../../sim/index.ts';
+import type { LogRecord } from './log-record.ts';
 import { succeeds } from '../base/attempt.ts';
 import type { CoordinatorRef, Joined, Membership } from './group-coordinator.ts';
 import { RETRY_BACKOFF } from './partition-leaders.ts';
@@ -132,6 +133,18 @@ function* stopped({ heartbeatEvery }: MemberSettings, ctx: ConsumerContext): Flo
     return false;
   }
 }
+
+/** Logs that a backlog is committed before it is processed. A member that keeps up gets one record at a time. */
+export function noteCommittedAhead(partition: string, records: readonly LogRecord[], ctx: Pick<Context, 'note'>): void {
+  if (records.length < NOTED_BACKLOG) return;
+  const { offset } = records.at(-1) as LogRecord;
+  const last = records.slice(-NOTED_BACKLOG).map(({ message }) => message.id);
+  ctx.note(
+    `${partition}: commits offset ${offset + 1} before it processes ${records.length} records, ending with ${last.join(', ')}`,
+  );
+}
+
+const NOTED_BACKLOG = 5;
 
 /** Commits an offset. Returns false if the coordinator rejects it or does not respond. */
 export function* committed(

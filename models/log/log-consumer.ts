@@ -26,7 +26,7 @@ import {
 } from '../../sim/index.ts';
 import { nextIncarnation } from '../base/next-incarnation.ts';
 import type { EffectStoreProtocol } from '../queue/effect-store.ts';
-import { runMember, committed, owns, type MemberSettings } from './group-member.ts';
+import { runMember, committed, noteCommittedAhead, owns, type MemberSettings } from './group-member.ts';
 import type { LogRecord } from './log-record.ts';
 import { GROUP_MEMBER_OPTIONS, memberSettings, type GroupMemberOptions } from './member-options.ts';
 import { RETRY_BACKOFF } from './partition-leaders.ts';
@@ -103,7 +103,10 @@ function* reading(partition: string, generation: number, settings: Settings, ctx
     if (records.length === 0 || !owns(ctx.state, generation)) continue;
     const last = records.at(-1) as LogRecord;
     const all = { offset: last.offset + 1, epoch: last.epoch };
-    if (commit === 'before' && !(yield* committed(partition, generation, all, settings, ctx))) continue;
+    if (commit === 'before') {
+      if (!(yield* committed(partition, generation, all, settings, ctx))) continue;
+      noteCommittedAhead(partition, records, ctx);
+    }
     ctx.update((state) => void (cursorIn(state, partition).busySince = ctx.clock.monotonic));
     for (const record of records) {
       // No other member will process committed records, so finish them even if the partition was revoked.

@@ -25,7 +25,7 @@ import {
 } from '../../sim/index.ts';
 import { murmur3 } from '../hashing/murmur3.ts';
 import { nextIncarnation } from '../base/next-incarnation.ts';
-import { runMember, committed, owns, type MemberSettings } from './group-member.ts';
+import { runMember, committed, noteCommittedAhead, owns, type MemberSettings } from './group-member.ts';
 import { ATTEMPT_TIMEOUT, IdempotentWriter, retryUntilFinal, type NewMessage } from './idempotent-writer.ts';
 import type { LogRecord } from './log-record.ts';
 import { LogTransaction, newInstance } from './log-transaction.ts';
@@ -178,7 +178,10 @@ function* apart(task: Task): Flow {
   for (let batch = yield* nextBatch(task); batch !== undefined; batch = yield* nextBatch(task)) {
     const commits = (end = endOf(batch as Batch)): Flow<boolean> =>
       committed(partition, generation, end, settings, ctx);
-    if (settings.commit === 'before' && !(yield* commits())) continue;
+    if (settings.commit === 'before') {
+      if (!(yield* commits())) continue;
+      noteCommittedAhead(partition, batch.records, ctx);
+    }
     yield* answer(batch, (to, message) => writer.write(to, message), task);
     done(batch, task);
     if (settings.commit === 'after') yield* commits();

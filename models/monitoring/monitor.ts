@@ -8,6 +8,7 @@ import {
   checkOptions,
   ConfigError,
   defineActor,
+  durationText,
   parsePeriod,
   renamedTo,
   s,
@@ -126,7 +127,7 @@ export function monitor(given: MonitorOptions): Actor<MonitorState, Record<never
     const at = ctx.clock.monotonic;
     const changed = ctx.update((state) => {
       state.marks = recordProbe(state.marks, at, isFailed, longest);
-      return alerts.filter((rule) => turns(state, rule, at));
+      return alerts.filter((rule) => turns(state, rule, at, ctx));
     });
     for (const { name } of changed) {
       const isFiring = ctx.state.alerts.get(name)?.firing === true;
@@ -137,7 +138,7 @@ export function monitor(given: MonitorOptions): Actor<MonitorState, Record<never
   }
 
   /** Evaluates a rule and returns whether its alert fired or resolved. */
-  function turns(state: MonitorState, rule: AlertRule, at: Micros): boolean {
+  function turns(state: MonitorState, rule: AlertRule, at: Micros, ctx: Context<MonitorState>): boolean {
     const before = state.alerts.get(rule.name) ?? { firing: false };
     const after = nextAlertState(
       before,
@@ -146,6 +147,8 @@ export function monitor(given: MonitorOptions): Actor<MonitorState, Record<never
       rule,
     );
     state.alerts.set(rule.name, after);
+    if (after.since === at && !after.firing)
+      ctx.note(`the alert ${rule.name} is pending: it fires only if its condition lasts ${durationText(rule.for)}`);
     if (before.firing === after.firing) return false;
     state.told.push({ at, name: rule.name, isFiring: after.firing });
     return true;

@@ -177,6 +177,15 @@ function firingIn({ rules }: ScrapingMonitorState): readonly string[] {
   return [...new Set(firing.map(({ labels }) => labelIn(labels, 'alertname')))];
 }
 
+/** Names the label with the most distinct values. */
+function widestLabelText(samples: readonly { readonly labels: Labels }[]): string {
+  const values = new Map<string, Set<string>>();
+  for (const [name, value] of samples.flatMap(({ labels }) => labels))
+    values.set(name, (values.get(name) ?? new Set<string>()).add(value));
+  const [widest] = [...values].toSorted(([, a], [, b]) => b.size - a.size);
+  return widest === undefined ? '' : `; the label ${widest[0]} has ${widest[1].size} values`;
+}
+
 interface Target {
   readonly ref: NodeRef;
   readonly labels: Labels;
@@ -282,7 +291,8 @@ class ScrapingMonitor {
     });
     ctx.count(isUp ? 'scrapes' : 'failed scrapes');
     ctx.gauge('series', series);
-    if (series > this.memory) ctx.exit(`out of memory: ${series} series exceed the limit of ${this.memory}`);
+    if (series > this.memory)
+      ctx.exit(`out of memory: ${series} series exceed the limit of ${this.memory}${widestLabelText(samples)}`);
   }
 
   private *evaluations(group: RuleGroup, ctx: MonitorContext): Flow {
@@ -312,6 +322,8 @@ class ScrapingMonitor {
       }
       const { head } = state;
       if ('record' in rule) {
+        if (samples.length === 0 && own.written.length > 0)
+          ctx.note(`${rule.record} has no value any more, so no comparison with it is true`);
         writeSamples(own, head, samples, at);
         return [];
       }

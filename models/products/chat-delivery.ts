@@ -26,7 +26,10 @@ export interface Delivery {
  */
 export const deliveryHandler = ({ inboxes, isFollowed, members }: Delivery): Reaction =>
   function* ({ stream: chat, version: place, data }, ctx) {
-    const to = members === undefined ? (data as ChatMessage).to : yield* membersNow(members, chat, ctx);
+    const { text, to: then } = data as ChatMessage;
+    const to = members === undefined ? then : yield* membersNow(members, chat, ctx);
+    if (to !== then && (to.length !== then.length || to.some((user) => !then.includes(user))))
+      ctx.note(`delivers ${text} to the current members ${to.join(', ')}; it was sent to ${then.join(', ')}`);
     const channels = isFollowed(chat) ? [chat] : to;
     const copies = channels.map((key) => ({ op: 'do', key, operation: `${chat}/${place}/${key}` }));
     yield* ctx.all(copies.map((copy) => retryUntilResponse(ctx, inboxes, 'ask', copy, TIMEOUT)));

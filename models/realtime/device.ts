@@ -350,6 +350,10 @@ class DeviceBehaviour {
     const request = { channel, hold: this.hold, ...this.after(ctx) };
     const answer = yield* ctx.call(gateway, 'poll', request, { timeout: this.hold + this.connectTimeout });
     if (answer.anew) ctx.count('anew');
+    const { position } = ctx.state;
+    const [first] = answer.messages;
+    if (request.after === undefined && position !== undefined && first !== undefined && first.position > position + 1)
+      ctx.note(`polled without a cursor: it had position ${position}, and ${first.id} has ${first.position}`);
     ctx.update((state) => void Object.assign(state, { isConnected: true, failures: 0 }));
     yield* this.receive({ ...answer, after: request.after ?? 0, attempt: ctx.state.attempt }, ctx);
   }

@@ -260,6 +260,14 @@ export function pushGateway(given: PushGatewayOptions): Actor<PushGatewayState, 
   });
 }
 
+function noteReplaced(device: string, channels: Channels, ctx: GatewayContext): void {
+  for (const name of [channels].flat()) {
+    const older = [...ctx.state.connections.values()].findLast(({ channel }) => isOn(channel, name))?.device.id;
+    if (older !== undefined && older !== device)
+      ctx.note(`sends ${name} only to its newest connection: ${device} replaces ${older}, which stays connected`);
+  }
+}
+
 /** The behaviour of a gateway. It holds only configuration and no mutable state. */
 class GatewayBehaviour {
   private readonly feed: NodeRef<PollProtocol>;
@@ -354,6 +362,7 @@ class GatewayBehaviour {
     ctx.update((state) => state.handshakes++);
     yield* ctx.work(this.handshake.sample(ctx.random));
     const key = named(device.id, attempt);
+    if (this.sendsTo === 'newest') noteReplaced(device.id, channel, ctx);
     ctx.update((state) => {
       state.handshakes--;
       const now = ctx.clock.monotonic;

@@ -20,6 +20,7 @@ import {
   ConfigError,
   copyOf,
   defineActor,
+  instantText,
   ms,
   oneOf,
   parseDuration,
@@ -162,6 +163,8 @@ const POSITIONS = 'positions';
 /** The maximum number of entries per request. */
 const MOST = 500;
 const PAUSE = ms(20);
+/** The worker logs when one source's watermark falls this far behind another's. */
+const NOTED_LAG = ms(2_000);
 
 /**
  * Creates a stream processor that aggregates event-time windows or matches patterns, with exactly-once results through
@@ -248,11 +251,14 @@ class Worker {
     return { inputs, windows: emptyWindows(), ...this.operator.fresh(), checkpoint: 0, answers: [], missed: [] };
   }
 
-  recovered({ disk }: WorkerContext): WindowWorkerState {
+  recovered(ctx: WorkerContext): WindowWorkerState {
+    const { disk } = ctx;
     const state = [0, 1]
       .flatMap((slot) => disk.read<WindowWorkerState>(fileOf(slot)) ?? [])
       .reduce((last, other) => (other.checkpoint > last.checkpoint ? other : last), this.fresh());
     const inputs = this.isApart ? disk.read<Input[]>(POSITIONS) : undefined;
+    const resumed = inputs === undefined ? '' : `, but resumes at the separately stored offsets ${offsetsOf(inputs)}`;
+    ctx.note(`restores checkpoint ${state.checkpoint}, taken at offsets ${offsetsOf(state.inputs)}${resumed}`);
     return inputs === undefined ? state : { ...state, inputs };
   }
 
@@ -300,8 +306,13 @@ class Worker {
     input.position++;
     if (entry.kind === 'barrier') input.barrier = entry.checkpoint;
     else if (entry.kind === 'watermark') {
-      input.watermark = Math.max(input.watermark, entry.time);
+      const before = input.watermark;
+      input.watermark = Math.max(before, entry.time);
       const lowest = Math.min(...state.inputs.map(({ watermark }) => watermark));
+      if (before - lowest <= NOTED_LAG && input.watermark - lowest > NOTED_LAG) {
+        const slowest = this.options.sources[state.inputs.findIndex(({ watermark }) => watermark === lowest)];
+        ctx.note(`the watermark of ${slowest?.id} stays at ${instantText(lowest)}, so no later window closes`);
+      }
       state.answers.push(...this.operator.advance(state, lowest));
     } else if (fnv1a(entry.event.key) % this.parts === this.part - 1) {
       const { answers, missed } = this.operator.take(state, entry.event);
@@ -343,3 +354,5 @@ class Worker {
 
 /** Checkpoints alternate between two files, so a crash that tears one leaves the other intact. */
 const fileOf = (checkpoint: number): string => `checkpoint-${checkpoint % 2}`;
+
+const offsetsOf = (inputs: readonly Input[]): string => inputs.map(({ position }) => position).join(', ');

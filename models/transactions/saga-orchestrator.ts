@@ -137,6 +137,8 @@ export function sagaOrchestrator(given: SagaOrchestratorOptions): Actor<SagaOrch
       const log = recoverLog<SagaRecord>(LOG, disk, ctx);
       const state: SagaOrchestratorState = { sagas: new Map(), broken: false };
       for (const record of log) replay(state, record);
+      if (!settings.durable)
+        ctx.note('has no saga log, so it neither resumes nor compensates the sagas that were running');
       return state;
     },
     start(state, ctx) {
