@@ -31,12 +31,15 @@ const withinBudget = ({ servers }: Released): Check =>
     name: BUDGET,
     kind: 'slo',
     promise: 'errors of the new version stay within the budget',
-    evaluate({ metrics }) {
+    evaluate(view) {
+      const { metrics } = view;
       const sum = (name: string): number => servers.reduce((all, { id }) => all + metrics.counter(id, name).value, 0);
       const [errors, served] = [sum('errors'), sum('served')];
       const message = `the deployed versions failed ${errors} of ${errors + served} requests`;
       if (errors <= MOST * (errors + served)) return held(message);
-      return violated(message, { at: 0, operations: [] });
+      const updated = servers.filter((server) => view.state<VersionedServerState>(server)?.version === 'new');
+      const sentence = `${message}, and ${updated.length} of ${servers.length} servers still run the new one`;
+      return violated(sentence, { at: view.now, operations: [] });
     },
   });
 

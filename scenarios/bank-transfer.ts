@@ -49,7 +49,8 @@ const design = defineVariants({
       NO_DEADLOCK,
       (view) => {
         const table = view.state<TransactionalStoreState>(store)?.table;
-        return table === undefined || !isDeadlocked(table);
+        if (table === undefined || !isDeadlocked(table)) return true;
+        return `transactions ${table.waiting.join(', ')} wait for locks in a cycle, and none of them is aborted`;
       },
       { roles: ['store'] },
     ),

@@ -21,7 +21,10 @@ const readsLittle = ({ store }: SingleNodeStore): Check =>
     (view) => {
       const engine = view.state<EngineStoreState<LsmState>>(store)?.engine;
       if (engine === undefined || engine.work.gets < ENOUGH || 2 * engine.reads <= engine.work.gets) return true;
-      return { sentence: `${engine.work.gets} lookups needed ${engine.reads} disk reads`, nodes: [store.id] };
+      const tables = engine.levels.flat();
+      const bits = Math.round((tables[0]?.filter.size ?? 0) / (tables[0]?.keys.length ?? 1));
+      const sentence = `${engine.work.gets} lookups needed ${engine.reads} disk reads, with ${tables.length} tables and ${bits} Bloom filter bits per key`;
+      return { sentence, nodes: [store.id] };
     },
     { roles: ['store'] },
   );

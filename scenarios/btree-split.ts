@@ -16,20 +16,24 @@ const storedIsFound = finalCheck(
     const stored = new Map(
       operations
         .filter(({ f, outcome }) => f === 'write' && outcome === 'ok')
-        .map(({ key, completedAt }) => [key, completedAt] as const)
+        .map((write) => [write.key, write] as const)
         .reverse(),
     );
     const missed = operations.find(
       ({ f, key, outcome, output, error, invokedAt }) =>
         DAMAGED.includes(error) ||
-        (f === 'read' && outcome === 'ok' && output === null && invokedAt > (stored.get(key) ?? Infinity)),
+        (f === 'read' && outcome === 'ok' && output === null && invokedAt > (stored.get(key)?.completedAt ?? Infinity)),
     );
-    return (
-      missed && {
-        sentence: `the tree no longer leads to ${missed.key}: ${missed.error ?? 'a read found nothing'}`,
-        operations: [missed.id],
-      }
+    if (missed === undefined) return undefined;
+    const write = operations.findLast(
+      ({ f, key, outcome, completedAt }) =>
+        f === 'write' && key === missed.key && outcome === 'ok' && completedAt < missed.invokedAt,
     );
+    return {
+      sentence: `the tree no longer leads to ${missed.key}: ${missed.error ?? 'a read found nothing'}`,
+      operations: write === undefined ? [missed.id] : [write.id, missed.id],
+      at: missed.completedAt,
+    };
   },
 );
 

@@ -16,7 +16,7 @@ interface Own {
 
 const REACHES = 'a good version reaches every server';
 
-const reachesAll = ({ release }: Released): Check =>
+const reachesAll = ({ release, servers }: Released): Check =>
   endCheck({
     name: REACHES,
     kind: 'slo',
@@ -27,7 +27,12 @@ const reachesAll = ({ release }: Released): Check =>
         return { status: 'undecided', message: 'the rollout controller is down at the end of the run' };
       const message = `the rollout is ${stage}, and ${given} servers have the new version`;
       if (stage === 'done') return held(message);
-      return violated(message, { at: view.now, operations: [], nodes: [release.id] });
+      const errors = servers.reduce((sum, { id }) => sum + view.metrics.counter(id, 'errors').value, 0);
+      return violated(`${message}; the servers returned ${errors} errors`, {
+        at: view.now,
+        operations: [],
+        nodes: [release.id],
+      });
     },
   });
 

@@ -31,9 +31,10 @@ const forgetful = (forgetsEvery: number) =>
     init: () => ({ value: null, kept: [], writes: 0 }),
     on: {
       read: (state) => state.value,
-      write(state, { value }) {
+      write(state, { value }, ctx) {
         state.writes++;
-        if (state.writes % forgetsEvery === 0) return;
+        if (state.writes % forgetsEvery === 0)
+          return ctx.note(`acknowledges write ${state.writes}, ${value}, without storing it`);
         state.value = value;
         state.kept.push(value);
       },

@@ -28,8 +28,9 @@ const checks = ({ server }: ChessClub): readonly Check[] => [
   always(
     FAIR_CLOCK,
     (view) => {
-      for (const { flagged, inHand } of view.state<ChessState>(server)?.games.values() ?? [])
-        if (flagged !== undefined && inHand) return false;
+      for (const [game, { flagged, inHand }] of view.state<ChessState>(server)?.games ?? [])
+        if (flagged !== undefined && inHand)
+          return `${game} is lost on time by a player whose move the server is still storing`;
       return true;
     },
     { roles: ['chess-server'] },

@@ -1,6 +1,5 @@
 /** A flash sale: within a second, demand for one product rises to 50 times the normal rate. */
 import {
-  always,
   count,
   eachHasOne,
   fullJitter,
@@ -30,6 +29,7 @@ import {
 import { CLIENT_FAULTS, healingNemesis, recoverable } from './worlds/tolerated-faults.ts';
 import { defineVariants, linkFixes, type BuildContext } from './worlds/variants.ts';
 import { someSuccess } from './worlds/stateful-checks.ts';
+import { neverOversold, stockIsConserved } from './worlds/stock-conservation.ts';
 
 const NO_OVERSELL = 'stock is never oversold';
 const PAID_ONCE = 'each successful order is paid exactly once';
@@ -83,15 +83,8 @@ const paidOrders = (view: RunView, { cards }: Sale): readonly string[] | undefin
 };
 
 const checks = (built: Sale): readonly Check[] => [
-  always(NO_OVERSELL, (view) => (stockOf(view, built)?.sold.size ?? 0) <= built.pieces, { roles: ['warehouse'] }),
-  always(
-    'every item is available, reserved or sold',
-    (view) => {
-      const state = stockOf(view, built);
-      return state === undefined || state.free + state.reserved.size + state.sold.size === built.pieces;
-    },
-    { roles: ['warehouse'] },
-  ),
+  neverOversold(built.warehouse, built.pieces, NO_OVERSELL),
+  stockIsConserved(built.warehouse, built.pieces, 'every item is available, reserved or sold'),
   exactlyOnce({
     name: PAID_ONCE,
     f: 'do',

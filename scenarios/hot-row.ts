@@ -40,7 +40,13 @@ const isRejected = ({ error }: Operation): boolean => error === 'sold-out';
 const checks = (sale: Sale): readonly Check[] => [
   always(
     SOLD_ONCE,
-    (view) => [...(tableOf(view, sale)?.left.values() ?? [])].every((rows) => rows.every((left) => left >= 0)),
+    (view) => {
+      for (const rows of tableOf(view, sale)?.left.values() ?? []) {
+        const row = rows.findIndex((left) => left < 0);
+        if (row >= 0) return `row ${row} of an article was sold when it had no item left`;
+      }
+      return true;
+    },
     { roles: ['stock'] },
   ),
   exactlyOnce({
@@ -59,7 +65,7 @@ const checks = (sale: Sale): readonly Check[] => [
     const wronglyRejected = view.operations.find((one) => isRejected(one) && leftOf(one.key) > 0);
     if (wronglyRejected === undefined) return undefined;
     const sentence = `${wronglyRejected.key} was reported as sold out, but ${leftOf(wronglyRejected.key)} were never sold`;
-    return { sentence, operations: [wronglyRejected.id] };
+    return { sentence, operations: [wronglyRejected.id], at: wronglyRejected.completedAt };
   }),
   sometimes('an article sells out', ({ operations }) => operations.some(isRejected), { roles: ['client'] }),
 ];

@@ -20,7 +20,12 @@ const everyIncrementCounts = ({ store }: Database): Check =>
       const counter = Number(rows.get('counter')?.at(-1)?.value);
       const message = `${done.length} increments were acknowledged, and the counter is ${counter}`;
       if (counter >= done.length) return held(message);
-      return violated(message, { at: view.now, operations: [] });
+      const firsts = new Map(done.toReversed().map((op) => [op.output, op]));
+      const other = done.find((op) => firsts.get(op.output) !== op);
+      const one = firsts.get(other?.output);
+      if (one === undefined || other === undefined) return violated(message, { at: view.now, operations: [] });
+      const sentence = `${one.client} and ${other.client} both raised the counter to ${String(one.output)}; ${message}`;
+      return violated(sentence, { at: Math.max(one.completedAt, other.completedAt), operations: [one.id, other.id] });
     },
   });
 

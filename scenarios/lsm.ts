@@ -13,7 +13,10 @@ const FEW_TABLES = `a read has at most ${MOST_TABLES} unmerged tables to look in
 const checks = (built: SlowDisks): readonly Check[] => [
   always(
     FEW_TABLES,
-    (view) => (view.state<EngineStoreState<LsmState>>(built.store)?.engine.levels[0]?.length ?? 0) <= MOST_TABLES,
+    (view) => {
+      const tables = view.state<EngineStoreState<LsmState>>(built.store)?.engine.levels[0]?.length ?? 0;
+      return tables <= MOST_TABLES || `${built.store.id} has ${tables} flushed tables that wait for compaction`;
+    },
     { roles: ['store'] },
   ),
   ...slowDisksChecks(built),

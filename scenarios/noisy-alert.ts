@@ -47,7 +47,11 @@ const noFalseAlarm = (watch: NodeRef): Check =>
       });
     const alarm = firingPeriods(view, watch).find(({ from }) => !isBurning(from));
     return (
-      alarm && { sentence: `${alarm.name} fired at ${secondsText(alarm.from)}, with the error budget hardly touched` }
+      alarm && {
+        sentence: `${alarm.name} fired at ${secondsText(alarm.from)}, with the error budget hardly touched`,
+        at: alarm.from,
+        nodes: [watch.id],
+      }
     );
   });
 
@@ -58,7 +62,12 @@ const clearsSoon = (watch: NodeRef): Check =>
     for (const { name, from, to } of firingPeriods(view, watch)) {
       // An alert starts with a failed probe, which is an error even if the pause falls between two customers.
       const late = to - Math.max(from, failed.findLast(({ invokedAt }) => invokedAt <= to)?.invokedAt ?? 0);
-      if (late > s(4)) return { sentence: `${name} was still firing ${secondsText(late)} after the last error` };
+      if (late > s(4))
+        return {
+          sentence: `${name} was still firing ${secondsText(late)} after the last error`,
+          at: to,
+          nodes: [watch.id],
+        };
     }
     return undefined;
   });

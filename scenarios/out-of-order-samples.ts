@@ -75,7 +75,15 @@ function measured(
 const NONE_LATE = 'no sample is rejected as too old';
 
 const checks = ({ store }: Measured): readonly Check[] => [
-  always(NONE_LATE, (view) => view.metrics.counter(store.id, 'late-sample').value === 0, { roles: ['store'] }),
+  always(
+    NONE_LATE,
+    (view) => {
+      if (view.metrics.counter(store.id, 'late-sample').value === 0) return true;
+      const newest = view.state<EngineStoreState<TimeSeriesState>>(store)?.engine.newest;
+      return `${store.id} rejected a sample that is too far behind the newest one of any series, at ${newest}`;
+    },
+    { roles: ['store'] },
+  ),
   noAcknowledgedWriteLost({
     survivors: (view) => {
       const engine = view.state<EngineStoreState<TimeSeriesState>>(store)?.engine;

@@ -1,5 +1,5 @@
 /** A dating app shows each user the profiles within 10 km, and some users block others. */
-import { holds, linkDelay, ms, number, s, uniform, violates } from '../sim/index.ts';
+import { holds, instantText, linkDelay, ms, number, s, uniform, violates } from '../sim/index.ts';
 import type { Check, Operation, RunView } from '../sim/index.ts';
 import { matching, type Geography, type MatchingOptions } from '../models/index.ts';
 import { finalCheck } from './worlds/final-check.ts';
@@ -24,6 +24,12 @@ const POSITIONS: Geography['positions'] = {
   ida: [10, 11],
 };
 const PEOPLE = Object.keys(POSITIONS);
+
+/** Names a user with their position and their cell of the search grid. */
+function placed(user: string): string {
+  const position = POSITIONS[user] ?? [];
+  return `${user} (at ${position.join(', ')} in grid cell ${position.map((x) => Math.floor(x / RADIUS)).join(', ')})`;
+}
 
 function isInRange(one: string, other: string): boolean {
   const [[x, y] = [0, 0], [u, v] = [0, 0]] = [POSITIONS[one], POSITIONS[other]];
@@ -52,8 +58,9 @@ const offersAllInRange: Check = finalCheck(
         swipes.some((one) => isEarlier(one) && userOf(one) === user && one.key === other) ||
         blocks.some((one) => isEarlier(one) && isBetween(one, user, other));
       const missed = deck.length > 0 ? undefined : PEOPLE.find((other) => isInRange(user, other) && !isDone(other));
-      if (missed !== undefined)
-        return { sentence: `${user} ran out of profiles without seeing ${missed}, who is in range`, operations };
+      if (missed === undefined) continue;
+      const sentence = `${placed(user)} ran out of profiles without seeing ${placed(missed)}, who is in range`;
+      return { sentence, operations, at: browse.completedAt };
     }
     return decks.length === 0 ? 'nothing to check' : undefined;
   },
@@ -68,8 +75,11 @@ const respectsBlocks: Check = finalCheck(
     for (const block of blocks) {
       const late = shown.find((one) => one.invoked > block.completed && isBetween(one, userOf(block), block.key));
       if (late === undefined) continue;
-      const sentence = `${userOf(late)} was shown ${late.key} after ${userOf(block)} had blocked ${block.key}`;
-      return { sentence, operations: [block.id, late.id] };
+      const deck = operationsOf(view, 'browse').findLast(
+        (one) => one.invoked < late.invoked && userOf(one) === userOf(late),
+      ) as Operation;
+      const sentence = `${userOf(late)} was shown ${late.key} after ${userOf(block)} had blocked ${block.key}, from a deck fetched at ${instantText(deck.completedAt)}`;
+      return { sentence, operations: [deck.id, block.id, late.id], at: late.completedAt };
     }
     return shown.length === 0 || blocks.length === 0 ? 'nothing to check' : undefined;
   },

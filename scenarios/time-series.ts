@@ -55,7 +55,15 @@ function checks({ store }: { readonly store: NodeRef }): readonly Check[] {
         return engine && sampleRows(engine).map(([, value]) => String(value));
       },
     }),
-    always(FITS, (view) => (held(view)?.head.size ?? 0) <= ROOM, { roles: ['store'] }),
+    always(
+      FITS,
+      (view) => {
+        const head = held(view)?.head;
+        if (head === undefined || head.size <= ROOM) return true;
+        return `"${[...head.keys()].at(-1)}" is one series too many`;
+      },
+      { roles: ['store'] },
+    ),
     sometimes('the label fills the memory', (view) => held(view)?.head.size === ROOM, { roles: ['store'] }),
   ];
 }

@@ -10,13 +10,17 @@ import { defineVariants, linkFixes } from './worlds/variants.ts';
 const MOST_KEYS = 125;
 const BALANCED = 'no server holds more than twice its share of the keys';
 
-const isBalanced = ({ caches }: ShardedTier): Check =>
+const isBalanced = ({ caches, placement }: ShardedTier): Check =>
   always(
     BALANCED,
     (view) => {
       for (const { id } of caches) {
         const keys = view.state<CacheServerState<KeyOrder>>(id)?.table.entries.size ?? 0;
-        if (keys > MOST_KEYS) return { sentence: `${id} holds ${keys} of the 500 keys`, nodes: [id] };
+        if (keys <= MOST_KEYS) continue;
+        const owners = Array.from({ length: 500 }, (_, i) => placement.owner(`k${i + 1}`));
+        const shares = caches.map((cache) => owners.filter((owner) => owner === cache.id).length);
+        const sentence = `${id} holds ${keys} of the 500 keys, which the ${placement.name} divides into ${shares.join(', ')}`;
+        return { sentence, nodes: [id] };
       }
       return true;
     },

@@ -1,5 +1,5 @@
 /** Bank accounts in a database, and the check that their sum never changes. */
-import type { Check } from '../../sim/index.ts';
+import type { Check, Operation } from '../../sim/index.ts';
 import type { TransactionalStoreState } from '../../models/index.ts';
 import { endCheck, held, violated } from '../../models/base/end-check.ts';
 import type { Database } from './database.ts';
@@ -13,6 +13,16 @@ export const openedAccounts = (length: number): Readonly<Record<string, number>>
 
 export const SUM_STAYS = 'the sum of all accounts never changes';
 
+/** Returns the last transfer of this amount that the report can have seen half of: a concurrent or an interrupted one. */
+const halfSeen = (operations: readonly Operation[], report: Operation, amount: number): Operation | undefined =>
+  operations.findLast(
+    ({ f, input, outcome, invokedAt, completedAt }) =>
+      f === 'transfer' &&
+      (input as { readonly amount: number }).amount === amount &&
+      invokedAt < report.completedAt &&
+      (outcome === 'ok' ? completedAt > report.invokedAt : outcome !== 'fail'),
+  );
+
 /** Checks the total in every report that was read, and the sum of the stored accounts at the end of the run. */
 export const sumNeverChanges = ({ store }: Database, accounts: number): Check =>
   endCheck({
@@ -25,8 +35,11 @@ export const sumNeverChanges = ({ store }: Database, accounts: number): Check =>
       const wrong = reports.filter(({ output }) => output !== sum);
       const [first] = wrong;
       if (first !== undefined) {
-        const message = `${first.client} read a total of ${first.output} instead of ${sum}; ${wrong.length} of ${reports.length} reports are wrong`;
-        return violated(message, { at: first.completedAt ?? view.now, operations: [first.id] });
+        const transfer = halfSeen(view.operations, first, Math.abs(Number(first.output) - sum));
+        const why = transfer === undefined ? '' : `, off by the amount of ${transfer.client}'s transfer`;
+        const message = `${first.client} read a total of ${first.output} instead of ${sum}${why}; ${wrong.length} of ${reports.length} reports are wrong`;
+        const operations = transfer === undefined ? [first.id] : [transfer.id, first.id];
+        return violated(message, { at: first.completedAt, operations });
       }
       const rows = view.state<TransactionalStoreState>(store)?.table.rows;
       if (rows === undefined) return { status: 'undecided', message: `${store.id} is down at the end` };

@@ -72,16 +72,19 @@ const providerOf = (view: RunView, { provider }: CardShop): CardProviderState | 
 export const cardShopChecks = (built: CardShop): readonly Check[] => [
   always(
     'the ledger balances',
-    (view) => sumOfBalances(shopOf(view, built)?.ledger ?? { balances: new Map(), entries: new Set() }) === 0,
-    {
-      roles: ['merchant'],
+    (view) => {
+      const ledger = shopOf(view, built)?.ledger;
+      const sum = ledger === undefined ? 0 : sumOfBalances(ledger);
+      return sum === 0 || `the balances add up to ${sum}`;
     },
+    { roles: ['merchant'] },
   ),
   always(
     'captures never exceed authorisations, and refunds never exceed captures',
     (view) => {
       for (const { authorised, captured, refunded } of providerOf(view, built)?.payments.values() ?? [])
-        if (captured > authorised || refunded > captured) return false;
+        if (captured > authorised || refunded > captured)
+          return `of a payment, ${authorised} is authorised, ${captured} captured and ${refunded} refunded`;
       return true;
     },
     { roles: ['provider'] },

@@ -2,7 +2,7 @@
  * A sale with more customers than items and a slow payment provider. Variants differ in whether items are reserved
  * before payment.
  */
-import { always, constant, crash, eachHasOne, ms, s, slow } from '../../sim/index.ts';
+import { constant, crash, eachHasOne, ms, s, slow } from '../../sim/index.ts';
 import type { Check, Fault, NodeRef, RunView } from '../../sim/index.ts';
 import {
   requestMix,
@@ -16,7 +16,7 @@ import {
   type WarehouseState,
 } from '../../models/index.ts';
 import { EXCEPT_BANDWIDTH, CLIENT_FAULTS, healingNemesis, recoverable } from './tolerated-faults.ts';
-import { stockIsConserved } from './stock-conservation.ts';
+import { neverOversold, stockIsConserved } from './stock-conservation.ts';
 import { someOperation } from './stateful-checks.ts';
 import type { BuildContext } from './variants.ts';
 
@@ -64,7 +64,7 @@ export const NO_OVERSELL = 'sales never exceed the initial stock';
 const stockOf = (view: RunView, { stock }: FlashSale): WarehouseState | undefined => view.state(stock);
 
 export const flashSaleChecks = (built: FlashSale): readonly Check[] => [
-  always(NO_OVERSELL, (view) => (stockOf(view, built)?.sold.size ?? 0) <= built.pieces, { roles: ['warehouse'] }),
+  neverOversold(built.stock, built.pieces, NO_OVERSELL),
   stockIsConserved(built.stock, built.pieces),
   eachHasOne({
     name: 'each sold item has exactly one payment',

@@ -70,7 +70,12 @@ export function leaseGroupChecks(group: LeaseGroup): readonly Check[] {
   return [
     atMostOneActingHolder<ProtectedResourceState>({ accepted: (state) => state.accepted }),
     ...leaseGrantInvariants<LeaseServiceState>({ latest: latestGrant, roles: ['lease-service'] }),
-    always('no work is overwritten', (view) => (documentOf(view, group)?.overwritten ?? 0) === 0, { roles }),
+    always(
+      'no work is overwritten',
+      (view) =>
+        (documentOf(view, group)?.overwritten ?? 0) === 0 || 'a holder has overwritten a version that it had not seen',
+      { roles },
+    ),
     sometimes('the lease changes hands', (view) => (documentOf(view, group)?.highestToken ?? 0) > 1, { roles }),
   ];
 }

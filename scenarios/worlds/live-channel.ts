@@ -97,9 +97,10 @@ export const receivedByAll = ({ devices }: LiveChannel): Check => {
       for (const { id, heard } of listeners) {
         const known = new Set(heard);
         const missed = posted.find(({ input }) => !known.has(String(input)));
+        const next = missed && posted.find((op) => op.id > missed.id && known.has(String(op.input)));
         const sentence =
           missed !== undefined
-            ? `${id} never received ${String(missed.input)}`
+            ? `${id} never received ${String(missed.input)}${next === undefined ? '' : `, but did receive ${String(next.input)}`}`
             : known.size < heard.length
               ? `${id} received a message twice`
               : heard.some((message, i) => message !== first.heard[i])
@@ -107,7 +108,7 @@ export const receivedByAll = ({ devices }: LiveChannel): Check => {
                 : undefined;
         if (sentence === undefined) continue;
         const operations = missed === undefined ? [] : [missed.id];
-        return violated(sentence, { at: view.end, operations });
+        return violated(sentence, { at: view.end, operations, nodes: [id] });
       }
       return held(`${listeners.length} devices received all ${posted.length} messages`);
     },

@@ -156,9 +156,16 @@ export function multiPrimaryGroupChecks(group: MultiPrimaryGroup): readonly Chec
       const [first] = states(view, group);
       return first === undefined ? undefined : Number(valueOf(first.state, VISITORS) ?? 0);
     }),
-    always('no change is replicated back to its origin', (view) => !group.nodes.some((node) => returned(view, node)), {
-      roles: group.nodes.map(({ id }) => `shop ${id}`),
-    }),
+    always(
+      'no change is replicated back to its origin',
+      (view) => {
+        const origin = group.nodes.find((node) => returned(view, node));
+        return origin === undefined || `${origin.id} has received one of its own changes`;
+      },
+      {
+        roles: group.nodes.map(({ id }) => `shop ${id}`),
+      },
+    ),
     someSuccess('an item is added to a basket', 'add', { roles: ['client'] }),
     someSuccess('an item is removed from a basket', 'remove', { roles: ['client'] }),
     someSuccess('a visitor is counted', 'increment', { roles: ['client'] }),

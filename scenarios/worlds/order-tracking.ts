@@ -28,7 +28,10 @@ export const notifiedInOrder = (store: NodeRef, phones: NodeRef): Check =>
     for (const event of [...sent.keys()].flatMap((id) => byId.get(id) ?? [])) {
       const before = last.get(event.stream);
       if (before !== undefined && before.version > event.version)
-        return { sentence: `the customer of ${event.stream} received "${event.type}" after "${before.type}"` };
+        return {
+          sentence: `the customer of ${event.stream} received "${event.type}" after "${before.type}"`,
+          nodes: [phones.id],
+        };
       last.set(event.stream, event);
     }
     return undefined;

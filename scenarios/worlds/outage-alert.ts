@@ -34,6 +34,14 @@ function outagesOf({ operations, now }: Pick<RunView, 'operations' | 'now'>): St
   });
 }
 
+/** Says so if the monitor has crashed, or if its probes have noticed nothing. */
+function monitorText(view: RunView, watch: NodeRef): string {
+  const count = (name: string): number => view.metrics.counter(watch.id, name).value;
+  const { life, zone } = view.node(watch);
+  if (life > 0) return ', which crashed during the run';
+  return count('probes') > 0 && count('failures') === 0 ? `, whose probes from zone ${zone} all succeeded` : '';
+}
+
 /** Creates the check. `watch` may be any kind of monitor. */
 export const alertsOnOutage = (watch: NodeRef): Check =>
   endCheck({
@@ -53,7 +61,7 @@ export const alertsOnOutage = (watch: NodeRef): Check =>
       const missed = outages.find((outage) => !isNoticed(outage));
       if (missed === undefined) return held(`${outages.length} outages, each with an alert`);
       const length = ((missed.to - missed.from) / s(1)).toFixed(1);
-      const message = `customers got no response for ${length} s from ${(missed.from / s(1)).toFixed(1)} s, and no alert fired`;
-      return violated(message, { at: missed.from, operations: [] });
+      const message = `customers got no response for ${length} s from ${(missed.from / s(1)).toFixed(1)} s, and no alert fired on ${watch.id}${monitorText(view, watch)}`;
+      return violated(message, { at: Math.min(missed.to, missed.from + WITHIN), operations: [], nodes: [watch.id] });
     },
   });

@@ -35,6 +35,7 @@ import { someCount } from './stateful-checks.ts';
 import type { BuildContext } from './variants.ts';
 
 export interface ShardedTier {
+  readonly placement: Placement;
   readonly caches: readonly NodeRef<CacheServerProtocol>[];
   readonly applications: readonly NodeRef<KvProtocol>[];
   readonly database: NodeRef<KvProtocol>;
@@ -66,7 +67,8 @@ export function shardedTier({ world, duration, rate, placement }: ShardedTierOpt
   const caches = world.refs<CacheServerProtocol>('k', CACHES);
   const server = cacheServer({ capacity: KEYS, policy: lru() });
   for (const ref of caches) world.node<CacheServerState<KeyOrder>, CacheServerProtocol>(ref, { actor: server });
-  const tier = shardedCaches({ servers: caches, placement: placement(caches.map(({ id }) => id)) });
+  const placed = placement(caches.map(({ id }) => id));
+  const tier = shardedCaches({ servers: caches, placement: placed });
   const applications = world.refs<KvProtocol>('a', APPLICATIONS);
   const application = cacheAside({ tier, store: database });
   for (const ref of applications) world.node<CacheAsideState, KvProtocol>(ref, { actor: application });
@@ -83,7 +85,7 @@ export function shardedTier({ world, duration, rate, placement }: ShardedTierOpt
     ...kvOperations({ keys: KEYS, readShare: 1 }),
   });
   for (const ref of world.refs<Record<never, never>>('c', APPLICATIONS)) world.node(ref, { actor });
-  return { caches, applications, database };
+  return { caches, applications, database, placement: placed };
 }
 
 /** Crashes one cache server for 1.5 s. It restarts empty. */

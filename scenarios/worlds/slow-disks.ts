@@ -77,7 +77,13 @@ export const STORE_RESTARTS = 'a store can restart after a crash';
 export const slowDisksChecks = (built: SlowDisks): readonly Check[] => [
   always(
     STORE_RESTARTS,
-    (view) => built.stores.every((store) => view.state<EngineStoreState>(store)?.engine.refused === undefined),
+    (view) => {
+      for (const store of built.stores) {
+        const refused = view.state<EngineStoreState>(store)?.engine.refused;
+        if (refused !== undefined) return `${store.id} does not start: “${refused}”`;
+      }
+      return true;
+    },
     { roles: ['store'] },
   ),
   ...singleNodeStoreChecks(built),
