@@ -86,7 +86,7 @@ function* operationEvents({ operations, engine }: RunResult): Generator<TraceEve
 
 const INSTANTS: ReadonlySet<string> = new Set(
   wordList(`
-  drop duplicate hold timer wake note write sync crash restart boot pause resume gone
+  drop duplicate hold timer timeout wake note write sync crash restart boot pause resume gone
 `),
 );
 

@@ -13,7 +13,7 @@ type VectorClock = Map<string, number>;
 /** The kinds of rows that happen on a node. Drops happen in the network, for which ShiViz has no lane. */
 const NODE_EVENTS: ReadonlySet<string> = new Set(
   wordList(`
-  send deliver timer wake phase note invoke complete crash restart boot pause resume gone
+  send deliver timer timeout wake phase note invoke complete crash restart boot pause resume gone
 `),
 );
 
@@ -52,7 +52,7 @@ const clockText = (clock: VectorClock): string =>
 
 function eventText({ at, kind, label, peer, detail }: TraceRow): string {
   const words = [`${(at / 1e6).toFixed(6)} s`, kind, label];
-  if (kind === 'send') words.push(`to ${peer}`);
+  if (kind === 'send' || kind === 'timeout') words.push(`to ${peer}`);
   if (kind === 'deliver') words.push(`from ${peer}`);
   if (detail !== undefined) words.push(detail);
   return words

@@ -25,7 +25,7 @@ export interface PackedTrace {
 }
 
 /** The kinds of rows that run a handler and can therefore cause other rows. */
-const EVENTS = ['deliver', 'timer', 'wake', 'boot', 'crash', 'restart', 'fault-begin', 'fault-end'];
+const EVENTS = ['deliver', 'timer', 'timeout', 'wake', 'boot', 'crash', 'restart', 'fault-begin', 'fault-end'];
 
 const MOST_UNDER_WAY = 8_000;
 

@@ -1,6 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { parseSchedule, run, type RunResult } from '../../sim/index.ts';
 import { chromeTrace, metricsCsv, otlpSpans, shivizLog } from '../../reports/index.ts';
+import { readerOf } from '../../reports/analysis/trace-reader.ts';
+import { LogReader } from '../../reports/log/log-entries.ts';
 import splitBrainDesigns from '../../scenarios/split-brain.ts';
 import retryStormDesigns from '../../scenarios/retry-storm.ts';
 import { toyScenario } from '../support/toy-scenario.ts';
@@ -20,6 +22,16 @@ const countOf = (result: RunResult, kind: string): number => {
   const number = trace?.kinds.indexOf(kind);
   return trace?.kind.filter((one) => one === number).length ?? 0;
 };
+
+test('the exports and the log name every call that timed out', () => {
+  const count = countOf(recorded, 'timeout');
+  expect(count).toBeGreaterThan(0);
+  const { traceEvents } = JSON.parse(chromeTrace(recorded));
+  expect(traceEvents.filter(({ name, ph }) => ph === 'i' && name.startsWith('timeout '))).toHaveLength(count);
+  expect(shivizLog(recorded).match(/ s timeout \w+ to n\d$/gm)).toHaveLength(count);
+  const [row] = readerOf(recorded.trace).of('timeout');
+  expect(new LogReader(() => false).entry(row)).toMatchObject({ kind: 'timeout', machine: row.node, peer: row.peer });
+});
 
 interface TraceEvent {
   readonly name: string;
