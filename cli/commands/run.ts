@@ -5,6 +5,7 @@ import { ConfigError, type RunResult } from '../../sim/index.ts';
 import { isBroken, type ReportEntry } from '../../reports/formats/entry.ts';
 import type { Call } from './registry.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
+import { plannedReports } from '../html/related-reports.ts';
 import { nameOnCommandLine } from '../load/command-text.ts';
 import { quoted } from '../host/shell-quote.ts';
 import { resolveScenarios, type LoadedScenario } from '../load/load-scenario.ts';
@@ -112,6 +113,9 @@ async function runLoaded(
   const summary = reporters.some(
     ({ name }) => name === 'json' || (name === 'list' && (args.summary ?? loaded.length === 1)),
   );
+  // The file name of a run with other parameters or faults is only known afterwards.
+  const isVaried = plan.faults !== undefined || Object.keys(plan.params).length > 0;
+  const planned = pages === undefined || isVaried ? undefined : plannedReports(loaded, args.seed);
   const progress = runProgress(loaded, terminal);
   const entries: ReportEntry[] = [];
   const files = new RunFiles();
@@ -123,7 +127,7 @@ async function runLoaded(
   progress.show(0);
   const runs = runAll(
     loaded,
-    { ...plan, lone: listed && loaded.length === 1, summary },
+    { ...plan, lone: listed && loaded.length === 1, summary, planned },
     { most: jobs, asked: args.jobs !== undefined, interrupt, write: files.write },
   );
   for await (const entry of runs) {
@@ -134,7 +138,7 @@ async function runLoaded(
   }
   progress.clear();
   const labelled = entries.map((entry, i) => ({ ...entry, ...labelsOf(loaded[i] as LoadedScenario) }));
-  if (pages !== undefined) (await import('../html/write-reports.ts')).writeSuite(pages, labelled, files.write);
+  if (pages !== undefined) (await import('../html/write-reports.ts')).writeSuite(pages, labelled, files.write, planned);
   reportAll(entries, reporters, terminal, files.write);
   if (files.trouble !== undefined) {
     terminal.err(`orrery: ${files.trouble}`);
@@ -156,10 +160,10 @@ async function printNextStep(one: LoadedScenario, entry: ReportEntry, { err }: T
 }
 
 /** Returns the labels for the HTML index. Variants of a design share a user's file or, if they are bundled, a seed. */
-const labelsOf = ({ scenario, file, isOneOfMany }: LoadedScenario): Pick<ReportEntry, 'title' | 'tags' | 'group'> => ({
+const labelsOf = ({ scenario, file, namesInFile }: LoadedScenario): Pick<ReportEntry, 'title' | 'tags' | 'group'> => ({
   title: scenario.title,
   tags: scenario.tags,
-  group: file === undefined ? scenario.seed : isOneOfMany ? file : undefined,
+  group: file === undefined ? scenario.seed : namesInFile ? file : undefined,
 });
 
 const seedText = (given: string | undefined, loaded: readonly LoadedScenario[]): string => {

@@ -13,12 +13,15 @@ import type { StrategyChoice } from '../args/order-options.ts';
 /** Makes a seed safe to use in a file name. */
 export const safeFileName = (seed: string): string => seed.replace(/[^A-Za-z0-9._-]+/g, '_').slice(0, 40);
 
+/** Returns `scenario-seed`. */
+export const plainName = (scenario: string, seed: string): string => `${scenario}-${safeFileName(seed)}`;
+
 /**
  * Returns `scenario-seed`. A run with custom parameters or faults also gets a digest of them, so that runs do not
  * overwrite each other.
  */
 export function nameOfRun(result: RunResult, varied: boolean): string {
-  const name = `${result.scenario}-${safeFileName(result.seed)}`;
+  const name = plainName(result.scenario, result.seed);
   return varied ? `${name}-${textDigest(canonicalJson([result.params, result.schedule])).slice(0, 6)}` : name;
 }
 

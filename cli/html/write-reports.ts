@@ -39,13 +39,15 @@ import {
   type RunEntry,
   type SearchEntry,
 } from '../../reports/index.ts';
+import { isBroken } from '../../reports/formats/entry.ts';
 import type { PageKind } from '../args/shared-options.ts';
 import { writeAtomically } from '../host/files.ts';
 import { inPackage } from '../host/package-paths.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
 import { recordingOf, repeatRecorded, WHOLE, WHOLE_RUN_EVENTS } from './repeat-run.ts';
 import { sharedEngine } from './engine.ts';
-import { safeFileName } from './file-names.ts';
+import { plainName } from './file-names.ts';
+import { type PlannedReports, relatedReports } from './related-reports.ts';
 import { sourceFor } from '../load/scenario-source.ts';
 
 function assetsIn(folder: string): PageAssets {
@@ -117,6 +119,8 @@ export interface PagePlace {
    * @defaultValue `'index.html'`
    */
   readonly index?: string;
+  /** The other reports that the command writes to the same folder. */
+  readonly planned?: PlannedReports | undefined;
   /** A search's analysis of the failure. */
   readonly found?: Found;
   /**
@@ -198,11 +202,7 @@ export function writeRunReport(folder: string, one: LoadedScenario, entry: RunEn
       `${result.scenario} is not deterministic: two runs had the digests ${result.digest} and ${recorded.digest}. ${why}`,
     );
   }
-  const {
-    name = `${result.scenario}-${safeFileName(result.seed)}`,
-    index = 'index.html',
-    write = writeAtomically,
-  } = place;
+  const { name = plainName(result.scenario, result.seed), index = 'index.html', write = writeAtomically } = place;
   const found = place.found?.property === headline(result).verdict?.check ? place.found : undefined;
   const isUnshrunk = place.found?.necessity?.some(({ without }) => without === 'not tested') === true;
   const needed =
@@ -218,6 +218,7 @@ export function writeRunReport(folder: string, one: LoadedScenario, entry: RunEn
     replayCommand,
     compress,
     index,
+    related: relatedReports(one, result.seed, folder, place.planned),
     repro,
     ...known,
     ...(regression && { regression }),
@@ -233,9 +234,19 @@ export function writeRunReport(folder: string, one: LoadedScenario, entry: RunEn
   return `${name}.html`;
 }
 
-/** Writes the index of a suite. */
-export function writeSuite(folder: string, entries: readonly ReportEntry[], write = writeAtomically): void {
+/** Writes the index of a suite. A scenario that could not run gets a page with its error, if other reports link to it. */
+export function writeSuite(
+  folder: string,
+  entries: readonly ReportEntry[],
+  write: typeof writeAtomically,
+  planned: PlannedReports | undefined,
+): void {
   write(join(folder, 'index.html'), suiteIndex(entries, { assets: pageStyle() }));
+  for (const entry of entries.filter(isBroken)) {
+    const file = planned?.get(entry.scenario);
+    if (file !== undefined)
+      write(join(folder, file), suiteIndex([entry], { assets: pageStyle(), title: entry.scenario }));
+  }
 }
 
 /** Writes the HTML and Markdown reports of a search. */

@@ -5,9 +5,9 @@ import type { LoadedScenario } from './load-scenario.ts';
 import { pathFrom } from '../../programs/os/base/host-paths.ts';
 
 /** Returns the argument that selects this scenario from the current folder. */
-export function nameOnCommandLine({ scenario, file, isOneOfMany = false }: LoadedScenario): string {
+export function nameOnCommandLine({ scenario, file, namesInFile }: LoadedScenario): string {
   if (file === undefined) return scenario.name;
-  return `${pathFrom('.', file)}${isOneOfMany ? `#${scenario.name}` : ''}`;
+  return `${pathFrom('.', file)}${namesInFile ? `#${scenario.name}` : ''}`;
 }
 
 export function commandFor(

@@ -34,8 +34,8 @@ export interface LoadedScenario {
   readonly file?: string;
   /** The path as the user typed it. */
   readonly given?: string;
-  /** Whether the file has several scenarios, so that commands refer to this one as `file#name`. */
-  readonly isOneOfMany?: boolean;
+  /** The names of the file's scenarios, if it has several. Commands then refer to one as `file#name`. */
+  readonly namesInFile?: readonly string[];
   /** The digest of the bundled code and of the data files that it read when it was loaded. It is the same in any folder. */
   readonly code?: string;
   /** The bundled code. Other threads load this, so that they do not see later edits of the file. */
@@ -211,9 +211,9 @@ export async function loadBundle(bundle: string, path: string): Promise<LoadedSc
   const code = json === undefined ? await codeDigest(bundle, data) : textDigest(json);
   const list = Array.isArray(exported) ? (exported as unknown[]) : [exported];
   if (list.length === 0) throw new ConfigError(`${path}: default export`, exported, 'at least one scenario');
-  const isOneOfMany = list.length > 1;
-  const origin = { file, given: path, code, bundle, inputs: data.paths, ...(isOneOfMany ? { isOneOfMany } : {}) };
-  return list.map((scenario) => ({ scenario: data.recordedIn(checkScenario(scenario, path), bundle), ...origin }));
+  const scenarios = list.map((scenario) => data.recordedIn(checkScenario(scenario, path), bundle));
+  const several = list.length > 1 && { namesInFile: scenarios.map(({ name }) => name) };
+  return scenarios.map((scenario) => ({ scenario, file, given: path, code, bundle, inputs: data.paths, ...several }));
 }
 
 async function codeDigest(bundle: string, data: DataFiles): Promise<string> {

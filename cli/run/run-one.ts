@@ -33,6 +33,7 @@ import { Exit, ExitCode } from '../host/exit-codes.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
 import type * as Pages from '../html/write-reports.ts';
 import { nameOfRun } from '../html/file-names.ts';
+import type { PlannedReports } from '../html/related-reports.ts';
 import { unrecorded } from '../html/repeat-run.ts';
 import { sourceFor } from '../load/scenario-source.ts';
 
@@ -44,6 +45,8 @@ export interface RunPlan {
   readonly faults: readonly Fault[] | undefined;
   /** The folder for HTML reports. If undefined, none are written. */
   readonly pages: string | undefined;
+  /** The reports that others may link to before they are written. */
+  readonly planned?: PlannedReports | undefined;
   readonly kind: PageKind;
   readonly out: string;
   /** The wall-clock timeout of one run, in milliseconds. */
@@ -102,7 +105,13 @@ function runOne(
     ? entry
     : {
         ...entry,
-        page: pages.writeRunReport(pages.folder, one, entry, { name, kind, write, ...(paged && { recorded: paged }) }),
+        page: pages.writeRunReport(pages.folder, one, entry, {
+          name,
+          kind,
+          write,
+          planned: plan.planned,
+          ...(paged && { recorded: paged }),
+        }),
       };
 }
 

@@ -8,6 +8,7 @@ import { isActiveAt } from './steps/fault-steps.ts';
 import { witnessOperations } from './steps/witness-steps.ts';
 import { leadingVerdict } from './headline.ts';
 import { idleOptionalNodes } from './maelstrom-run.ts';
+import { readerOf } from './trace-reader.ts';
 
 export interface Lane {
   readonly node: string;
@@ -18,7 +19,9 @@ export interface Lane {
   readonly clock?: readonly ClockTurn[];
 }
 
-/** The maximum number of lanes that fit on a screen. The most relevant nodes are kept. */
+/** More lanes than this may not fit on the first screen, so those of the steps come first. */
+const LANES_IN_VIEW = 14;
+/** The maximum number of lanes. The most relevant nodes are kept. */
 const MOST_LANES = 48;
 
 export function lanesOf(result: RunResult, steps: readonly Step[], at: Micros): readonly Lane[] {
@@ -33,10 +36,21 @@ export function lanesOf(result: RunResult, steps: readonly Step[], at: Micros): 
       client: clients.has(id),
       ...(clock === undefined ? {} : { clock }),
     }));
-  // Sort by name within each group, so that a node has the same position in every run of a scenario.
+  const first = new Set(lanes.length > LANES_IN_VIEW ? stepNodes(result, steps) : []);
+  // Sort by name within each group, so that a node has the same position in every run of a small scenario.
   return lanes.toSorted(
-    (a, b) => Number(a.client) - Number(b.client) || side(a.node) - side(b.node) || byName(a.node, b.node),
+    (a, b) =>
+      Number(first.has(b.node)) - Number(first.has(a.node)) ||
+      Number(a.client) - Number(b.client) ||
+      side(a.node) - side(b.node) ||
+      byName(a.node, b.node),
   );
+}
+
+/** Returns the nodes of the steps, followed by the other ends of their messages. */
+function stepNodes({ trace }: RunResult, steps: readonly Step[]): readonly string[] {
+  const peers = trace === undefined ? [] : steps.map(({ row }) => readerOf(trace).row(row).peer);
+  return [...steps.map(({ node = '' }) => node), ...peers];
 }
 
 /** Compares names in natural order: `n2` before `n10`. */
@@ -88,7 +102,7 @@ function shown(result: RunResult, steps: readonly Step[]): RunResult['nodes'] {
   if (result.nodes.length <= MOST_LANES) return result.nodes;
   const verdict = leadingVerdict(result);
   const concerned = [
-    ...steps.map((step) => step.node ?? ''),
+    ...stepNodes(result, steps),
     ...(verdict?.witness?.nodes ?? []),
     ...witnessOperations(verdict, result.operations).flatMap((op) => [clientNodeOf(op), op.node ?? '']),
     ...result.faults.flatMap((fault) => (fault.effects > 0 ? fault.nodes : [])),

@@ -70,6 +70,12 @@ export const clipped = (text: string, most = 2_000): string =>
 /** Truncates untrusted text and wraps it in `<bdi>`, so that it cannot change the direction of the surrounding text. */
 export const isolated = (text: string): Markup => html`<bdi>${clipped(text)}</bdi>`;
 
+/** Like `isolated`, but the parts between backticks become code. */
+export function withCode(text: string): Markup {
+  const parts = clipped(text).split(/`([^`]+)`/);
+  return html`<bdi>${parts.map((part, i) => (i % 2 === 0 ? part : html`<code>${part}</code>`))}</bdi>`;
+}
+
 /**
  * Escapes JSON for use inside a `<script>` element, so that it cannot close the element or change the text direction.
  */

@@ -4,6 +4,7 @@ import { sessionCount } from '../analysis/charts.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';
 import { counted, grouped, instant, length } from '../base/quantity.ts';
 import { recordedWindowOf } from '../analysis/recording.ts';
+import { versionsOf } from '../analysis/versions.ts';
 import { valueText } from '../base/value-text.ts';
 
 const ACTOR_CONNECTIONS =
@@ -53,10 +54,11 @@ const paramText = ({ durations }: RunResult, name: string, value: unknown): stri
 type Fact = readonly [name: string, value: string];
 
 function runFacts(result: RunResult): Fact[] {
-  const { network, engine, operations, healedAt } = result;
+  const { network, engine, operations, healedAt, serviceRequests: log } = result;
   const { clients, hosts } = sessionCount(operations);
   return [
     ['orrery', result.version],
+    ...versionsOf(result),
     ['result schema', String(result.schemaVersion)],
     ['seed', result.seed],
     ['digest', result.digest],
@@ -67,6 +69,7 @@ function runFacts(result: RunResult): Fact[] {
       `${grouped(network.sent)} sent, ${grouped(network.duplicated)} duplicated, ${grouped(network.delivered)} delivered, ${grouped(network.dropped)} dropped, ${grouped(network.inFlight)} in flight at the end`,
     ],
     ['operations', `${grouped(operations.length)} by ${counted(clients, 'client')} on ${counted(hosts, 'node')}`],
+    ...(log === undefined ? [] : [['service requests', grouped(log.requests.length + log.omitted)] as const]),
     ['last fault ended', healedAt === undefined ? 'never' : healedAt === 0 ? 'no faults' : instant(healedAt)],
   ];
 }

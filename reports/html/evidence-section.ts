@@ -9,27 +9,29 @@ const EXPANDED = 2;
 
 export function evidenceSection(evidence: Evidence | undefined): Markup | '' {
   if (evidence === undefined || evidence.events.length === 0) return '';
-  const { events, omitted, difference, focus } = evidence;
+  const { events, omitted } = evidence;
+  return html`<section id="evidence" aria-labelledby="evidence-title">
+    <h2 id="evidence-title">Evidence</h2>
+    <ol>
+      ${events.map(eventItem)}
+    </ol>
+    ${omitted > 0 && html`<p class="quiet">The event list has ${counted(omitted, 'more related event')}.</p>`}
+  </section>`;
+}
+
+/** Renders the source lines of the evidence, and its difference from a passing run. */
+export function codeSection(evidence: Evidence | undefined): Markup | '' {
+  if (evidence === undefined || evidence.events.length === 0) return '';
+  const { events, difference, focus } = evidence;
   const excerpts = excerptsOf(evidence);
+  if (difference === undefined && excerpts.length === 0) return '';
   // The code of a call that merely came before the failure stays collapsed.
   const relevant = [focus, ...[...events.filter(({ isBad }) => isBad), difference].flatMap((one) => one?.frames)].map(
     (frame) => focus && frame && locationOf(frame),
   );
-  return html`<section id="evidence" aria-labelledby="evidence-title">
-    <div>
-      <h2 id="evidence-title">Evidence</h2>
-      <ol>
-        ${events.map(eventItem)}
-      </ol>
-      ${omitted > 0 && html`<p class="quiet">The event list has ${counted(omitted, 'more related event')}.</p>`}
-    </div>
-    ${
-      (difference !== undefined || excerpts.length > 0) &&
-      html`<div>
-        ${difference && differencePart(difference)} ${excerpts.length > 0 && html`<h2>Code</h2>`}
-        ${excerpts.map((one, i) => excerptPart(one, i < EXPANDED && relevant.includes(one.location), captionOf(one.location, events)))}
-      </div>`
-    }
+  return html`<section id="code" aria-label="Source of the evidence" tabindex="0">
+    ${difference && differencePart(difference)} ${excerpts.length > 0 && html`<h2>Code</h2>`}
+    ${excerpts.map((one, i) => excerptPart(one, i < EXPANDED && relevant.includes(one.location), captionOf(one.location, events)))}
   </section>`;
 }
 

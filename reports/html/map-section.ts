@@ -11,17 +11,8 @@ import { mapTable, describeMap } from '../map/description.ts';
 import { mapWithServices } from '../services/service-map.ts';
 import { instant } from '../base/quantity.ts';
 
-/** Above this number of nodes, a map is easier to read than a space-time diagram. */
-const MANY_NODES = 8;
 /** The width in px for which the map is rendered before the script has measured the screen. */
-const USUAL_WIDTH = 1_160;
-
-/**
- * Returns true if the map belongs before the space-time diagram: for large systems, and for services with CPU
- * utilisation.
- */
-export const isMapFirst = ({ nodes, metrics }: RunResult): boolean =>
-  nodes.length > MANY_NODES || metrics.gauges.some(({ name }) => name === 'cpu.busy');
+const USUAL_WIDTH = 720;
 
 /**
  * `drawn` is true if the run's data is available now. Otherwise the report's script draws the map after replaying the
@@ -31,7 +22,7 @@ export function mapSection(result: RunResult, drawn: boolean): Markup | '' {
   if (!hasMap(result)) return '';
   const map = drawn ? mapWithServices(result) : undefined;
   const { end = result.engine.reached, opening = 0 } = map ?? {};
-  return html`<section id="map" aria-labelledby="map-title" class="${isMapFirst(result) ? 'large' : 'small'}">
+  return html`<section id="map" aria-labelledby="map-title">
     <div class="bar">
       <h2 id="map-title">Map</h2>
       <p id="map-words">${map === undefined ? '' : describeMap(map, opening)}</p>

@@ -8,12 +8,13 @@ import { faultEnd, withEnd } from '../analysis/fault-window.ts';
 import { faultRole } from '../analysis/fault-role.ts';
 import { headline, type Headline } from '../analysis/headline.ts';
 import { bandNodes, type Lane, lanesOf } from '../analysis/lanes.ts';
-import { idleOptionalNodes, isMaelstromRun } from '../analysis/maelstrom-run.ts';
+import { idleOptionalNodes } from '../analysis/maelstrom-run.ts';
 import { type MapData, mapOf } from '../map/map-data.ts';
-import { isRecorded, recordedWindowOf } from '../analysis/recording.ts';
+import { recordedWindowOf } from '../analysis/recording.ts';
 import { type Step, stepsOf } from '../analysis/steps.ts';
 import { witnessOperations } from '../analysis/steps/witness-steps.ts';
 import { readerOf } from '../analysis/trace-reader.ts';
+import { openingWindow } from './opening-window.ts';
 
 export interface PageFault extends Pick<FaultOutcome, 'id' | 'text' | 'whole' | 'timing' | 'at' | 'effects'> {
   readonly until: Micros;
@@ -46,7 +47,7 @@ export interface PageData {
   readonly stepRows?: readonly number[];
   /** The ids of the operations in the violation. The last has the wrong response. */
   readonly contradiction: readonly number[];
-  /** The rows that caused the steps about operations. The diagram emphasises them. */
+  /** The rows that caused the steps. The diagram emphasises them. */
   readonly highlighted: readonly number[];
   readonly charts: Charts;
   /** Absent if traffic was not counted. */
@@ -112,69 +113,13 @@ export function unmeasuredData(result: RunResult): Omit<PageData, 'charts' | 'ma
   };
 }
 
-/**
- * Chooses the initial window of the diagram. For a failure, it covers the steps within the preceding OPENING_ROWS rows,
- * plus a margin, so that individual messages are distinguishable. Otherwise it covers the faults or the whole run.
- */
-function openingWindow(result: RunResult, steps: readonly Step[]): readonly [Micros, Micros] {
-  const { at, acknowledged, verdict } = headline(result);
-  const { reached } = result.engine;
-  if (at === undefined) return defaultWindow(result);
-  if (result.trace !== undefined && !isRecorded(result, at)) return recordedWindow(result, steps);
-  const trace = result.trace;
-  if (trace === undefined || trace.at.length === 0) return [0, reached];
-  // A limit on a metric of a Maelstrom test is about the whole run.
-  if (isMaelstromRun(result) && verdict?.measured !== undefined) return [0, reached];
-  if (acknowledged !== undefined && isMaelstromRun(result) && isRecorded(result, acknowledged.invokedAt)) {
-    // The final reads come 10 s after the last operation, so the messages that should have spread the value matter more.
-    const since = acknowledged.invokedAt;
-    const until = trace.at[readerOf(trace).firstAt(since) + OPENING_ROWS] ?? at;
-    return [Math.max(0, Math.floor(since - (until - since) * 0.12)), Math.max(since + 1_000, until)];
-  }
-  const row = readerOf(trace).firstAt(at);
-  const reach = Math.max(1_000, at - (trace.at[Math.max(0, row - 1 - OPENING_ROWS)] as number));
-  const reported = steps.filter((step) => step.at >= at - reach && step.at <= at).map((step) => step.at);
-  const from = Math.min(at - reach * 0.6, ...reported);
-  const margin = Math.max(500, (at - from) * 0.12);
-  return [Math.max(0, Math.floor(from - margin)), Math.min(reached, Math.ceil(at + margin * 1.6))];
-}
-
-const OPENING_ROWS = 260;
-
-/** Returns a window from the first to the last recorded step. It is used when the failure is outside the trace. */
-function recordedWindow(result: RunResult, steps: readonly Step[]): readonly [Micros, Micros] {
-  const [start, end] = recordedWindowOf(result) ?? [0, result.engine.reached];
-  const reported = steps.filter((step) => isRecorded(result, step.at)).map((step) => step.at);
-  if (reported.length === 0) return [start, end];
-  const [from, to] = [Math.min(...reported), Math.max(...reported)];
-  const margin = Math.max(1_000, (to - from) * 0.15);
-  return [Math.max(0, Math.floor(from - margin)), Math.min(result.engine.reached, Math.ceil(to + margin))];
-}
-
-/**
- * Returns the window for a run that held: from the first fault to the last role change, or to the end of the faults.
- * Without faults, it is the whole run.
- */
-function defaultWindow(result: RunResult): readonly [Micros, Micros] {
-  const { reached } = result.engine;
-  const effective = result.faults.filter((fault) => fault.effects > 0);
-  if (effective.length === 0 || result.trace === undefined) return [0, reached];
-  const from = Math.min(...effective.map((fault) => fault.at));
-  // The reaction to the faults is more informative than their full duration.
-  const reported = stepsOf(result).filter((step) => step.kind === 'phase' && step.at >= from);
-  const healed = Math.max(...effective.map((fault) => faultEnd(fault, result)));
-  const until = reported.length > 0 ? Math.max(...reported.map((step) => step.at)) : healed;
-  const margin = Math.max(1_000, (until - from) * 0.15);
-  return [Math.max(0, Math.floor(from - margin)), Math.min(reached, Math.ceil(until + margin))];
-}
-
-/** Returns the causal chains of the steps about operations, each traced back to the operation's invocation. */
+/** Returns the last causes of each step. Those of an operation go back to its invocation. */
 function highlightedRows(result: RunResult, steps: readonly Step[]): readonly number[] {
   if (result.trace === undefined) return [];
   const reader = readerOf(result.trace);
   const rows = new Set<number>();
   for (const step of steps) {
-    if (step.row === 0 || !['operation', 'event', 'violation'].includes(step.kind)) continue;
+    if (step.row === 0 || !['operation', 'event', 'phase', 'violation'].includes(step.kind)) continue;
     const since = result.operations[step.operation ?? -1]?.invokedAt;
     const chain = reader.causes(step.row, since === undefined ? 4 : 40);
     for (const row of chain) if (since === undefined || reader.row(row).at >= since) rows.add(row);

@@ -10,30 +10,18 @@ import type { Inevitability } from '../../sim/search/inevitability.ts';
 import type { NecessityRow } from '../../sim/search/necessity.ts';
 import type { TraceOptions } from '../../sim/trace/trace.ts';
 import { chartsOf } from '../analysis/charts.ts';
-import { isMaelstromRun } from '../analysis/maelstrom-run.ts';
-import { isOrderingFailure, isService } from '../analysis/report-focus.ts';
-import { componentsSection, dashboardSection } from './dashboard-sections.ts';
 import { documentOf } from './document.ts';
-import { evidenceSection } from './evidence-section.ts';
 import { hasPrograms } from '../log/recorded-log.ts';
-import { maelstromSection, stderrSection } from './maelstrom-sections.ts';
-import { isMapFirst, mapSection } from './map-section.ts';
-import { inevitabilitySection } from './inevitability-section.ts';
 import { bytesBlock, type Compress, jsonBlock, scriptBlock, textBlock, utf8 } from './packed-block.ts';
-import { programsSection } from './programs-section.ts';
-import { rerunBar } from './rerun-bar.ts';
-import { hasServices, requestsData, requestsSection, servicesSection, withServices } from './services-section.ts';
-import { sessionsSection } from './sessions-section.ts';
-import { stateSection, traceSections } from './trace-sections.ts';
-import { verdictHeader } from './verdict-header.ts';
+import { bodyOf } from './report-body.ts';
+import { hasServices, requestsData, withServices } from './services-section.ts';
 import { headline } from '../analysis/headline.ts';
 import { clipped, html, type Markup, printable } from '../base/markup.ts';
-import { regressionMarkup, type RegressionText } from '../base/regression-block.ts';
+import type { RegressionText } from '../base/regression-block.ts';
 import { outcomeOf } from '../analysis/outcome.ts';
 import { type PageData, pageData, unmeasuredData } from './page-data.ts';
-import { type Sections, renderSections, placeSection, renderStaticSections } from './sections.ts';
+import { renderSections, renderStaticSections } from './sections.ts';
 import { memoizeLast } from '../base/memoize.ts';
-import { stepsOf } from '../analysis/steps.ts';
 import { packTrace } from '../packing/trace-columns.ts';
 
 /** The script, style sheet and loader of a report, bundled from reports/page/. */
@@ -80,6 +68,11 @@ export interface HtmlOptions {
    * @defaultValue No link to an index.
    */
   readonly index?: string;
+  /**
+   * For each scenario in the result's `fixedBy` and `fixes`, the URL of its report, or else the command that runs it.
+   * @defaultValue The report shows only their names.
+   */
+  readonly related?: Readonly<Record<string, { readonly url: string } | { readonly command: string }>>;
   /** A repro file to embed, so that the report itself can be passed to `orrery replay`. */
   readonly repro?: unknown;
   /** The simulator to embed. It requires `repro`. Without it, the report shows the run but cannot replay it. */
@@ -169,62 +162,6 @@ function titleOf(result: RunResult): string {
   const subject = verdict === undefined ? outcome : `${outcome}: ${verdict.check}`;
   return printable(clipped(`${result.scenario} · ${subject}`, 200));
 }
-
-/** The context that the sections of a report are rendered with. */
-interface Writing {
-  /** True if the report can replay its run. */
-  readonly worker: boolean;
-  /** True if the report embeds a trace. */
-  readonly trace: boolean;
-  readonly parts: Sections;
-}
-
-function bodyOf(result: RunResult, options: HtmlOptions, writing: Writing): Markup {
-  const { worker, trace, parts } = writing;
-  return html`${verdictHeader(result, options)} ${rerunBar(worker, result.uses !== undefined)}
-    <main>
-      ${evidenceSection(result.evidence)} ${leadingSections(result, options, writing)}
-      ${(trace || worker) && !isMaelstromRun(result) ? stateSection(worker) : ''}
-      ${isMaelstromRun(result) ? '' : programsSection(result)}
-      ${result.status === 'violated' ? inevitabilitySection(options.inevitability, worker) : ''}
-      ${placeSection(parts, 'measures')} ${placeSection(parts, 'operations')} ${placeSection(parts, 'checks')}
-      ${placeSection(parts, 'environment')}
-    </main>`;
-}
-
-/** The report of a service starts with its dashboard, unless the failure is about the order of events. */
-function leadingSections(
-  result: RunResult,
-  { regression }: HtmlOptions,
-  { worker, trace, parts }: Writing,
-): readonly (Markup | '')[] {
-  const story = html`<div class="summary">
-      ${placeSection(parts, 'steps')}
-      <div class="causes">
-        ${placeSection(parts, 'faults')}
-        <div id="past"></div>
-      </div>
-    </div>
-    ${regressionSection(regression)} ${maelstromSection(result)} ${placeSection(parts, 'missing')}
-    ${placeSection(parts, 'summary')}${sessionsSection(result.sessions)}`;
-  const map = mapSection(result, trace);
-  const diagram = traceSections(result, stepsOf(result).length, trace || worker);
-  const events = [requestsSection(result), diagram];
-  if (isMaelstromRun(result)) return [story, diagram, stderrSection(result), map];
-  const services = hasServices(result) ? servicesSection(result, !isService(result)) : '';
-  if (!isService(result))
-    return isMapFirst(result) ? [story, map, ...events, services] : [story, ...events, services, map];
-  const dashboard = [dashboardSection, map, componentsSection, services];
-  return isOrderingFailure(result) ? [story, ...events, ...dashboard] : [...dashboard, story, ...events];
-}
-
-const regressionSection = (test: RegressionText | undefined): Markup | '' =>
-  test === undefined
-    ? ''
-    : html`<section id="regression" aria-labelledby="regression-title">
-        <h2 id="regression-title">Regression test</h2>
-        ${regressionMarkup(test)}
-      </section>`;
 
 const blockOfPage = (page: PageData, { compress }: Pick<HtmlOptions, 'compress'>): Markup =>
   textBlock('page-data', JSON.stringify(page), compress);

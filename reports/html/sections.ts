@@ -40,7 +40,7 @@ export function renderSections(result: RunResult, necessity: readonly NecessityR
 
 /** Renders the sections, but leaves empty those that require a pass over all operations. */
 export const renderStaticSections = (result: RunResult, necessity: readonly NecessityRow[] = []): Sections => ({
-  steps: html`${stepsSection(result, stepsOf(result))}`.text,
+  steps: html`${stepsSection(stepsOf(result))}`.text,
   faults: html`${faultsSection(result, necessity)}`.text,
   missing: html`${missingRows(result)}`.text,
   summary: '',

@@ -1,22 +1,25 @@
 /** The report section with the numbered steps. Each step is a button that jumps to the same number in the diagram. */
-import type { RunResult } from '../../sim/run/result.ts';
-import { html, isolated, type Markup } from '../base/markup.ts';
+import { html, type Markup, withCode } from '../base/markup.ts';
 import { instant } from '../base/quantity.ts';
 import type { Step } from '../analysis/steps.ts';
+import { stepStyle } from './step-style.ts';
 
-export function stepsSection(result: RunResult, steps: readonly Step[]): Markup {
+export function stepsSection(steps: readonly Step[]): Markup {
   const items = steps.map(
     (step) =>
-      html`<li class="step is-${step.kind}">
+      html`<li class="step is-${stepStyle(step, steps)}">
         <button type="button" data-step="${step.number}">
           <span class="badge">${step.number}</span><time>${instant(step.at)}</time
-          ><span class="what">${isolated(step.text)}</span>
+          ><span class="what">${withCode(step.text)}</span>
         </button>
       </li> `,
   );
+  const hasAsides = steps.some((step) => stepStyle(step, steps) === 'aside');
   return html`<section id="steps" aria-labelledby="steps-title">
-    <h2 id="steps-title">What happened</h2>
-    <p class="question">${isolated(result.question)}</p>
+    <div class="row">
+      <h2 id="steps-title">What happened</h2>
+      ${hasAsides && html`<p class="steps-key is-aside"><span class="badge"></span> concurrent or later</p>`}
+    </div>
     <ol class="steps">
       ${items}
     </ol>

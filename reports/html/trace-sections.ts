@@ -33,68 +33,75 @@ export function missingRows(result: RunResult): Markup | '' {
 }
 
 /** `drawn` is true if the report contains a trace or can record one. */
-export function traceSections(result: RunResult, steps: number, drawn: boolean): Markup {
+export function diagramSection(result: RunResult, drawn: boolean): Markup {
   if (!drawn) {
-    return html`<div class="work is-absent">
-      <section id="space-time" aria-labelledby="space-time-title">
-        <h2 id="space-time-title">Space-time</h2>
-        <p class="quiet">No trace was recorded for this run.</p>
-      </section>
-      <section id="events" aria-labelledby="events-title">
-        <h2 id="events-title">Events</h2>
-        <p class="quiet">Not recorded.</p>
-      </section>
-    </div>`;
+    return html`<section id="space-time" aria-labelledby="space-time-title">
+      <h2 id="space-time-title">Space-time</h2>
+      <p class="quiet">No trace was recorded for this run.</p>
+    </section>`;
   }
   const { at } = headline(result);
   const first =
     at === undefined || (result.trace !== undefined && !isRecorded(result, at)) ? 'Initial view' : 'Failure';
-  const label = `Space-time diagram: one lane per node, time from left to right, messages as lines, ${counted(steps, 'numbered step')}. The adjacent event list has the same information as text.`;
-  return html`<div class="work">
-    <section id="space-time" aria-labelledby="space-time-title">
-      <div class="bar">
-        <h2 id="space-time-title">Space-time</h2>
-        <div class="tools">
-          <button type="button" id="zoom-failure">${first} <kbd>f</kbd></button
-          ><button type="button" id="zoom-all">Whole run <kbd>0</kbd></button
-          ><button type="button" id="show-past" aria-pressed="false">Causal past <kbd>c</kbd></button
-          ><button type="button" id="show-keys" aria-expanded="false" aria-controls="keys">
-            Shortcuts <kbd>?</kbd>
-          </button>
-        </div>
+  return html`<section id="space-time" aria-labelledby="space-time-title">
+    <div class="bar">
+      <h2 id="space-time-title">Space-time</h2>
+      <div class="tools">
+        <button type="button" id="zoom-out" aria-label="Zoom out of the diagram">−</button
+        ><button type="button" id="zoom-in" aria-label="Zoom into the diagram">+</button
+        ><button type="button" id="zoom-failure">${first} <kbd>f</kbd></button
+        ><button type="button" id="zoom-all">Whole run <kbd>0</kbd></button
+        ><button type="button" id="show-past" aria-pressed="false">Causal past <kbd>c</kbd></button
+        ><button type="button" id="show-keys" aria-expanded="false" aria-controls="keys">Keys <kbd>?</kbd></button>
       </div>
-      ${keys()}
+    </div>
+    ${keys()}
+    <canvas
+      id="minimap"
+      role="img"
+      aria-label="Activity over the whole run, with the window that the diagram shows"
+    ></canvas>
+    <div id="diagram-frame" tabindex="0">
       <canvas
-        id="minimap"
+        id="diagram"
         role="img"
-        aria-label="Activity over the whole run, with the window that the diagram shows"
+        aria-label="Space-time diagram: one lane per node, time from left to right, messages as lines, and the numbered steps. The event list has the same information as text."
       ></canvas>
-      <canvas id="diagram" role="img" aria-label="${label}"></canvas>
-      <div class="bar below">
-        <p id="view-said" class="quiet"></p>
-        <ul id="legend" class="legend"></ul>
-      </div>
-      ${NEEDS_SCRIPT}
-    </section>
-    <section id="events" aria-labelledby="events-title">
-      <div class="bar">
-        <h2 id="events-title">Events</h2>
-        <p id="events-said" class="quiet" role="status"></p>
-      </div>
-      <input
-        type="search"
-        id="search"
-        placeholder="Search: n1 append dropped"
-        aria-label="Search events: all words must match"
-        autocomplete="off"
-        spellcheck="false"
-      />
-      <div id="event-list" role="listbox" tabindex="0" aria-label="Events">
-        <div id="event-rows" role="presentation"></div>
-      </div>
-      <div id="event-detail" aria-live="polite"></div>
-    </section>
-  </div>`;
+    </div>
+    <div class="bar below">
+      <p id="view-said" class="quiet"></p>
+      <ul id="legend" class="legend"></ul>
+    </div>
+    ${NEEDS_SCRIPT}
+  </section>`;
+}
+
+/** `drawn` is true if the report contains a trace or can record one. */
+export function eventsSection(drawn: boolean): Markup {
+  if (!drawn) {
+    return html`<section id="events" aria-labelledby="events-title">
+      <h2 id="events-title">Events</h2>
+      <p class="quiet">Not recorded.</p>
+    </section>`;
+  }
+  return html`<section id="events" aria-labelledby="events-title">
+    <div class="bar">
+      <h2 id="events-title">Events</h2>
+      <p id="events-said" class="quiet" role="status"></p>
+    </div>
+    <input
+      type="search"
+      id="search"
+      placeholder="Search: n1 append dropped"
+      aria-label="Search events: all words must match"
+      autocomplete="off"
+      spellcheck="false"
+    />
+    <div id="event-list" role="listbox" tabindex="0" aria-label="Events">
+      <div id="event-rows" role="presentation"></div>
+    </div>
+    <div id="event-detail" aria-live="polite"></div>
+  </section>`;
 }
 
 /**
@@ -128,11 +135,11 @@ const KEYS: readonly (readonly [keys: string, meaning: string])[] = [
   ['j k', 'next and previous event'],
   ['p n', 'cause and effect of the event'],
   ['c', 'show the causal past of the event'],
-  ['w s', 'zoom in and out'],
+  ['w s', 'zoom in and out, as do Ctrl and the wheel'],
   ['a d', 'pan left and right'],
   ['f', 'go to the failure'],
   ['0', 'show the whole run'],
-  ['1–7', 'go to a numbered step'],
+  ['1–9', 'go to a step; type both digits for a later one'],
   ['/', 'search events'],
   ['Esc', 'close this help'],
 ];

@@ -1,7 +1,7 @@
 /** Connects the buttons and keyboard shortcuts to the selection and the visible time window. */
 import type { PageData } from '../html/page-data.ts';
 import { element } from './elements.ts';
-import { listenForKeys } from './keys.ts';
+import { listenForKeys, numberKeys } from './keys.ts';
 import type { Panes } from './panes.ts';
 
 /**
@@ -22,15 +22,12 @@ export function wireControls(panes: Panes): void {
   };
   const showAll = (): void => store.show(0, stage.page.end);
   const goToStep = (number: number): void => {
-    const { steps, recorded } = stage.page;
-    const step = steps[number - 1];
+    const step = stage.page.steps[number - 1];
     if (step === undefined) return;
-    if (recorded !== undefined && (step.at < recorded[0] || step.at > recorded[1])) {
-      store.miss(step.at);
-      return;
-    }
-    store.select(step.row);
-    store.reveal(step.at);
+    if (step.row === 0) return store.goTo(step.at, stage.lastRowAt(step.at));
+    list.go(step.row);
+    // The violation can be dated later than its event. The map and the charts then show that time.
+    if (step.at !== stage.trace.at[step.row - 1]) store.instant = step.at;
   };
   const keys = element('keys', HTMLElement);
   const toggle = element('show-keys', HTMLButtonElement);
@@ -54,6 +51,10 @@ export function wireControls(panes: Panes): void {
     const at = stage.trace.at[store.row - 1];
     return at !== undefined && at >= store.view.from && at <= store.view.to ? at : undefined;
   };
+  const zoomIn = (): void => store.zoom(0.7, selectedAt());
+  const zoomOut = (): void => store.zoom(1 / 0.7, selectedAt());
+  element('zoom-in', HTMLButtonElement)?.addEventListener('click', zoomIn);
+  element('zoom-out', HTMLButtonElement)?.addEventListener('click', zoomOut);
   const next = (): void => list.step(1);
   const previous = (): void => list.step(-1);
   listenForKeys({
@@ -63,17 +64,19 @@ export function wireControls(panes: Panes): void {
     ArrowUp: previous,
     p: () => list.cause(),
     n: () => list.effect(),
-    w: () => store.zoom(0.7, selectedAt()),
-    s: () => store.zoom(1 / 0.7, selectedAt()),
+    w: zoomIn,
+    s: zoomOut,
     a: () => store.pan(-0.2),
     d: () => store.pan(0.2),
     c: () => store.togglePast(),
     f: showFailure,
-    '0': showAll,
     '/': () => search?.focus(),
     '?': () => showKeys(),
     Escape: () => showKeys(false),
-    ...Object.fromEntries([1, 2, 3, 4, 5, 6, 7].map((number) => [String(number), () => goToStep(number)])),
+    ...numberKeys(
+      () => stage.page.steps.length,
+      (number) => (number === 0 ? showAll() : goToStep(number)),
+    ),
   });
 }
 

@@ -1,22 +1,22 @@
 /** The space-time diagram. It renders from the store, and translates pointer and wheel input into store updates. */
 import { countAtMost } from '../../sim/base/binary-search.ts';
-import { grouped, instant } from '../base/quantity.ts';
-import { type Canvas, drawContradiction, drawFaults, drawGrid, drawLanes } from './draw-lanes.ts';
-import { drawSelection, drawSteps, drawViolation } from './draw-marks.ts';
+import { counted, instant } from '../base/quantity.ts';
+import { type Canvas, drawFaults, drawGrid, drawLanes } from './draw-lanes.ts';
+import { drawLabels } from './draw-labels.ts';
+import { drawSelection, drawViolation } from './draw-marks.ts';
 import { drawDensity, drawMessages, isDense, visibleMessages } from './draw-messages.ts';
 import { cursorOf, type HeldWindow, type MovedWindow, movedTo, windowAt } from './drag-fault.ts';
 import { drawUnrecorded } from './draw-unrecorded.ts';
-import { type Geometry, geometryOf, type Strip, stripsIn } from './geometry.ts';
+import { chromeHeight, type Geometry, geometryOf, type Strip, stripsIn } from './geometry.ts';
 import { element } from './elements.ts';
 import { type Palette, SANS } from './palette.ts';
 import type { Stage } from './stage.ts';
 import type { Store } from './store.ts';
 import { Tooltip } from './tooltip.ts';
 
-const SMALLEST_LANE = 13;
-const LARGEST_LANE = 42;
-/** The space below the diagram, for the legend and a margin. */
-const BELOW = 40;
+/** The heights of a lane, in px. Lanes shrink with the frame, which scrolls if they still do not fit. */
+const SMALLEST_LANE = 18;
+const PREFERRED_LANE = 76;
 /** The maximum distance from the pointer to a line that counts as a hit, in px. */
 const NEAR = 7;
 
@@ -31,28 +31,27 @@ export interface DiagramParts {
 
 export class Diagram {
   readonly #canvas: HTMLCanvasElement;
+  readonly #frame: HTMLElement;
   readonly #parts: DiagramParts;
   readonly #tip = new Tooltip();
   #geometry: Geometry | undefined;
-  #laneHeight = 0;
   #moved: MovedWindow | undefined;
   /** The fault that is being dragged, and its new time window. */
   #held: (HeldWindow & { readonly to: { readonly at: number; readonly until: number } }) | undefined;
 
   constructor(canvas: HTMLCanvasElement, parts: DiagramParts) {
     this.#canvas = canvas;
+    this.#frame = canvas.parentElement as HTMLElement;
     this.#parts = parts;
     this.#listen();
+    // Drawing can change the layout, which is not allowed during the observer's callback.
+    new ResizeObserver(() => requestAnimationFrame(() => this.draw())).observe(this.#frame);
   }
 
-  /** Sets the lane height to fill the available screen space. */
+  /** Tells the style sheet the height that the diagram would like. */
   fit(): void {
-    const top = this.#canvas.getBoundingClientRect().top + window.scrollY;
-    // The evidence takes the first screen, so the diagram is seen only after scrolling.
-    const height = document.getElementById('evidence') === null ? window.innerHeight - top : window.innerHeight / 2;
-    const space = height - BELOW - 24 - 22 - 34;
-    const fair = Math.floor(space / Math.max(1, this.#parts.stage.page.lanes.length));
-    this.#laneHeight = Math.min(LARGEST_LANE, Math.max(SMALLEST_LANE, fair));
+    const height = chromeHeight(this.#stripRows()) + Math.max(5, this.#parts.stage.page.lanes.length) * PREFERRED_LANE;
+    this.#frame.style.setProperty('--preferred-height', `${height}px`);
   }
 
   /** Enables dragging of faults and registers the callback. */
@@ -65,16 +64,17 @@ export class Diagram {
     const { page, trace, scene } = stage;
     const context2d = this.#canvas.getContext('2d');
     if (context2d === null) return;
-    if (this.#laneHeight === 0) this.fit();
+    const stripRows = this.#stripRows();
+    const space = this.#frame.clientHeight - chromeHeight(stripRows);
     const strips = this.#strips();
     context2d.font = `13px ${SANS}`;
     const names = page.lanes.map(({ node }) => context2d.measureText(node).width);
     const geometry = geometryOf({
       width: this.#canvas.clientWidth,
       gutter: Math.min(130, Math.max(44, ...names) + 22),
-      laneHeight: this.#laneHeight,
+      laneHeight: Math.max(SMALLEST_LANE, Math.floor(space / Math.max(1, page.lanes.length))),
       lanes: page.lanes.length,
-      stripRows: this.#stripRows(),
+      stripRows,
       view: store.view,
     });
     this.#geometry = geometry;
@@ -86,17 +86,16 @@ export class Diagram {
     const dense = isDense(visible);
     if (dense) drawDensity(canvas, scene.messages, visible);
     drawLanes(canvas, page, scene);
-    drawMessages(canvas, scene, trace, visible, this.#parts.past());
+    const messages = drawMessages(canvas, scene, visible, this.#parts.past());
     drawUnrecorded(context2d, canvas.palette, geometry, page);
-    drawViolation(canvas, page);
     drawSelection(canvas, scene, trace, store.row);
-    drawContradiction(canvas, scene);
-    drawSteps(canvas, page, strips);
+    drawViolation(canvas, page);
+    drawLabels(canvas, stage, { strips, messages });
     const statusLine = element('view-said', HTMLElement);
     const { from, to } = store.view;
     const shown = `${instant(Math.max(0, Math.round(from)))} – ${instant(Math.round(Math.min(to, page.end)))}`;
     if (statusLine !== undefined)
-      statusLine.textContent = `${shown} · ${grouped(visible.length)} messages${dense ? ', drawn as density' : ''}${page.lanesOmitted > 0 ? ` · ${page.lanesOmitted} nodes not shown` : ''}`;
+      statusLine.textContent = `${shown} · ${counted(visible.length, 'message')}${dense ? ', drawn as density' : ''}${page.lanesOmitted > 0 ? ` · ${page.lanesOmitted} nodes not shown` : ''}`;
   }
 
   /** Returns the fault bars, with a dragged fault at its new position. */
@@ -149,10 +148,13 @@ export class Diagram {
     canvas.addEventListener(
       'wheel',
       (event) => {
+        const sideways = event.shiftKey ? event.deltaY || event.deltaX : event.deltaX;
+        const factor = Math.exp(Math.max(-0.6, Math.min(0.6, event.deltaY / 150)));
+        if (event.ctrlKey || event.metaKey) store.zoom(factor, this.#geometry?.at(event.offsetX));
+        else if (event.shiftKey || Math.abs(sideways) > Math.abs(event.deltaY)) store.pan(sideways / 1000);
+        // The diagram covers half of the screen, so the plain wheel must scroll the page.
+        else return;
         event.preventDefault();
-        const sideways = event.shiftKey ? event.deltaY : event.deltaX;
-        if (Math.abs(sideways) > Math.abs(event.shiftKey ? 0 : event.deltaY)) store.pan(sideways / 1000);
-        else store.zoom(Math.exp(Math.max(-0.6, Math.min(0.6, event.deltaY / 300))), this.#geometry?.at(event.offsetX));
       },
       { passive: false },
     );
@@ -241,7 +243,7 @@ export function prepare(canvas: HTMLCanvasElement, context2d: CanvasRenderingCon
   if (canvas.width !== width || canvas.height !== tall) {
     canvas.width = width;
     canvas.height = tall;
-    canvas.style.height = `${height + 2}px`;
+    canvas.style.height = `${height}px`;
   }
   context2d.setTransform(ratio, 0, 0, ratio, 0, 0);
   context2d.clearRect(0, 0, canvas.clientWidth, height);

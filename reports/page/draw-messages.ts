@@ -2,39 +2,34 @@
  * Draws messages as lines, or as a density plot if there are too many. Drops and the messages that led to the failure
  * are always drawn.
  */
-import { printable } from '../base/markup.ts';
-import type { PageTrace } from '../packing/trace-columns.ts';
-import { type Canvas, haloText, line } from './draw-lanes.ts';
-import { SANS } from './palette.ts';
+import { type Canvas, line } from './draw-lanes.ts';
 import { DELIVERED, DROPPED, type Messages, type Scene } from './scene.ts';
 
 /** More lines than this are unreadable and slow to draw. */
 const MOST_LINES = 6_000;
 const MOST_ARROWS = 900;
-const MOST_LABELS = 70;
 const MOST_CROSSES = 250;
-/** A line narrower than this, in px, gets no label. */
-const NARROW = 26;
 
 /** Returns true if these messages are drawn as a density plot. */
 export const isDense = (visible: readonly number[]): boolean => visible.length > MOST_LINES;
 
-/** `past` flags the rows to highlight. Without it, all messages are drawn alike. */
+/** `past` flags the rows to highlight. Without it, all messages are drawn alike. Returns those that are not faded. */
 export function drawMessages(
   canvas: Canvas,
   scene: Scene,
-  trace: PageTrace,
   visible: readonly number[],
   past: Uint8Array | undefined,
-): void {
+): readonly number[] {
   const { messages } = scene;
   const isPast = (i: number): boolean => past === undefined || past[messages.endRow[i] as number] === 1;
   const [strong, faint] = [visible.filter(isPast), visible.filter((i) => !isPast(i))];
   if (!isDense(faint)) drawLines(canvas, scene, faint, 0.16);
-  if (!isDense(strong)) drawLines(canvas, scene, strong, past === undefined ? 1 : 1.6);
+  // The other messages recede behind those of the steps.
+  const usual = strong.some((i) => isStrong(scene, i)) ? 0.55 : 1;
+  if (!isDense(strong)) drawLines(canvas, scene, strong, past === undefined ? usual : 1.6);
   drawDrops(canvas, messages, past === undefined ? visible : strong);
   drawHighlights(canvas, scene, strong);
-  if (strong.length <= MOST_LABELS) drawLabels(canvas, scene, trace, strong);
+  return strong;
 }
 
 export function visibleMessages({ geometry: { view } }: Canvas, { count, sentAt, endAt }: Messages): number[] {
@@ -45,7 +40,8 @@ export function visibleMessages({ geometry: { view } }: Canvas, { count, sentAt,
   return visible;
 }
 
-const isStrong = (scene: Scene, i: number): boolean =>
+/** Returns true if the message led to a step. */
+export const isStrong = (scene: Scene, i: number): boolean =>
   scene.highlighted.has(scene.messages.sendRow[i] as number) && scene.messages.fate[i] === DELIVERED;
 
 /** Uses one path for each colour, so that a frame strokes a few paths instead of thousands. */
@@ -139,7 +135,7 @@ function drawDrops(canvas: Canvas, messages: Messages, visible: readonly number[
   clip(canvas);
   context2d.strokeStyle = palette.bad;
   context2d.lineWidth = 1.2;
-  const short = Math.min(geometry.laneHeight * 0.8, 18);
+  const short = geometry.laneHeight * 0.7;
   const dropped = visible.filter((i) => messages.fate[i] === DROPPED);
   const crowded = dropped.length > MOST_CROSSES;
   if (crowded) context2d.globalAlpha = Math.max(0.12, MOST_CROSSES / dropped.length);
@@ -164,7 +160,7 @@ function drawHighlights(canvas: Canvas, scene: Scene, visible: readonly number[]
   context2d.save();
   clip(canvas);
   context2d.strokeStyle = palette.ink;
-  context2d.lineWidth = 2;
+  context2d.lineWidth = 1.6;
   for (const i of visible) {
     if (!isStrong(scene, i)) continue;
     const x1 = geometry.x(messages.sentAt[i] as number);
@@ -178,41 +174,4 @@ function drawHighlights(canvas: Canvas, scene: Scene, visible: readonly number[]
     context2d.stroke();
   }
   context2d.restore();
-}
-
-interface Box {
-  readonly x: number;
-  readonly y: number;
-  readonly width: number;
-}
-
-/** Labels the lines where there is space, starting with the highlighted ones. */
-function drawLabels(canvas: Canvas, scene: Scene, trace: PageTrace, visible: readonly number[]): void {
-  const { context2d, palette, geometry } = canvas;
-  const { messages, families } = scene;
-  const taken: Box[] = [];
-  const order = visible.toSorted((a, b) => Number(isStrong(scene, b)) - Number(isStrong(scene, a)));
-  context2d.textAlign = 'left';
-  context2d.textBaseline = 'middle';
-  for (const i of order) {
-    if (messages.fate[i] === DROPPED) continue;
-    const strong = isStrong(scene, i);
-    context2d.font = `${strong ? '600 ' : ''}11px ${SANS}`;
-    const run = geometry.x(messages.endAt[i] as number) - geometry.x(messages.sentAt[i] as number);
-    if (!strong && run < NARROW) continue;
-    const text = printable(trace.strings[messages.label[i] as number] ?? '').slice(0, 40);
-    const width = context2d.measureText(text).width;
-    const middle = (messages.sentAt[i] as number) * 0.55 + (messages.endAt[i] as number) * 0.45;
-    const x = geometry.x(middle) + 6;
-    const y = geometry.y(messages.from[i] as number) * 0.55 + geometry.y(messages.to[i] as number) * 0.45;
-    const collides = taken.some(
-      (box) => Math.abs(box.y - y) < 12 && x < box.x + box.width + 8 && box.x < x + width + 8,
-    );
-    if (x < geometry.left || x + width > geometry.right || collides) continue;
-    // Avoid overlapping the line of a lane.
-    if (Math.abs((((y - geometry.top) / geometry.laneHeight) % 1) - 0.5) < 0.2 && !strong) continue;
-    taken.push({ x, y, width });
-    context2d.fillStyle = strong ? palette.ink : palette[families[messages.family[i] as number]?.colour ?? 'quiet'];
-    haloText(context2d, palette, text, x, y);
-  }
 }

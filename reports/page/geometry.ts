@@ -3,9 +3,11 @@ import { niceWidth } from '../base/nice-width.ts';
 import type { PageData, PageFault } from '../html/page-data.ts';
 import type { View } from './store.ts';
 
-const STRIP_ROW = 17;
-const AXIS = 24;
+const STRIP_ROW = 22;
+/** The height of the time axis. It is at the top, so that it is visible when the lanes need scrolling. */
+export const AXIS = 24;
 const RIGHT = 14;
+const BOTTOM = 8;
 
 export interface Geometry {
   readonly width: number;
@@ -56,15 +58,18 @@ export interface GeometryOptions {
   readonly view: View;
 }
 
+/** Returns the height of everything but the lanes. */
+export const chromeHeight = (stripRows: number): number => AXIS + stripRows * STRIP_ROW + 6 + BOTTOM;
+
 export function geometryOf({ width, gutter, laneHeight, lanes, stripRows, view }: GeometryOptions): Geometry {
   const left = gutter;
   const right = Math.max(left + 40, width - RIGHT);
-  const top = 22 + stripRows * STRIP_ROW;
+  const top = chromeHeight(stripRows) - BOTTOM;
   const bottom = top + lanes * laneHeight;
   const scale = (right - left) / (view.to - view.from);
   return {
     width,
-    height: bottom + AXIS,
+    height: bottom + BOTTOM,
     left,
     right,
     top,
@@ -77,10 +82,11 @@ export function geometryOf({ width, gutter, laneHeight, lanes, stripRows, view }
   };
 }
 
-export const stripY = (row: number): number => 20 + row * STRIP_ROW;
+/** Returns the y coordinate of a fault's bar. Its label is above it. */
+export const stripY = (row: number): number => AXIS + 18 + row * STRIP_ROW;
 
 /** Returns round tick times, about one per `spacing` px. */
-export function ticks(geometry: Geometry, spacing = 130): { readonly at: readonly number[]; readonly step: number } {
+export function ticks(geometry: Geometry, spacing = 90): { readonly at: readonly number[]; readonly step: number } {
   const { view, left, right } = geometry;
   const least = ((view.to - view.from) / (right - left)) * spacing;
   const step = niceWidth(least);

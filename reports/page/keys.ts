@@ -19,3 +19,19 @@ export function listenForKeys(actions: KeyActions): void {
     action();
   });
 }
+
+/** The maximum time between the digits of one number, in milliseconds. */
+const DIGIT_GAP = 700;
+
+/** Returns the actions for the digits. A digit continues the previous one if it follows quickly and the number is at most `most`. */
+export function numberKeys(most: () => number, choose: (number: number) => void): KeyActions {
+  let number = 0;
+  let typedAt = -Infinity;
+  const type = (digit: number): void => {
+    const longer = number * 10 + digit;
+    number = performance.now() - typedAt < DIGIT_GAP && longer <= most() ? longer : digit;
+    typedAt = performance.now();
+    choose(number);
+  };
+  return Object.fromEntries(Array.from({ length: 10 }, (_, digit) => [digit, () => type(digit)]));
+}

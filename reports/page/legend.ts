@@ -10,6 +10,7 @@ export function fillLegend(list: HTMLElement, scene: Scene, palette: Palette): v
   const used = new Set(messages.family);
   const items = families.filter((_, i) => used.has(i)).map(({ name, colour }) => entry(name, arrow(palette[colour])));
   if (messages.fate.includes(1)) items.push(entry('dropped', cross(palette.bad)));
+  if (scene.timeouts.some((times) => times.length > 0)) items.push(entry('timeout', diamond(palette.warn)));
   const named = (rank: PhaseRank): string =>
     [
       ...new Set(
@@ -54,3 +55,4 @@ const arrow = (colour: string): SVGElement => shape('M0 5H17M13 2L17 5L13 8', co
 const cross = (colour: string): SVGElement => shape('M0 5H10M9 1L17 9M9 9L17 1', colour, 1.5);
 const bar = (colour: string, width: number): SVGElement => shape('M0 5H18', colour, width);
 const box = (colour: string): SVGElement => shape('M1 1H17V9H1Z', colour, 1);
+const diamond = (colour: string): SVGElement => shape('M7 3L11 7', colour, 6);

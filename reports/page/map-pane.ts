@@ -16,6 +16,10 @@ const LEAST_HEIGHT = 260;
 const MOST_HEIGHT = 0.75;
 /** A map that fits at this scale is shrunk by the style sheet, and needs no zoom. */
 const LEGIBLE = 0.8;
+/** The scale down to which a map keeps flowing to the right on the first screen. */
+const SHRUNK = 0.9;
+/** The space for the slider below the map, and for a longer description above it, in px. */
+const AROUND = 64;
 
 export interface MapListener {
   isSelectable(component: string): boolean;
@@ -84,11 +88,11 @@ export class MapPane {
     if (map === undefined || this.#figure === undefined) return;
     const at = Math.min(map.end, this.#at);
     const focused = componentOf(document.activeElement);
+    write('map-words', describeMap(map, at).text);
     const frame = this.#frameFor(map, this.#figure);
     const content = this.#zoom?.content ?? this.#figure;
     content.innerHTML = mapSvg(map, frame, at, this.#selected).text;
     if (this.#listener !== undefined) this.#makeButtons(content, focused);
-    write('map-words', describeMap(map, at).text);
     write('map-table', mapTable(map, at).text);
     write('map-clock', instant(at));
     if (this.#slider !== undefined) {
@@ -118,9 +122,16 @@ export class MapPane {
   #frameFor(map: MapData, figure: HTMLElement): Frame {
     const room = figure.clientWidth;
     if (this.#frame?.map === map && this.#frame.room === room) return this.#frame.frame;
-    const frame = frameOf(map, room);
+    const tallest = heightFor(figure);
+    const scaleOf = ({ width, height }: Frame): number => Math.min(1, room / width, tallest / height);
+    // A map that is slightly too wide is shrunk, because one that flows downwards takes much more height.
+    const across = frameOf(map, room / SHRUNK);
+    const usual = frameOf(map, room);
+    const isAcross = usual.down && !across.down && tallest < Infinity;
+    const frame = isAcross ? across : usual;
     this.#frame = { map, room, frame };
-    if ((isLarge(map) || frame.width * LEGIBLE > room) && this.#zoom === undefined) {
+    figure.style.setProperty('--tallest', tallest < Infinity ? `${tallest}px` : 'none');
+    if ((isLarge(map) || scaleOf(frame) < LEGIBLE) && this.#zoom === undefined) {
       const content = document.createElement('div');
       figure.className = '';
       figure.replaceChildren(content);
@@ -131,7 +142,7 @@ export class MapPane {
     }
     if (this.#zoom !== undefined) {
       const fitted = frame.height * Math.min(1, room / frame.width);
-      figure.style.height = `${Math.ceil(Math.max(LEAST_HEIGHT, Math.min(frame.down ? Infinity : MOST_HEIGHT * innerHeight, fitted)))}px`;
+      figure.style.height = `${Math.ceil(Math.max(LEAST_HEIGHT, Math.min(frame.down ? Infinity : MOST_HEIGHT * innerHeight, tallest, fitted)))}px`;
       this.#zoom.viewport.setSize(Math.ceil(frame.width), Math.ceil(frame.height));
     }
     return frame;
@@ -164,6 +175,13 @@ export class MapPane {
     this.#moving = undefined;
     this.#store.goTo(at, this.#stage.lastRowAt(at));
   }
+}
+
+/** Returns the height that is left for a map beside the steps, or Infinity for a map elsewhere. */
+function heightFor(figure: HTMLElement): number {
+  const { left, top } = figure.getBoundingClientRect();
+  const isBeside = figure.closest('.figure') !== null && left > innerWidth / 3;
+  return isBeside ? Math.max(LEAST_HEIGHT, innerHeight - top - scrollY - AROUND) : Infinity;
 }
 
 const componentOf = (target: EventTarget | null): string | undefined =>

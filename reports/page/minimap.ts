@@ -1,14 +1,15 @@
 /** An overview of the whole run: faults, traffic, drops, the failure and the window that the diagram shows. */
 import { hueOf } from './draw-lanes.ts';
 import { prepare } from './diagram.ts';
-import { drawUnrecorded } from './draw-unrecorded.ts';
+import { drawUnrecorded, labelUnrecorded } from './draw-unrecorded.ts';
+import { Labels } from './labels.ts';
 import type { Palette } from './palette.ts';
 import { DROPPED, type Scene } from './scene.ts';
 import type { Stage } from './stage.ts';
 import type { Store } from './store.ts';
 
-const HEIGHT = 44;
-const STRIPS = 14;
+const HEIGHT = 32;
+const STRIPS = 12;
 const MOST_ROWS = 4;
 
 export interface MinimapParts {
@@ -51,10 +52,12 @@ export class Minimap {
     const x = (at: number): number => (at / page.end) * width;
     for (const [i, fault] of page.faults.filter(({ effective }) => effective).entries()) {
       context2d.fillStyle = palette[hueOf(fault.hue)];
-      context2d.fillRect(x(fault.at), (i % MOST_ROWS) * 3.5, Math.max(2, x(fault.until) - x(fault.at)), 2);
+      context2d.fillRect(x(fault.at), (i % MOST_ROWS) * 3, Math.max(2, x(fault.until) - x(fault.at)), 2);
     }
     this.#drawTraffic(context2d, palette, width);
-    drawUnrecorded(context2d, palette, { left: 0, right: width, top: STRIPS, bottom: HEIGHT, x }, page);
+    const box = { left: 0, right: width, top: STRIPS, bottom: HEIGHT, x };
+    drawUnrecorded(context2d, palette, box, page);
+    labelUnrecorded(new Labels(context2d, palette, width, HEIGHT), box, page);
     if (page.failedAt !== undefined) {
       context2d.fillStyle = palette.bad;
       context2d.fillRect(x(page.failedAt) - 0.75, 0, 1.5, HEIGHT);

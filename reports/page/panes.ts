@@ -143,7 +143,8 @@ export class Panes {
 function markStep(page: PageData, store: Store): void {
   for (const button of document.querySelectorAll<HTMLButtonElement>('[data-step]')) {
     const step = page.steps[Number(button.dataset['step']) - 1];
-    const shown = step !== undefined && (step.row > 0 ? step.row === store.row : step.at === store.missing);
+    const shown =
+      step !== undefined && (step.row > 0 ? step.row === store.row : step.at === (store.missing ?? store.instant));
     if (shown) button.setAttribute('aria-current', 'true');
     else button.removeAttribute('aria-current');
   }

@@ -50,8 +50,6 @@ export interface OperationBar {
   readonly outcome: string;
   readonly text: string;
   readonly contradicts: boolean;
-  /** True if a numbered step describes the operation. The diagram then labels it. */
-  readonly told: boolean;
   readonly row: number;
 }
 
@@ -61,6 +59,8 @@ export interface Scene {
   /** The phase bars and operation bars of each lane. */
   readonly phases: readonly (readonly PhaseBar[])[];
   readonly operations: readonly (readonly OperationBar[])[];
+  /** The times at which the calls of each lane timed out. */
+  readonly timeouts: readonly (readonly Micros[])[];
   /** The lane of each node index, or −1 if the node is not shown. */
   readonly laneOf: Int16Array;
   readonly highlighted: ReadonlySet<number>;
@@ -75,6 +75,7 @@ export function sceneOf(page: PageData, trace: PageTrace): Scene {
     families,
     phases: phasesOf(page, trace, laneOf),
     operations: operationsOf(page, trace, laneOf),
+    timeouts: timeoutsOf(page, trace, laneOf),
     laneOf,
     highlighted: new Set(page.highlighted),
   };
@@ -197,6 +198,14 @@ function phasesOf(page: PageData, trace: PageTrace, laneOf: Int16Array): PhaseBa
   return bars;
 }
 
+function timeoutsOf(page: PageData, trace: PageTrace, laneOf: Int16Array): Micros[][] {
+  const times: Micros[][] = page.lanes.map(() => []);
+  const timeout = trace.kinds.indexOf('timeout');
+  for (let i = 0; i < trace.kind.length; i++)
+    if (trace.kind[i] === timeout) times[laneOf[trace.node[i] as number] ?? -1]?.push(trace.at[i] as number);
+  return times;
+}
+
 /** A phase that is just the role's name says nothing about what the node is doing. */
 const ordinaryUnlessDown = (name: string): PhaseRank => (phaseRank(name) === 'down' ? 'down' : 'ordinary');
 
@@ -207,7 +216,6 @@ function operationsOf(page: PageData, trace: PageTrace, laneOf: Int16Array): Ope
   const bars: OperationBar[][] = page.lanes.map(() => []);
   const [invoke, complete] = [trace.kinds.indexOf('invoke'), trace.kinds.indexOf('complete')];
   const contradiction = new Set(page.contradiction);
-  const reported = new Set(page.steps.map((step) => step.operation));
   const open = new Map<number, { lane: number; bar: OperationBar }>();
   for (let row = 1; row <= trace.kind.length; row++) {
     const k = trace.kind[row - 1];
@@ -227,7 +235,6 @@ function operationsOf(page: PageData, trace: PageTrace, laneOf: Int16Array): Ope
         outcome: 'pending',
         text: asked,
         contradicts: contradiction.has(id),
-        told: reported.has(id),
         row,
       };
       if (lane >= 0) open.set(id, { lane, bar });
@@ -237,7 +244,12 @@ function operationsOf(page: PageData, trace: PageTrace, laneOf: Int16Array): Ope
     if (begun === undefined) continue;
     open.delete(id);
     const [, outcome = 'ok', output = ''] = /^(\w+) ?(.*)$/s.exec(rest) ?? [];
-    const answer = outcome === 'ok' ? (output === 'null' ? '' : ` → ${unquoted(output)}`) : ` → ${outcome}`;
+    const answer =
+      outcome === 'ok'
+        ? output === 'null'
+          ? ''
+          : ` → ${unquoted(output)}`
+        : ` → ${outcome === 'info' ? 'unknown' : outcome}`;
     bars[begun.lane]?.push({ ...begun.bar, to: at, outcome, text: printable(begun.bar.text + answer) });
   }
   for (const { lane, bar } of open.values()) bars[lane]?.push(bar);

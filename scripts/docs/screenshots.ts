@@ -39,10 +39,15 @@ try {
     workbench: htmlFrom(`open ${resolve('examples/designs/bookshop.yaml')}`, 'open', /\.html$/),
     playground: htmlFrom('playground site --no-scenarios', 'site', /^index\.html$/),
     gallery: htmlFrom('run --bundled --reporter html --pages quick', 'run', /^index\.html$/),
+    'failure-report': htmlFrom(
+      'run skewed-clock-update skewed-clock-update-client --reporter html',
+      'orrery-report',
+      /^skewed-clock-update.*\.html$/,
+    ),
   };
   for (const [name, file] of Object.entries(pictures)) {
     const page = await browser.newPage({
-      viewport: name === 'workbench' ? { width: 1440, height: 900 } : { width: 1280, height: 760 },
+      viewport: name === 'workbench' ? { width: 1440, height: 900 } : { width: 1366, height: 768 },
       colorScheme: 'light',
     });
     await page.goto(pathToFileURL(file).href);

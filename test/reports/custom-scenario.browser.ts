@@ -88,7 +88,7 @@ describeInBrowser('the report of a custom scenario', (browser) => {
     expect(await saidAgain(page)).toMatch(/^✓ Replayed in the browser: digest matches/);
     const said = (await page.locator('[data-part=missing]').textContent()) ?? '';
     const [, from, to, end] = /Only a window was recorded: ([\d.]+) s to ([\d.]+) s of\s+([\d.]+) s/.exec(said) ?? [];
-    const failed = /failed at\s*([\d.]+) s/.exec((await page.locator('.identity').textContent()) ?? '')?.[1];
+    const failed = /at ([\d.]+) s/.exec((await page.locator('#verdict').textContent()) ?? '')?.[1];
     expect(Number(from)).toBeGreaterThan(0);
     expect(Number(failed)).toBeGreaterThan(Number(from));
     expect(Number(failed)).toBeLessThan(Number(to));

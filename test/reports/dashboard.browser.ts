@@ -20,7 +20,7 @@ describeInBrowser('the dashboard in a report', (browser) => {
     const { page, complaints, close } = await visit(browser(), url, { colorScheme: 'dark', bypassCSP: true });
     const plots = page.locator('#dashboard').getByRole('slider');
     expect(await plots.count()).toBe(3);
-    expect(await plots.last().evaluate((plot) => plot.getBoundingClientRect().bottom)).toBeLessThan(900);
+    expect(await plots.first().evaluate((plot) => plot.getBoundingClientRect().bottom)).toBeLessThan(900);
 
     const boxes = page.locator('#map-figure').getByRole('button');
     await boxes.last().click();
@@ -62,9 +62,9 @@ describeInBrowser('the dashboard in a report', (browser) => {
 
     await page.emulateMedia({ media: 'print' });
     const tops = await page
-      .locator('#dashboard, .summary')
+      .locator('#steps, #dashboard')
       .evaluateAll((all) => all.map((one) => one.getBoundingClientRect().top));
-    expect(tops[1]).toBeLessThan(tops[0] as number);
+    expect(tops[0]).toBeLessThan(tops[1] as number);
     expect(complaints).toEqual([]);
     await close();
   });

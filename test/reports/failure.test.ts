@@ -233,3 +233,20 @@ describe('consistent presentation', () => {
     expect(page).toContain('<bdi>3000000</bdi>');
   });
 });
+
+describe('the opening view', () => {
+  test('is around the row of the violation, even if the violation is dated much later', () => {
+    const steps = [{ number: 1, at: END, kind: 'violation', text: '', row: 3 }] as const;
+    const [from, to] = pageData({ ...result, steps }).opening;
+    expect([from <= trace.at[2], to >= trace.at[2], to < WRONG]).toEqual([true, true, true]);
+  });
+
+  test('starts with the lanes of the steps only if there are many nodes', () => {
+    const firstLane = (count: number) => {
+      const nodes = Array.from({ length: count }, (_, i) => ({ ...result.nodes[0], id: `x${i + 1}` }));
+      const steps = [{ number: 1, at: END, kind: 'violation', text: '', row: 0, node: `x${count}` }] as const;
+      return lanesOf({ ...result, nodes }, steps, END)[0].node;
+    };
+    expect([5, 30, 90].map(firstLane)).toEqual(['x1', 'x30', 'x90']);
+  });
+});

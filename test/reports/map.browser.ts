@@ -12,7 +12,7 @@ describeInBrowser('the map in a report', (browser) => {
   });
   afterAll(() => folder.remove());
 
-  test('is above the diagram for a service and below it for a small system, and has no serious accessibility violations', async () => {
+  test('is above the diagram for a service and below it for a protocol, and has no serious accessibility violations', async () => {
     for (const [address, isFirst] of [
       [url, true],
       [folder.write(named('canary'), { necessity: [] }).url, false],

@@ -2,10 +2,11 @@ import { describe, expect, test } from '@jest/globals';
 import { createHash } from 'node:crypto';
 import { gzipSync } from 'node:zlib';
 import fc from 'fast-check';
-import { htmlReport, markdownReport, suiteIndex } from '../../reports/index.ts';
+import { htmlReport, markdownReport, stepsOf, suiteIndex } from '../../reports/index.ts';
 import type { NecessityRow } from '../../sim/search/necessity.ts';
 import { pageAssets } from '../support/page-assets.ts';
 import { base64 } from '../../reports/base/base64.ts';
+import { escapeMarkup } from '../../reports/base/markup.ts';
 import { contentSecurityPolicy } from '../../reports/html/csp.ts';
 import { packTrace, unpackTrace } from '../../reports/packing/trace-columns.ts';
 import { VarintReader, VarintWriter } from '../../reports/packing/varint.ts';
@@ -67,7 +68,7 @@ describe('the HTML report', () => {
       'c2 read x=old from n1, but x=new had been acknowledged 0.7 ms before this read began',
       'orrery run stale-register --seed seed-7',
       '0123456789abcdef',
-      'n2 becomes primary while n1 still is',
+      ...stepsOf(result()).map((step) => escapeMarkup(step.text.replaceAll('`', ''))),
       'had no effect',
       'c1 write x = new must come before c2 read x: real time',
       'Faults: 1 of 2 active at the failure',
@@ -188,10 +189,19 @@ describe('the report header', () => {
   test('leads with an unexpected outcome, even if every check held', () => {
     const expectation = { text: 'violates safety', met: false, why: 'not caught: safety' };
     const head = pageOf({ ...heldRun(), expectation });
-    expect(/<h1>.*?<\/h1>/s.exec(head)?.[0]).toContain('unexpected pass');
+    expect(/id="verdict">.*?<\/p>/s.exec(head)?.[0]).toContain('unexpected pass');
     expect(head.slice(0, head.indexOf('</header>'))).not.toContain('mark held');
     expect(head).toMatch(/class="sentence">.*2 checks held.*violates safety/);
     expect(head).toContain('unexpected pass</title>');
+  });
+
+  test('has the title, and the explanation only if the outcome is the expected one', () => {
+    const lesson = { title: 'A <b> title', explanation: 'The `<i>` timer fires.', fixedBy: ['constructor'] };
+    const met = pageOf({ ...heldRun(), ...lesson });
+    expect(met).toContain('<h1><bdi>A &lt;b&gt; title</bdi></h1>');
+    expect(met).toContain('The <code>&lt;i&gt;</code> timer fires.');
+    expect(met).toContain('<dd><code><bdi>constructor</bdi></code></dd>');
+    expect(pageOf({ ...result(), ...lesson })).not.toContain('timer fires');
   });
 
   test('formats durations in readable units', () => {

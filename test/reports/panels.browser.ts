@@ -114,8 +114,8 @@ describeInBrowser('the panels of a report', (browser) => {
   test('in print, the first page has the verdict, steps and faults, and no controls are shown', async () => {
     const { page, close } = await opened('canary');
     await page.emulateMedia({ media: 'print' });
-    expect(await page.locator('.summary').evaluate((one) => getComputedStyle(one).breakAfter)).toBe('page');
-    const bottom = await page.locator('.summary').evaluate((one) => one.getBoundingClientRect().bottom + scrollY);
+    expect(await page.locator('.work:first-child').evaluate((one) => getComputedStyle(one).breakAfter)).toBe('page');
+    const bottom = await page.locator('.work:first-child').evaluate((one) => one.getBoundingClientRect().bottom + scrollY);
     // A4 with the browser's margins, at 96 dpi.
     expect(bottom).toBeLessThan(1_040);
     const shown = page.locator('button:visible, input:visible, select:visible');

@@ -8,6 +8,7 @@ import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { sharedEngine, withPageEngines } from '../../cli/html/engine.ts';
 
 import { htmlReport, quickReport, seedReport } from '../../reports/index.ts';
+import { type Step, stepsOf } from '../../reports/analysis/steps.ts';
 import { bundledScenarios } from '../../scenarios/index.ts';
 import { designOf } from '../support/design.ts';
 import { pageAssets } from '../support/page-assets.ts';
@@ -39,6 +40,8 @@ export interface PageOptions extends Pick<RunOptions, 'params' | 'faults'> {
    * @defaultValue The report computes it.
    */
   readonly necessity?: readonly NecessityRow[];
+  /** Replaces the steps. */
+  readonly steps?: (own: readonly Step[]) => readonly Step[];
   /** Replaces the recorded digest. */
   readonly digest?: string;
 }
@@ -70,6 +73,7 @@ export class PageFolder {
       kind = 'recorded',
       digest,
       necessity,
+      steps,
     } = options;
     const recorded = run(scenario, {
       seed,
@@ -77,7 +81,7 @@ export class PageFolder {
       ...(faults === undefined ? {} : { faults }),
       ...(kind === 'quick' || !trace ? { traffic: true } : { record, traffic: { latency: true } }),
     });
-    const result = digest === undefined ? recorded : { ...recorded, digest };
+    const result = { ...recorded, ...(digest && { digest }), ...(steps && { steps: steps(stepsOf(recorded)) }) };
     const document = REPORTS[kind](result, {
       assets: pageAssets(),
       replayCommand: `orrery run ${scenario.name}`,

@@ -56,7 +56,9 @@ describeInBrowser('large reports', (browser) => {
       const began = performance.now();
       for (let i = 0; i < turns; i++) {
         const deltaY = i < turns / 2 ? -30 : 30;
-        canvas.dispatchEvent(new WheelEvent('wheel', { deltaY, clientX: 500, clientY: 600, cancelable: true }));
+        canvas.dispatchEvent(
+          new WheelEvent('wheel', { deltaY: deltaY / 2, ctrlKey: true, clientX: 500, clientY: 600, cancelable: true }),
+        );
         await new Promise((done) => requestAnimationFrame(done));
       }
       return (turns * 1000) / (performance.now() - began);

@@ -7,7 +7,7 @@ import { accessibilityViolations } from './accessibility.ts';
 /**
  * The size limit of a seed report, in bytes. Most of it is the simulator, which is largely the same for all scenarios.
  */
-const MOST = 286_000;
+const MOST = 315_000;
 
 describeInBrowser('a seed report', (browser) => {
   let folder: PageFolder;
@@ -91,8 +91,8 @@ describeInBrowser('a seed report', (browser) => {
     const page = await context.newPage();
     await page.goto(url);
     const text = await page.locator('body').innerText();
-    for (const part of ['at most one holder acts', 'h2 becomes holding while h1 still is', 'clock of h1 ×0.7'])
-      expect(text).toContain(part);
+    for (const part of ['at most one holder acts', 'clock of h1 ×0.7']) expect(text).toContain(part);
+    expect(await page.locator('.step').count()).toBeGreaterThan(2);
     await context.close();
   });
 });

@@ -39,7 +39,7 @@ describeInBrowser('the report of a run with a service', (browser) => {
   test('opens at the related requests, filters them, and shares its cursor with the event list', async () => {
     const { page, complaints, close } = await visit(browser(), url());
     const requests = () => page.locator('#request-rows td:nth-child(4) > code').allInnerTexts();
-    expect(await page.locator('header table').innerText()).toMatch(/order_id\s+n\s+2\s+2/);
+    expect(await page.locator('#witness table').innerText()).toMatch(/order_id\s+n\s+2\s+2/);
     expect(await requests()).toEqual(['charge order:2', 'charge order:2', 'lock']);
     await page.locator('#request-rows tr[aria-current]:last-child').waitFor();
 
@@ -65,10 +65,14 @@ describeInBrowser('the report of a run with a service', (browser) => {
 
   test('starts with the evidence, which links to the code and the events', async () => {
     const { page, close } = await visit(browser(), new URL('evidence.html', url()).href, { bypassCSP: true });
-    expect(await page.locator('main > :first-child').innerText()).toMatch(/COMMIT → mail.*COMMIT → crash/s);
-    expect(await page.locator('#evidence img').count()).toBe(0);
+    expect(await page.locator('#code').innerText()).toMatch(/COMMIT → mail.*COMMIT → crash/s);
+    expect(await page.locator(':is(#evidence, #code) img').count()).toBe(0);
+    for (const part of ['#steps', '#evidence', '#code', '#diagram']) {
+      const { y, height } = await page.locator(part).boundingBox();
+      expect([part, y + height <= 900]).toEqual([part, true]);
+    }
     await page.locator('#evidence [data-frame]').last().click();
-    expect(await page.locator('#evidence [open] [aria-current]').innerText()).toBe('<img>');
+    expect(await page.locator('#code [open] [aria-current]').innerText()).toBe('<img>');
     await page.locator('#evidence [data-at]').click();
     await page.locator('#event-detail pre', { hasText: 'unlock' }).waitFor();
     expect(await accessibilityViolations(page)).toEqual([]);

@@ -2,15 +2,13 @@
 import type { Panes } from '../panes.ts';
 
 export function linkEvidence(panes: Panes | undefined): void {
-  const section = document.getElementById('evidence');
-  section?.addEventListener('click', ({ target }) => {
+  const code = document.getElementById('code');
+  const follow = ({ target }: Event): void => {
     const { at, frame } = (target as Element).closest('button')?.dataset ?? {};
-    if (at !== undefined && panes !== undefined) {
-      panes.list.goToTime(Number(at));
-      document.getElementById('event-list')?.scrollIntoView({ block: 'center' });
-    }
-    if (frame === undefined) return;
-    for (const excerpt of section.querySelectorAll('details')) excerpt.open = excerpt.dataset['location'] === frame;
-    section.querySelector('[open]')?.scrollIntoView({ block: 'nearest' });
-  });
+    if (at !== undefined) panes?.list.goToTime(Number(at));
+    if (frame === undefined || code === null) return;
+    for (const excerpt of code.querySelectorAll('details')) excerpt.open = excerpt.dataset['location'] === frame;
+    code.querySelector('[open]')?.scrollIntoView({ block: 'nearest' });
+  };
+  for (const section of [document.getElementById('evidence'), code]) section?.addEventListener('click', follow);
 }

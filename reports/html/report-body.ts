@@ -1,0 +1,95 @@
+/**
+ * Arranges the sections of a run's report. The first screen has two columns: the verdict and the steps, and the
+ * explanation above a figure. The figure is the diagram, or the map and the charts for a service under load.
+ */
+import type { RunResult } from '../../sim/run/result.ts';
+import { headline } from '../analysis/headline.ts';
+import { isMaelstromRun } from '../analysis/maelstrom-run.ts';
+import { isOrderingFailure, isService } from '../analysis/report-focus.ts';
+import { html, type Markup } from '../base/markup.ts';
+import { regressionMarkup, type RegressionText } from '../base/regression-block.ts';
+import { witnessTable } from '../services/witness-rows.ts';
+import { componentsSection, dashboardSection } from './dashboard-sections.ts';
+import { codeSection, evidenceSection } from './evidence-section.ts';
+import { inevitabilitySection } from './inevitability-section.ts';
+import { lessonSection } from './lesson-section.ts';
+import { maelstromSection, stderrSection } from './maelstrom-sections.ts';
+import { mapSection } from './map-section.ts';
+import { programsSection } from './programs-section.ts';
+import { replayBar } from './replay-bar.ts';
+import type { HtmlOptions } from './report.ts';
+import { placeSection, type Sections } from './sections.ts';
+import { hasServices, requestsSection, servicesSection } from './services-section.ts';
+import { sessionsSection } from './sessions-section.ts';
+import { summaryTable } from './summary-section.ts';
+import { diagramSection, eventsSection, stateSection } from './trace-sections.ts';
+import { verdictHeader } from './verdict-header.ts';
+
+/** The context that the sections of a report are rendered with. */
+export interface Writing {
+  /** True if the report can replay its run. */
+  readonly worker: boolean;
+  /** True if the report embeds a trace. */
+  readonly trace: boolean;
+  readonly parts: Sections;
+}
+
+export function bodyOf(result: RunResult, options: HtmlOptions, { worker, trace, parts }: Writing): Markup {
+  const isMaelstrom = isMaelstromRun(result);
+  const hasDashboard = isService(result) && !isMaelstrom;
+  const isAboutLoad = hasDashboard && !isOrderingFailure(result);
+  const diagram = diagramSection(result, trace || worker);
+  const events = html`${placeSection(parts, 'missing')}${eventsSection(trace || worker)}`;
+  const load = [mapSection(result, trace), hasDashboard ? dashboardSection : ''];
+  return html`<main class="run">
+    <div class="work">
+      <div class="account">
+        ${verdictHeader(result, options)} ${placeSection(parts, 'steps')} ${evidenceSection(result.evidence)}
+        ${replayBar(options.replayCommand, worker, result.uses !== undefined)}
+      </div>
+      <div class="figure ${isAboutLoad ? 'is-load' : 'is-diagram'}">
+        ${lessonSection(result, options)} ${codeSection(result.evidence)} ${isAboutLoad ? load : diagram}
+      </div>
+      <div class="details">
+        ${witnessSection(result)} ${placeSection(parts, 'faults')}
+        <div id="past"></div>
+        ${!isAboutLoad && events}
+      </div>
+    </div>
+    ${isAboutLoad && componentsSection} ${regressionSection(options.regression)} ${maelstromSection(result)}
+    ${isMaelstrom ? stderrSection(result) : requestsSection(result)} ${placeSection(parts, 'summary')}
+    ${sessionsSection(result.sessions)}
+    ${
+      isAboutLoad
+        ? html`<div class="work">
+            <div class="figure is-diagram">${diagram}</div>
+            <div class="details">${events}</div>
+          </div>`
+        : html`${load}${hasDashboard && componentsSection}`
+    }
+    ${hasServices(result) && !isMaelstrom && servicesSection(result, !hasDashboard)}
+    ${(trace || worker) && !isMaelstrom && stateSection(worker)} ${!isMaelstrom && programsSection(result)}
+    ${result.status === 'violated' && inevitabilitySection(options.inevitability, worker)}
+    ${placeSection(parts, 'measures')} ${placeSection(parts, 'operations')} ${placeSection(parts, 'checks')}
+    ${placeSection(parts, 'environment')}
+  </main>`;
+}
+
+const MAX_WITNESS_ROWS = 5;
+
+function witnessSection(result: RunResult): Markup | '' {
+  const table = witnessTable(headline(result).verdict?.witness, MAX_WITNESS_ROWS);
+  if (table.rows.length === 0) return '';
+  return html`<section id="witness" aria-labelledby="witness-title">
+    <h2 id="witness-title">Data that violates the check</h2>
+    ${summaryTable(table)}
+  </section>`;
+}
+
+const regressionSection = (test: RegressionText | undefined): Markup | '' =>
+  test === undefined
+    ? ''
+    : html`<section id="regression" aria-labelledby="regression-title">
+        <h2 id="regression-title">Regression test</h2>
+        ${regressionMarkup(test)}
+      </section>`;

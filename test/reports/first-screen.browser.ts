@@ -1,0 +1,130 @@
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import type { Page } from 'playwright-core';
+import { bundledScenarios } from '../../scenarios/index.ts';
+import { readParams, textDigest } from '../../sim/index.ts';
+import { describeInBrowser } from '../support/browser.ts';
+import { inShard } from '../support/shard.ts';
+import { accessibilityViolations } from './accessibility.ts';
+import { named, PageFolder, visit } from './recorded-page.ts';
+
+const LAPTOP = { width: 1366, height: 768 };
+const PHONE = { width: 390, height: 844 };
+const KINDS = ['seed', 'recorded', 'quick'] as const;
+
+const isAll = process.env['ORRERY_FAILURES'] === 'all';
+const shuffled = bundledScenarios
+  .filter((one) => one.expect(readParams(one.params)).kind === 'violates')
+  .toSorted((a, b) => (textDigest(a.name) < textDigest(b.name) ? -1 : 1));
+const failures = (isAll ? inShard(shuffled) : shuffled.slice(0, 3)).map(({ name }) => name);
+
+const frames = (page: Page) =>
+  page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done))));
+
+/** Returns the selectors that match nothing, or an element that is cut off by the window or by a scrolling pane. */
+const cutOff = (page: Page, selectors: string[]) =>
+  page.evaluate((all) => {
+    const isWhole = (element: Element) => {
+      const box = element.getBoundingClientRect();
+      const pane = element.parentElement.closest('.steps')?.getBoundingClientRect() ?? { top: 0, bottom: innerHeight };
+      const bottom = Math.min(pane.bottom, innerHeight);
+      return box.height > 0 && box.top >= pane.top - 1 && box.bottom <= bottom + 1 && box.right <= innerWidth;
+    };
+    return all.filter((one) => !document.querySelector(one) || ![...document.querySelectorAll(one)].every(isWhole));
+  }, selectors);
+
+/** Redraws the diagram, and returns the texts that it paints with the boxes of their glyphs. */
+const paintedTexts = (page: Page) =>
+  page.evaluate(() => {
+    const canvas = document.getElementById('diagram') as HTMLCanvasElement;
+    const context = canvas.getContext('2d');
+    const painted = [];
+    context.fillText = (text, x, y) => {
+      const size = context.measureText(text);
+      const left = x - size.actualBoundingBoxLeft;
+      const right = x + size.actualBoundingBoxRight;
+      const top = y - size.actualBoundingBoxAscent;
+      const bottom = y + size.actualBoundingBoxDescent;
+      painted.push({ text, left, right, top, bottom, isInView: bottom <= canvas.parentElement.clientHeight });
+      CanvasRenderingContext2D.prototype.fillText.call(context, text, x, y);
+    };
+    dispatchEvent(new Event('resize'));
+    delete context.fillText;
+    return painted;
+  });
+
+const overlaps = (texts) =>
+  texts.flatMap((a, i) =>
+    texts
+      .slice(0, i)
+      .filter((b) => a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom)
+      .map((b) => [a.text, b.text]),
+  );
+
+describeInBrowser('the first screen of a report', (browser) => {
+  let folder: PageFolder;
+  const scrolling: string[] = [];
+  beforeAll(async () => {
+    folder = await PageFolder.of([...failures, 'skewed-clock-update']);
+  });
+  afterAll(() => folder.remove());
+
+  test.each(failures.map((name, i) => [name, KINDS[i % KINDS.length]] as const))(
+    'of %s (%s) shows the steps and the figure, opens on the violation, and fits a phone',
+    async (name, kind) => {
+      const { url } = folder.write(named(name), { kind });
+      const { page, complaints, close } = await visit(browser(), url, { viewport: LAPTOP });
+      await frames(page);
+      const isLoad = (await page.locator('.figure.is-load').count()) > 0;
+      const figure = isLoad ? '#map-figure' : '#diagram-frame';
+      const parts = ['h1', 'header .question', '.outcome', '.step.is-violation', '#lesson', '#replay-command', figure];
+      expect(await cutOff(page, parts)).toEqual([]);
+      if ((await cutOff(page, ['.step'])).length > 0) scrolling.push(name);
+
+      const violation = page.locator('.step.is-violation [aria-current=true] .badge');
+      expect(await page.locator('.event.violation[aria-selected=true]').count()).toBe(1);
+      const number = await violation.textContent();
+      const texts = await paintedTexts(page);
+      expect(texts).toContainEqual(expect.objectContaining({ text: number, isInView: true }));
+      expect(overlaps(texts)).toEqual([]);
+
+      await page.setViewportSize(PHONE);
+      await frames(page);
+      expect(await cutOff(page, ['h1', '.outcome', '.step:first-child'])).toEqual([]);
+      expect(overlaps(await paintedTexts(page))).toEqual([]);
+      await page.waitForFunction(() => document.documentElement.scrollWidth === innerWidth, null, { timeout: 5_000 });
+      expect(complaints).toEqual([]);
+      await close();
+    },
+  );
+
+  if (isAll)
+    test('shows all steps without scrolling for nine in ten failures', () => {
+      console.log(`The steps scroll in ${scrolling.length} of ${failures.length} reports: ${scrolling.join(', ')}`);
+      expect(scrolling.length).toBeLessThanOrEqual(failures.length / 10);
+    });
+
+  test('reveals each step by click and by its number, and keeps the violation in view in a low window', async () => {
+    const scenario = named('skewed-clock-update');
+    const steps = (own) => [...own.slice(0, -1), ...own].map((step, i) => ({ ...step, number: i + 1 }));
+    const { url } = folder.write(scenario, { steps });
+    const options = { viewport: { ...LAPTOP, height: 560 }, colorScheme: 'dark', bypassCSP: true } as const;
+    const { page, close } = await visit(browser(), url, options);
+    expect(await cutOff(page, ['.step', '.step.is-violation', '#replay-command'])).toEqual(['.step']);
+    expect(await accessibilityViolations(page)).toEqual([]);
+
+    const isRevealed = async (number: number) => {
+      await frames(page);
+      const texts = await paintedTexts(page);
+      expect(overlaps(texts)).toEqual([]);
+      expect(texts.map(({ text }) => text)).toContain(String(number));
+      expect(await page.locator(`[data-step="${number}"]`).getAttribute('aria-current')).toBe('true');
+    };
+    await page.locator('[data-step="2"]').click();
+    await isRevealed(2);
+    await page.evaluate(() => {
+      for (const key of '10') document.dispatchEvent(new KeyboardEvent('keydown', { key }));
+    });
+    await isRevealed(10);
+    await close();
+  });
+});
