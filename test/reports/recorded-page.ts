@@ -84,7 +84,8 @@ export class PageFolder {
     const result = { ...recorded, ...(digest && { digest }), ...(steps && { steps: steps(stepsOf(recorded)) }) };
     const document = REPORTS[kind](result, {
       assets: pageAssets(),
-      replayCommand: `orrery run ${scenario.name}`,
+      replayCommand: `orrery replay orrery-report/${scenario.name}-${seed}.repro.json`,
+      index: 'index.html',
       compress: (bytes) => gzipSync(bytes, { level: 9 }),
 
       repro: reproOf(result),
