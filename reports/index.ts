@@ -36,7 +36,7 @@ export { htmlReport, quickReport, seedReport, type HtmlOptions, type PageAssets 
 export { suiteIndex, type SuiteOptions } from './html/suite.ts';
 export { headline, type Headline } from './analysis/headline.ts';
 export { recordedWindowOf, chooseRecordingWindow } from './analysis/recording.ts';
-export { stepsOf, type Step, type StepKind } from './analysis/steps.ts';
+export { stepsOf, type Step, type StepKind } from './steps/steps.ts';
 export type { OrderEntry, OrderFindingEntry, OrderReport } from './search/order-entry.ts';
 export { orderMarkdown } from './search/order-markdown.ts';
 export { orderPage } from './search/order-page.ts';

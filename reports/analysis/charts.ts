@@ -15,7 +15,7 @@ import { latencyStart } from '../../sim/metrics/latency-start.ts';
 import { type CountSeries, countSeries } from './count-series.ts';
 import { type LatencyHistogram, latencyHistograms } from './latency-histogram.ts';
 import { niceWidth } from '../base/nice-width.ts';
-import { isQueue } from './steps/overload.ts';
+import { isQueue } from './queue-gauge.ts';
 
 /** The minimum number of operations in a bucket for its percentiles to be plotted. */
 const ENOUGH_OPERATIONS = 200;

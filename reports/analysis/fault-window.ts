@@ -27,3 +27,6 @@ export const faultWindow = (fault: FaultOutcome, result: RunResult): string =>
 /** Formats a fault with the step that it follows, if it has one: `crash n2 right after it sent “vote” to n1`. */
 export const withTiming = ({ text, timing }: { readonly text: string; readonly timing?: string | undefined }): string =>
   timing === undefined ? text : `${text} ${timing}`;
+
+export const isActiveAt = (fault: FaultOutcome, at: number): boolean =>
+  fault.at <= at && (fault.until === undefined || fault.until >= at);

@@ -16,7 +16,7 @@ import { valueText } from '../base/value-text.ts';
 import { isMaelstromRun } from './maelstrom-run.ts';
 import { counted, grouped, instant, length, withUnits } from '../base/quantity.ts';
 import { memoize } from '../base/memoize.ts';
-import { witnessOperations } from './steps/witness-steps.ts';
+import { witnessOperations } from './witness-operations.ts';
 
 /**
  * The role of an operation in an explanation: `legal` is in the valid prefix, `illegal` cannot follow that prefix,

@@ -13,7 +13,7 @@ import { faultWindow, withTiming } from '../analysis/fault-window.ts';
 import { counted, grouped, instant, length } from '../base/quantity.ts';
 import { exitsOf, type ProgramExit } from '../analysis/program-exits.ts';
 import { errorLinesIn, stderrExcerpt } from '../analysis/stderr-excerpt.ts';
-import { stepsOf } from '../analysis/steps.ts';
+import { stepsOf } from '../steps/steps.ts';
 import { usesGo, versionsText } from '../analysis/versions.ts';
 import { evidenceLines } from '../evidence/text.ts';
 import { summariseRun } from '../summary/run-summary.ts';

@@ -5,7 +5,7 @@ import { faultEnd } from '../analysis/fault-window.ts';
 import { headline } from '../analysis/headline.ts';
 import { isMaelstromRun } from '../analysis/maelstrom-run.ts';
 import { isRecorded, recordedWindowOf } from '../analysis/recording.ts';
-import type { Step } from '../analysis/steps.ts';
+import type { Step } from '../steps/steps.ts';
 import { readerOf, type TraceReader } from '../analysis/trace-reader.ts';
 
 type Window = readonly [from: Micros, to: Micros];

@@ -11,8 +11,8 @@ import { bandNodes, type Lane, lanesOf } from '../analysis/lanes.ts';
 import { idleOptionalNodes } from '../analysis/maelstrom-run.ts';
 import { type MapData, mapOf } from '../map/map-data.ts';
 import { recordedWindowOf } from '../analysis/recording.ts';
-import { type Step, stepsOf } from '../analysis/steps.ts';
-import { witnessOperations } from '../analysis/steps/witness-steps.ts';
+import { type Step, stepsOf } from '../steps/steps.ts';
+import { witnessOperations } from '../analysis/witness-operations.ts';
 import { readerOf } from '../analysis/trace-reader.ts';
 import { openingWindow } from './opening-window.ts';
 

@@ -1,5 +1,5 @@
 /** Draws the numbers of the steps in the diagram, and a caption beside each. */
-import type { Step } from '../analysis/steps.ts';
+import type { Step } from '../steps/steps.ts';
 import { printable } from '../base/markup.ts';
 import { stepStyle, type StepStyle } from '../html/step-style.ts';
 import type { Canvas } from './draw-lanes.ts';

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { headline } from '../../reports/analysis/headline.ts';
-import { stepsOf } from '../../reports/analysis/steps.ts';
+import { stepsOf } from '../../reports/steps/steps.ts';
 import { temporaryProjects } from '../programs/project.ts';
 
 const project = temporaryProjects();

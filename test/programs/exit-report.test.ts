@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { exitsOf } from '../../reports/analysis/program-exits.ts';
 import { stderrExcerpt } from '../../reports/analysis/stderr-excerpt.ts';
-import { stepsOf } from '../../reports/analysis/steps.ts';
+import { stepsOf } from '../../reports/steps/steps.ts';
 import { textReport } from '../../reports/formats/text.ts';
 import { mapOf } from '../../reports/map/map-data.ts';
 import { downNodesAt } from '../../reports/map/snapshot.ts';

@@ -4,7 +4,7 @@ import { faultRole } from '../../reports/analysis/fault-role.ts';
 import { faultWindow } from '../../reports/analysis/fault-window.ts';
 import { headline } from '../../reports/analysis/headline.ts';
 import { formatResponse } from '../../reports/analysis/operation-text.ts';
-import { stepsOf } from '../../reports/analysis/steps.ts';
+import { stepsOf } from '../../reports/steps/steps.ts';
 import { mapOf } from '../../reports/map/map-data.ts';
 import { linkAt, partAt } from '../../reports/map/snapshot.ts';
 import { notEvaluatedTexts } from '../../reports/search/finding-text.ts';

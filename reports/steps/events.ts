@@ -2,21 +2,32 @@
  * Groups the rows of a trace into events. An event is a trigger, such as a delivery or a timer, with the state changes
  * and the rows that it produced on its node. An event is identified by its first row.
  */
-import { countBelow } from '../../../sim/base/binary-search.ts';
-import { appendTo, valueAt } from '../../../sim/base/collections.ts';
-import { isActivity, phaseRank } from '../../../sim/base/phases.ts';
-import type { Micros } from '../../../sim/base/time.ts';
-import type { RunResult } from '../../../sim/run/result.ts';
-import type { StateChange } from '../../../sim/trace/state-changes.ts';
-import type { TraceData, TraceKind } from '../../../sim/trace/trace.ts';
-import { readerOf, type TraceReader } from '../trace-reader.ts';
+import { countBelow } from '../../sim/base/binary-search.ts';
+import { appendTo, valueAt } from '../../sim/base/collections.ts';
+import { isActivity, phaseRank } from '../../sim/base/phases.ts';
+import type { Micros } from '../../sim/base/time.ts';
+import type { RunResult } from '../../sim/run/result.ts';
+import type { StateChange } from '../../sim/trace/state-changes.ts';
+import type { TraceData, TraceKind } from '../../sim/trace/trace.ts';
+import { readerOf, type TraceReader } from '../analysis/trace-reader.ts';
 
 /** The rows that belong to the event during which they were written. */
-const OUTPUTS: ReadonlySet<string> = new Set(['send', 'invoke', 'complete', 'note', 'phase', 'write', 'wake']);
+const OUTPUTS: ReadonlySet<string> = new Set([
+  'send',
+  'invoke',
+  'complete',
+  'note',
+  'phase',
+  'write',
+  'wake',
+  'duplicate',
+  'hold',
+]);
 
 /** The phases of a node that changes them more often describe its work, and not its role. */
 const MOST_ROLE_CHANGES = 60;
 
+const ERROR_CODE = /"code":"([^"]*)"/;
 const NO_CHANGES: readonly StateChange[] = [];
 
 export class Events {
@@ -109,8 +120,25 @@ export class Events {
     return this.responses[this.trace.label[row - 1] as number] === true;
   }
 
+  /** Returns true if the row delivers a message that has already been delivered. */
+  isDuplicate(row: number): boolean {
+    const first = this.fate[this.sending(row)] as number;
+    return this.kind(row) === 'deliver' && first > 0 && first !== row && this.kind(first) === 'deliver';
+  }
+
   isError(row: number): boolean {
     return this.errors[this.trace.label[row - 1] as number] === true;
+  }
+
+  /** Returns the code of the error that a row carries. */
+  errorCode(row: number): string | undefined {
+    return this.isError(row) ? ERROR_CODE.exec(this.payload(row) ?? '')?.[1] : undefined;
+  }
+
+  /** Returns the code of the first error that an event receives or sends. */
+  errorOf(event: number): string | undefined {
+    for (let row = event; row > 0; row = this.next[row] as number) if (this.isError(row)) return this.errorCode(row);
+    return undefined;
   }
 
   /** Returns true if the event has no trigger of its own: a flow goes on after a wait. */

@@ -1,19 +1,16 @@
 /** Finds the symptoms of overload that no single event shows: queues that grow, and calls that multiply. */
-import { groupBy, sum } from '../../../sim/base/collections.ts';
-import type { Micros } from '../../../sim/base/time.ts';
-import type { RunResult } from '../../../sim/run/result.ts';
-import type { LinkTraffic } from '../../../sim/world/traffic.ts';
-import { counted, grouped, length } from '../../base/quantity.ts';
+import { groupBy, sum } from '../../sim/base/collections.ts';
+import type { Micros } from '../../sim/base/time.ts';
+import type { RunResult } from '../../sim/run/result.ts';
+import type { LinkTraffic } from '../../sim/world/traffic.ts';
+import { isQueue } from '../analysis/queue-gauge.ts';
+import { counted, grouped, length } from '../base/quantity.ts';
 
 export interface Symptom {
   readonly at: Micros;
   readonly node: string;
   readonly text: string;
 }
-
-/** Returns true if the gauge's name suggests a queue length. */
-export const isQueue = (name: string): boolean =>
-  /queue|backlog|pending|depth|inflight|in-flight|waiting/i.test(name) && !/\.(?:busy|idle|size)$/.test(name);
 
 /** Formats a queue's name: `cpu.queue` of `database` becomes `database's CPU queue`. */
 const queueName = (scope: string, name: string): string => {

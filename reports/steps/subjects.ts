@@ -2,13 +2,15 @@
  * Finds the values that a violation is about, such as an order's id or a written value, and the rows whose messages or
  * state changes contain them. This follows data through logs, queues and caches, where no message is its direct cause.
  */
-import type { Operation } from '../../../sim/history/operation.ts';
-import type { StateChange } from '../../../sim/trace/state-changes.ts';
+import type { Operation } from '../../sim/history/operation.ts';
+import type { StateChange } from '../../sim/trace/state-changes.ts';
 import type { Events } from './events.ts';
 
 /** A set of subjects is one byte. */
 const MOST_SUBJECTS = 8;
 const MOST_NAMES_OF_INPUT = 2;
+/** The rows of a request and its response. */
+const MOST_CAUSES = 4;
 const TOKEN = /[A-Za-z0-9](?:[\w./+~:-]*[A-Za-z0-9])?/g;
 const QUANTITY = /^[\d.]+(?:us|ms|s|m|st|nd|rd|th|\/s)?$/;
 const WORD_CHARACTER = /\w/;
@@ -36,6 +38,8 @@ export interface Clues {
   /** The operations of the witness that have steps of their own. */
   readonly cited: readonly Operation[];
   readonly operations: readonly Operation[];
+  /** The violating event, or 0. */
+  readonly violation: number;
   /** The last row to search. */
   readonly last: number;
 }
@@ -59,8 +63,26 @@ function valuesOfInput(events: Events, operation: Operation): string[] {
   return same.slice(-1).map(([, field]) => numberField(field, input));
 }
 
+/**
+ * Returns the numbered things in a sentence, such as `transaction 6`. The field is the one that has the number in the
+ * violating message, and otherwise `id` or the noun.
+ */
+function numbersIn(sentence: string, payload: string): string[] {
+  return [...sentence.matchAll(/([a-z]+) #?(\d+)(?![\d.]*\s?(?:%|[µmu]?s\b)|[.,]\d|\w)/g)].flatMap(
+    ([, noun, digits]) => {
+      const fields = [...payload.matchAll(/"(\w+)":(\d+)(?![\d.])/g)].filter(([, , value]) => value === digits);
+      const known = [...new Set(fields.map(([, field]) => field))];
+      const names = known.length === 1 ? known : ['id', noun];
+      return names.map((field) => numberField(field, Number(digits)));
+    },
+  );
+}
+
 /** Returns the values and the keys that the witness and its operations name. */
-function namesOf(events: Events, { sentence, cited, operations }: Clues): { values: string[]; keys: string[] } {
+function namesOf(
+  events: Events,
+  { sentence, cited, operations, violation }: Clues,
+): { values: string[]; keys: string[] } {
   const nodes = new Set(events.trace.nodes);
   const keys = new Set(operations.map(({ key }) => key));
   const inputs = new Set(operations.map(({ input }) => input));
@@ -71,9 +93,20 @@ function namesOf(events: Events, { sentence, cited, operations }: Clues): { valu
   ]);
   const isValue = (token: string): boolean =>
     !nodes.has(token) &&
-    (inputs.has(token) || (/[\d/+]/.test(token) && !QUANTITY.test(token) && !keys.has(token) && !clients.has(token)));
+    !QUANTITY.test(token) &&
+    (inputs.has(token) || (/[\d/+]/.test(token) && !keys.has(token) && !clients.has(token)));
   const own = cited.flatMap((operation) => valuesOfInput(events, operation)).filter((name) => !nodes.has(name));
-  const values = [...own, ...tokens.filter(isValue)];
+  const texts = [...own, ...tokens.filter(isValue)];
+  const values =
+    texts.length > 0
+      ? texts
+      : numbersIn(
+          sentence,
+          events.reader
+            .causes(violation, MOST_CAUSES)
+            .map((row) => events.payload(row))
+            .join(),
+        );
   // A key can be qualified by its node, as in `s1.k18`.
   const unqualified = (key: string): string =>
     nodes.has(key.split('.')[0] as string) ? key.slice(key.indexOf('.') + 1) : key;
@@ -84,7 +117,7 @@ function namesOf(events: Events, { sentence, cited, operations }: Clues): { valu
   const requested = values.length + named.length > 0 ? [] : cited.flatMap((operation) => requestsOf(events, operation));
   const inRequests = requested.flatMap((json) => [...json.matchAll(/:"([\w-]*\d)"/g)].map(([, key]) => key as string));
   const isClient = (node: string): boolean => cited.some(({ client }) => client.startsWith(node));
-  const parties = values.length === 0 ? [] : tokens.filter((token) => nodes.has(token) && !isClient(token));
+  const parties = texts.length === 0 ? [] : tokens.filter((token) => nodes.has(token) && !isClient(token));
   return { values, keys: [...named.map(unqualified), ...inRequests, ...parties] };
 }
 
@@ -110,6 +143,11 @@ export class Subjects {
     if (this.names.length > 0) this.find(events, clues.last);
   }
 
+  /** Whether any message has one of the values. */
+  get hasValues(): boolean {
+    return this.inRow.some((bits) => (bits & ~this.keys) !== 0);
+  }
+
   /** `field` is the name under which the value is stored. */
   inValue(value: unknown, field?: string | number): number {
     if (typeof value === 'string') {
@@ -127,9 +165,15 @@ export class Subjects {
     return bits;
   }
 
-  inChange({ path, before, after }: StateChange): number {
+  inChange({ path, before, after, isItem }: StateChange): number {
     const field = path[path.length - 1];
     let bits = this.inValue(before, field) | this.inValue(after, field);
+    // A list of ids has no field for them.
+    if (this.hasNumbers && isItem && typeof (after ?? before) === 'number')
+      bits |= this.names.reduce(
+        (own, name, i) => (name.endsWith(`":${String(after ?? before)}`) ? own | (1 << i) : own),
+        0,
+      );
     for (const key of path) if (typeof key === 'string') bits |= this.inValue(key);
     return bits;
   }

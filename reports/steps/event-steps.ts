@@ -1,22 +1,24 @@
 /** Follows a violation back through the trace, and returns the steps for the events that explain it. */
-import { countAtMost } from '../../../sim/base/binary-search.ts';
-import { groupBy } from '../../../sim/base/collections.ts';
-import type { Micros } from '../../../sim/base/time.ts';
-import type { StateRead, TraceData } from '../../../sim/trace/trace.ts';
-import { counted } from '../../base/quantity.ts';
-import { causalPast } from '../causal-past.ts';
+import { countAtMost } from '../../sim/base/binary-search.ts';
+import { groupBy } from '../../sim/base/collections.ts';
+import type { Micros } from '../../sim/base/time.ts';
+import type { StateRead, TraceData } from '../../sim/trace/trace.ts';
+import { counted } from '../base/quantity.ts';
+import { causalPast } from '../analysis/causal-past.ts';
 import { compactValue } from './compact-value.ts';
 import type { Draft, StepContext } from './context.ts';
-import { EventText, pathText } from './event-text.ts';
+import { EventText, listed, pathText } from './event-text.ts';
 import { Events } from './events.ts';
 import type { Site } from './fault-steps.ts';
 import { Frequencies } from './frequencies.ts';
 import type { Analysis } from './interest.ts';
+import { quorumOf } from './quorum.ts';
 import { Relevance, TIE } from './relevance.ts';
 import { Selection, type Choice } from './selection.ts';
 import { Subjects } from './subjects.ts';
 import { programNodes } from './symptom-steps.ts';
-import { witnessOperations, type WitnessSteps } from './witness-steps.ts';
+import { witnessOperations } from '../analysis/witness-operations.ts';
+import type { WitnessSteps } from './witness-steps.ts';
 
 export interface Inquiry {
   readonly witness: WitnessSteps | undefined;
@@ -34,24 +36,33 @@ export interface EventSteps {
   readonly sites: readonly Site[];
   /** The values that the check read: `m1.holds = true`. */
   readonly values: readonly string[];
+  /** By the id of an operation: the nodes that responded to it, if not all did. */
+  readonly quorums: ReadonlyMap<number, string>;
 }
 
 const MOST_VALUES = 4;
+const MOST_CITED = 8;
 
 export function eventSteps(context: StepContext, trace: TraceData, inquiry: Inquiry): EventSteps {
   const { result, verdict } = context;
   const { witness, showsOnsets } = inquiry;
   const events = new Events(trace, result.nodes);
   const described = witness === undefined ? [] : [...witness.operations, witness.violation];
-  const cited = described.flatMap(({ operation }) => result.operations[operation ?? -1] ?? []);
+  const operations =
+    context.acknowledged === undefined ? witnessOperations(verdict, result.operations) : [context.acknowledged];
+  // Of many requests that exceed a limit together, the last is no more to blame than the others.
+  const isCollective = !showsOnsets && operations.length > MOST_CITED && verdict?.witness?.edges === undefined;
+  const cited = isCollective ? [] : described.flatMap(({ operation }) => result.operations[operation ?? -1] ?? []);
   const reads = trace.checkReads?.find(({ check }) => check === verdict?.check)?.reads ?? [];
   // The values of the first slow request say nothing about overload.
   const clues = showsOnsets ? { sentence: '', cited: [] } : { sentence: verdict?.witness?.sentence ?? '', cited };
-  const last = countAtMost(trace.at, inquiry.latest);
-  const subjects = new Subjects(events, { ...clues, operations: result.operations, last });
-  const operations = context.acknowledged === undefined ? witnessOperations(verdict, result.operations) : cited;
   const row = witness?.violation.row ?? 0;
-  const relevance = new Relevance(events, subjects, { row, last, cited, operations, reads });
+  const violation = events.eventOf[row] as number;
+  const searched = countAtMost(trace.at, inquiry.latest);
+  const subjects = new Subjects(events, { ...clues, operations: result.operations, violation, last: searched });
+  // Only a value can be followed past the time of the violation.
+  const last = showsOnsets || subjects.hasValues ? searched : countAtMost(trace.at, context.until);
+  const relevance = new Relevance(events, subjects, { row: isCollective ? 0 : row, last, cited, operations, reads });
   const firstAnchor = relevance.anchors.reduce((first, one) => Math.min(first, events.at(one)), inquiry.latest);
   const disturbedAt = inquiry.faultAt ?? Math.min(firstAnchor, showsOnsets ? firstRoleChange(events) : Infinity);
   const analysis: Analysis = { events, subjects, relevance, frequencies: new Frequencies(events, disturbedAt) };
@@ -62,7 +73,7 @@ export function eventSteps(context: StepContext, trace: TraceData, inquiry: Inqu
     since: Math.min(firstAnchor, disturbedAt),
     settledAt: showsOnsets ? Math.max(context.until, result.healedAt || Infinity) : Infinity,
     showsOnsets,
-    violation: events.eventOf[row] as number,
+    violation,
     isAboutState: reads.length > 0 && !showsOnsets,
     named: new Set([...(verdict?.witness?.nodes ?? []), ...clues.sentence.split(/[\s,:;']+/)]),
   }).choose(inquiry.most);
@@ -79,12 +90,27 @@ export function eventSteps(context: StepContext, trace: TraceData, inquiry: Inqu
     at: events.at(event),
     nodes: [events.node(event), events.peer(event)],
   });
-  return { steps, sites: (tied.length > 0 ? tied : choices).map(siteOf), values: valuesRead(analysis, reads) };
+  return {
+    steps,
+    sites: (tied.length > 0 ? tied : choices).map(siteOf),
+    values: valuesRead(analysis, reads),
+    quorums: quorumsOf(events, showsOnsets ? [] : described),
+  };
 }
 
-/** Without a fault, overload can follow a change such as a deployment. The first tenth of a run is its start-up. */
+function quorumsOf(events: Events, steps: readonly Draft[]): ReadonlyMap<number, string> {
+  const quorums = new Map<number, string>();
+  for (const { operation, row } of steps) {
+    const quorum = operation !== undefined && events.kind(row) === 'complete' ? quorumOf(events, row) : undefined;
+    if (operation !== undefined && quorum !== undefined)
+      quorums.set(operation, ` (of ${listed(quorum.asked)}, only ${listed(quorum.responded)} had responded)`);
+  }
+  return quorums;
+}
+
+/** Without a fault, overload can follow a change such as a deployment. The first 2 % of a run are its start-up. */
 function firstRoleChange(events: Events): Micros {
-  const change = events.all.find((event) => events.at(event) > events.trace.to / 10 && events.changesRole(event));
+  const change = events.all.find((event) => events.at(event) > events.trace.to / 50 && events.changesRole(event));
   return change === undefined ? Infinity : events.at(change);
 }
 

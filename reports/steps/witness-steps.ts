@@ -1,26 +1,15 @@
 /** The steps that the witness of a violation gives: its operations, and the violation itself. */
-import type { Verdict } from '../../../sim/check/core/verdict.ts';
-import { clientNodeOf } from '../../../sim/history/client-groups.ts';
-import type { Operation } from '../../../sim/history/operation.ts';
-import { counted, withUnits } from '../../base/quantity.ts';
-import { formatRequest, formatResponse, hasResponse, isRead, isUnanswered } from '../operation-text.ts';
+import type { Verdict } from '../../sim/check/core/verdict.ts';
+import { clientNodeOf } from '../../sim/history/client-groups.ts';
+import type { Operation } from '../../sim/history/operation.ts';
+import { counted, withUnits } from '../base/quantity.ts';
+import { formatRequest, formatResponse, hasResponse, isRead, isUnanswered } from '../analysis/operation-text.ts';
+import { witnessOperations } from '../analysis/witness-operations.ts';
 import { rowOn, type Draft, type StepContext } from './context.ts';
 
 /** A witness without ordering constraints has its operations listed individually only up to this number. */
 const MAX_REPORTED = 3;
 const LONGEST_SENTENCE = 170;
-
-/**
- * Returns the witness's operations in order of completion. The last has the wrong response, and the others contradict
- * it.
- */
-export function witnessOperations(
-  verdict: Verdict | undefined,
-  operations: readonly Operation[],
-): readonly Operation[] {
-  const named = (verdict?.witness?.operations ?? []).map((id) => operations[id]).filter((op) => op !== undefined);
-  return named.toSorted((a, b) => a.completedAt - b.completedAt || a.completed - b.completed || a.id - b.id);
-}
 
 export interface WitnessSteps {
   readonly operations: readonly Draft[];

@@ -1,12 +1,12 @@
 /** The steps for the faults that come closest to the other steps, and for the end of the faults. */
-import { isTransient } from '../../../sim/base/instantaneous-faults.ts';
-import type { Micros } from '../../../sim/base/time.ts';
-import type { Verdict } from '../../../sim/check/core/verdict.ts';
-import type { FaultOutcome } from '../../../sim/run/result.ts';
-import { counted, length } from '../../base/quantity.ts';
-import { faultLine } from '../data-loss.ts';
-import { faultEnd, faultKind } from '../fault-window.ts';
-import type { TraceReader } from '../trace-reader.ts';
+import { isTransient } from '../../sim/base/instantaneous-faults.ts';
+import type { Micros } from '../../sim/base/time.ts';
+import type { Verdict } from '../../sim/check/core/verdict.ts';
+import type { FaultOutcome } from '../../sim/run/result.ts';
+import { counted, length } from '../base/quantity.ts';
+import { faultLine } from '../analysis/data-loss.ts';
+import { faultEnd, faultKind } from '../analysis/fault-window.ts';
+import type { TraceReader } from '../analysis/trace-reader.ts';
 import type { Draft, StepContext } from './context.ts';
 
 const MOST_FAULTS = 3;
@@ -14,9 +14,6 @@ const MOST_FAULTS = 3;
 const LENGTH_AS_DISTANCE = 0.05;
 
 export const matters = (fault: FaultOutcome): boolean => fault.effects > 0 && !fault.unneeded;
-
-export const isActiveAt = (fault: FaultOutcome, at: Micros): boolean =>
-  fault.at <= at && (fault.until === undefined || fault.until >= at);
 
 /** A place and time that the other steps are about. */
 export interface Site {

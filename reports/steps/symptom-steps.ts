@@ -1,16 +1,16 @@
 /** The steps that need no analysis of events: exits and notes of programs, failed operations, overload, and the end. */
-import type { Micros } from '../../../sim/base/time.ts';
-import { clientNodeOf } from '../../../sim/history/client-groups.ts';
-import { untabbed } from '../../base/markup.ts';
-import { counted, grouped } from '../../base/quantity.ts';
-import { failedOperationsIn } from '../failed-operations.ts';
-import { hasOnlyServiceWork } from '../headline.ts';
-import { formatRequest, formatResponse } from '../operation-text.ts';
-import { exitsOf } from '../program-exits.ts';
-import type { TraceRow } from '../trace-reader.ts';
+import type { Micros } from '../../sim/base/time.ts';
+import { clientNodeOf } from '../../sim/history/client-groups.ts';
+import { untabbed } from '../base/markup.ts';
+import { counted, grouped } from '../base/quantity.ts';
+import { failedOperationsIn } from '../analysis/failed-operations.ts';
+import { hasOnlyServiceWork } from '../analysis/headline.ts';
+import { formatRequest, formatResponse } from '../analysis/operation-text.ts';
+import { exitsOf } from '../analysis/program-exits.ts';
+import type { TraceRow } from '../analysis/trace-reader.ts';
 import { rowOn, type Draft, type StepContext } from './context.ts';
 import { exhaustedResources, growingQueues, risingCalls } from './overload.ts';
-import { witnessOperations } from './witness-steps.ts';
+import { witnessOperations } from '../analysis/witness-operations.ts';
 
 /** Returns the machines of programs and services. Their messages are TCP segments, and their state is opaque. */
 export const programNodes = ({ result }: StepContext): ReadonlySet<string> =>

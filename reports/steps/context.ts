@@ -1,11 +1,11 @@
 /** The facts about a run from which all of its steps are built. */
-import type { Micros } from '../../../sim/base/time.ts';
-import type { Verdict } from '../../../sim/check/core/verdict.ts';
-import type { Operation } from '../../../sim/history/operation.ts';
-import type { Step } from '../../../sim/run/report-step.ts';
-import type { RunResult } from '../../../sim/run/result.ts';
-import type { Loss } from '../data-loss.ts';
-import type { TraceReader } from '../trace-reader.ts';
+import type { Micros } from '../../sim/base/time.ts';
+import type { Verdict } from '../../sim/check/core/verdict.ts';
+import type { Operation } from '../../sim/history/operation.ts';
+import type { Step } from '../../sim/run/report-step.ts';
+import type { RunResult } from '../../sim/run/result.ts';
+import type { Loss } from '../analysis/data-loss.ts';
+import type { TraceReader } from '../analysis/trace-reader.ts';
 
 /** A step before it has its place. */
 export type Draft = Omit<Step, 'number'>;

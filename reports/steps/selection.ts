@@ -2,8 +2,8 @@
  * Chooses the events that explain a violation. An event's score is its relevance times its interest. The best one is
  * chosen, its repetitions are folded into it, its own causes become more relevant, and events like it less so.
  */
-import type { Micros } from '../../../sim/base/time.ts';
-import type { StateChange } from '../../../sim/trace/state-changes.ts';
+import type { Micros } from '../../sim/base/time.ts';
+import type { StateChange } from '../../sim/trace/state-changes.ts';
 import { UNUSUAL } from './frequencies.ts';
 import { interestOf, troubleOf, type Analysis } from './interest.ts';
 import { INHERITED, TIE } from './relevance.ts';
@@ -38,7 +38,7 @@ const FACTOR = {
   sameChain: 0.85,
   /** For each step of the same type with the same values, or with the same kind of trouble. */
   sameType: 0.72,
-  /** What the violating message did the first time is the other side of the conflict. */
+  /** What the violating message did the first time is the other side of the conflict, and so is a second effect. */
   contrast: 1.6,
   /** The event is on a node that the witness names. */
   namedNode: 1.4,
@@ -69,7 +69,7 @@ export class Selection {
   private readonly open: Uint8Array;
   /** The nodes of the events that the check used. */
   private readonly involved: ReadonlySet<string>;
-  private readonly chosen: (Choice & Candidate)[] = [];
+  private readonly chosen: (Choice & Candidate & { readonly twin: number })[] = [];
 
   constructor(analysis: Analysis, scope: Scope) {
     const { events, relevance } = analysis;
@@ -101,7 +101,7 @@ export class Selection {
     if (kind === 'crash' || kind === 'gone') return events.kind(events.cause(event)) !== 'fault-begin';
     // The first boot changes nothing, and a message without a known trigger is shown where it arrives.
     if (kind === 'boot') return events.at(event) > 0;
-    return kind === 'send' ? events.handler[event] !== event : !NOT_SHOWN.has(kind);
+    return kind === 'send' || kind === 'duplicate' ? events.handler[event] !== event : !NOT_SHOWN.has(kind);
   }
 
   private consider(event: number, nearness: number): void {
@@ -146,7 +146,8 @@ export class Selection {
 
   private best(): Candidate | undefined {
     let best: Candidate | undefined;
-    let highest = LEAST_SCORE;
+    // A violation always gets a step before it, if there is any event to show.
+    let highest = this.chosen.length === 0 ? 0 : LEAST_SCORE;
     for (const candidate of this.candidates.values()) {
       const { event, nearness, interest } = candidate;
       const base = Math.max(this.analysis.relevance.of[event] as number, nearness) * interest;
@@ -166,16 +167,41 @@ export class Selection {
     let factor = this.scope.isAboutState && isOfClient ? FACTOR.unrelated : 1;
     // The first slow request mostly takes the usual way.
     if (this.scope.showsOnsets && nearness === 0) factor *= FACTOR.unrelated;
+    const error = events.errorOf(event);
     let isContrast = false;
     for (const other of this.chosen) {
       if (events.origin[other.event] === events.origin[event]) factor *= FACTOR.sameChain;
       if (frequencies.typeOf[other.event] === frequencies.typeOf[event] && other.values === values) {
-        if (other.event === this.scope.violation) isContrast = true;
+        if (other.event === this.scope.violation || other.twin === event) isContrast = true;
         else factor *= FACTOR.sameType;
       }
-      if (kind !== 'deliver' && events.kind(other.event) === kind && !this.isTied(event)) factor *= FACTOR.sameType;
+      const isSameTrouble =
+        (kind !== 'deliver' && events.kind(other.event) === kind) ||
+        (error !== undefined && events.errorOf(other.event) === error);
+      if (isSameTrouble && !this.isTied(event)) factor *= FACTOR.sameType;
     }
     return isContrast ? factor * FACTOR.contrast : factor;
+  }
+
+  /**
+   * Returns the other side of a conflict over what this event stores, or 0. That is the only other event that stores the
+   * same values in the same way, or else the nearest that does so for another sender.
+   */
+  private twinOf(event: number): number {
+    const { events, frequencies, subjects } = this.analysis;
+    const stored = subjects.inChanges[event];
+    if (stored === 0 || !this.isTied(event)) return 0;
+    const isTwin = (other: number): boolean =>
+      other !== event &&
+      subjects.inChanges[other] === stored &&
+      events.node(other) === events.node(event) &&
+      this.isTied(other);
+    const twins = frequencies.eventsOfType(event).filter(isTwin);
+    if (twins.length === 1) return twins[0] as number;
+    const rivals = twins.filter(
+      (other) => events.peer(other) !== events.peer(event) && events.origin[other] !== events.origin[event],
+    );
+    return rivals.toSorted((a, b) => Math.abs(a - event) - Math.abs(b - event))[0] ?? 0;
   }
 
   private take(best: Candidate): void {
@@ -186,7 +212,13 @@ export class Selection {
     // The step of the sender says that a message is lost.
     for (const row of events.rowsOf(event))
       if (events.kind(events.fate[row] as number) === 'drop') this.open[events.fate[row] as number] = 0;
-    this.chosen.push({ ...best, event, repeats: folded.filter((other) => other !== event) });
+    const isTwin = this.chosen.some(({ twin }) => twin === event);
+    this.chosen.push({
+      ...best,
+      event,
+      twin: isTwin ? 0 : this.twinOf(event),
+      repeats: folded.filter((other) => other !== event),
+    });
     this.followBack(event, Math.max(relevance.of[event] as number, best.nearness));
   }
 

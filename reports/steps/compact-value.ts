@@ -1,5 +1,5 @@
 /** Formats a payload or a part of a state in few characters: `{key: x, cell: {at: 3722869, value: c1.18}}`. */
-import { NEVER } from '../../../sim/base/time.ts';
+import { NEVER } from '../../sim/base/time.ts';
 
 /** Returns 2 for a value that has what the reader is looking for, 1 for a related one, and otherwise 0. */
 export type Wanted = (value: unknown, field?: string) => number;
@@ -36,7 +36,7 @@ export function compactValue(value: unknown, width: number, isWanted: Wanted): s
   const fields = entriesOf(value as object)
     .filter(([, item]) => !isEmpty(item))
     .map(([key, item]) => ({ key, item, wanted: Math.max(isWanted(key), isWanted(item, key)) }));
-  const urgency = ({ item, wanted }: (typeof fields)[number]): number => (isScalar(item) ? 2 + wanted * 2 : wanted);
+  const urgency = ({ item, wanted }: (typeof fields)[number]): number => (isScalar(item) ? 3 + wanted : wanted);
   let room = width;
   const kept = fields
     .toSorted((a, b) => urgency(b) - urgency(a) || (a.key < b.key ? -1 : 1))

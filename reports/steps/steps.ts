@@ -1,6 +1,6 @@
 /**
  * Summarises a run in about ten numbered steps: the faults, the operations of the witness, the events that led to the
- * violation, and the violation. The events come from the trace (`steps/event-steps.ts`). Without one, the steps still
+ * violation, and the violation. The events come from the trace (`event-steps.ts`). Without one, the steps still
  * cover faults, operations and overload.
  */
 import type { Micros } from '../../sim/base/time.ts';
@@ -8,16 +8,16 @@ import type { Verdict } from '../../sim/check/core/verdict.ts';
 import type { Step, StepKind } from '../../sim/run/report-step.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import { memoize } from '../base/memoize.ts';
-import { causalPast } from './causal-past.ts';
-import { headline } from './headline.ts';
-import { isRecorded } from './recording.ts';
-import { isOrderingFailure } from './report-focus.ts';
-import type { Draft, StepContext } from './steps/context.ts';
-import { eventSteps, type EventSteps } from './steps/event-steps.ts';
-import { faultSteps, healSteps, matters } from './steps/fault-steps.ts';
-import { endStep, exitSteps, overloadSteps, programNoteSteps, unansweredSteps } from './steps/symptom-steps.ts';
-import { witnessSteps, type WitnessSteps } from './steps/witness-steps.ts';
-import { readerOf } from './trace-reader.ts';
+import { causalPast } from '../analysis/causal-past.ts';
+import { headline } from '../analysis/headline.ts';
+import { isRecorded } from '../analysis/recording.ts';
+import { isOrderingFailure } from '../analysis/report-focus.ts';
+import type { Draft, StepContext } from './context.ts';
+import { eventSteps, type EventSteps } from './event-steps.ts';
+import { faultSteps, healSteps, matters } from './fault-steps.ts';
+import { endStep, exitSteps, overloadSteps, programNoteSteps, unansweredSteps } from './symptom-steps.ts';
+import { witnessSteps, type WitnessSteps } from './witness-steps.ts';
+import { readerOf } from '../analysis/trace-reader.ts';
 
 export type { Step, StepKind };
 
@@ -32,7 +32,7 @@ const EVENTS: readonly StepKind[] = ['event', 'phase', 'operation'];
 /** The order of simultaneous steps, with causes first. */
 const ORDER: readonly StepKind[] = ['fault', 'heal', 'event', 'note', 'violation', 'end'];
 
-const NO_EVENTS: EventSteps = { steps: [], sites: [], values: [] };
+const NO_EVENTS: EventSteps = { steps: [], sites: [], values: [], quorums: new Map() };
 
 /** Returns the numbered steps that explain what happened in a run. Record the run to get the events that caused a violation. */
 export const stepsOf = memoize((result: RunResult): readonly Step[] => {
@@ -48,7 +48,8 @@ export const stepsOf = memoize((result: RunResult): readonly Step[] => {
   const violation = drafts.find(({ kind }) => kind === 'violation');
   const past = result.trace && violation && causalPast(result.trace, [violation.row]);
   const isCause = ({ kind, row }: Draft): boolean => EVENTS.includes(kind) && past?.[row] === 1;
-  const rank = ({ kind }: Draft): number => ORDER.indexOf(EVENTS.includes(kind) ? 'event' : kind);
+  const rank = ({ kind, row }: Draft): number =>
+    ORDER.indexOf(EVENTS.includes(kind) || (kind === 'fault' && row > 0) ? 'event' : kind);
   return drafts
     .toSorted((a, b) => a.at - b.at || rank(a) - rank(b) || a.row - b.row)
     .map((step, i) => ({ number: i + 1, ...step, ...(isCause(step) && { isCause: true as const }) }));
@@ -82,7 +83,13 @@ function draftsOf(context: StepContext): Draft[] {
       : completedViolation(verdict, witness.violation, found, showsOnsets);
   const sites = [...found.sites, ...[...fixed, last].map(({ at, node = '' }) => ({ at, nodes: [node] }))];
   const faults = faultSteps(context, sites, hasCauses ? Math.max(last.at, ...events.map(({ at }) => at)) : latest);
-  return [...faults, ...fixed, ...events, last];
+  const withQuorum = (step: Draft): Draft => {
+    const quorum = found.quorums.get(step.operation ?? -1);
+    return quorum === undefined
+      ? step
+      : { ...step, text: step.text.replace(/, which violates|, the first of|$/, (rest) => quorum + rest) };
+  };
+  return [...faults, ...fixed.map(withQuorum), ...events, withQuorum(last)];
 }
 
 /**

@@ -1,10 +1,10 @@
 /** Describes an event in the system's own words: its trigger, its changes to the state, and what it sent. */
-import { groupBy } from '../../../sim/base/collections.ts';
-import { phaseRank } from '../../../sim/base/phases.ts';
-import { isSameData } from '../../../sim/base/same-data.ts';
-import type { StateChange, StatePath } from '../../../sim/trace/state-changes.ts';
-import { untabbed } from '../../base/markup.ts';
-import { counted, grouped, instant, length, window } from '../../base/quantity.ts';
+import { groupBy } from '../../sim/base/collections.ts';
+import { phaseRank } from '../../sim/base/phases.ts';
+import { isSameData } from '../../sim/base/same-data.ts';
+import type { StateChange, StatePath } from '../../sim/trace/state-changes.ts';
+import { untabbed } from '../base/markup.ts';
+import { counted, grouped, instant, length, window } from '../base/quantity.ts';
 import { compactValue } from './compact-value.ts';
 import { notableChanges, type Analysis } from './interest.ts';
 import { TIE } from './relevance.ts';
@@ -21,7 +21,7 @@ export const pathText = (path: StatePath): string =>
   path.map((key, i) => (typeof key === 'number' || key === '' ? `[${key}]` : i === 0 ? key : `.${key}`)).join('') ||
   'state';
 
-const listed = (names: readonly string[]): string =>
+export const listed = (names: readonly string[]): string =>
   names.length > MOST_NAMES + 1
     ? `${names.slice(0, MOST_NAMES).join(', ')} and ${names.length - MOST_NAMES} more`
     : names.join(', ');
@@ -50,7 +50,10 @@ export class EventText {
     const trigger = this.trigger(event);
     const said = [...this.phases(event), ...this.notes(event)];
     const [change, ...otherChanges] = this.changes(event);
-    const [message, ...otherMessages] = this.messages(event);
+    const [message, ...otherMessages] = this.messages(
+      event,
+      events.kind(event) === 'timer' && change === undefined && said.length === 0,
+    );
     const all = [...said, change, ...otherChanges, message, ...otherMessages].filter((part) => part !== undefined);
     // The first change and the first message come before the others, as long as there is room.
     let room = STEP_WIDTH - trigger.length;
@@ -124,12 +127,10 @@ export class EventText {
           : frequencies.isLate(event)
             ? `, sent ${since(sent)} earlier`
             : '';
-        return `${node} receives ${this.message(event)}${this.isAgain(event) ? ' again' : ''} from ${peer}${delay}${this.occasion(event)}`;
+        return `${node} receives ${this.message(event)}${events.isDuplicate(event) ? ' again (a duplicate)' : this.isAgain(event) ? ' again' : ''} from ${peer}${delay}${this.occasion(event)}`;
       }
       case 'drop':
         return `${this.message(event)} from ${peer} to ${node} is lost (${this.lossReason(event)})`;
-      case 'duplicate':
-        return `The network duplicates ${this.message(event)} from ${node} to ${peer}`;
       case 'timeout':
         return `${node}'s call ${this.message(event, VALUE_WIDTH)} to ${peer} times out${sent === 0 ? '' : ` after ${since(sent)}`}`;
       case 'timer':
@@ -197,8 +198,16 @@ export class EventText {
   }
 
   private changes(event: number): string[] {
-    const byPath = groupBy(notableChanges(this.analysis, event), ({ path }) => pathText(path));
-    return [...byPath].map(([path, changes]) => this.change(path, changes)).filter((text) => text !== '');
+    const { events } = this.analysis;
+    const phases = events.rowsOf(event).flatMap((row) => (events.isRoleChange(row) ? events.label(row) : []));
+    const changes = notableChanges(this.analysis, event).filter(({ after }) => !phases.includes(after as string));
+    const payload = events.kind(event) === 'deliver' ? parsed(events.payload(event)) : undefined;
+    return [...groupBy(changes, ({ path }) => pathText(path))]
+      .map(([path, same]) => {
+        const isPayload = typeof payload === 'object' && payload !== null && isSameData(payload, same[0]?.after);
+        return isPayload ? `stores it in ${path}` : this.change(path, same);
+      })
+      .filter((text) => text !== '');
   }
 
   private change(path: string, changes: readonly StateChange[]): string {
@@ -220,14 +229,17 @@ export class EventText {
     const added = changes.filter(({ after }) => after !== undefined).map(({ after }) => after);
     const isOnlyIn = (others: readonly unknown[]) => (item: unknown) =>
       !others.some((other) => isSameData(item, other));
-    const lost = removed.filter(isOnlyIn(added));
-    const gained = added.filter(isOnlyIn(removed));
+    const hasSubject = (item: unknown): number =>
+      Math.sign(this.analysis.subjects.inChange({ ...first, path: [], before: item, after: undefined }));
+    const bySubject = (a: unknown, b: unknown): number => hasSubject(b) - hasSubject(a);
+    const lost = removed.filter(isOnlyIn(added)).sort(bySubject);
+    const gained = added.filter(isOnlyIn(removed)).sort(bySubject);
     if (lost.length + gained.length === 0) return '';
     return `${path} ${[...part('loses', lost), ...part('gains', gained)].join(', ')}`;
   }
 
   /** Lists the messages that the event sent, with those that were lost or delayed. A step may show one as it arrives. */
-  private messages(event: number): string[] {
+  private messages(event: number, isOnlyEffect: boolean): string[] {
     const { events, relevance, frequencies } = this.analysis;
     if (events.kind(event) === 'drop') return [];
     const sends = events.rowsOf(event).filter((row) => events.kind(row) === 'send');
@@ -238,7 +250,7 @@ export class EventText {
     const texts = [...byName.values()].flatMap((rows) => {
       const first = rows[0] as number;
       const isShown = rows.some((row) => this.shown.has(events.fate[row] as number));
-      if (isShown && rows.length === 1) return [];
+      if (isShown && rows.length === 1 && !isOnlyEffect) return [];
       const isRelay = events.payload(first) === events.payload(event);
       const isRelevant = (relevance.of[first] as number) >= TIE.shared || byName.size === 1;
       const what = isShown || isRelay || !isRelevant ? this.message(first, 0) : this.message(first, VALUE_WIDTH);
@@ -266,6 +278,6 @@ export class EventText {
     if (others.length === 0 && repeats.length === 1)
       return `. Also at ${instant(from === events.at(event) ? to : from)}`;
     const also = others.length === 0 ? '' : `, also on ${listed(others)}`;
-    return `. ${counted(times.length, 'time')} in ${window(from, to)}${also}`;
+    return `. ${counted(times.length, 'time')}${to - from < 1_000 ? '' : ` in ${window(from, to)}`}${also}`;
   }
 }

@@ -3,7 +3,7 @@
  * if the same trigger reaches the same kind of node. An event's features are the fields that it changes, with the
  * direction of each change, and the messages that it sends.
  */
-import type { StateChange } from '../../../sim/trace/state-changes.ts';
+import type { StateChange } from '../../sim/trace/state-changes.ts';
 import type { Events } from './events.ts';
 
 /** A field of the state, in which keys that are data are replaced by one wildcard: `sessions.*.seq`. */
@@ -28,11 +28,10 @@ export const UNUSUAL = 0.45;
 const MOST_FIELDS = 32;
 const NAME = /^[A-Za-z_]+$/;
 const WORD = /^[A-Za-z -]{1,24}$/;
-const ERROR_CODE = /"code":"([^"]*)"/;
 
 /** A change has one of these directions, or else the number of the word that it assigns. */
 const DIRECTION = { other: 0, added: 1, removed: 2, up: 3, down: 4, true: 5, false: 6 } as const;
-const FEATURE = { noChange: -1, noMessage: -2, late: -3, tooLate: -4 } as const;
+const FEATURE = { noChange: -1, noMessage: -2, late: -3, tooLate: -4, duplicate: -5 } as const;
 const RADIX = 1024;
 
 /** A delay is long if it is at least `LATE` µs, and this many times the geometric mean of the first of its kind. */
@@ -220,7 +219,7 @@ export class Frequencies {
   private labelOf(row: number): number {
     const { events } = this;
     const label = events.label(row);
-    if (events.isError(row)) return this.word(`${label} ${ERROR_CODE.exec(events.payload(row) ?? '')?.[1]}`);
+    if (events.isError(row)) return this.word(`${label} ${events.errorCode(row)}`);
     const kind = events.kind(row);
     const isName = kind === 'send' || kind === 'deliver' || kind === 'timer' || kind === 'timeout' || kind === 'drop';
     return (this.labels[events.trace.label[row - 1] as number] ??= this.word(
@@ -267,6 +266,7 @@ export class Frequencies {
     }
     if (changes.length === 0) this.add(event, FEATURE.noChange);
     if (!hasMessages) this.add(event, FEATURE.noMessage);
+    if (kind === 'deliver' && events.isDuplicate(event)) this.add(event, FEATURE.duplicate);
     if (kind === 'deliver' && events.isTooLate(event)) this.add(event, FEATURE.tooLate);
     if (kind === 'deliver' || isResumed) this.time(event, isResumed ? trigger : events.sending(event));
     this.endOfFeatures[event] = this.features.length;

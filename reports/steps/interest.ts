@@ -1,6 +1,6 @@
 /** Rates how much an event or a state change would tell a reader, given what it does and how unusual that is. */
-import { phaseRank } from '../../../sim/base/phases.ts';
-import type { StateChange } from '../../../sim/trace/state-changes.ts';
+import { phaseRank } from '../../sim/base/phases.ts';
+import type { StateChange } from '../../sim/trace/state-changes.ts';
 import type { Events } from './events.ts';
 import { UNUSUAL, type Frequencies } from './frequencies.ts';
 import type { Relevance } from './relevance.ts';
@@ -15,15 +15,17 @@ export interface Analysis {
 
 /** The interest of each kind of event. */
 const INTEREST = {
-  /** A node gains or loses leadership. */
-  leadership: 1.1,
+  /** A node gains or loses leadership, or notes something about a value that the check names. */
+  decisive: 1.1,
+  /** An actor's author chose to note it. */
+  note: 0.85,
   /** A value that the check names is first stored, or a node omits a message that it usually sends. */
   turningPoint: 0.75,
-  /** A lost message, a timeout, an error, a note, a restart, or a change of phase or mode. */
+  /** A lost message, a timeout, an error, a restart, or a change of phase or mode. */
   trouble: 0.6,
   /** A change to a value that the check read or names. */
   evidence: 0.55,
-  /** A node sends such a value from its own state. */
+  /** A node sends such a value from its own state, or changes what it has under the key of the violation. */
   source: 0.4,
   /** A node changes its state, or sends something other than it received. */
   routine: 0.2,
@@ -51,14 +53,16 @@ function rate(analysis: Analysis, event: number, change: StateChange): number {
   const { events, frequencies, subjects, relevance } = analysis;
   const surprise = frequencies.surpriseOf(event, change);
   if (relevance.isRead(event, change)) return RATING.read + surprise;
+  if (events.isOnClient(event)) return RATING.bookkeeping;
   const bits = subjects.inChanges[event] === 0 ? 0 : subjects.inChange(change);
   if ((bits & ~subjects.keys) !== 0 || (bits !== 0 && subjects.isEntry(change))) {
     // Unrelated events routinely replace old values, as in a table of recent requests.
     const isRemoval = change.after === undefined || subjects.inChange({ ...change, before: undefined }) === 0;
-    const isCleanUp = isRemoval && surprise < UNUSUAL && subjects.inRow[event] === 0 && events.kind(event) !== 'boot';
+    const isReplaced = typeof change.before === 'object' && change.after !== undefined;
+    const isUnprompted = subjects.inRow[event] === 0 && events.kind(event) !== 'boot';
+    const isCleanUp = isRemoval && isUnprompted && (surprise < UNUSUAL || isReplaced);
     if (!isCleanUp) return RATING.evidence + surprise;
   }
-  if (events.isOnClient(event)) return RATING.bookkeeping;
   if (isModeChange(analysis, event, change)) return RATING.mode + surprise;
   if (bits !== 0 && subjects.inValue(change.path) !== 0) return RATING.sameKey + surprise;
   return frequencies.isCounter(event, change) ? RATING.bookkeeping : RATING.other + surprise;
@@ -77,20 +81,27 @@ export function notableChanges(analysis: Analysis, event: number): StateChange[]
   return rated.filter(({ name }) => names.includes(name)).map(({ change }) => change);
 }
 
-const TROUBLE: ReadonlySet<string> = new Set(['drop', 'timeout', 'note', 'duplicate', 'boot', 'crash']);
+const TROUBLE: ReadonlySet<string> = new Set(['drop', 'timeout', 'boot', 'crash']);
 
 /** Returns the interest that an event has whatever it is about, or 0. */
 export function troubleOf(analysis: Analysis, event: number): number {
-  const { events } = analysis;
+  const { events, subjects } = analysis;
   let interest = 0;
   for (let row = event; row > 0; row = events.next[row] as number) {
     const kind = events.kind(row);
     if (kind === 'phase' && events.isRoleChange(row)) {
       const phases = [events.label(row), events.phaseBefore(row) ?? ''];
-      if (phases.some((phase) => phaseRank(phase) === 'leading')) return INTEREST.leadership;
-      interest = INTEREST.trouble;
-    } else if (TROUBLE.has(kind) || (kind === 'send' && events.isError(row) && !events.isError(event)))
-      interest = INTEREST.trouble;
+      if (phases.some((phase) => phaseRank(phase) === 'leading')) return INTEREST.decisive;
+      interest = Math.max(interest, INTEREST.trouble);
+    } else if (kind === 'note') {
+      if (((subjects.inRow[row] as number) & ~subjects.keys) !== 0) return INTEREST.decisive;
+      interest = INTEREST.note;
+    } else if (
+      TROUBLE.has(kind) ||
+      (kind === 'deliver' && (events.isTooLate(row) || events.isDuplicate(row))) ||
+      (kind === 'send' && events.isError(row) && !events.isError(event))
+    )
+      interest = Math.max(interest, INTEREST.trouble);
   }
   if (interest > 0 || events.isOnClient(event)) return interest;
   return events.changesOf(event).some((change) => isModeChange(analysis, event, change)) ? INTEREST.trouble : 0;
@@ -114,6 +125,7 @@ export function interestOf(analysis: Analysis, event: number): number {
     isTurningPoint ? INTEREST.turningPoint : 0,
     isEvidence && isTied ? INTEREST.evidence : 0,
     sends.some((row) => ((subjects.inRow[row] as number) & ~received) !== 0) ? INTEREST.source : 0,
+    !relevance.hasValues && subjects.inChanges[event] !== 0 ? INTEREST.source : 0,
     best > 0 || sends.some(isOwn) ? INTEREST.routine : INTEREST.relay,
   );
   return interest + frequencies.surprise(event) * SURPRISE;

@@ -1,9 +1,9 @@
 /** Rates how closely each event is tied to a violation, from what the check used and what caused that. */
-import { countAtMost } from '../../../sim/base/binary-search.ts';
-import { appendTo } from '../../../sim/base/collections.ts';
-import type { Operation } from '../../../sim/history/operation.ts';
-import type { StateChange, StatePath } from '../../../sim/trace/state-changes.ts';
-import type { CheckReads } from '../../../sim/trace/trace.ts';
+import { countAtMost } from '../../sim/base/binary-search.ts';
+import { appendTo } from '../../sim/base/collections.ts';
+import type { Operation } from '../../sim/history/operation.ts';
+import type { StateChange, StatePath } from '../../sim/trace/state-changes.ts';
+import type { CheckReads } from '../../sim/trace/trace.ts';
 import type { Events } from './events.ts';
 import type { Subjects } from './subjects.ts';
 
@@ -71,7 +71,7 @@ export class Relevance {
       if (event <= this.last && events.changesOf(event).length > 0) appendTo(this.writers, events.node(event), event);
     if (focus.row > 0) this.anchor(focus.row, TIE.direct);
     this.rateReads();
-    this.rateOperations();
+    this.rateOperations(subjects);
     this.rateSubjects(subjects);
     this.rateEntries(subjects);
     this.rateRestarts();
@@ -162,7 +162,7 @@ export class Relevance {
       this.anchor(this.lastWriter(node, path, this.last + 1), TIE.direct);
   }
 
-  private rateOperations(): void {
+  private rateOperations({ keys, inRow }: Subjects): void {
     const { events } = this;
     const { cited, operations } = this.focus;
     const started = new Map(operations.map((op) => [events.reader.operation(op.id, 'invoke'), op]));
@@ -173,6 +173,7 @@ export class Relevance {
       if (op === undefined) continue;
       const isCited = cited.includes(op);
       const isOpen = events.at(row) <= op.completedAt;
+      if (!isCited && keys !== 0 && inRow[row] === 0 && !events.isResponse(row)) continue;
       if (isOpen) this.anchor(row, isCited ? TIE.handling : TIE.shared);
       else if (isCited && events.node(row) !== events.node(events.origin[row] as number)) this.raise(row, TIE.shared);
     }
@@ -214,6 +215,14 @@ export class Relevance {
     }
   }
 
+  /** Other clients' requests pass a value on without affecting it, unless what they cause is relevant too. */
+  private tieOfCarrier(row: number): number {
+    const { events } = this;
+    if (events.kind(row) === 'note') return TIE.direct;
+    const isOfOtherRequest = events.kind(events.origin[row] as number) === 'invoke' && this.of[row] === 0;
+    return isOfOtherRequest && this.focus.cited.length > 1 ? TIE.shared : TIE.handling;
+  }
+
   private rateSubjects(subjects: Subjects): void {
     const { names, keys, inRow, inChanges } = subjects;
     const { events, last } = this;
@@ -231,20 +240,32 @@ export class Relevance {
       ...this.focus.cited.map(({ invokedAt }) => invokedAt),
       this.focus.operations[0]?.invokedAt ?? Infinity,
     );
+    const hasEntry = (row: number): boolean => events.changesOf(row).some((change) => subjects.isEntry(change));
+    // Requests that exceed a limit together can be counted under different entries of their key.
+    const isNewEntry = (row: number): boolean =>
+      this.focus.cited.length === 0 &&
+      (this.of[row] as number) > 0 &&
+      events
+        .changesOf(row)
+        .some(({ path, before, isItem }) => before === undefined && !isItem && subjects.inValue(path.at(-1)) !== 0);
     const isDuringRequest = (row: number): boolean =>
       this.focus.cited.some(
         ({ invokedAt, completedAt }) => events.at(row) >= invokedAt && events.at(row) <= completedAt,
-      ) && events.changesOf(row).some((change) => subjects.isEntry(change));
+      ) && hasEntry(row);
     let seen = 0;
     for (let row = 1; row <= last; row++) {
       const stored = inChanges[row] as number;
       const carried = inRow[row] as number;
-      if ((stored & ~shared & ~seen) !== 0) this.firstStores.add(row);
+      if ((stored & ~shared & ~common & ~seen) !== 0) this.firstStores.add(row);
       seen |= stored;
-      if ((stored & ~shared & ~common) !== 0 || this.firstStores.has(row)) this.anchor(row, TIE.direct);
-      else if ((carried & ~shared & ~common) !== 0) this.anchor(row, TIE.handling);
-      else if (stored !== 0 && isDuringRequest(row)) this.anchor(row, TIE.handling);
-      else if ((stored | carried) !== 0 && (since === Infinity || events.at(row) >= since)) this.raise(row, TIE.shared);
+      if ((stored & ~shared & ~common) !== 0) this.anchor(row, TIE.direct);
+      else if ((carried & ~shared & ~common) !== 0) this.anchor(row, this.tieOfCarrier(row));
+      else if (stored !== 0 && (isDuringRequest(row) || isNewEntry(row))) this.anchor(row, TIE.handling);
+      else if (
+        (carried !== 0 || (stored !== 0 && (!hasValues || hasEntry(row)))) &&
+        (since === Infinity || events.at(row) >= since)
+      )
+        this.raise(row, TIE.shared);
     }
   }
 }
