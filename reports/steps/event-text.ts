@@ -54,10 +54,13 @@ export class EventText {
       event,
       events.kind(event) === 'timer' && change === undefined && said.length === 0,
     );
-    const all = [...said, change, ...otherChanges, message, ...otherMessages].filter((part) => part !== undefined);
+    const writes = this.writes(event);
+    const all = [...said, change, ...otherChanges, writes, message, ...otherMessages].filter(
+      (part) => part !== undefined,
+    );
     // The first change and the first message come before the others, as long as there is room.
     let room = STEP_WIDTH - trigger.length;
-    const fitting = [...said, change, message, ...otherChanges, ...otherMessages].filter(
+    const fitting = [...said, change, message, writes, ...otherChanges, ...otherMessages].filter(
       (part, i) =>
         part !== undefined && ((room -= part.length + 2) >= 0 || i <= said.length || (i === 1 && said.length === 0)),
     );
@@ -189,6 +192,18 @@ export class EventText {
     if (rivals.length > 0)
       return [`becomes ${phase} while ${listed(rivals)} still ${rivals.length === 1 ? 'is' : 'are'}`];
     return [`becomes ${phase}${before === undefined ? '' : ` (was ${before})`}`];
+  }
+
+  /** Names the files that the event wrote, if it matters that they are not yet durable: it responds, or a crash follows. */
+  private writes(event: number): string | undefined {
+    const { events } = this.analysis;
+    const rows = events.rowsOf(event);
+    const files = [...new Set(rows.filter((row) => events.kind(row) === 'write').map((row) => events.label(row)))];
+    if (files.length === 0) return undefined;
+    const next = events.nextSyncOrCrash(event);
+    if (events.kind(next) === 'crash') return `writes ${listed(files)}, not synced before it crashes`;
+    const sends = rows.some((row) => events.kind(row) === 'send' && events.isResponse(row));
+    return sends && events.kind(event) !== 'sync' ? `writes ${listed(files)} without waiting for fsync` : undefined;
   }
 
   private notes(event: number): string[] {

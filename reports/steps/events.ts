@@ -126,6 +126,14 @@ export class Events {
     return this.kind(row) === 'deliver' && first > 0 && first !== row && this.kind(first) === 'deliver';
   }
 
+  /** Returns the row of the next fsync or crash on the node of this row, or 0. */
+  nextSyncOrCrash(row: number): number {
+    const { node } = this.trace;
+    for (let next = row + 1; next <= node.length; next++)
+      if (node[next - 1] === node[row - 1] && (this.kind(next) === 'sync' || this.kind(next) === 'crash')) return next;
+    return 0;
+  }
+
   isError(row: number): boolean {
     return this.errors[this.trace.label[row - 1] as number] === true;
   }
