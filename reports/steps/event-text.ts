@@ -202,7 +202,11 @@ export class EventText {
     if (files.length === 0) return undefined;
     const next = events.nextSyncOrCrash(event);
     if (events.kind(next) === 'crash') return `writes ${listed(files)}, not synced before it crashes`;
-    const sends = rows.some((row) => events.kind(row) === 'send' && events.isResponse(row));
+    const isWriter = (row: number): boolean =>
+      rows.some(
+        (write) => write < row && events.kind(write) === 'write' && events.origin[write] === events.origin[row],
+      );
+    const sends = rows.some((row) => events.kind(row) === 'send' && events.isResponse(row) && isWriter(row));
     return sends && events.kind(event) !== 'sync' ? `writes ${listed(files)} without waiting for fsync` : undefined;
   }
 

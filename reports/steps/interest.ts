@@ -37,7 +37,7 @@ const INTEREST = {
 const SURPRISE = INTEREST.trouble;
 
 /** The rating of each kind of change. Its surprise, from 0 to 1, is added. */
-const RATING = { read: 3, evidence: 2, mode: 0.9, sameKey: 0.3, other: 0.1, bookkeeping: 0 } as const;
+const RATING = { read: 3.5, evidence: 2.5, named: 1.5, mode: 0.9, sameKey: 0.3, other: 0.1, bookkeeping: 0 } as const;
 /** Apart from the first, changes with a lower rating are not shown. */
 const LEAST_RATING = 0.7;
 const MOST_CHANGES = 3;
@@ -63,6 +63,7 @@ function rate(analysis: Analysis, event: number, change: StateChange): number {
     const isCleanUp = isRemoval && isUnprompted && (surprise < UNUSUAL || isReplaced);
     if (!isCleanUp) return RATING.evidence + surprise;
   }
+  if (surprise > UNUSUAL && subjects.namesField(change)) return RATING.named + surprise;
   if (isModeChange(analysis, event, change)) return RATING.mode + surprise;
   if (bits !== 0 && subjects.inValue(change.path) !== 0) return RATING.sameKey + surprise;
   return frequencies.isCounter(event, change) ? RATING.bookkeeping : RATING.other + surprise;

@@ -60,10 +60,15 @@ function onePerComponent(result: RunResult, symptoms: readonly Symptom[]): Sympt
 
 /** Returns the limited resources, such as threads or connections, that had room before `since` and were then used up. */
 export function exhaustedResources(result: RunResult, since: Micros): Symptom[] {
-  const full = result.metrics.gauges.flatMap(({ scope, name, capacity, series }) => {
+  const { gauges } = result.metrics;
+  const sizes = new Map(gauges.map(({ scope, name, max }) => [`${scope} ${name}`, max]));
+  const full = gauges.flatMap(({ scope, name, capacity: stated, series }) => {
+    // A pool has its size in a gauge of its own.
+    const capacity =
+      stated ?? (name.endsWith('.busy') ? sizes.get(`${scope} ${name.replace(/busy$/, 'size')}`) : undefined);
     if (series === undefined || capacity === undefined || capacity === 0 || isQueue(name)) return [];
     const { bucketUs, values } = series;
-    const isFull = (level: number | undefined): boolean => (level ?? 0) >= capacity * 0.98;
+    const isFull = (level: number | undefined): boolean => (level ?? 0) >= capacity * 0.95;
     const first = values.findIndex((level, i) => isFull(level) && isFull(values[i + 1]) && isFull(values[i + 2]));
     if (first < 0 || first < Math.floor(since / bucketUs)) return [];
     const what = name.replace(/\.(?:busy|used)$/, '');
@@ -112,8 +117,9 @@ export function risingCalls(result: RunResult, since: Micros): Symptom[] {
         return [];
       const first = calls.findIndex((count, i) => Math.min(count, levels[i] as number) >= before * RISE);
       const top = levels.indexOf(peak);
-      // A burst after the faults have healed is the system catching up.
-      if (result.healedAt && first * every >= result.healedAt) return [];
+      // A short burst around the end of the faults is the system catching up.
+      const isBrief = levels.filter((level) => level >= before * RISE).length < 3 * width;
+      if (isBrief && result.healedAt && first * every > (since + result.healedAt) / 2) return [];
       const usual = before / mean(requests, 0, start);
       const highest = peak / mean(requests, top, top + width);
       const ratio = Number.isFinite(highest) && highest >= Math.max(1.3, usual * RISE);

@@ -25,6 +25,8 @@ function mentions(text: string, name: string): boolean {
   return false;
 }
 
+const stemsOf = (text: string): string[] => (text.match(/[a-z]{4,}/g) ?? []).map((word) => word.slice(0, 4));
+
 function stringsIn(value: unknown): string[] {
   if (typeof value === 'string') return value === '' ? [] : [value];
   return typeof value === 'object' && value !== null ? Object.values(value).flatMap(stringsIn) : [];
@@ -132,11 +134,14 @@ export class Subjects {
   /** The bits of strings in states, of which most are repeated. */
   private readonly known = new Map<string, number>();
   private readonly hasNumbers: boolean;
+  /** The first letters of the words in the check's sentence. */
+  private readonly stems: ReadonlySet<string>;
 
   constructor(events: Events, clues: Clues) {
     const { values, keys } = namesOf(events, clues);
     this.names = [...new Set([...values, ...keys])].slice(0, MOST_SUBJECTS);
     this.keys = this.names.reduce((bits, name, i) => (values.includes(name) ? bits : bits | (1 << i)), 0);
+    this.stems = new Set(stemsOf(clues.sentence));
     this.hasNumbers = this.names.some((name) => name.startsWith('"'));
     this.inRow = new Uint8Array(events.eventOf.length);
     this.inChanges = new Uint8Array(events.eventOf.length);
@@ -176,6 +181,13 @@ export class Subjects {
       );
     for (const key of path) if (typeof key === 'string') bits |= this.inValue(key);
     return bits;
+  }
+
+  /** Returns true if the check's sentence speaks of the field, as `has forgotten its vote` does of `votedFor`. */
+  namesField({ path }: StateChange): boolean {
+    return stemsOf(String(path.at(-1)))
+      .slice(0, 1)
+      .some((stem) => this.stems.has(stem));
   }
 
   /** Returns true if the change stores or deletes the value of a key, as opposed to a link or a counter beside it. */

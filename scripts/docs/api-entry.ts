@@ -33,7 +33,7 @@ export const isDeprecated = ({ doc }: { readonly doc: string }): boolean => doc.
 /** Returns the current options. Each is followed by the documented properties of an object type written inline. */
 function withInlineOptions(options: readonly Option[]): Option[] {
   return options
-    .filter((option) => !isDeprecated(option))
+    .filter((option) => !isDeprecated(option) && !option.doc.includes('@internal'))
     .flatMap((option) => {
       const { name, annotation } = option;
       const inner = typePartsOf(annotation?.node)

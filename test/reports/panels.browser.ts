@@ -115,7 +115,9 @@ describeInBrowser('the panels of a report', (browser) => {
     const { page, close } = await opened('canary');
     await page.emulateMedia({ media: 'print' });
     expect(await page.locator('.work:first-child').evaluate((one) => getComputedStyle(one).breakAfter)).toBe('page');
-    const bottom = await page.locator('.work:first-child').evaluate((one) => one.getBoundingClientRect().bottom + scrollY);
+    const bottom = await page
+      .locator('.work:first-child')
+      .evaluate((one) => one.getBoundingClientRect().bottom + scrollY);
     // A4 with the browser's margins, at 96 dpi.
     expect(bottom).toBeLessThan(1_040);
     const shown = page.locator('button:visible, input:visible, select:visible');

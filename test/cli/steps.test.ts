@@ -1,0 +1,57 @@
+/** The terminal, Markdown and HTML show the same steps. */
+import { spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { expect, test } from '@jest/globals';
+import { temporaryProjects } from '../programs/project.ts';
+import { casesFolder, describeIfPresent } from '../support/shared.ts';
+
+const project = temporaryProjects();
+
+const orrery = (cwd: string, ...args: string[]): string =>
+  spawnSync(process.execPath, [resolve('dist/cli/orrery.js'), ...args, '--jobs', '1'], { cwd, encoding: 'utf8' })
+    .stdout;
+
+const printedSteps = (output: string): string[] =>
+  [...output.matchAll(/^ +\d+\. +[\d.]+ s {2}(.*)$/gm)].map(([, text]) => text);
+
+/** Each format marks up and escapes the text in its own way. */
+const letters = (text: string): string => text.replace(/<[^>]*>|&#?\w+;/g, '').replace(/[^A-Za-z0-9]/g, '');
+
+test.each(['quick', 'recorded'])('with --pages %s @slow', (kind) => {
+  const cwd = project({ 'package.json': '{}' });
+  const printed = printedSteps(orrery(cwd, 'run', 'split-brain', '-r', 'list', '-r', 'html', '--pages', kind));
+  const read = (extension: string) =>
+    readFileSync(join(cwd, `orrery-report/split-brain-split-brain.${extension}`), 'utf8');
+  const { steps } = JSON.parse(read('json')).runs[0].result;
+  expect(steps.filter((step) => step.kind === 'event')).not.toEqual([]);
+  expect(printed).toEqual(steps.map(({ text }) => text));
+  for (const text of printed)
+    for (const extension of ['md', 'html']) expect(letters(read(extension))).toContain(letters(text));
+  expect(printedSteps(orrery(cwd, 'run', 'split-brain')).length).toBe(printed.length);
+});
+
+const inputs = join(casesFolder, '../inputs/reports');
+
+describeIfPresent(inputs, 'protocols without annotations', () => {
+  test('the steps of a token ring name the lost token and both timers @slow', () => {
+    const cwd = project({
+      'tokens.ts': readFileSync(join(inputs, 'invariant-without-story/tokens.ts'), 'utf8'),
+    });
+    const { steps } = JSON.parse(orrery(cwd, 'run', 'tokens.ts', '--json')).runs[0].result;
+    expect(steps.slice(1, 4).map(({ text }) => text)).toEqual([
+      expect.stringMatching(/`token`.* lost/),
+      expect.stringMatching(/m1.*`missing`.*holds: false → true/),
+      expect.stringMatching(/m2.*`missing`.*holds: false → true/),
+    ]);
+    expect(steps.at(-1)).toMatchObject({ kind: 'violation', row: steps[3].row });
+  });
+
+  test('the steps of a search show the votes of a wrong view change @slow', () => {
+    const cwd = project({ 'vr.ts': readFileSync(join(inputs, 'viewstamped-replication/vr.ts'), 'utf8') });
+    const votes = printedSteps(orrery(cwd, 'search', 'vr.ts', '--seed', '3', '--bail')).filter((text) =>
+      text.includes('receives `doViewChange`'),
+    );
+    expect(new Set(votes.map((text) => /normalView: (\d+)/.exec(text)[1])).size).toBe(2);
+  });
+});
