@@ -6,9 +6,10 @@ export type StepStyle = 'fault' | 'event' | 'aside' | 'violation';
 
 const EVENTS: readonly StepKind[] = ['event', 'phase', 'operation'];
 
-export function stepStyle({ kind, isCause }: Step, steps: readonly Step[]): StepStyle {
+export function stepStyle({ kind, isCause, at }: Step, steps: readonly Step[]): StepStyle {
   if (kind === 'violation') return kind;
   if (kind === 'fault' || kind === 'heal') return 'fault';
+  if (kind === 'note' && steps.some((step) => step.kind === 'violation' && step.at < at)) return 'aside';
   // Without any cause, the causal past may just be unknown.
   return EVENTS.includes(kind) && !isCause && steps.some((step) => step.isCause) ? 'aside' : 'event';
 }

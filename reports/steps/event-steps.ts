@@ -103,7 +103,10 @@ function quorumsOf(events: Events, steps: readonly Draft[]): ReadonlyMap<number,
   for (const { operation, row } of steps) {
     const quorum = operation !== undefined && events.kind(row) === 'complete' ? quorumOf(events, row) : undefined;
     if (operation !== undefined && quorum !== undefined)
-      quorums.set(operation, ` (of ${listed(quorum.asked)}, only ${listed(quorum.responded)} had responded)`);
+      quorums.set(
+        operation,
+        `, after a response from ${listed(quorum.responded)} but none from ${listed(quorum.silent)}`,
+      );
   }
   return quorums;
 }

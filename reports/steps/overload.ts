@@ -118,7 +118,7 @@ export function risingCalls(result: RunResult, since: Micros): Symptom[] {
       const first = calls.findIndex((count, i) => Math.min(count, levels[i] as number) >= before * RISE);
       const top = levels.indexOf(peak);
       // A short burst around the end of the faults is the system catching up.
-      const isBrief = levels.filter((level) => level >= before * RISE).length < 3 * width;
+      const isBrief = levels.filter((level) => level >= before * RISE).length < 4 * width;
       if (isBrief && result.healedAt && first * every > (since + result.healedAt) / 2) return [];
       const usual = before / mean(requests, 0, start);
       const highest = peak / mean(requests, top, top + width);

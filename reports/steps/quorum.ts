@@ -2,8 +2,8 @@
 import type { Events } from './events.ts';
 
 export interface Quorum {
-  readonly asked: readonly string[];
   readonly responded: readonly string[];
+  readonly silent: readonly string[];
 }
 
 /** `completion` is the operation's row. Returns undefined unless its last message to several nodes was answered by only some. */
@@ -23,8 +23,8 @@ export function quorumOf(events: Events, completion: number): Quorum | undefined
     if (isReply && requests.includes(events.sending(events.handler[events.sending(row)] as number)))
       responded.add(events.peer(row));
   }
-  const isPartial = responded.size > 0 && responded.size < asked.length;
-  return isPartial ? { asked: asked.toSorted(), responded: [...responded].toSorted() } : undefined;
+  const silent = asked.filter((node) => !responded.has(node)).toSorted();
+  return responded.size > 0 && silent.length > 0 ? { responded: [...responded].toSorted(), silent } : undefined;
 }
 
 /** Returns the rows in which the same event sent the same kind of message for the same request. */

@@ -143,12 +143,16 @@ export class Relevance {
     const previous = events.previous(row);
     this.raise(event, relevance);
     // An operation starts afresh, whatever its client did before.
-    if (events.kind(row) === 'invoke') return;
+    if (events.kind(row) === 'invoke' || (row === event && events.isOnClient(row) && this.invokes(event))) return;
     this.raise(previous, events.eventOf[previous] === event ? relevance : relevance * INHERITED);
     if (row !== event) return;
     const cause = events.cause(row);
     const isSameChain = events.origin[cause] === events.origin[row];
     this.raise(cause, relevance * (isSameChain ? INHERITED : INHERITED / 2));
+  }
+
+  private invokes(event: number): boolean {
+    return this.events.rowsOf(event).some((row) => this.events.kind(row) === 'invoke');
   }
 
   private anchor(row: number, relevance: number): void {

@@ -124,8 +124,8 @@ export class Selection {
     )
       nearness *= FACTOR.unrelated;
     if (kind === 'drop' && events.trace.detail[event] !== 'loss') nearness *= FACTOR.remote;
-    // A symptom of overload counts fully once it has occurred 30 times.
-    if (showsOnsets) return nearness * Math.min(1.2, 0.7 + Math.log10(frequencies.patternCount(event)) / 5);
+    // A symptom of overload matters more the more often it occurs, up to a thousand times.
+    if (showsOnsets) return nearness * Math.min(1.3, 0.7 + Math.log10(frequencies.patternCount(event)) / 5);
     const isOfRequest =
       kind === 'drop' || kind === 'timeout' || events.kind(events.origin[event] as number) === 'invoke';
     if (relevance.hasValues && isOfRequest && !events.changesRole(event)) nearness *= FACTOR.unrelated;

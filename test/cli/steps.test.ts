@@ -39,12 +39,12 @@ describeIfPresent(inputs, 'protocols without annotations', () => {
       'tokens.ts': readFileSync(join(inputs, 'invariant-without-story/tokens.ts'), 'utf8'),
     });
     const { steps } = JSON.parse(orrery(cwd, 'run', 'tokens.ts', '--json')).runs[0].result;
-    expect(steps.slice(1, 4).map(({ text }) => text)).toEqual([
+    expect(steps.slice(-4, -1).map(({ text }) => text)).toEqual([
       expect.stringMatching(/`token`.* lost/),
       expect.stringMatching(/m1.*`missing`.*holds: false → true/),
       expect.stringMatching(/m2.*`missing`.*holds: false → true/),
     ]);
-    expect(steps.at(-1)).toMatchObject({ kind: 'violation', row: steps[3].row });
+    expect(steps.at(-1)).toMatchObject({ kind: 'violation', row: steps.at(-2).row });
   });
 
   test('the steps of a search show the votes of a wrong view change @slow', () => {

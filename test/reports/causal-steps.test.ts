@@ -147,7 +147,10 @@ describe('both sides of a conflict @slow', () => {
   });
 
   test('are two quorums that do not meet', () => {
-    expectInOrder(bundled('stale-read').steps, [/c1\.54 is acknowledged.*only n1 /, /gets c1\.53.*only n2 /]);
+    expectInOrder(bundled('stale-read').steps, [
+      /c1\.54 is acknowledged.*from n1 but none from n2, n3/,
+      /gets c1\.53.*from n2 but none from n1, n3/,
+    ]);
   });
 
   test('are a write and the late fill of a cache', () => {
