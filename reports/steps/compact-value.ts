@@ -16,6 +16,12 @@ function entriesOf(value: object): (readonly [string, unknown])[] {
   return Object.entries(value instanceof Set ? [...value] : value);
 }
 
+/** A short tuple of numbers, such as a ballot or a timestamp, is one value. */
+const isPair = (value: unknown): boolean =>
+  !isScalar(value) &&
+  entriesOf(value as object).length <= 3 &&
+  entriesOf(value as object).every(([, item]) => typeof item === 'number');
+
 const isEmpty = (value: unknown): boolean =>
   value === undefined || value === '' || (!isScalar(value) && entriesOf(value as object).length === 0);
 
@@ -36,7 +42,8 @@ export function compactValue(value: unknown, width: number, isWanted: Wanted): s
   const fields = entriesOf(value as object)
     .filter(([, item]) => !isEmpty(item))
     .map(([key, item]) => ({ key, item, wanted: Math.max(isWanted(key), isWanted(item, key)) }));
-  const urgency = ({ item, wanted }: (typeof fields)[number]): number => (isScalar(item) ? 3 + wanted : wanted);
+  const urgency = ({ item, wanted }: (typeof fields)[number]): number =>
+    isScalar(item) || isPair(item) ? 3 + wanted : wanted;
   let room = width;
   const kept = fields
     .toSorted((a, b) => urgency(b) - urgency(a) || (a.key < b.key ? -1 : 1))

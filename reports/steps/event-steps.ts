@@ -19,6 +19,7 @@ import { Subjects } from './subjects.ts';
 import { programNodes } from './symptom-steps.ts';
 import { witnessOperations } from '../analysis/witness-operations.ts';
 import type { WitnessSteps } from './witness-steps.ts';
+import type { Leftovers } from './writers.ts';
 
 export interface Inquiry {
   readonly witness: WitnessSteps | undefined;
@@ -41,6 +42,7 @@ export interface EventSteps {
 }
 
 const MOST_VALUES = 4;
+const MOST_LEFTOVERS = 2;
 const MOST_CITED = 8;
 
 export function eventSteps(context: StepContext, trace: TraceData, inquiry: Inquiry): EventSteps {
@@ -60,9 +62,26 @@ export function eventSteps(context: StepContext, trace: TraceData, inquiry: Inqu
   const violation = events.eventOf[row] as number;
   const searched = countAtMost(trace.at, inquiry.latest);
   const subjects = new Subjects(events, { ...clues, operations: result.operations, violation, last: searched });
-  // Only a value can be followed past the time of the violation.
-  const last = showsOnsets || subjects.hasValues ? searched : countAtMost(trace.at, context.until);
-  const relevance = new Relevance(events, subjects, { row: isCollective ? 0 : row, last, cited, operations, reads });
+  // Only a value or an open operation can be followed past the time of the violation.
+  const last =
+    showsOnsets || subjects.hasValues
+      ? searched
+      : countAtMost(
+          trace.at,
+          Math.min(inquiry.latest, Math.max(context.until, ...cited.map(({ completedAt }) => completedAt))),
+        );
+  const named = new Set([...(verdict?.witness?.nodes ?? []), ...clues.sentence.split(/[\s,:;']+/)]);
+  const isLiveness = verdict?.kind === 'eventually' && !showsOnsets;
+  const relevance = new Relevance(events, subjects, {
+    row: isCollective ? 0 : row,
+    last,
+    cited,
+    operations,
+    reads,
+    named,
+    isLiveness,
+    faultAt: inquiry.faultAt ?? 0,
+  });
   const firstAnchor = relevance.anchors.reduce((first, one) => Math.min(first, events.at(one)), inquiry.latest);
   const disturbedAt = inquiry.faultAt ?? Math.min(firstAnchor, showsOnsets ? firstRoleChange(events) : Infinity);
   const analysis: Analysis = { events, subjects, relevance, frequencies: new Frequencies(events, disturbedAt) };
@@ -75,7 +94,7 @@ export function eventSteps(context: StepContext, trace: TraceData, inquiry: Inqu
     showsOnsets,
     violation,
     isAboutState: reads.length > 0 && !showsOnsets,
-    named: new Set([...(verdict?.witness?.nodes ?? []), ...clues.sentence.split(/[\s,:;']+/)]),
+    named,
   }).choose(inquiry.most);
   const text = new EventText(analysis, new Set(choices.map(({ event }) => event)));
   const steps = choices.map((choice): Draft => ({
@@ -93,10 +112,13 @@ export function eventSteps(context: StepContext, trace: TraceData, inquiry: Inqu
   return {
     steps,
     sites: (tied.length > 0 ? tied : choices).map(siteOf),
-    values: valuesRead(analysis, reads),
+    values: [...valuesRead(analysis, reads), ...relevance.leftovers.slice(0, MOST_LEFTOVERS).map(leftoverText)],
     quorums: quorumsOf(events, showsOnsets ? [] : described),
   };
 }
+
+const leftoverText = ({ node, path, events }: Leftovers): string =>
+  `${node}.${pathText(path)} still has ${counted(events.length, 'item')}`;
 
 function quorumsOf(events: Events, steps: readonly Draft[]): ReadonlyMap<number, string> {
   const quorums = new Map<number, string>();
@@ -146,9 +168,7 @@ function valuesRead({ relevance }: Analysis, reads: readonly StateRead[]): strin
       ? `${pathText(path)} = ${compactValue(value, 0, () => 0)}`
       : `${pathText(path)} has ${counted(size, 'item')}`;
   const values = [...groupBy(known, describe)].flatMap(([text, same]) => {
-    const writers = same
-      .slice(-MOST_VALUES)
-      .map(({ node, path }) => relevance.lastWriter(node, path, relevance.last + 1));
+    const writers = same.slice(-MOST_VALUES).map(({ node, path }) => relevance.writers.last(node, path));
     if (same.length > MOST_VALUES) return [{ text: `${text} on ${same.length} nodes`, writer: Infinity }];
     return same.map(({ node }, i) => ({ text: `${node}.${text}`, writer: writers[i] as number }));
   });

@@ -11,9 +11,10 @@ import { TIE } from './relevance.ts';
 import type { Choice } from './selection.ts';
 
 /** The widths of values, in characters. */
-const STEP_WIDTH = 210;
+const STEP_WIDTH = 230;
 const PAYLOAD_WIDTH = 80;
 const VALUE_WIDTH = 56;
+const MOST_CHANGES = 3;
 const MOST_MESSAGES = 2;
 const MOST_NAMES = 3;
 
@@ -49,7 +50,8 @@ export class EventText {
     const { events } = this.analysis;
     const trigger = this.trigger(event);
     const said = [...this.phases(event), ...this.notes(event)];
-    const [change, ...otherChanges] = this.changes(event);
+    const changes = this.changes(event);
+    const [change, ...otherChanges] = changes.slice(0, MOST_CHANGES);
     const [message, ...otherMessages] = this.messages(
       event,
       events.kind(event) === 'timer' && change === undefined && said.length === 0,
@@ -65,6 +67,9 @@ export class EventText {
         part !== undefined && ((room -= part.length + 2) >= 0 || i <= said.length || (i === 1 && said.length === 0)),
     );
     const effects = all.filter((part) => fitting.includes(part));
+    // Without this mark, the changes of a transfer would seem not to add up.
+    const last = effects.findLastIndex((part) => changes.includes(part));
+    if (last >= 0 && changes.some((part) => !effects.includes(part))) effects[last] += '; …';
     const omitted = this.analysis.relevance.isTied(event) ? this.analysis.frequencies.omittedMessage(event) : undefined;
     if (omitted !== undefined) effects.push(`omits the usual \`${omitted}\``);
     const isIgnored =
@@ -74,7 +79,8 @@ export class EventText {
       events.changesOf(event).length === 0 &&
       this.analysis.frequencies.usuallyChangesState(event);
     if (isIgnored) effects.unshift('its state does not change');
-    const separator = trigger === events.node(event) && effects[0] !== change ? ' ' : ': ';
+    const separator =
+      trigger === events.node(event) && (change === undefined || !effects[0]?.startsWith(change)) ? ' ' : ': ';
     return (
       (effects.length === 0 ? trigger : trigger + separator + effects.join('; ')) + this.repetitions(event, repeats)
     );
@@ -272,7 +278,7 @@ export class EventText {
       if (isShown && rows.length === 1 && !isOnlyEffect) return [];
       const isRelay = events.payload(first) === events.payload(event);
       const isRelevant = (relevance.of[first] as number) >= TIE.shared || byName.size === 1;
-      const what = isShown || isRelay || !isRelevant ? this.message(first, 0) : this.message(first, VALUE_WIDTH);
+      const what = isShown || isRelay || !isRelevant ? this.message(first, 0) : this.message(first);
       const targets = rows.map((row) => {
         const fate = events.fate[row] as number;
         if (events.kind(fate) === 'drop') return `${events.peer(row)} (lost)`;

@@ -134,6 +134,14 @@ export class Events {
     return 0;
   }
 
+  /** Returns how many of the messages that an event sent were lost. */
+  lostMessages(event: number): number {
+    let lost = 0;
+    for (let row = event; row > 0; row = this.next[row] as number)
+      if (this.kind(this.fate[row] as number) === 'drop') lost++;
+    return lost;
+  }
+
   isError(row: number): boolean {
     return this.errors[this.trace.label[row - 1] as number] === true;
   }
@@ -147,6 +155,12 @@ export class Events {
   errorOf(event: number): string | undefined {
     for (let row = event; row > 0; row = this.next[row] as number) if (this.isError(row)) return this.errorCode(row);
     return undefined;
+  }
+
+  /** Returns the event that started the flow which this event resumes. */
+  handlerOf(event: number): number {
+    const row = this.rowsOf(event).find((one) => this.previous(one) > 0);
+    return (row === undefined ? this.eventOf[this.cause(event)] : this.handler[row]) as number;
   }
 
   /** Returns true if the event has no trigger of its own: a flow goes on after a wait. */

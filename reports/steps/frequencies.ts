@@ -30,7 +30,7 @@ const NAME = /^[A-Za-z_]+$/;
 const WORD = /^[A-Za-z -]{1,24}$/;
 
 /** A change has one of these directions, or else the number of the word that it assigns. */
-const DIRECTION = { other: 0, added: 1, removed: 2, up: 3, down: 4, true: 5, false: 6 } as const;
+const DIRECTION = { other: 0, added: 1, removed: 2, up: 3, down: 4, true: 5, false: 6, mismatch: 7 } as const;
 const FEATURE = { noChange: -1, noMessage: -2, late: -3, tooLate: -4, duplicate: -5 } as const;
 const RADIX = 1024;
 
@@ -106,7 +106,10 @@ export class Frequencies {
   surpriseOf(event: number, change: StateChange): number {
     const type = this.typeAt(event);
     const field = this.fieldOf(event, change);
-    return Math.max(this.rarity(field), this.deviation(type, type.features.get(this.changeFeature(field, change))));
+    return Math.max(
+      this.rarity(field),
+      this.deviation(type, type.features.get(this.changeFeature(event, field, change))),
+    );
   }
 
   /** Returns a number that events share if they are of one type and unusual in the same way. */
@@ -137,6 +140,15 @@ export class Frequencies {
         ([id, tally]) => this.messages.has(id) && tally.count > count * 0.85 && !own.includes(tally),
       ) ?? [];
     return feature === undefined ? undefined : this.messages.get(feature);
+  }
+
+  /** Returns true if `other` changes the same fields in the same way as these changes of `event` do. */
+  changesAlike(other: number, event: number, changes: readonly StateChange[]): boolean {
+    const featureOf = (one: number, change: StateChange): number =>
+      this.changeFeature(one, this.fieldOf(one, change), change);
+    return changes.every((change) =>
+      this.events.changesOf(other).some((own) => featureOf(other, own) === featureOf(event, change)),
+    );
   }
 
   /** Returns the events of the same type, in order. */
@@ -252,7 +264,7 @@ export class Frequencies {
       const field = this.fieldOf(event, change);
       this.tally(event, field);
       if (isCount(change)) field.increments++;
-      if (!events.isOnClient(event)) this.add(event, this.changeFeature(field, change));
+      if (!events.isOnClient(event)) this.add(event, this.changeFeature(event, field, change));
     }
     let hasMessages = false;
     for (let row = event; row > 0; row = events.next[row] as number) {
@@ -317,10 +329,11 @@ export class Frequencies {
     );
   }
 
-  private changeFeature(field: Field, { before, after }: StateChange): number {
+  private changeFeature(event: number, field: Field, { before, after }: StateChange): number {
     let direction: number = DIRECTION.other;
     if (before === undefined) direction = DIRECTION.added;
-    else if (after === undefined || after === null) direction = DIRECTION.removed;
+    else if (after === undefined || after === null)
+      direction = contradicts(this.events.payload(event), before) ? DIRECTION.mismatch : DIRECTION.removed;
     else if (typeof after === 'boolean') direction = after ? DIRECTION.true : DIRECTION.false;
     else if (typeof after === 'number') direction = after < (before as number) ? DIRECTION.down : DIRECTION.up;
     else if (typeof after === 'string' && WORD.test(after) && !this.nodeNames.has(after)) direction = this.word(after);
@@ -330,3 +343,20 @@ export class Frequencies {
 
 const isCount = ({ before, after }: StateChange): boolean =>
   typeof before === 'number' && typeof after === 'number' && Math.abs(after - before) === 1;
+
+/**
+ * Returns true if a record and a message have a field of the same name with different values. A message that removes a
+ * record, such as a lock or a request, usually names it.
+ */
+function contradicts(payload: string | undefined, record: unknown): boolean {
+  if (payload === undefined || typeof record !== 'object' || record === null) return false;
+  for (const field in record) {
+    const value = (record as Record<string, unknown>)[field];
+    const at = typeof value === 'number' || typeof value === 'string' ? payload.indexOf(`"${field}":`) : -1;
+    if (at < 0) continue;
+    const text = JSON.stringify(value);
+    const start = at + field.length + 3;
+    if (!payload.startsWith(text, start) || /[\d.]/.test(payload[start + text.length] ?? '')) return true;
+  }
+  return false;
+}

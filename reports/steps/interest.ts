@@ -19,7 +19,7 @@ const INTEREST = {
   decisive: 1.1,
   /** An actor's author chose to note it. */
   note: 0.85,
-  /** A value that the check names is first stored, or a node omits a message that it usually sends. */
+  /** A value that the check names is first stored, a read's entry is last changed, or a node omits a message that it usually sends. */
   turningPoint: 0.75,
   /** A lost message, a timeout, an error, a restart, or a change of phase or mode. */
   trouble: 0.6,
@@ -40,7 +40,6 @@ const SURPRISE = INTEREST.trouble;
 const RATING = { read: 3.5, evidence: 2.5, named: 1.5, mode: 0.9, sameKey: 0.3, other: 0.1, bookkeeping: 0 } as const;
 /** Apart from the first, changes with a lower rating are not shown. */
 const LEAST_RATING = 0.7;
-const MOST_CHANGES = 3;
 
 /** Returns true for a rare change to a scalar at the top of the state, such as a status, a term or a view. */
 const isModeChange = ({ frequencies }: Analysis, event: number, change: StateChange): boolean =>
@@ -49,7 +48,8 @@ const isModeChange = ({ frequencies }: Analysis, event: number, change: StateCha
   (typeof change.after !== 'object' || change.after === null) &&
   frequencies.isRareField(event, change);
 
-function rate(analysis: Analysis, event: number, change: StateChange): number {
+/** `keys` are the strings in the event's message. */
+function rate(analysis: Analysis, event: number, change: StateChange, keys: readonly string[]): number {
   const { events, frequencies, subjects, relevance } = analysis;
   const surprise = frequencies.surpriseOf(event, change);
   if (relevance.isRead(event, change)) return RATING.read + surprise;
@@ -63,23 +63,27 @@ function rate(analysis: Analysis, event: number, change: StateChange): number {
     const isCleanUp = isRemoval && isUnprompted && (surprise < UNUSUAL || isReplaced);
     if (!isCleanUp) return RATING.evidence + surprise;
   }
+  const isOfOwnKey = keys.some((key) => change.path.includes(key));
+  if (isOfOwnKey && relevance.sources.has(event) && !frequencies.isCounter(event, change))
+    return RATING.named + surprise;
   if (surprise > UNUSUAL && subjects.namesField(change)) return RATING.named + surprise;
   if (isModeChange(analysis, event, change)) return RATING.mode + surprise;
-  if (bits !== 0 && subjects.inValue(change.path) !== 0) return RATING.sameKey + surprise;
+  if (isOfOwnKey || (bits !== 0 && subjects.inValue(change.path) !== 0)) return RATING.sameKey + surprise;
   return frequencies.isCounter(event, change) ? RATING.bookkeeping : RATING.other + surprise;
 }
 
 /** Returns the changes that are worth showing, the most relevant first. */
 export function notableChanges(analysis: Analysis, event: number): StateChange[] {
+  const keys = analysis.relevance.writers.keysOf(event);
   const rated = analysis.events.changesOf(event).map((change) => ({
     change,
-    rating: rate(analysis, event, change),
+    rating: rate(analysis, event, change, keys),
     name: change.path.join('.'),
   }));
   rated.sort((a, b) => b.rating - a.rating || (a.name < b.name ? -1 : Number(a.name > b.name)));
   const notable = rated.filter(({ rating }, i) => rating >= LEAST_RATING || (i === 0 && rating > RATING.sameKey));
-  const names = [...new Set(notable.map(({ name }) => name))].slice(0, MOST_CHANGES);
-  return rated.filter(({ name }) => names.includes(name)).map(({ change }) => change);
+  const names = new Set(notable.map(({ name }) => name));
+  return rated.filter(({ name }) => names.has(name)).map(({ change }) => change);
 }
 
 const TROUBLE: ReadonlySet<string> = new Set(['drop', 'timeout', 'boot', 'crash']);
@@ -110,7 +114,9 @@ export function troubleOf(analysis: Analysis, event: number): number {
 
 export function interestOf(analysis: Analysis, event: number): number {
   const { events, subjects, relevance, frequencies } = analysis;
-  const best = events.changesOf(event).reduce((most, change) => Math.max(most, rate(analysis, event, change)), 0);
+  const changes = events.changesOf(event);
+  const keys = changes.length === 0 ? [] : relevance.writers.keysOf(event);
+  const best = changes.reduce((most, change) => Math.max(most, rate(analysis, event, change, keys)), 0);
   const trouble = troubleOf(analysis, event);
   const isEvidence = best >= RATING.evidence;
   if (events.isOnClient(event) && trouble === 0 && !isEvidence) return INTEREST.relay;
@@ -120,11 +126,13 @@ export function interestOf(analysis: Analysis, event: number): number {
   const isOwn = (row: number): boolean => ![events.payload(event), '{}', 'null'].includes(events.payload(row));
   const isTied = relevance.isTied(event);
   const isTurningPoint =
-    relevance.firstStores.has(event) || (isTied && frequencies.omittedMessage(event) !== undefined);
+    relevance.firstStores.has(event) ||
+    relevance.turningPoints.has(event) ||
+    (isTied && frequencies.omittedMessage(event) !== undefined);
   const interest = Math.max(
     trouble,
     isTurningPoint ? INTEREST.turningPoint : 0,
-    isEvidence && isTied ? INTEREST.evidence : 0,
+    (isEvidence || (relevance.sources.has(event) && best > RATING.sameKey)) && isTied ? INTEREST.evidence : 0,
     sends.some((row) => ((subjects.inRow[row] as number) & ~received) !== 0) ? INTEREST.source : 0,
     !relevance.hasValues && subjects.inChanges[event] !== 0 ? INTEREST.source : 0,
     best > 0 || sends.some(isOwn) ? INTEREST.routine : INTEREST.relay,

@@ -1,11 +1,12 @@
 /** Rates how closely each event is tied to a violation, from what the check used and what caused that. */
-import { countAtMost } from '../../sim/base/binary-search.ts';
-import { appendTo } from '../../sim/base/collections.ts';
+import { groupBy } from '../../sim/base/collections.ts';
 import type { Operation } from '../../sim/history/operation.ts';
-import type { StateChange, StatePath } from '../../sim/trace/state-changes.ts';
+import type { StateChange } from '../../sim/trace/state-changes.ts';
 import type { CheckReads } from '../../sim/trace/trace.ts';
+import { isRead } from '../analysis/operation-text.ts';
 import type { Events } from './events.ts';
 import type { Subjects } from './subjects.ts';
+import { overlaps, Writers, type Leftovers } from './writers.ts';
 
 /** The relevance of each kind of tie. */
 export const TIE = {
@@ -28,6 +29,9 @@ const MOST_MENTIONS = 150;
 /** A predicate that scans a collection stops at the offending item, so its last reads matter. */
 const MOST_READS = 24;
 
+const MOST_STUCK_NODES = 3;
+const MOST_VICTIMS = 3;
+
 /** A crash within this many µs can have interrupted a node's work. */
 const INTERRUPTED = 200_000;
 
@@ -40,10 +44,13 @@ export interface Focus {
   readonly cited: readonly Operation[];
   readonly operations: readonly Operation[];
   readonly reads: CheckReads['reads'];
+  /** The words of the witness, which can be names of nodes. */
+  readonly named: ReadonlySet<string>;
+  /** Whether the check waited for something that never happened. */
+  readonly isLiveness: boolean;
+  /** The time of the first fault, or 0. */
+  readonly faultAt: number;
 }
-
-const overlaps = (a: StatePath, b: StatePath): boolean =>
-  a.every((key, i) => i >= b.length || String(key) === String(b[i]));
 
 export class Relevance {
   private readonly events: Events;
@@ -56,10 +63,14 @@ export class Relevance {
   readonly anchors: number[] = [];
   /** The events that first stored each value of the violation. */
   readonly firstStores = new Set<number>();
+  /** The last changes to what the witness's reads returned. */
+  readonly turningPoints = new Set<number>();
   /** Flags by row: those whose relevance has not yet been passed on. */
   private readonly isRaised: Uint8Array;
-  /** By node: the events that changed its state. */
-  private readonly writers = new Map<string, number[]>();
+  readonly writers: Writers;
+  /** The events that wrote what a relevant event probably read. */
+  readonly sources = new Set<number>();
+  readonly leftovers: readonly Leftovers[];
 
   constructor(events: Events, subjects: Subjects, focus: Focus) {
     this.events = events;
@@ -67,13 +78,13 @@ export class Relevance {
     this.last = focus.last;
     this.isRaised = new Uint8Array(events.eventOf.length);
     this.of = new Float32Array(events.eventOf.length);
-    for (const event of events.all)
-      if (event <= this.last && events.changesOf(event).length > 0) appendTo(this.writers, events.node(event), event);
+    this.writers = new Writers(events, this.last);
     if (focus.row > 0) this.anchor(focus.row, TIE.direct);
-    this.rateReads();
+    this.leftovers = this.rateReads();
     this.rateOperations(subjects);
     this.rateSubjects(subjects);
-    this.rateEntries(subjects);
+    this.rateSources();
+    this.rateVictims();
     this.rateRestarts();
     this.passBack();
   }
@@ -94,14 +105,12 @@ export class Relevance {
     return this.focus.reads.some((read) => read.node === node && overlaps(read.path, change.path));
   }
 
-  /** Returns the last event before `row` that changed this part of a node's state, or 0. */
-  lastWriter(node: string, path: StatePath, row: number): number {
-    const writers = this.writers.get(node) ?? [];
-    for (let i = countAtMost(writers, row - 1) - 1; i >= 0; i--) {
-      const event = writers[i] as number;
-      if (this.events.changesOf(event).some((change) => overlaps(change.path, path))) return event;
+  /** Raises the last writers of the entries that an event names. */
+  raiseSources(event: number, relevance: number, writers = this.writers.ofEntries(event)): void {
+    for (const [i, writer] of writers.entries()) {
+      this.raise(writer, relevance * INHERITED ** (i / 2));
+      this.sources.add(writer);
     }
-    return 0;
   }
 
   raise(row: number, relevance: number): void {
@@ -161,9 +170,30 @@ export class Relevance {
     this.anchors.push(row);
   }
 
-  private rateReads(): void {
-    for (const { node, path } of this.focus.reads.slice(-MOST_READS))
-      this.anchor(this.lastWriter(node, path, this.last + 1), TIE.direct);
+  /** Returns the nodes whose state is to blame: those that the witness names, or that differ from most, or else all. */
+  private suspects(): ReadonlySet<string> {
+    const { reads, named } = this.focus;
+    const nodes = [...new Set(reads.map(({ node }) => node))];
+    if (nodes.some((node) => named.has(node))) return new Set(nodes.filter((node) => named.has(node)));
+    const readsOf = (node: string): string =>
+      JSON.stringify(reads.filter((read) => read.node === node).map(({ path, value, size }) => [path, value, size]));
+    const groups = [...groupBy(nodes, readsOf).values()].toSorted((a, b) => a.length - b.length);
+    const isOdd = this.focus.isLiveness && groups.length === 2 && groups[0]?.length === 1 && nodes.length > 2;
+    return new Set(isOdd ? groups[0] : nodes);
+  }
+
+  /** Rates the last writers of what the check read. If it waited in vain, what its nodes still hold matters too. */
+  private rateReads(): readonly Leftovers[] {
+    const suspects = this.suspects();
+    for (const { node, path } of this.focus.reads.filter((read) => suspects.has(read.node)).slice(-MOST_READS))
+      this.anchor(this.writers.last(node, path), TIE.direct);
+    const nodes = this.focus.isLiveness ? [...suspects].slice(0, MOST_STUCK_NODES) : [];
+    const leftovers = nodes.flatMap((node) => this.writers.leftovers(node, this.focus.faultAt));
+    for (const event of leftovers.flatMap(({ events }) => events)) {
+      this.anchor(event, TIE.handling);
+      this.sources.add(event);
+    }
+    return leftovers;
   }
 
   private rateOperations({ keys, inRow }: Subjects): void {
@@ -183,25 +213,58 @@ export class Relevance {
     }
   }
 
-  /** Finds the last event that stored or deleted the key of the wrong response, on each node that handled its request. */
-  private rateEntries(subjects: Subjects): void {
+  /** Rates the writers of the state from which nodes answered the witness's reads, or the requests of the violating event. */
+  private rateSources(): void {
     const { events, focus } = this;
-    if (subjects.keys === 0 || events.kind(focus.row) !== 'complete') return;
-    const origin = events.origin[focus.row] as number;
-    const seen = new Set<string>();
-    for (let row = origin; row < focus.row; row++) {
-      if (events.origin[row] !== origin || seen.has(events.node(row))) continue;
-      seen.add(events.node(row));
-      const writer = this.writers
-        .get(events.node(row))
-        ?.findLast(
-          (event) =>
-            event < row &&
-            subjects.inChanges[event] !== 0 &&
-            events.changesOf(event).some((change) => subjects.isEntry(change)),
-        );
-      this.anchor(writer ?? 0, TIE.direct);
+    const origins = new Set(focus.cited.filter(isRead).map(({ id }) => events.reader.operation(id, 'invoke')));
+    if (events.kind(focus.row) === 'complete' || events.isResponse(focus.row))
+      origins.add(events.origin[focus.row] as number);
+    const requests = events.all.filter(
+      (event) =>
+        origins.has(events.origin[event] as number) &&
+        event <= this.last &&
+        events.kind(event) === 'deliver' &&
+        !events.isResponse(event),
+    );
+    // Changes before the witness's first operation are history.
+    const since = focus.cited.length === 0 ? 0 : Math.min(...focus.cited.map(({ invokedAt }) => invokedAt));
+    for (const request of requests.slice(-MOST_READS)) {
+      const writers = this.writers.ofEntries(request).filter((writer, i) => i === 0 || events.at(writer) >= since);
+      // The last change to an entry decided what a read of it returned.
+      const isCited = focus.cited.some(({ id }) => events.reader.operation(id, 'invoke') === events.origin[request]);
+      if (isCited && writers[0] !== undefined && this.isDecisive(writers[0], request)) {
+        this.anchor(writers[0], TIE.direct);
+        this.turningPoints.add(writers[0]);
+      }
+      if (writers.length > 0) this.raiseSources(request, TIE.handling, writers);
+      else if (!this.hasValues) this.raiseSources(request, TIE.shared, this.writers.ofFields(request));
     }
+  }
+
+  /** A node that only reads its entry depends on the last change. One that also keeps statistics there changes it often. */
+  private isDecisive(writer: number, request: number): boolean {
+    const { events } = this;
+    return (
+      events.label(writer) !== events.label(request) &&
+      this.writers.keysOf(writer).some((key) => this.writers.keysOf(request).includes(key))
+    );
+  }
+
+  /** If the faults delayed or lost the messages of only a few requests, the cause is in what became of those requests. */
+  private rateVictims(): void {
+    const { events } = this;
+    const victims = new Map<number, number>();
+    for (const { row, kind, detail } of events.reader.of('hold', 'drop')) {
+      const origin = events.origin[row] as number;
+      if (row <= this.last && !victims.has(origin) && (kind === 'hold' || detail === 'partition' || detail === 'loss'))
+        victims.set(origin, row);
+    }
+    if (victims.size === 0 || victims.size > MOST_VICTIMS) return;
+    for (const event of events.all)
+      if (event >= (victims.get(events.origin[event] as number) ?? Infinity) && !events.isOnClient(event)) {
+        this.raise(event, TIE.handling);
+        this.sources.add(event);
+      }
   }
 
   /** A restart matters if the node crashed soon after it had handled a value of the violation. */

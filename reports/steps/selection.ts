@@ -5,7 +5,7 @@
 import type { Micros } from '../../sim/base/time.ts';
 import type { StateChange } from '../../sim/trace/state-changes.ts';
 import { UNUSUAL } from './frequencies.ts';
-import { interestOf, troubleOf, type Analysis } from './interest.ts';
+import { interestOf, notableChanges, troubleOf, type Analysis } from './interest.ts';
 import { INHERITED, TIE } from './relevance.ts';
 
 export interface Choice {
@@ -45,7 +45,7 @@ const FACTOR = {
   /** The event is on a node that has nothing to do with the violation, or a fault implies it. */
   remote: 0.65,
   /** The event is about another request, or is outside the incident. */
-  unrelated: 0.3,
+  unrelated: 0.22,
 } as const;
 
 /** These have steps of their own as faults, or show in the steps of their messages. */
@@ -224,11 +224,25 @@ export class Selection {
 
   /** Returns the event and those that its step stands for, in order. */
   private repetitions({ event, values }: Candidate): number[] {
-    const { events, frequencies } = this.analysis;
+    const { events, frequencies, relevance } = this.analysis;
     const pattern = frequencies.pattern(event);
     const isSame = (other: number): boolean =>
       frequencies.pattern(other) === pattern && this.valuesOf(other) === values;
-    const alike = frequencies.eventsOfType(event).filter((other) => this.open[other] === 1 && isSame(other));
+    // A count must be true of everything that the step says.
+    const shown = notableChanges(this.analysis, event).slice(0, 1);
+    const losses = events.lostMessages(event);
+    const isRead = (one: number): boolean => events.changesOf(one).some((change) => relevance.isRead(one, change));
+    const alike = frequencies
+      .eventsOfType(event)
+      .filter(
+        (other) =>
+          other === event ||
+          (this.open[other] === 1 &&
+            isSame(other) &&
+            events.lostMessages(other) === losses &&
+            frequencies.changesAlike(other, event, shown) &&
+            (shown.length === 0 || isRead(other) === isRead(event))),
+      );
     if (!this.isTied(event)) {
       // An event of the incident does not stand for earlier ones, nor the reverse.
       const isEarly = (other: number): boolean => events.at(other) < this.scope.since;
@@ -244,20 +258,39 @@ export class Selection {
     return alike.filter((other) => other === event || (this.isTied(other) && (isRepeated || isCopy(other))));
   }
 
+  /** Returns the time from which earlier changes to an entry belong to the same incident as this event. */
+  private recently(event: number): Micros {
+    const { events } = this.analysis;
+    return events.at(events.origin[event] as number);
+  }
+
   /** Raises the events that caused this one, and those that wrote what it consumes or what the check read. */
   private followBack(event: number, tie: number): void {
     const { events, relevance, frequencies } = this.analysis;
     const isConsumed = (change: StateChange): boolean =>
       !change.isItem &&
       change.before !== undefined &&
-      (relevance.isRead(event, change) ||
-        (change.after === undefined && frequencies.surpriseOf(event, change) > UNUSUAL));
+      change.after === undefined &&
+      frequencies.surpriseOf(event, change) > UNUSUAL;
     const consumed = events.kind(event) === 'boot' ? [] : events.changesOf(event).filter(isConsumed);
     for (const { path } of consumed.slice(0, MOST_OVERWRITTEN))
-      relevance.raise(relevance.lastWriter(events.node(event), path, event), tie * INHERITED * INHERITED);
+      relevance.raise(relevance.writers.last(events.node(event), path, event), tie * INHERITED * INHERITED);
+    // The earlier changes to what the check read are its history. One is enough, because each has a predecessor.
+    const read =
+      event === this.scope.violation && !events.isResponse(event)
+        ? events.changesOf(event).filter((change) => relevance.isRead(event, change))
+        : [];
+    for (const { path } of read)
+      relevance.raise(relevance.writers.last(events.node(event), path, event), tie * INHERITED * INHERITED);
+    if (this.isTied(event) && (event === this.scope.violation || frequencies.surprise(event) > UNUSUAL))
+      relevance.raiseSources(
+        event,
+        tie * INHERITED,
+        relevance.writers.ofEntries(event).filter((writer) => events.at(writer) >= this.recently(event)),
+      );
     relevance.raise(event, tie);
     for (const raised of relevance.passBack())
-      if (events.eventOf[raised] === raised && this.open[raised] === 1 && !this.candidates.has(raised))
-        this.consider(raised, 0);
+      if (events.eventOf[raised] === raised && this.open[raised] === 1)
+        this.consider(raised, this.candidates.get(raised)?.nearness ?? 0);
   }
 }

@@ -23,7 +23,8 @@ export type { Step, StepKind };
 
 /** The number of steps, apart from faults, and the least number of those that are for events. */
 const MOST_STEPS = 10;
-const FEWEST_EVENTS = 4;
+const FEWEST_EVENTS = 7;
+const FEWEST_EVENTS_OF_OVERLOAD = 4;
 /** A run without a violation shows only its last changes of role. */
 const MOST_EVENTS_IF_HELD = 3;
 
@@ -62,16 +63,21 @@ function draftsOf(context: StepContext): Draft[] {
   const latest = isOverload ? result.engine.reached : latestCause(context, witness);
   const faultAt = result.faults.find((fault) => matters(fault) && fault.at <= latest)?.at;
   const since = faultAt ?? until;
+  // Without a fault, the first quarters of the time before the violation show what is normal.
+  const symptoms = isOverload ? overloadSteps(context, faultAt ?? Math.floor(until * 0.75)) : [];
   const fixed = [
     ...(witness?.operations ?? []),
     ...exitSteps(context),
     ...programNoteSteps(context, since),
-    // Without a fault, the first quarters of the time before the violation show what is normal.
-    ...(isOverload ? overloadSteps(context, faultAt ?? Math.floor(until * 0.75)) : []),
+    ...symptoms,
     ...(isOrderingFailure(result) ? [] : healSteps(context).filter(({ at }) => at <= until)),
   ];
-  const most = verdict === undefined ? MOST_EVENTS_IF_HELD : Math.max(FEWEST_EVENTS, MOST_STEPS - 1 - fixed.length);
-  const showsOnsets = isOverload && (verdict.kind !== 'eventually' || witness?.operations.length === 0);
+  const most =
+    verdict === undefined
+      ? MOST_EVENTS_IF_HELD
+      : Math.max(isOverload ? FEWEST_EVENTS_OF_OVERLOAD : FEWEST_EVENTS, MOST_STEPS - 1 - fixed.length);
+  // A liveness check can also fail because one request is stuck.
+  const showsOnsets = isOverload && (verdict.kind !== 'eventually' || symptoms.length > 0);
   const found = result.trace
     ? eventSteps(context, result.trace, { witness, faultAt, latest, showsOnsets, most })
     : NO_EVENTS;
