@@ -13,7 +13,7 @@ import type { Site } from './fault-steps.ts';
 import { Frequencies } from './frequencies.ts';
 import type { Analysis } from './interest.ts';
 import { quorumOf } from './quorum.ts';
-import { Relevance, TIE } from './relevance.ts';
+import { Relevance, TIE, type Focus } from './relevance.ts';
 import { Selection, type Choice } from './selection.ts';
 import { Subjects } from './subjects.ts';
 import { programNodes } from './symptom-steps.ts';
@@ -42,46 +42,14 @@ export interface EventSteps {
 }
 
 const MOST_VALUES = 4;
-const MOST_LEFTOVERS = 2;
 const MOST_CITED = 8;
 
 export function eventSteps(context: StepContext, trace: TraceData, inquiry: Inquiry): EventSteps {
-  const { result, verdict } = context;
   const { witness, showsOnsets } = inquiry;
-  const events = new Events(trace, result.nodes);
+  const events = new Events(trace, context.result.nodes);
   const described = witness === undefined ? [] : [...witness.operations, witness.violation];
-  const operations =
-    context.acknowledged === undefined ? witnessOperations(verdict, result.operations) : [context.acknowledged];
-  // Of many requests that exceed a limit together, the last is no more to blame than the others.
-  const isCollective = !showsOnsets && operations.length > MOST_CITED && verdict?.witness?.edges === undefined;
-  const cited = isCollective ? [] : described.flatMap(({ operation }) => result.operations[operation ?? -1] ?? []);
-  const reads = trace.checkReads?.find(({ check }) => check === verdict?.check)?.reads ?? [];
-  // The values of the first slow request say nothing about overload.
-  const clues = showsOnsets ? { sentence: '', cited: [] } : { sentence: verdict?.witness?.sentence ?? '', cited };
-  const row = witness?.violation.row ?? 0;
-  const violation = events.eventOf[row] as number;
-  const searched = countAtMost(trace.at, inquiry.latest);
-  const subjects = new Subjects(events, { ...clues, operations: result.operations, violation, last: searched });
-  // Only a value or an open operation can be followed past the time of the violation.
-  const last =
-    showsOnsets || subjects.hasValues
-      ? searched
-      : countAtMost(
-          trace.at,
-          Math.min(inquiry.latest, Math.max(context.until, ...cited.map(({ completedAt }) => completedAt))),
-        );
-  const named = new Set([...(verdict?.witness?.nodes ?? []), ...clues.sentence.split(/[\s,:;']+/)]);
-  const isLiveness = verdict?.kind === 'eventually' && !showsOnsets;
-  const relevance = new Relevance(events, subjects, {
-    row: isCollective ? 0 : row,
-    last,
-    cited,
-    operations,
-    reads,
-    named,
-    isLiveness,
-    faultAt: inquiry.faultAt ?? 0,
-  });
+  const { subjects, focus } = focusOf(context, events, inquiry, described);
+  const relevance = new Relevance(events, subjects, focus);
   const firstAnchor = relevance.anchors.reduce((first, one) => Math.min(first, events.at(one)), inquiry.latest);
   const disturbedAt = inquiry.faultAt ?? Math.min(firstAnchor, showsOnsets ? firstRoleChange(events) : Infinity);
   const analysis: Analysis = { events, subjects, relevance, frequencies: new Frequencies(events, disturbedAt) };
@@ -90,11 +58,11 @@ export function eventSteps(context: StepContext, trace: TraceData, inquiry: Inqu
   const choices = new Selection(analysis, {
     eligible,
     since: Math.min(firstAnchor, disturbedAt),
-    settledAt: showsOnsets ? Math.max(context.until, result.healedAt || Infinity) : Infinity,
+    settledAt: showsOnsets ? Math.max(context.until, context.result.healedAt || Infinity) : Infinity,
     showsOnsets,
-    violation,
-    isAboutState: reads.length > 0 && !showsOnsets,
-    named,
+    violation: events.eventOf[witness?.violation.row ?? 0] as number,
+    isAboutState: focus.reads.length > 0 && !showsOnsets,
+    named: focus.named,
   }).choose(inquiry.most);
   const text = new EventText(analysis, new Set(choices.map(({ event }) => event)));
   const steps = choices.map((choice): Draft => ({
@@ -112,13 +80,46 @@ export function eventSteps(context: StepContext, trace: TraceData, inquiry: Inqu
   return {
     steps,
     sites: (tied.length > 0 ? tied : choices).map(siteOf),
-    values: [...valuesRead(analysis, reads), ...relevance.leftovers.slice(0, MOST_LEFTOVERS).map(leftoverText)],
+    values: [...valuesRead(analysis, focus.reads), ...relevance.leftovers.map(leftoverText)],
     quorums: quorumsOf(events, showsOnsets ? [] : described),
   };
 }
 
-const leftoverText = ({ node, path, events }: Leftovers): string =>
-  `${node}.${pathText(path)} still has ${counted(events.length, 'item')}`;
+/** Collects what the check used: its operations, the state that it read, and the values that it names. */
+function focusOf(
+  { result, verdict, acknowledged, until }: StepContext,
+  events: Events,
+  { witness, showsOnsets, latest, faultAt = 0 }: Inquiry,
+  described: readonly Draft[],
+): { readonly subjects: Subjects; readonly focus: Focus } {
+  const { trace } = events;
+  const operations = acknowledged === undefined ? witnessOperations(verdict, result.operations) : [acknowledged];
+  // Of many requests that exceed a limit together, the last is no more to blame than the others.
+  const isCollective = !showsOnsets && operations.length > MOST_CITED && verdict?.witness?.edges === undefined;
+  const cited = isCollective ? [] : described.flatMap(({ operation }) => result.operations[operation ?? -1] ?? []);
+  // The values of the first slow request say nothing about overload.
+  const clues = showsOnsets ? { sentence: '', cited: [] } : { sentence: verdict?.witness?.sentence ?? '', cited };
+  const row = witness?.violation.row ?? 0;
+  const searched = countAtMost(trace.at, latest);
+  const violation = events.eventOf[row] as number;
+  const subjects = new Subjects(events, { ...clues, operations: result.operations, violation, last: searched });
+  // Only a value or an open operation can be followed past the time of the violation.
+  const settled = Math.min(latest, Math.max(until, ...cited.map(({ completedAt }) => completedAt)));
+  const focus: Focus = {
+    row: isCollective ? 0 : row,
+    last: showsOnsets || subjects.hasValues ? searched : countAtMost(trace.at, settled),
+    cited,
+    operations,
+    reads: trace.checkReads?.find(({ check }) => check === verdict?.check)?.reads ?? [],
+    named: new Set([...(verdict?.witness?.nodes ?? []), ...clues.sentence.split(/[\s,:;']+/)]),
+    isLiveness: verdict?.kind === 'eventually' && !showsOnsets,
+    faultAt,
+  };
+  return { subjects, focus };
+}
+
+const leftoverText = ({ node, path, events, flag }: Leftovers): string =>
+  `${node}.${pathText(path)} ${flag === undefined ? `still has ${counted(events.length, 'item')}` : `is still ${flag}`}`;
 
 function quorumsOf(events: Events, steps: readonly Draft[]): ReadonlyMap<number, string> {
   const quorums = new Map<number, string>();

@@ -16,6 +16,8 @@ const PAYLOAD_WIDTH = 80;
 const VALUE_WIDTH = 56;
 const MOST_CHANGES = 3;
 const MOST_MESSAGES = 2;
+/** Events within this many µs need no times of their own. */
+const AT_ONCE = 10_000;
 const MOST_NAMES = 3;
 
 export const pathText = (path: StatePath): string =>
@@ -86,18 +88,29 @@ export class EventText {
     );
   }
 
-  /** Returns true if an earlier step shows the same message with the same values of the violation. */
-  private isAgain(event: number): boolean {
+  /** Names the sender, and says whether the node has had this message, or one with the same values, before. */
+  private sender(event: number): string {
     const { events, subjects } = this.analysis;
-    const values = (subjects.inRow[event] as number) & ~subjects.keys;
+    const from = `from ${events.peer(event)}`;
+    if (events.isDuplicate(event)) return `again (a duplicate) ${from}`;
+    const hasValues = ((subjects.inRow[event] as number) & ~subjects.keys) !== 0;
     const isSame = (other: number): boolean =>
       other < event &&
       events.kind(other) === 'deliver' &&
       events.node(other) === events.node(event) &&
       events.label(other) === events.label(event);
-    return (
-      values !== 0 && [...this.shown].some((other) => isSame(other) && subjects.inRow[other] === subjects.inRow[event])
+    const earlier = [...this.shown].filter(isSame);
+    if (
+      earlier.some(
+        (other) => events.peer(other) === events.peer(event) && events.payload(other) === events.payload(event),
+      )
+    )
+      return `again ${from}`;
+    const rival = earlier.find(
+      (other) =>
+        hasValues && subjects.inRow[other] === subjects.inRow[event] && events.peer(other) !== events.peer(event),
     );
+    return rival === undefined ? from : `${from}, after one from ${events.peer(rival)}`;
   }
 
   private value(value: unknown, width: number): string {
@@ -136,7 +149,7 @@ export class EventText {
           : frequencies.isLate(event)
             ? `, sent ${since(sent)} earlier`
             : '';
-        return `${node} receives ${this.message(event)}${events.isDuplicate(event) ? ' again (a duplicate)' : this.isAgain(event) ? ' again' : ''} from ${peer}${delay}${this.occasion(event)}`;
+        return `${node} receives ${this.message(event)} ${this.sender(event)}${delay}${this.occasion(event)}`;
       }
       case 'drop':
         return `${this.message(event)} from ${peer} to ${node} is lost (${this.lossReason(event)})`;
@@ -296,10 +309,11 @@ export class EventText {
     const others = [...new Set(repeats.map((other) => events.node(other)))].filter(
       (node) => node !== events.node(event),
     );
-    if (others.length === repeats.length) return `. Likewise ${listed(others)}`;
     const times = [event, ...repeats].map((one) => events.at(one));
     const from = times.reduce((a, b) => Math.min(a, b));
     const to = times.reduce((a, b) => Math.max(a, b));
+    if (others.length === repeats.length)
+      return `. Likewise ${listed(others)}${to - from < AT_ONCE ? '' : `, in ${window(from, to)}`}`;
     if (others.length === 0 && repeats.length === 1)
       return `. Also at ${instant(from === events.at(event) ? to : from)}`;
     const also = others.length === 0 ? '' : `, also on ${listed(others)}`;

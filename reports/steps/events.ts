@@ -57,6 +57,8 @@ export class Events {
   /** By label. */
   private readonly responses: readonly boolean[];
   private readonly errors: readonly boolean[];
+  /** The rows of sends. */
+  private readonly held = new Set<number>();
   private readonly isOrdinary = new Map<string, boolean>();
   private readonly phases = new Map<string, number[]>();
 
@@ -140,6 +142,11 @@ export class Events {
     for (let row = event; row > 0; row = this.next[row] as number)
       if (this.kind(this.fate[row] as number) === 'drop') lost++;
     return lost;
+  }
+
+  /** Returns true if a fault held up the message of this delivery. */
+  wasHeld(row: number): boolean {
+    return this.held.has(this.sending(row));
   }
 
   isError(row: number): boolean {
@@ -268,6 +275,7 @@ export class Events {
       const sending = trace.sending[row - 1] as number;
       if ((kind === 'deliver' || kind === 'drop') && fate[sending] === 0) fate[sending] = row;
       handler[row] = previous > 0 ? (handler[previous] as number) : event;
+      if (kind === 'hold') this.held.add(sending);
       if (kind === 'timeout') this.timedOut.set(previous, row);
       const node = trace.node[row - 1] as number;
       if (kind === 'invoke') {

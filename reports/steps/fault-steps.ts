@@ -1,11 +1,10 @@
 /** The steps for the faults that come closest to the other steps, and for the end of the faults. */
-import { isTransient } from '../../sim/base/instantaneous-faults.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import type { Verdict } from '../../sim/check/core/verdict.ts';
 import type { FaultOutcome } from '../../sim/run/result.ts';
 import { counted, length } from '../base/quantity.ts';
 import { faultLine } from '../analysis/data-loss.ts';
-import { faultEnd, faultKind } from '../analysis/fault-window.ts';
+import { faultEnd } from '../analysis/fault-window.ts';
 import type { TraceReader } from '../analysis/trace-reader.ts';
 import type { Draft, StepContext } from './context.ts';
 
@@ -76,6 +75,6 @@ export function healSteps({ result, reader }: StepContext): Draft[] {
     : undefined;
   const at = last === undefined ? result.healedAt : last.until;
   if (at === undefined || at === 0 || !result.faults.some(matters)) return [];
-  if (result.faults.some((fault) => fault.at === at && isTransient(faultKind(fault, result)))) return [];
+  if (result.faults.some((fault) => fault.at === at && fault.until === undefined)) return [];
   return [{ at, kind: 'heal', text: `${last?.id ?? 'The last fault'} ends`, row: reader?.firstAt(at) ?? 0 }];
 }

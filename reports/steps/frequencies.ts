@@ -27,7 +27,7 @@ export const UNUSUAL = 0.45;
 /** An object with more distinct keys is a table. */
 const MOST_FIELDS = 32;
 const NAME = /^[A-Za-z_]+$/;
-const WORD = /^[A-Za-z -]{1,24}$/;
+const WORD = /^[A-Za-z _-]{1,24}$/;
 
 /** A change has one of these directions, or else the number of the word that it assigns. */
 const DIRECTION = { other: 0, added: 1, removed: 2, up: 3, down: 4, true: 5, false: 6, mismatch: 7 } as const;

@@ -25,7 +25,7 @@ const INTEREST = {
   trouble: 0.6,
   /** A change to a value that the check read or names. */
   evidence: 0.55,
-  /** A node sends such a value from its own state, or changes what it has under the key of the violation. */
+  /** A node sends such a value from its own state, changes what it has under the violation's key, or ignores a message. */
   source: 0.4,
   /** A node changes its state, or sends something other than it received. */
   routine: 0.2,
@@ -81,7 +81,10 @@ export function notableChanges(analysis: Analysis, event: number): StateChange[]
     name: change.path.join('.'),
   }));
   rated.sort((a, b) => b.rating - a.rating || (a.name < b.name ? -1 : Number(a.name > b.name)));
-  const notable = rated.filter(({ rating }, i) => rating >= LEAST_RATING || (i === 0 && rating > RATING.sameKey));
+  // A message that only moves a counter, as an acknowledgement does, has nothing else to show.
+  const least =
+    analysis.relevance.isTied(event) && rated.length === 1 && !analysis.events.isOnClient(event) ? -1 : RATING.sameKey;
+  const notable = rated.filter(({ rating }, i) => rating >= LEAST_RATING || (i === 0 && rating > least));
   const names = new Set(notable.map(({ name }) => name));
   return rated.filter(({ name }) => names.has(name)).map(({ change }) => change);
 }
@@ -103,7 +106,8 @@ export function troubleOf(analysis: Analysis, event: number): number {
       interest = INTEREST.note;
     } else if (
       TROUBLE.has(kind) ||
-      (kind === 'deliver' && (events.isTooLate(row) || events.isDuplicate(row))) ||
+      (kind === 'deliver' &&
+        (events.isTooLate(row) || events.isDuplicate(row) || (events.wasHeld(row) && !events.isOnClient(row)))) ||
       (kind === 'send' && events.isError(row) && !events.isError(event))
     )
       interest = Math.max(interest, INTEREST.trouble);
@@ -128,11 +132,15 @@ export function interestOf(analysis: Analysis, event: number): number {
   const isTurningPoint =
     relevance.firstStores.has(event) ||
     relevance.turningPoints.has(event) ||
+    relevance.readWriters.has(event) ||
     (isTied && frequencies.omittedMessage(event) !== undefined);
   const interest = Math.max(
     trouble,
     isTurningPoint ? INTEREST.turningPoint : 0,
     (isEvidence || (relevance.sources.has(event) && best > RATING.sameKey)) && isTied ? INTEREST.evidence : 0,
+    isTied && events.kind(event) === 'deliver' && changes.length === 0 && frequencies.usuallyChangesState(event)
+      ? INTEREST.source
+      : 0,
     sends.some((row) => ((subjects.inRow[row] as number) & ~received) !== 0) ? INTEREST.source : 0,
     !relevance.hasValues && subjects.inChanges[event] !== 0 ? INTEREST.source : 0,
     best > 0 || sends.some(isOwn) ? INTEREST.routine : INTEREST.relay,

@@ -1,8 +1,9 @@
 /** Rates how closely each event is tied to a violation, from what the check used and what caused that. */
+import { countAtMost } from '../../sim/base/binary-search.ts';
 import { groupBy } from '../../sim/base/collections.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 import type { StateChange } from '../../sim/trace/state-changes.ts';
-import type { CheckReads } from '../../sim/trace/trace.ts';
+import type { StateRead } from '../../sim/trace/trace.ts';
 import { isRead } from '../analysis/operation-text.ts';
 import type { Events } from './events.ts';
 import type { Subjects } from './subjects.ts';
@@ -29,7 +30,11 @@ const MOST_MENTIONS = 150;
 /** A predicate that scans a collection stops at the offending item, so its last reads matter. */
 const MOST_READS = 24;
 
-const MOST_STUCK_NODES = 3;
+const MOST_STUCK_NODES = 12;
+const MOST_LEFTOVERS = 4;
+/** An event that nothing ties to the violation loses half of its relevance with each of this many events in between. */
+const HALF_LIFE = 400;
+const LEAST_RECENCY = 0.4;
 const MOST_VICTIMS = 3;
 
 /** A crash within this many µs can have interrupted a node's work. */
@@ -43,7 +48,7 @@ export interface Focus {
   /** The operations that have steps of their own, and all that the witness names. */
   readonly cited: readonly Operation[];
   readonly operations: readonly Operation[];
-  readonly reads: CheckReads['reads'];
+  readonly reads: readonly StateRead[];
   /** The words of the witness, which can be names of nodes. */
   readonly named: ReadonlySet<string>;
   /** Whether the check waited for something that never happened. */
@@ -61,10 +66,15 @@ export class Relevance {
   readonly of: Float32Array;
   /** The events that the check used. */
   readonly anchors: number[] = [];
+  private readonly ordered: readonly number[];
   /** The events that first stored each value of the violation. */
   readonly firstStores = new Set<number>();
   /** The last changes to what the witness's reads returned. */
   readonly turningPoints = new Set<number>();
+  /** The last writers of what the check read. */
+  readonly readWriters = new Set<number>();
+  /** The flags that are never reset. They count as read. */
+  private readonly stuck: StateRead[] = [];
   /** Flags by row: those whose relevance has not yet been passed on. */
   private readonly isRaised: Uint8Array;
   readonly writers: Writers;
@@ -80,10 +90,12 @@ export class Relevance {
     this.of = new Float32Array(events.eventOf.length);
     this.writers = new Writers(events, this.last);
     if (focus.row > 0) this.anchor(focus.row, TIE.direct);
-    this.leftovers = this.rateReads();
+    this.rateReads();
+    this.leftovers = this.rateLeftovers();
     this.rateOperations(subjects);
     this.rateSubjects(subjects);
     this.rateSources();
+    this.ordered = this.anchors.toSorted((a, b) => a - b);
     this.rateVictims();
     this.rateRestarts();
     this.passBack();
@@ -99,10 +111,19 @@ export class Relevance {
     return (this.of[event] as number) > Math.fround(TIE.shared);
   }
 
+  /** Returns a factor that falls with the distance to the next event that the check used. */
+  recency(event: number): number {
+    const { all } = this.events;
+    const next = this.ordered[countAtMost(this.ordered, event - 1)] ?? event;
+    const distance = countAtMost(all, next) - countAtMost(all, event);
+    return Math.max(LEAST_RECENCY, Math.min(1, 2 ** (1 - distance / HALF_LIFE)));
+  }
+
   /** Returns true if the check read what this change wrote. */
   isRead(event: number, change: StateChange): boolean {
     const node = this.events.node(event);
-    return this.focus.reads.some((read) => read.node === node && overlaps(read.path, change.path));
+    const isChanged = (read: StateRead): boolean => read.node === node && overlaps(read.path, change.path);
+    return this.focus.reads.some(isChanged) || this.stuck.some(isChanged);
   }
 
   /** Raises the last writers of the entries that an event names. */
@@ -182,18 +203,42 @@ export class Relevance {
     return new Set(isOdd ? groups[0] : nodes);
   }
 
-  /** Rates the last writers of what the check read. If it waited in vain, what its nodes still hold matters too. */
-  private rateReads(): readonly Leftovers[] {
+  /** Rates the last writers of what the check read, and the messages that those nodes had ignored just before. */
+  private rateReads(): void {
+    const { reads, named } = this.focus;
     const suspects = this.suspects();
-    for (const { node, path } of this.focus.reads.filter((read) => suspects.has(read.node)).slice(-MOST_READS))
-      this.anchor(this.writers.last(node, path), TIE.direct);
-    const nodes = this.focus.isLiveness ? [...suspects].slice(0, MOST_STUCK_NODES) : [];
-    const leftovers = nodes.flatMap((node) => this.writers.leftovers(node, this.focus.faultAt));
-    for (const event of leftovers.flatMap(({ events }) => events)) {
-      this.anchor(event, TIE.handling);
-      this.sources.add(event);
+    const own = reads.filter((read) => suspects.has(read.node));
+    const isNamed = ({ path }: StateRead): boolean => path.slice(1).some((key) => named.has(String(key)));
+    for (const { node, path } of (own.some(isNamed) ? own.filter(isNamed) : own).slice(-MOST_READS)) {
+      const writer = this.writers.last(node, path);
+      if (writer === 0 || this.readWriters.has(writer)) continue;
+      this.anchor(writer, TIE.direct);
+      this.readWriters.add(writer);
+      for (const ignored of this.writers.ignored(writer, this.writers.last(node, path, writer) || writer))
+        this.raise(ignored, TIE.handling);
     }
-    return leftovers;
+  }
+
+  /** If a check waited in vain, returns what the nodes that it watched are still holding, the oldest first. */
+  private rateLeftovers(): readonly Leftovers[] {
+    const { events, focus } = this;
+    if (!focus.isLiveness) return [];
+    const suspects = this.suspects();
+    // A predicate stops at the first node that is stuck, and its peers can be why.
+    const roles = new Set([...suspects].map((node) => events.roles.get(node)));
+    const nodes = events.trace.nodes.filter((node) => roles.has(events.roles.get(node))).slice(0, MOST_STUCK_NODES);
+    const all = [
+      ...this.writers.stuckFlags(nodes),
+      ...nodes.flatMap((node) => this.writers.leftovers(node, focus.faultAt)),
+    ];
+    const oldest = all.toSorted((a, b) => (a.events[0] as number) - (b.events[0] as number)).slice(0, MOST_LEFTOVERS);
+    for (const [i, { events: added }] of oldest.entries())
+      for (const event of added) {
+        this.anchor(event, i < MOST_LEFTOVERS / 2 ? TIE.direct : TIE.handling);
+        this.sources.add(event);
+      }
+    for (const { node, path, flag } of oldest) if (flag !== undefined) this.stuck.push({ node, path });
+    return oldest;
   }
 
   private rateOperations({ keys, inRow }: Subjects): void {
@@ -262,7 +307,7 @@ export class Relevance {
     if (victims.size === 0 || victims.size > MOST_VICTIMS) return;
     for (const event of events.all)
       if (event >= (victims.get(events.origin[event] as number) ?? Infinity) && !events.isOnClient(event)) {
-        this.raise(event, TIE.handling);
+        this.raise(event, TIE.handling * this.recency(event));
         this.sources.add(event);
       }
   }

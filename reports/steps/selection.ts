@@ -34,7 +34,7 @@ export interface Scope {
 const LEAST_SCORE = 0.13;
 /** The factors on a score. */
 const FACTOR = {
-  /** For each step of the same chain of requests. */
+  /** For each step of the same chain of requests, or of the same type. */
   sameChain: 0.85,
   /** For each step of the same type with the same values, or with the same kind of trouble. */
   sameType: 0.72,
@@ -129,6 +129,7 @@ export class Selection {
     const isOfRequest =
       kind === 'drop' || kind === 'timeout' || events.kind(events.origin[event] as number) === 'invoke';
     if (relevance.hasValues && isOfRequest && !events.changesRole(event)) nearness *= FACTOR.unrelated;
+    if (!events.changesRole(event) && kind !== 'boot') nearness *= relevance.recency(event);
     if (named.has(events.node(event))) return nearness * FACTOR.namedNode;
     return this.involved.size === 0 || this.involved.has(events.node(event)) ? nearness : nearness * FACTOR.remote;
   }
@@ -161,7 +162,7 @@ export class Selection {
   }
 
   private factor({ event, values, nearness }: Candidate): number {
-    const { events, frequencies } = this.analysis;
+    const { events, frequencies, relevance } = this.analysis;
     const kind = events.kind(event);
     const isOfClient = events.isOnClient(event) && kind !== 'deliver';
     let factor = this.scope.isAboutState && isOfClient ? FACTOR.unrelated : 1;
@@ -174,7 +175,8 @@ export class Selection {
       if (frequencies.typeOf[other.event] === frequencies.typeOf[event] && other.values === values) {
         if (other.event === this.scope.violation || other.twin === event) isContrast = true;
         else factor *= FACTOR.sameType;
-      }
+      } else if (frequencies.typeOf[other.event] === frequencies.typeOf[event] && !relevance.readWriters.has(event))
+        factor *= FACTOR.sameChain;
       const isSameTrouble =
         (kind !== 'deliver' && events.kind(other.event) === kind) ||
         (error !== undefined && events.errorOf(other.event) === error);
@@ -208,7 +210,17 @@ export class Selection {
     const { events, relevance } = this.analysis;
     const folded = this.repetitions(best);
     const event = this.scope.showsOnsets ? (folded[0] as number) : best.event;
-    for (const other of folded) this.open[other] = 0;
+    for (const other of folded) {
+      this.open[other] = 0;
+      // A timer that only sends a message adds nothing to the step in which that is lost.
+      const sender = events.eventOf[events.sending(other)] as number;
+      if (
+        events.kind(other) === 'drop' &&
+        events.kind(sender) === 'timer' &&
+        notableChanges(this.analysis, sender).length === 0
+      )
+        this.open[sender] = 0;
+    }
     // The step of the sender says that a message is lost.
     for (const row of events.rowsOf(event))
       if (events.kind(events.fate[row] as number) === 'drop') this.open[events.fate[row] as number] = 0;
@@ -229,7 +241,7 @@ export class Selection {
     const isSame = (other: number): boolean =>
       frequencies.pattern(other) === pattern && this.valuesOf(other) === values;
     // A count must be true of everything that the step says.
-    const shown = notableChanges(this.analysis, event).slice(0, 1);
+    const shown = notableChanges(this.analysis, event).slice(0, this.isTied(event) ? 3 : 1);
     const losses = events.lostMessages(event);
     const isRead = (one: number): boolean => events.changesOf(one).some((change) => relevance.isRead(one, change));
     const alike = frequencies
@@ -251,11 +263,20 @@ export class Selection {
       return untied.filter((other) => isEarly(other) === isEarly(event));
     }
     // The first repetition of an effect can be the other side of a conflict, so it may get a step of its own.
-    const isRepeated = this.chosen.some((other) => isSame(other.event));
+    const isRepeated = !relevance.readWriters.has(event) && this.chosen.some((other) => isSame(other.event));
     const isFailedAttempt = events.kind(event) === 'drop' || events.kind(event) === 'timeout';
+    const areRivals = (other: number): boolean =>
+      this.scope.isAboutState && [other, event].every((one) => this.scope.named.has(events.node(one)));
     const isCopy = (other: number): boolean =>
-      events.origin[other] === events.origin[event] && (isFailedAttempt || events.node(other) !== events.node(event));
-    return alike.filter((other) => other === event || (this.isTied(other) && (isRepeated || isCopy(other))));
+      isFailedAttempt
+        ? !relevance.hasValues || events.origin[other] === events.origin[event]
+        : events.origin[other] === events.origin[event] &&
+          events.node(other) !== events.node(event) &&
+          !areRivals(other);
+    return alike.filter(
+      (other) =>
+        other === event || (this.isTied(other) && ((isRepeated && !relevance.readWriters.has(other)) || isCopy(other))),
+    );
   }
 
   /** Returns the time from which earlier changes to an entry belong to the same incident as this event. */

@@ -16,12 +16,14 @@ const STRING_FIELD = /"\w+":"([^"\\]+)"/g;
 export const overlaps = (a: StatePath, b: StatePath): boolean =>
   a.every((key, i) => i >= b.length || String(key) === String(b[i]));
 
-/** The items that stay in a container from which items are normally removed again. */
+/** The items that stay in a container from which items are normally removed again, or a flag that is never reset. */
 export interface Leftovers {
   readonly node: string;
   readonly path: StatePath;
-  /** The events that added them. */
+  /** The events that added them, in order. */
   readonly events: readonly number[];
+  /** Set if it is not a container, but a flag that still has this value. */
+  readonly flag?: boolean;
 }
 
 export class Writers {
@@ -109,6 +111,35 @@ export class Writers {
       ({ removed, held }) => held.size > 0 && held.size <= MOST_WRITERS * 2 && (removed > 0 || isNew(held)),
     );
     return stuck.map(({ path, held }) => ({ node, path, events: [...held.values()] }));
+  }
+
+  /** Returns the flags that have left their first value for good on these nodes, although they have come back on some. */
+  stuckFlags(nodes: readonly string[]): Leftovers[] {
+    const flags = new Map<string, Leftovers & { readonly first: unknown }>();
+    const resettable = new Set<string>();
+    for (const node of nodes)
+      for (const event of this.byNode.get(node) ?? [])
+        for (const { path, before, after } of this.events.changesOf(event)) {
+          if (typeof before !== 'boolean' || typeof after !== 'boolean') continue;
+          const first = flags.get(`${node} ${path.join()}`)?.first ?? before;
+          if (after === first) resettable.add(path.join());
+          flags.set(`${node} ${path.join()}`, { node, path, events: [event], flag: after, first });
+        }
+    return [...flags.values()].filter(({ path, flag, first }) => flag !== first && resettable.has(path.join()));
+  }
+
+  /** Returns the messages about an entry that its node received without any effect, since `from` and before `event`. */
+  ignored(event: number, from: number): number[] {
+    const { events } = this;
+    const keys = this.keysOf(event);
+    const between = events.all.slice(countAtMost(events.all, from), countAtMost(events.all, event - 1));
+    const isIgnored = (other: number): boolean =>
+      events.node(other) === events.node(event) &&
+      events.kind(other) === 'deliver' &&
+      events.changesOf(other).length === 0;
+    return between
+      .filter((other) => isIgnored(other) && this.keysOf(other).some((key) => keys.includes(key)))
+      .slice(-MOST_WRITERS);
   }
 
   private indexOf(node: string): ReadonlyMap<string, readonly number[]> {

@@ -132,7 +132,7 @@ describe('both sides of a conflict @slow', () => {
       /p1\.1, attempt: 1/,
       /timer `visibility`.*attempt: 2/,
       /store receives .*p1\.1/,
-      /store receives .*p1\.1.* again/,
+      /store receives .*p1\.1.* after one from w3/,
     ]);
     expect(result.trace.at[steps.at(-1).row - 1]).toBe(266_928);
     expect(steps.filter(({ kind }) => kind === 'fault')).toEqual([]);
