@@ -90,7 +90,12 @@ export const finding = v.looseObject({
     }),
   ),
   regression: v.optional(
-    v.object({ faults: schedule, seed: v.optional(v.string()), params: v.optional(recordOf(v.unknown())) }),
+    v.object({
+      faults: schedule,
+      seed: v.optional(v.string()),
+      params: v.optional(recordOf(v.unknown())),
+      differsBecause: v.optional(v.string()),
+    }),
   ),
   noRegression: v.optional(v.string()),
   broken: v.optional(

@@ -87,10 +87,11 @@ function designFields(fault: Fields): Fields | undefined {
 
 /** `isDesign` selects YAML. Faults that the file cannot hold, as in a Compose file, are JSON for `--faults`. */
 export function regressionText(test: RegressionTest, isDesign = false, isCompose = false): RegressionText {
-  const { seed, params = {} } = test;
+  const { seed, params = {}, differsBecause } = test;
+  const why = differsBecause === undefined ? '' : `${differsBecause}; instead, `;
   const faults = withReadableTimes(test.faults) as readonly Fields[];
   const flags = Object.entries(params).map(([name, value]) => ` --param ${name}=${String(value)}`);
-  const advice = `paste into the scenario as a regression test${flags.length === 0 ? '' : `, and run it with${flags.join('')}`}`;
+  const advice = `${why}paste into the scenario as a regression test${flags.length === 0 ? '' : `, and run it with${flags.join('')}`}`;
   if (!isDesign && !isCompose) {
     const calls = faults.map((fault) => `  ${constructorCall(fault)},`);
     return {
@@ -102,7 +103,7 @@ export function regressionText(test: RegressionTest, isDesign = false, isCompose
   if (isCompose || entries.includes(undefined)) {
     const options = `${seed === undefined ? '' : ` --seed ${seed}`}${flags.join('')}`;
     return {
-      advice: `save as a regression test, and run it with${options} --faults <file>`,
+      advice: `${why}save as a regression test, and run it with${options} --faults <file>`,
       lines: [JSON.stringify(faults)],
     };
   }

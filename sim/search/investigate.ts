@@ -123,7 +123,7 @@ export function investigate(
   const timing = keepsAll() || verdict?.kind === 'slo' ? undefined : new Timing(scenario, trial, evaluation, runs);
   const tests = new RegressionTests(runs, evaluation);
   const regression =
-    budget === 0 ? 'shrinking is turned off' : tests.find({ drawn, shrunk: trial, timing, isQuick }, stop);
+    budget === 0 ? 'shrinking is turned off' : tests.find({ drawn, shrunk: trial, timing, isQuick, budget }, stop);
   const at = verdict?.witness?.at;
   const instants = evenlySpacedInstants(at === undefined || at <= 0 ? nemesis.topology.end : at, INSTANTS);
   const redrawn = { property, safetyOnly, instants, samples: futures, stop };
