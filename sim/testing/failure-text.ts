@@ -31,7 +31,8 @@ const faultLines = ({ faults }: RunResult): string[] =>
 const verdictLines = (verdicts: readonly Verdict[]): string[] =>
   verdicts.flatMap(({ check, status, message }) => [`  ${status}: ${check}`, `    ${message}`]);
 
-const STEPS_ADVICE = 'For the steps that led to the violation, run the replay command with --reporter html.';
+const STEPS_ADVICE =
+  'The replay command prints the steps that led to the violation. Add --reporter list --reporter html for a report too.';
 const FILE_ADVICE = "the replay command needs its file: give the matcher the option { scenario: 'path/to/file.ts' }.";
 
 /** Formats a failure as the headline, the verdicts, the schedule, the seed and the replay command. */

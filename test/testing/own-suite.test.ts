@@ -101,17 +101,23 @@ describe('a user’s project @slow', () => {
     expect(parseSchedule(JSON.parse(schedule))).toHaveLength(1);
   });
 
-  test('reproduces the failure with that command', () => {
+  test('reproduces the failure with that command, and the advised flags give both the steps and a report', () => {
+    const flags = told
+      .match(/--reporter \w+/g)
+      ?.slice(0, 2)
+      .join(' ');
     const [, words = ''] = /Replay: orrery (.*)/.exec(told) ?? [];
     const { stdout, status } = spawnSync(
       'sh',
-      ['-c', `"${process.execPath}" "${join(ROOT, 'dist/cli/orrery.js')}" ${words}`],
+      ['-c', `"${process.execPath}" "${join(ROOT, 'dist/cli/orrery.js')}" ${words} ${flags}`],
       {
         cwd: project,
         encoding: 'utf8',
       },
     );
     expect(stdout).toContain('✓ hasty-store  EXPECTED FAILURE  violated: linearizable register');
+    expect(stdout).toMatch(/^ +1\. .* s /m);
+    expect(readFileSync(join(project, 'orrery-report/index.html'), 'utf8')).toMatch(/href="hasty-store.*\.html"/);
     expect(stdout).not.toContain('majority-store');
     expect(status).toBe(0);
   });
