@@ -1,14 +1,9 @@
 /** `orrery list`: lists the scenarios of a project, or the bundled ones, by topic. Words search the list, best match first. */
 import { Chalk, type ChalkInstance } from 'chalk';
-import {
-  groupByTopic,
-  searchScenarios,
-  searchWords,
-  termsOf,
-  type Searchable,
-} from '../../reports/base/scenario-search.ts';
-import { FILLER_WORDS } from '../../reports/base/search-words.ts';
-import { nearest } from '../../sim/base/nearest.ts';
+import { ScenarioSearch, type Match, type Searchable } from '../../reports/base/scenario-search.ts';
+import { groupByTopic } from '../../reports/base/scenario-topics.ts';
+import { correctedQuery } from '../../reports/base/search-typos.ts';
+import { VOCABULARY } from '../../reports/base/search-words.ts';
 import { bundledList } from '../load/bundled-list.ts';
 import type { Call } from './registry.ts';
 import { ExitCode } from '../host/exit-codes.ts';
@@ -17,6 +12,8 @@ import type { ListedScenario } from '../load/scenario-list.ts';
 
 /** Scenarios grouped by file. The scenarios of one file are variants of one design. */
 type Listing = readonly (readonly ListedScenario[])[];
+
+type Matches = readonly Match<ListedScenario>[];
 
 interface ListArguments {
   readonly words: readonly string[];
@@ -40,23 +37,28 @@ export async function listScenarios({ words, json, bundled }: ListArguments, cal
   const own = bundled ? undefined : await projectScenarios(call);
   const listing = own ?? (await bundledList());
   const query = words.join(' ');
-  const isSearch = termsOf(query).length > 0;
-  const matches = searchScenarios(listing.flat(), query);
+  const search = new ScenarioSearch(listing.flat(), VOCABULARY);
+  const isSearch = !search.isEmpty(query);
+  const matches = search.find(query);
   if (json) terminal.out(JSON.stringify({ schemaVersion: 1, scenarios: toJson(listing, matches) }, null, 2));
   else {
     const style = new Chalk({ level: terminal.colour ? 1 : 0 });
-    const blocks = isSearch ? matches.map((one, i) => linesOf(one, style, i < EXPLAINED)) : byTopic(listing, style);
+    const blocks = isSearch
+      ? matches.map(({ scenario }, i) => linesOf(scenario, style, i < EXPLAINED))
+      : byTopic(listing, style);
     for (const [i, lines] of blocks.entries()) for (const line of i > 0 ? ['', ...lines] : lines) terminal.out(line);
   }
-  if (isSearch)
-    for (const { name } of searchScenarios(COMMANDS, query)) terminal.err(`See also: orrery ${name} --help`);
-  if (matches.length > 0 || words.length === 0) return ExitCode.asExpected;
-  for (const line of noMatchLines(listing.flat(), query, own !== undefined)) terminal.err(line);
-  return ExitCode.nothingMatched;
+  if (!isSearch) return matches.length > 0 || words.length === 0 ? ExitCode.asExpected : ExitCode.nothingMatched;
+  for (const command of new ScenarioSearch(COMMANDS, VOCABULARY).find(query))
+    if (command.missing.length === 0) terminal.err(`See also: orrery ${command.scenario.name} --help`);
+  if (matches.some(({ missing }) => missing.length === 0)) return ExitCode.asExpected;
+  for (const line of adviceLines(search, query, matches)) terminal.err(line);
+  if (own !== undefined) terminal.err('Add --bundled to search the scenarios that come with Orrery.');
+  return matches.length > 0 ? ExitCode.asExpected : ExitCode.nothingMatched;
 }
 
-const toJson = (listing: Listing, matches: readonly ListedScenario[]): readonly object[] =>
-  matches.map((scenario) => {
+const toJson = (listing: Listing, matches: Matches): readonly object[] =>
+  matches.map(({ scenario, missing }) => {
     const { name, aliases = [], title, question, explanation, fixedBy, fixes, tags, params, seed } = scenario;
     const variants = listing.find((file) => file.includes(scenario)) ?? [];
     return {
@@ -69,6 +71,7 @@ const toJson = (listing: Listing, matches: readonly ListedScenario[]): readonly 
       fixes,
       tags,
       seed,
+      missingWords: missing,
       // The other variants of the design, whether or not they match the search.
       others: variants.flatMap((other) => (other.name === name ? [] : [other.name])),
       params: params.map((param) => ({ name: param.name, kind: param.kind, default: param.default, doc: param.doc })),
@@ -99,42 +102,21 @@ const byTopic = (listing: Listing, style: ChalkInstance): readonly (readonly str
     ])
     .filter(({ length }) => length > 0);
 
-/** Explains an empty search result, and suggests a corrected or shorter query. */
-function noMatchLines(scenarios: readonly ListedScenario[], query: string, isProject: boolean): readonly string[] {
-  const count = (text: string): number => searchScenarios(scenarios, text).length;
-  const terms = termsOf(query).map((term) => ({ term, matches: count(term) }));
-  // Only the words of names, titles and tags are topics. Those of a question include "and" and "when".
-  const subjects = scenarios.flatMap((one) => searchWords({ ...one, question: '' })[0]);
-  const known = [...new Set(subjects)].filter((word) => !FILLER_WORDS.includes(word));
-  const corrected = terms
-    .map(({ term, matches }) => (matches > 0 ? term : (correctionOf(term, known) ?? term)))
-    .join(' ');
-  const isCorrected = count(corrected) > 0;
-  const topics = groupByTopic(scenarios, ({ tags }) => tags).flatMap(({ items }) => items[0]?.tags[0] ?? []);
-  const counts = terms.map(({ term, matches }) => `"${term}" matches ${matches}`).join(', ');
-  const shorter = terms.map((_, i) =>
-    terms
-      .toSpliced(i, 1)
-      .map(({ term }) => term)
-      .join(' '),
+/** Explains a result that is empty or lacks some of the words, and suggests a corrected query or the topics. */
+function adviceLines(search: ScenarioSearch<ListedScenario>, query: string, matches: Matches): readonly string[] {
+  const unknown = search.unknownWords(query);
+  const corrected = correctedQuery(query, unknown, search.topicWords());
+  const topics = groupByTopic(search.find(''), ({ scenario }) => scenario.tags).flatMap(
+    ({ items }) => items[0]?.scenario.tags[0] ?? [],
   );
-  const closest = new Set(
-    shorter.flatMap((text) => (text === '' ? [] : (searchScenarios(scenarios, text)[0]?.name ?? []))),
-  );
+  const isEmpty = matches.length === 0;
   return [
-    `No scenario matches "${query}" in its name, title, tags, question or explanation.`,
-    isCorrected && `Did you mean: orrery list ${corrected}`,
-    !isCorrected && terms.length > 1 && `All words must match, so try fewer: ${counts}.`,
-    !isCorrected && closest.size > 0 && `Best matches without one of the words: ${[...closest].join(', ')}.`,
-    topics.length > 0 && `Topics: ${topics.join(', ')}.`,
-    isProject && 'Add --bundled to search the scenarios that come with Orrery.',
+    search.caveat(query, matches) ??
+      `No scenario matches "${query}" in its name, title, tags, question or explanation.`,
+    isEmpty && unknown.length > 0 && `Words that match nothing: ${unknown.join(', ')}.`,
+    corrected !== undefined && `Did you mean: orrery list ${corrected}`,
+    isEmpty && topics.length > 0 && `Topics: ${topics.join(', ')}.`,
   ].filter((line) => line !== false);
-}
-
-/** Two edits turn a short word into many unrelated ones, so it is only corrected to a word with the same letters. */
-function correctionOf(term: string, known: readonly string[]): string | undefined {
-  const letters = (word: string): string => word.split('').sort().join('');
-  return nearest(term, term.length > 4 ? known : known.filter((word) => letters(word) === letters(term)));
 }
 
 /** Returns the project's scenarios by file, or undefined if there is no project. */

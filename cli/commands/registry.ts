@@ -150,7 +150,8 @@ export const COMMAND_GROUPS: Readonly<Record<string, readonly Command[]>> = {
             array: true,
             default: [] as string[],
             defaultDescription: 'all scenarios',
-            describe: 'A topic or a name to search for; the best matches come first, with their explanations',
+            describe:
+              'A topic, a name or a symptom to search for; the best matches come first, with their explanations',
           })
           .option('json', { type: 'boolean', default: false, describe: 'Print the list as JSON' })
           .option('bundled', BUNDLED),

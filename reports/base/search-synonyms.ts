@@ -60,6 +60,7 @@ export const SYNONYMS: readonly (readonly string[])[] = [
   ['primary-replica', 'master-slave', 'leader-follower', 'primary-backup', 'primary-secondary', 'single-leader'],
   ['multi-primary', 'multi-master', 'master-master', 'multi-leader'],
   ['failover', 'fail over'],
+  ['split brain', 'two leaders', 'two primaries', 'two masters'],
   ['last write wins', 'LWW', 'last writer wins'],
   ['CRDT', 'conflict-free replicated data type'],
   ['Merkle tree', 'hash tree'],
@@ -200,3 +201,28 @@ export const RELATED: Readonly<Record<string, readonly string[]>> = {
   'dating app': ['Tinder'],
   'caller ID': ['Truecaller'],
 };
+
+/**
+ * Single words that people use for the same thing when they describe a symptom. They are too loose to name a topic, so
+ * they only rank the matches of a sentence. Irregular inflections are here too.
+ */
+export const EVERYDAY: readonly (readonly string[])[] = [
+  'leader primary master',
+  'follower replica slave secondary standby',
+  'server node machine instance host backend',
+  'user client customer',
+  'two both second',
+  'twice duplicate double again',
+  'stale old outdated',
+  'lose lost loss disappear vanish missing',
+  'crash die dead kill',
+  'delete deletion remove',
+  'write wrote written',
+  'send sent',
+  'sell sold',
+  'expire expiry expiration',
+  'stuck block hang',
+  'job task',
+  'message event',
+  'database db',
+].map((line) => line.split(' '));

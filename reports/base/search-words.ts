@@ -1,10 +1,8 @@
-/** Splits text into words for the scenario search, and reduces spellings and inflections to one form. */
-
-/** Matches one word. Everything else separates words, so `rate-limiting` is two. */
-export const WORD = /[\p{L}\p{M}\p{N}]+/gu;
+/** The English that the scenario search knows: spellings, inflections and words that say nothing about a topic. */
+import { EVERYDAY, RELATED, SYNONYMS } from './search-synonyms.ts';
 
 /** The replacements that turn a word into its stem, in order: spellings, then plurals, then other suffixes. */
-export const STEM_RULES: readonly (readonly [pattern: RegExp, replacement: string])[] = [
+const STEM_RULES: readonly (readonly [pattern: RegExp, replacement: string])[] = [
   [/(?<=..[iy])z(?=[aei])/, 's'],
   [/(?<=...)our/, 'or'],
   [/tre(?=s?$)/, 'ter'],
@@ -19,7 +17,7 @@ export const STEM_RULES: readonly (readonly [pattern: RegExp, replacement: strin
 ];
 
 /** The words that a query needs no match for, unless it has no others. */
-export const FILLER_WORDS: readonly string[] = [
+const FILLER_WORDS: readonly string[] = [
   ...'a an the and or of in on to for with by vs versus is are what how why does do about its'.split(' '),
   ...'algorithm algorithms pattern patterns strategy strategies technique techniques problem problems'.split(' '),
   ...'system systems design designs architecture example examples scenario scenarios type types based style like'.split(
@@ -27,9 +25,25 @@ export const FILLER_WORDS: readonly string[] = [
   ),
 ];
 
-/** Returns the lower-case words of a text. */
-export const wordsIn = (text: string): readonly string[] => text.toLowerCase().match(WORD) ?? [];
+/** The words that do not rank the matches of a sentence. They still count in a term, as in `write-through`. */
+const COMMON_WORDS: readonly string[] = [
+  'i me my we us our you your he she it they them their this that these those there which who when where while',
+  'am was were be been being has have had having did done doing can cannot could will would shall should may might must',
+  's t don doesn didn isn aren wasn won not no nor never if then than so because but as also too very just only even',
+  'at from into onto out up down off over under after before during between through without again already still once',
+  'all any each every some both either other another same own more most less many much few such one',
+  'get gets got getting make makes making go goes going come comes take takes keep keeps happen happens',
+  'everything something anything nothing thing things way ways want need show find explain',
+].flatMap((line) => line.split(' '));
 
-/** Returns the form that a word shares with its other spellings and inflections: `limit` for `limiters`. */
-export const stemOf = (word: string): string =>
-  STEM_RULES.reduce((stem, [pattern, replacement]) => stem.replace(pattern, replacement), word);
+/** Everything that the search knows about words. It is JSON data, so that the HTML index can embed it. */
+export const VOCABULARY = {
+  stemRules: STEM_RULES.map(([{ source }, replacement]) => [source, replacement] as const),
+  filler: FILLER_WORDS,
+  common: COMMON_WORDS,
+  synonyms: SYNONYMS,
+  related: RELATED,
+  everyday: EVERYDAY,
+} as const;
+
+export type Vocabulary = typeof VOCABULARY;

@@ -3,7 +3,7 @@ import { headline } from '../analysis/headline.ts';
 import { outcomeDetail } from '../analysis/outcome.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';
 import { grouped, length, withUnits } from '../base/quantity.ts';
-import { searchWords } from '../base/scenario-search.ts';
+import type { Searchable } from '../base/scenario-search.ts';
 import { isAsExpected, isBroken, nameOf, type ReportEntry, seedOf } from '../formats/entry.ts';
 import { outcomeMark } from './status-mark.ts';
 
@@ -32,8 +32,8 @@ export function suiteCard(entry: ReportEntry, label?: string): Markup {
   const name = nameOf(entry);
   const question = questionOf(entry);
   const explanation = isBroken(entry) ? undefined : entry.result.explanation;
-  const [words, more] = searchWords({ name, question, explanation, title: entry.title, tags: entry.tags });
-  return html`<article class="card ${categoryOf(entry)}" data-words="${words.join(' ')}" data-more="${more.join(' ')}">
+  const searchable: Searchable = { name, question, explanation, title: entry.title, tags: entry.tags };
+  return html`<article class="card ${categoryOf(entry)}" data-search="${JSON.stringify(searchable)}">
     <h3>${titleLink(entry)}</h3>
     ${label !== undefined && html`<p class="card-label">${label}</p>`}
     ${question !== '' && html`<p>${isolated(question)}</p>`} ${outcome(entry)}

@@ -5,7 +5,7 @@
 import { groupBy } from '../../sim/base/collections.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';
 import { counted, grouped } from '../base/quantity.ts';
-import { groupByTopic, type Topic } from '../base/scenario-search.ts';
+import { groupByTopic, type Topic } from '../base/scenario-topics.ts';
 import { isAsExpected, nameOf, type ReportEntry, seedOf } from '../formats/entry.ts';
 import { documentOf } from './document.ts';
 import type { PageAssets } from './report.ts';
@@ -46,6 +46,13 @@ export function suiteIndex(entries: Entries, { assets, title = 'Orrery scenarios
     ${header(entries, title)}
     <main>
       ${isSearchable && controls(entries)} ${unexpected.length > 0 && unexpectedSection(unexpected)}
+      ${
+        isSearchable &&
+        html`<section class="topic" id="matches">
+          <h2>Best matches first</h2>
+          <div class="cards"></div>
+        </section>`
+      }
       ${topics.length > 1 && topicLinks(topics)} ${topics.length > 1 && startingPoints(expected, groupOf)}
       ${topics.map(
         ({ heading = untitled, items }, i) =>
@@ -95,7 +102,7 @@ function controls(entries: Entries): Markup {
         type="search"
         id="scenario-search"
         aria-label="Search scenarios"
-        placeholder="Search for a topic"
+        placeholder="Search for a topic or a symptom"
         spellcheck="false"
       />
     </div>

@@ -1,5 +1,5 @@
 /** Generates the reference of the bundled scenarios from their registry. */
-import { groupByTopic } from '../../reports/base/scenario-search.ts';
+import { groupByTopic } from '../../reports/base/scenario-topics.ts';
 import { scenarioGroups } from '../../scenarios/index.ts';
 import { isNamed } from '../../scenarios/worlds/check-ids.ts';
 import { readParams, type Check, type Scenario } from '../../sim/index.ts';

@@ -48,11 +48,21 @@ test('a topic that a command covers points to that command @slow', () => {
   expect(list('raft').stderr).toBe('');
 });
 
-test('a search without a match exits with 4 and suggests a correction @slow', () => {
-  const { status, stdout, stderr } = list('circiut', 'breaker');
-  expect([status, stdout]).toEqual([4, '']);
+test('a partial match is a result, and the command says which words it lacks @slow', () => {
+  const { status, stdout, stderr } = list('--json', 'circiut', 'breaker');
+  expect(status).toBe(0);
+  expect(JSON.parse(stdout).scenarios[0]).toMatchObject({
+    tags: expect.arrayContaining(['circuit breaker']),
+    missingWords: ['circiut'],
+  });
+  expect(stderr).toContain('"circiut"');
   expect(stderr).toContain('orrery list circuit breaker');
-  expect(list('saga', 'paxos').stderr).toContain('"paxos" matches 2');
+});
+
+test('a search without a match exits with 4 and suggests a correction @slow', () => {
+  const { status, stdout, stderr } = list('circiut');
+  expect([status, stdout]).toEqual([4, '']);
+  expect(stderr).toContain('orrery list circuit');
   expect(list('acne').stderr).not.toContain('Did you mean');
   expect(JSON.parse(list('--json', 'banana').stdout).scenarios).toEqual([]);
 });

@@ -5,7 +5,8 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { BrowserContextOptions, Page } from 'playwright-core';
-import { searchScenarios } from '../../reports/base/scenario-search.ts';
+import { ScenarioSearch } from '../../reports/base/scenario-search.ts';
+import { VOCABULARY } from '../../reports/base/search-words.ts';
 import { suiteIndex, type ReportEntry } from '../../reports/index.ts';
 import { bundledScenarios } from '../../scenarios/index.ts';
 import { readParams, type Scenario } from '../../sim/index.ts';
@@ -50,8 +51,13 @@ describeInBrowser('the index of a suite', (browser) => {
     expect(errors).toEqual([]);
   }
 
-  test('the search box finds the same scenarios as orrery list', () =>
+  test('the search box finds the same scenarios as orrery list, in the same order', () =>
     visit({}, async (page) => {
+      await page.fill('#scenario-search', 'banana overload');
+      expect(await page.textContent('#match-count')).toContain('"banana"');
+      const cards = await page.locator('.topic:not(#matches) summary').allTextContents();
+      const inPageOrder = cards.flatMap((name) => listed.filter((one) => one.name === name));
+      const search = new ScenarioSearch(inPageOrder, VOCABULARY);
       for (const query of [
         'Rate limit',
         'SLO',
@@ -63,17 +69,19 @@ describeInBrowser('the index of a suite', (browser) => {
         'throttling',
         'brings in',
         'tombstone hides',
+        'two leaders at once',
+        'messages arrive out of order',
         'banana',
       ]) {
         await page.fill('#scenario-search', query);
-        expect(await shownNames(page)).toEqual(
-          searchScenarios(listed, query)
-            .map(({ name }) => name)
-            .toSorted(),
+        expect(await page.locator('.card:visible summary').allTextContents()).toEqual(
+          search.find(query).map(({ scenario }) => scenario.name),
         );
       }
       expect(await page.locator('h2:visible').count()).toBe(0);
       expect(await page.textContent('#match-count')).toContain('No scenario matches');
+      await page.fill('#scenario-search', '');
+      expect(await shownNames(page)).toHaveLength(listed.length + 1);
     }));
 
   test('without scripts every run is visible, and the outcome filter works', () =>

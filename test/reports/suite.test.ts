@@ -41,7 +41,7 @@ test('puts unexpected results first, and links only to relative paths', () => {
 test('keeps variants together by name when they have no labels, and shows each question once', () => {
   const index = suiteIndex([passed('shop'), passed('bank'), passed('shop-fenced')], { assets });
   expectInOrder(index, ['<bdi>shop?', '<bdi>shop-fenced?', '<bdi>bank?']);
-  expect(index.split('shop?')).toHaveLength(2);
+  expect(index.replaceAll(/ data-search="[^"]*"/g, '').split('shop?')).toHaveLength(2);
   expect(index).not.toMatch(/<nav|Start here|Correct design/);
 });
 

@@ -1,6 +1,8 @@
 /** Titles, tags and check IDs: their validation, the labels of the bundled scenarios, and the generated reference. */
 import { describe, expect, test } from '@jest/globals';
-import { groupByTopic, searchScenarios } from '../../reports/base/scenario-search.ts';
+import { ScenarioSearch } from '../../reports/base/scenario-search.ts';
+import { groupByTopic } from '../../reports/base/scenario-topics.ts';
+import { VOCABULARY } from '../../reports/base/search-words.ts';
 import { scenarioGroups, bundledScenarios } from '../../scenarios/index.ts';
 import { isNamed } from '../../scenarios/worlds/check-ids.ts';
 import { cataloguePages, checksOf } from '../../scripts/docs/catalogue.ts';
@@ -8,7 +10,7 @@ import { defineScenario, holds, readParams, reproOf, run, type Scenario } from '
 
 const spec = { name: 'shop', question: 'Does it work?', build: () => ({}), checks: () => [], expect: holds() };
 const found = (query: string, among: readonly Scenario[]): string[] =>
-  searchScenarios(among, query).map(({ name }) => name);
+  new ScenarioSearch(among, VOCABULARY).find(query).map(({ scenario }) => scenario.name);
 
 describe('defineScenario', () => {
   test('keeps the title and the tags, which are optional', () => {
@@ -78,7 +80,9 @@ describe('search', () => {
     ['lim', ['rate-limiting', 'gate']],
     ['idempotency keys', ['gate']],
     ['穿透', ['other']],
-    ['rate banana', []],
+    ['rate banana', ['rate-limiting', 'gate']],
+    ['why is my client raising the utilisation so much', ['other']],
+    ['rate banana cake', []],
     ['(.*', ['rate-limiting', 'gate', 'other']],
   ])('%s finds %j', (query, names) => {
     expect(found(query, own)).toEqual(names);

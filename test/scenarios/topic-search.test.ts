@@ -1,11 +1,14 @@
 /** The topics of a system design course, in a reader's words, each find a bundled scenario about that topic first. */
 import { expect, test } from '@jest/globals';
 import { bundledList } from '../../cli/load/scenario-list.ts';
-import { searchScenarios } from '../../reports/base/scenario-search.ts';
+import { ScenarioSearch } from '../../reports/base/scenario-search.ts';
 import { RELATED, SYNONYMS } from '../../reports/base/search-synonyms.ts';
+import { correctedQuery } from '../../reports/base/search-typos.ts';
+import { VOCABULARY } from '../../reports/base/search-words.ts';
 
 const listed = bundledList().flat();
-const found = (query: string): string[] => searchScenarios(listed, query).map(({ name }) => name);
+const search = new ScenarioSearch(listed, VOCABULARY);
+const found = (query: string): string[] => search.find(query).map(({ scenario }) => scenario.name);
 
 test.each([
   ['load balancing', /^(dead-backend|load-balanc)/],
@@ -116,7 +119,51 @@ test.each([
   expect(found(query)[0]).toMatch(name);
 });
 
-test.each(['banana', 'blockchain', 'saga paxos'])('%s finds nothing', (query) => {
+test.each([
+  ['thundering herd after cache expiry', /^stampede$/],
+  ['messages arrive out of order', /out-of-order/],
+  ['two leaders at once', /^split-brain$/],
+  ['customer charged twice after a retry', /^double-charge$/],
+  ['one slow service takes everything down', /^cascading-failure$/],
+  ['database commit succeeds but event is never published', /^dual-write$/],
+  ['users get logged out when a server restarts', /^lost-session$/],
+  ['money disappears between accounts', /^bank-transfer/],
+  ['bad message blocks the queue forever', /^poison-message$/],
+  ['renaming a column without downtime', /^schema-migration/],
+  ['subscriber misses messages while offline', /^pub-sub/],
+])('the sentence "%s" finds %s first', (query, name) => {
+  expect(found(query)[0]).toMatch(name);
+});
+
+test('a partial match names the words that it lacks, and those that match nothing', () => {
+  const matches = search.find('the banana of replication');
+  expect(matches.map(({ missing }) => missing)).toEqual(Array(10).fill(['banana']));
+  expect(search.caveat('the banana of replication', matches)).toContain('"banana"');
+  expect(search.unknownWords('saga paxos')).toEqual([]);
+  expect(search.caveat('saga paxos', search.find('saga paxos'))).toMatch(/"saga"|"paxos"/);
+  expect(search.caveat('raft', search.find('raft'))).toBeUndefined();
+});
+
+const topicWords = search.topicWords();
+const corrected = (query: string) => correctedQuery(query, search.unknownWords(query), topicWords);
+
+test.each([
+  ['circiut breaker', 'circuit breaker'],
+  ['idempotancy', 'idempotency'],
+  ['linearizabilty', 'linearizability'],
+  ['throtling', 'throttling'],
+])('%s is corrected to %s', (query, meant) => {
+  expect(corrected(query)).toBe(meant);
+});
+
+test.each(['chain replication', 'train', 'casual', 'contact', 'complication', 'conformation'])(
+  '%s is not corrected',
+  (query) => {
+    expect(corrected(query)).toBeUndefined();
+  },
+);
+
+test.each(['banana', 'blockchain', 'how to bake a banana cake'])('%s finds nothing', (query) => {
   expect(found(query)).toEqual([]);
 });
 
@@ -127,5 +174,5 @@ test('every name and old name finds its scenario first @slow', () => {
 
 test('every entry of the vocabulary leads to a scenario @slow', () => {
   const terms = [...SYNONYMS.flat(), ...Object.values(RELATED).flat()];
-  expect(terms.filter((term) => found(term).length === 0)).toEqual([]);
+  expect(terms.filter((term) => !search.find(term).some(({ missing }) => missing.length === 0))).toEqual([]);
 });
