@@ -153,7 +153,11 @@ export const COMMAND_GROUPS: Readonly<Record<string, readonly Command[]>> = {
             describe:
               'A topic, a name or a symptom to search for; the best matches come first, with their explanations',
           })
-          .option('json', { type: 'boolean', default: false, describe: 'Print the list as JSON' })
+          .option('json', {
+            type: 'boolean',
+            default: false,
+            describe: 'Print the list as JSON; missingWords has the words that a partial match lacks',
+          })
           .option('bundled', BUNDLED),
       async (args, call) => (await import('./list.ts')).listScenarios(args, call),
     ),
