@@ -13,17 +13,14 @@ import {
   type LinkSnapshot,
   type NodeSnapshot,
 } from './snapshot.ts';
+import { arrowLabels, CHARACTER, PAD } from './arrow-labels.ts';
 import { CELL, type Frame, type FrameArrow, type FrameBox, ROW } from './frame.ts';
 import type { MapData, MapPart } from './map-data.ts';
 import type { MapNode } from './map-nodes.ts';
 
-/** The average width of a character, for truncating labels. */
-const CHARACTER = 6.7;
-const PAD = 12;
-
 /** `selected` is the name of a component. A compact map labels only the arrows of that component, and fades the others. */
 export function mapSvg(map: MapData, frame: Frame, at: Micros, selected?: string): Markup {
-  const { width, height, boxes, compact, down } = frame;
+  const { width, height, boxes, compact } = frame;
   const peak = map.links.reduce((high, { sent }) => Math.max(high, ...sent), 0);
   const most = Math.max(1, (peak * 1e6) / map.bins.width);
   const chosen = compact ? map.parts.findIndex(({ name }) => name === selected) : -1;
@@ -38,10 +35,9 @@ export function mapSvg(map: MapData, frame: Frame, at: Micros, selected?: string
     .map(({ arrow, now, isChosen, wide }) =>
       ribbon(arrow, now, { wide, at, isFaded: chosen >= 0 && !isChosen && now.trouble === '' }),
     );
-  const labels = arrows.map(({ arrow, now, isChosen, wide }) => {
-    if (!compact) return label(arrow, now, wide, down);
-    return isChosen ? label(arrow, { ...now, trouble: '' }, wide, down) : '';
-  });
+  const labelled = compact
+    ? arrows.filter(({ isChosen }) => isChosen).map((one) => ({ ...one, now: { ...one.now, trouble: '' } }))
+    : arrows;
   return html`<svg
     viewBox="0 0 ${Math.ceil(width)} ${Math.ceil(height)}"
     width="${Math.ceil(width)}"
@@ -49,7 +45,7 @@ export function mapSvg(map: MapData, frame: Frame, at: Micros, selected?: string
     role="img"
     aria-label="Map of the system: ${map.parts.length} components and the traffic between them. The table below has the same data."
   >
-    ${ribbons} ${boxes.map((box) => (compact ? compactBox : boxOf)(map, box, at))} ${labels}
+    ${ribbons} ${boxes.map((box) => (compact ? compactBox : boxOf)(map, box, at))} ${arrowLabels(labelled, frame)}
   </svg>`;
 }
 
@@ -83,23 +79,6 @@ function ribbon(
     ${share === 0 ? '' : html`<g class="bad" opacity="${red}"><path d="${way}" stroke-width="${stroke}" /><path d="M${x} ${y}${head}" class="tip" /></g>`}
     ${wide < 4 ? '' : dots}
   </g>`;
-}
-
-function label(
-  { label: [x, y] }: FrameArrow,
-  { rate, said, trouble }: LinkSnapshot,
-  wide: number,
-  down: boolean,
-): Markup | '' {
-  if (rate < IDLE_RATE) return '';
-  const half = wide / 2;
-  if (down) {
-    const left = x + half + 5;
-    const below = trouble === '' ? '' : html`<text x="${left}" y="${y + 12}" class="bad">${trouble}</text>`;
-    return html`<g class="beside"><text x="${left}" y="${y - 2}">${said}</text>${below}</g>`;
-  }
-  const beside = trouble === '' ? '' : html` <tspan class="bad">${trouble}</tspan>`;
-  return html`<g class="rates"><text x="${x}" y="${y - half - 6}">${said}${beside}</text></g>`;
 }
 
 const cut = (text: string, room: number): string => {

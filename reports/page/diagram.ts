@@ -35,6 +35,9 @@ export class Diagram {
   readonly #parts: DiagramParts;
   readonly #tip = new Tooltip();
   #geometry: Geometry | undefined;
+  /** The rows for faults. They only grow while the view changes, so that the lanes rarely jump. */
+  #stripRows = 0;
+  #followed = 0;
   #moved: MovedWindow | undefined;
   /** The fault that is being dragged, and its new time window. */
   #held: (HeldWindow & { readonly to: { readonly at: number; readonly until: number } }) | undefined;
@@ -50,7 +53,8 @@ export class Diagram {
 
   /** Tells the style sheet the height that the diagram would like. */
   fit(): void {
-    const height = chromeHeight(this.#stripRows()) + Math.max(5, this.#parts.stage.page.lanes.length) * PREFERRED_LANE;
+    this.#stripRows = rowsOf(this.#strips());
+    const height = chromeHeight(this.#stripRows) + Math.max(5, this.#parts.stage.page.lanes.length) * PREFERRED_LANE;
     this.#frame.style.setProperty('--preferred-height', `${height}px`);
   }
 
@@ -64,9 +68,10 @@ export class Diagram {
     const { page, trace, scene } = stage;
     const context2d = this.#canvas.getContext('2d');
     if (context2d === null) return;
-    const stripRows = this.#stripRows();
-    const space = this.#frame.clientHeight - chromeHeight(stripRows);
     const strips = this.#strips();
+    const stripRows = Math.max(this.#stripRows, rowsOf(strips));
+    this.#stripRows = stripRows;
+    const space = this.#frame.clientHeight - chromeHeight(stripRows);
     context2d.font = `13px ${SANS}`;
     const names = page.lanes.map(({ node }) => context2d.measureText(node).width);
     const geometry = geometryOf({
@@ -91,6 +96,7 @@ export class Diagram {
     drawSelection(canvas, scene, trace, store.row);
     drawViolation(canvas, page);
     drawLabels(canvas, stage, { strips, messages });
+    this.#follow(geometry);
     const statusLine = element('view-said', HTMLElement);
     const { from, to } = store.view;
     const shown = `${instant(Math.max(0, Math.round(from)))} – ${instant(Math.round(Math.min(to, page.end)))}`;
@@ -109,10 +115,15 @@ export class Diagram {
     );
   }
 
-  /** Returns the number of fault rows for the whole run, so that the lanes do not jump while zooming. */
-  #stripRows(): number {
-    const { page } = this.#parts.stage;
-    return Math.max(0, ...stripsIn(page, { from: 0, to: page.end }).map(({ row }) => row + 1));
+  /** Scrolls the lanes to a newly selected event. */
+  #follow(geometry: Geometry): void {
+    const { stage, store } = this.#parts;
+    if (store.row === this.#followed) return;
+    this.#followed = store.row;
+    const lane = stage.scene.laneOf[stage.trace.node[store.row - 1] ?? -1] ?? -1;
+    const { scrollTop, clientHeight } = this.#frame;
+    const y = geometry.y(lane);
+    if (lane >= 0 && (y < scrollTop || y > scrollTop + clientHeight)) this.#frame.scrollTop = y - clientHeight / 2;
   }
 
   #listen(): void {
@@ -235,6 +246,8 @@ export class Diagram {
     return operations[lane]?.find((bar) => geometry.x(bar.from) <= x && geometry.x(bar.to) >= x)?.row ?? 0;
   }
 }
+
+const rowsOf = (strips: readonly Strip[]): number => Math.max(0, ...strips.map(({ row }) => row + 1));
 
 /** Sizes the canvas for the device pixel ratio and clears it. */
 export function prepare(canvas: HTMLCanvasElement, context2d: CanvasRenderingContext2D, height: number): void {

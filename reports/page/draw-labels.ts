@@ -12,6 +12,8 @@ import type { Stage } from './stage.ts';
 
 /** With more visible messages, only those that led to a step get a label. */
 const MOST_LABELLED = 40;
+/** A line narrower than this, in px, is hard to match with a label. It gets one only if it led to a step. */
+const NARROW = 8;
 
 /** The visible faults, and the indexes of the visible messages that are not faded. */
 interface Visible {
@@ -27,7 +29,7 @@ export function drawLabels(canvas: Canvas, stage: Stage, { strips, messages }: V
   const badges = drawBadges(canvas, labels, stage, strips);
   labelFailure(labels, geometry, page);
   labelFaults(labels, geometry, strips, badges);
-  const captioned = drawCaptions(canvas, labels, stage, badges);
+  const captioned = drawCaptions(labels, stage, badges);
   labelTicks(labels, geometry);
   labelUnrecorded(labels, geometry, page);
   const { sendRow, endRow, fate } = scene.messages;
@@ -105,6 +107,7 @@ function labelMessage(labels: Labels, geometry: Geometry, { scene, trace }: Stag
   const { from, to, sentAt, endAt, label, family } = scene.messages;
   const start = geometry.x(sentAt[i] as number);
   const run = geometry.x(endAt[i] as number) - start;
+  if (run < NARROW && !isStrong(scene, i)) return;
   const crossed = (to[i] as number) - (from[i] as number);
   const spots = Array.from({ length: Math.min(3, Math.abs(crossed)) }, (_, gap) => {
     const share = (gap + 0.5) / Math.abs(crossed);

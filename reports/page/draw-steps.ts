@@ -97,12 +97,7 @@ function drawBadge({ context2d, palette }: Canvas, number: number, { x, y }: Poi
 }
 
 /** Names the event of each badge. Returns the rows that got a caption. */
-export function drawCaptions(
-  { geometry }: Canvas,
-  labels: Labels,
-  stage: Stage,
-  badges: readonly Badge[],
-): Set<number> {
+export function drawCaptions(labels: Labels, stage: Stage, badges: readonly Badge[]): Set<number> {
   const captioned = new Set<number>();
   for (const { step, x, y } of badges) {
     const text = captioned.has(step.row) ? '' : printable(captionOf(step, stage));
@@ -115,8 +110,7 @@ export function drawCaptions(
       { x: x - RADIUS - 4, y, align: 1 },
     ];
     const colour = step.kind === 'violation' ? 'bad' : 'ink';
-    if (labels.place(text, spots, { colour, size: 12, isBold: true, maxWidth: MAX_CAPTION, left: geometry.left }))
-      captioned.add(step.row);
+    if (labels.place(text, spots, { colour, size: 12, isBold: true, maxWidth: MAX_CAPTION })) captioned.add(step.row);
   }
   return captioned;
 }

@@ -15,7 +15,10 @@ const isAll = process.env['ORRERY_FAILURES'] === 'all';
 const shuffled = bundledScenarios
   .filter((one) => one.expect(readParams(one.params)).kind === 'violates')
   .toSorted((a, b) => (textDigest(a.name) < textDigest(b.name) ? -1 : 1));
-const failures = (isAll ? inShard(shuffled) : shuffled.slice(0, 3)).map(({ name }) => name);
+/** The sample always has an overload failure with a crowded map. */
+const failures = (isAll ? inShard(shuffled) : [...shuffled.slice(0, 2), named('region-shutdown')]).map(
+  ({ name }) => name,
+);
 
 const frames = (page: Page) =>
   page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done))));
@@ -52,6 +55,15 @@ const paintedTexts = (page: Page) =>
     return painted;
   });
 
+/** The box of an SVG text includes the space between lines, which the margins remove. */
+const mapTexts = (page: Page) =>
+  page.locator('#map-figure text').evaluateAll((all) =>
+    all.map((one) => {
+      const { left, right, top, bottom, height } = one.getBoundingClientRect();
+      return { text: one.textContent, left, right, top: top + height / 6, bottom: bottom - height / 6 };
+    }),
+  );
+
 const overlaps = (texts) =>
   texts.flatMap((a, i) =>
     texts
@@ -85,7 +97,7 @@ describeInBrowser('the first screen of a report', (browser) => {
       const number = await violation.textContent();
       const texts = await paintedTexts(page);
       expect(texts).toContainEqual(expect.objectContaining({ text: number, isInView: true }));
-      expect(overlaps(texts)).toEqual([]);
+      expect([...overlaps(texts), ...overlaps(await mapTexts(page))]).toEqual([]);
 
       await page.setViewportSize(PHONE);
       await frames(page);
