@@ -12,6 +12,8 @@ import type { Choice } from './selection.ts';
 
 /** The widths of values, in characters. */
 const STEP_WIDTH = 230;
+/** In a longer step, messages have no payloads. */
+const LONGEST_STEP = 300;
 const PAYLOAD_WIDTH = 80;
 const VALUE_WIDTH = 56;
 const MOST_CHANGES = 3;
@@ -54,10 +56,10 @@ export class EventText {
     const said = [...this.phases(event), ...this.notes(event)];
     const changes = this.changes(event);
     const [change, ...otherChanges] = changes.slice(0, MOST_CHANGES);
-    const [message, ...otherMessages] = this.messages(
-      event,
-      events.kind(event) === 'timer' && change === undefined && said.length === 0,
-    );
+    const isOnlyEffect = events.kind(event) === 'timer' && change === undefined && said.length === 0;
+    const whole = this.messages(event, isOnlyEffect, PAYLOAD_WIDTH);
+    const isTooLong = [trigger, ...said, change, whole[0]].join('').length > LONGEST_STEP;
+    const [message, ...otherMessages] = isTooLong ? this.messages(event, isOnlyEffect, 0) : whole;
     const writes = this.writes(event);
     const all = [...said, change, ...otherChanges, writes, message, ...otherMessages].filter(
       (part) => part !== undefined,
@@ -277,7 +279,7 @@ export class EventText {
   }
 
   /** Lists the messages that the event sent, with those that were lost or delayed. A step may show one as it arrives. */
-  private messages(event: number, isOnlyEffect: boolean): string[] {
+  private messages(event: number, isOnlyEffect: boolean, width: number): string[] {
     const { events, relevance, frequencies } = this.analysis;
     if (events.kind(event) === 'drop') return [];
     const sends = events.rowsOf(event).filter((row) => events.kind(row) === 'send');
@@ -291,7 +293,7 @@ export class EventText {
       if (isShown && rows.length === 1 && !isOnlyEffect) return [];
       const isRelay = events.payload(first) === events.payload(event);
       const isRelevant = (relevance.of[first] as number) >= TIE.shared || byName.size === 1;
-      const what = isShown || isRelay || !isRelevant ? this.message(first, 0) : this.message(first);
+      const what = isShown || isRelay || !isRelevant ? this.message(first, 0) : this.message(first, width);
       const targets = rows.map((row) => {
         const fate = events.fate[row] as number;
         if (events.kind(fate) === 'drop') return `${events.peer(row)} (lost)`;

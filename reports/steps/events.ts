@@ -242,7 +242,7 @@ export class Events {
   changesOf(event: number): readonly StateChange[] {
     let changes = NO_CHANGES;
     for (let row = event; row > 0; row = this.next[row] as number) {
-      const own = this.trace.changes?.[row - 1];
+      const own = this.trace.changes?.[row];
       if (own !== undefined) changes = changes === NO_CHANGES ? own : [...changes, ...own];
     }
     return changes;

@@ -83,7 +83,12 @@ export function notableChanges(analysis: Analysis, event: number): StateChange[]
   rated.sort((a, b) => b.rating - a.rating || (a.name < b.name ? -1 : Number(a.name > b.name)));
   // A message that only moves a counter, as an acknowledgement does, has nothing else to show.
   const least =
-    analysis.relevance.isTied(event) && rated.length === 1 && !analysis.events.isOnClient(event) ? -1 : RATING.sameKey;
+    analysis.events.kind(event) === 'deliver' &&
+    analysis.relevance.isTied(event) &&
+    rated.length === 1 &&
+    !analysis.events.isOnClient(event)
+      ? -1
+      : RATING.sameKey;
   const notable = rated.filter(({ rating }, i) => rating >= LEAST_RATING || (i === 0 && rating > least));
   const names = new Set(notable.map(({ name }) => name));
   return rated.filter(({ name }) => names.has(name)).map(({ change }) => change);

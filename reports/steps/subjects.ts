@@ -212,7 +212,7 @@ export class Subjects {
       if (kind === 'send') inRow[row] = this.inText(detail[row] ?? '');
       else if (kind === 'note') inRow[row] = this.inText(events.label(row));
       else inRow[row] = inRow[events.sending(row)] as number;
-      const own = changes?.[row - 1];
+      const own = changes?.[row];
       if (own === undefined) continue;
       const event = events.eventOf[row] as number;
       for (const change of own) inChanges[event] = (inChanges[event] as number) | this.inChange(change);

@@ -118,10 +118,10 @@ export interface TraceData {
    */
   readonly previous?: readonly number[];
   /**
-   * The state changes with their old values. Entry i describes row i + 1.
+   * The state changes with their old values, by row.
    * @internal
    */
-  readonly changes?: readonly (readonly StateChange[] | undefined)[];
+  readonly changes?: Readonly<Record<number, readonly StateChange[]>>;
   /** @internal */
   readonly checkReads?: readonly CheckReads[];
   /** The state of each node when recording started, by name. */
@@ -153,9 +153,9 @@ export class Trace {
     cause: [] as number[],
     sending: [] as number[],
     previous: [] as number[],
-    changes: [] as (readonly StateChange[] | undefined)[],
   };
   private readonly detail: Record<number, string> = {};
+  private readonly changes: Record<number, readonly StateChange[]> = {};
   private readonly patches: Record<number, readonly StatePatch[]> = {};
 
   constructor(options: TraceOptions = {}) {
@@ -210,7 +210,6 @@ export class Trace {
     columns.cause.push(cause);
     columns.sending.push(sending);
     columns.previous.push(this.flowRow);
-    columns.changes.push(undefined);
     this.size++;
     if (this.flowRow > 0) this.flowRow = this.size;
     if (detail !== undefined) this.detail[this.size] = detail;
@@ -220,8 +219,8 @@ export class Trace {
   /** Attaches state changes to a row. */
   addChanges(row: number, changes: readonly StateChange[]): void {
     if (row === 0 || changes.length === 0) return;
-    const earlier = this.columns.changes[row - 1];
-    this.columns.changes[row - 1] = earlier === undefined ? changes : [...earlier, ...changes];
+    const earlier = this.changes[row];
+    this.changes[row] = earlier === undefined ? changes : [...earlier, ...changes];
   }
 
   /** Attaches patches to a row. */
@@ -245,6 +244,7 @@ export class Trace {
       ...this.columns,
       detail: this.detail,
       patches: this.patches,
+      changes: this.changes,
       checkReads: this.checkReads,
       initial,
       from: this.from,
