@@ -1,11 +1,19 @@
 /** A load balancer, two rate limiters, a cache and a queue, under a network partition and clock skew. */
-import { clockOffset, holds, messageQueueDelivery, partition, s, sometimes, violates } from '../sim/index.ts';
+import {
+  clockOffset,
+  holds,
+  messageQueueDelivery,
+  partition,
+  s,
+  sometimes,
+  violates,
+  type Fault,
+} from '../sim/index.ts';
 import {
   atomicIncrement,
   cache,
   centralLimiter,
   client,
-  consistentHash,
   fixedWindow,
   inAnyWindow,
   kvStore,
@@ -19,6 +27,7 @@ import {
   requestMix,
   requestsWithin,
   roundRobin,
+  scripted,
   serverNode,
   workQueue,
   type QueueState,
@@ -28,15 +37,20 @@ import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const LIMIT_HOLDS = 'the shared limit holds';
 
-/** Random faults spare the clocks that measure the limit, because a fast one admits too much in any design. */
+/** Random faults spare the clock of the counter store, because a fast one admits too much in any design. */
 const ON_TIME = RECOVERABLE_FAULTS.filter((family) => family !== 'clock');
+
+const faultsWithSkewOf = (node: string): readonly Fault[] => [
+  clockOffset({ node, at: '1s', for: '4s', by: '60s' }),
+  partition({ at: '2s', for: '2s', groups: [['worker'], ['*']] }),
+];
 
 const design = defineVariants({
   tags: ['rate limiting', 'API gateway', 'load balancer', 'cache', 'message queue', 'clock skew', 'network partition'],
   seed: 'api-gateway-clock-skew',
   duration: s(8),
   recovery: false,
-  build({ world }, { byKey }: { byKey: boolean }) {
+  build({ world }, { countsInStore }: { countsInStore: boolean }) {
     const db = world.node('db', { actor: kvStore() });
     const jobs = world.node('jobs', { actor: workQueue() });
     world.node('worker', { actor: queueWorker({ queue: jobs, calls: [{ target: db }] }) });
@@ -52,21 +66,16 @@ const design = defineVariants({
     const pages = world.node('pages', { actor: cache({ store: api, capacity: 100, policy: lru(), ttl: '500ms' }) });
     const limit = { limit: 10, window: '1s' } as const;
     const store = world.node('counters', { actor: limitStore({ policy: fixedWindow(limit), afterCrash: 'wait' }) });
-    const gateway = centralLimiter({ target: pages, store, counting: atomicIncrement(limit), keyOf: requestKey() });
+    const counting = countsInStore ? scripted() : atomicIncrement(limit);
+    const gateway = centralLimiter({ target: pages, store, counting, keyOf: requestKey() });
     const backends = ['g1', 'g2'].map((name) => world.node(name, { actor: gateway }));
     // By default, a load balancer would retry a rejected request on the other gateway.
-    const pool = { backends, attempts: 1 };
-    const target = byKey
-      ? world.node('balancer', { actor: loadBalancer({ ...pool, policy: consistentHash(), keyOf: requestKey() }) })
-      : world.node('balancer', { actor: loadBalancer({ ...pool, policy: roundRobin() }) });
+    const target = world.node('balancer', { actor: loadBalancer({ backends, attempts: 1, policy: roundRobin() }) });
     const workload = openLoop({ rate: 100, until: '6s' });
     world.node('users', { actor: client({ ...requestMix({ keys: 4, reads: 0.8 }), target, workload }) });
     return { jobs };
   },
-  faults: () => [
-    clockOffset({ node: 'g2', at: '1s', for: '4s', by: '60s' }),
-    partition({ at: '2s', for: '2s', groups: [['worker'], ['*']] }),
-  ],
+  faults: () => faultsWithSkewOf('g2'),
   checks: ({ jobs }) => [
     // Three seconds overlap at most four windows.
     requestsWithin(inAnyWindow(40, '3s'), { name: LIMIT_HOLDS }),
@@ -75,8 +84,7 @@ const design = defineVariants({
   ],
   nemesis: healingNemesis({
     roles: {
-      ...recoverable('store', 'broker', 'worker', 'server', 'cache', 'balancer'),
-      limiter: ON_TIME,
+      ...recoverable('store', 'broker', 'worker', 'server', 'cache', 'balancer', 'limiter'),
       'limit-store': ON_TIME,
     },
   }),
@@ -92,18 +100,19 @@ export default linkFixes([
       'Each gateway names the shared counter after the current second on its own wall clock. ' +
       'While g2 is a minute ahead, the gateways count the same key in different windows and admit twice the limit. ' +
       'The partition only delays writes, which wait in the queue until the worker is back.',
-    with: { byKey: false },
-    fixedBy: ['api-gateway-clock-skew-key-affinity'],
+    with: { countsInStore: false },
+    fixedBy: ['api-gateway-clock-skew-store-clock'],
     expect: violates(LIMIT_HOLDS),
   }),
   design({
-    name: 'api-gateway-clock-skew-key-affinity',
-    title: 'Shared rate limit with one gateway per key',
-    question: 'Does the limit hold under the same faults if the load balancer sends each key to one gateway?',
+    name: 'api-gateway-clock-skew-store-clock',
+    title: 'Shared rate limit on the clock of the store',
+    question: "Does the limit hold if a script in the store chooses the window, even if the store's clock is ahead?",
     explanation:
-      'Consistent hashing sends all requests for a key to the same gateway. ' +
-      'One clock then numbers the windows of that key, so it no longer matters that the clocks disagree.',
-    with: { byKey: true },
+      'A script in the store chooses the window and counts the request. ' +
+      'One clock then numbers all windows, so it does not matter that the clocks of the machines disagree.',
+    with: { countsInStore: true },
+    faults: () => faultsWithSkewOf('counters'),
     expect: holds(),
   }),
 ]);

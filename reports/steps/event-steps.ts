@@ -35,6 +35,8 @@ export interface Inquiry {
 export interface EventSteps {
   readonly steps: readonly Draft[];
   readonly sites: readonly Site[];
+  /** The event that stands for a violation which has none of its own. */
+  readonly lastEvent: Pick<Draft, 'at' | 'row' | 'node'> | undefined;
   /** The values that the check read: `m1.holds = true`. */
   readonly values: readonly string[];
   /** By the id of an operation: the nodes that responded to it, if not all did. */
@@ -79,6 +81,11 @@ export function eventSteps(context: StepContext, trace: TraceData, inquiry: Inqu
   });
   return {
     steps,
+    lastEvent: lastEventOf(
+      analysis,
+      tied.length > 0 && !showsOnsets ? tied : choices,
+      showsOnsets ? context.until : Infinity,
+    ),
     sites: (tied.length > 0 ? tied : choices).map(siteOf),
     values: [...valuesRead(analysis, focus.reads), ...relevance.leftovers.map(leftoverText)],
     quorums: quorumsOf(events, showsOnsets ? [] : described),
@@ -116,6 +123,22 @@ function focusOf(
     faultAt,
   };
   return { subjects, focus };
+}
+
+/** Returns the last of the steps' events that has a value of the violation, or else the last up to `until`, or else the first. */
+function lastEventOf(
+  { events, subjects }: Analysis,
+  choices: readonly Choice[],
+  until: Micros,
+): EventSteps['lastEvent'] {
+  const withValues = choices.filter(
+    ({ event }) => (((subjects.inRow[event] as number) | (subjects.inChanges[event] as number)) & ~subjects.keys) !== 0,
+  );
+  const rows = (withValues.length > 0 ? withValues : choices)
+    .flatMap(({ event, repeats }) => (until < Infinity ? [event, ...repeats] : [event]))
+    .sort((a, b) => a - b);
+  const row = rows.findLast((one) => events.at(one) <= until) ?? rows[0];
+  return row === undefined ? undefined : { at: events.at(row), row, node: events.node(row) };
 }
 
 const leftoverText = ({ node, path, events, flag }: Leftovers): string =>

@@ -1,6 +1,5 @@
 /** Describes an event in the system's own words: its trigger, its changes to the state, and what it sent. */
 import { groupBy } from '../../sim/base/collections.ts';
-import { phaseRank } from '../../sim/base/phases.ts';
 import { isSameData } from '../../sim/base/same-data.ts';
 import type { StateChange, StatePath } from '../../sim/trace/state-changes.ts';
 import { untabbed } from '../base/markup.ts';
@@ -177,7 +176,7 @@ export class EventText {
     const { events } = this.analysis;
     const sender = events.eventOf[events.sending(delivery)] as number;
     return events.kind(sender) === 'timer' && !this.shown.has(sender) && !events.isOnClient(sender)
-      ? ` (on its timer \`${events.label(sender)}\`)`
+      ? ` (on ${events.node(sender)}'s timer \`${events.label(sender)}\`)`
       : '';
   }
 
@@ -206,10 +205,7 @@ export class EventText {
     if (row === undefined) return [];
     const phase = events.label(row);
     const before = events.phaseBefore(row);
-    const rivals =
-      phaseRank(phase) === 'leading'
-        ? events.trace.nodes.filter((node) => node !== events.node(row) && events.phaseBefore(row, node) === phase)
-        : [];
+    const rivals = events.rivalsOf(row);
     if (rivals.length > 0)
       return [`becomes ${phase} while ${listed(rivals)} still ${rivals.length === 1 ? 'is' : 'are'}`];
     return [`becomes ${phase}${before === undefined ? '' : ` (was ${before})`}`];

@@ -136,12 +136,22 @@ export class Events {
     return 0;
   }
 
-  /** Returns how many of the messages that an event sent were lost. */
-  lostMessages(event: number): number {
-    let lost = 0;
-    for (let row = event; row > 0; row = this.next[row] as number)
-      if (this.kind(this.fate[row] as number) === 'drop') lost++;
-    return lost;
+  /** Returns what a step says about an event apart from its values: its messages, their losses, and rival leaders. */
+  outline(event: number): string {
+    let outline = this.kind(event) === 'drop' ? (this.trace.detail[event] ?? '') : '';
+    for (let row = event; row > 0; row = this.next[row] as number) {
+      if (this.kind(row) === 'send')
+        outline += ` ${this.label(row)}${this.kind(this.fate[row] as number) === 'drop' ? ' lost' : ''}`;
+      else if (this.isRoleChange(row)) outline += ` ${this.rivalsOf(row).length}`;
+    }
+    return outline;
+  }
+
+  /** Returns the other nodes that already have the leading role which a node takes in this row. */
+  rivalsOf(row: number): string[] {
+    const phase = this.label(row);
+    if (phaseRank(phase) !== 'leading') return [];
+    return this.trace.nodes.filter((node) => node !== this.node(row) && this.phaseBefore(row, node) === phase);
   }
 
   /** Returns true if a fault held up the message of this delivery. */

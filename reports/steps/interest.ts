@@ -15,6 +15,8 @@ export interface Analysis {
 
 /** The interest of each kind of event. */
 const INTEREST = {
+  /** A node takes a leading role that another still has. */
+  conflict: 1.5,
   /** A node gains or loses leadership, or notes something about a value that the check names. */
   decisive: 1.1,
   /** An actor's author chose to note it. */
@@ -103,6 +105,7 @@ export function troubleOf(analysis: Analysis, event: number): number {
   for (let row = event; row > 0; row = events.next[row] as number) {
     const kind = events.kind(row);
     if (kind === 'phase' && events.isRoleChange(row)) {
+      if (events.rivalsOf(row).length > 0) return INTEREST.conflict;
       const phases = [events.label(row), events.phaseBefore(row) ?? ''];
       if (phases.some((phase) => phaseRank(phase) === 'leading')) return INTEREST.decisive;
       interest = Math.max(interest, INTEREST.trouble);

@@ -7,6 +7,7 @@ import type { StateChange } from '../../sim/trace/state-changes.ts';
 import { UNUSUAL } from './frequencies.ts';
 import { interestOf, notableChanges, troubleOf, type Analysis } from './interest.ts';
 import { INHERITED, TIE } from './relevance.ts';
+import { overlaps } from './writers.ts';
 
 export interface Choice {
   readonly event: number;
@@ -242,7 +243,9 @@ export class Selection {
       frequencies.pattern(other) === pattern && this.valuesOf(other) === values;
     // A count must be true of everything that the step says.
     const shown = notableChanges(this.analysis, event).slice(0, this.isTied(event) ? 3 : 1);
-    const losses = events.lostMessages(event);
+    const outline = events.outline(event);
+    const hasSamePaths = (other: number): boolean =>
+      shown.every(({ path }) => events.changesOf(other).some((change) => overlaps(change.path, path)));
     const isRead = (one: number): boolean => events.changesOf(one).some((change) => relevance.isRead(one, change));
     const alike = frequencies
       .eventsOfType(event)
@@ -251,7 +254,8 @@ export class Selection {
           other === event ||
           (this.open[other] === 1 &&
             isSame(other) &&
-            events.lostMessages(other) === losses &&
+            events.outline(other) === outline &&
+            (!this.isTied(event) || hasSamePaths(other)) &&
             frequencies.changesAlike(other, event, shown) &&
             (shown.length === 0 || isRead(other) === isRead(event))),
       );

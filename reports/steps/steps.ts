@@ -33,7 +33,7 @@ const EVENTS: readonly StepKind[] = ['event', 'phase', 'operation'];
 /** The order of simultaneous steps, with causes first. */
 const ORDER: readonly StepKind[] = ['fault', 'heal', 'event', 'note', 'violation', 'end'];
 
-const NO_EVENTS: EventSteps = { steps: [], sites: [], values: [], quorums: new Map() };
+const NO_EVENTS: EventSteps = { steps: [], lastEvent: undefined, sites: [], values: [], quorums: new Map() };
 
 /** Returns the numbered steps that explain what happened in a run. Record the run to get the events that caused a violation. */
 export const stepsOf = memoize((result: RunResult): readonly Step[] => {
@@ -114,16 +114,13 @@ function latestCause({ result, verdict, until, loss }: StepContext, witness: Wit
 function completedViolation(
   verdict: Verdict,
   violation: Draft,
-  { steps, sites, values }: EventSteps,
+  { lastEvent: last, values }: EventSteps,
   showsOnsets: boolean,
 ): Draft {
   const hasReason = violation.text.includes('” is violated: ');
   const text = values.length === 0 || hasReason ? violation.text : `${violation.text}: ${values.join(', ')}`;
   const isDated = violation.operation !== undefined || (showsOnsets && verdict.kind !== 'history' && violation.at > 0);
-  const last = isDated
-    ? (steps.findLast(({ at }) => at <= violation.at) ?? steps[0])
-    : steps.findLast((step) => sites.some(({ at }) => at === step.at));
   const at = isDated ? violation.at : Math.max(violation.at, last?.at ?? 0);
   if (last === undefined || (violation.row > 0 && at === violation.at)) return { ...violation, text };
-  return { ...violation, at, text, row: last.row, ...(last.node !== undefined && { node: last.node }) };
+  return { ...violation, ...last, at, text };
 }

@@ -5,6 +5,7 @@
  */
 export const SMALLEST: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   'anti-entropy-none': { 'the copies of cart-1 converge': 1 },
+  'api-gateway-clock-skew': { 'the shared limit holds': 1 },
   'bloom-filter-undersized': { 'a lookup needs at most 0.5 disk reads on average': 0 },
   'cache-eviction-lru': { 'at least half of the popular keys stay cached': 0 },
   'priority-queue-fifo': { 'no urgent message waits behind more than 5 bulk messages': 1 },
