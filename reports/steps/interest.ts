@@ -133,7 +133,13 @@ export function interestOf(analysis: Analysis, event: number): number {
   const isEvidence = best >= RATING.evidence;
   if (events.isOnClient(event) && trouble === 0 && !isEvidence) return INTEREST.relay;
   const sends = events.rowsOf(event).filter((row) => events.kind(row) === 'send');
-  if (events.isResumed(event) && trouble === 0 && sends.length === 0 && best <= RATING.sameKey) return 0;
+  if (
+    (events.isResumed(event) || events.kind(event) === 'timer') &&
+    trouble === 0 &&
+    sends.length === 0 &&
+    best <= RATING.sameKey
+  )
+    return 0;
   const received = subjects.keys | (subjects.inRow[event] as number);
   const isOwn = (row: number): boolean => ![events.payload(event), '{}', 'null'].includes(events.payload(row));
   const isTied = relevance.isTied(event);

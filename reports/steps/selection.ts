@@ -100,6 +100,7 @@ export class Selection {
     const { events } = this.analysis;
     const kind = events.kind(event);
     if (kind === 'crash' || kind === 'gone') return events.kind(events.cause(event)) !== 'fault-begin';
+    if (this.scope.showsOnsets && events.at(event) < this.scope.since && !events.changesRole(event)) return false;
     // The first boot changes nothing, and a message without a known trigger is shown where it arrives.
     if (kind === 'boot') return events.at(event) > 0;
     return kind === 'send' || kind === 'duplicate' ? events.handler[event] !== event : !NOT_SHOWN.has(kind);

@@ -55,7 +55,7 @@ export class RecordedPath {
     const row = this.rowOf(node, queue);
     const { tracker } = this;
     if (tracker === undefined) return this.produce(node, row, recipe);
-    if (isLoadGenerator(node)) return recipe(node.state);
+    if (hasOnlyBookkeeping(node)) return recipe(node.state);
     try {
       return recipe(tracker.view(node.state, undefined, undefined));
     } finally {
@@ -105,7 +105,7 @@ export class RecordedPath {
   }
 
   private compare(node: Node, row: number, before: unknown): void {
-    if (isLoadGenerator(node)) return;
+    if (hasOnlyBookkeeping(node)) return;
     const changes: StateChange[] = [];
     addChanges(changes, [], before, node.state);
     this.trace.addChanges(row, changes);
@@ -125,8 +125,9 @@ export class RecordedPath {
   }
 }
 
-/** The state of the library's open-loop clients changes with every request, and explains nothing. */
-const isLoadGenerator = (node: Node): boolean => node.actor.spec.waiting !== undefined;
+/** The state of an open-loop client, or of the machine of a program, changes with every request and explains nothing. */
+const hasOnlyBookkeeping = (node: Node): boolean =>
+  node.actor.spec.waiting !== undefined || node.nameOfFile !== undefined;
 
 const copyPatch = (patch: Patch): StatePatch => ({
   op: patch.op,
