@@ -84,9 +84,9 @@ export class EventText {
     if (isIgnored) effects.unshift('its state does not change');
     const separator =
       trigger === events.node(event) && (change === undefined || !effects[0]?.startsWith(change)) ? ' ' : ': ';
-    return (
-      (effects.length === 0 ? trigger : trigger + separator + effects.join('; ')) + this.repetitions(event, repeats)
-    );
+    const text = effects.length === 0 ? trigger : trigger + separator + effects.join('; ');
+    // An ellipsis also ends a sentence.
+    return text + this.repetitions(event, repeats).slice(text.endsWith('…') ? 1 : 0);
   }
 
   /** Names the sender, and says whether the node has had this message, or one with the same values, before. */
