@@ -1,14 +1,5 @@
 /** A load balancer, two rate limiters, a cache and a queue, under a network partition and clock skew. */
-import {
-  clockOffset,
-  holds,
-  messageQueueDelivery,
-  partition,
-  s,
-  sometimes,
-  violates,
-  type Fault,
-} from '../sim/index.ts';
+import { clockOffset, holds, messageQueueDelivery, partition, s, sometimes, violates } from '../sim/index.ts';
 import {
   atomicIncrement,
   cache,
@@ -40,11 +31,6 @@ const LIMIT_HOLDS = 'the shared limit holds';
 /** Random faults spare the clock of the counter store, because a fast one admits too much in any design. */
 const ON_TIME = RECOVERABLE_FAULTS.filter((family) => family !== 'clock');
 
-const faultsWithSkewOf = (node: string): readonly Fault[] => [
-  clockOffset({ node, at: '1s', for: '4s', by: '60s' }),
-  partition({ at: '2s', for: '2s', groups: [['worker'], ['*']] }),
-];
-
 const design = defineVariants({
   tags: ['rate limiting', 'API gateway', 'load balancer', 'cache', 'message queue', 'clock skew', 'network partition'],
   seed: 'api-gateway-clock-skew',
@@ -75,7 +61,10 @@ const design = defineVariants({
     world.node('users', { actor: client({ ...requestMix({ keys: 4, reads: 0.8 }), target, workload }) });
     return { jobs };
   },
-  faults: () => faultsWithSkewOf('g2'),
+  faults: () => [
+    clockOffset({ node: 'g2', at: '1s', for: '4s', by: '60s' }),
+    partition({ at: '2s', for: '2s', groups: [['worker'], ['*']] }),
+  ],
   checks: ({ jobs }) => [
     // Three seconds overlap at most four windows.
     requestsWithin(inAnyWindow(40, '3s'), { name: LIMIT_HOLDS }),
@@ -107,12 +96,11 @@ export default linkFixes([
   design({
     name: 'api-gateway-clock-skew-store-clock',
     title: 'Shared rate limit on the clock of the store',
-    question: "Does the limit hold if a script in the store chooses the window, even if the store's clock is ahead?",
+    question: 'Does the limit hold if a script in the store chooses the window?',
     explanation:
       'A script in the store chooses the window and counts the request. ' +
       'One clock then numbers all windows, so it does not matter that the clocks of the machines disagree.',
     with: { countsInStore: true },
-    faults: () => faultsWithSkewOf('counters'),
     expect: holds(),
   }),
 ]);

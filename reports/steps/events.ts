@@ -29,6 +29,8 @@ const MOST_ROLE_CHANGES = 60;
 
 const ERROR_CODE = /"code":"([^"]*)"/;
 const NO_CHANGES: readonly StateChange[] = [];
+/** In the state of a program, the hash changes with every event, and the output repeats its notes. */
+const PROGRAM_BOOKKEEPING: readonly unknown[] = ['digest', 'output'];
 
 export class Events {
   readonly trace: TraceData;
@@ -61,6 +63,8 @@ export class Events {
   private readonly held = new Set<number>();
   private readonly isOrdinary = new Map<string, boolean>();
   private readonly phases = new Map<string, number[]>();
+  /** The nodes that run a user's program, whatever their role. */
+  private readonly programs: ReadonlySet<string>;
 
   constructor(trace: TraceData, nodes: RunResult['nodes']) {
     this.roles = new Map(nodes.map(({ id, role }) => [id, role]));
@@ -77,6 +81,9 @@ export class Events {
     this.errors = trace.strings.map((label) => label.endsWith(' error'));
     this.group();
     this.link();
+    this.programs = new Set(
+      trace.nodes.filter((node) => this.phaseRows(node).some((row) => this.label(row) === 'program')),
+    );
   }
 
   kind(row: number): TraceKind {
@@ -255,7 +262,8 @@ export class Events {
       const own = this.trace.changes?.[row];
       if (own !== undefined) changes = changes === NO_CHANGES ? own : [...changes, ...own];
     }
-    return changes;
+    if (changes.length === 0 || !this.programs.has(this.node(event))) return changes;
+    return changes.filter(({ path }) => !PROGRAM_BOOKKEEPING.includes(path[0]));
   }
 
   private group(): void {

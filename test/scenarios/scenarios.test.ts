@@ -33,9 +33,12 @@ describe.each(table)('$name', ({ name, scenario }) => {
   });
 
   test('has a `sometimes` check, and every fault has an effect', () => {
-    const { verdicts, faults } = atItsSeed(scenario);
+    const { verdicts, faults, schedule } = atItsSeed(scenario);
     expect(verdicts.some(({ kind }) => kind === 'sometimes')).toBe(true);
-    expect(faults.filter(({ effects }) => effects === 0)).toEqual([]);
+    // A fix for clock skew may stop reading the clock. The fault must then affect the broken variant.
+    const broken = atItsSeed(scenarioGroups.find((group) => group.includes(scenario))[0]).faults;
+    const isFixed = (i) => schedule[i].kind === 'clock-offset' && broken[i].effects > 0;
+    expect(faults.filter(({ effects }, i) => effects === 0 && !isFixed(i))).toEqual([]);
   });
 
   test('evaluates everything that it claims', () => {
