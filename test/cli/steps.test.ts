@@ -49,9 +49,10 @@ describeIfPresent(inputs, 'protocols without annotations', () => {
 
   test('the steps of a search show the votes of a wrong view change @slow', () => {
     const cwd = project({ 'vr.ts': readFileSync(join(inputs, 'viewstamped-replication/vr.ts'), 'utf8') });
-    const votes = printedSteps(orrery(cwd, 'search', 'vr.ts', '--seed', '3', '--bail')).filter((text) =>
-      text.includes('receives `doViewChange`'),
+    // A vote may be shown where it is sent or where it arrives.
+    const views = printedSteps(orrery(cwd, 'search', 'vr.ts', '--seed', '3', '--bail')).flatMap(
+      (text) => /`doViewChange` \{.*?normalView: (\d+)/.exec(text)?.[1] ?? [],
     );
-    expect(new Set(votes.map((text) => /normalView: (\d+)/.exec(text)[1])).size).toBe(2);
+    expect(new Set(views).size).toBe(2);
   });
 });
