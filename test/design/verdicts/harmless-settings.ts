@@ -68,12 +68,12 @@ export const COMPONENT_SETTINGS: Readonly<Record<string, Groups>> = {
   cache: [
     [{ instances: 3 }],
     [{ capacity: 5 }],
-    [{ ttl: '500ms' }],
+    [{ ttl: '500ms' }, { ttl: '500ms', clock: 'wall' }],
     [{ 'single flight': 'yes' }],
     [{ 'hit rate': '80%', 'working set': 50 }],
     [{ 'service time': '200us', cores: 2 }],
   ],
-  queue: [[{ priorities: 'yes' }], [{ 'max length': 10_000 }], [{ deduplication: 'yes' }]],
+  queue: [[{ priorities: 'yes' }], [{ 'max length': 10_000 }], [{ deduplication: 'yes' }], [{ clock: 'wall' }]],
   workers: [[{ latency: '3ms' }]],
   limiter: [[{ 'lets in': ['5000/s', '2000/s from 3s'] }]],
   'dns name': [
