@@ -33,7 +33,7 @@ describeInBrowser('replay in the browser', (browser) => {
     const { page, complaints, close } = await visit(browser(), url);
     await saidAgain(page);
     await page.locator('#state-nodes .state').first().waitFor();
-    const messages = /([\d,]+) messages/.exec((await page.locator('.identity').textContent()) ?? '')?.[1];
+    const messages = /([\d,]+) sent, /.exec((await page.locator('main').textContent()) ?? '')?.[1];
     expect(Number(messages?.replaceAll(',', ''))).toBeGreaterThan(100_000);
     await page.getByRole('button', { name: 'Run analysis' }).click();
     // The machine may be busy, so take the best of three rounds, each with different times.
