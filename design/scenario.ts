@@ -3,6 +3,7 @@ import { ConfigError, defineScenario, holds, violates, type Scenario } from '../
 import { withoutAliases } from './core/stored-design.ts';
 import { buildChecks, expectedViolations } from './build/checks.ts';
 import { buildFaults, faultLimits } from './build/faults.ts';
+import { buildLedger } from './build/ledger.ts';
 import { formatLocation } from './build/located-error.ts';
 import { buildNodes, networkOf } from './build/nodes.ts';
 import type { Design, Values } from './core/design.ts';
@@ -35,11 +36,13 @@ export function scenarioOf(parsed: Design, custom: Readonly<Record<string, Custo
     build({ world, params: given, duration }) {
       const effective = withParams(design, given);
       world.links(networkOf(effective));
-      return { effective, site: buildNodes(effective, { world, duration, custom, use: (models) => models }) };
+      const site = buildNodes(effective, { world, duration, custom, use: (models) => models });
+      return { effective, site, ledger: buildLedger(site) };
     },
     nemesis: { limits: ({ effective }) => faultLimits(effective) },
     faults: ({ effective, site }) => buildFaults(effective, site),
-    checks: ({ effective, site }) => buildChecks(effective, site),
+    checks: ({ effective, site, ledger }) => buildChecks(effective, site, ledger),
+    audits: ({ ledger }) => [ledger],
     warnings: warningsOf(design),
     expect(given) {
       const { checks, also } = expectedViolations(design, given);

@@ -8,6 +8,7 @@ import * as designChecks from './checks/index.ts';
 import { durationText, readParams, type NodeRef, type WorldBuilder } from '../sim/index.ts';
 import { buildChecks, expectedViolations, type ExpectedViolations } from './build/checks.ts';
 import { buildFaults, faultLimits } from './build/faults.ts';
+import { buildLedger } from './build/ledger.ts';
 import { buildNodes, networkOf } from './build/nodes.ts';
 import type { Design, Values } from './core/design.ts';
 import { isSet } from './core/field.ts';
@@ -46,7 +47,7 @@ const identifier = (name: string): string => {
 
 /** The reserved words of JavaScript, and the names that the generated code itself uses. */
 const RESERVED_WORDS =
-  'arguments await break case catch class const continue debugger default delete do else enum eval export extends false finally for function if implements import in instanceof interface let new null package private protected public return static super switch this throw true try typeof var void while with yield id node world defineScenario holds violates';
+  'arguments await break case catch class const continue debugger default delete do else enum eval export extends false finally for function if implements import in instanceof interface let new null package private protected public return static super switch this throw true try typeof var void while with yield id node world ledger defineScenario holds violates';
 const camelCase = (words: string): string => words.replaceAll(/-(.)/g, (_dash, letter: string) => letter.toUpperCase());
 
 /** Assigns each name an identifier that is not yet taken. */
@@ -94,6 +95,8 @@ class Writer {
   private readonly customNames: ReadonlyMap<string, string>;
   private readonly imported = new Set<string>(['defineScenario']);
   private nodes: ReadonlyMap<string, readonly NodeRef[]> = new Map();
+  /** The values that `build` has assigned to a variable. */
+  private readonly variables = new Map<unknown, string>();
   private calls = 0;
 
   constructor(design: Design, params: Values, reserved: readonly string[]) {
@@ -120,10 +123,15 @@ class Writer {
         3,
       ),
     );
-    const checks = buildChecks(this.design, site).map((check) => this.code(check, 3));
+    const ledger = buildLedger(site);
+    const hasLedger = [...site.components.values()].some(({ type }) => type.holding !== undefined);
+    const ledgerLines = hasLedger ? [`    const ledger = ${this.code(ledger, 2)};`] : [];
+    this.variables.set(ledger, 'ledger');
+    const variables = [...this.names.values(), ...(hasLedger ? ['ledger'] : [])];
+    const checks = buildChecks(this.design, site, ledger).map((check) => this.code(check, 3));
     const expectation = this.expectation();
     const limits = faultLimits(this.design);
-    const parts = [...this.names.values()].filter((one) => checks.some((check) => mentions(check, one)));
+    const parts = variables.filter((one) => checks.some((check) => mentions(check, one)));
     const argument = parts.length === 0 ? '()' : `({ ${parts.join(', ')} })`;
     const body = [
       `  name: ${quoted(name)},`,
@@ -134,11 +142,13 @@ class Writer {
       ...(limits.roles === undefined ? [] : [`  nemesis: ${this.code({ limits }, 1)},`]),
       '  build({ world }) {',
       ...build,
-      `    return { ${[...this.names.values()].join(', ')} };`,
+      ...ledgerLines,
+      `    return { ${variables.join(', ')} };`,
       '  },',
       ...(faults.length === 0 ? [] : ['  faults: () => [', ...faults.map((fault) => `    ${fault},`), '  ],']),
       `  checks: ${checks.length === 0 ? '() => []' : `${argument} => [`}${checks.length === 0 ? ',' : ''}`,
       ...(checks.length === 0 ? [] : [...checks.map((check) => `    ${check},`), '  ],']),
+      ...(hasLedger ? ['  audits: ({ ledger }) => [ledger],'] : []),
       `  expect: ${expectation},`,
     ];
     return [
@@ -219,7 +229,7 @@ class Writer {
       return DURATIONS.has(key) && Number.isInteger(value) && value > 0 ? quoted(durationText(value)) : String(value);
     if (typeof value !== 'object' || value === null) return String(value);
     if (Array.isArray(value)) return this.listCode(value, depth, key);
-    const ref = this.refCode(value as NodeRef);
+    const ref = this.variables.get(value) ?? this.refCode(value as NodeRef);
     if (ref !== undefined) return ref;
     const entries = Object.entries(value).filter(([, field]) => field !== undefined);
     const [only] = entries;
@@ -236,9 +246,11 @@ class Writer {
       return kind !== undefined && DISTRIBUTION_PARAMETERS.has(name) ? 'delay' : name;
     };
     const fields = entries.map(([name, field]) =>
-      name.startsWith(CALL)
-        ? `...${this.recordedCode(field as RecordedCall, depth + 1)}`
-        : `${keyText(name)}: ${this.code(field, depth + 1, keyOf(name))}`,
+      name === this.variables.get(field)
+        ? name
+        : name.startsWith(CALL)
+          ? `...${this.recordedCode(field as RecordedCall, depth + 1)}`
+          : `${keyText(name)}: ${this.code(field, depth + 1, keyOf(name))}`,
     );
     const inLine = `{ ${fields.join(', ')} }`;
     if (fields.length === 0) return '{}';
@@ -258,7 +270,13 @@ class Writer {
     }
     const pointCode = ([quantile, time]: readonly number[]): string =>
       `[${quantile}, ${this.code(time, depth, 'delay')}]`;
-    return `[${values.map((value) => (key === 'quantiles' ? pointCode(value as number[]) : this.code(value, depth, key))).join(', ')}]`;
+    const itemsAt = (level: number): readonly string[] =>
+      values.map((value) => (key === 'quantiles' ? pointCode(value as number[]) : this.code(value, level, key)));
+    if (key !== 'accounts') return `[${itemsAt(depth).join(', ')}]`;
+    const indent = '  '.repeat(depth);
+    return `[\n${itemsAt(depth + 1)
+      .map((item) => `${indent}  ${item},\n`)
+      .join('')}${indent}]`;
   }
 
   private refCode(value: NodeRef): string | undefined {

@@ -27,9 +27,11 @@ import {
   METRICS,
 } from '../language/check-types.ts';
 import { isAsWritten, withParams } from '../language/overrides.ts';
+import type { RequestLedger } from '../ledger/request-ledger.ts';
 import { disturbancesOf } from './disturbances.ts';
 
 interface Context extends CheckContext {
+  readonly ledger: RequestLedger;
   readonly disturbances: readonly PlannedDisturbance[];
 }
 
@@ -127,8 +129,13 @@ function metricsCheck(scope: string, limits: readonly Objective[], { use }: Topo
     : use({ forEachScope }).forEachScope(Object.fromEntries(checks));
 }
 
-export function buildChecks({ checks: declared, run }: Design, topology: Topology): readonly Check[] {
-  const context = { ...topology, routes: new Routes(topology.components), disturbances: disturbancesOf(topology, run) };
+export function buildChecks(
+  { checks: declared, run }: Design,
+  topology: Topology,
+  ledger: RequestLedger,
+): readonly Check[] {
+  const disturbances = disturbancesOf(topology, run);
+  const context = { ...topology, routes: new Routes(topology.components), ledger, disturbances };
   return declared.flatMap(({ name, value }) => {
     const targets = targetsOf(value);
     if (name === METRICS.key)

@@ -1,20 +1,24 @@
 /** The checks and state readers that YAML designs use. Code that `designToTypeScript` generates imports them from `orrery/design`. */
-export type { BacklogSource } from './backlog.ts';
+export type { Account } from '../ledger/account.ts';
+export type { BacklogSource } from '../ledger/backlog.ts';
+export type { Handover } from '../ledger/handovers.ts';
+export { requestLedger, type RequestLedger, type RequestLedgerOptions } from '../ledger/request-ledger.ts';
 export { forComponent, type ComponentScope } from './component-verdicts.ts';
 export { withoutClients, withPrecondition, withWritesAsDo } from './composed-checks.ts';
 export { exceptDeadLetters, withDeadLettersKept } from './dead-letter-checks.ts';
 export {
+  durableWrites,
   exactlyOnceEffects,
   noMessageLost,
+  type DeliveryOptions,
+  type DurableWritesOptions,
   type ExactlyOnceEffectsOptions,
   type NoMessageLostOptions,
 } from './delivery-checks.ts';
 export type { DelayOptions } from './delay-objective.ts';
-export { durableWrites, type DurableWritesOptions } from './durable-writes.ts';
 export { freshReads, type FreshReadsOptions, type ReadSource } from './fresh-reads.ts';
-export type { Handover } from './handovers.ts';
+export { ledgerCheck, type LedgerCheckOptions } from './ledger-check.ts';
 export { metricSlo } from './metric-slo.ts';
-export type { DeliveryOptions } from './required-requests.ts';
 export type { RequestRoute } from './read-histories.ts';
 export { queueDelay, requestQueueDelay, type QueueDelayOptions, type RequestQueueDelayOptions } from './queue-delay.ts';
 export { replicationLag, type ReplicationLagOptions } from './replication-lag.ts';

@@ -1,14 +1,7 @@
 /** Records the calls that carry data to a component, so that checks evaluate what it acknowledged, whatever the route. */
-import {
-  clientNodeOf,
-  type Micros,
-  type NodeRef,
-  type ObservedCall,
-  type Operation,
-  type RunView,
-} from '../../sim/index.ts';
+import type { Micros, NodeRef, ObservedCall, RunView } from '../../sim/index.ts';
+import type { CallEvent } from '../../sim/world/call-observer.ts';
 import type { ComponentRequest } from '../../models/base/component-request.ts';
-import { requestIdOf } from './request-scope.ts';
 
 /** One attempt of a caller. */
 export interface ReceivedCall {
@@ -19,7 +12,7 @@ export interface ReceivedCall {
   readonly message: string;
   readonly payload: unknown;
   readonly sentAt: Micros;
-  /** The time at which the node sent a successful response that the caller still awaited, or `Infinity`. */
+  /** The time at which the node sent a successful response, or `Infinity`. */
   repliedAt: Micros;
   /** The time at which the caller received a successful response, or `Infinity`. */
   acknowledgedAt: Micros;
@@ -70,33 +63,38 @@ function recordCalls(
   const open = new Map<ObservedCall, ReceivedCall>();
   for (const node of nodes)
     view.observe?.(node, (event, call, at, response) => {
-      const { callerNode, life, message, payload } = call;
-      if (event === 'sent' && callerNode !== undefined && DATA_MESSAGES.has(message) && isCaller(callerNode.id)) {
-        const entry = {
-          caller: callerNode.id,
-          life,
-          node,
-          message,
-          payload,
-          sentAt: at,
-          repliedAt: Infinity,
-          acknowledgedAt: Infinity,
-          response,
-        };
-        log.push(entry);
-        open.set(call, entry);
-      } else if (event === 'replied') {
-        const entry = open.get(call);
-        if (entry !== undefined) entry.repliedAt = Math.min(at, entry.repliedAt);
-      } else if (event === 'succeeded' || event === 'failed' || event === 'cancelled') {
-        const entry = open.get(call);
-        open.delete(call);
-        if (entry === undefined || event !== 'succeeded') return;
-        entry.acknowledgedAt = at;
-        entry.response = response;
+      if (event === 'sent') {
+        if (call.callerNode === undefined || !DATA_MESSAGES.has(call.message) || !isCaller(call.callerNode.id)) return;
+        const record = recordOf(call, at);
+        log.push(record);
+        open.set(call, record);
+        return;
       }
+      const record = open.get(call);
+      if (record !== undefined) noteEvent(record, event, at, response);
+      if (event === 'succeeded' || event === 'failed' || event === 'cancelled') open.delete(call);
     });
   return log;
+}
+
+/** Returns the record of a call that has just been sent. */
+export const recordOf = ({ callerNode, life, to, message, payload }: ObservedCall, at: Micros): ReceivedCall => ({
+  caller: callerNode?.id ?? '',
+  life,
+  node: to.id,
+  message,
+  payload,
+  sentAt: at,
+  repliedAt: Infinity,
+  acknowledgedAt: Infinity,
+  response: undefined,
+});
+
+export function noteEvent(record: ReceivedCall, event: CallEvent, at: Micros, response: unknown): void {
+  if (event === 'replied') record.repliedAt = Math.min(at, record.repliedAt);
+  if (event !== 'succeeded') return;
+  record.acknowledgedAt = at;
+  record.response = response;
 }
 
 export const isAcknowledged = ({ acknowledgedAt }: Pick<ReceivedCall, 'acknowledgedAt'>): boolean =>
@@ -137,26 +135,4 @@ export function originOf(id: string, keys: { has(key: string): boolean }): strin
   for (let end = id.length; end > 0; end = id.lastIndexOf('/', end - 1))
     if (keys.has(id.slice(0, end))) return id.slice(0, end);
   return id;
-}
-
-/** Finds the request or job in the history that caused a call. */
-export class Causes {
-  private readonly byId = new Map<unknown, Operation>();
-  private readonly clients: readonly NodeRef[] | undefined;
-
-  constructor({ operations }: RunView, clients?: readonly NodeRef[]) {
-    this.clients = clients;
-    for (const op of operations) if (!this.byId.has(op.input)) this.byId.set(op.input, op);
-  }
-
-  of(idempotencyKey: string): Operation | undefined {
-    return this.byId.get(requestIdOf(idempotencyKey));
-  }
-
-  /** Returns whether the check covers the client that caused this key. */
-  isChecked(idempotencyKey: string): boolean {
-    if (this.clients === undefined) return true;
-    const cause = this.of(idempotencyKey);
-    return cause !== undefined && this.clients.some(({ id }) => id === clientNodeOf(cause));
-  }
 }

@@ -5,6 +5,7 @@ import { term } from '../core/terms.ts';
 import { onlyCall } from '../framework/calls.ts';
 import { timeoutField } from '../framework/standard-fields.ts';
 import type { ComponentType } from '../framework/component-type.ts';
+import { effectHolding } from '../framework/holdings.ts';
 import { asNode, refOf } from '../framework/site.ts';
 
 const TIMEOUT = timeoutField('The maximum time to wait for each request to the provider.', '200ms');
@@ -15,6 +16,7 @@ export const CARD_LEDGER: ComponentType = {
   fields: [TIMEOUT],
   calls: { count: 'exactly one', only: ['card provider'], options: [] },
   hasEffects: true,
+  holding: effectHolding,
   build: (component, site) =>
     asNode({
       actor: site.use({ cardMerchant }).cardMerchant({

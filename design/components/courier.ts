@@ -4,8 +4,9 @@ import { courierDeliveries } from '../checks/state-readers.ts';
 import { valueOf } from '../core/field.ts';
 import { term } from '../core/terms.ts';
 import { CORES, cpuOf, SERVICE_TIME } from '../framework/standard-fields.ts';
-import { exactlyOnceCheck } from '../framework/component-checks.ts';
+import { IN_LEDGER } from '../framework/component-checks.ts';
 import type { ComponentType } from '../framework/component-type.ts';
+import { effectHolding } from '../framework/holdings.ts';
 import { asNode, refOf } from '../framework/site.ts';
 
 export const COURIER: ComponentType = {
@@ -13,11 +14,11 @@ export const COURIER: ComponentType = {
   description: 'A delivery service that sends a parcel or an email for each request.',
   fields: [SERVICE_TIME, CORES],
   hasEffects: true,
-  checks: {
-    effects: exactlyOnceCheck((subject) =>
-      subject.use({ courierDeliveries }).courierDeliveries(refOf(subject, subject.component.name)),
+  holding: (subject) =>
+    effectHolding(subject, ({ component, use }) =>
+      use({ courierDeliveries }).courierDeliveries(refOf(subject, component.name)),
     ),
-  },
+  checks: { effects: IN_LEDGER },
   ignoresClocks: ['monotonic'],
   build: (component, site) =>
     asNode({

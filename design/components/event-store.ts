@@ -4,8 +4,9 @@ import { storedEvents } from '../checks/state-readers.ts';
 import { field, valueOf } from '../core/field.ts';
 import { term } from '../core/terms.ts';
 import { oneOf } from '../core/value-types.ts';
-import { durabilityCheck, linearizabilityCheck } from '../framework/component-checks.ts';
+import { IN_LEDGER, linearizabilityCheck } from '../framework/component-checks.ts';
 import type { ComponentType } from '../framework/component-type.ts';
+import { tableHolding } from '../framework/holdings.ts';
 import { asNode, refOf } from '../framework/site.ts';
 import { REQUEST_EVENT, subscribersOf } from './event-handler.ts';
 
@@ -16,18 +17,17 @@ const SEQUENCE_NUMBERS = field(
   { default: 'at insert', key: 'numbered' },
 );
 
-const writes = durabilityCheck(
-  (subject) => subject.use({ storedEvents }).storedEvents(refOf(subject, subject.component.name)),
-  { isLog: true },
-);
-
 export const EVENT_STORE: ComponentType = {
   ...term('event store'),
   description: 'An append-only store for event sourcing. It records each request as an event of the type `asked`.',
   fields: [SEQUENCE_NUMBERS],
   buffers: true,
   forward: ({ name }, routes) => subscribersOf(routes, name, REQUEST_EVENT),
-  checks: { writes: { ...writes, sharesTitle: true }, reads: linearizabilityCheck() },
+  holding: (subject) => ({
+    ...tableHolding(subject, () => subject.use({ storedEvents }).storedEvents(refOf(subject, subject.component.name))),
+    log: true,
+  }),
+  checks: { writes: { ...IN_LEDGER, sharesTitle: true }, reads: linearizabilityCheck() },
   build: (component, site) =>
     asNode({
       actor: site

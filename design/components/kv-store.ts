@@ -17,17 +17,20 @@ import { term } from '../core/terms.ts';
 import { count, oneOf, yesOrNo } from '../core/value-types.ts';
 import { CORES, cpuOf, optionalServiceTimeField, SHARDS } from '../framework/standard-fields.ts';
 import {
-  durabilityCheck,
+  IN_LEDGER,
   linearizabilityCheck,
   ownWrites,
   nodesOfSubject,
   type ComponentCheck,
+  type Located,
 } from '../framework/component-checks.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
+import { tableHolding } from '../framework/holdings.ts';
 import { REPLICAS, REPLICATION, replicationOptions, replicationProblems } from '../framework/replication.ts';
 import { asNode, defined, type Site, type Topology } from '../framework/site.ts';
 import { deadlineOptions } from '../framework/store-deadlines.ts';
 import { pathTo, problemIf } from '../framework/validation.ts';
+import type { Holding } from '../ledger/account.ts';
 
 const OPERATION_TIME = optionalServiceTimeField('The CPU time of one read or write.');
 const MAX_CONNECTIONS = field(
@@ -58,11 +61,13 @@ function engineOf(component: Component, topology: Topology): StorageEngine<Engin
   return name && (topology.use({ btree, lsm })[name]() as unknown as StorageEngine<EngineState>);
 }
 
-const writes = durabilityCheck((subject, nodes) => {
+function holding(subject: Located): Holding {
   const use = subject.use({ engineValues, storedValues });
   const engine = engineOf(subject.component, subject);
-  return engine === undefined ? use.storedValues(...nodes) : use.engineValues(engine, ...nodes);
-});
+  return tableHolding(subject, (nodes) =>
+    engine === undefined ? use.storedValues(...nodes) : use.engineValues(engine, ...nodes),
+  );
+}
 
 const locks: ComponentCheck = {
   traffic: (subject) => ({ ...ownWrites(subject), locked: true }),
@@ -80,7 +85,8 @@ export const KV_STORE: ComponentType = {
   fields: [SHARDS, ...REPLICATION, OPERATION_TIME, CORES, MAX_CONNECTIONS, ENGINE, FENCING],
   storesValues: true,
   actions: [failOver],
-  checks: { writes, reads: linearizabilityCheck(), locks },
+  holding,
+  checks: { writes: IN_LEDGER, reads: linearizabilityCheck(), locks },
   validate: (component, design) => [
     ...replicationProblems(component, design),
     ...problemIf(

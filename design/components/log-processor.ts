@@ -5,8 +5,9 @@ import { field, valueOf } from '../core/field.ts';
 import { term } from '../core/terms.ts';
 import { oneOf } from '../core/value-types.ts';
 import { instancesField, serviceTimeField, sourceField } from '../framework/standard-fields.ts';
-import { exactlyOnceCheck } from '../framework/component-checks.ts';
+import { IN_LEDGER } from '../framework/component-checks.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
+import { effectHolding } from '../framework/holdings.ts';
 import { asNode, refOf, refsOf, type Topology } from '../framework/site.ts';
 import { topicOf } from './partitioned-log.ts';
 
@@ -30,12 +31,12 @@ export const LOG_PROCESSOR: ComponentType = {
   notCallable: 'call the partitioned log that it consumes',
   consumes: SOURCE,
   multiplexes: (component) => [`${valueOf(component, SOURCE)}.brokers`],
-  checks: {
-    effects: exactlyOnceCheck((subject) => {
-      const brokers = refsOf(subject, `${valueOf(subject.component, SOURCE)}.brokers`);
-      return subject.use({ processorOutputs }).processorOutputs(brokers, topicOf(subject.component));
-    }),
+  holding(subject) {
+    const brokers = refsOf(subject, `${valueOf(subject.component, SOURCE)}.brokers`);
+    const effects = subject.use({ processorOutputs }).processorOutputs(brokers, topicOf(subject.component));
+    return { ...effectHolding(subject, () => effects), keepers: brokers };
   },
+  checks: { effects: IN_LEDGER },
   backlog(component, context) {
     const log = logOf(component, context);
     return {

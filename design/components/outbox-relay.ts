@@ -34,6 +34,7 @@ export const OUTBOX_RELAY: ComponentType = {
   forward: (_component, _routes, usual) => usual.filter(([{ type }]) => type.buffers === true),
   backlog: (component, context) => ({
     kind: 'outbox',
+    relay: refOf(context, component.name),
     database: refsOf(context, calleeName(context, component, 'sql database')),
   }),
   validate: (component, design) => [

@@ -62,6 +62,7 @@ export const OUTBOX_SERVICE: ComponentType = {
   calls: { only: ['sql database', 'queue'], options: [] },
   buffers: true,
   rekeys: true,
+  sharesWork: true,
   probes: { needs: (callee) => callee.type.name === 'sql database' },
   forward: (component, routes) =>
     publishersOf(component, routes).map((one) => [
@@ -72,6 +73,7 @@ export const OUTBOX_SERVICE: ComponentType = {
     by: 'calls',
     from: refsOf(context, component.name),
     to: publishersOf(component, context).map((one) => refsOf(context, calleeName(context, one, 'queue'))),
+    database: refsOf(context, calleeName(context, component, 'sql database')),
   }),
   checks: { reads },
   validate(component, design) {

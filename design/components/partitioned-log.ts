@@ -10,7 +10,7 @@ import { field, valueOf } from '../core/field.ts';
 import { upTo } from '../core/limits.ts';
 import { term } from '../core/terms.ts';
 import { count } from '../core/value-types.ts';
-import { durabilityCheck } from '../framework/component-checks.ts';
+import { IN_LEDGER } from '../framework/component-checks.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
 import { consumedBy } from '../framework/routes.ts';
 import { asNode, refOf, refsOf, type Site } from '../framework/site.ts';
@@ -29,21 +29,23 @@ function clusterOf(log: Component, site: Site) {
   return { brokers: refsOf(site, `${log.name}.brokers`), partitions: [log, ...processors].flatMap(topicOf) };
 }
 
-const messages = durabilityCheck(
-  (subject) =>
-    subject
-      .use({ loggedMessages })
-      .loggedMessages(refsOf(subject, `${subject.component.name}.brokers`), topicOf(subject.component)),
-  { isLog: true },
-);
-
 export const PARTITIONED_LOG: ComponentType = {
   ...term('partitioned log', { key: 'log', synonyms: ['kafka'] }),
   description:
     'A replicated log, modelled on Kafka. The node with the name of the component is a producer that appends each request as a message. It ignores reads.',
   fields: [PARTITIONS],
   buffers: true,
-  checks: { messages: { ...messages, sharesTitle: true } },
+  holding({ component, ...topology }) {
+    const brokers = refsOf(topology, `${component.name}.brokers`);
+    const rows = topology.use({ loggedMessages }).loggedMessages(brokers, topicOf(component));
+    return {
+      unit: 'messages',
+      shards: [{ nodes: refsOf(topology, component.name), rows }],
+      log: true,
+      keepers: brokers,
+    };
+  },
+  checks: { messages: { ...IN_LEDGER, sharesTitle: true } },
   // As in Kafka, a producer pipelines its batches over one connection to each broker, which keeps them in order.
   multiplexes: ({ name }) => [`${name}.brokers`],
   build: (log, site) =>

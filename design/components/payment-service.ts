@@ -5,8 +5,9 @@ import { field, valueOf } from '../core/field.ts';
 import { term } from '../core/terms.ts';
 import { oneOf } from '../core/value-types.ts';
 import { serviceTimeField } from '../framework/standard-fields.ts';
-import { exactlyOnceCheck } from '../framework/component-checks.ts';
+import { IN_LEDGER } from '../framework/component-checks.ts';
 import type { ComponentType } from '../framework/component-type.ts';
+import { effectHolding } from '../framework/holdings.ts';
 import { asNode, refOf } from '../framework/site.ts';
 
 const CHARGE_TIME = serviceTimeField('The time that one charge takes.');
@@ -25,11 +26,11 @@ export const PAYMENT_SERVICE: ComponentType = {
   description: 'An external payment provider that makes one charge for each request.',
   fields: [CHARGE_TIME, IDEMPOTENCY_KEYS],
   hasEffects: true,
-  checks: {
-    payments: exactlyOnceCheck((subject) => subject.use({ charges }).charges(refOf(subject, subject.component.name)), {
+  holding: (subject) =>
+    effectHolding(subject, ({ component, use }) => use({ charges }).charges(refOf(subject, component.name)), {
       perRequest: true,
     }),
-  },
+  checks: { payments: IN_LEDGER },
   ignoresClocks: ['wall', 'monotonic'],
   build: (component, site) =>
     asNode({

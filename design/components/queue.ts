@@ -1,8 +1,6 @@
 /** The `queue` component. */
 import { workQueue } from '../../models/queue/work-queue.ts';
 import type { QueueProtocol } from '../../models/queue/queue-protocol.ts';
-import { withDeadLettersKept } from '../checks/dead-letter-checks.ts';
-import { noMessageLost } from '../checks/delivery-checks.ts';
 import { queueDelay } from '../checks/queue-delay.ts';
 import { field, valueOf } from '../core/field.ts';
 import { LIMITS, upTo } from '../core/limits.ts';
@@ -10,12 +8,13 @@ import { FOREVER, noLimit } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
 import { after, count, deliveryCount, yesOrNo, type LatencyTarget } from '../core/value-types.ts';
 import { CLOCK, clockOptionOf, CORES, cpuOf, optionalServiceTimeField } from '../framework/standard-fields.ts';
-import { deliveryOptions, ownWrites, type ComponentCheck, type Subject } from '../framework/component-checks.ts';
+import { IN_LEDGER, ownWrites, type CheckContext, type ComponentCheck } from '../framework/component-checks.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
 import { DEAD_LETTER_QUEUE, deadLetterQueueOf } from '../framework/dead-letters.ts';
 import { consumedBy } from '../framework/routes.ts';
-import { asNode, defined, refOf } from '../framework/site.ts';
+import { asNode, defined, refOf, refsOf } from '../framework/site.ts';
 import { pathTo, pathToCall, type Inconsistency, type Validation } from '../framework/validation.ts';
+import type { QueueBacklog } from '../ledger/backlog.ts';
 
 const VISIBILITY_TIMEOUT = field(
   'visibility timeout',
@@ -31,7 +30,7 @@ const VISIBILITY_TIMEOUT = field(
 const MAX_ATTEMPTS = field(
   'max attempts',
   deliveryCount,
-  'The number of deliveries after which a message is dead-lettered.',
+  'The number of deliveries after which a message goes to the `dead letter queue` or, without one, is dropped.',
   {
     default: '5',
     key: 'give up',
@@ -89,27 +88,29 @@ function validate(queue: Component, design: Validation): readonly Inconsistency[
   });
 }
 
-function holdsOnlyDeadLetters({ components, component: { name } }: Subject): boolean {
+function holdsOnlyDeadLetters({ name }: Component, { components }: CheckContext): boolean {
   const all = [...components.values()];
   return (
     all.some((one) => deadLetterQueueOf(one) === name) && !all.some(({ calls }) => calls.some(({ to }) => to === name))
   );
 }
 
-const messages: ComponentCheck = {
-  build(subject) {
-    const { component } = subject;
-    const queue = refOf(subject, component.name);
-    const use = subject.use({ noMessageLost, withDeadLettersKept });
-    const check = use.noMessageLost({ ...deliveryOptions(subject, (one) => one !== component), queue });
-    const chain = deadLetterChain(component, subject.components).map((one) => refOf(subject, one));
-    return chain.length === 1 ? check : use.withDeadLettersKept(chain, check);
-  },
-};
+function backlogOf(queue: Component, context: CheckContext): QueueBacklog {
+  const deadLetters = context.components.get(deadLetterQueueOf(queue) ?? '');
+  return {
+    kind: 'queue',
+    node: refOf(context, queue.name),
+    consumers: context.routes.consumersOf(queue.name).flatMap(({ name }) => refsOf(context, name)),
+    maxAttempts: valueOf(queue, MAX_ATTEMPTS),
+    visibilityTimeout: valueOf(queue, VISIBILITY_TIMEOUT),
+    ...(deadLetters && { deadLetters: backlogOf(deadLetters, context) }),
+    ...(holdsOnlyDeadLetters(queue, context) && { isDeadLetterQueue: true }),
+  };
+}
 
 const delay: ComponentCheck = {
   // Dead letters are expected to wait.
-  isOptIn: holdsOnlyDeadLetters,
+  isOptIn: (subject) => holdsOnlyDeadLetters(subject.component, subject),
   traffic: ownWrites,
   build: (subject) =>
     subject.use({ queueDelay }).queueDelay({
@@ -135,14 +136,12 @@ export const QUEUE: ComponentType = {
   ],
   buffers: true,
   priorityUse: (queue) => (valueOf(queue, PRIORITIES) ? 'orders' : undefined),
-  handover: (component, context) => ({
-    by: 'jobs',
-    from: [refOf(context, component.name)],
-    ...(deadLetterQueueOf(component) === undefined ? {} : { forwardsDeadLetters: true }),
-  }),
+  sharesWork: true,
+  handover: ({ name }, context) => ({ by: 'jobs', from: [refOf(context, name)] }),
+  holding: (subject) => ({ unit: 'messages', queue: backlogOf(subject.component, subject) }),
+  checks: { messages: IN_LEDGER, 'queue delay': delay },
+  backlog: backlogOf,
   validate,
-  checks: { messages, 'queue delay': delay },
-  backlog: ({ name }, context) => ({ kind: 'queue', node: refOf(context, name) }),
   build(component, site) {
     const deadLetters = deadLetterQueueOf(component);
     return asNode({

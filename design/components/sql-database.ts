@@ -8,9 +8,10 @@ import { namedRecords, record } from '../core/record-types.ts';
 import { term } from '../core/terms.ts';
 import { count, oneOf, type ValueType } from '../core/value-types.ts';
 import { coresField, cpuOf, optionalServiceTimeField, serviceTimeField } from '../framework/standard-fields.ts';
-import { durabilityCheck, linearizabilityCheck } from '../framework/component-checks.ts';
+import { IN_LEDGER, linearizabilityCheck } from '../framework/component-checks.ts';
 import { failOver } from '../framework/action-handlers.ts';
 import type { ComponentType } from '../framework/component-type.ts';
+import { tableHolding } from '../framework/holdings.ts';
 import { REPLICAS, REPLICATION, replicationOptions, replicationProblems } from '../framework/replication.ts';
 import { asNode, defined } from '../framework/site.ts';
 import { deadlineOptions } from '../framework/store-deadlines.ts';
@@ -59,10 +60,8 @@ export const SQL_DATABASE: ComponentType = {
   storesValues: true,
   endpoints: (component) => Object.keys(valueOf(component, QUERIES) ?? {}),
   actions: [failOver],
-  checks: {
-    writes: durabilityCheck((subject, nodes) => subject.use({ storedRows }).storedRows(nodes)),
-    reads: linearizabilityCheck(),
-  },
+  holding: (subject) => tableHolding(subject, subject.use({ storedRows }).storedRows),
+  checks: { writes: IN_LEDGER, reads: linearizabilityCheck() },
   validate: replicationProblems,
   build(component, site) {
     const use = site.use({ postgres, replicatedDatabase, transactionalStore });

@@ -1,11 +1,13 @@
 /** The `stream` component. */
 import { checkpointCoordinator } from '../../models/streaming/checkpoint-coordinator.ts';
 import { eventSource } from '../../models/streaming/event-source.ts';
+import { streamedEvents } from '../checks/state-readers.ts';
 import { field, valueOf } from '../core/field.ts';
 import { term } from '../core/terms.ts';
 import { after, every } from '../core/value-types.ts';
 import type { ComponentType } from '../framework/component-type.ts';
-import { asNode, refsOf } from '../framework/site.ts';
+import { effectHolding } from '../framework/holdings.ts';
+import { asNode, refOf, refsOf } from '../framework/site.ts';
 
 const CHECKPOINT_INTERVAL = field(
   'checkpoint interval',
@@ -29,6 +31,12 @@ export const STREAM: ComponentType = {
     'The source of a stream processing job. Each request becomes an event, with its arrival time as the event time. It ignores reads.',
   fields: [CHECKPOINT_INTERVAL, IDLE_TIMEOUT],
   buffers: true,
+  holding: (subject) => ({
+    ...effectHolding(subject, ({ component, use }) =>
+      use({ streamedEvents }).streamedEvents(refOf(subject, component.name)),
+    ),
+    unit: 'messages',
+  }),
   build: (component, site) =>
     asNode({ actor: site.use({ eventSource }).eventSource({ idleAfter: valueOf(component, IDLE_TIMEOUT) }) }),
   companions: {

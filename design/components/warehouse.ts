@@ -6,6 +6,7 @@ import { unlimited } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
 import { count } from '../core/value-types.ts';
 import type { ComponentType } from '../framework/component-type.ts';
+import { effectHolding } from '../framework/holdings.ts';
 import { asNode } from '../framework/site.ts';
 
 const STOCK = field('stock', count, 'The number of items at the start of the run.', {
@@ -20,6 +21,7 @@ export const WAREHOUSE: ComponentType = {
     'An inventory service. A read returns the remaining stock, and every other request buys one item until none is left.',
   fields: [STOCK],
   hasEffects: true,
+  holding: effectHolding,
   ignoresClocks: ['monotonic'],
   build: (component, site) =>
     asNode({ actor: site.use({ warehouse }).warehouse({ stock: valueOf(component, STOCK) }) }),

@@ -5,8 +5,9 @@ import { field, valueOf } from '../core/field.ts';
 import { term } from '../core/terms.ts';
 import { oneOf, yesOrNo } from '../core/value-types.ts';
 import { CORES, cpuOf, serviceTimeField } from '../framework/standard-fields.ts';
-import { exactlyOnceCheck } from '../framework/component-checks.ts';
+import { IN_LEDGER } from '../framework/component-checks.ts';
 import type { ComponentType } from '../framework/component-type.ts';
+import { effectHolding } from '../framework/holdings.ts';
 import { asNode, refOf } from '../framework/site.ts';
 
 const ACK = field(
@@ -31,11 +32,11 @@ export const WEBHOOK_RECEIVER: ComponentType = {
   description: 'An endpoint that receives webhooks. Each event has one side effect.',
   fields: [ACK, INBOX, EVENT_TIME, CORES],
   hasEffects: true,
-  checks: {
-    effects: exactlyOnceCheck((subject) =>
-      subject.use({ receivedWebhooks }).receivedWebhooks(refOf(subject, subject.component.name)),
+  holding: (subject) =>
+    effectHolding(subject, ({ component, use }) =>
+      use({ receivedWebhooks }).receivedWebhooks(refOf(subject, component.name)),
     ),
-  },
+  checks: { effects: IN_LEDGER },
   backlog: ({ name }, context) => ({ kind: 'endpoint', node: refOf(context, name) }),
   ignoresClocks: ['monotonic'],
   build: (component, site) =>

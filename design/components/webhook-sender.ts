@@ -5,8 +5,8 @@ import { term } from '../core/terms.ts';
 import { yesOrNo, type BreakerRule } from '../core/value-types.ts';
 import { CIRCUIT_BREAKER } from '../framework/call-fields.ts';
 import { BACKOFF, backoffOf, CALL_TIMEOUT, onlyCall, RETRIES } from '../framework/calls.ts';
-import { handoverByCalls } from '../framework/component-checks.ts';
 import type { ComponentType } from '../framework/component-type.ts';
+import { handoverByCalls } from '../framework/holdings.ts';
 import { asNode, defined, refOf, refOrRefs } from '../framework/site.ts';
 import { pathToCall, problemIf } from '../framework/validation.ts';
 

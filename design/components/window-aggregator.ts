@@ -4,14 +4,13 @@ import { windowWorker } from '../../models/streaming/window-worker.ts';
 import { sessionWindows, slidingWindows, tumblingWindows, type Windowing } from '../../models/streaming/windowing.ts';
 import { windowsAddUp } from '../../models/streaming/windows-add-up.ts';
 import { withPrecondition } from '../checks/composed-checks.ts';
-import { streamedEvents } from '../checks/state-readers.ts';
 import { field, givenValue, isSet, valueOf } from '../core/field.ts';
 import { LIMITS } from '../core/limits.ts';
 import { FOREVER, none, unlimited } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
 import { duration, every, oneOf, period, yesOrNo } from '../core/value-types.ts';
 import { instancesField, sourceField } from '../framework/standard-fields.ts';
-import { exactlyOnceCheck, type ComponentCheck } from '../framework/component-checks.ts';
+import { accountCheck, type ComponentCheck } from '../framework/component-checks.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
 import { asNode, refOf, refsOf, type Topology } from '../framework/site.ts';
 import { pathTo, problemIf } from '../framework/validation.ts';
@@ -64,11 +63,10 @@ function windowingOf(component: Component, topology: Topology): Windowing {
 const windows: ComponentCheck = {
   build(subject) {
     const { name, component } = subject;
-    const use = subject.use({ streamedEvents, windowsAddUp, withPrecondition });
+    const use = subject.use({ windowsAddUp, withPrecondition });
     const stream = valueOf(component, SOURCE);
-    const recorded = exactlyOnceCheck(() => use.streamedEvents(refOf(subject, stream)));
     return use.withPrecondition(
-      recorded.build(subject),
+      accountCheck(subject, stream),
       use.windowsAddUp({
         name,
         sources: refsOf(subject, stream),

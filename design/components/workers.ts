@@ -12,8 +12,9 @@ import { term } from '../core/terms.ts';
 import { anyText, distribution, percent, yesOrNo } from '../core/value-types.ts';
 import { CALL_TIMEOUT, downstreamCalls, onlyCall } from '../framework/calls.ts';
 import { concurrencyField, CORES, cpuOf, INSTANCES, serviceTimeField } from '../framework/standard-fields.ts';
-import { exactlyOnceCheck } from '../framework/component-checks.ts';
+import { IN_LEDGER, type Located } from '../framework/component-checks.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
+import { effectHolding } from '../framework/holdings.ts';
 import { firstScalingDecision } from '../framework/lifecycle-fields.ts';
 import {
   asNode,
@@ -36,6 +37,7 @@ import {
   withSpareWorkers,
   workerController,
 } from '../framework/worker-scaling.ts';
+import type { Holding } from '../ledger/account.ts';
 
 export const CONCURRENCY = concurrencyField('The number of jobs that each instance processes at the same time.', 1);
 export const SOURCE_QUEUE = field(
@@ -96,10 +98,13 @@ const jobOptions = (component: Component): JobOptions =>
 
 const takesLock = (component: Component): boolean => isSet(component, LOCK);
 
-const effects = exactlyOnceCheck((subject) => {
-  const database = refsOf(subject, calleeName(subject, subject.component, 'sql database'));
-  return subject.use({ inboxEffects }).inboxEffects(database, subject.component.name);
-});
+function holding(subject: Located): Holding | undefined {
+  const { component, use } = subject;
+  if (!isSet(component, INBOX)) return undefined;
+  const database = refsOf(subject, calleeName(subject, component, 'sql database'));
+  const effects = use({ inboxEffects }).inboxEffects(database, component.name);
+  return { ...effectHolding(subject, () => effects), keepers: database };
+}
 
 export const WORKERS: ComponentType = {
   ...term('workers', { synonyms: ['worker'] }),
@@ -123,7 +128,8 @@ export const WORKERS: ComponentType = {
   consumes: SOURCE_QUEUE,
   // Workers with an inbox store their effects under their own keys, so the original write goes no further.
   forward: (component, _routes, usual) => (isSet(component, INBOX) ? [] : usual),
-  checks: { effects: { ...effects, requires: INBOX } },
+  holding,
+  checks: { effects: { ...IN_LEDGER, requires: INBOX } },
   isScopeOf: ['latency', 'recovery'],
   usage: (component, design) => [
     ...scalingUsage(component, design),

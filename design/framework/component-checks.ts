@@ -2,31 +2,31 @@
 import type { Check, NodeRef } from '../../sim/index.ts';
 import { forComponent, type ComponentScope } from '../checks/component-verdicts.ts';
 import type { CopiedSource } from '../checks/copied-reads.ts';
-import { exactlyOnceEffects, type ExactlyOnceEffectsOptions } from '../checks/delivery-checks.ts';
-import { durableWrites, type DurableWritesOptions } from '../checks/durable-writes.ts';
 import { freshReads, type ReadSource } from '../checks/fresh-reads.ts';
-import type { Handover } from '../checks/handovers.ts';
-import type { DeliveryOptions } from '../checks/required-requests.ts';
+import { ledgerCheck } from '../checks/ledger-check.ts';
 import type { RequestRoute } from '../checks/read-histories.ts';
-import { replicatedLog } from '../checks/state-readers.ts';
 import { isSet, valueOf, type Field } from '../core/field.ts';
+import type { RequestLedger } from '../ledger/request-ledger.ts';
 import { FALLBACK } from './call-fields.ts';
 import { CALL_CACHE } from './calls.ts';
 import type { Component } from './component-type.ts';
-import { REPLICAS } from './replication.ts';
-import { consumedBy, type Hop, type Routes } from './routes.ts';
+import type { Hop, Routes } from './routes.ts';
 import { componentName, defined, refOf, refsOf, type Topology } from './site.ts';
 
 export interface CheckContext extends Topology {
   readonly routes: Routes;
 }
 
+/** One component of a design, or its first shard. */
+export interface Located extends CheckContext {
+  readonly component: Component;
+}
+
 /** One component, and everything that is needed to build a check for it. */
-export interface Subject extends CheckContext {
+export interface Subject extends Located {
+  readonly ledger: RequestLedger;
   /** The title of the check. */
   readonly name: string;
-  /** The component, or its first shard. */
-  readonly component: Component;
   /** The check's target value. */
   readonly target: unknown;
   /** If set, only the requests of this client group are checked. */
@@ -49,10 +49,10 @@ export interface ComponentCheck {
 }
 
 /** Returns the shards of the subject, or the subject itself if it is not sharded. */
-export const shardsOfSubject = ({ components, component }: Subject): readonly Component[] =>
+export const shardsOfSubject = ({ components, component }: Located): readonly Component[] =>
   [...components.values()].filter((one) => componentName(one) === componentName(component));
 
-export const nodesOfSubject = (subject: Subject): readonly NodeRef[] =>
+export const nodesOfSubject = (subject: Located): readonly NodeRef[] =>
   shardsOfSubject(subject).flatMap(({ name }) => refsOf(subject, name));
 
 /** Returns the components that `fits`, with one entry for a sharded component. */
@@ -62,7 +62,7 @@ export function listedComponents({ components }: Topology, fits: (one: Component
 }
 
 /** Omits empty lists, which keeps the output of `orrery explain` short. */
-const nonEmpty = <T extends Record<string, readonly unknown[]>>(lists: T): Partial<T> =>
+export const nonEmpty = <T extends Record<string, readonly unknown[]>>(lists: T): Partial<T> =>
   Object.fromEntries(Object.entries(lists).filter(([, list]) => list.length > 0)) as Partial<T>;
 
 const clientsOf = (subject: Subject): { readonly clients?: readonly NodeRef[] } =>
@@ -78,76 +78,14 @@ export const ownWrites: NonNullable<ComponentCheck['traffic']> = (subject) => ({
 export const attributed = (subject: Subject, scope: Omit<ComponentScope, 'name'>, check: Check): Check =>
   subject.use({ forComponent }).forComponent({ name: componentName(subject.component), ...scope }, check);
 
-/** Returns the components that `fits` and that can hold a request on its way to the subject, as the options of a check. */
-export function deliveryOptions(subject: Subject, fits: (one: Component) => boolean = () => true): DeliveryOptions {
-  const { routes, components } = subject;
-  const [target, all] = [componentName(subject.component), routes.endpoints];
-  const upstream = [...components.values()]
-    .filter((one) => (one.type.handover ?? one.type.backlog) !== undefined && fits(one))
-    .map((one) => ({ one, endpoints: all.filter((endpoint) => routes.destinationsOf([one, endpoint]).has(target)) }))
-    .filter(({ endpoints }) => endpoints.length > 0);
-  const handovers = upstream.flatMap(({ one, endpoints }): Handover | [] => {
-    const handover = one.type.handover?.(one, subject, target);
-    if (handover === undefined) return [];
-    const isRegular = endpoints.some((endpoint) => routes.destinationsOf([one, endpoint], 'no fallbacks').has(target));
-    return { ...handover, ...(endpoints.includes('') ? {} : { endpoints }), ...(isRegular ? {} : { standby: true }) };
-  });
-  const backlog = upstream.flatMap(({ one }) => one.type.backlog?.(one, subject) ?? []);
-  return { name: subject.name, ...nonEmpty({ handovers, backlog }), ...clientsOf(subject) };
-}
+/** Checks the account of the subject, or of another component, in the ledger. */
+export const accountCheck = (subject: Subject, account = componentName(subject.component)): Check =>
+  subject
+    .use({ ledgerCheck })
+    .ledgerCheck({ name: subject.name, ledger: subject.ledger, account, ...clientsOf(subject) });
 
-/** The `handover` of a component that has passed a request on when the callee that leads to `target` has acknowledged it. */
-export function handoverByCalls(component: Component, context: CheckContext, target: string): Handover | undefined {
-  const { routes, components } = context;
-  const to = routes
-    .requiredCallsOf(component)
-    .filter((call) => routes.destinationsOf([components.get(call.to) as Component, '']).has(target))
-    .map((call) => refsOf(context, call.to));
-  return to.length === 0 ? undefined : { by: 'calls', from: refsOf(context, component.name), to };
-}
-
-/**
- * Creates an exactly-once check. `effects` returns the function that reads the component's effects at the end of a run. With
- * `perRequest`, a request may have one effect in all of its calls, including those to another component of the type as a fallback.
- */
-export const exactlyOnceCheck = (
-  effects: (subject: Subject) => ExactlyOnceEffectsOptions['effects'],
-  { perRequest = false } = {},
-): ComponentCheck => ({
-  build(subject) {
-    const { component, routes } = subject;
-    const others = perRequest ? routes.alternativesTo(component.name) : new Set();
-    const alternatives = listedComponents(subject, ({ type, name }) => type === component.type && others.has(name));
-    return subject.use({ exactlyOnceEffects }).exactlyOnceEffects({
-      ...deliveryOptions(subject),
-      nodes: refsOf(subject, consumedBy(component) ?? component.name),
-      effects: effects(subject),
-      ...(perRequest ? { perRequest } : {}),
-      ...nonEmpty({
-        workers: component.type.runsJobs === true ? nodesOfSubject(subject) : [],
-        alternatives: alternatives.map((other) => effects({ ...subject, component: other })),
-      }),
-    });
-  },
-});
-
-/** Creates a check that no acknowledged write is lost. `rows` returns the function that reads one shard without replicas. */
-export const durabilityCheck = (
-  rows: (subject: Subject, nodes: readonly NodeRef[]) => DurableWritesOptions['shards'][number]['rows'],
-  { isLog = false } = {},
-): ComponentCheck => ({
-  build(subject) {
-    const use = subject.use({ durableWrites, replicatedLog });
-    const isReplicated = isSet(subject.component, REPLICAS);
-    const shards = shardsOfSubject(subject).map(({ name }) => refsOf(subject, name));
-    return use.durableWrites({
-      // The acknowledgement of a queue or a similar component does not mean that the write is stored.
-      ...deliveryOptions(subject, ({ type }) => type.buffers !== true && type.backlog === undefined),
-      shards: shards.map((nodes) => ({ nodes, rows: isReplicated ? use.replicatedLog(nodes) : rows(subject, nodes) })),
-      ...(isReplicated || isLog ? { log: true } : {}),
-    });
-  },
-});
+/** The implementation of `writes`, `messages`, `effects` and `payments`. */
+export const IN_LEDGER: ComponentCheck = { build: (subject) => accountCheck(subject) };
 
 function routeOf(subject: Subject, hop: Hop, stores: readonly ReadSource[]): RequestRoute {
   const { routes } = subject;

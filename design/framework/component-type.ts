@@ -1,13 +1,14 @@
 /** The interface that each file in `design/components` implements. Code outside that folder uses these traits and never the name of a type. */
 import type { Micros } from '../../sim/index.ts';
 import type { TargetLocator } from '../../models/client/target-locator.ts';
-import type { BacklogSource } from '../checks/backlog.ts';
-import type { Handover } from '../checks/handovers.ts';
 import type { ActionDesign, ComponentDesign, Design, Values } from '../core/design.ts';
 import type { Field } from '../core/field.ts';
 import type { Term } from '../core/terms.ts';
+import type { Holding } from '../ledger/account.ts';
+import type { BacklogSource } from '../ledger/backlog.ts';
+import type { Handover } from '../ledger/handovers.ts';
 import type { ActionHandler } from './actions.ts';
-import type { CheckContext, ComponentCheck } from './component-checks.ts';
+import type { CheckContext, ComponentCheck, Located } from './component-checks.ts';
 import type { Hop, Routes } from './routes.ts';
 import type { AnyNodeOptions, Site } from './site.ts';
 import type { Inconsistency, Validation } from './validation.ts';
@@ -81,6 +82,8 @@ export interface ComponentType extends Term {
   readonly rekeys?: true;
   /** It sends each request to only one of its callees. */
   readonly picksOneCallee?: true;
+  /** Each message that it holds goes to only one of the components that come next. */
+  readonly sharesWork?: true;
   /** The requests that it passes on name no endpoint. */
   readonly dropsEndpoint?: true;
   /** Returns where a write goes next, if not to `usual`, which are its callees and consumers. */
@@ -88,6 +91,8 @@ export interface ComponentType extends Term {
   /** Present if a request can be acknowledged before this component has passed it on. `target` is the component that is checked. */
   handover?(component: Component, context: CheckContext, target: string): Handover | undefined;
 
+  /** Present if requests can owe it writes, messages or effects. Returns how the ledger reads them. */
+  holding?(subject: Located): Holding | undefined;
   /** The checks that can be evaluated for it, by name. */
   readonly checks?: Readonly<Record<string, ComponentCheck>>;
   /** The other checks that can name it as their scope. */

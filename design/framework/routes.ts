@@ -4,8 +4,8 @@
  */
 import type { CallDesign } from '../core/design.ts';
 import { valueOf } from '../core/field.ts';
-import { CALL_ENDPOINT, SHARE } from './call-fields.ts';
-import { CALL_FOR, isOptionalCall } from './calls.ts';
+import { CALL_ENDPOINT, SHARE, TIMES } from './call-fields.ts';
+import { CALL_FOR, isOptionalCall, OPTIONAL } from './calls.ts';
 import type { Component, ComponentType } from './component-type.ts';
 import { fallbackCallee, isStandby } from './resolved-calls.ts';
 import { componentName } from './site.ts';
@@ -52,9 +52,18 @@ const FILTERS = {
     !isStandby(call) && !isShare(call) && (type.picksOneCallee !== true || calls.length === 1),
 } satisfies Record<string, (call: CallDesign, caller: Component) => boolean>;
 
+/** The number of calls that each component is owed, by name. */
+type Debts = ReadonlyMap<string, number>;
+
+const commonDebts = (branches: readonly Debts[]): readonly (readonly [string, number])[] =>
+  [...(branches[0]?.keys() ?? [])]
+    .map((name) => [name, Math.min(...branches.map((one) => one.get(name) ?? 0))] as const)
+    .filter(([, times]) => times > 0);
+
 export class Routes {
   readonly components: Components;
   private readonly destinations = new Map<string, ReadonlySet<string>>();
+  private readonly debts = new Map<string, Debts>();
 
   constructor(components: Components) {
     this.components = components;
@@ -71,18 +80,57 @@ export class Routes {
     if (known !== undefined) return known;
     const hops = new Map([[nameOf(start), start]]);
     for (const [component, requested] of hops.values()) {
-      const { type } = component;
-      if (filter === 'no choices' && type.rekeys === true) continue;
-      const endpoint = type.dropsEndpoint === true ? '' : requested;
-      const calls = this.callsOf([component, endpoint], 'writes').filter((call) => FILTERS[filter](call, component));
-      const callees = calls.flatMap((call) => this.hopsAlong(call, endpoint));
-      const consumers = type.buffers === true ? this.consumersOf(component.name) : [];
-      const usual = [...callees, ...consumers.map((one): Hop => [one, endpoint])];
-      for (const hop of type.forward?.(component, this, usual) ?? usual) hops.set(nameOf(hop), hop);
+      if (filter === 'no choices' && component.type.rekeys === true) continue;
+      for (const { hop } of this.linksFrom([component, requested], FILTERS[filter])) hops.set(nameOf(hop), hop);
     }
     const names = new Set([...hops.values()].map(([one]) => componentName(one)));
     this.destinations.set(nameOf(start), names);
     return names;
+  }
+
+  /**
+   * Returns the components that every successful write from a hop must reach, each with the number of its calls. Where a write takes one
+   * of several ways, only what all of them lead to is owed.
+   */
+  debtsOf(start: Hop): Debts {
+    const [component, endpoint] = start;
+    const key = `${component.name}\n${endpoint}`;
+    const known = this.debts.get(key);
+    if (known !== undefined) return known;
+    // A cycle adds nothing.
+    this.debts.set(key, new Map());
+    const links = this.linksFrom(start, (call) => !isStandby(call) && !isShare(call) && !valueOf(call, OPTIONAL));
+    const branches = links.map(({ hop, call }) => this.debtsAlong(hop, call, start));
+    const isChoice = component.type.picksOneCallee === true || component.type.sharesWork === true;
+    const debts = new Map(
+      isChoice ? commonDebts(branches) : branches.flatMap((one) => [...one]).sort(([, a], [, b]) => a - b),
+    );
+    this.debts.set(key, debts.set(componentName(component), 1));
+    return debts;
+  }
+
+  private debtsAlong(hop: Hop, call: CallDesign | undefined, [caller, endpoint]: Hop): Debts {
+    if (call === undefined) return this.debtsOf(hop);
+    const alternatives = new Set([call]);
+    for (const one of alternatives) for (const fallback of this.fallbacksOf(one, caller)) alternatives.add(fallback);
+    if ([...alternatives].some((one) => valueOf(one, OPTIONAL))) return new Map();
+    const fallbacks = [...alternatives].slice(1).flatMap((one) => this.hopsAlong(one, endpoint));
+    const common = commonDebts([hop, ...fallbacks].map((one) => this.debtsOf(one)));
+    return new Map(common.map(([name, times]) => [name, times * valueOf(call, TIMES)]));
+  }
+
+  /** Returns where a write goes next from a hop, and along which call, unless a consumer fetches it. */
+  private linksFrom(
+    [component, requested]: Hop,
+    follows: (call: CallDesign, caller: Component) => boolean,
+  ): readonly { readonly hop: Hop; readonly call: CallDesign | undefined }[] {
+    const { type } = component;
+    const endpoint = type.dropsEndpoint === true ? '' : requested;
+    const calls = this.callsOf([component, endpoint], 'writes').filter((call) => follows(call, component));
+    const callees = new Map(calls.flatMap((call) => this.hopsAlong(call, endpoint).map((hop) => [hop, call] as const)));
+    const consumers = type.buffers === true ? this.consumersOf(component.name) : [];
+    const usual = [...callees.keys(), ...consumers.map((one): Hop => [one, endpoint])];
+    return (type.forward?.(component, this, usual) ?? usual).map((hop) => ({ hop, call: callees.get(hop) }));
   }
 
   /** Returns the names of the stores whose value a read can return. If it calls several, the one whose value it returns comes first. */

@@ -178,7 +178,7 @@ export const CHECK_TYPES: readonly CheckType[] = [
   guarantee(
     'writes',
     oneOf(term('never lost', { synonyms: ['durable'] })),
-    'Every write that a store acknowledged to any caller is kept (durability). A loss counts even if the key is written again later.',
+    'Every write of a successful request reaches its stores, and they keep what they acknowledged (durability). A loss counts even if the key is written again.',
   ),
   guarantee(
     'reads',
@@ -192,17 +192,17 @@ export const CHECK_TYPES: readonly CheckType[] = [
   guarantee(
     'messages',
     oneOf('never lost'),
-    'Every acknowledged message is processed, dead-lettered or still pending.',
+    'Every acknowledged message is processed, held in a dead-letter queue, or still on its way.',
   ),
   guarantee(
     'payments',
     oneOf(term('charged once', { synonyms: ['exactly once'] })),
-    'Every successful request is charged once or is still pending, and no request is charged twice.',
+    'Every successful request is charged once or is still on its way, and no request is charged twice.',
   ),
   guarantee(
     'effects',
     oneOf(term('exactly once', { key: 'once each' })),
-    'Every acknowledged call or message has one effect or is still pending, and none has two (exactly-once processing).',
+    'Every acknowledged call or message has one effect or is still on its way, and none has two (exactly-once processing).',
   ),
   guarantee(
     'windows',

@@ -5,7 +5,7 @@ import type { ComponentDesign } from '../core/design.ts';
 import type { Field } from '../core/field.ts';
 import { term } from '../core/terms.ts';
 import { CALL_OPTIONS } from '../framework/calls.ts';
-import { handoverByCalls } from '../framework/component-checks.ts';
+import { handoverByCalls } from '../framework/holdings.ts';
 import { PLACEMENT } from '../framework/standard-fields.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
 

@@ -17,7 +17,6 @@ import type { DownstreamCall } from './call-options.ts';
 import { compileCalls, type Call, type Pool } from './compiled-calls.ts';
 import type { Guard, Guarded } from './server-state.ts';
 import type { ServiceRequest } from '../base/service-protocol.ts';
-import { succeeds } from '../base/attempt.ts';
 
 /** A request whose local work is finished. */
 export interface Served {
@@ -145,7 +144,15 @@ export class Downstream<S extends Guarded> {
 
   /** Makes an asynchronous call, which can outlive its request and so ignores the request's deadline. */
   private *alone(call: Call, served: Served, ctx: Context<S>): Flow {
-    if (!(yield* succeeds(this.call(call, { ...served, expires: Infinity }, ctx)))) ctx.count('async-failed');
+    const listeners = call.optional === true ? undefined : announced(call, 'async', repeated(call, served), ctx);
+    try {
+      yield* this.call(call, { ...served, expires: Infinity }, ctx);
+      listeners?.forEach((tell) => tell());
+    } catch (error) {
+      if (!(error instanceof CallError)) throw error;
+      listeners?.forEach((tell) => tell(error.code));
+      ctx.count('async-failed');
+    }
   }
 
   private call(call: Call, served: Served, ctx: Context<S>): Waitable<unknown> {
@@ -176,8 +183,9 @@ export class Downstream<S extends Guarded> {
         const answer = yield* this.fallBack(substitute, error, served, ctx);
         return suffix === '' ? answer : undefined;
       }
-      if (optional === true) return undefined;
-      throw error;
+      if (optional !== true) throw error;
+      announced(call, 'optional', served, ctx)?.forEach((tell) => tell(error.code));
+      return undefined;
     }
   }
 
@@ -289,6 +297,14 @@ function* delayed<S>(
   yield* ctx.sleep(time);
   return yield* send(attemptTimeout - time);
 }
+
+const announced = <S>(
+  call: Call,
+  kind: 'async' | 'optional',
+  served: Served,
+  ctx: Context<S>,
+): ReturnType<Context['announceSideCall']> =>
+  ctx.announceSideCall(call.targets[0] as NodeRef, kind, passedOn(call, served, served.payload));
 
 const needsState = ({ chain, aside, substitute }: Call): boolean =>
   chain !== undefined || aside !== undefined || (substitute !== undefined && needsState(substitute));

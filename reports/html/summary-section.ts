@@ -2,6 +2,7 @@
 import { framedTable, numeric } from '../base/html-table.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';
+import { ledgerTable } from '../summary/ledger-table.ts';
 import { summariseLoad } from '../summary/run-summary.ts';
 import {
   clientTable,
@@ -27,6 +28,7 @@ export function summarySection(result: RunResult): Markup {
     ${summaryTable(clientTable(summary))} ${summaryTable(componentTable(summary))}
     ${summaryTable(resourceTable(summary))}
     ${bottleneck !== undefined && html`<p><strong>Bottleneck:</strong> ${isolated(formatBottleneck(bottleneck))}</p>`}
+    ${summaryTable(ledgerTable(summary))}
     ${warnings.map(({ message }) => html`<p class="warning">${isolated(message)}</p>`)}
   </section>`;
 }

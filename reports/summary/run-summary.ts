@@ -58,5 +58,6 @@ export function summariseLoad(result: RunResult): RunSummary {
   const groups = owners.flatMap((owner) => resourceGroups(owner, run));
   const bottleneck = findFatalKills(components, clients, metrics) ?? findBottleneck(result, owners, groups, run);
   const resources = groups.map(({ summary }) => summary);
-  return { load, clients, components, resources, ...(bottleneck === undefined ? {} : { bottleneck }) };
+  const { ledger } = result;
+  return { load, clients, components, resources, ...(bottleneck && { bottleneck }), ...(ledger && { ledger }) };
 }

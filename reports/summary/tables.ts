@@ -29,7 +29,7 @@ export interface SummaryTable {
   readonly notes: readonly string[];
 }
 
-const NONE = '–';
+export const NONE = '–';
 const MAX_CAUSES = 4;
 /** The busiest instance is named if its utilisation is this much above the mean. */
 const IMBALANCE = 0.05;
@@ -58,7 +58,7 @@ export const formatSpan = ({ fromUs, toUs }: TimeSpan): string =>
   `from ${length(Math.round(fromUs))} to ${length(Math.round(toUs))}`;
 
 /** Removes the columns that are empty in every row. */
-function table(header: readonly string[], rows: SummaryTable['rows'], notes: readonly string[]): SummaryTable {
+export function table(header: readonly string[], rows: SummaryTable['rows'], notes: readonly string[]): SummaryTable {
   const isUsed = header.map((_, i) => i === 0 || rows.some((row) => row[i] !== NONE));
   const used = (row: readonly string[]): readonly string[] => row.filter((_, i) => isUsed[i]);
   return { header: used(header), rows: rows.map(used), notes };
@@ -114,7 +114,7 @@ export function clientTable({ clients }: RunSummary): SummaryTable {
   return table(header, rows, [...shown.flatMap(clientNotes), ...omitted(clients.length - shown.length)]);
 }
 
-const omitted = (count: number): readonly string[] =>
+export const omitted = (count: number): readonly string[] =>
   count > 0 ? [`${grouped(count)} more are listed by --json`] : [];
 
 /** Gives the state of the classes that have not recovered, and the outages of reads and writes if they differ. */

@@ -5,6 +5,7 @@ import type { RunResult } from '../../sim/run/result.ts';
 import { printable } from '../base/markup.ts';
 import type { Paint } from '../base/paint.ts';
 import { withUnits } from '../base/quantity.ts';
+import { ledgerTable } from './ledger-table.ts';
 import type { RunSummary } from './summary-data.ts';
 import {
   checkFacts,
@@ -25,7 +26,7 @@ const OPTIONAL_COLUMN = 'p95';
 /** A longer name of a check gets a line of its own. */
 const MAX_CHECK_WIDTH = 32;
 
-/** Returns the blocks of lines for clients, components, resources, services and the bottleneck. */
+/** Returns the blocks of lines for clients, components, resources, services, the bottleneck and the ledger. */
 export function summaryBlocks(summary: RunSummary, paint: Paint): readonly (readonly string[])[] {
   const { bottleneck } = summary;
   const colour = bottleneck?.saturated === true ? paint.warn : (text: string): string => text;
@@ -39,6 +40,7 @@ export function summaryBlocks(summary: RunSummary, paint: Paint): readonly (read
     tableLines(resourceTable(summary), paint),
     tableLines(serviceTable(summary), paint),
     last.map((line) => INDENT + colour(line)),
+    tableLines(ledgerTable(summary), paint),
   ];
 }
 

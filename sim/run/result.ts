@@ -1,4 +1,5 @@
 /** The result of a run, as plain, versioned data. It is the only input of every report and of replay. */
+import type { LedgerRow } from './audit.ts';
 import type { SessionSummary } from './session-summary.ts';
 import type { Micros } from '../base/time.ts';
 import type { Verdict, Status } from '../check/core/verdict.ts';
@@ -170,6 +171,8 @@ export interface RunResult extends Lesson {
   readonly traffic?: Traffic;
   readonly trace?: TraceData;
   readonly digest: string;
+  /** What became of the writes, messages and effects that acknowledged requests owe, by component. */
+  readonly ledger?: readonly LedgerRow[];
   /** Caveats about the verdicts, such as unhandled failures and checks that could not be evaluated. */
   readonly warnings: readonly string[];
   /** The problems that sessions have found and that do not fail the run, one per kind and route. */

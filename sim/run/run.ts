@@ -24,6 +24,7 @@ import type { Check, FaultlessRun } from '../check/core/check.ts';
 import { undecidedIfFaultsMissed } from '../check/core/not-evaluated.ts';
 import type { Verdict } from '../check/core/verdict.ts';
 import { validateChecks } from '../check/core/validation.ts';
+import type { Audit } from './audit.ts';
 import { listComponents } from './components.ts';
 import { compareExpectation } from './expectation-outcome.ts';
 import type { Fault } from '../faults/core/fault.ts';
@@ -236,6 +237,9 @@ function simulate(
   const recovery = new RequiredRecovery(scenario, world, declared, healed, end);
   const checks = applicableChecks(recovery.checks, planned.length > 0);
   const board = new CheckRunner(world, spanOf(planned, end, options.owedFrom), checks);
+  const audits = world.isScreening
+    ? []
+    : guarded('audits', () => (scenario.audits?.(context) ?? []).map((audit) => audit.begin(board.view)));
   const readers = new HistoryReaders(world, board.view);
   const isInspected = trace !== undefined || options.director !== undefined;
   if (options.history === 'auto' && !isInspected && checks.every(({ needsHistory }) => needsHistory === false))
@@ -247,7 +251,7 @@ function simulate(
   const engine = played(world, options, end, limits, directed);
   const order = directed?.order;
   const ended = { params, planned, injector, healed, recovery, readers, isBaseline, engine, order, trace };
-  return evaluate(scenario, world, options, { ...ended, declared, checks, board, known });
+  return evaluate(scenario, world, options, { ...ended, audits, declared, checks, board, known });
 }
 
 /** A run that has handled its last event. */
@@ -333,7 +337,14 @@ function faultless(scenario: Scenario, given: RunOptions): FaultlessRun | undefi
     ({ world } = context);
     return scenario.build(context);
   };
-  const unevaluated: Scenario = { ...scenario, build, checks: () => [], expect: () => holds(), recovery: false };
+  const unevaluated: Scenario = {
+    ...scenario,
+    build,
+    checks: () => [],
+    audits: () => [],
+    expect: () => holds(),
+    recovery: false,
+  };
   const plain: RunOptions = { ...options, record: false, traffic: false, history: 'keep', faults: [], baseline: true };
   try {
     return { ...run(unevaluated, plain), world };
@@ -355,6 +366,7 @@ interface Finished {
   readonly notApplicable: NonNullable<RunResult['notApplicable']>;
   readonly verdicts: readonly Verdict[];
   readonly engine: EngineStatistics;
+  readonly audits?: readonly ReturnType<Audit['begin']>[];
   readonly order?: ChosenOrder | undefined;
   readonly trace?: Trace | undefined;
 }
@@ -371,6 +383,8 @@ function conclude(
   measureFigures(world);
   const measured = metrics.toJSON();
   assertConserved(world, measured);
+  const findings = guarded('audits', () => run.audits?.map((finish) => finish(verdicts)) ?? []);
+  const ledger = findings.flatMap((one) => one.ledger ?? []);
   return {
     schemaVersion: RESULT_SCHEMA_VERSION,
     version: VERSION,
@@ -391,6 +405,7 @@ function conclude(
     faults,
     ...(healed === undefined ? {} : { healedAt: healed }),
     ...answerOf(scenario, world, run),
+    ...(ledger.length === 0 ? {} : { ledger }),
     nodes: world.nodes.map(nodeOutcome),
     components: listComponents(world.nodes),
     phases: injector.sightings.all,
@@ -400,6 +415,7 @@ function conclude(
     warnings: [
       ...guarded('warnings', () => scenario.warnings?.(params) ?? []),
       ...warningsOf(world, recovery, verdicts, planned, engine.reached),
+      ...findings.flatMap((one) => one.warnings ?? []),
     ],
     ...(routeWarningsIn(world).length > 0 && { routeWarnings: routeWarningsIn(world) }),
     metrics: measured,

@@ -8,6 +8,7 @@ import type { Fault } from '../faults/core/fault.ts';
 import type { NemesisLimits } from '../faults/nemesis/limits.ts';
 import { profileNamed, USUAL_PROFILES } from '../faults/nemesis/profiles.ts';
 import type { Limits } from '../kernel/limits.ts';
+import type { Audit } from './audit.ts';
 import type { ParamSpecs, ParamsOf } from './params.ts';
 import type { World } from '../world/world.ts';
 import { labelsFrom, SCENARIO_NAME, type Lesson } from './scenario-labels.ts';
@@ -103,6 +104,11 @@ export interface ScenarioSpec<D extends ParamSpecs, T> {
    */
   checks?(built: T & { readonly params: ParamsOf<D>; readonly duration: Micros }): readonly Check[];
   /**
+   * Returns observers that add warnings or a ledger to the result. A search does not run them.
+   * @defaultValue None.
+   */
+  audits?(built: T & { readonly params: ParamsOf<D>; readonly duration: Micros }): readonly Audit[];
+  /**
    * Returns warnings about the scenario itself, such as an option without effect. They are added to the result.
    * @defaultValue No warnings.
    */
@@ -164,6 +170,7 @@ export interface Scenario extends Lesson {
   build(context: { world: WorldBuilder; params: Readonly<Record<string, unknown>>; duration: Micros }): unknown;
   faults(built: unknown): readonly Fault[];
   checks(built: unknown): readonly Check[];
+  audits?(built: unknown): readonly Audit[];
   warnings?(params: Readonly<Record<string, unknown>>): readonly string[];
   expect(params: Readonly<Record<string, unknown>>): Expectation;
   /** The faults that a search may generate for this scenario. */
@@ -202,6 +209,7 @@ const SCENARIO_FIELDS = [
   'build',
   'faults',
   'checks',
+  'audits',
   'warnings',
   'expect',
   'recovery',
@@ -260,6 +268,7 @@ export function defineScenario<D extends ParamSpecs, T>(spec: ScenarioSpec<D, T>
     },
     faults: (built) => typed.faults?.(built as never) ?? [],
     checks: (built) => (typed.checks === undefined ? [] : typed.checks(built as never)),
+    audits: (built) => typed.audits?.(built as never) ?? [],
     warnings: (params) => spec.warnings?.(params as ParamsOf<D>) ?? [],
     expect: (params) =>
       expectationFrom(typeof expect === 'function' ? expect(params as ParamsOf<D>) : expect, `${where}: expect`),

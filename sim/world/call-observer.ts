@@ -22,3 +22,13 @@ export type ResultListener = (message: string, payload: unknown, result: unknown
 
 /** Called when a call begins, before its cache lookup and its first attempt. */
 export type ResultObserver = (caller: { readonly id: string; readonly life: number }) => ResultListener;
+
+/** A call that a request does not depend on: the caller does not wait for it (`async`), or ignores its failure (`optional`). */
+export interface SideCall {
+  readonly kind: 'async' | 'optional';
+  readonly caller: { readonly id: string; readonly life: number };
+  readonly payload: unknown;
+}
+
+/** Called when a side call begins. The returned function gets the code of its error, if any, after its last attempt. */
+export type SideCallObserver = (call: SideCall) => (error?: string) => void;

@@ -10,7 +10,7 @@ import { CallOp, DEFAULT_TIMEOUT, DEFAULT_SIZE_BYTES, SignalOp, SleepOp } from '
 import { AllOp, AnyOp, QuorumOp, RaceOp, type Waitable } from './combine.ts';
 import { reject } from './call-error.ts';
 import type { CompiledActor } from './compiled-actor.ts';
-import type { ResultListener } from './call-observer.ts';
+import type { ResultListener, SideCall, SideCallObserver } from './call-observer.ts';
 import { Connections } from './connections.ts';
 import { InterruptibleWorkOp, WorkOp } from './cpu.ts';
 import type { Disk } from './disk.ts';
@@ -376,6 +376,19 @@ export class Context<S = unknown> {
    */
   announceCall(callee: NodeRef): readonly ResultListener[] | undefined {
     return this.#world.nodes[callee.index]?.resultObservers?.map((observer) => observer(this.#node));
+  }
+
+  /**
+   * Tells checks that an asynchronous or optional call to `callee` begins, and returns the listeners for its end, if any.
+   * @internal
+   */
+  announceSideCall(
+    callee: NodeRef,
+    kind: SideCall['kind'],
+    payload: unknown,
+  ): readonly ReturnType<SideCallObserver>[] | undefined {
+    const observers = this.#world.nodes[callee.index]?.sideCallObservers;
+    return observers?.map((observer) => observer({ kind, caller: this.#node, payload }));
   }
 
   /**

@@ -5,7 +5,7 @@ import type { Operation } from '../../history/operation.ts';
 import type { UnsentRequests } from './unsent-requests.ts';
 import type { Metrics } from '../../metrics/metrics.ts';
 import type { NodeRef } from '../../world/actor.ts';
-import type { CallObserver, ResultObserver } from '../../world/call-observer.ts';
+import type { CallObserver, ResultObserver, SideCallObserver } from '../../world/call-observer.ts';
 import type { Lifecycle } from '../../world/node.ts';
 import type { RunMeasurements } from './run-measurements.ts';
 import type { Verdict } from './verdict.ts';
@@ -72,6 +72,11 @@ export interface RunView {
    * @internal
    */
   observeResults?(ref: NodeRef | string, observer: ResultObserver): void;
+  /**
+   * Passes the asynchronous and optional calls to a component, given its first node, to `observer`.
+   * @internal
+   */
+  observeSideCalls?(ref: NodeRef | string, observer: SideCallObserver): void;
   /**
    * Tells a recorded run which state the check's violated predicate reads, so that its report can start there.
    * @internal

@@ -82,9 +82,11 @@ const SLOW_CONSUMERS = {
 
 test.each(Object.entries(SLOW_CONSUMERS))(
   'work that waits in %s is pending, and done in a longer run @slow',
-  (_name, [parts, check]) => {
+  (name, [parts, check]) => {
     const [short, long] = ['6s', '25s'].map((length) => runDesign(design(parts, check, '[]', length)).verdicts[0]);
-    expect([short.status, long.status]).toEqual(['held', 'held']);
+    // Only the outbox and the windows keep up with their load.
+    const keepsUp = /outbox|windows/.test(name);
+    expect([short.status, long.status]).toEqual([keepsUp ? 'held' : 'undecided', 'held']);
     expect(short.pending).toBeGreaterThan(0);
     expect(long.pending).toBeUndefined();
   },
@@ -154,7 +156,7 @@ test.each([
 ])('a message whose job failed, with the visibility timeout %s, makes the checks %s', (redeliver, status) => {
   const [parts, charged] = SLOW_CONSUMERS['a queue'];
   const text = design(
-    parts.replace('is: queue', `is: queue, redeliver: ${redeliver}`),
+    parts.replace('is: queue', `is: queue, redeliver: ${redeliver}`).replace('100ms', '1ms'),
     `${charged}, messages: never lost`,
     '[{ crash: cards, at: 2s, for: 1s }]',
   );

@@ -63,7 +63,11 @@ describe('writes', () => {
 
   test.each(['at: 2s', 'at: 0s, for: 4500ms'])('a store that took traffic and crashes %s is undecided', (when) => {
     const result = runDesign(
-      design([shop('calls: [orders, { other: { async: yes } }]'), ORDERS, OTHER], DURABLE, `{ crash: other, ${when} }`),
+      design(
+        [shop('calls: [orders, { other: { async: yes, optional: yes } }]'), ORDERS, OTHER],
+        DURABLE,
+        `{ crash: other, ${when} }`,
+      ),
     );
     expect(statuses(result)).toEqual({ 'writes (orders)': 'held', 'writes (other)': 'undecided' });
     expect(verdictOf(result, 'writes (other)').components).toBeUndefined();
@@ -194,9 +198,15 @@ describe('a queue that loses messages', () => {
 
 test.each([
   ['', 'held'],
-  ['{ wipe: [jobs, post, other], at: 2s, for: 10ms }', 'violated'],
+  ['{ crash: work, at: 1s, for: 2s }, { wipe: [jobs, post, other], at: 2s, for: 10ms }', 'violated'],
 ])('checks with an explicit scope, with the faults [%s], are %s', (faults, status) => {
-  const parts = [shop('calls: [jobs, post, other]'), 'jobs: { type: queue }', 'post: { type: courier }', OTHER];
+  const parts = [
+    shop('calls: [jobs, post, other]'),
+    'jobs: { type: queue }',
+    'work: { type: workers, queue: jobs }',
+    'post: { type: courier }',
+    OTHER,
+  ];
   const [buyers, jobs, post] = ['buyers', 'jobs', 'post'].map((id) => ({ id }));
   const scope = { writers: [buyers] };
   const own = [

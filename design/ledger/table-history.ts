@@ -1,7 +1,7 @@
 /** The contents of a table after each restart of its store. The final contents alone would not show a loss that later writes have covered. */
 import type { Micros } from '../../sim/index.ts';
 import { groupBy } from '../../sim/base/collections.ts';
-import type { StoreWrite } from './store-writes.ts';
+import type { StoreWrite } from '../checks/store-writes.ts';
 
 export type Rows = Iterable<readonly [key: string, value: unknown]>;
 
@@ -33,16 +33,22 @@ export class TableHistory {
     this.snapshots.push({ at, rows });
   }
 
+  /** Returns the `rowText` of every row that some snapshot has. */
+  seen(): ReadonlySet<string> {
+    return new Set(this.snapshots.flatMap(({ rows }) => [...rows.values()]));
+  }
+
   /**
    * Returns the missing writes, each with a time at which it was missing. A write is missing if, after the store's response, its key has
    * no value, or one that was acknowledged before the write was sent. A write without a response is compared with the latest snapshot.
+   * With `areLatest`, any value that none of the writes has is older than they are.
    */
-  missing(writes: readonly StoreWrite[]): ReadonlyMap<StoreWrite, Micros> {
+  missing(writes: readonly StoreWrite[], areLatest = false): ReadonlyMap<StoreWrite, Micros> {
     const missing = new Map<StoreWrite, Micros>();
     const earlier = [...this.snapshots];
     const last = earlier.pop();
     if (last === undefined) return missing;
-    const observation = observationsAmong(writes);
+    const observation = observationsAmong(writes, areLatest);
     const keys = new Set(writes.map(({ key }) => key));
     // Going back in time, this holds the oldest value that each key has had since.
     const oldest = new Map([...keys].map((key) => [key, observation(key, last)]));
@@ -62,13 +68,16 @@ export class TableHistory {
   }
 }
 
-function observationsAmong(writes: readonly StoreWrite[]): (key: string, snapshot: Snapshot) => Observation {
+function observationsAmong(
+  writes: readonly StoreWrite[],
+  areLatest: boolean,
+): (key: string, snapshot: Snapshot) => Observation {
   const byRow = groupBy(writes, ({ key, value }) => rowText(key, value));
   return (key, { at, rows }) => {
     const absent = rowText(key, null);
     const row = rows.get(key) ?? absent;
     const sources = byRow.get(row)?.filter(({ sentAt }) => sentAt <= at) ?? [];
-    if (sources.length === 0) return { at, writtenBy: row === absent ? -1 : Infinity };
+    if (sources.length === 0) return { at, writtenBy: row === absent || areLatest ? -1 : Infinity };
     return { at, writtenBy: sources.reduce((latest, { acknowledgedAt }) => Math.max(latest, acknowledgedAt), 0) };
   };
 }

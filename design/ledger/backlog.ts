@@ -1,5 +1,5 @@
-/** Reads the work that still waits in queues, outboxes and logs when a run ends. Checks report it as pending, not as lost. */
-import type { NodeRef, RunView } from '../../sim/index.ts';
+/** Reads the work that still waits in queues, outboxes and logs. */
+import type { Micros, NodeRef, RunView } from '../../sim/index.ts';
 import type { EventStoreState } from '../../models/event-sourcing/event-store.ts';
 import { hasFollowed } from '../../models/event-sourcing/subscription-position.ts';
 import type { ReactorState } from '../../models/event-sourcing/reaction.ts';
@@ -7,19 +7,31 @@ import type { GroupCoordinatorState } from '../../models/log/group-state.ts';
 import { leadingReplica } from '../../models/log/log-inspection.ts';
 import type { LogConsumerState } from '../../models/log/partition-reader.ts';
 import { eventsIn } from '../../models/outbox/outbox-event.ts';
-import type { Delivery, QueueState } from '../../models/queue/queue-state.ts';
+import type { QueueState } from '../../models/queue/queue-state.ts';
 import type { WebhookReceiverState } from '../../models/webhooks/webhook-receiver.ts';
 import type { WebhookSenderState } from '../../models/webhooks/webhook-sender.ts';
-import { storedRows } from './state-readers.ts';
-import { requestIdOf } from './request-scope.ts';
-import { FOREVER } from '../core/special-values.ts';
+import { processorOutputs, storedRows } from '../checks/state-readers.ts';
 
 /** A place where accepted work can wait. */
 export type BacklogSource =
-  | { readonly kind: 'queue' | 'webhooks' | 'endpoint'; readonly node: NodeRef }
-  | { readonly kind: 'outbox'; readonly database: readonly NodeRef[] }
+  | QueueBacklog
+  | { readonly kind: 'webhooks' | 'endpoint'; readonly node: NodeRef }
+  | { readonly kind: 'outbox'; readonly database: readonly NodeRef[]; readonly relay?: NodeRef }
   | { readonly kind: 'reactor'; readonly node: NodeRef; readonly store: NodeRef; readonly type: string }
   | ProcessorBacklog;
+
+export interface QueueBacklog {
+  readonly kind: 'queue';
+  readonly node: NodeRef;
+  /** The workers that consume it, if they are known. */
+  readonly consumers?: readonly NodeRef[];
+  readonly maxAttempts?: number;
+  readonly visibilityTimeout?: Micros;
+  /** Where a message goes after its last attempt: to another queue, or to the broker's own list. Without it, the message is dropped. */
+  readonly deadLetters?: QueueBacklog | 'kept';
+  /** Set if it receives nothing but the dead letters of other queues. */
+  readonly isDeadLetterQueue?: true;
+}
 
 interface ProcessorBacklog {
   readonly kind: 'processor';
@@ -31,23 +43,37 @@ interface ProcessorBacklog {
   readonly output: readonly string[];
 }
 
-/** Returns the ids of the client requests that wait in any of `sources`, or undefined if one of them is down and cannot be read. */
-export function pendingRequests(view: RunView, sources: readonly BacklogSource[]): ReadonlySet<string> | undefined {
-  const pending = new Set<string>();
-  for (const source of sources) {
-    const ids = waitingIn(source, view);
-    if (ids === undefined) return undefined;
-    for (const id of ids) pending.add(requestIdOf(id));
-  }
-  return pending;
-}
-
-function waitingIn(source: BacklogSource, view: RunView): Iterable<string> | undefined {
+/** Returns the name of a source in messages, the nodes that store its work, and those that process it, if they are known. */
+export function partiesOf(source: BacklogSource): {
+  readonly name: string;
+  readonly keepers: readonly NodeRef[];
+  readonly consumers: readonly NodeRef[] | undefined;
+} {
   switch (source.kind) {
     case 'queue':
-      return deliverableMessages(source.node, view);
-    case 'webhooks':
-      return view.state<WebhookSenderState>(source.node)?.pending.keys();
+      return { name: source.node.id, keepers: [source.node], consumers: source.consumers };
+    case 'outbox': {
+      const { database, relay } = source;
+      return { name: relay?.id ?? 'the outbox', keepers: database, consumers: relay && [relay] };
+    }
+    case 'reactor':
+      return { name: source.node.id, keepers: [source.store], consumers: [source.node] };
+    case 'processor':
+      return { name: source.group, keepers: source.brokers, consumers: source.members };
+    default:
+      return { name: source.node.id, keepers: [source.node], consumers: [source.node] };
+  }
+}
+
+/** Returns the ids of the work that waits for its turn, or undefined if the source is down. A queue's deliveries in flight do not wait. */
+export function waitingIn(source: BacklogSource, view: RunView): readonly string[] | undefined {
+  switch (source.kind) {
+    case 'queue':
+      return view.state<QueueState>(source.node)?.ready.map(({ id }) => id);
+    case 'webhooks': {
+      const pending = view.state<WebhookSenderState>(source.node)?.pending;
+      return pending && [...pending.keys()];
+    }
     case 'endpoint':
       return view.state<WebhookReceiverState>(source.node)?.unstored ?? [];
     case 'outbox': {
@@ -61,21 +87,9 @@ function waitingIn(source: BacklogSource, view: RunView): Iterable<string> | und
   }
 }
 
-/** Returns the messages that a queue can still deliver. Without redelivery, a message whose job has failed stays in flight permanently. */
-export function deliverableMessages(queue: NodeRef, view: RunView): readonly string[] | undefined {
-  const state = view.state<QueueState>(queue);
-  if (state === undefined) return undefined;
-  const jobs = view.operations.filter(({ f, key }) => f === 'process' && key === queue.id);
-  const lastOutcomes = new Map(jobs.map(({ input, outcome }) => [input, outcome]));
-  // The deadline is below FOREVER if the broker's wall clock is behind.
-  const isAbandoned = ({ message, visibleAt }: Delivery): boolean =>
-    visibleAt >= FOREVER / 2 && ['fail', 'info'].includes(lastOutcomes.get(message.id) ?? '');
-  const inFlight = Object.values(state.inFlight).filter((delivery) => !isAbandoned(delivery));
-  return [...state.ready, ...inFlight.map(({ message }) => message)].map(({ id }) => id);
-}
-
 function unhandledEvents(source: BacklogSource & { kind: 'reactor' }, view: RunView): readonly string[] | undefined {
-  const [reactor, store] = [view.state<ReactorState>(source.node), view.state<EventStoreState>(source.store)];
+  const reactor = view.state<ReactorState>(source.node);
+  const store = view.state<EventStoreState>(source.store);
   if (reactor === undefined || store === undefined) return undefined;
   const unread = [...store.events.values()].filter(
     ({ type, position }) => type === source.type && !hasFollowed(reactor.followed, position),
@@ -97,7 +111,9 @@ function unprocessedMessages(source: ProcessorBacklog, view: RunView): readonly 
     for (const { offset, message } of log) if (offset >= next) ids.push(message.id);
   }
   // The offsets of a transaction can be committed before its results are visible.
+  const visible = new Set(processorOutputs(brokers, output)(view, String));
   for (const partition of output)
-    for (const { message } of leadingReplica(view, brokers, partition)?.log ?? []) ids.push(String(message.body));
+    for (const { message } of leadingReplica(view, brokers, partition)?.log ?? [])
+      if (!visible.has(String(message.body))) ids.push(String(message.body));
   return ids;
 }

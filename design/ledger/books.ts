@@ -1,0 +1,190 @@
+/** The ledger of one run. It records the run, and balances each account at the end. */
+import { appendTo, groupBy, sum, valueAt } from '../../sim/base/collections.ts';
+import { clientNodeOf, type RunView } from '../../sim/index.ts';
+import { requestIdOf } from '../checks/request-scope.ts';
+import { areGone, shardNodesOf, type Account } from './account.ts';
+import { Doubts } from './doubts.ts';
+import type { Entry } from './entry.ts';
+import { Fates, keyOfSource, type Fate } from './fates.ts';
+import { assumedHoldings, finalHoldings } from './holdings.ts';
+import { itemsOf, type Item, type ItemState, type Tally } from './items.ts';
+import { Recorder } from './recorder.ts';
+import { Settlement } from './settlement.ts';
+import { TableHistory } from './table-history.ts';
+
+/** The items of one account, or some of them. */
+export class Balance {
+  /** The items of the requests that the ledger has not forgotten. All others are finished. */
+  readonly items: readonly Item[];
+  private readonly settled: readonly Tally[];
+  private readonly doubts: Doubts;
+
+  constructor(items: readonly Item[], settled: readonly Tally[], doubts: Doubts) {
+    this.items = items;
+    this.settled = settled;
+    this.doubts = doubts;
+  }
+
+  where(includes: (tally: Tally) => boolean): Balance {
+    return new Balance(this.items.filter(includes), this.settled.filter(includes), this.doubts);
+  }
+
+  count(...states: readonly ItemState[]): number {
+    return sum([...this.items, ...this.settled].map(({ state, count }) => (states.includes(state) ? count : 0)));
+  }
+
+  get acknowledged(): number {
+    return this.count('done', 'repeated', 'deadLettered', 'pending', 'unknown', 'lost');
+  }
+
+  /** The lost items by cause, largest group first. */
+  get losses(): readonly { readonly cause: string; readonly count: number; readonly items: readonly Item[] }[] {
+    const lost = this.items.filter(({ state }) => state === 'lost');
+    return [...groupBy(lost, ({ cause }) => cause as string)]
+      .map(([cause, items]) => ({ cause, count: sum(items.map(({ count }) => count)), items }))
+      .sort((a, b) => b.count - a.count);
+  }
+
+  /** The reasons why pending work may never be done. */
+  get doubtsAboutPending(): readonly string[] {
+    const fates = this.items.flatMap(({ state, fate }) => (state === 'pending' ? (fate ?? []) : []));
+    const done = this.count('done', 'repeated');
+    return [...groupBy(fates, ({ source }) => keyOfSource(source)).values()].flatMap(
+      (pending) => this.doubts.about((pending[0] as Fate).source, pending, done) ?? [],
+    );
+  }
+}
+
+export class Books {
+  /** Set if a check reads the ledger. It also covers requests whose clients saw an error, so those are kept. */
+  isChecked = false;
+  private readonly view: RunView;
+  private readonly accounts: readonly Account[];
+  private readonly recorder: Recorder;
+  private readonly settlement: Settlement;
+  private readonly doubts: Doubts;
+  private readonly isHistoryDropped: () => boolean;
+  /** The accounts that a call to a node, or a request of a client, can concern. */
+  private readonly concerned = new Map<string, Account[]>();
+  private readonly tables = new Map<Account, readonly TableHistory[]>();
+  private balances: ReadonlyMap<Account, Balance> | undefined;
+
+  constructor(view: RunView, accounts: readonly Account[]) {
+    this.view = view;
+    this.accounts = accounts;
+    for (const account of accounts) {
+      const { debts = [], handovers = [] } = account;
+      const nodes = [
+        ...shardNodesOf(account),
+        debts.map(({ clients }) => clients),
+        ...handovers.map(({ from }) => from),
+      ];
+      for (const id of new Set(nodes.flat().map((node) => node.id))) appendTo(this.concerned, id, account);
+    }
+    this.recorder = new Recorder(view, accounts, {
+      opened: (at) => this.doubts.sample(at),
+      restarted: (node) => this.readAfterRestart(node),
+      applied: (entry, receiver, by) => this.settlement.applied(entry, receiver, by),
+    });
+    const { entries } = this.recorder;
+    const sources = accounts.flatMap((one) => [...(one.backlog ?? []), ...('queue' in one ? [one.queue] : [])]);
+    this.doubts = new Doubts(view, entries, sources);
+    const assumed = new Map(accounts.map((account) => [account, assumedHoldings(account)]));
+    const assumedItems = (entry: Entry, account: Account): readonly Item[] =>
+      itemsOf(entry, account, assumed.get(account)?.(entry) ?? [], { view, isUsed: true });
+    this.settlement = new Settlement(
+      view,
+      accounts,
+      entries,
+      (entry) => new Map(this.accountsOf(entry).map((account) => [account, assumedItems(entry, account)])),
+    );
+    this.isHistoryDropped = this.follow();
+  }
+
+  /** Call it only when the run has ended. */
+  balanceOf(account: Account): Balance {
+    return (this.balances ??= this.close()).get(account) as Balance;
+  }
+
+  /** Repeats the run with its history if that has been dropped, by asking for it. */
+  needEverything(): void {
+    void this.view.operations;
+  }
+
+  private follow(): () => boolean {
+    const commits = this.accounts.some(({ handovers = [] }) => handovers.some((one) => 'database' in one));
+    const isDropped = this.view.follow?.((operation) => {
+      this.recorder.file(operation);
+      if (isDropped?.() === true) this.settlement.sweep(operation.invokedAt, this.isChecked || commits);
+    });
+    return isDropped ?? (() => false);
+  }
+
+  private accountsOf({ calls, rows = [], sideCalls = [], request }: Entry): readonly Account[] {
+    const nodes = [...calls, ...rows].map(({ node }) => node).concat(sideCalls.map(({ callee }) => callee));
+    if (request !== undefined) nodes.push(clientNodeOf(request));
+    return [...new Set(nodes.flatMap((node) => this.concerned.get(node) ?? []))];
+  }
+
+  /** Later writes would hide what a store without a log has lost in a restart. */
+  private readAfterRestart(node: string): void {
+    for (const account of this.concerned.get(node) ?? []) {
+      if (!('shards' in account) || account.log === true) continue;
+      const index = account.shards.findIndex(({ nodes }) => nodes.some(({ id }) => id === node));
+      const shard = account.shards[index];
+      const rows = shard?.rows(this.view);
+      if (shard === undefined || rows === undefined) continue;
+      this.tablesOf(account)[index]?.record(this.view.now, rows);
+      if (this.isHistoryDropped() && this.settlement.hasLostLatest(shard, node)) this.needEverything();
+    }
+  }
+
+  private tablesOf(account: Account): readonly TableHistory[] {
+    return valueAt(this.tables, account, () => shardNodesOf(account).map(() => new TableHistory()));
+  }
+
+  private close(): ReadonlyMap<Account, Balance> {
+    const { view, recorder } = this;
+    const { entries } = recorder;
+    if (!this.isHistoryDropped()) recorder.fileAll(view.operations);
+    const fates = new Fates(view, entries);
+    const byAccount = new Map<Account, Entry[]>();
+    for (const entry of entries.values())
+      for (const account of this.accountsOf(entry)) appendTo(byAccount, account, entry);
+    const balances = this.accounts.map((account) => {
+      const holdings = finalHoldings(account, view, entries, fates, this.tablesOf(account));
+      const held = (byAccount.get(account) ?? []).map((entry) => [entry, holdings(entry)] as const);
+      const settled = this.settledOf(account);
+      const isUsed = settled.length > 0 || held.some(([, own]) => own.some((one) => one.acknowledged !== undefined));
+      const items = held.flatMap(([entry, own]) => itemsOf(entry, account, own, { view, fates, isUsed }));
+      if (this.isHistoryDropped() && this.concernsForgotten(account, items)) this.needEverything();
+      return [account, new Balance(items, settled, this.doubts)] as const;
+    });
+    return new Map(balances);
+  }
+
+  /** What a component has done is unknown while it is down. */
+  private settledOf(account: Account): readonly Tally[] {
+    const isDown = (shard = 0): boolean => {
+      if ('shards' in account) return account.shards[shard]?.rows(this.view) === undefined;
+      return 'effects' in account && account.effects !== undefined && account.effects(this.view) === undefined;
+    };
+    return this.settlement
+      .talliesOf(account)
+      .map((tally) => (tally.state === 'done' && isDown(tally.shard) ? { ...tally, state: 'unknown' } : tally));
+  }
+
+  /** Returns true if the requests that the ledger has forgotten may not be as finished as they seemed. */
+  private concernsForgotten(account: Account, items: readonly Item[]): boolean {
+    const { entries } = this.recorder;
+    if (account.keepers !== undefined) return false;
+    if (items.some(({ state, held }) => state === 'lost' && held !== undefined && held.fate === undefined)) return true;
+    const isLate = ({ entry }: Item): boolean => entry.request === undefined && this.recorder.isRequest(entry.id);
+    if ((this.isChecked || 'queue' in account) && items.some(isLate)) return true;
+    if (!('effects' in account) || areGone(account.nodes, this.view)) return false;
+    const readers = [account.effects ?? [], account.alternatives ?? []].flat();
+    const ids = readers.flatMap((read) => read(this.view, account.perRequest === true ? requestIdOf : String) ?? []);
+    const forgotten = ids.filter((id) => entries.get(requestIdOf(id))?.request === undefined);
+    return new Set(forgotten).size < forgotten.length;
+  }
+}

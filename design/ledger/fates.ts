@@ -1,0 +1,117 @@
+/** Reads what has become of the work in a queue, an outbox or a log when a run ends. */
+import { JOURNAL, type JournalRecord, type QueuedMessage, type QueueState } from '../../models/queue/queue-state.ts';
+import type { WebhookSenderState } from '../../models/webhooks/webhook-sender.ts';
+import { groupBy, valueAt } from '../../sim/base/collections.ts';
+import type { Micros, NodeRef, Operation, RunView } from '../../sim/index.ts';
+import { requestIdOf } from '../checks/request-scope.ts';
+import { FOREVER } from '../core/special-values.ts';
+import { areGone } from './account.ts';
+import { partiesOf, waitingIn, type BacklogSource, type QueueBacklog } from './backlog.ts';
+import { jobsFrom, type Entry } from './entry.ts';
+
+/** The state of one message or event in a source. */
+export interface Fate {
+  readonly id: string;
+  readonly source: BacklogSource;
+  readonly state: 'done' | 'pending' | 'deadLettered' | 'lost';
+  /** Completes "N are lost: …". */
+  readonly cause?: string;
+  /** The last attempt to process it, if that failed. */
+  readonly failedJob?: Operation;
+  /** The number of its deliveries so far. */
+  readonly attempts?: number;
+}
+
+/** The fates in a source, by request id. */
+export type FatesByRequest = ReadonlyMap<string, readonly Fate[]>;
+
+export class Fates {
+  private readonly view: RunView;
+  private readonly entries: ReadonlyMap<string, Entry>;
+  private readonly known = new Map<string, { readonly fates: FatesByRequest | undefined }>();
+  private readonly published = new Map<string, ReadonlySet<string>>();
+
+  constructor(view: RunView, entries: ReadonlyMap<string, Entry>) {
+    this.view = view;
+    this.entries = entries;
+  }
+
+  /** Returns undefined if the source is down. A destroyed source holds nothing. */
+  in(source: BacklogSource): FatesByRequest | undefined {
+    return valueAt(this.known, keyOfSource(source), () => {
+      const all = areGone(partiesOf(source).keepers, this.view) ? [] : this.read(source);
+      return { fates: all && groupBy(all, ({ id }) => requestIdOf(id)) };
+    }).fates;
+  }
+
+  private read(source: BacklogSource): readonly Fate[] | undefined {
+    if (source.kind === 'queue') return this.readQueue(source);
+    const givenUp = source.kind === 'webhooks' ? this.view.state<WebhookSenderState>(source.node)?.givenUp : undefined;
+    const cause = `dropped by ${partiesOf(source).name} after its last retry`;
+    return waitingIn(source, this.view)
+      ?.map((id): Fate => ({ id, source, state: 'pending' }))
+      .concat((givenUp ?? []).map((id) => ({ id, source, state: 'lost', cause })));
+  }
+
+  private readQueue(source: QueueBacklog): readonly Fate[] | undefined {
+    const state = this.view.state<QueueState>(source.node);
+    if (state === undefined) return undefined;
+    const forwarded = state.forwarded ?? 0;
+    return [
+      ...this.journalOf(source.node).flatMap((record): Fate | [] =>
+        record.event === 'finished' && this.entries.has(requestIdOf(record.id))
+          ? { id: record.id, source, state: 'done' }
+          : [],
+      ),
+      ...state.ready.map((message) => this.waiting(message, 0, source)),
+      ...Object.values(state.inFlight).map(({ message, visibleAt }) => this.waiting(message, visibleAt, source)),
+      ...state.dead.map((message, i) => this.dead(message, i < forwarded, source)),
+    ];
+  }
+
+  private described({ id, attempts }: QueuedMessage, source: QueueBacklog): Omit<Fate, 'state'> {
+    const entry = this.entries.get(requestIdOf(id));
+    const job = entry && jobsFrom(entry, source.node).findLast(({ input }) => input === id);
+    return { id, source, attempts, ...((job?.outcome === 'fail' || job?.outcome === 'info') && { failedJob: job }) };
+  }
+
+  private waiting(message: QueuedMessage, visibleAt: Micros, source: QueueBacklog): Fate {
+    const fate = this.described(message, source);
+    if (source.isDeadLetterQueue === true && source.consumers?.length === 0) return { ...fate, state: 'deadLettered' };
+    if (fate.failedJob === undefined) return { ...fate, state: 'pending' };
+    // The deadline is below FOREVER if the broker's wall clock is behind.
+    if (visibleAt >= FOREVER / 2)
+      return { ...fate, state: 'lost', cause: `never redelivered by ${source.node.id} after a failed job` };
+    const isDoomed = source.deadLetters === undefined && message.attempts >= (source.maxAttempts ?? Infinity);
+    return isDoomed ? this.dead(message, false, source) : { ...fate, state: 'pending' };
+  }
+
+  private dead(message: QueuedMessage, isForwarded: boolean, source: QueueBacklog): Fate {
+    const { node, deadLetters } = source;
+    const fate = this.described(message, source);
+    const attempts = `${message.attempts} attempt${message.attempts === 1 ? '' : 's'}`;
+    if (deadLetters === undefined) return { ...fate, state: 'lost', cause: `dropped by ${node.id} after ${attempts}` };
+    if (deadLetters === 'kept' || !isForwarded) return { ...fate, state: 'deadLettered' };
+    const next = this.in(deadLetters)
+      ?.get(requestIdOf(message.id))
+      ?.find(({ id }) => id === message.id);
+    if (next?.state === 'lost') return { ...fate, state: 'lost', cause: next.cause as string };
+    if (this.publishedTo(deadLetters).has(message.id)) return { ...fate, state: 'deadLettered' };
+    return { ...fate, state: 'lost', cause: `missing from the dead-letter queue ${deadLetters.node.id}` };
+  }
+
+  /** The journal can be read while its broker is down. */
+  private publishedTo({ node }: QueueBacklog): ReadonlySet<string> {
+    return valueAt(this.published, node.id, () => {
+      const journal = areGone([node], this.view) ? [] : this.journalOf(node);
+      return new Set(journal.flatMap((record) => (record.event === 'published' ? record.message.id : [])));
+    });
+  }
+
+  private journalOf(node: NodeRef): readonly JournalRecord[] {
+    return this.view.node(node).disk?.log<JournalRecord>(JOURNAL) ?? [];
+  }
+}
+
+/** Accounts list equal sources, which need not be the same object. */
+export const keyOfSource = (source: BacklogSource): string => `${source.kind} ${partiesOf(source).name}`;

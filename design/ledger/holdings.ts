@@ -1,0 +1,210 @@
+/** Compares what a component has acknowledged with what it holds at the end of a run. */
+import { groupBy, valueAt } from '../../sim/base/collections.ts';
+import { clientNodeOf, type Micros, type NodeRef, type RunView } from '../../sim/index.ts';
+import { deliveriesIn, isAcknowledged, originOf } from '../checks/received-calls.ts';
+import { requestIdOf } from '../checks/request-scope.ts';
+import { plainWrites, type StoreWrite } from '../checks/store-writes.ts';
+import { areGone, type Account, type EffectHolding, type QueueHolding, type TableHolding } from './account.ts';
+import { callsTo, isAmong, jobsFrom, type Entry } from './entry.ts';
+import type { Fate, Fates } from './fates.ts';
+import { IDEMPOTENCY_ROW } from './recorder.ts';
+import { rowText, type Rows, type TableHistory } from './table-history.ts';
+
+/** One idempotency key of a request, as its component knows it. */
+export interface Held {
+  readonly key: string;
+  /** The number of times that it was done, or undefined if the component is down. */
+  readonly times: number | undefined;
+  readonly acknowledged?: { readonly node: string; readonly at: Micros };
+  readonly shard?: number;
+  /** For a store, the write and a time at which it was missing. */
+  readonly missing?: StoreWrite & { readonly missingAt: Micros };
+  /** For a queue, the state of a message that is not done. */
+  readonly fate?: Fate | undefined;
+}
+
+export type Holdings = (entry: Entry) => readonly Held[];
+
+const acknowledgementOf = (call: { node: string; acknowledgedAt: Micros } | undefined): Pick<Held, 'acknowledged'> =>
+  call !== undefined && isAcknowledged(call) ? { acknowledged: { node: call.node, at: call.acknowledgedAt } } : {};
+
+/** Returns the writes of a request to one shard, including deletions. */
+export const writesOf = (entry: Entry, nodes: readonly NodeRef[]): readonly StoreWrite[] =>
+  [...plainWrites(callsTo(entry, nodes)).values()]
+    .flat()
+    .concat(entry.rows?.filter(({ node }) => isAmong(node, nodes)) ?? []);
+
+/** Returns a function that lists the shards which a request has called, without visiting the others. */
+function shardFinder({ shards }: TableHolding): (entry: Entry) => readonly number[] {
+  const shardOf = new Map(shards.flatMap(({ nodes }, i) => nodes.map(({ id }) => [id, i] as const)));
+  return ({ calls, rows = [] }) => [...new Set([...calls, ...rows].flatMap(({ node }) => shardOf.get(node) ?? []))];
+}
+
+/** Returns the holdings of a component that has kept, once, everything that it has applied. */
+export function assumedHoldings(account: Account): Holdings {
+  if ('queue' in account) return queueHoldings(account, () => []);
+  if ('shards' in account) {
+    const shardsOf = shardFinder(account);
+    return (entry) =>
+      shardsOf(entry).flatMap((shard) =>
+        heldWrites(writesOf(entry, account.shards[shard]?.nodes ?? []), shard, (own) => ({
+          times: Number(own.some(({ repliedAt }) => repliedAt < Infinity)),
+        })),
+      );
+  }
+  return (entry) =>
+    [...deliveriesOf(entry, account)].map(([key, call]) => ({
+      key,
+      times: Number(isAcknowledged(call)),
+      ...acknowledgementOf(call),
+    }));
+}
+
+/** Reads a component at the end of a run. `tables` has the earlier contents of each shard of a store. */
+export function finalHoldings(
+  account: Account,
+  view: RunView,
+  entries: ReadonlyMap<string, Entry>,
+  fates: Fates,
+  tables: readonly TableHistory[],
+): Holdings {
+  if ('shards' in account) return tableHoldings(account, view, entries, tables);
+  if ('queue' in account) {
+    const inQueue = fates.in(account.queue);
+    return queueHoldings(account, ({ id }) => inQueue && (inQueue.get(id) ?? []));
+  }
+  return account.effects === undefined ? assumedHoldings(account) : effectHoldings(account, view);
+}
+
+function heldWrites(
+  writes: readonly StoreWrite[],
+  shard: number,
+  stateOf: (own: readonly StoreWrite[]) => Pick<Held, 'times' | 'missing'>,
+): readonly Held[] {
+  const byId = groupBy(
+    writes.filter(({ value }) => value !== null),
+    ({ id }) => id,
+  );
+  return [...byId].map(([key, own]) => ({
+    key,
+    shard,
+    ...acknowledgementOf(own.find(isAcknowledged)),
+    ...stateOf(own),
+  }));
+}
+
+function tableHoldings(
+  account: Account & TableHolding,
+  view: RunView,
+  entries: ReadonlyMap<string, Entry>,
+  tables: readonly TableHistory[],
+): Holdings {
+  const shardsOf = shardFinder(account);
+  const byShard = account.shards.map(() => new Map<Entry, readonly StoreWrite[]>());
+  for (const entry of entries.values())
+    for (const shard of shardsOf(entry))
+      byShard[shard]?.set(entry, writesOf(entry, account.shards[shard]?.nodes ?? []));
+  const held = new Map<Entry, Held[]>();
+  for (const [shard, { nodes, rows }] of account.shards.entries()) {
+    const writes = byShard[shard] as ReadonlyMap<Entry, readonly StoreWrite[]>;
+    if (writes.size === 0) continue;
+    const final = areGone(account.keepers ?? nodes, view) ? [] : rows(view);
+    const table = account.log === true ? undefined : tables[shard];
+    const stateOf = writeStates([...writes.values()].flat(), final, table, view.end);
+    for (const [entry, own] of writes)
+      valueAt(held, entry, () => []).push(...heldWrites(own, shard, (same) => stateOf(same, entry)));
+  }
+  return (entry) => held.get(entry) ?? [];
+}
+
+/** Returns a function that says whether a shard has the writes with one idempotency key. Without `table`, the rows are a log. */
+function writeStates(
+  all: readonly StoreWrite[],
+  final: Rows | undefined,
+  table: TableHistory | undefined,
+  end: Micros,
+): (own: readonly StoreWrite[], entry: Entry) => Pick<Held, 'times' | 'missing'> {
+  if (final !== undefined) table?.record(end, final);
+  const seen = table?.seen() ?? new Set([...(final ?? [])].map(([key, value]) => rowText(key, value)));
+  const isSeen = ({ key, value }: Pick<StoreWrite, 'key' | 'value'>): boolean => seen.has(rowText(key, value));
+  const absent = final === undefined ? [] : all.filter((write) => !isSeen(write));
+  const missingAt = table?.missing(all) ?? new Map(absent.map((write) => [write, end]));
+  // A later write hides whether one without a response was ever applied, unless the store records its idempotency key.
+  const isKept = (write: StoreWrite): boolean =>
+    !missingAt.has(write) && (write.repliedAt < Infinity || isSeen(write) || isRecorded(write));
+  const isRecorded = ({ id }: StoreWrite): boolean => isSeen({ key: IDEMPOTENCY_ROW + id, value: true });
+  return (own, { rows = [] }) => {
+    const committed = own.filter((write) => rows.includes(write));
+    // Of plain writes with one idempotency key, a store applies one, and none if a transaction has recorded that key.
+    const isSkipped =
+      own.some((write) => !committed.includes(write) && isKept(write)) ||
+      committed.some((write) => write.key === IDEMPOTENCY_ROW + write.id && isKept(write));
+    const lost = own.find(
+      (write) => isAcknowledged(write) && missingAt.has(write) && (committed.includes(write) || !isSkipped),
+    );
+    if (lost !== undefined) return { times: 0, missing: { ...lost, missingAt: missingAt.get(lost) as Micros } };
+    if (!own.some(isKept)) return { times: 0 };
+    return { times: final === undefined ? undefined : 1 };
+  };
+}
+
+/** Returns the first acknowledgement of each idempotency key. Workers acknowledge a message by completing its job. */
+function deliveriesOf(
+  entry: Entry,
+  { nodes, workers, perRequest = false }: EffectHolding,
+): ReadonlyMap<string, { node: string; acknowledgedAt: Micros }> {
+  const calls = deliveriesIn(callsTo(entry, nodes), perRequest ? () => entry.id : undefined);
+  if (workers === undefined) return calls;
+  const jobs = new Map<string, { node: string; acknowledgedAt: Micros }>();
+  for (const job of entry.jobs ?? []) {
+    const node = clientNodeOf(job);
+    if (!isAmong(node, workers)) continue;
+    const key = perRequest ? entry.id : originOf(String(job.input), calls);
+    const acknowledgedAt = job.outcome === 'ok' ? job.completedAt : Infinity;
+    if (acknowledgedAt <= (jobs.get(key)?.acknowledgedAt ?? Infinity)) jobs.set(key, { node, acknowledgedAt });
+  }
+  return jobs;
+}
+
+function effectHoldings(account: Account & EffectHolding, view: RunView): Holdings {
+  const { effects, keepers, alternatives = [], perRequest = false } = account;
+  const present = areGone(keepers ?? [], view) ? [] : effects?.(view, String);
+  const own = groupBy(present ?? [], requestIdOf);
+  const elsewhere = groupBy(
+    alternatives.flatMap((other) => other(view, String) ?? []),
+    requestIdOf,
+  );
+  return (entry) => {
+    const deliveries = deliveriesOf(entry, account);
+    const ids = own.has(entry.id) ? [own, elsewhere].flatMap((one) => one.get(entry.id) ?? []) : [];
+    const done = groupBy(ids, (id) => (perRequest ? entry.id : originOf(id, deliveries)));
+    return [...new Set([...deliveries.keys(), ...done.keys()])].map((key) => ({
+      key,
+      times: present && (done.get(key)?.length ?? 0),
+      ...acknowledgementOf(deliveries.get(key)),
+    }));
+  };
+}
+
+/** Of several messages with one idempotency key, the one that has come furthest counts. */
+const PROGRESS: readonly Fate['state'][] = ['done', 'pending', 'deadLettered', 'lost'];
+
+function queueHoldings({ queue }: QueueHolding, fatesOf: (entry: Entry) => readonly Fate[] | undefined): Holdings {
+  return (entry) => {
+    const deliveries = deliveriesIn(callsTo(entry, [queue.node]));
+    const all = fatesOf(entry);
+    const fates = groupBy(all ?? [], ({ id }) => originOf(id, deliveries));
+    const jobs = groupBy(jobsFrom(entry, queue.node), ({ input }) => originOf(String(input), deliveries));
+    return [...deliveries].map(([key, call]): Held => {
+      const common = { key, ...acknowledgementOf(call) };
+      const attempts = jobs.get(key) ?? [];
+      const times = attempts.filter(({ outcome }) => outcome === 'ok').length;
+      if (times > 0) return { ...common, times };
+      const fate = PROGRESS.flatMap((state) => fates.get(key)?.find((one) => one.state === state) ?? [])[0];
+      if (fate?.state === 'done') return { ...common, times: 1 };
+      const isRunning = attempts.some(({ outcome }) => outcome === 'pending');
+      const running: Fate | undefined = isRunning ? { id: key, source: queue, state: 'pending' } : undefined;
+      return { ...common, times: all && 0, fate: fate?.state === 'pending' ? fate : (running ?? fate) };
+    });
+  };
+}

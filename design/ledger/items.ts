@@ -1,0 +1,142 @@
+/** Lists what one request owes to one component, and decides the state of each item. */
+import { clientNodeOf, type Micros, type RunView } from '../../sim/index.ts';
+import { originOf } from '../checks/received-calls.ts';
+import type { Account } from './account.ts';
+import type { Entry } from './entry.ts';
+import type { Fate, Fates } from './fates.ts';
+import { acceptancesOf, sideCallsOf, type Acceptance } from './handovers.ts';
+import type { Held } from './holdings.ts';
+
+/** An `unowed` item was sent to the component, but neither it nor anything on the way has acknowledged it. */
+export type ItemState =
+  | 'done'
+  | 'repeated'
+  | 'deadLettered'
+  | 'pending'
+  | 'unknown'
+  | 'lost'
+  | 'optionalLost'
+  | 'unowed';
+
+/** The part of an item that the ledger still counts after it has forgotten the request. */
+export interface Tally {
+  readonly state: ItemState;
+  readonly count: number;
+  readonly client: string | undefined;
+  /** Whether a user saw the request succeed, or it was committed. */
+  readonly isPromised: boolean;
+  readonly shard?: number | undefined;
+}
+
+export interface Item extends Tally {
+  readonly entry: Entry;
+  readonly key: string;
+  /** The component that took the work over last, if any has. */
+  readonly accepted?: { readonly node: string; readonly at: Micros } | undefined;
+  readonly held?: Held;
+  /** Where a pending item waits, or where a lost one was dropped. */
+  readonly fate?: Fate | undefined;
+  /** Completes "N are lost: …". */
+  readonly cause?: string;
+  readonly failedAt?: Micros | undefined;
+}
+
+/** Returns the number of calls that a request must lead to at the component. */
+function debtOf({ request }: Entry, account: Account): number {
+  if (request?.outcome !== 'ok' || account.debts === undefined) return 0;
+  const client = clientNodeOf(request);
+  const debt = account.debts.find(({ clients, endpoint }) => clients.id === client && endpoint === request.endpoint);
+  if (debt === undefined) return 0;
+  return 'perRequest' in account && account.perRequest === true ? Math.min(1, debt.times ?? 1) : (debt.times ?? 1);
+}
+
+export interface Evidence {
+  readonly view: RunView;
+  /** Absent during the run. */
+  readonly fates?: Fates;
+  /** Whether the component has received anything. If not, it has never been a fallback. */
+  readonly isUsed: boolean;
+}
+
+export function itemsOf(entry: Entry, account: Account, all: readonly Held[], evidence: Evidence): readonly Item[] {
+  const { request } = entry;
+  const handovers = (account.handovers ?? []).filter(({ standby }) => standby !== true || evidence.isUsed);
+  const acceptances = handovers.flatMap((handover) => acceptancesOf(entry, handover, evidence.view));
+  const debt = debtOf(entry, account);
+  const common = {
+    entry,
+    count: 1,
+    client: request && clientNodeOf(request),
+    isPromised:
+      (request?.outcome === 'ok' && request.background !== true) || acceptances.some((one) => one.isCommitted),
+  };
+  const isTakenOver = debt > 0 || acceptances.length > 0;
+  const items = all.flatMap((held): Item | [] => {
+    const { key, times, acknowledged: accepted, shard } = held;
+    const item = { ...common, key, shard, accepted, held };
+    if (times !== undefined && times > 1) return { ...item, state: 'repeated' };
+    if (times === 1 && (accepted !== undefined || isTakenOver)) return { ...item, state: 'done' };
+    if (times === undefined && (accepted !== undefined || isTakenOver)) return { ...item, state: 'unknown' };
+    if (accepted === undefined && (held.fate === undefined || !isTakenOver)) return [];
+    return { ...item, ...missingInComponent(entry, account, held, evidence) };
+  });
+  const open = new Map(acceptances.filter((one) => !one.isPassedOn).map((one) => [one.key, one]));
+  const isPerRequest = 'perRequest' in account && account.perRequest === true;
+  const acceptedKeys = new Set(acceptances.map(({ key }) => key));
+  for (const { key } of items) open.delete(originOf(key, acceptedKeys));
+  for (const acceptance of [...open.values()].slice(0, isPerRequest ? 1 - items.length : undefined))
+    items.push({ ...common, key: acceptance.key, ...missingOnTheWay(entry, account, acceptance, evidence) });
+  if (debt > items.length) {
+    const acceptance = acceptances.findLast((one) => !one.isPassedOn);
+    const shortfall = { key: entry.id, count: debt - items.length };
+    items.push({ ...common, ...shortfall, ...missingOnTheWay(entry, account, acceptance, evidence) });
+  }
+  const skipped = handovers.flatMap((one) => sideCallsOf(entry, one)).filter(({ kind }) => kind === 'optional');
+  if (skipped.length > 0) items.push({ ...common, key: entry.id, count: skipped.length, state: 'optionalLost' });
+  return items.length === 0 && all.length > 0 ? [{ ...common, key: entry.id, state: 'unowed' }] : items;
+}
+
+type Outcome = Pick<Item, 'state' | 'accepted' | 'fate' | 'cause' | 'failedAt'>;
+
+const outcomeOf = (fate: Fate): Outcome => ({
+  state: fate.state,
+  fate,
+  ...(fate.cause !== undefined && { cause: fate.cause, failedAt: fate.failedJob?.completedAt }),
+});
+
+/** Returns the states of a request in the places on its way, and whether one of those is down. */
+function fatesOnTheWay({ id }: Entry, { backlog = [] }: Account, { fates }: Evidence): [readonly Fate[], boolean] {
+  const sources = backlog.map((source) => fates?.in(source));
+  return [sources.flatMap((source) => source?.get(id) ?? []), sources.includes(undefined)];
+}
+
+/** The component has acknowledged the work and has not done it. A redelivery can still have an effect, but a write was lost once. */
+function missingInComponent(entry: Entry, account: Account, held: Held, evidence: Evidence): Outcome {
+  if (held.fate !== undefined) return outcomeOf(held.fate);
+  const lost: Outcome = { state: 'lost', cause: `missing from ${account.name}` };
+  if ('shards' in account || 'queue' in account) return lost;
+  const [fates, isUnreadable] = fatesOnTheWay(entry, account, evidence);
+  const pending = fates.find(({ state }) => state === 'pending');
+  if (pending !== undefined) return outcomeOf(pending);
+  return isUnreadable ? { state: 'unknown' } : lost;
+}
+
+function missingOnTheWay(
+  entry: Entry,
+  account: Account,
+  acceptance: Acceptance | undefined,
+  evidence: Evidence,
+): Outcome {
+  const [fates, isUnreadable] = fatesOnTheWay(entry, account, evidence);
+  const find = (wanted: Fate['state']): Fate | undefined => fates.find(({ state }) => state === wanted);
+  const common = { accepted: acceptance };
+  const pending = find('pending');
+  if (pending !== undefined) return { ...common, ...outcomeOf(pending) };
+  const isInProgress = acceptance?.isInProgress === true || entry.request?.outcome === 'pending';
+  if (isInProgress) return { ...common, state: 'pending' };
+  if (isUnreadable) return { ...common, state: 'unknown' };
+  const fate = find('deadLettered') ?? find('lost');
+  if (fate !== undefined) return { ...common, ...outcomeOf(fate) };
+  const cause = acceptance?.cause ?? `never passed on to ${account.name}`;
+  return { ...common, state: 'lost', cause, failedAt: acceptance?.failedAt };
+}

@@ -1,0 +1,130 @@
+/**
+ * The ledger of a design. A request that a client saw succeed owes every write, message and effect on its route, and so does everything
+ * that a component on that route has acknowledged. The ledger follows each of these to the end of the run.
+ */
+import { ConfigError, checkOptions, type OptionFields, type RunView, type Verdict } from '../../sim/index.ts';
+import type { Audit, AuditFindings, LedgerRow } from '../../sim/run/audit.ts';
+import type { Account } from './account.ts';
+import { Books, type Balance } from './books.ts';
+import { NO_CONSUMER } from './doubts.ts';
+import type { Entry } from './entry.ts';
+
+/** The options of `requestLedger`. */
+export interface RequestLedgerOptions {
+  /** The components that keep writes, hold messages or have effects. */
+  readonly accounts: readonly Account[];
+}
+
+const OPTIONS: OptionFields<RequestLedgerOptions> = { accounts: 'a list of components' };
+
+/** Pass it to a scenario's `audits`, and to `ledgerCheck`. */
+export interface RequestLedger extends Audit {
+  /**
+   * Starts recording a run for a check, and returns a function that balances one account when the run has ended.
+   * @internal
+   */
+  read(view: RunView, account: string): () => Reading;
+  /** @internal */
+  account(name: string): Account;
+}
+
+export interface Reading {
+  readonly balance: Balance;
+  /** Tells the ledger which items the check covers, so that it does not warn about them. */
+  cover(balance: Balance): void;
+  /** Repeats the run with its history if that has been dropped. */
+  needHistory(): void;
+}
+
+interface Run {
+  readonly books: Books;
+  readonly covered: Balance[];
+}
+
+/** Creates a ledger. As an audit, it adds a table to the result, and warns about the losses that no check covers. */
+export function requestLedger(options: RequestLedgerOptions): RequestLedger {
+  const { accounts } = checkOptions(options, OPTIONS, 'requestLedger');
+  const runs = new WeakMap<RunView['nodes'], Run>();
+  const runOf = (view: RunView): Run => {
+    const run = runs.get(view.nodes) ?? { books: new Books(view, accounts), covered: [] };
+    runs.set(view.nodes, run);
+    return run;
+  };
+  const account = (name: string): Account => {
+    const found = accounts.find((one) => one.name === name);
+    if (found === undefined)
+      throw new ConfigError('account', name, `one of ${accounts.map((one) => one.name).join(', ')}`);
+    return found;
+  };
+  return {
+    account,
+    read(view, name) {
+      const { books, covered } = runOf(view);
+      books.isChecked = true;
+      return () => ({
+        balance: books.balanceOf(account(name)),
+        cover: (balance) => void covered.push(balance),
+        needHistory: () => books.needEverything(),
+      });
+    },
+    begin(view) {
+      if (accounts.length === 0) return () => ({});
+      const run = runOf(view);
+      return (verdicts) => findingsOf(accounts, run, verdicts);
+    },
+  };
+}
+
+function findingsOf(
+  accounts: readonly Account[],
+  { books, covered }: Run,
+  verdicts: readonly Verdict[],
+): AuditFindings {
+  const balances = accounts.map((account) => ({
+    account,
+    balance: books.balanceOf(account).where(({ isPromised }) => isPromised),
+  }));
+  const reported = new Set(
+    covered.flatMap(({ losses }) => losses.flatMap(({ items }) => items.map(({ entry }) => entry))),
+  );
+  const doubts = new Set(balances.flatMap(({ balance }) => balance.doubtsAboutPending));
+  return {
+    ledger: balances
+      .map(({ account, balance }) => rowOf(account, balance))
+      .filter(({ acknowledged, optionalLost }) => acknowledged + optionalLost > 0),
+    warnings: [
+      ...balances.flatMap(({ account, balance }) => lossWarnings(account, balance, reported)),
+      ...[...doubts]
+        .filter((doubt) => doubt.startsWith(NO_CONSUMER) || !verdicts.some(({ message }) => message.includes(doubt)))
+        .map((doubt) => `acknowledged work may never be done: ${doubt}`),
+    ],
+  };
+}
+
+/** Warns once about each lost request, and adds it to `reported`. */
+function lossWarnings(
+  { name, unit, check }: Account,
+  { losses, acknowledged }: Balance,
+  reported: Set<Entry>,
+): string[] {
+  return losses.flatMap(({ cause, count, items }) => {
+    if (items.every(({ entry }) => reported.has(entry))) return [];
+    for (const { entry } of items) reported.add(entry);
+    const advice = check === undefined ? '' : `; no check covers them, so add \`${check}\``;
+    return `${count} of ${acknowledged} acknowledged ${unit} of ${name} are lost: ${cause}${advice}`;
+  });
+}
+
+const rowOf = ({ name, unit }: Account, balance: Balance): LedgerRow => ({
+  component: name,
+  unit,
+  acknowledged: balance.acknowledged,
+  done: balance.count('done'),
+  repeated: balance.count('repeated'),
+  deadLettered: balance.count('deadLettered'),
+  pending: balance.count('pending'),
+  unknown: balance.count('unknown'),
+  lost: balance.count('lost'),
+  losses: balance.losses.map(({ cause, count }) => ({ cause, count })),
+  optionalLost: balance.count('optionalLost'),
+});

@@ -1,0 +1,65 @@
+/** A seeded sample. forgetting.validate.ts runs more. */
+import { expect, test } from '@jest/globals';
+import { requestLedger } from '../../../design/index.ts';
+import { run } from '../../../sim/index.ts';
+import { runDesign, scenarioFrom } from '../verdicts/run-design.ts';
+import { testForgetting } from './forgetting-property.ts';
+
+testForgetting(3);
+
+const shop = (store, rest = '', seconds = 14) => `question: q
+duration: ${seconds}s
+components:
+  users: { type: clients, rate: 500/s, reads: 20%, calls: api }
+  api: { type: server, cores: 4, calls: { jobs: { for: writes }, db: { timeout: 200ms } } }
+  jobs: { type: queue }
+  work: { type: workers, queue: jobs, concurrency: 4, cores: 4, calls: post }
+  post: { type: mailer, cores: 4 }
+  db: { type: kv store${store} }
+${rest}`;
+
+test.each([
+  ['a crash', '', 'crash: db', true],
+  ['a wipe that later writes cover', '', 'wipe: db', false],
+  [
+    'a failover that loses writes',
+    ', replicas: "1, async", replication lag: 100ms, failover: 1s',
+    'crash: db.1',
+    false,
+  ],
+  ['a wipe of the mailer', '', 'wipe: post', false],
+])('after %s, the ledger is the same with and without the history @slow', (_name, store, fault, isHarmless) => {
+  const text = shop(store, `faults: [{ ${fault}, at: 7s, for: 3s }]\nchecks: [availability >= 1%]`);
+  const [kept, auto] = ['keep', 'auto'].map((history) => runDesign(text, { history }));
+  expect([auto.ledger, auto.warnings]).toEqual([kept.ledger, kept.warnings]);
+  expect(kept.ledger.every(({ lost }) => lost === 0)).toBe(isHarmless);
+  // Only a loss makes the run start again with its history.
+  expect(auto.tallies !== undefined).toBe(isHarmless);
+});
+
+test.each(['availability >= 1%', 'writes never lost, messages never lost, effects exactly once'])(
+  'with the checks [%s], the ledger keeps only a few finished requests @slow',
+  (checks) => {
+    const keptAfter = (seconds) => {
+      const scenario = scenarioFrom(shop('', `checks: [${checks}]`, seconds));
+      let kept = 0;
+      const audits = ({ ledger }) => [
+        ledger,
+        {
+          begin(view) {
+            const read = ledger.read(view, 'db');
+            return () => ({ ...void (kept = read().balance.items.length) });
+          },
+        },
+      ];
+      const result = run({ ...scenario, audits }, { seed: '1', history: 'auto' });
+      expect(result.ledger.find(({ component }) => component === 'db').done).toBeGreaterThan(350 * (seconds - 2));
+      return kept;
+    };
+    expect(keptAfter(40)).toBeLessThan(3_000);
+  },
+);
+
+test('an unknown account is rejected', () => {
+  expect(() => requestLedger({ accounts: [] }).account('db')).toThrow(/account/);
+});

@@ -1,0 +1,3 @@
+import { testForgetting } from './forgetting-property.ts';
+
+testForgetting(60);
