@@ -40,7 +40,7 @@ export {
   processorOutputs as loggedAnswers,
   /** @deprecated Use `courierDeliveries`. */
   courierDeliveries as thingsSent,
-} from './checks/state-readers.ts';
+} from './observation/state-readers.ts';
 export {
   /** @deprecated Use `withPrecondition`. */
   withPrecondition as restingOn,

@@ -1,7 +1,7 @@
 /** Attributes a verdict to the component that it is about, and marks it as irrelevant if that component took no traffic. */
 import { checkOptions, type Check, type NodeRef, type OptionFields, type Verdict } from '../../sim/index.ts';
-import { idempotencyKeyOf, requestOf } from './received-calls.ts';
-import { clientOfRequest } from './request-scope.ts';
+import { idempotencyKeyOf, requestOf } from '../observation/received-calls.ts';
+import { clientOfRequest } from '../observation/request-scope.ts';
 
 export const notEvaluated = (check: string, why: string): Verdict => ({
   check,

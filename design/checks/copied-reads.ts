@@ -1,7 +1,7 @@
 /** Records the reads that a copy of a store's data may have answered: a cache, a CDN or a stale fallback. */
 import type { NodeRef, RunView } from '../../sim/index.ts';
 import { readsIn, type Access } from './read-histories.ts';
-import { receivedCalls, requestOf, type ReceivedCall } from './received-calls.ts';
+import { receivedCalls, requestOf, type ReceivedCall } from '../observation/received-calls.ts';
 
 /** A component whose callers may get a copy of an earlier response. */
 export interface CopiedSource {

@@ -1,12 +1,12 @@
 /** Adapts checks to queues that have a dead-letter queue. They read the brokers' journals, so the brokers may be down. */
 import { withOperations, type Check, type NodeRef, type RunView } from '../../sim/index.ts';
 import { JOURNAL, type JournalRecord } from '../../models/queue/queue-state.ts';
-import { requestIdOf } from './request-scope.ts';
+import { requestIdOf } from '../observation/request-scope.ts';
 
 const journalOf = (queue: NodeRef, view: RunView): readonly JournalRecord[] =>
   view.node(queue).disk?.log<JournalRecord>(JOURNAL) ?? [];
 
-export const deadLettersOf = (queue: NodeRef, view: RunView): readonly string[] =>
+const deadLettersOf = (queue: NodeRef, view: RunView): readonly string[] =>
   journalOf(queue, view).flatMap((record) => (record.event === 'dead' ? [record.id] : []));
 
 /** Returns a check for which a request that one of `queues` has dead-lettered may or may not take effect. */

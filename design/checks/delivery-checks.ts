@@ -5,7 +5,7 @@ import type { BacklogSource } from '../ledger/backlog.ts';
 import type { Handover } from '../ledger/handovers.ts';
 import { requestLedger } from '../ledger/request-ledger.ts';
 import { ledgerCheck } from './ledger-check.ts';
-import type { RequestScope } from './request-scope.ts';
+import type { RequestScope } from '../observation/request-scope.ts';
 
 /** The options that all delivery checks have. */
 export interface DeliveryOptions {

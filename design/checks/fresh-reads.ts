@@ -28,8 +28,8 @@ import {
   type ClientAccess,
   type RequestRoute,
 } from './read-histories.ts';
-import { receivedCalls, requestOf, sentCalls } from './received-calls.ts';
-import { clientOfRequest, requestIdOf } from './request-scope.ts';
+import { receivedCalls, requestOf, sentCalls } from '../observation/received-calls.ts';
+import { clientOfRequest, requestIdOf } from '../observation/request-scope.ts';
 
 /** A component that serves reads. */
 export interface ReadSource {

@@ -11,8 +11,8 @@ import {
 } from '../../sim/index.ts';
 import type { QueuedMessage, QueueState } from '../../models/queue/queue-state.ts';
 import { DELAY_OPTIONS, DelayObjective, Delays, type DelayOptions } from './delay-objective.ts';
-import { idempotencyKeyOf } from './received-calls.ts';
-import { clientOfRequest } from './request-scope.ts';
+import { idempotencyKeyOf } from '../observation/received-calls.ts';
+import { clientOfRequest } from '../observation/request-scope.ts';
 
 /** The options of `queueDelay`. */
 export interface QueueDelayOptions extends DelayOptions {

@@ -9,7 +9,7 @@ import {
 } from '../../sim/index.ts';
 import type { KvStoreState } from '../../models/storage/kv-store.ts';
 import { notEvaluated } from './component-verdicts.ts';
-import { requestOf } from './received-calls.ts';
+import { requestOf } from '../observation/received-calls.ts';
 
 /** The options of `noStaleLockWrites`. */
 export interface StaleLockWritesOptions {

@@ -1,6 +1,6 @@
 /** The `courier` component. */
 import { courier } from '../../models/applications/courier.ts';
-import { courierDeliveries } from '../checks/state-readers.ts';
+import { courierDeliveries } from '../observation/state-readers.ts';
 import { valueOf } from '../core/field.ts';
 import { term } from '../core/terms.ts';
 import { CORES, cpuOf, SERVICE_TIME } from '../framework/standard-fields.ts';

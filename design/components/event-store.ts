@@ -1,6 +1,6 @@
 /** The `event store` component. */
 import { eventStore } from '../../models/event-sourcing/event-store.ts';
-import { storedEvents } from '../checks/state-readers.ts';
+import { storedEvents } from '../observation/state-readers.ts';
 import { field, valueOf } from '../core/field.ts';
 import { term } from '../core/terms.ts';
 import { oneOf } from '../core/value-types.ts';

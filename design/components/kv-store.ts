@@ -10,7 +10,7 @@ import { primaryReplica } from '../../models/replication/primary-replica.ts';
 import { connectionLimit } from '../../models/storage/connection-limit.ts';
 import { kvStore } from '../../models/storage/kv-store.ts';
 import { noStaleLockWrites } from '../checks/stale-lock-writes.ts';
-import { engineValues, storedValues } from '../checks/state-readers.ts';
+import { engineValues, storedValues } from '../observation/state-readers.ts';
 import { field, isSet, valueOf } from '../core/field.ts';
 import { ABSENT, none } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';

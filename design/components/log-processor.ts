@@ -1,6 +1,6 @@
 /** The `log processor` component. */
 import { logProcessor } from '../../models/log/log-processor.ts';
-import { processorOutputs } from '../checks/state-readers.ts';
+import { processorOutputs } from '../observation/state-readers.ts';
 import { field, valueOf } from '../core/field.ts';
 import { term } from '../core/terms.ts';
 import { oneOf } from '../core/value-types.ts';

@@ -5,7 +5,7 @@ import { logBroker } from '../../models/log/log-broker.ts';
 import { logController } from '../../models/log/log-controller.ts';
 import { logPublisher } from '../../models/log/log-publisher.ts';
 import { transactionCoordinator } from '../../models/log/transaction-coordinator.ts';
-import { loggedMessages } from '../checks/state-readers.ts';
+import { loggedMessages } from '../observation/state-readers.ts';
 import { field, valueOf } from '../core/field.ts';
 import { upTo } from '../core/limits.ts';
 import { term } from '../core/terms.ts';

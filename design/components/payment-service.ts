@@ -1,6 +1,6 @@
 /** The `payment service` component. */
 import { payments } from '../../models/applications/payments.ts';
-import { charges } from '../checks/state-readers.ts';
+import { charges } from '../observation/state-readers.ts';
 import { field, valueOf } from '../core/field.ts';
 import { term } from '../core/terms.ts';
 import { oneOf } from '../core/value-types.ts';

@@ -2,7 +2,7 @@
 import { postgres } from '../../models/isolation/levels.ts';
 import { replicatedDatabase } from '../../models/isolation/replicated-database.ts';
 import { transactionalStore } from '../../models/isolation/transactional-store.ts';
-import { storedRows } from '../checks/state-readers.ts';
+import { storedRows } from '../observation/state-readers.ts';
 import { field, isSet, valueOf } from '../core/field.ts';
 import { namedRecords, record } from '../core/record-types.ts';
 import { term } from '../core/terms.ts';

@@ -1,7 +1,7 @@
 /** The `stream` component. */
 import { checkpointCoordinator } from '../../models/streaming/checkpoint-coordinator.ts';
 import { eventSource } from '../../models/streaming/event-source.ts';
-import { streamedEvents } from '../checks/state-readers.ts';
+import { streamedEvents } from '../observation/state-readers.ts';
 import { field, valueOf } from '../core/field.ts';
 import { term } from '../core/terms.ts';
 import { after, every } from '../core/value-types.ts';

@@ -1,6 +1,6 @@
 /** The `webhook receiver` component. */
 import { webhookReceiver } from '../../models/webhooks/webhook-receiver.ts';
-import { receivedWebhooks } from '../checks/state-readers.ts';
+import { receivedWebhooks } from '../observation/state-readers.ts';
 import { field, valueOf } from '../core/field.ts';
 import { term } from '../core/terms.ts';
 import { oneOf, yesOrNo } from '../core/value-types.ts';

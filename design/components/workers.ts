@@ -4,7 +4,7 @@ import type { LockProtocol } from '../../models/lease/lock-server.ts';
 import { inboxWorker } from '../../models/outbox/inbox-worker.ts';
 import type { JobOptions } from '../../models/queue/job-work.ts';
 import { queueWorker } from '../../models/queue/queue-worker.ts';
-import { inboxEffects } from '../checks/state-readers.ts';
+import { inboxEffects } from '../observation/state-readers.ts';
 import { field, givenValue, isSet, valueOf, type Field } from '../core/field.ts';
 import { LIMITS } from '../core/limits.ts';
 import { ABSENT } from '../core/special-values.ts';

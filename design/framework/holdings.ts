@@ -1,6 +1,6 @@
 /** Building blocks with which component types describe themselves to the ledger. */
 import type { NodeRef } from '../../sim/index.ts';
-import { replicatedLog } from '../checks/state-readers.ts';
+import { replicatedLog } from '../observation/state-readers.ts';
 import { isSet } from '../core/field.ts';
 import type { EffectReader, Holding, Shard } from '../ledger/account.ts';
 import type { Handover } from '../ledger/handovers.ts';

@@ -1,6 +1,5 @@
 /** An account describes one component to the ledger: who owes it work, where that work can be on its way, and how to read what it holds. */
-import type { NodeRef, RunView } from '../../sim/index.ts';
-import type { LedgerRow } from '../../sim/run/audit.ts';
+import type { LedgerRow, NodeRef, RunView } from '../../sim/index.ts';
 import type { BacklogSource, QueueBacklog } from './backlog.ts';
 import type { Handover } from './handovers.ts';
 import type { Rows } from './table-history.ts';

@@ -10,7 +10,7 @@ import { eventsIn } from '../../models/outbox/outbox-event.ts';
 import type { QueueState } from '../../models/queue/queue-state.ts';
 import type { WebhookReceiverState } from '../../models/webhooks/webhook-receiver.ts';
 import type { WebhookSenderState } from '../../models/webhooks/webhook-sender.ts';
-import { processorOutputs, storedRows } from '../checks/state-readers.ts';
+import { processorOutputs, storedRows } from '../observation/state-readers.ts';
 
 /** A place where accepted work can wait. */
 export type BacklogSource =

@@ -1,7 +1,7 @@
 /** The ledger of one run. It records the run, and balances each account at the end. */
 import { appendTo, groupBy, sum, valueAt } from '../../sim/base/collections.ts';
 import { clientNodeOf, type RunView } from '../../sim/index.ts';
-import { requestIdOf } from '../checks/request-scope.ts';
+import { requestIdOf } from '../observation/request-scope.ts';
 import { areGone, shardNodesOf, type Account } from './account.ts';
 import { Doubts } from './doubts.ts';
 import type { Entry } from './entry.ts';

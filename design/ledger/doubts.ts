@@ -1,7 +1,15 @@
 /** Decides whether "still on its way" is an excuse. It is one only if something will process the work and the backlog is not growing. */
 import { sum, valueAt } from '../../sim/base/collections.ts';
-import { backlogGrowth, type BacklogSample } from '../../sim/check/backlog-growth.ts';
-import { durationText, s, type Micros, type Operation, type RunView } from '../../sim/index.ts';
+import { pow } from '../../sim/base/maths.ts';
+import {
+  backlogGrowth,
+  durationText,
+  s,
+  type BacklogSample,
+  type Micros,
+  type Operation,
+  type RunView,
+} from '../../sim/index.ts';
 import { partiesOf, waitingIn, type BacklogSource, type QueueBacklog } from './backlog.ts';
 import { jobsFrom, type Entry } from './entry.ts';
 import { keyOfSource, type Fate } from './fates.ts';
@@ -91,7 +99,7 @@ export class Doubts {
     // While a fault lasts, a message that has failed because of it fails again.
     const chance = this.view.healedAt === undefined && rate > 0 ? 1 : rate;
     const risks = failed.map(({ failedJob, attempts = 0 }) =>
-      failedJob?.error === 'poison-message' || chance === 1 ? 1 : chance ** (maxAttempts - attempts),
+      failedJob?.error === 'poison-message' || chance === 1 ? 1 : pow(chance, maxAttempts - attempts),
     );
     if (sum(risks) < TOLERATED_RISK) return undefined;
     const time = this.view.end + maxAttempts * visibilityTimeout;

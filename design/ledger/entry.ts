@@ -1,7 +1,7 @@
 /** An entry holds everything that the ledger has observed about one request. */
 import type { Micros, NodeRef, Operation } from '../../sim/index.ts';
-import type { ReceivedCall } from '../checks/received-calls.ts';
-import type { StoreWrite } from '../checks/store-writes.ts';
+import type { ReceivedCall } from '../observation/received-calls.ts';
+import type { StoreWrite } from '../observation/store-writes.ts';
 
 /** An asynchronous call with all its attempts, or an optional call that has failed. */
 export interface SideCallRecord {

@@ -3,7 +3,7 @@ import { JOURNAL, type JournalRecord, type QueuedMessage, type QueueState } from
 import type { WebhookSenderState } from '../../models/webhooks/webhook-sender.ts';
 import { groupBy, valueAt } from '../../sim/base/collections.ts';
 import type { Micros, NodeRef, Operation, RunView } from '../../sim/index.ts';
-import { requestIdOf } from '../checks/request-scope.ts';
+import { requestIdOf } from '../observation/request-scope.ts';
 import { FOREVER } from '../core/special-values.ts';
 import { areGone } from './account.ts';
 import { partiesOf, waitingIn, type BacklogSource, type QueueBacklog } from './backlog.ts';

@@ -8,7 +8,7 @@ import {
   originOf,
   requestOf,
   type ReceivedCall,
-} from '../checks/received-calls.ts';
+} from '../observation/received-calls.ts';
 import { callsTo, isAmong, jobsFrom, type Entry, type SideCallRecord } from './entry.ts';
 
 /** A component or a call that may let a request succeed before it has passed the request on. */

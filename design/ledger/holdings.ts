@@ -1,9 +1,9 @@
 /** Compares what a component has acknowledged with what it holds at the end of a run. */
 import { groupBy, valueAt } from '../../sim/base/collections.ts';
 import { clientNodeOf, type Micros, type NodeRef, type RunView } from '../../sim/index.ts';
-import { deliveriesIn, isAcknowledged, originOf } from '../checks/received-calls.ts';
-import { requestIdOf } from '../checks/request-scope.ts';
-import { plainWrites, type StoreWrite } from '../checks/store-writes.ts';
+import { deliveriesIn, isAcknowledged, originOf } from '../observation/received-calls.ts';
+import { requestIdOf } from '../observation/request-scope.ts';
+import { plainWrites, type StoreWrite } from '../observation/store-writes.ts';
 import { areGone, type Account, type EffectHolding, type QueueHolding, type TableHolding } from './account.ts';
 import { callsTo, isAmong, jobsFrom, type Entry } from './entry.ts';
 import type { Fate, Fates } from './fates.ts';

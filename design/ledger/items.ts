@@ -1,6 +1,6 @@
 /** Lists what one request owes to one component, and decides the state of each item. */
 import { clientNodeOf, type Micros, type RunView } from '../../sim/index.ts';
-import { originOf } from '../checks/received-calls.ts';
+import { originOf } from '../observation/received-calls.ts';
 import type { Account } from './account.ts';
 import type { Entry } from './entry.ts';
 import type { Fate, Fates } from './fates.ts';

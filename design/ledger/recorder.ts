@@ -1,11 +1,10 @@
 /** Observes a run, and files each call, transaction and job under the request that caused it. It ignores reads. */
 import type { InTransaction, RowsResponse } from '../../models/isolation/store-protocol.ts';
 import { valueAt } from '../../sim/base/collections.ts';
-import type { Micros, ObservedCall, Operation, RunView } from '../../sim/index.ts';
-import type { CallEvent, SideCall } from '../../sim/world/call-observer.ts';
-import { idempotencyKeyOf, noteEvent, recordOf, requestOf, type ReceivedCall } from '../checks/received-calls.ts';
-import { clientOfRequest, requestIdOf } from '../checks/request-scope.ts';
-import type { StoreWrite } from '../checks/store-writes.ts';
+import type { CallEvent, Micros, ObservedCall, Operation, RunView, SideCall } from '../../sim/index.ts';
+import { idempotencyKeyOf, noteEvent, recordOf, requestOf, type ReceivedCall } from '../observation/received-calls.ts';
+import { clientOfRequest, requestIdOf } from '../observation/request-scope.ts';
+import type { StoreWrite } from '../observation/store-writes.ts';
 import { shardNodesOf, type Account } from './account.ts';
 import type { Entry, SideCallRecord } from './entry.ts';
 import { observedNodesOf, type Events } from './handovers.ts';

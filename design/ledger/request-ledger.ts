@@ -2,8 +2,16 @@
  * The ledger of a design. A request that a client saw succeed owes every write, message and effect on its route, and so does everything
  * that a component on that route has acknowledged. The ledger follows each of these to the end of the run.
  */
-import { ConfigError, checkOptions, type OptionFields, type RunView, type Verdict } from '../../sim/index.ts';
-import type { Audit, AuditFindings, LedgerRow } from '../../sim/run/audit.ts';
+import {
+  ConfigError,
+  checkOptions,
+  type Audit,
+  type AuditFindings,
+  type LedgerRow,
+  type OptionFields,
+  type RunView,
+  type Verdict,
+} from '../../sim/index.ts';
 import type { Account } from './account.ts';
 import { Books, type Balance } from './books.ts';
 import { NO_CONSUMER } from './doubts.ts';

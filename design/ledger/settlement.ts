@@ -8,7 +8,7 @@
 import type { QueueState } from '../../models/queue/queue-state.ts';
 import { valueAt } from '../../sim/base/collections.ts';
 import type { Micros, RunView } from '../../sim/index.ts';
-import { isAcknowledged } from '../checks/received-calls.ts';
+import { isAcknowledged } from '../observation/received-calls.ts';
 import { shardNodesOf, type Account, type Shard } from './account.ts';
 import { jobsFrom, type Entry } from './entry.ts';
 import { writesOf } from './holdings.ts';

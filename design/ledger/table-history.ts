@@ -1,7 +1,7 @@
 /** The contents of a table after each restart of its store. The final contents alone would not show a loss that later writes have covered. */
 import type { Micros } from '../../sim/index.ts';
 import { groupBy } from '../../sim/base/collections.ts';
-import type { StoreWrite } from '../checks/store-writes.ts';
+import type { StoreWrite } from '../observation/store-writes.ts';
 
 export type Rows = Iterable<readonly [key: string, value: unknown]>;
 

@@ -31,7 +31,7 @@ function growthIn(samples: readonly BacklogSample[]): number | undefined {
   const last = samples.at(-1) as BacklogSample;
   const rise = last.size - first.size;
   const steps = samples.slice(1).map(({ size }, i) => size - (samples[i] as BacklogSample).size);
-  const variance = sum(steps.map((step) => (step - rise / steps.length) ** 2)) / (steps.length - 1);
+  const variance = sum(steps.map((step) => square(step - rise / steps.length))) / (steps.length - 1);
   const isSignificant = rise >= LEAST_RISE && rise > SIGNIFICANCE * Math.sqrt(variance * steps.length);
   const isNearPeak = samples.every(({ size }) => size <= last.size + 2 * Math.sqrt(variance));
   return isSignificant && isNearPeak ? (rise * s(1)) / (last.at - first.at) : undefined;
@@ -42,12 +42,13 @@ function trendIn(samples: readonly BacklogSample[]): number | undefined {
   if (samples.length < 2 * LEAST_SAMPLES) return undefined;
   const { slope, residuals } = fittedLine(samples);
   const rise = slope * ((samples.at(-1) as BacklogSample).at - (samples[0] as BacklogSample).at);
-  const deviation = Math.sqrt(mean(residuals.map((residual) => residual ** 2)));
+  const deviation = Math.sqrt(mean(residuals.map(square)));
   const isSignificant = rise >= 2 * LEAST_RISE && rise > TREND_SIGNIFICANCE * deviation;
   const continues = fittedLine(samples.slice(samples.length >> 1)).slope > slope / 2;
   return isSignificant && continues && (residuals.at(-1) as number) > -2 * deviation ? slope * s(1) : undefined;
 }
 
+const square = (value: number): number => value * value;
 const mean = (values: readonly number[]): number => sum(values) / values.length;
 
 /** Fits a line by least squares. */
@@ -58,6 +59,6 @@ function fittedLine(samples: readonly BacklogSample[]): {
   const meanAt = mean(samples.map(({ at }) => at));
   const meanSize = mean(samples.map(({ size }) => size));
   const covariance = mean(samples.map(({ at, size }) => (at - meanAt) * (size - meanSize)));
-  const slope = covariance / mean(samples.map(({ at }) => (at - meanAt) ** 2));
+  const slope = covariance / mean(samples.map(({ at }) => square(at - meanAt)));
   return { slope, residuals: samples.map(({ at, size }) => size - meanSize - slope * (at - meanAt)) };
 }

@@ -13,6 +13,10 @@ export {
 } from './availability-slo.ts';
 export { forCalls, observeCalls, type CallScope } from './call-scope.ts';
 export type { CallEvent, CallObserver, ObservedCall } from '../world/call-observer.ts';
+/** @internal */
+export type { SideCall } from '../world/call-observer.ts';
+/** @internal */
+export { backlogGrowth, type BacklogSample } from './backlog-growth.ts';
 export type { PredicateResult, Check, CheckRun, NodeView, RunView } from './core/check.ts';
 export { checkStaleness, checkVersionsBehind } from './consistency/bounded-staleness.ts';
 export type { CausalModel } from './consistency/causal.ts';

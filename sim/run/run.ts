@@ -24,21 +24,13 @@ import type { Check, FaultlessRun } from '../check/core/check.ts';
 import { undecidedIfFaultsMissed } from '../check/core/not-evaluated.ts';
 import type { Verdict } from '../check/core/verdict.ts';
 import { validateChecks } from '../check/core/validation.ts';
+import { faultOutcome, nodeOutcome, printedBy } from './outcomes.ts';
 import type { Audit } from './audit.ts';
 import { listComponents } from './components.ts';
 import { compareExpectation } from './expectation-outcome.ts';
 import type { Fault } from '../faults/core/fault.ts';
 import { Injector } from '../faults/inject/injector.ts';
-import {
-  faultText,
-  wholeFaultText,
-  healedAt,
-  recoveryFrom,
-  schedule,
-  scheduleJson,
-  targetsOf,
-  type FaultSchedule,
-} from '../faults/core/schedule.ts';
+import { healedAt, recoveryFrom, schedule, scheduleJson, type FaultSchedule } from '../faults/core/schedule.ts';
 import { runUntil, type EngineStatistics } from '../kernel/engine.ts';
 import { limitsFrom, type Limits } from '../kernel/limits.ts';
 import { injectable, isStatedByStep, resolveSteps, undecidedIfStepsMissed, type Resolved } from './resolve-steps.ts';
@@ -49,7 +41,6 @@ import { RESULT_SCHEMA_VERSION, type FaultOutcome, type RunResult } from './resu
 import type { Streams } from '../random/seed-key.ts';
 import { lessonOf } from './scenario-labels.ts';
 import { holds, type Scenario } from './scenario.ts';
-import { SERVICE_NAME } from '../trace/service-requests.ts';
 import { sessionsIn } from './session-summary.ts';
 import { digestOf } from './digest-of.ts';
 import { Trace, type TraceOptions } from '../trace/trace.ts';
@@ -57,7 +48,6 @@ import { VERSION } from './version.ts';
 import { assertConserved } from '../world/conservation.ts';
 import { isEngineEvent, withEventContext, currentEventText } from '../world/event-text.ts';
 import { measureFigures } from '../world/node-metrics.ts';
-import type { Node } from '../world/node.ts';
 import type { World } from '../world/world.ts';
 import { worldOf } from './world-of.ts';
 import type { WorldOptions } from '../world/world-options.ts';
@@ -464,50 +454,3 @@ function answerOf(
 /** Returns `violated` if any check is violated, otherwise `undecided` if any is undecided, otherwise `held`. */
 const statusOf = (verdicts: readonly Verdict[]): RunResult['status'] =>
   (['violated', 'undecided'] as const).find((status) => verdicts.some((one) => one.status === status)) ?? 'held';
-
-function printedBy({ output, uses }: World): Pick<RunResult, 'output' | 'uses' | 'serviceRequests'> {
-  const { requests, omitted } = output.requestLog;
-  const lines = output.toJSON();
-  const names = [...uses.keys()].sort();
-  return {
-    ...(names.length === 0 ? {} : { uses: Object.fromEntries(names.map((name) => [name, uses.get(name) as string])) }),
-    ...(lines === undefined ? {} : { output: lines }),
-    ...(requests.length === 0 ? {} : { serviceRequests: { requests, omitted } }),
-  };
-}
-
-function nodeOutcome(node: Node): RunResult['nodes'][number] {
-  const { id, role, zone, region, phase, status } = node;
-  const service = (node.actor.spec as { readonly [SERVICE_NAME]?: string })[SERVICE_NAME];
-  const turns = node.world.keepsTrace ? node.clock.turns : undefined;
-  const inventory =
-    status === 'up' || status === 'paused' ? node.actor.spec.inventory?.(node.state as never) : undefined;
-  return {
-    id,
-    role,
-    zone,
-    region,
-    phase,
-    status,
-    ...(service === undefined ? {} : { service }),
-    ...(inventory === undefined ? {} : { inventory }),
-    ...(turns === undefined || turns.length === 0 ? {} : { clock: turns }),
-  };
-}
-
-function faultOutcome(fault: Fault, injector: Injector, world: World, timing: string | undefined): FaultOutcome {
-  const { count: effects = 0, lostWritesOn } = injector.effects.find((effect) => effect.id === fault.id) ?? {};
-  const [text, whole] = [faultText(fault), wholeFaultText(fault)];
-  return {
-    id: fault.id,
-    text,
-    ...(whole === text ? {} : { whole }),
-    at: fault.at,
-    ...(timing === undefined ? {} : { timing }),
-    ...(fault.for === undefined || fault.after !== undefined ? {} : { until: fault.at + fault.for }),
-    nodes: targetsOf(fault, world.nodes),
-    effects,
-    ...(lostWritesOn === undefined ? {} : { lostWritesOn: [...lostWritesOn] }),
-    struck: injector.sightings.of(fault.id),
-  };
-}

@@ -1,6 +1,6 @@
 /** A component type that registry.test.ts adds to the language. */
 import { courier } from '../../models/index.ts';
-import { courierDeliveries } from '../../design/checks/state-readers.ts';
+import { courierDeliveries } from '../../design/observation/state-readers.ts';
 import { field, valueOf } from '../../design/core/field.ts';
 import { term } from '../../design/core/terms.ts';
 import { distribution } from '../../design/core/value-types.ts';

@@ -49,7 +49,7 @@ function completedJobs(operations: readonly Operation[], workers: ReadonlySet<st
  * Returns the reads and writes in `scope`, with every write named `write`. A possible write counts as successful only if `hasArrived`
  * confirms it. A failed write is indefinite, because a request that calls several components can fail after some of them have applied it.
  */
-export function scopedOperations(
+function scopedOperations(
   operations: readonly Operation[],
   scope: RequestScope,
   hasArrived: (id: string) => boolean = () => false,

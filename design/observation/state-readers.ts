@@ -12,7 +12,7 @@ import type { ReplicaState } from '../../models/replication/replica-state.ts';
 import type { KvStoreState } from '../../models/storage/kv-store.ts';
 import type { EventSourceState } from '../../models/streaming/event-source.ts';
 import type { WebhookReceiverState } from '../../models/webhooks/webhook-receiver.ts';
-import { requestIdOf } from './request-scope.ts';
+import { requestIdOf } from '../observation/request-scope.ts';
 
 /**
  * Reads the values written by clients that are in the log of the primary with the highest term. Pass one list of replicas per shard.

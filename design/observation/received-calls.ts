@@ -1,6 +1,5 @@
 /** Records the calls that carry data to a component, so that checks evaluate what it acknowledged, whatever the route. */
-import type { Micros, NodeRef, ObservedCall, RunView } from '../../sim/index.ts';
-import type { CallEvent } from '../../sim/world/call-observer.ts';
+import type { CallEvent, Micros, NodeRef, ObservedCall, RunView } from '../../sim/index.ts';
 import type { ComponentRequest } from '../../models/base/component-request.ts';
 
 /** One attempt of a caller. */

@@ -1,7 +1,7 @@
 /** Reconstructs the writes of a store from the calls that it received. */
 import type { Micros } from '../../sim/index.ts';
 import type { ComponentResponse } from '../../models/base/component-request.ts';
-import { requestOf, type ReceivedCall } from './received-calls.ts';
+import { requestOf, type ReceivedCall } from '../observation/received-calls.ts';
 
 /** A write of one key, with all its attempts. */
 export interface StoreWrite {

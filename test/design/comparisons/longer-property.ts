@@ -1,0 +1,22 @@
+/** If a check holds, it also holds when the load continues four times as long. */
+import { runDesign } from '../verdicts/run-design.ts';
+import { SECONDS, textOf } from './designs.ts';
+
+/** A difference is sampling noise unless it occurs with each of these seeds. */
+const SEEDS = ['1', '2', '3', '4', '5', '6'];
+
+/** Returns the verdicts of the longer run for the checks that break the property. */
+export function brokenByLongerRun(design) {
+  let suspects;
+  for (const seed of SEEDS) {
+    const held = runDesign(textOf(design), { seed }).verdicts.filter(
+      ({ check, status }) => status === 'held' && (suspects?.some((one) => one.check === check) ?? true),
+    );
+    if (held.length === 0) return [];
+    suspects = runDesign(textOf(design, 4 * SECONDS), { seed }).verdicts.filter(
+      ({ check, status }) => status === 'violated' && held.some((one) => one.check === check),
+    );
+    if (suspects.length === 0) return [];
+  }
+  return suspects.map(({ check, message }) => `${check}: ${message}`);
+}
