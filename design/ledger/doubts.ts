@@ -1,9 +1,9 @@
 /** Decides whether "still on its way" is an excuse. It is one only if something will process the work and the backlog is not growing. */
 import { sum, valueAt } from '../../sim/base/collections.ts';
-import { pow } from '../../sim/base/maths.ts';
 import {
   backlogGrowth,
   durationText,
+  maths,
   s,
   type BacklogSample,
   type Micros,
@@ -99,7 +99,7 @@ export class Doubts {
     // While a fault lasts, a message that has failed because of it fails again.
     const chance = this.view.healedAt === undefined && rate > 0 ? 1 : rate;
     const risks = failed.map(({ failedJob, attempts = 0 }) =>
-      failedJob?.error === 'poison-message' || chance === 1 ? 1 : pow(chance, maxAttempts - attempts),
+      failedJob?.error === 'poison-message' || chance === 1 ? 1 : maths.pow(chance, maxAttempts - attempts),
     );
     if (sum(risks) < TOLERATED_RISK) return undefined;
     const time = this.view.end + maxAttempts * visibilityTimeout;

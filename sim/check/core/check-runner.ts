@@ -214,7 +214,7 @@ export class CheckRunner implements Observer {
       const without = (other ??= faultless());
       return { ...((without && asked(() => run.withoutFaults?.(without))) ?? verdict), id };
     });
-    if (this.disruptions === undefined) return verdicts;
+    if (this.disruptions === undefined || verdicts.every(({ status }) => status !== 'violated')) return verdicts;
     return withCauses(verdicts, this.world.history.operations, this.disruptions.all, faults);
   }
 

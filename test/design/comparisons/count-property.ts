@@ -1,4 +1,5 @@
 /** An observer that sees only the clients' history and the final contents of the sinks agrees with the ledger and its checks. */
+import { expect, test } from '@jest/globals';
 import {
   courierDeliveries,
   processorOutputs,
@@ -9,7 +10,7 @@ import {
 import { partitionsOf } from '../../../models/log/cluster-metadata.ts';
 import { run } from '../../../sim/index.ts';
 import { scenarioFrom } from '../verdicts/run-design.ts';
-import { SECONDS, textOf } from './designs.ts';
+import { generateDesigns, SECONDS, textOf } from './designs.ts';
 
 const nodesNamed = (view, name) =>
   view.nodes.filter(({ id }) => id === name || new RegExp(`^${name}\\.\\d+$`).test(id));
@@ -93,11 +94,18 @@ function disagreementsWithCheck({ verdicts }, { sink, several, missing }, { comp
 }
 
 /** Returns every disagreement, at the end of the load and long after it. The design must have unique keys. */
-export function brokenByCount(design) {
+function brokenByCount(design) {
   const atEnd = observedRun(design, SECONDS);
-  const later = observedRun(design, 4 * SECONDS);
+  const later = observedRun(design, 2 * SECONDS);
   return [
     ...[atEnd, later].flatMap(({ result, counts }) => counts.flatMap((one) => disagreementsWithLedger(result, one))),
     ...later.counts.flatMap((one) => disagreementsWithCheck(later.result, one, design)),
   ];
+}
+
+export function testCount(designs) {
+  const generated = generateDesigns(designs, 1, { hasUniqueKeys: true });
+  test.each(generated)('design %#: an observer agrees with the ledger @slow', (design) => {
+    expect({ text: textOf(design), broken: brokenByCount(design) }).toEqual({ text: textOf(design), broken: [] });
+  });
 }

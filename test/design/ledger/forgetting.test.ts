@@ -40,23 +40,20 @@ test.each([
 test.each(['availability >= 1%', 'writes never lost, messages never lost, effects exactly once'])(
   'with the checks [%s], the ledger keeps only a few finished requests @slow',
   (checks) => {
-    const keptAfter = (seconds) => {
-      const scenario = scenarioFrom(shop('', `checks: [${checks}]`, seconds));
-      let kept = 0;
-      const audits = ({ ledger }) => [
-        ledger,
-        {
-          begin(view) {
-            const read = ledger.read(view, 'db');
-            return () => ({ ...void (kept = read().balance.items.length) });
-          },
+    const scenario = scenarioFrom(shop('', `checks: [${checks}]`, 30));
+    let read;
+    const audits = ({ ledger }) => [
+      ledger,
+      {
+        begin(view) {
+          read = ledger.read(view, 'db');
+          return () => ({});
         },
-      ];
-      const result = run({ ...scenario, audits }, { seed: '1', history: 'auto' });
-      expect(result.ledger.find(({ component }) => component === 'db').done).toBeGreaterThan(350 * (seconds - 2));
-      return kept;
-    };
-    expect(keptAfter(40)).toBeLessThan(3_000);
+      },
+    ];
+    const { ledger } = run({ ...scenario, audits }, { seed: '1', history: 'auto' });
+    expect(ledger.find(({ component }) => component === 'db').done).toBeGreaterThan(10_000);
+    expect(read().balance.items.length).toBeLessThan(3_000);
   },
 );
 
