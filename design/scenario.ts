@@ -3,6 +3,7 @@ import { ConfigError, defineScenario, holds, violates, type Scenario } from '../
 import { withoutAliases } from './core/stored-design.ts';
 import { buildChecks, expectedViolations } from './build/checks.ts';
 import { buildFaults, faultLimits } from './build/faults.ts';
+import { buildLagMeters } from './build/lag-meters.ts';
 import { buildLedger } from './build/ledger.ts';
 import { formatLocation } from './build/located-error.ts';
 import { buildNodes, networkOf } from './build/nodes.ts';
@@ -42,7 +43,7 @@ export function scenarioOf(parsed: Design, custom: Readonly<Record<string, Custo
     nemesis: { limits: ({ effective }) => faultLimits(effective) },
     faults: ({ effective, site }) => buildFaults(effective, site),
     checks: ({ effective, site, ledger }) => buildChecks(effective, site, ledger),
-    audits: ({ ledger }) => [ledger],
+    audits: ({ site, ledger }) => [ledger, ...buildLagMeters(site)],
     warnings: warningsOf(design),
     expect(given) {
       const { checks, also } = expectedViolations(design, given);

@@ -8,6 +8,7 @@ import * as designChecks from './checks/index.ts';
 import { durationText, readParams, type NodeRef, type WorldBuilder } from '../sim/index.ts';
 import { buildChecks, expectedViolations, type ExpectedViolations } from './build/checks.ts';
 import { buildFaults, faultLimits } from './build/faults.ts';
+import { buildLagMeters } from './build/lag-meters.ts';
 import { buildLedger } from './build/ledger.ts';
 import { buildNodes, networkOf } from './build/nodes.ts';
 import type { Design, Values } from './core/design.ts';
@@ -131,8 +132,11 @@ class Writer {
     const checks = buildChecks(this.design, site, ledger).map((check) => this.code(check, 3));
     const expectation = this.expectation();
     const limits = faultLimits(this.design);
-    const parts = variables.filter((one) => checks.some((check) => mentions(check, one)));
-    const argument = parts.length === 0 ? '()' : `({ ${parts.join(', ')} })`;
+    const audits = [...(hasLedger ? ['ledger'] : []), ...buildLagMeters(site).map((meter) => this.code(meter, 2))];
+    const argumentOf = (code: readonly string[]): string => {
+      const parts = variables.filter((one) => code.some((line) => mentions(line, one)));
+      return parts.length === 0 ? '()' : `({ ${parts.join(', ')} })`;
+    };
     const body = [
       `  name: ${quoted(name)},`,
       `  question: ${quoted(question)},`,
@@ -146,9 +150,9 @@ class Writer {
       `    return { ${variables.join(', ')} };`,
       '  },',
       ...(faults.length === 0 ? [] : ['  faults: () => [', ...faults.map((fault) => `    ${fault},`), '  ],']),
-      `  checks: ${checks.length === 0 ? '() => []' : `${argument} => [`}${checks.length === 0 ? ',' : ''}`,
+      `  checks: ${checks.length === 0 ? '() => []' : `${argumentOf(checks)} => [`}${checks.length === 0 ? ',' : ''}`,
       ...(checks.length === 0 ? [] : [...checks.map((check) => `    ${check},`), '  ],']),
-      ...(hasLedger ? ['  audits: ({ ledger }) => [ledger],'] : []),
+      ...(audits.length === 0 ? [] : [`  audits: ${argumentOf(audits)} => [${audits.join(', ')}],`]),
       `  expect: ${expectation},`,
     ];
     return [

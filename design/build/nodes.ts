@@ -8,6 +8,7 @@ import type { Component } from '../framework/component-type.ts';
 import type { CustomComponent } from '../framework/custom-component.ts';
 import { locationOf, upperBoundOf } from '../framework/placement.ts';
 import { operatorName, operatorNode, REPLICAS } from '../framework/replication.ts';
+import { consumedBy } from '../framework/routes.ts';
 import { asNode, componentName, defined, refOf, refsOf, type Site, type UseModels } from '../framework/site.ts';
 import { pathTo } from '../framework/validation.ts';
 import { BETWEEN_REGIONS, BETWEEN_ZONES, LATENCY, WITH } from '../language/top-level.ts';
@@ -112,7 +113,11 @@ function declarationOf(component: Component, { components }: Site): NodeComponen
     .flatMap((call) => [call.to, valueOf(call, CALL_CACHE) ?? call.to])
     .flatMap((callee) => components.get(callee) ?? []);
   const waitsFor = [...new Set(awaited.map(componentName))];
-  return { name, type: type.name, waitsFor, ...(endpoints.length === 0 ? {} : { endpoints }) };
+  const optional = defined({
+    consumes: consumedBy(component),
+    endpoints: endpoints.length === 0 ? undefined : endpoints,
+  });
+  return { name, type: type.name, waitsFor, ...optional };
 }
 
 /** Returns the node option that lists the nodes to which a component has one multiplexed connection. */

@@ -5,6 +5,7 @@ export type { Handover } from '../ledger/handovers.ts';
 export { requestLedger, type RequestLedger, type RequestLedgerOptions } from '../ledger/request-ledger.ts';
 export { forComponent, type ComponentScope } from './component-verdicts.ts';
 export { withoutClients, withPrecondition, withWritesAsDo } from './composed-checks.ts';
+export { consumerDelay, consumerLag, type ConsumerDelayOptions, type Subscription } from './consumer-lag.ts';
 export { exceptDeadLetters, withDeadLettersKept } from './dead-letter-checks.ts';
 export {
   durableWrites,

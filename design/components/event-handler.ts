@@ -51,6 +51,10 @@ export const EVENT_HANDLER: ComponentType = {
   calls: { options: CALL_OPTIONS },
   notCallable: 'call the event store that it subscribes to',
   consumes: SOURCE,
+  lag: (component, topology) => ({
+    from: [refOf(topology, valueOf(component, SOURCE))],
+    type: valueOf(component, EVENT_TYPE),
+  }),
   dropsEndpoint: true,
   forward: (component, routes, usual) => [
     ...usual,

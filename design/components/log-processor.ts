@@ -30,6 +30,7 @@ export const LOG_PROCESSOR: ComponentType = {
   fields: [SOURCE, COMMIT, MEMBERS, MESSAGE_TIME],
   notCallable: 'call the partitioned log that it consumes',
   consumes: SOURCE,
+  lag: (component, topology) => ({ from: [refOf(topology, valueOf(component, SOURCE))] }),
   multiplexes: (component) => [`${valueOf(component, SOURCE)}.brokers`],
   holding(subject) {
     const brokers = refsOf(subject, `${valueOf(subject.component, SOURCE)}.brokers`);

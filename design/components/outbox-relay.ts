@@ -5,6 +5,7 @@ import { FOREVER, never } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
 import { oneOf, period } from '../core/value-types.ts';
 import { timeoutField } from '../framework/standard-fields.ts';
+import { nonEmpty } from '../framework/component-checks.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
 import { replicationModes } from '../framework/replication.ts';
 import { asNode, calleeName, componentsOfType, refOf, refOrRefs, refsOf, type Site } from '../framework/site.ts';
@@ -32,6 +33,19 @@ export const OUTBOX_RELAY: ComponentType = {
   calls: { only: ['sql database', 'queue'], options: [] },
   notCallable: 'call the outbox service that writes to its database',
   forward: (_component, _routes, usual) => usual.filter(([{ type }]) => type.buffers === true),
+  lag(component, topology) {
+    const database = calleeName(topology, component, 'sql database');
+    const writers = componentsOfType(topology, 'outbox service').filter(({ calls }) =>
+      calls.some(({ to }) => to === database),
+    );
+    const relays = componentsOfType(topology, OUTBOX_RELAY.name).filter(
+      (one) => one !== component && one.calls.some(({ to }) => to === database),
+    );
+    return {
+      from: writers.flatMap(({ name }) => refsOf(topology, name)),
+      ...nonEmpty({ sharedWith: relays.map(({ name }) => refOf(topology, name)) }),
+    };
+  },
   backlog: (component, context) => ({
     kind: 'outbox',
     relay: refOf(context, component.name),

@@ -22,6 +22,7 @@ export const PROJECTION: ComponentType = {
   description: 'A CQRS read model that serves the latest value of each key in an event store. It rejects writes.',
   fields: [SOURCE, GAPS, EVENT_TIME],
   consumes: SOURCE,
+  lag: (component, topology) => ({ from: [refOf(topology, valueOf(component, SOURCE))] }),
   storesValues: true,
   checks: {
     reads: linearizabilityCheck((subject) => ({ writtenAt: [refOf(subject, valueOf(subject.component, SOURCE))] })),

@@ -26,6 +26,7 @@ export const WEBHOOK_SENDER: ComponentType = {
   buffers: true,
   dropsEndpoint: true,
   handover: handoverByCalls,
+  lag: ({ name }, topology) => ({ from: [refOf(topology, name)] }),
   backlog: ({ name }, context) => ({ kind: 'webhooks', node: refOf(context, name) }),
   validate: (component, design) =>
     component.calls.flatMap((call) =>

@@ -86,6 +86,7 @@ export const WINDOW_AGGREGATOR: ComponentType = {
   fields: [SOURCE, SIZE, SLIDE, SESSIONS, ALLOWED_LATENESS, EMIT, PARALLELISM],
   notCallable: 'call the stream that it consumes',
   consumes: SOURCE,
+  lag: (component, topology) => ({ from: [refOf(topology, valueOf(component, SOURCE))] }),
   checks: { windows },
   usage(component) {
     const [size, slide] = [givenValue(component, SIZE), valueOf(component, SLIDE)];

@@ -1,6 +1,7 @@
 /** The interface that each file in `design/components` implements. Code outside that folder uses these traits and never the name of a type. */
 import type { Micros } from '../../sim/index.ts';
 import type { TargetLocator } from '../../models/client/target-locator.ts';
+import type { LagSource } from '../checks/consumer-lag.ts';
 import type { ActionDesign, ComponentDesign, Design, Values } from '../core/design.ts';
 import type { Field } from '../core/field.ts';
 import type { Term } from '../core/terms.ts';
@@ -10,7 +11,7 @@ import type { Handover } from '../ledger/handovers.ts';
 import type { ActionHandler } from './actions.ts';
 import type { CheckContext, ComponentCheck, Located } from './component-checks.ts';
 import type { Hop, Routes } from './routes.ts';
-import type { AnyNodeOptions, Site } from './site.ts';
+import type { AnyNodeOptions, Site, Topology } from './site.ts';
 import type { Inconsistency, Validation } from './validation.ts';
 
 /** A component of a design, together with its type. */
@@ -101,6 +102,8 @@ export interface ComponentType extends Term {
   readonly isRequiredBy?: readonly string[];
   /** Returns where the component holds accepted work that is still pending at the end of a run. */
   backlog?(component: Component, context: CheckContext): BacklogSource;
+  /** Present if it consumes a log, a stream or an outbox. Returns where its messages come from, so that its lag is measured. */
+  lag?(component: Component, topology: Topology): LagSource;
 
   /** Present if it passes no requests on. Returns the means by which a client finds the nodes to call instead. */
   locator?<P>(component: Component, site: Site): TargetLocator<P>;

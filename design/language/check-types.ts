@@ -32,6 +32,7 @@ import { COMPONENT_TYPES, withType } from './component-types.ts';
 import {
   callScopeOf,
   clientQueueDelayOf,
+  consumerDelayOf,
   hasRequestQueue,
   receivesCalls,
   replicationLagOf,
@@ -160,11 +161,12 @@ export const CHECK_TYPES: readonly CheckType[] = [
   objective(
     'queue delay',
     delayTargets,
-    'This percentage of messages reaches a worker in time or, for a server, of requests gets a core. One that is overdue at the end of the run counts as late.',
+    'This percentage of messages reaches a worker or the consumer of a log in time or, for a server, of requests gets a core. One that is overdue at the end of the run counts as late.',
     {
-      synonyms: ['queue time', 'queueing delay'],
+      synonyms: ['queue time', 'queueing delay', 'consumer lag'],
       hasScopesOf: 'messages',
       buildForWriters: clientQueueDelayOf,
+      implementationFor: consumerDelayOf,
       callees: { includes: hasRequestQueue, build: requestQueueDelayOf },
     },
   ),

@@ -1,5 +1,6 @@
 /** The SLOs that the language measures in the same way for every component type. */
 import type { CallScope, Check, NodeRef } from '../../sim/index.ts';
+import { consumerDelay, type Subscription } from '../checks/consumer-lag.ts';
 import { queueDelay, requestQueueDelay } from '../checks/queue-delay.ts';
 import { replicationLag } from '../checks/replication-lag.ts';
 import type { LatencyTarget } from '../core/value-types.ts';
@@ -7,7 +8,7 @@ import { ownWrites, shardsOfSubject, type ComponentCheck, type Subject } from '.
 import type { Component, ComponentType } from '../framework/component-type.ts';
 import { isReplicaGroup, REPLICAS } from '../framework/replication.ts';
 import { consumedBy } from '../framework/routes.ts';
-import { componentName, defined, refOf, refsOf } from '../framework/site.ts';
+import { componentName, defined, refOf, refsOf, type Topology } from '../framework/site.ts';
 import { CORES } from '../framework/standard-fields.ts';
 
 /** A component whose calls are measured, or one of its endpoints. */
@@ -43,13 +44,31 @@ const delayOptions = ({ name, target }: Subject) => ({ ...(target as LatencyTarg
 export const requestQueueDelayOf = (callee: Callee): Check =>
   callee.use({ requestQueueDelay }).requestQueueDelay({ ...delayOptions(callee), calls: callScopeOf(callee) });
 
-/** Measures the messages of the client group `subject.clients` in the queue `subject.component`. */
+/** Returns undefined for a component that has no lag. */
+export const subscriptionOf = (component: Component, topology: Topology): Subscription | undefined =>
+  component.type.lag && { consumers: refsOf(topology, component.name), ...component.type.lag(component, topology) };
+
+const CONSUMER_DELAY: ComponentCheck = {
+  sharesTitle: true,
+  build: (subject) =>
+    subject.use({ consumerDelay }).consumerDelay({
+      ...delayOptions(subject),
+      ...(subscriptionOf(subject.component, subject) as Subscription),
+      ...defined({ clients: subject.clients && refsOf(subject, subject.clients.name) }),
+    }),
+};
+
+export const consumerDelayOf = ({ lag }: ComponentType): ComponentCheck | undefined => lag && CONSUMER_DELAY;
+
+/** Measures the messages of the client group `subject.clients` that wait in or for `subject.component`. */
 export const clientQueueDelayOf = (subject: Subject): Check =>
-  subject.use({ queueDelay }).queueDelay({
-    ...delayOptions(subject),
-    queue: refOf(subject, subject.component.name),
-    clients: refsOf(subject, (subject.clients as Component).name),
-  });
+  subject.component.type.lag !== undefined
+    ? CONSUMER_DELAY.build(subject)
+    : subject.use({ queueDelay }).queueDelay({
+        ...delayOptions(subject),
+        queue: refOf(subject, subject.component.name),
+        clients: refsOf(subject, (subject.clients as Component).name),
+      });
 
 const REPLICATION_LAG: ComponentCheck = {
   requires: REPLICAS,

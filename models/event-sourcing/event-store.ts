@@ -261,6 +261,7 @@ class Appender {
     ctx.update((state) => show(state, events));
     ctx.signal('committed');
     ctx.count('appended', events.length);
+    for (const { id, type } of events) ctx.announceMessage('stored', id, type);
     const { version, position } = events.at(-1) as StoredEvent;
     return { version, position, isRepeated: false };
   }

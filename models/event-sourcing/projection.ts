@@ -303,7 +303,10 @@ class Projector<V> {
     const found = yield* nextEvents(following, ctx);
     if (found.length === 0) return;
     const events = yield* decryptEvents(found, this.options.keys, this.timeout, ctx);
-    for (const _ of events) yield* ctx.work(this.serviceTime.sample(ctx.random));
+    for (const { id } of events) {
+      ctx.announceMessage('taken', id);
+      yield* ctx.work(this.serviceTime.sample(ctx.random));
+    }
     ctx.update((state) => {
       const course = courseOf(state);
       const { revised } = this.options;

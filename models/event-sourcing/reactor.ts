@@ -199,6 +199,7 @@ class EventHandler {
   private *react(event: StoredEvent, ctx: ReactorContext, finished?: StoredEvent[]): Flow {
     const reaction = this.reactions.get(event.type);
     if (reaction === undefined) return;
+    ctx.announceMessage('taken', event.id);
     for (;;) {
       try {
         const decided = yield* reaction(event, ctx);

@@ -23,6 +23,7 @@ import {
   type Flow,
   type OptionFields,
 } from '../../sim/index.ts';
+import type { ResourceMeter } from '../../sim/world/resource-meter.ts';
 import { murmur3 } from '../hashing/murmur3.ts';
 import { nextIncarnation } from '../base/next-incarnation.ts';
 import { runMember, committed, noteCommittedAhead, owns, type MemberSettings } from './group-member.ts';
@@ -112,11 +113,21 @@ export function logProcessor(options: LogProcessorOptions): Actor<LogConsumerSta
     start(_state, ctx) {
       const reading = (partition: string, generation: number): Flow => {
         const task = { partition, generation, settings, ctx };
+        measureThreads(ctx);
         return withRetries(task, () => (transactions === undefined ? apart(task) : together(task, transactions)));
       };
       ctx.spawn(runMember(settings, reading, ctx));
     },
   });
+}
+
+/** Returns the meter of a member's concurrency, which is one thread for each partition that it owns. */
+function measureThreads(ctx: ConsumerContext): ResourceMeter {
+  const owned = Object.keys(ctx.state.partitions).length;
+  const threads = ctx.resource('concurrency', owned);
+  threads.resize(owned);
+  threads.addBusy(0);
+  return threads;
 }
 
 /** Restarts the processing after it is fenced, for as long as the member owns the partition. */
@@ -162,13 +173,20 @@ function* answer(
   write: (partition: string, message: NewMessage) => Flow,
   { settings: { output, work, usesCpu }, ctx }: Task,
 ): Flow {
+  const threads = measureThreads(ctx);
   for (const { offset, message } of records) {
     if (passed.includes(offset)) continue;
-    const time = work.sample(ctx.random);
-    yield* usesCpu ? ctx.work(time) : ctx.sleep(time);
-    const id = ctx.update((state) => `${state.session}/${++state.handled}`);
-    const { key } = message;
-    yield* write(output[murmur3(key) % output.length] as string, { id, key, body: message.id });
+    ctx.announceMessage('taken', message.id);
+    threads.addBusy(1);
+    try {
+      const time = work.sample(ctx.random);
+      yield* usesCpu ? ctx.work(time) : ctx.sleep(time);
+      const id = ctx.update((state) => `${state.session}/${++state.handled}`);
+      const { key } = message;
+      yield* write(output[murmur3(key) % output.length] as string, { id, key, body: message.id });
+    } finally {
+      threads.addBusy(-1);
+    }
   }
 }
 

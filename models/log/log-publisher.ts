@@ -59,6 +59,7 @@ export function logPublisher(options: LogPublisherOptions): Actor<LeaderCache, C
         const writer = new IdempotentWriter(id, brokers, ctx);
         yield* ctx.race([writer.write(partition, { id, key, body }), givesUp(partition, ctx)]);
         ctx.count('published');
+        ctx.announceMessage('stored', id);
         return { by: ctx.self.id };
       },
     },

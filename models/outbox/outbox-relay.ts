@@ -171,7 +171,18 @@ class Relay {
     }
   }
 
+  /** The relay sends one batch at a time. */
   private *send(events: readonly OutboxEvent[], ctx: RelayContext): Flow {
+    const slot = ctx.resource('concurrency', 1);
+    slot.setBusy(Math.min(1, events.length));
+    try {
+      yield* this.publishAndDelete(events, ctx);
+    } finally {
+      slot.setBusy(0);
+    }
+  }
+
+  private *publishAndDelete(events: readonly OutboxEvent[], ctx: RelayContext): Flow {
     yield* ctx.all(byAggregate(events).map((those) => this.publishInTurn(those, ctx)));
     if (events.length === 0) return;
     yield* this.transaction(function* (transaction) {
@@ -189,6 +200,7 @@ class Relay {
    */
   private *publish(event: OutboxEvent, ctx: RelayContext): Flow {
     const { id, aggregateid: group } = event;
+    ctx.announceMessage('taken', id);
     for (;;) {
       try {
         yield* ctx.call(this.queue, 'publish', { id, body: event, group }, { timeout: this.timeout });

@@ -189,6 +189,7 @@ class Service {
     };
     if (this.mode === 'before-commit') yield* this.publish(event, ctx);
     const isNew = yield* this.committed((transaction) => this.keep(transaction, event, op), ctx);
+    if (this.mode === 'outbox') ctx.announceMessage('stored', event.id);
     if (this.mode === 'after-commit' && isNew) yield* this.publish(event, ctx);
     ctx.count('done');
     return { by: ctx.self.id };

@@ -34,9 +34,11 @@ export class QueueDelay {
     report(times, ctx);
   }
 
-  private timesOf({ self }: QueueContext): Map<string, Micros> {
-    let times = this.brokers.get(self);
-    if (times === undefined) this.brokers.set(self, (times = new Map()));
+  private timesOf(ctx: QueueContext): Map<string, Micros> {
+    let times = this.brokers.get(ctx.self);
+    if (times !== undefined) return times;
+    this.brokers.set(ctx.self, (times = new Map()));
+    ctx.includeOpenWaits('queue.delay', times);
     return times;
   }
 }

@@ -143,6 +143,7 @@ class Compartments<S> {
   *wait(ticket: number, expires: number, host: PolicyHost<BulkheadState<S>>): Flow {
     const { ctx } = host;
     const arrived = ctx.clock.monotonic;
+    const endWait = nodeContext(ctx).beginWait(this.meter(host.read(), host).waitName, ticket);
     let entered = false;
     try {
       yield* ctx.wait(host.named(`turn ${ticket}`), Math.min(this.maxWait, until(expires, ctx.clock.monotonic)));
@@ -151,6 +152,7 @@ class Compartments<S> {
       if (error instanceof CallError) throw this.full(host.read(), host);
       throw error;
     } finally {
+      endWait();
       this.meter(host.read(), host).recordWait(ctx.clock.monotonic - arrived);
       if (!entered) host.update((state) => this.giveUp(state, ticket, host));
     }

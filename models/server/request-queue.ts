@@ -111,11 +111,13 @@ export class RequestQueue {
   /** Waits until a worker is free for a queued request. */
   private *turn(ticket: number, maxWait: Micros, id: string | undefined, ctx: ServerContext): Flow {
     let ended: unknown = 'given up';
+    const endWait = ctx.beginWait('threads.wait', ticket);
     try {
       ended = yield* ctx.wait(`turn ${ticket}`, maxWait);
     } catch (error) {
       if (!(error instanceof CallError)) throw error;
     } finally {
+      endWait();
       ctx.update((state) => {
         if (id !== undefined) state.names?.tickets.delete(id);
         if (ended === 'given up') this.giveUp(state, ticket, ctx);

@@ -317,6 +317,7 @@ class Worker {
     } else if (fnv1a(entry.event.key) % this.parts === this.part - 1) {
       const { answers, missed } = this.operator.take(state, entry.event);
       ctx.count('events');
+      ctx.announceMessage('taken', entry.event.id);
       if (missed.length > 0) ctx.count('missed');
       state.answers.push(...answers);
       for (const { start } of missed) state.missed.push({ id: entry.event.id, start });

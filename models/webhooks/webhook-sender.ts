@@ -206,6 +206,7 @@ class Sender {
     yield* JOURNAL.perform(ctx, ({ accepted }) =>
       accepted.has(operation) ? undefined : { kind: 'accepted', id: operation, key, body: value ?? operation },
     );
+    ctx.announceMessage('stored', operation);
     ctx.signal('accepted');
     return { by: ctx.self.id };
   }
@@ -216,6 +217,8 @@ class Sender {
       const [next] = this.ready(ctx.state, underWay, ctx.clock.monotonic);
       if (next !== undefined && underWay.size < AT_ONCE) {
         underWay.add(next.id);
+        ctx.resource('concurrency', AT_ONCE).setBusy(underWay.size);
+        ctx.announceMessage('taken', next.id);
         ctx.spawn(this.call(next.id, underWay, ctx));
         continue;
       }
@@ -272,6 +275,7 @@ class Sender {
       });
     }
     underWay.delete(id);
+    ctx.resource('concurrency', AT_ONCE).setBusy(underWay.size);
     yield* JOURNAL.sync(ctx);
     ctx.signal('accepted');
   }

@@ -11,7 +11,7 @@ import { greatest, type NodeMetrics } from './node-metrics.ts';
 import type { ResourceGroup, ResourceOwner } from './resource-groups.ts';
 import { awaitedBy, CONSUMERS, delaysRequests, nestingOf, type Nesting } from './resource-nesting.ts';
 import { timelineOf, windowsOf, type ResourceTimeline } from './resource-timeline.ts';
-import { durationOf, MIN_BACKLOG, rankOf, SATURATED, workShare, type LoadedRun } from './resources.ts';
+import { durationOf, hasLag, MIN_BACKLOG, rankOf, SATURATED, workShare, type LoadedRun } from './resources.ts';
 import type { Bottleneck, ClientSummary, ComponentSummary, TimeSpan } from './summary-data.ts';
 
 /** Consumers have fallen behind if `MIN_BACKLOG` messages were queued and a message waited this long. */
@@ -43,7 +43,10 @@ export function findBottleneck(
   run: LoadedRun,
 ): Bottleneck | undefined {
   const ranked = groups.toSorted((a, b) => rankOf(b.summary) - rankOf(a.summary));
-  const backlogs = owners.filter(hasBacklog).map((queue) => backlogOf(queue, run.load));
+  const lags = ({ nodes }: ResourceOwner): boolean => nodes.some((node) => hasLag(node, run.metrics));
+  const backlogs = owners
+    .filter((owner) => hasBacklog(owner) && (lags(owner) || isConsumed(owner, owners, run)))
+    .map((queue) => backlogOf(queue, run.load));
   const analysis = new CauseAnalysis(ranked, nestingOf(result, groups, run), run);
   const harm = new Map<ResourceGroup, number>();
   const impactOf = (group: ResourceGroup): number => sum(analysis.timeline(group).harm);
@@ -62,22 +65,32 @@ export function findBottleneck(
   }
   if (backlogs.includes(worst)) {
     const { name, nodes } = owners.find((owner) => consumes(owner, worst.owner)) ?? worst.owner;
-    return { ...worst.summary, component: name, node: nodes[0] ?? name, queue: worst.owner.name, saturated: true };
+    return { ...worst.summary, component: name, node: nodes[0] ?? name, queue: placeOf(worst.owner), saturated: true };
   }
-  const backlog = backlogs.find(({ owner }) => consumes(worst.owner, owner));
+  const backlog = backlogs.find(({ owner }) => consumes(worst.owner, owner) || (owner === worst.owner && lags(owner)));
   return {
     ...worst.summary,
     saturated: true,
     ...analysis.spellOf(worst),
-    ...(backlog && { queue: backlog.owner.name }),
+    ...(backlog && { queue: placeOf(backlog.owner) }),
   };
 }
 
 const consumes = ({ consumes: source = '' }: ResourceOwner, queue: ResourceOwner): boolean =>
   queue.nodes.includes(source);
 
-const hasBacklog = ({ role, queue }: ResourceOwner): boolean =>
-  role === 'broker' &&
+/** The lag of a consumer is in the log that it consumes. */
+const placeOf = (owner: ResourceOwner): string => owner.consumes ?? owner.name;
+
+/** Messages are expected to stay in a queue without consumers, such as a dead-letter queue. */
+const isConsumed = (queue: ResourceOwner, owners: readonly ResourceOwner[], { metrics }: LoadedRun): boolean =>
+  queue.role === 'broker' &&
+  (owners.some((owner) => consumes(owner, queue)) ||
+    queue.nodes.some(
+      (node) => (metrics.gauge(node, 'queue.undelivered')?.value ?? 0) < metrics.total([node], 'queue.enqueued'),
+    ));
+
+const hasBacklog = ({ queue }: ResourceOwner): boolean =>
   (queue?.maxLength ?? 0) >= MIN_BACKLOG &&
   Math.max(queue?.delay?.maxUs ?? 0, queue?.oldestAgeUs ?? 0) >= MIN_BACKLOG_DELAY_US;
 
@@ -123,7 +136,7 @@ class CauseAnalysis {
       members.some(({ usage }) => workShare(usage) >= SATURATED || usage.saturated !== undefined)
     )
       return true;
-    // An event handler has no message queue that would show its backlog.
+    // Only a YAML design measures the lag of an event handler.
     const isBehind =
       summary.resource === 'concurrency' &&
       owner.consumes === undefined &&

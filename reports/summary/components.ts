@@ -4,7 +4,14 @@ import type { OperationTally } from '../../sim/metrics/operation-tally.ts';
 import type { RunComponent } from '../../sim/run/components.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import type { LinkTraffic } from '../../sim/world/traffic.ts';
-import { componentsWith, controllersOf, controlNodes, isController, splitInferred } from '../base/components.ts';
+import {
+  componentsByNode,
+  componentsWith,
+  controllersOf,
+  controlNodes,
+  isController,
+  splitInferred,
+} from '../base/components.ts';
 import { countOutcomes } from './clients.ts';
 import { lifecycleOf, rolloutOf } from './lifecycle.ts';
 import { qualifiedName } from './limited-resources.ts';
@@ -30,6 +37,10 @@ const REQUEST_COUNTERS: readonly (readonly string[])[] = [
 
 /** These approximate the requests of other components in a run that did not count traffic. */
 const FALLBACK_COUNTERS: readonly (readonly string[])[] = [
+  ['consumed'],
+  ['published'],
+  ['appended'],
+  ['events'],
   ['hits', 'misses'],
   ['get', 'put', 'cas', 'add', 'remove'],
   ['cpu.jobs'],
@@ -58,7 +69,7 @@ export function summariseComponents(
   const { metrics } = run;
   const jobsByNode = talliesByNode(tallies, 'jobs');
   const throughputOf = throughputMeter(result, run, jobsByNode);
-  return rows.map(({ name, role, instances: all }) => {
+  return rows.map(({ name, role, instances: all, consumes: source }) => {
     const nodes = withoutSpares(all, metrics);
     const throughputs = throughputOf(nodes);
     const instances = nodes.map((node, i): InstanceSummary => {
@@ -76,9 +87,8 @@ export function summariseComponents(
     const jobs = nodes.flatMap((node) => jobsByNode.get(node) ?? []);
     const rejected = rejectionsOf(nodes, role, metrics);
     const rollout = role === 'rollout' ? rolloutOf(all[0] as string, result) : undefined;
-    const consumes = jobs
-      .flatMap(({ keys }) => keys)
-      .find((key) => metrics.counter(key, 'queue.enqueued') !== undefined);
+    const consumes =
+      source ?? jobs.flatMap(({ keys }) => keys).find((key) => metrics.counter(key, 'queue.enqueued') !== undefined);
     return {
       name,
       role,
@@ -97,6 +107,12 @@ export function summariseComponents(
   });
 }
 
+/** Returns whether the calls between two components are those of a consumer to its log, or of a stream's own checkpoint coordinator. */
+function isPolling(caller: RunComponent | undefined, callee: RunComponent | undefined): boolean {
+  if (caller === undefined || callee === undefined) return false;
+  return caller.consumes === (callee.owner ?? callee.name) || caller.type === 'checkpoints';
+}
+
 /** Returns a function that gives the throughput of each instance of a component, or undefined if it is not known. */
 function throughputMeter(
   result: RunResult,
@@ -105,10 +121,12 @@ function throughputMeter(
 ): (nodes: readonly string[]) => readonly number[] | undefined {
   const { traffic } = result;
   const control = controlNodes(result);
+  const components = componentsByNode(result);
   const incoming = new Map<string, LinkTraffic[]>();
   for (const link of traffic?.links ?? []) {
     if (!incoming.has(link.to)) incoming.set(link.to, []);
-    if (!control.has(link.from)) incoming.get(link.to)?.push(link);
+    const isLoad = !control.has(link.from) && !isPolling(components.get(link.from), components.get(link.to));
+    if (isLoad) incoming.get(link.to)?.push(link);
   }
   const rate = (values: readonly number[] = [], bucketUs = end): number =>
     perSecond(amountDuring(values, bucketUs, load, end), load);

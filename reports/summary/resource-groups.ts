@@ -4,7 +4,7 @@ import { Histogram } from '../../sim/metrics/histogram.ts';
 import { qualifiedName, type ResourceName } from './limited-resources.ts';
 import { latencySummary } from './node-metrics.ts';
 import { QUEUE_LIMIT, rejectionsAt, type Rejections } from './rejections.ts';
-import { durationOf, waitsOf, type LoadedRun, type MeasuredResource } from './resources.ts';
+import { durationOf, hasLag, waitsOf, type LoadedRun, type MeasuredResource } from './resources.ts';
 import type { ComponentSummary, ResourceSummary } from './summary-data.ts';
 
 /** A component or a client group. */
@@ -48,7 +48,7 @@ export function resourceGroups(owner: ResourceOwner, run: LoadedRun): readonly R
     const members = all.toSorted((a, b) => b.usage.utilisation - a.usage.utilisation);
     const waits = new Histogram();
     for (const { node, name } of members) waits.merge(waitsOf([node], name, metrics));
-    const wait = latencySummary(waits) ?? sharedWait(resource, members, owner, run);
+    const wait = lagWait(resource, owner, run) ?? latencySummary(waits) ?? sharedWait(resource, members, owner, run);
     const { saturated: _, ...usage } = members[0]?.usage ?? {};
     const summary: ResourceSummary = {
       component: owner.name,
@@ -63,6 +63,12 @@ export function resourceGroups(owner: ResourceOwner, run: LoadedRun): readonly R
     return { owner, summary, members, rejections, requests };
   });
 }
+
+/** Messages wait in the log for the resources of its consumer. */
+const lagWait = (resource: string, { nodes, queue }: ResourceOwner, { metrics }: LoadedRun): ResourceSummary['wait'] =>
+  (resource === 'concurrency' || resource === 'cpu') && nodes.some((node) => hasLag(node, metrics))
+    ? queue?.delay
+    : undefined;
 
 /** Returns the wait for a resource that has no histogram of its own. Jobs wait for a worker in their message queue. */
 function sharedWait(

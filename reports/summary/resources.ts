@@ -78,7 +78,9 @@ const queueOwner = (node: string, name: string, metrics: NodeMetrics): string =>
 export function waitsOf(nodes: readonly string[], resource: string, metrics: NodeMetrics): Histogram {
   const name = queueOwner(nodes[0] ?? '', resource, metrics);
   const waits = metrics.histogram(nodes, `${name}.wait`);
-  if (name === 'cpu') waits.record(0, metrics.total(nodes, 'cpu.jobs') - waits.count);
+  if (name !== 'cpu') return waits;
+  const queued = sum(nodes.map((node) => metrics.gauge(node, 'cpu.queue')?.value ?? 0));
+  waits.record(0, metrics.total(nodes, 'cpu.jobs') + queued - waits.count);
   return waits;
 }
 
@@ -139,9 +141,13 @@ const peak = ({ series }: NamedGauge, { fromUs, toUs }: TimeSpan): number =>
     ? 0
     : greatest(series.max.slice(Math.floor(fromUs / series.bucketUs), Math.ceil(toUs / series.bucketUs)));
 
-/** Returns the gauges that count waiting work: `cpu.queue`, `threads.queue`, `<pool>.queue`, and `waiting` of a message queue. */
+/** Returns whether a node has the lag of a consumer of a log, a stream or an outbox. The first instance has that of all. */
+export const hasLag = (node: string, metrics: NodeMetrics): boolean =>
+  metrics.counter(node, 'consumed') !== undefined && metrics.gauge(node, 'waiting') !== undefined;
+
+/** Returns the gauges that count waiting work: `cpu.queue`, `threads.queue`, `<pool>.queue`, and `waiting` of a message queue or a log's consumer. */
 export function queuesOf(node: string, metrics: NodeMetrics): readonly NamedGauge[] {
-  const isMessageQueue = metrics.counter(node, 'queue.enqueued') !== undefined;
+  const isMessageQueue = metrics.counter(node, 'queue.enqueued') !== undefined || hasLag(node, metrics);
   // A server that shares its processor has only the gauge `queue`.
   const isShared = metrics.gauge(node, 'threads.queue') === undefined;
   return metrics
@@ -154,10 +160,17 @@ export function queuesOf(node: string, metrics: NodeMetrics): readonly NamedGaug
 export const meanQueueLength = (node: string, { metrics, load, end }: LoadedRun): number =>
   sum(queuesOf(node, metrics).map((gauge) => meanDuring(gauge, load, end)));
 
-/** Lengths add up over the queues of an instance. The delay is that of the queue in which work waits longest in total. */
+/**
+ * Lengths add up over the queues of an instance. The delay is that of the queue in which work waits longest in total. The queue of a
+ * log's consumer is its lag.
+ */
 export function summariseQueues(nodes: readonly string[], run: LoadedRun): QueueSummary | undefined {
   const { metrics, end } = run;
-  const gauges = nodes.flatMap((node) => queuesOf(node, metrics));
+  const lagging = nodes.filter((node) => hasLag(node, metrics));
+  const gauges =
+    lagging.length > 0
+      ? lagging.flatMap((node) => metrics.gauge(node, 'waiting') ?? [])
+      : nodes.flatMap((node) => queuesOf(node, metrics));
   if (gauges.length === 0) return undefined;
   const wholeRun = { fromUs: 0, toUs: end };
   const waitedUs = new Map<string, number>();
@@ -170,7 +183,7 @@ export function summariseQueues(nodes: readonly string[], run: LoadedRun): Queue
     .map((node) => end - (metrics.gauge(node, 'queue.oldestAt')?.value ?? end));
   const instances = sum([...new Set(gauges.map(({ scope }) => scope))].map((node) => runningShare(node, run)));
   return {
-    meanLength: instances === 0 ? 0 : sum(nodes.map((node) => meanQueueLength(node, run))) / instances,
+    meanLength: instances === 0 ? 0 : sum(gauges.map((gauge) => meanDuring(gauge, run.load, end))) / instances,
     maxLength: greatest(gauges.map(({ max }) => max)),
     ...(delay === undefined ? {} : { delay }),
     waitingAtEnd: sum(gauges.map(({ value }) => value)),

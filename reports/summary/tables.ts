@@ -348,11 +348,11 @@ export function formatBottleneck(bottleneck: Bottleneck): string {
   } = bottleneck;
   if (kills !== undefined) return `${component}, whose instances were killed (${killText(kills)})`;
   const waited = wait === undefined || wait.meanUs === 0 ? '' : `, mean wait ${duration(wait.meanUs)}`;
-  if (queue === component) return `the consumers of ${queue}, which fell behind`;
+  if (utilisation === undefined && queue === component) return `${queue}, where a backlog built up${waited}`;
   if (utilisation === undefined)
     return queue === undefined
       ? `${component}, whose ${resource} rejected requests`
-      : `${component}, which fell behind the queue ${queue}${waited}`;
+      : `${component}, which fell behind ${queue}${waited}`;
   const instance = node === component ? '' : ` ${bottleneck.callee === undefined ? 'of' : 'at'} ${node}`;
   const level =
     idle > 0 ? `${busy(utilisation)} taken, ${busy(idle)} by idle connections of pools` : `${busy(utilisation)} busy`;
@@ -360,8 +360,7 @@ export function formatBottleneck(bottleneck: Bottleneck): string {
   const effects = `${waited}${rejected > 0 ? `, ${grouped(rejected)} rejected` : ''}${queue === undefined ? '' : `, backlog in ${queue}`}`;
   if (during !== undefined) return `${component}, saturated ${formatSpan(during)} (${usage} on average${effects})`;
   if (saturated) return `${component}, saturated (${usage}${effects})`;
-  if (utilisation >= NOTABLE) return `${component}, not saturated (${usage}${effects})`;
-  return `none at this load; the busiest component is ${component} (${usage})`;
+  return `none at this load; the busiest component is ${component} (${usage}${utilisation >= NOTABLE ? effects : ''})`;
 }
 
 /** Returns `recovery time: 25 s (limit ≤ 2 s)`. */

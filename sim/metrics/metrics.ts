@@ -3,6 +3,7 @@
  * scope, which is a node's name or '' for the whole run.
  */
 import { ConfigError } from '../base/errors.ts';
+import type { Micros } from '../base/time.ts';
 import type { BucketOptions } from './buckets.ts';
 import { Counter } from './counter.ts';
 import type { Clock, CounterJson } from './counter.ts';
@@ -53,10 +54,16 @@ export interface MetricsJson {
 
 type Measure = Counter | Gauge | Histogram | Mark | Figure;
 
+/** The start times of the waits that have not ended. */
+export interface OpenWaits {
+  values(): Iterable<Micros>;
+}
+
 /** The registry of a run's metrics. */
 export class Metrics {
   readonly #clock: Clock;
   readonly #scopes = new Map<string, Map<string, Measure>>();
+  readonly #openWaits = new Map<Histogram, OpenWaits>();
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -98,6 +105,14 @@ export class Metrics {
   }
 
   /**
+   * Makes `toJSON` add the waits that have not ended to a histogram, with their length so far. It replaces the earlier `waits`.
+   * @internal
+   */
+  includeOpenWaits(scope: string, name: string, waits: OpenWaits): void {
+    this.#openWaits.set(this.histogram(scope, name), waits);
+  }
+
+  /**
    * Returns the mark with this scope and name.
    * @throws ConfigError if the name belongs to another kind of metric.
    */
@@ -131,7 +146,10 @@ export class Metrics {
         else if (measure instanceof Gauge) gauges.push({ scope, name, ...measure.toJSON() });
         else if (measure instanceof Mark) marks.push({ scope, name, ...measure.toJSON() });
         else if (measure instanceof Figure) figures.push({ scope, name, ...measure.toJSON() });
-        else histograms.push({ scope, name, summary: measure.summary(), histogram: measure.toJSON() });
+        else {
+          const all = this.#withOpenWaits(measure);
+          if (all !== undefined) histograms.push({ scope, name, summary: all.summary(), histogram: all.toJSON() });
+        }
       }
     }
     return {
@@ -141,6 +159,16 @@ export class Metrics {
       ...(marks.length === 0 ? {} : { marks }),
       ...(figures.length === 0 ? {} : { figures }),
     };
+  }
+
+  /** Returns undefined for a histogram of waits in which nothing has waited. */
+  #withOpenWaits(ended: Histogram): Histogram | undefined {
+    const waits = this.#openWaits.get(ended);
+    if (waits === undefined) return ended;
+    const all = new Histogram();
+    all.merge(ended);
+    for (const since of waits.values()) all.record(Math.max(0, Math.round(this.#clock.now - since)));
+    return all.count === 0 ? undefined : all;
   }
 
   #find(scope: string, name: string): Measure | undefined {

@@ -31,6 +31,8 @@ export interface AuditFindings {
 
 /** An observer of a run that adds findings to its result. */
 export interface Audit {
+  /** Set if it records metrics. Checks can read those, so a search runs it too. */
+  readonly recordsMetrics?: true;
   /** Called before the run. The returned function is called after it, with the verdicts of the checks. */
   begin(view: RunView): (verdicts: readonly Verdict[]) => AuditFindings;
 }

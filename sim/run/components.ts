@@ -20,6 +20,8 @@ export interface RunComponent {
   readonly owner?: string;
   /** The components whose responses it waits for. Absent if its nodes do not declare them. */
   readonly waitsFor?: readonly string[];
+  /** The queue, log or stream that it consumes, if its nodes declare one. */
+  readonly consumes?: string;
   /** Set if its nodes declare no component, and are grouped only because they have one role and names such as `n1` and `n2`. */
   readonly inferred?: true;
 }
@@ -64,7 +66,7 @@ const SHORTEST_NAME = 3;
 function describe({ first, stated, instances }: Group): RunComponent {
   const role = roleOf(first);
   if (stated !== undefined) {
-    const { name, type = role, endpoints = [], owner, waitsFor } = stated;
+    const { name, type = role, endpoints = [], owner, waitsFor, consumes } = stated;
     return {
       name,
       type,
@@ -73,6 +75,7 @@ function describe({ first, stated, instances }: Group): RunComponent {
       endpoints,
       ...(owner === undefined ? {} : { owner }),
       ...(waitsFor && { waitsFor }),
+      ...(consumes === undefined ? {} : { consumes }),
     };
   }
   const common = { type: role, role, instances, endpoints: [] };

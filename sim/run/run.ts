@@ -227,9 +227,11 @@ function simulate(
   const recovery = new RequiredRecovery(scenario, world, declared, healed, end);
   const checks = applicableChecks(recovery.checks, planned.length > 0);
   const board = new CheckRunner(world, spanOf(planned, end, options.owedFrom), checks);
-  const audits = world.isScreening
-    ? []
-    : guarded('audits', () => (scenario.audits?.(context) ?? []).map((audit) => audit.begin(board.view)));
+  const audits = guarded('audits', () =>
+    (scenario.audits?.(context) ?? [])
+      .filter(({ recordsMetrics }) => recordsMetrics ?? !world.isScreening)
+      .map((audit) => audit.begin(board.view)),
+  );
   const readers = new HistoryReaders(world, board.view);
   const isInspected = trace !== undefined || options.director !== undefined;
   if (options.history === 'auto' && !isInspected && checks.every(({ needsHistory }) => needsHistory === false))

@@ -104,7 +104,7 @@ export interface ScenarioSpec<D extends ParamSpecs, T> {
    */
   checks?(built: T & { readonly params: ParamsOf<D>; readonly duration: Micros }): readonly Check[];
   /**
-   * Returns observers that add warnings or a ledger to the result. A search does not run them.
+   * Returns observers that add warnings, metrics or a ledger to the result. A search runs only those that record metrics.
    * @defaultValue None.
    */
   audits?(built: T & { readonly params: ParamsOf<D>; readonly duration: Micros }): readonly Audit[];

@@ -10,7 +10,8 @@ import { CallOp, DEFAULT_TIMEOUT, DEFAULT_SIZE_BYTES, SignalOp, SleepOp } from '
 import { AllOp, AnyOp, QuorumOp, RaceOp, type Waitable } from './combine.ts';
 import { reject } from './call-error.ts';
 import type { CompiledActor } from './compiled-actor.ts';
-import type { ResultListener, SideCall, SideCallObserver } from './call-observer.ts';
+import type { MessageEvent, ResultListener, SideCall, SideCallObserver } from './call-observer.ts';
+import type { OpenWaits } from '../metrics/metrics.ts';
 import { Connections } from './connections.ts';
 import { InterruptibleWorkOp, WorkOp } from './cpu.ts';
 import type { Disk } from './disk.ts';
@@ -368,6 +369,31 @@ export class Context<S = unknown> {
    */
   resource(name: string, capacity: number): ResourceMeter {
     return this.#node.meters.resource(name, capacity);
+  }
+
+  /**
+   * Begins a wait that the returned function or a crash ends. If the run ends first, the wait counts in `histogram`.
+   * @internal
+   */
+  beginWait(histogram: string, ticket: number): () => void {
+    return this.#node.meters.beginWait(histogram, ticket);
+  }
+
+  /**
+   * Like `beginWait`, for waits that survive a crash. The caller keeps their start times in `waits`.
+   * @internal
+   */
+  includeOpenWaits(histogram: string, waits: OpenWaits): void {
+    this.#world.metrics.includeOpenWaits(this.#node.id, histogram, waits);
+  }
+
+  /**
+   * Tells observers that this node has stored a message for its consumers, or takes one to process it.
+   * @internal
+   */
+  announceMessage(event: MessageEvent, id: string, type?: string): void {
+    const observers = this.#node.messageObservers;
+    if (observers !== undefined) for (const observer of observers) observer(event, id, type);
   }
 
   /**

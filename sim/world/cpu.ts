@@ -110,6 +110,12 @@ export class Cpu {
     });
     this.queueGauge = this.node.world.metrics.gauge(this.node.id, 'cpu.queue', { series: true });
     this.jobs = this.node.world.metrics.counter(this.node.id, 'cpu.jobs', { series: true });
+    this.node.world.metrics.includeOpenWaits(this.node.id, 'cpu.wait', this);
+  }
+
+  /** Returns the times at which the queued jobs arrived. */
+  values(): readonly Micros[] {
+    return this.waiting.slice(this.head).map(({ offeredAt }) => offeredAt);
   }
 
   private serve(work: WorkOp): void {

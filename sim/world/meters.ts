@@ -5,6 +5,7 @@
  * A scraper sees only the process's memory: each labelled series separately, counted since the process started, and the
  * gauges that it has set.
  */
+import type { Micros } from '../base/time.ts';
 import { Counter } from '../metrics/counter.ts';
 import type { Gauge } from '../metrics/gauge.ts';
 import { Histogram } from '../metrics/histogram.ts';
@@ -84,6 +85,7 @@ export class Meters {
   readonly #gauges = new Map<string, LabelledName & { readonly gauge: Gauge }>();
   readonly #histograms = new Map<string, Kept<Histogram, Sums>>();
   #resources: Map<string, ResourceMeter> | undefined = undefined;
+  #waits: Map<string, Map<number, Micros>> | undefined = undefined;
   #cpuBefore = 0;
   /** The counter that was used last, and its name. Most nodes increment the same one for each request. */
   #recent: Kept<Counter, number> | undefined = undefined;
@@ -146,10 +148,20 @@ export class Meters {
     return meter;
   }
 
+  beginWait(histogram: string, ticket: number): () => void {
+    const { id, world } = this.#node;
+    const all = (this.#waits ??= new Map<string, Map<number, Micros>>());
+    const waits = all.get(histogram) ?? new Map<number, Micros>();
+    if (!all.has(histogram)) world.metrics.includeOpenWaits(id, histogram, waits);
+    all.set(histogram, waits.set(ticket, world.now));
+    return () => void waits.delete(ticket);
+  }
+
   /** Resets the in-memory metrics of a process that has ended. */
   forget(): void {
     for (const name of VOLATILE) this.#gauges.get(name)?.gauge.set(0);
     for (const meter of this.#resources?.values() ?? []) meter.reset();
+    for (const waits of this.#waits?.values() ?? []) waits.clear();
     this.#counters.clear();
     this.#recent = undefined;
     this.#gauges.clear();

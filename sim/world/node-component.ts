@@ -26,6 +26,11 @@ export interface NodeComponent {
    * @defaultValue Those that it calls, if the run counts traffic.
    */
   readonly waitsFor?: readonly string[];
+  /**
+   * The queue, log or stream that it consumes.
+   * @defaultValue The queue whose jobs it runs, if any.
+   */
+  readonly consumes?: string;
 }
 
 const FIELDS: OptionFields<NodeComponent> = {
@@ -34,6 +39,7 @@ const FIELDS: OptionFields<NodeComponent> = {
   endpoints: true,
   owner: true,
   waitsFor: true,
+  consumes: true,
 };
 
 const isName = (value: unknown): boolean => typeof value === 'string' && value !== '';

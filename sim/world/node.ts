@@ -17,7 +17,7 @@ import { RandomStream } from '../random/stream.ts';
 import type { Actor, NodeRef } from './actor.ts';
 import type { CompiledActor } from './compiled-actor.ts';
 import type { SignalOp } from './call.ts';
-import type { CallObserver, ResultObserver, SideCallObserver } from './call-observer.ts';
+import type { CallObserver, MessageObserver, ResultObserver, SideCallObserver } from './call-observer.ts';
 import type { Connections } from './connections.ts';
 import { Context } from './context.ts';
 import { Cpu, type CpuOptions } from './cpu.ts';
@@ -153,6 +153,7 @@ export class Node {
   /** Present if a check follows the calls to this node. */
   callObserver: CallObserver | undefined = undefined;
   resultObservers: ResultObserver[] | undefined = undefined;
+  messageObservers: MessageObserver[] | undefined = undefined;
   sideCallObservers: SideCallObserver[] | undefined = undefined;
   /** Set once the node uses a connection pool or a connection limit. */
   connections: Connections | undefined = undefined;

@@ -52,9 +52,14 @@ export class ResourceMeter {
     (this.#size ??= this.#gauge('size')).set(capacity);
   }
 
+  /** The name of the histogram of its waits. */
+  get waitName(): string {
+    return `${this.#name}.wait`;
+  }
+
   /** Records the wait of one request, whether or not it got a unit. */
   recordWait(time: Micros): void {
-    (this.#wait ??= this.#metrics.histogram(this.#node, `${this.#name}.wait`)).record(time);
+    (this.#wait ??= this.#metrics.histogram(this.#node, this.waitName)).record(time);
   }
 
   countRejection(): void {

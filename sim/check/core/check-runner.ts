@@ -6,7 +6,7 @@ import { measureRun, type RunMeasurements } from './run-measurements.ts';
 import { unsentRequests, type UnsentRequests } from './unsent-requests.ts';
 import { waitingAt } from '../../world/load-backlog.ts';
 import type { NodeRef } from '../../world/actor.ts';
-import type { CallObserver, ResultObserver, SideCallObserver } from '../../world/call-observer.ts';
+import type { CallObserver, MessageObserver, ResultObserver, SideCallObserver } from '../../world/call-observer.ts';
 import type { Node } from '../../world/node.ts';
 import type { Observer, World } from '../../world/world.ts';
 import type { Check, CheckRun, FaultlessRun, NodeView, RunView } from './check.ts';
@@ -127,6 +127,10 @@ class WorldView implements RunView {
 
   observeSideCalls(ref: NodeRef | string, observer: SideCallObserver): void {
     (this.node(ref).sideCallObservers ??= []).push(observer);
+  }
+
+  observeMessages(ref: NodeRef | string, observer: MessageObserver): void {
+    (this.node(ref).messageObservers ??= []).push(observer);
   }
 
   recordReads(check: string, predicate: (view: RunView) => unknown): void {

@@ -5,7 +5,7 @@ import type { Operation } from '../../history/operation.ts';
 import type { UnsentRequests } from './unsent-requests.ts';
 import type { Metrics } from '../../metrics/metrics.ts';
 import type { NodeRef } from '../../world/actor.ts';
-import type { CallObserver, ResultObserver, SideCallObserver } from '../../world/call-observer.ts';
+import type { CallObserver, MessageObserver, ResultObserver, SideCallObserver } from '../../world/call-observer.ts';
 import type { Lifecycle } from '../../world/node.ts';
 import type { RunMeasurements } from './run-measurements.ts';
 import type { Verdict } from './verdict.ts';
@@ -77,6 +77,11 @@ export interface RunView {
    * @internal
    */
   observeSideCalls?(ref: NodeRef | string, observer: SideCallObserver): void;
+  /**
+   * Passes the messages that a node stores in a log or takes from one to `observer`.
+   * @internal
+   */
+  observeMessages?(ref: NodeRef | string, observer: MessageObserver): void;
   /**
    * Tells a recorded run which state the check's violated predicate reads, so that its report can start there.
    * @internal

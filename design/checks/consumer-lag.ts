@@ -1,0 +1,141 @@
+/**
+ * Measures the lag of a consumer of a log, a stream or an outbox. A message waits from its acknowledgement until the consumer first
+ * begins to process it. The observers are outside the nodes, so the lag also grows while the consumer is down.
+ */
+import {
+  checkOptions,
+  type Check,
+  type Micros,
+  type NodeRef,
+  type OptionFields,
+  type RunView,
+} from '../../sim/index.ts';
+import type { Audit } from '../../sim/run/audit.ts';
+import { DELAY_OPTIONS, DelayObjective, Delays, type DelayOptions } from './delay-objective.ts';
+import { clientOfRequest } from '../observation/request-scope.ts';
+
+/** The origin of a consumer's messages. */
+export interface LagSource {
+  /** The nodes that store the messages: a `logPublisher`, `eventStore`, `eventSource` or `webhookSender`, or each `outboxService`. */
+  readonly from: readonly NodeRef[];
+  /**
+   * The type of the events that the consumer handles.
+   * @defaultValue All events.
+   */
+  readonly type?: string;
+  /**
+   * Other consumers that remove messages from the same source.
+   * @defaultValue None.
+   */
+  readonly sharedWith?: readonly NodeRef[];
+}
+
+/** The options of `consumerLag`. */
+export interface Subscription extends LagSource {
+  /** The nodes of the consumer. Each message goes to one of them. */
+  readonly consumers: readonly NodeRef[];
+}
+
+const SUBSCRIPTION: OptionFields<Subscription> = {
+  from: 'a list of the nodes that store the messages',
+  consumers: 'a list of the nodes of the consumer',
+  type: true,
+  sharedWith: true,
+};
+
+interface LagListener {
+  /** Called when a message begins or stops to wait. */
+  changed?(): void;
+  taken(id: string, storedAt: Micros, consumer: NodeRef): void;
+}
+
+/** Returns the live map of the times at which the waiting messages were stored, oldest first. */
+function followLag(view: RunView, subscription: Subscription, listener: LagListener): ReadonlyMap<string, Micros> {
+  const { from, consumers, type: wanted, sharedWith = [] } = subscription;
+  const waiting = new Map<string, Micros>();
+  // A retry stores a message again, and a consumer can take one before it is acknowledged.
+  const taken = new Set<string>();
+  for (const node of from)
+    view.observeMessages?.(node, (event, id, type) => {
+      if (event !== 'stored' || (wanted ?? type) !== type || taken.has(id) || waiting.has(id)) return;
+      waiting.set(id, view.now);
+      listener.changed?.();
+    });
+  for (const node of [...consumers, ...sharedWith])
+    view.observeMessages?.(node, (event, id) => {
+      if (event !== 'taken' || taken.has(id)) return;
+      taken.add(id);
+      listener.taken(id, waiting.get(id) ?? view.now, node);
+      if (waiting.delete(id)) listener.changed?.();
+    });
+  return waiting;
+}
+
+/**
+ * Records the lag of a consumer under the names that a queue uses: the gauge `waiting` and the histogram `queue.delay` of its first
+ * node. Each node counts the messages that it has `consumed`. Pass it to a scenario's `audits`.
+ */
+export function consumerLag(subscription: Subscription): Audit {
+  const { consumers } = checkOptions(subscription, SUBSCRIPTION, 'consumerLag');
+  const scope = consumers[0]?.id ?? '';
+  return {
+    recordsMetrics: true,
+    begin(view) {
+      const { metrics } = view;
+      const length = metrics.gauge(scope, 'waiting', { series: true });
+      const delays = metrics.histogram(scope, 'queue.delay');
+      const counters = new Map(consumers.map((node) => [node, metrics.counter(node.id, 'consumed', { series: true })]));
+      const waiting = followLag(view, subscription, {
+        changed: () => length.set(waiting.size),
+        taken(_id, storedAt, consumer) {
+          delays.record(view.now - storedAt);
+          counters.get(consumer)?.add();
+        },
+      });
+      metrics.includeOpenWaits(scope, 'queue.delay', waiting);
+      return () => ({});
+    },
+  };
+}
+
+/** The options of `consumerDelay`. */
+export interface ConsumerDelayOptions extends DelayOptions, Subscription {
+  /**
+   * The clients whose messages count.
+   * @defaultValue All messages count.
+   */
+  readonly clients?: readonly NodeRef[];
+}
+
+const OPTIONS: OptionFields<ConsumerDelayOptions> = { ...DELAY_OPTIONS, ...SUBSCRIPTION, clients: true };
+
+/** Checks an SLO on the time for which messages wait for their consumer. A message that is overdue when the run ends counts as late. */
+export function consumerDelay(options: ConsumerDelayOptions): Check {
+  const { consumers, clients } = checkOptions(options, OPTIONS, 'consumerDelay');
+  const nodes = consumers.map(({ id }) => id);
+  const name = nodes[0]?.replace(/\.\d+$/, '');
+  const counts = (message: string): boolean => clients?.some(({ id }) => id === clientOfRequest(message)) ?? true;
+  const objective = new DelayObjective(options, 'consumerDelay', {
+    items: 'messages',
+    done: 'delivered',
+    place: `for ${name}`,
+    nothing: `${name} received no message`,
+    nodes,
+  });
+  return {
+    ...objective.description,
+    begin(view) {
+      const delays = new Delays(objective, view.end);
+      const waiting = followLag(view, options, {
+        taken: (id, storedAt) => void (counts(id) && delays.record(storedAt, view.now)),
+      });
+      return {
+        finish() {
+          for (const [id, storedAt] of waiting) if (counts(id)) delays.recordUnfinished(storedAt, view.end);
+          const verdict = objective.verdict(delays);
+          return delays.count + delays.pending === 0 ? { ...verdict, irrelevant: true } : verdict;
+        },
+      };
+    },
+  };
+}
