@@ -73,6 +73,7 @@ const schema = v.looseObject({
   notReproduced: v.array(count),
   coverage,
   reach: recordOf(v.array(v.string())),
+  components: v.optional(recordOf(v.array(v.string()))),
   restrictions: v.optional(
     v.object({
       unclaimedProfiles: v.array(v.string()),

@@ -5,7 +5,7 @@ import type { Verdict } from '../../sim/check/core/verdict.ts';
 import type { Fault } from '../../sim/faults/core/fault.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
-import { formatRequest } from './operation-text.ts';
+import { describeRequest } from './operation-text.ts';
 import { memoize } from '../base/memoize.ts';
 import { readerOf } from './trace-reader.ts';
 
@@ -34,24 +34,30 @@ export const lossesOf = memoize(
 
 function lossOf(result: RunResult, lost: Operation, cause: LossCause): Loss {
   const { at, node } = cause;
-  const among = `including ${formatRequest(lost)}`;
+  const among = `including ${describeRequest(lost)}`;
   if (cause.kind === 'failover') {
     const { was, became } = cause;
     const text = `${node} becomes ${became} (was ${was}) and discards its unreplicated data, ${among}`;
     return { at, node, text, row: rowOf(result, 'phase', cause) };
   }
-  const [crash, ...others] = cause.faults.flatMap((id) => result.faults.find((fault) => fault.id === id) ?? []);
-  const named = crash === undefined ? `${node} crashes` : faultLine(crash);
-  const why = others.length === 0 ? '' : ` because of ${others.map(faultLine).join(' and ')}`;
-  const isDestroyed = (result.schedule as readonly Fault[]).some(
-    ({ id, kind }) => id === crash?.id && kind === 'destroy',
+  // A wipe is both the crash and the disk fault.
+  const [crash, ...others] = [...new Set(cause.faults)].flatMap(
+    (id) => result.faults.find((fault) => fault.id === id) ?? [],
   );
-  const kept = isDestroyed ? 'replicated' : why === '' ? 'synced' : `persisted${why}`;
+  const named = crash === undefined ? `${node} crashes` : faultLine(crash);
+  const kind = (result.schedule as readonly Fault[]).find(({ id }) => id === crash?.id)?.kind;
   const text =
     cause.kind === 'removal'
-      ? `${crash === undefined ? `After an event on ${node},` : `${named}:`} ${formatRequest(lost)} is no longer stored`
-      : `${named}: ${node} loses the data that it had not ${kept}, ${among}`;
+      ? `${crash === undefined ? `After an event on ${node},` : `${named}:`} ${describeRequest(lost)} is no longer stored`
+      : `${named}: ${node} loses ${lostDataText(kind, others)}, ${among}`;
   return { at, node, text, row: rowOf(result, 'crash', cause), ...(crash === undefined ? {} : { fault: crash.id }) };
+}
+
+function lostDataText(crash: Fault['kind'] | undefined, diskFaults: readonly FaultOutcome[]): string {
+  if (crash === 'destroy') return 'the data that it had not replicated';
+  if (crash === 'wipe') return 'all the data on its disk';
+  if (diskFaults.length === 0) return 'the data that it had not synced';
+  return `the data that it had not persisted because of ${diskFaults.map(faultLine).join(' and ')}`;
 }
 
 function rowOf({ trace }: RunResult, kind: 'phase' | 'crash', { at, node }: LossCause): number {

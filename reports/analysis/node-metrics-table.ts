@@ -9,6 +9,9 @@ export interface NodeMetricRows {
   readonly figures: readonly (readonly [name: string, value: string])[];
 }
 
+/** The value of a metric that the run has no data for. */
+export const UNKNOWN = 'unknown';
+
 /** The metrics of a Maelstrom test have their own table. */
 export function nodeMetricRows(result: RunResult): readonly NodeMetricRows[] {
   if (isMaelstromRun(result)) return [];
@@ -16,7 +19,7 @@ export function nodeMetricRows(result: RunResult): readonly NodeMetricRows[] {
   for (const { scope, name, value } of result.metrics.figures ?? []) {
     const figures = nodes.get(scope) ?? [];
     nodes.set(scope, figures);
-    figures.push([name, value === null ? 'unknown' : figureText(value)]);
+    figures.push([name, value === null ? UNKNOWN : figureText(value)]);
   }
   return [...nodes].map(([node, figures]) => ({ node, figures }));
 }

@@ -1,7 +1,10 @@
 /** Formats the requests and responses of operations. */
+import { errorName } from '../base/error-names.ts';
 import { NEVER } from '../../sim/base/time.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 import { valueText } from '../base/value-text.ts';
+
+const errorText = (code: string | undefined): string => valueText(code && errorName(code));
 
 const READS: ReadonlySet<string> = new Set(['read', 'get']);
 
@@ -14,6 +17,13 @@ export function formatRequest({ f, key, input }: Operation): string {
   const isWrite = f === 'write' || f === 'put' || f === 'set';
   if (input === undefined || (input === null && !isWrite)) return object;
   return `${object}${isWrite ? ' =' : ''} ${valueText(input)}`;
+}
+
+/** Names the request in a sentence. `do` is the models' name for any request with a side effect, and its input is its id. */
+export function describeRequest(operation: Operation): string {
+  const { f, key, input, endpoint } = operation;
+  if (f !== 'do' || typeof input !== 'string') return formatRequest(operation);
+  return `${endpoint === undefined ? '' : `${endpoint} `}request ${input}${key === '' ? '' : ` (key ${key})`}`;
 }
 
 /** The errors that a client reports itself when it stops waiting or loses its connection. */
@@ -29,9 +39,9 @@ export function formatResponse(operation: Operation): string {
     case 'ok':
       return operation.output === undefined && !isRead(operation) ? 'acknowledged' : valueText(operation.output);
     case 'fail':
-      return `rejected${operation.error === undefined ? '' : `: ${valueText(operation.error)}`}`;
+      return `rejected${operation.error === undefined ? '' : `: ${errorText(operation.error)}`}`;
     case 'info':
-      if (!isUnanswered(operation)) return `error ${valueText(operation.error)} (outcome unknown)`;
+      if (!isUnanswered(operation)) return `error ${errorText(operation.error)} (outcome unknown)`;
       return `no response${operation.error === undefined ? '' : ` (${valueText(operation.error)})`}`;
     case 'pending':
       return 'still pending';

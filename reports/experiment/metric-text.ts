@@ -1,10 +1,11 @@
 /**
  * Formats metric values: durations with a unit, and other numbers with about four digits or their whole integer part.
  */
+import { CHECK_METRIC } from '../../sim/experiment/objective.ts';
 import type { Estimate } from '../../sim/experiment/estimate.ts';
 import type { Replicated } from '../../sim/experiment/replications.ts';
 import { valueText } from '../base/value-text.ts';
-import { length } from '../base/quantity.ts';
+import { length, counted } from '../base/quantity.ts';
 
 /** Formats a value: `1235`, `0.9987`, `12.4 ms`, or `–` for NaN. */
 export function formatMetric(value: number, isDuration: boolean): string {
@@ -20,6 +21,16 @@ export function estimateText({ n, mean, halfWidth }: Estimate, isDuration: boole
   const middle = formatMetric(mean, isDuration);
   return n < 2 ? middle : `${middle} ± ${formatMetric(halfWidth, isDuration)}`;
 }
+
+/** Names a metric in a table: `recovery held` for `checks.recovery`. */
+export const metricTitle = (name: string): string =>
+  name.startsWith(CHECK_METRIC) ? `${name.slice(CHECK_METRIC.length)} held` : name;
+
+/** Formats the estimate of a metric. That of a check is a count: `2 of 3 runs`. */
+export const metricText = (name: string, estimate: Estimate, { durations }: Pick<Replicated, 'durations'>): string =>
+  name.startsWith(CHECK_METRIC) && estimate.n > 0
+    ? `${Math.round(estimate.mean * estimate.n)} of ${counted(estimate.n, 'run')}`
+    : estimateText(estimate, durations.includes(name));
 
 /** Formats the value of a parameter, with a unit if it is a duration. */
 export const paramText = (name: string, value: unknown, { durations }: Pick<Replicated, 'durations'>): string =>

@@ -1,9 +1,11 @@
 /** Builds the table cells of experiments. The terminal output and the HTML reports share them. */
+import { CHECK_METRIC } from '../../sim/experiment/objective.ts';
+import { counted } from '../base/quantity.ts';
 import type { Probe } from '../../sim/experiment/capacity.ts';
 import type { Comparison } from '../../sim/experiment/compare.ts';
 import type { Replicated } from '../../sim/experiment/replications.ts';
 import type { SweepPoint } from '../../sim/experiment/sweep.ts';
-import { formatVerdictCounts, estimateText, formatMetric, paramText } from './metric-text.ts';
+import { formatVerdictCounts, formatMetric, metricText, metricTitle, paramText } from './metric-text.ts';
 
 export interface Cells {
   readonly head: readonly string[];
@@ -17,7 +19,7 @@ export interface Cells {
 export function sweepCells(places: readonly SweepPoint[]): Cells {
   const varied = Object.keys(places[0]?.at ?? {});
   return {
-    head: [...varied, ...Object.keys(places[0]?.figures ?? {}), 'verdicts'],
+    head: [...varied, ...Object.keys(places[0]?.figures ?? {}).map(metricTitle), 'verdicts'],
     rows: places.map((place) => [
       ...varied.map((name) => paramText(name, place.at[name], place)),
       ...figureCells(place),
@@ -37,8 +39,11 @@ export function comparisonCells({ first, figures }: Comparison, names: readonly 
   return {
     head: ['metric', ...names, 'difference', `${names[1]} is`],
     rows: figures.map(({ name, first: a, second: b, difference, secondIs, tooFewRuns }) => [
-      name,
-      ...[a, b, difference].map((one) => estimateText(one, first.durations.includes(name))),
+      metricTitle(name),
+      ...[a, b].map((one) => metricText(name, one, first)),
+      name.startsWith(CHECK_METRIC)
+        ? counted(Math.round(difference.mean * difference.n), 'run')
+        : metricText(name, difference, first),
       tooFewRuns ? 'unknown: too few runs, use -n 3 or more' : secondIs,
     ]),
   };
@@ -50,16 +55,16 @@ export const loadText = ({ value, load }: Probe): string => value ?? formatMetri
 /** Returns one row for each probe, in order of load. */
 export function capacityCells(load: string, probes: readonly Probe[]): Cells {
   return {
-    head: [load, ...Object.keys(probes[0]?.figures ?? {}), 'objectives'],
+    head: [load, ...Object.keys(probes[0]?.figures ?? {}).map(metricTitle), 'objectives'],
     rows: probes
       .toSorted((a, b) => a.load - b.load)
       .map((probe) => [
         loadText(probe),
         ...figureCells(probe),
-        probe.met ? 'met' : `missed: ${probe.missed.map(({ figure }) => figure).join(', ')}`,
+        probe.met ? 'met' : `missed: ${probe.missed.map(({ figure }) => figure.replace(CHECK_METRIC, '')).join(', ')}`,
       ]),
   };
 }
 
-const figureCells = ({ figures, durations }: Replicated): string[] =>
-  Object.entries(figures).map(([name, figure]) => estimateText(figure, durations.includes(name)));
+const figureCells = (place: Replicated): string[] =>
+  Object.entries(place.figures).map(([name, figure]) => metricText(name, figure, place));

@@ -20,7 +20,7 @@ import { evidenceLines } from '../evidence/text.ts';
 import { excerptsOf } from '../evidence/excerpts.ts';
 import { logLine } from '../log/log-entries.ts';
 import { hasPrograms, recordedLog } from '../log/recorded-log.ts';
-import { checkFacts } from '../summary/tables.ts';
+import { checkTexts } from '../summary/check-texts.ts';
 import { readerOf } from '../analysis/trace-reader.ts';
 
 /** Formats a code span whose delimiter is longer than any run of backticks in the text. */
@@ -76,9 +76,7 @@ function verdictPart(result: RunResult, replayCommand: string): string {
     ...(versionsText(result) === '' ? [] : [`- versions: ${md(versionsText(result))}`]),
     `- replay: ${code(replayCommand)}`,
     '',
-    ...result.verdicts.map(
-      (v) => `- ${v.status}: **${md(v.check)}** (${v.kind}) ${md([v.message, ...checkFacts(v)].join('; '))}`,
-    ),
+    ...result.verdicts.map((v) => `- ${v.status}: **${md(v.check)}** (${v.kind}) ${md(checkTexts(v).join('; '))}`),
   ].join('\n');
 }
 

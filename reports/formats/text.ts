@@ -2,11 +2,12 @@
  * The `list` reporter: one line for each run, details for unexpected outcomes, and a final summary. The caller supplies
  * the colours through `paint`.
  */
+import { violationReason } from '../steps/witness-steps.ts';
 import { printable, untabbed } from '../base/markup.ts';
 import { type BrokenEntry, isAsExpected, isBroken, nameOf, type ReportEntry, type RunEntry } from './entry.ts';
 import { brief, failureText, headline } from '../analysis/headline.ts';
 import { maelstromMetrics } from '../analysis/maelstrom-metrics.ts';
-import { nodeMetricRows } from '../analysis/node-metrics-table.ts';
+import { nodeMetricRows, UNKNOWN } from '../analysis/node-metrics-table.ts';
 import { outcomeDetail, outcomeOf } from '../analysis/outcome.ts';
 import { PLAIN, type Paint } from '../base/paint.ts';
 import { faultWindow, withTiming } from '../analysis/fault-window.ts';
@@ -18,7 +19,7 @@ import { usesGo, versionsText } from '../analysis/versions.ts';
 import { evidenceLines } from '../evidence/text.ts';
 import { summariseRun } from '../summary/run-summary.ts';
 import { sessionLines } from '../summary/sessions.ts';
-import { checkFacts } from '../summary/tables.ts';
+import { checkTexts } from '../summary/check-texts.ts';
 import { checkLines, summaryBlocks } from '../summary/text.ts';
 
 export { PLAIN, type Paint };
@@ -62,10 +63,10 @@ export function entryText(entry: ReportEntry, options: TextOptions = {}): string
         ...endedRows(entry),
       ]
     : [...(summary ? [] : checkRows(entry, paint)), ...runRows(entry, paint)];
-  const rest = linesOf([...figureRows(entry), ...maelstromRows(result), ...details]);
+  const rest = linesOf([...figureRows(entry, summary), ...maelstromRows(result), ...details]);
   if (!summary) return [line, ...rest].join('\n');
   const blocks = [
-    ...summaryBlocks(entry.summary ?? summariseRun(result), paint),
+    ...summaryBlocks(entry.summary ?? summariseRun(result), paint, result.verdicts),
     sessionLines(result.sessions),
     checkLines(result, paint),
     rest,
@@ -100,12 +101,16 @@ type Row = readonly [label: string, text: string];
 
 const rowLine = ([label, text]: Row, paint: Paint): string => `    ${paint.dim(label.padEnd(8))} ${text}`;
 
-/** Returns the final metrics of each node, which are shown for every outcome. */
-const figureRows = ({ result }: RunEntry): Row[] =>
-  nodeMetricRows(result).map(({ node, figures }) => [
-    printable(node),
-    figures.map(([name, value]) => `${printable(name)} ${value}`).join(' · '),
-  ]);
+/** Returns the final metrics that each node knows, which are shown for every outcome. A summary has the hit rates. */
+function figureRows({ result }: RunEntry, hasSummary: boolean): Row[] {
+  const lines = nodeMetricRows(result).flatMap(({ node, figures }) => {
+    const shown = figures.filter(([name, value]) => value !== UNKNOWN && !(hasSummary && name === 'hit ratio'));
+    const type = result.components?.find(({ instances }) => instances.includes(node))?.type ?? node;
+    const label = node.startsWith(type) ? node : `${node} (${type})`;
+    return shown.length === 0 ? [] : `${label}: ${shown.map(([name, value]) => `${name} = ${value}`).join(', ')}`;
+  });
+  return lines.map((line, i) => [i === 0 ? 'metrics' : '', printable(line)]);
+}
 
 function maelstromRows(result: RunEntry['result']): Row[] {
   const metrics = maelstromMetrics(result);
@@ -126,30 +131,28 @@ function checkRows({ result }: RunEntry, paint: Paint): Row[] {
   const others = result.verdicts.filter((verdict) => verdict.status !== 'held' && verdict !== reported.verdict);
   return [reported.verdict, ...others].flatMap((verdict): Row[] => {
     const at = verdict === reported.verdict && reported.at !== undefined ? ` ${failureText(reported)}` : '';
+    const sentence = brief(
+      verdict.witness?.sentence ?? verdict.message,
+      result.evidence?.focus !== undefined && verdict.status === 'violated',
+    );
+    const [first = '', ...facts] = checkTexts(verdict, sentence).map(printable);
     return [
       [verdict.status, paint.strong(printable(verdict.check)) + at],
-      [
-        '',
-        paint.strong(
-          printable(
-            brief(
-              verdict.witness?.sentence ?? verdict.message,
-              result.evidence?.focus !== undefined && verdict.status === 'violated',
-            ),
-          ),
-        ),
-      ],
-      ...checkFacts(verdict).map((fact): Row => ['', printable(fact)]),
+      ['', paint.strong(first)],
+      ...facts.map((fact): Row => ['', fact]),
     ];
   });
 }
 
-/** Returns a label and a line for each step. */
-export const stepRows = (result: RunEntry['result'], paint: Paint = PLAIN): Row[] =>
-  stepsOf(result).map(({ number, at, text }) => [
+/** Returns a label and a line for each step. The check's message precedes them, so the violation does not repeat it. */
+export function stepRows(result: RunEntry['result'], paint: Paint = PLAIN): Row[] {
+  const { verdict } = headline(result);
+  const reason = verdict === undefined ? '' : violationReason(result, verdict);
+  return stepsOf(result).map(({ number, at, kind, text }) => [
     `${number}.`,
-    `${paint.dim(instant(at).padStart(12))}  ${printable(text)}`,
+    `${paint.dim(instant(at).padStart(12))}  ${printable(kind === 'violation' ? text.replace(reason, '') : text)}`,
   ]);
+}
 
 /** Returns the scenario's own explanation, which describes its expected outcome, and the related scenarios. */
 function lessonRows({ explanation, fixedBy = [], fixes = [], expectation }: RunEntry['result']): Row[] {

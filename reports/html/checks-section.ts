@@ -4,8 +4,8 @@ import type { Verdict } from '../../sim/check/core/verdict.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';
 import { formatOutcome } from '../analysis/outcome.ts';
-import { grouped, withUnits } from '../base/quantity.ts';
-import { checkFacts } from '../summary/tables.ts';
+import { grouped } from '../base/quantity.ts';
+import { checkTexts } from '../summary/check-texts.ts';
 import { statusMark } from './status-mark.ts';
 
 export function checksSection(result: RunResult): Markup {
@@ -23,13 +23,15 @@ export function checksSection(result: RunResult): Markup {
   </section>`;
 }
 
-const row = ({ status, check, kind, message, steps, ...measurements }: Verdict): Markup =>
-  html`<tr>
+function row(verdict: Verdict): Markup {
+  const { status, check, kind, steps = 0 } = verdict;
+  return html`<tr>
     <td>${statusMark(status)}</td>
     <th scope="row">${isolated(check)}</th>
     <td>${kind}</td>
     <td>
-      ${checkFacts(measurements).map((fact) => html`<p><strong>${isolated(fact)}</strong></p>`)}
-      ${isolated(withUnits(message))}${steps === undefined || steps === 0 ? '' : html` <span class="quiet">${grouped(steps)} search steps</span>`}
+      ${checkTexts(verdict).map((text) => html`<p>${isolated(text)}</p>`)}
+      ${steps === 0 ? '' : html`<p class="quiet">${grouped(steps)} search steps</p>`}
     </td>
   </tr> `;
+}

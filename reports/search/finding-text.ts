@@ -158,34 +158,7 @@ export const noVerdictTexts = (reasons: readonly UndecidedReason[] | undefined, 
 export const targetText = ({ role, phase }: { readonly role: string; readonly phase: string }): string =>
   phase === '' || phase === role || phase === 'program' ? role : `${role} while ${phase}`;
 
-const faultNoun = (kind: string): string => (kind === 'slow' ? 'slowdown' : kind);
-
-/** Joins alternatives: `a, b or c`. */
-const anyOf = (words: readonly string[]): string =>
-  words.length > 1 ? `${words.slice(0, -1).join(', ')} or ${words.at(-1)}` : words.join('');
-
-/**
- * Lists the coverage gaps: `no crash or pause fault affected any client node while it was idle or waiting`. It omits
- * nodes that are not running.
- */
-export function gapTexts({ gaps, strategy }: SearchSummary): string[] {
-  // A systematic search is measured by its calls.
-  if (strategy === 'systematic') return [];
-  const phasesByGap = new Map<string, Set<string>>();
-  for (const cell of gaps.cells) {
-    const { role, phase } = cell;
-    if (['crashed', 'restarting', 'gone', 'ended'].includes(phase)) continue;
-    const families = gaps.cells
-      .filter((other) => other.role === role && other.phase === phase)
-      .map(({ family }) => faultNoun(family));
-    const gap = `no ${anyOf(families)} fault affected any ${role} node`;
-    phasesByGap.set(
-      gap,
-      (phasesByGap.get(gap) ?? new Set<string>()).add(targetText(cell) === role ? 'running' : phase),
-    );
-  }
-  return [...phasesByGap].map(([gap, phases]) => `${gap} while it was ${anyOf([...phases])}`);
-}
+export const faultNoun = (kind: string): string => (kind === 'slow' ? 'slowdown' : kind);
 
 /** Lists the scheduled faults that had no effect, by kind: `3 of 12 crash faults`. */
 export const idleFaultTexts = ({ coverage }: SearchSummary): string[] =>

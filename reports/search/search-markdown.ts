@@ -1,4 +1,5 @@
 /** Writes the Markdown report of a fault search: its failures, their faults and the coverage gaps. */
+import { gapTexts } from './gap-texts.ts';
 import { withoutLabel } from '../analysis/fault-role.ts';
 import type { Finding } from '../../sim/search/summary.ts';
 import { withTiming } from '../analysis/fault-window.ts';
@@ -9,7 +10,6 @@ import {
   changedTexts,
   countsText,
   endedText,
-  gapTexts,
   headingText,
   momentText,
   otherTriggerTexts,

@@ -2,6 +2,7 @@
  * The HTML report of a fault search: its distinct failures, and its coverage with the gaps listed. It contains no
  * scripts.
  */
+import { gapTexts } from './gap-texts.ts';
 import { withoutLabel } from '../analysis/fault-role.ts';
 import type { CallResult } from '../../sim/search/call-coverage.ts';
 import type { SearchSummary } from '../../sim/search/summary.ts';
@@ -16,7 +17,6 @@ import {
   countsText,
   divergenceText,
   endedText,
-  gapTexts,
   headingText,
   momentText,
   otherTriggerTexts,

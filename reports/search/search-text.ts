@@ -2,6 +2,7 @@
  * Formats a fault search for the terminal: each distinct failure with its faults and replay command, followed by the
  * coverage.
  */
+import { gapLine } from './gap-texts.ts';
 import { brief } from '../analysis/headline.ts';
 import { printable } from '../base/markup.ts';
 import { counted, length } from '../base/quantity.ts';
@@ -12,7 +13,6 @@ import {
   countsText,
   divergenceText,
   endedText,
-  gapTexts,
   headingText,
   idleFaultTexts,
   momentText,
@@ -29,7 +29,7 @@ import {
 import { barsOf, noReturnText, spanText } from './inevitability-text.ts';
 import { restrictionTexts } from './restriction-texts.ts';
 import type { FindingEntry, SearchEntry } from './search-entry.ts';
-import { truncatedLines, truncatedList, row } from './text-rows.ts';
+import { truncatedList, row } from './text-rows.ts';
 import { regressionOf } from './regression-text.ts';
 import { routeWarningTexts } from './route-warnings.ts';
 
@@ -57,7 +57,7 @@ export function searchText(entry: SearchEntry, { paint = PLAIN }: Pick<TextOptio
   const sentences: [string, readonly string[]][] = [
     ['no verdict', reasonTexts(reasons, false)],
     ['scenario limits', restrictionTexts(summary)],
-    ['not tested', truncatedLines(gapTexts(summary))],
+    ['not tested', gapLine(summary)],
   ];
   for (const [label, texts] of sentences)
     lines.push(...texts.map((text, i) => row(i === 0 ? label : '', printable(text), paint, 15)));

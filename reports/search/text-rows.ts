@@ -9,8 +9,5 @@ export const truncatedList = (texts: readonly string[]): string => {
   return texts.slice(0, SHOWN).join(', ') + (rest > 0 ? ` and ${rest} more` : '');
 };
 
-export const truncatedLines = (texts: readonly string[]): readonly string[] =>
-  texts.length > SHOWN ? [...texts.slice(0, SHOWN), `and ${texts.length - SHOWN} more`] : texts;
-
 export const row = (label: string, text: string, paint: Paint, width = 8): string =>
   `    ${paint.dim(label.padEnd(width))} ${text}`;

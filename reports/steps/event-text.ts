@@ -1,4 +1,5 @@
 /** Describes an event in the system's own words: its trigger, its changes to the state, and what it sent. */
+import { errorName } from '../base/error-names.ts';
 import { groupBy } from '../../sim/base/collections.ts';
 import { isSameData } from '../../sim/base/same-data.ts';
 import type { StateChange, StatePath } from '../../sim/trace/state-changes.ts';
@@ -129,7 +130,7 @@ export class EventText {
     const payload: unknown = parsed(events.payload(row));
     if (outcome === 'error') {
       const { code, message } = (payload ?? {}) as { readonly code?: string; readonly message?: string };
-      return `${code === 'error' ? 'an error' : `the error ${code ?? ''}`} for \`${name}\`${!message || message === code || code === 'timeout' || width < PAYLOAD_WIDTH - 30 ? '' : ` (${message.slice(0, PAYLOAD_WIDTH)})`}`;
+      return `${code === 'error' ? 'an error' : `the error ${errorName(code ?? '')}`} for \`${name}\`${!message || message === code || code === 'timeout' || width < PAYLOAD_WIDTH - 30 ? '' : ` (${message.slice(0, PAYLOAD_WIDTH)})`}`;
     }
     const text = payload === null || width === 0 ? '{}' : this.value(payload, width);
     const body = text === '{}' ? '' : ` ${text}`;

@@ -1,11 +1,11 @@
 /** The steps that need no analysis of events: exits and notes of programs, failed operations, overload, and the end. */
 import type { Micros } from '../../sim/base/time.ts';
-import { clientNodeOf } from '../../sim/history/client-groups.ts';
+import { clientNodeOf, clientText } from '../../sim/history/client-groups.ts';
 import { untabbed } from '../base/markup.ts';
 import { counted, grouped } from '../base/quantity.ts';
 import { failedOperationsIn } from '../analysis/failed-operations.ts';
 import { hasOnlyServiceWork } from '../analysis/headline.ts';
-import { formatRequest, formatResponse } from '../analysis/operation-text.ts';
+import { describeRequest, formatResponse } from '../analysis/operation-text.ts';
 import { exitsOf } from '../analysis/program-exits.ts';
 import type { TraceRow } from '../analysis/trace-reader.ts';
 import { rowOn, type Draft, type StepContext } from './context.ts';
@@ -57,7 +57,7 @@ export function unansweredSteps({ result, reader, until, verdict }: StepContext,
   // The violation step already describes this operation.
   if (first.completedAt === until && verdict?.witness?.operations.includes(first.id) === true) return [];
   const others = gaveUp.length === 1 ? '' : `, the first of ${counted(gaveUp.length, 'failed operation')}`;
-  const text = `${first.client}'s ${formatRequest(first)} ${first.outcome === 'fail' ? 'is' : 'gets'} ${formatResponse(first)}${others}`;
+  const text = `${clientText(first)}'s ${describeRequest(first)} ${first.outcome === 'fail' ? 'is' : 'gets'} ${formatResponse(first)}${others}`;
   const row = reader?.operation(first.id, 'complete') ?? 0;
   return [{ at: first.completedAt, kind: 'note', text, node: clientNodeOf(first), row, operation: first.id }];
 }

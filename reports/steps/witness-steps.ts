@@ -1,9 +1,10 @@
 /** The steps that the witness of a violation gives: its operations, and the violation itself. */
 import type { Verdict } from '../../sim/check/core/verdict.ts';
-import { clientNodeOf } from '../../sim/history/client-groups.ts';
+import { clientNodeOf, clientText } from '../../sim/history/client-groups.ts';
 import type { Operation } from '../../sim/history/operation.ts';
+import type { RunResult } from '../../sim/run/result.ts';
 import { counted, withUnits } from '../base/quantity.ts';
-import { formatRequest, formatResponse, hasResponse, isRead, isUnanswered } from '../analysis/operation-text.ts';
+import { describeRequest, formatResponse, hasResponse, isRead, isUnanswered } from '../analysis/operation-text.ts';
 import { witnessOperations } from '../analysis/witness-operations.ts';
 import { rowOn, type Draft, type StepContext } from './context.ts';
 
@@ -51,7 +52,7 @@ export function witnessSteps(context: StepContext, verdict: Verdict): WitnessSte
 
 /** Returns the acknowledgement and the cause of the loss, or the time at which it was noticed if the cause is unknown. */
 function lossSteps(context: StepContext, { check, witness }: Verdict, acknowledged: Operation): WitnessSteps {
-  const { loss = { at: context.until, row: 0, text: `${formatRequest(acknowledged)} is missing` } } = context;
+  const { loss = { at: context.until, row: 0, text: `${describeRequest(acknowledged)} is missing` } } = context;
   const step = operationStep(context, { ...acknowledged, output: acknowledged.output ?? undefined });
   const lost = witness?.lost?.count ?? 1;
   const among = lost > 1 ? `, the first of ${counted(lost, 'lost operation')}` : '';
@@ -66,7 +67,7 @@ function operationStep({ reader, until }: StepContext, op: Operation): Draft {
   return {
     at: answered ? op.completedAt : op.invokedAt,
     kind: 'operation',
-    text: answered ? answeredText(op) : `${op.client} starts ${formatRequest(op)}`,
+    text: answered ? answeredText(op) : `${clientText(op)} starts ${describeRequest(op)}`,
     node: clientNodeOf(op),
     row: reader?.operation(op.id, answered ? 'complete' : 'invoke') ?? 0,
     operation: op.id,
@@ -75,16 +76,16 @@ function operationStep({ reader, until }: StepContext, op: Operation): Draft {
 
 function answeredText(op: Operation): string {
   const by = op.node === undefined || isUnanswered(op) ? '' : ` from ${op.node}`;
-  if (op.outcome === 'fail') return `${op.client}'s ${formatRequest(op)} is ${formatResponse(op)}`;
+  if (op.outcome === 'fail') return `${clientText(op)}'s ${describeRequest(op)} is ${formatResponse(op)}`;
   if (isRead(op) || op.outcome === 'info' || op.output !== undefined)
-    return `${op.client} gets ${formatResponse(op)} for ${formatRequest(op)}${by}`;
+    return `${clientText(op)} gets ${formatResponse(op)} for ${describeRequest(op)}${by}`;
   return op.node === undefined
-    ? `${op.client}'s ${formatRequest(op)} is acknowledged`
-    : `${op.node} acknowledges ${formatRequest(op)} to ${op.client}`;
+    ? `${clientText(op)}'s ${describeRequest(op)} is acknowledged`
+    : `${op.node} acknowledges ${describeRequest(op)} to ${clientText(op)}`;
 }
 
 /** Returns the check's own words, unless they only repeat its title, its operations or the evidence. */
-function reason({ result }: StepContext, { check, witness, message }: Verdict): string {
+export function violationReason(result: RunResult, { check, witness, message }: Verdict): string {
   const sentence = withUnits(witness?.sentence ?? message).replace(/\n.*/s, '');
   if (sentence.startsWith(check) || witness?.edges?.length || result.evidence !== undefined) return '';
   return `: ${sentence.length > LONGEST_SENTENCE ? `${sentence.slice(0, LONGEST_SENTENCE).replace(/\s+\S*$/, '')} …` : sentence}`;
@@ -93,7 +94,9 @@ function reason({ result }: StepContext, { check, witness, message }: Verdict): 
 function wrongResponseStep(context: StepContext, verdict: Verdict, op: Operation): Draft {
   const { check, status } = verdict;
   const outcome =
-    status === 'undecided' ? `: “${check}” is undecided` : `, which violates “${check}”${reason(context, verdict)}`;
+    status === 'undecided'
+      ? `: “${check}” is undecided`
+      : `, which violates “${check}”${violationReason(context.result, verdict)}`;
   return { ...operationStep(context, op), kind: 'violation', text: answeredText(op) + outcome };
 }
 
@@ -109,6 +112,6 @@ function violationStep(context: StepContext, verdict: Verdict): Draft {
   const node = (row > 0 && reader?.row(row).node) || nodes[0];
   const outcome =
     status === 'undecided' ? 'undecided' : `violated${witness?.isFinalState ? ' by the final state' : ''}`;
-  const text = `“${check}” is ${outcome}${status === 'undecided' ? '' : reason(context, verdict)}`;
+  const text = `“${check}” is ${outcome}${status === 'undecided' ? '' : violationReason(context.result, verdict)}`;
   return { at: until, kind: 'violation', text, ...(node === undefined ? {} : { node }), row };
 }

@@ -1,7 +1,7 @@
 /** Summarises what happened to the instances of a component: kills, scaling and rollouts. */
 import { sum } from '../../sim/base/collections.ts';
 import type { RunResult } from '../../sim/run/result.ts';
-import { type NamedGauge, type NodeMetrics } from './node-metrics.ts';
+import { greatest, type NamedGauge, type NodeMetrics } from './node-metrics.ts';
 import type { LoadedRun } from './resources.ts';
 import type { ComponentSummary, InstanceCount, KillSummary, RolloutSummary } from './summary-data.ts';
 
@@ -9,14 +9,16 @@ export function lifecycleOf(
   nodes: readonly string[],
   controllers: readonly string[],
   run: LoadedRun,
-): Pick<ComponentSummary, 'kills' | 'readinessFailures' | 'scaling'> {
+): Pick<ComponentSummary, 'kills' | 'readinessFailures' | 'scaling' | 'peakInstances'> {
   const kills = killsOf(nodes, controllers, run.metrics);
   const readinessFailures = run.metrics.total(controllers, 'withdrawn');
   const scaling = turningPoints(instanceCounts(nodes, controllers, run));
+  const peakInstances = greatest(scaling.map(({ instances }) => instances));
   return {
     ...(kills === undefined ? {} : { kills }),
     ...(readinessFailures === 0 ? {} : { readinessFailures }),
     ...(scaling.length < 2 ? {} : { scaling }),
+    ...(peakInstances > 0 && peakInstances < nodes.length ? { peakInstances } : {}),
   };
 }
 

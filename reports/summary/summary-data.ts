@@ -175,6 +175,8 @@ export interface ComponentSummary {
   readonly readinessFailures?: number;
   /** The first, lowest, highest and last number of instances, in time order. Absent if the number never changed. */
   readonly scaling?: readonly InstanceCount[];
+  /** The highest number of instances that ran at once. Absent unless some of `instances` replaced others. */
+  readonly peakInstances?: number;
   /** The outcome of a rollout that has started. Absent if the run did not count traffic. */
   readonly rollout?: RolloutSummary;
 }

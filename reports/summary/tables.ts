@@ -1,8 +1,8 @@
 /** Formats a summary as table cells and sentences. The terminal and the HTML report show the same text. */
+import { errorName } from '../base/error-names.ts';
 import { sum } from '../../sim/base/collections.ts';
-import type { Measurement, Verdict } from '../../sim/check/core/verdict.ts';
 import { className, covers } from '../../sim/history/request-classes.ts';
-import { counted, grouped, length, withUnits } from '../base/quantity.ts';
+import { counted, grouped, length } from '../base/quantity.ts';
 import { MAX_COMPONENTS } from './components.ts';
 import { isControlRole } from '../base/components.ts';
 import { qualifiedName } from './limited-resources.ts';
@@ -154,9 +154,10 @@ function clientNotes({ name, requests, neverBegun, recovery, endpoints = [] }: C
 }
 
 function outcomeText({ total, ok, errors, open, errorsByCause }: OutcomeCounts): string {
-  const causes = errorsByCause
-    .slice(0, MAX_CAUSES)
-    .map(({ cause, count }) => `${cause} ${grouped(count)} = ${percent(count / total)}`);
+  const causes = errorsByCause.slice(0, MAX_CAUSES).map(({ cause, count }) =>
+    // The table already has the share of all errors.
+    count === errors ? errorName(cause) : `${errorName(cause)} ${grouped(count)} = ${percent(count / total)}`,
+  );
   if (errorsByCause.length > MAX_CAUSES) causes.push(counted(errorsByCause.length - MAX_CAUSES, 'other cause'));
   return [
     `${grouped(ok)} ok`,
@@ -196,7 +197,7 @@ export function componentTable({ components }: RunSummary): SummaryTable {
   );
   const shown = measured.filter((component) => busiest.has(component));
   const rows = shown.map(({ name, instances, resource = '', queue, ...component }) => [
-    nameOf(name, instances.length),
+    nameOf(name, Math.min(instances.length, component.peakInstances ?? Infinity)),
     cell(component.throughputPerSecond, rate),
     cell(component.utilisation, (ratio) => `${resourceName(resource)} ${busy(ratio)}`),
     cell(queue?.meanLength, number),
@@ -362,40 +363,3 @@ export function formatBottleneck(bottleneck: Bottleneck): string {
   if (saturated) return `${component}, saturated (${usage}${effects})`;
   return `none at this load; the busiest component is ${component} (${usage}${utilisation >= NOTABLE ? effects : ''})`;
 }
-
-/** Returns `recovery time: 25 s (limit ≤ 2 s)`. */
-export function formatMeasurement({
-  metric,
-  value,
-  comparison,
-  exclusive,
-  threshold,
-  unit,
-  window,
-}: Measurement): string {
-  const rough = (amount: number): string =>
-    unit === 'us' ? length(Math.round(amount)) : unit === 'ratio' ? percent(amount, 2) : number(amount);
-  const exact = (amount: number): string =>
-    unit === 'us' ? `${grouped(Math.round(amount))} µs` : unit === 'ratio' ? percent(amount, 6) : String(amount);
-  // Rounding must not make a value that misses its threshold look equal to it.
-  const format = value !== null && value !== threshold && rough(value) === rough(threshold) ? exact : rough;
-  const sign = exclusive === true ? comparison[0] : comparison === '<=' ? '≤' : '≥';
-  const worst = window === undefined ? '' : ` in the worst ${length(window)}`;
-  return `${withUnits(metric)}${worst}: ${value === null ? (unit === 'us' ? 'not reached' : 'no value') : format(value)} (required ${sign} ${format(threshold)})`;
-}
-
-const measurementsOf = ({ measured, scopes }: Pick<Verdict, 'measured' | 'scopes'>): readonly string[] =>
-  scopes === undefined
-    ? [measured ?? []].flat().map(formatMeasurement)
-    : scopes.flatMap((one) => measurementsOf(one).map((text) => `${one.scope}: ${text}`));
-
-/** Returns the measured value of a check, or of each of its scopes, its pending work and its components. */
-export const checkFacts = ({
-  pending = 0,
-  components = [],
-  ...verdict
-}: Pick<Verdict, 'measured' | 'pending' | 'scopes' | 'components'>): readonly string[] => [
-  ...measurementsOf(verdict),
-  ...(pending > 0 ? [`${grouped(pending)} still pending at the end`] : []),
-  ...(components.length > 0 ? [`evaluated: ${components.join(', ')}`] : []),
-];

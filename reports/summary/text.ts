@@ -1,14 +1,14 @@
 /** Lays out the summary of a run for the terminal. Every line is indented and at most 120 columns wide. */
 import { brief } from '../analysis/headline.ts';
 import { wrap } from '../base/wrap.ts';
+import type { Verdict } from '../../sim/check/core/verdict.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import { printable } from '../base/markup.ts';
 import type { Paint } from '../base/paint.ts';
-import { withUnits } from '../base/quantity.ts';
+import { checkTexts } from './check-texts.ts';
 import { ledgerTable } from './ledger-table.ts';
 import type { RunSummary } from './summary-data.ts';
 import {
-  checkFacts,
   clientTable,
   componentTable,
   ENDPOINT_MARK,
@@ -21,21 +21,27 @@ import {
 const WIDTH = 120;
 const INDENT = '    ';
 const MIN_NAME_WIDTH = 12;
-/** The column that is left out if a table would be too wide. */
-const OPTIONAL_COLUMN = 'p95';
+/** The columns of the client table that are left out, in this order, while it would be too wide. */
+const OPTIONAL_COLUMNS = ['p95', 'mean', 'p50', 'p99'];
 /** A longer name of a check gets a line of its own. */
 const MAX_CHECK_WIDTH = 32;
 
 /** Returns the blocks of lines for clients, components, resources, services, the bottleneck and the ledger. */
-export function summaryBlocks(summary: RunSummary, paint: Paint): readonly (readonly string[])[] {
+export function summaryBlocks(
+  summary: RunSummary,
+  paint: Paint,
+  verdicts: readonly Verdict[] = [],
+): readonly (readonly string[])[] {
   const { bottleneck } = summary;
   const colour = bottleneck?.saturated === true ? paint.warn : (text: string): string => text;
   const last =
     bottleneck === undefined
       ? []
       : wrap(`bottleneck: ${printable(formatBottleneck(bottleneck))}`, WIDTH - INDENT.length);
+  const checked = verdicts.flatMap((verdict) => verdict.scopes ?? verdict).map(checkedColumn);
+  const optional = OPTIONAL_COLUMNS.filter((column) => !checked.includes(column));
   return [
-    tableLines(clientTable(summary), paint),
+    tableLines(clientTable(summary), paint, optional),
     tableLines(componentTable(summary), paint),
     tableLines(resourceTable(summary), paint),
     tableLines(serviceTable(summary), paint),
@@ -44,14 +50,26 @@ export function summaryBlocks(summary: RunSummary, paint: Paint): readonly (read
   ];
 }
 
-function tableLines({ header, rows, notes }: SummaryTable, paint: Paint): readonly string[] {
+/** Returns the column that a latency SLO, or a limit on a metric such as `latency.mean`, is about. */
+function checkedColumn({ measured }: Pick<Verdict, 'measured'>): string | undefined {
+  if (measured?.metric.startsWith('requests within') === true)
+    return `p${Number((measured.threshold * 100).toFixed(4))}`;
+  return /latency\.(\w+)$/.exec(measured?.metric ?? '')?.[1];
+}
+
+function tableLines(
+  { header, rows, notes }: SummaryTable,
+  paint: Paint,
+  optional: readonly string[] = [],
+): readonly string[] {
   if (rows.length === 0) return [];
   const cells = [header, ...rows].map((row) => row.map(printable));
   const [longestName = 0, ...widths] = header.map((_, i) => Math.max(...cells.map((row) => row[i]?.length ?? 0)));
   const space = widths.reduce((left, width) => left - width - 2, WIDTH - INDENT.length);
-  if (space < Math.min(longestName, MIN_NAME_WIDTH) && header.includes(OPTIONAL_COLUMN)) {
-    const narrow = (row: readonly string[]): readonly string[] => row.filter((_, i) => header[i] !== OPTIONAL_COLUMN);
-    return tableLines({ header: narrow(header), rows: rows.map(narrow), notes }, paint);
+  const dropped = optional.find((column) => header.includes(column));
+  if (space < Math.min(longestName, MIN_NAME_WIDTH) && dropped !== undefined) {
+    const narrow = (row: readonly string[]): readonly string[] => row.filter((_, i) => header[i] !== dropped);
+    return tableLines({ header: narrow(header), rows: rows.map(narrow), notes }, paint, optional);
   }
   const nameWidth = Math.min(longestName, Math.max(MIN_NAME_WIDTH, space));
   const [head = '', ...body] = cells.flatMap(([name = '', ...values]) => {
@@ -86,18 +104,9 @@ export function checkLines({ verdicts, notApplicable = [], evidence }: RunResult
       `${INDENT}– ${shorten(printable(check), 2 * MAX_CHECK_WIDTH).padEnd(nameWidth)}  ${idle === true ? 'skipped: it received no such requests' : unmet ? 'not met in this run' : 'does not apply without faults'}`,
   );
   const evaluated = verdicts.flatMap((verdict) => {
-    const { check, status, message, witness, measured, scopes } = verdict;
-    // The message covers every scope, and the witness only one.
-    const reason =
-      scopes === undefined
-        ? brief(witness?.sentence ?? message, evidence?.focus !== undefined && status === 'violated')
-        : message;
-    const explanation = status === 'held' && measured !== undefined ? '' : withUnits(reason);
-    // A message may already give the pending count.
-    const facts = checkFacts(/\d+ .*pending/.test(explanation) ? { ...verdict, pending: 0 } : verdict);
-    const lines = (measured === undefined ? [explanation, ...facts] : [...facts, explanation])
-      .filter((text) => text !== '')
-      .flatMap((text) => wrap(printable(text), WIDTH - margin.length));
+    const { check, status, message, witness } = verdict;
+    const sentence = brief(witness?.sentence ?? message, evidence?.focus !== undefined && status === 'violated');
+    const lines = checkTexts(verdict, sentence).flatMap((text) => wrap(printable(text), WIDTH - margin.length));
     const name = printable(check);
     const beside = name.length <= nameWidth ? lines.shift() : undefined;
     const title =

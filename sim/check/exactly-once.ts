@@ -4,6 +4,7 @@
  * At the end of the run, the check compares the operations with their effects, such as the entries of a ledger. It
  * takes O(operations + effects).
  */
+import { clientText } from '../history/client-groups.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import type { Operation } from '../history/operation.ts';
 import type { Check, RunView } from './core/check.ts';
@@ -136,13 +137,13 @@ function balance(
     about('twice', twice[0], (op) => {
       const ended = op.outcome === 'ok' ? 'received one acknowledgement' : `saw the outcome "${op.outcome}"`;
       const more = twice.length === 1 ? '' : `; ${twice.length} operations took effect more than once`;
-      return `${f} ${idOf(op)} took effect ${counts.get(idOf(op))} times: ${op.client} ${ended}${more}`;
+      return `${f} ${idOf(op)} took effect ${counts.get(idOf(op))} times: ${clientText(op)} ${ended}${more}`;
     }) ??
-    about('missing', missing[0], (op) => `${f} ${idOf(op)} was acknowledged to ${op.client} but had no effect`) ??
+    about('missing', missing[0], (op) => `${f} ${idOf(op)} was acknowledged to ${clientText(op)} but had no effect`) ??
     about(
       'failed',
       failedButApplied[0],
-      (op) => `${f} ${idOf(op)} was reported to ${op.client} as failed but took effect`,
+      (op) => `${f} ${idOf(op)} was reported to ${clientText(op)} as failed but took effect`,
     ) ??
     (stray === undefined
       ? undefined

@@ -4,6 +4,7 @@
  * Use it for stores that keep one value per key, where a lost write leaves no trace once it is overwritten. Written
  * values must be unique. The check takes O(operations).
  */
+import { clientText } from '../history/client-groups.ts';
 import { canonicalJson } from '../base/json.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { instantText } from '../base/time.ts';
@@ -73,7 +74,7 @@ export function lastWritesKept(options: LastWritesOptions): Check {
         message: `${last.size} keys hold their last acknowledged write, or a later one`,
       };
     const sentence =
-      `${lost.length} of ${last.size} keys have lost their last acknowledged write: ${first.client} wrote ${canonicalJson(first.input)} to ` +
+      `${lost.length} of ${last.size} keys have lost their last acknowledged write: ${clientText(first)} wrote ${canonicalJson(first.input)} to ` +
       `${first.key}, acknowledged at ${instantText(first.completedAt)}, and at the end it holds ${canonicalJson(held.get(first.key as string) ?? null)}`;
     const operations = lost.slice(0, 5).map(({ id }) => id);
     return {

@@ -136,6 +136,7 @@ function evaluate(
   const {
     total: requests = sink.due + missing,
     bad: late = sink.late + missing,
+    failed = sink.failed,
     examples = sink.firstLate,
   } = worst ?? {};
   if (requests === 0)
@@ -153,10 +154,8 @@ function evaluate(
     ...(window === undefined ? {} : { window }),
   } as const;
   if (reaches(reached, share)) return { ...base, status: 'held', message, measured };
-  const causes =
-    view.measures === undefined || worst !== undefined
-      ? ''
-      : ` (${sink.failed} failed, ${sink.late - sink.failed} too slow)`;
+  // The percentiles of a summary leave out failed requests, so they can all be below the limit.
+  const causes = failed === 0 && view.measures === undefined ? '' : ` (${failed} failed, ${late - failed} too slow)`;
   const sentence = `${message}${causes}; the SLO is ${percentText(share)}${windowText(window)}`;
   view.cite?.(examples);
   const witness = {

@@ -8,6 +8,7 @@
  * Producers must record `publish` operations and consumers `process` operations, each with the message id as input.
  * A message with a derived id, such as `users-7/1`, belongs to the publish of `users-7`.
  */
+import { clientText } from '../history/client-groups.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { instantText } from '../base/time.ts';
 import type { Operation } from '../history/operation.ts';
@@ -230,7 +231,7 @@ function unrecorded(
   if (jobs[0] !== undefined && other === undefined)
     return `no process operation has the key ${subscriber}; set \`subscriber\` to the right key, such as '${jobs[0].key}'`;
   const evidence =
-    other === undefined ? `a consumer acknowledged ${id}` : `${other.client} recorded ${id} as ${other.f}`;
+    other === undefined ? `a consumer acknowledged ${id}` : `${clientText(other)} recorded ${id} as ${other.f}`;
   return `${evidence}, but no operation is named process; consumers must record process, with the message id as input`;
 }
 
@@ -246,7 +247,7 @@ function atFault({ lost, strays, again, facts }: Books, atMostOnce: boolean, vie
   if (gone !== undefined) {
     const when = instantText(gone.completedAt);
     const sentence =
-      `${facts.lost} of ${facts.acknowledged} acknowledged messages are lost: ${idOf(gone)} was acknowledged to ${gone.client} at ${when}, ` +
+      `${facts.lost} of ${facts.acknowledged} acknowledged messages are lost: ${idOf(gone)} was acknowledged to ${clientText(gone)} at ${when}, ` +
       `and at ${instantText(view.end)} it was not processed, dead-lettered or queued`;
     return { kind: 'lost', sentence, at: gone.completedAt, operations: lost };
   }
@@ -254,7 +255,7 @@ function atFault({ lost, strays, again, facts }: Books, atMostOnce: boolean, vie
   if (stray !== undefined) {
     return {
       kind: 'from-nowhere',
-      sentence: `${stray.client} processed ${idOf(stray)}, which was never published`,
+      sentence: `${clientText(stray)} processed ${idOf(stray)}, which was never published`,
       at: stray.completedAt,
       operations: strays,
     };
@@ -263,7 +264,7 @@ function atFault({ lost, strays, again, facts }: Books, atMostOnce: boolean, vie
   if (atMostOnce && twice !== undefined) {
     return {
       kind: 'twice',
-      sentence: `${twice.client} processed ${idOf(twice)} again; ${again.length} messages were processed twice`,
+      sentence: `${clientText(twice)} processed ${idOf(twice)} again; ${again.length} messages were processed twice`,
       at: twice.completedAt,
       operations: again,
     };

@@ -5,6 +5,7 @@
  * unacknowledged survivors + lost. An unacknowledged survivor is fine, because its outcome was unknown. A survivor that
  * no client wrote is a violation. Leave time after the last fault for the system to settle.
  */
+import { clientText } from '../history/client-groups.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { canonicalJson } from '../base/json.ts';
 import { instantText } from '../base/time.ts';
@@ -131,7 +132,7 @@ function lossWitness(lost: readonly Operation[], facts: Balance, view: RunView):
   const first = lost[0] as Operation;
   const by = first.node === undefined ? '' : ` by ${first.node}`;
   const sentence =
-    `${lost.length} of ${facts.acknowledged} acknowledged writes are lost: ${first.client} wrote ${canonicalJson(first.input)}, ` +
+    `${lost.length} of ${facts.acknowledged} acknowledged writes are lost: ${clientText(first)} wrote ${canonicalJson(first.input)}, ` +
     `acknowledged${by} at ${instantText(first.completedAt)}, and at ${instantText(view.end)} it is missing`;
   const shown = lost.slice(0, SHOWN);
   return {

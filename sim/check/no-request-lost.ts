@@ -6,6 +6,7 @@
  * after that. Only crashes, pauses and the loss of nodes count as a node going down. Network faults do not change any
  * node's status, so they exempt no request.
  */
+import { clientText } from '../history/client-groups.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { ConfigError } from '../base/errors.ts';
 import { durationText, instantText, NEVER, parseDuration, type Duration, type Micros } from '../base/time.ts';
@@ -125,7 +126,7 @@ class Watch implements CheckRun {
       return { ...base, status: 'held', message: `${operations.length} requests${excused}` };
     }
     const up = this.needed.map(({ id }) => id).join(', ');
-    const sentence = `${first.client} lost its ${f(first)} at ${instantText(first.invokedAt)}, although a replica was available (one of ${up}); ${lost.length} of ${operations.length} requests were lost in this way`;
+    const sentence = `${clientText(first)} lost its ${f(first)} at ${instantText(first.invokedAt)}, although a replica was available (one of ${up}); ${lost.length} of ${operations.length} requests were lost in this way`;
     const witness = {
       sentence,
       at: first.completedAt,

@@ -7,6 +7,10 @@ export function clientNodeOf({ client }: { readonly client: string }): string {
   return slash < 0 ? client : client.slice(0, slash);
 }
 
+/** Names the client of an operation in a sentence: `users session 2` for `users/2`. */
+export const clientText = ({ client }: { readonly client: string }): string =>
+  client.replace(/\/(?=\d+$)/, ' session ');
+
 /**
  * Returns a `clientNodeOf` for many operations. It reuses the previous name if it matches, which avoids building and
  * hashing a string for each operation.

@@ -133,6 +133,8 @@ export interface SearchSummary {
   readonly coverage: Coverage;
   /** For each role, the fault families that could target it. */
   readonly reach: FaultReach;
+  /** For each role whose nodes all declare a component, those components. Search files from before release 0.5.0 do not have it. */
+  readonly components?: Readonly<Record<string, readonly string[]>>;
   /** The profiles and faults that the scenario excludes. Search files from before release 0.3.0 do not have it. */
   readonly restrictions?: SearchRestrictions;
   readonly gaps: {

@@ -1,4 +1,5 @@
 /** Accumulates the outcomes of a search's schedules. */
+import { groupBy } from '../base/collections.ts';
 import { byName } from '../base/by-name.ts';
 import { FAULT_FAMILIES } from '../faults/nemesis/family.ts';
 import { resolveLimits } from '../faults/nemesis/limits.ts';
@@ -96,9 +97,19 @@ export function emptySummary(
     notReproduced: [],
     coverage: NO_COVERAGE,
     reach,
+    components: componentsByRole(first),
     restrictions: restrictionsOf(first.nemesis, profiles),
     gaps: gapsOf(NO_COVERAGE, reach),
   };
+}
+
+function componentsByRole({ nemesis }: SearchSpace): NonNullable<SearchSummary['components']> {
+  const components = byName<readonly string[]>();
+  for (const [role, nodes] of groupBy(nemesis.topology.nodes, (node) => node.role)) {
+    const names = nodes.flatMap(({ component }) => component ?? []);
+    if (names.length === nodes.length) components[role] = [...new Set(names)];
+  }
+  return components;
 }
 
 /** Returns, for each role, the fault families that the profile and the limits allow. */

@@ -233,7 +233,7 @@ describe('a violation is described in terms of the object', () => {
         ['c3', 'get', no, [1, 2], 4, 5],
         ['c4', 'get', no, [1], 6, 7],
       ),
-      "c4's get returned [1] (0.0060–0.0070 s) although more had been read: c3's get returned [1,2] (0.0040–0.0050 s); c3's get had ended at 0.0050 s, before c4's get was invoked at 0.0060 s",
+      "c4's get returned [1] (0.0060–0.0070 s) although more had been read: c3's get returned [1,2] (0.0040–0.0050 s). Earlier, c3's get had ended at 0.0050 s, before c4's get was invoked at 0.0060 s",
       [0, 2, 3],
     ],
     [

@@ -49,7 +49,7 @@ describe('a violation is described by its two contradictory facts', () => {
       ),
     );
     expect(told.sentence).toBe(
-      'c2 read x=887 (0.0230–0.0240 s) although x=895 had been acknowledged to c1 at 0.0200 s, before this read began; ' +
+      'c2 read x=887 (0.0230–0.0240 s), but that value was stale. Before this read began, x=895 had been acknowledged to c1 at 0.0200 s. Earlier, ' +
         'x=887 had been acknowledged to c1 at 0.0020 s, before that write was invoked at 0.0100 s',
     );
     expect(told.operations).toEqual([0, 2, 4]);
@@ -63,7 +63,7 @@ describe('a violation is described by its two contradictory facts', () => {
     );
     expect(told.kind).toBe('new-old-inversion');
     expect(told.sentence).toBe(
-      'c3 read x=1 (0.0080–0.0090 s) although c2 had read x=2 by 0.0070 s, before this read began; ' +
+      'c3 read x=1 (0.0080–0.0090 s), but that value was stale. Before this read began, c2 had read x=2 by 0.0070 s. Earlier, ' +
         'x=1 had been acknowledged to c1 at 0.0020 s, before that read was invoked at 0.0060 s',
     );
     expect(told.operations).toEqual([0, 1, 2, 3]);
@@ -80,7 +80,7 @@ describe('a violation is described by its two contradictory facts', () => {
       ),
     );
     expect(told.sentence).toContain(
-      'c3 read x=1 (0.0070–0.0080 s) although c4 had read x=2 by 0.0060 s, before this read began',
+      'c3 read x=1 (0.0070–0.0080 s), but that value was stale. Before this read began, c4 had read x=2 by 0.0060 s',
     );
     expect(told.sentence).toContain('c3 had read x=1 by 0.0040 s, before that read was invoked at 0.0050 s');
     expect(told.witness?.mandatory).toEqual([2, 3, 4]);
@@ -119,7 +119,7 @@ describe('a violation is described by its two contradictory facts', () => {
   test('the initial value after a write', () => {
     const told = violation(history(['c1', 'write', 1, 1, 2], ['c2', 'read', 0, 3, 4]), { initial: 0 });
     expect(told.sentence).toBe(
-      'c2 read x=0 (0.0030–0.0040 s) although x=1 had been acknowledged to c1 at 0.0020 s, before this read began; x=0 is only the initial value',
+      'c2 read x=0 (0.0030–0.0040 s), but that value was stale. Before this read began, x=1 had been acknowledged to c1 at 0.0020 s. The stale value is the initial one',
     );
   });
 

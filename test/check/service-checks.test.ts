@@ -113,7 +113,7 @@ describe('latency SLO', () => {
     });
     expect(judged([...quick(98), [ms(101), 'ok'], [ms(1), 'fail']])).toMatchObject({
       status: 'violated',
-      message: '98 % of 100 requests succeeded within 100ms; the SLO is 99 %',
+      message: '98 % of 100 requests succeeded within 100ms (1 failed, 1 too slow); the SLO is 99 %',
       witness: { operations: [98, 99], facts: { late: 2, requests: 100 } },
     });
     expect(judged([...quick(1), [0, 'pending']], 0.5).status).toBe('held');

@@ -106,7 +106,7 @@ describe('textbook histories', () => {
       'causal',
     );
     expect(message).toBe(
-      "c read x=null (6.0000–6.5000 s), the initial value, although a's write of x=1 (1.0000–1.5000 s) comes before that read: " +
+      "c read x=null (6.0000–6.5000 s), the initial value, although a's write of x=1 (1.0000–1.5000 s) comes before that read. The order is: " +
         "a's write of x=1 → b's read of x=1: b saw it; b's read of x=1 → b's write of y=2: session order of b; " +
         "b's write of y=2 → c's read of y=2: c saw it; c's read of y=2 → c's read of x=null: session order of c",
     );

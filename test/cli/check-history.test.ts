@@ -97,7 +97,7 @@ describe('a violation', () => {
     expect({ code, err }).toEqual({ code: 1, err: '' });
     expect(out.replaceAll(`${folder}/`, '').split('\n')).toEqual([
       '✗ stale.jsonl  register  violated  2 operations',
-      '    c7 read null (0.0020–0.0030 s) although 1 had been acknowledged to a at 0.0010 s, before this read began; null is only the initial value',
+      '    c7 read null (0.0020–0.0030 s), but that value was stale. Before this read began, 1 had been acknowledged to a at 0.0010 s. The stale value is the initial one',
       expect.stringContaining('no line has a timestamp'),
       '    #0    line 1     a write 1  ok',
       '    #1    line 3     c7 read → null  ok',

@@ -10,7 +10,7 @@ import {
   type RunEntry,
 } from '../../reports/index.ts';
 import { renderSections } from '../../reports/html/sections.ts';
-import { formatMeasurement } from '../../reports/summary/tables.ts';
+import { checkTexts } from '../../reports/summary/check-texts.ts';
 import type { RunResult, Verdict } from '../../sim/index.ts';
 import { runDesign } from '../support/run-design.ts';
 
@@ -75,8 +75,8 @@ describe('the checks', () => {
   });
 
   test('never round a value to the threshold that it missed', () => {
-    const text = formatMeasurement({ ...measured, value: 0.98999, threshold: 0.99, unit: 'ratio', comparison: '>=' });
-    expect(text).toContain('98.999 %');
+    const close = { ...measured, value: 0.98999, threshold: 0.99, unit: 'ratio', comparison: '>=' };
+    expect(checkTexts({ check: 'a', status: 'violated', message: '', measured: close }).join()).toContain('98.999 %');
   });
 });
 

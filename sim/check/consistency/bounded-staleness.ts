@@ -10,6 +10,7 @@
  * writes that completed before the read started count. This takes O(n log n). It is weaker than k-atomicity, which
  * requires a single write order for all reads and has no known fast test.
  */
+import { clientText } from '../../history/client-groups.ts';
 import { groupBy } from '../../base/collections.ts';
 import { checkOptions } from '../../base/options.ts';
 import { durationText, instantText, NEVER, type Micros } from '../../base/time.ts';
@@ -78,7 +79,7 @@ function staleSentence(culprit: Operation, shown: readonly Operation[], within: 
   const newest = writes.toSorted((a, b) => b.completedAt - a.completedAt)[0];
   if (newest === undefined) return undefined;
   const late = durationText(culprit.invokedAt - newest.completedAt);
-  return `${culprit.client} read ${observedText(culprit)} (${intervalText(culprit)}) although ${operationText(newest)} had been acknowledged at ${instantText(newest.completedAt)}, ${late} before the read began: staler than ${durationText(within)}`;
+  return `${clientText(culprit)} read ${observedText(culprit)} (${intervalText(culprit)}) although ${operationText(newest)} had been acknowledged at ${instantText(newest.completedAt)}, ${late} before the read began: staler than ${durationText(within)}`;
 }
 
 const observed = (op: Operation): string =>
@@ -171,7 +172,7 @@ function behindWitness(
   const culprit = original.get(read.op.id) as Operation;
   const last = enough.at(-1)?.op as Operation;
   return {
-    sentence: `${culprit.client} read ${observedText(culprit)} (${intervalText(culprit)}), ${behind} versions behind where ${versions} are allowed: ${operationWithInterval(original.get(last.id) as Operation)} is newer write number ${versions + 1}`,
+    sentence: `${clientText(culprit)} read ${observedText(culprit)} (${intervalText(culprit)}), ${behind} versions behind where ${versions} are allowed: ${operationWithInterval(original.get(last.id) as Operation)} is newer write number ${versions + 1}`,
     at: culprit.completedAt === NEVER ? culprit.invokedAt : culprit.completedAt,
     operations: shown.map(({ id }) => id),
     mandatory: shown.filter(({ outcome }) => outcome === 'ok').map(({ id }) => id),

@@ -1,4 +1,5 @@
 /** Checks a session guarantee against a whole history, and reports the operations that violate it. */
+import { clientText } from '../../history/client-groups.ts';
 import { checkOptions } from '../../base/options.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Edge, Witness } from '../core/verdict.ts';
@@ -67,9 +68,9 @@ function edgesOf(steps: readonly VersionedStep[]): Edge[] {
   for (const [i, after] of steps.entries()) {
     const before = steps.slice(0, i).findLast((step) => step.client === after.client && step.definite);
     if (before !== undefined)
-      edges.push({ before: before.op.id, after: after.op.id, reason: `session order of ${after.op.client}` });
+      edges.push({ before: before.op.id, after: after.op.id, reason: `session order of ${clientText(after.op)}` });
     if (after.source !== undefined && steps.includes(after.source)) {
-      edges.push({ before: after.source.op.id, after: after.op.id, reason: `${after.op.client} saw it` });
+      edges.push({ before: after.source.op.id, after: after.op.id, reason: `${clientText(after.op)} saw it` });
     }
   }
   return edges;
@@ -79,12 +80,12 @@ function sentenceOf({ culprit, newer, through }: BrokenGuarantee, guarantee: Ses
   const { op } = culprit;
   if (culprit.saw === undefined)
     return `${operationWithInterval(op)} created a version older than one that its client already knew: ${operationWithInterval(newer.op)}`;
-  const subject = `${op.client} read ${observedText(op)} (${intervalText(op)})`;
+  const subject = `${clientText(op)} read ${observedText(op)} (${intervalText(op)})`;
   const newest = operationWithInterval(newer.op);
   if (guarantee === 'read your writes') return `${subject} although it had already written a newer value: ${newest}`;
   if (guarantee === 'monotonic reads') return `${subject} although it had already read a newer value: ${newest}`;
   const write = through?.source;
   const seen = `${subject} although it had already seen ${write === undefined ? 'a later write' : operationWithInterval(write.op)}`;
   if (write === newer) return `${seen}, which overwrote that value`;
-  return `${seen}, and before that write its client had ${guarantee === 'monotonic writes' ? 'written' : 'read'} a newer value: ${newest}`;
+  return `${seen}. Before that write, its client had ${guarantee === 'monotonic writes' ? 'written' : 'read'} a newer value: ${newest}`;
 }

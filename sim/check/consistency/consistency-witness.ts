@@ -2,6 +2,7 @@
  * Builds the witness of a consistency violation: a description, the operations involved and the reason for each
  * ordering constraint.
  */
+import { clientText } from '../../history/client-groups.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Edge, Status, Witness } from '../core/verdict.ts';
 import { assignedText, intervalText, observedText, operationText, operationWithInterval } from './format-operation.ts';
@@ -24,7 +25,7 @@ export function unexplainedWitness({ read, observers, failed }: UnexplainedRead)
   const { op } = read;
   const last = observers.at(-1)?.op ?? op;
   const via = observers.length === 0 ? '' : `, which ${operationText(last)} shows to have happened,`;
-  const subject = `${op.client} read ${observedText(op)} (${intervalText(op)})${via}`;
+  const subject = `${clientText(op)} read ${observedText(op)} (${intervalText(op)})${via}`;
   const sentence =
     failed === undefined
       ? `${subject}, but no client wrote that value`
@@ -67,7 +68,7 @@ export function exhaustedWitness(sessions: Sessions): Witness {
   const edges = chains.flatMap((chain) =>
     chain.slice(1).map((index, i): Edge => {
       const [before, after] = [(steps[chain[i] as number] as SessionStep).op, (steps[index] as SessionStep).op];
-      return { before: before.id, after: after.id, reason: `session order of ${after.client}` };
+      return { before: before.id, after: after.id, reason: `session order of ${clientText(after)}` };
     }),
   );
   const lines = chains
@@ -99,11 +100,11 @@ function sentenceOf({ kind, read, write, edges }: Contradiction, opOf: (index: n
     return `no order explains the results, because these ordering constraints form a cycle: ${links.join('; ')}`;
   }
   const culprit = opOf(read);
-  const subject = `${culprit.client} read ${observedText(culprit)} (${intervalText(culprit)})`;
+  const subject = `${clientText(culprit)} read ${observedText(culprit)} (${intervalText(culprit)})`;
   const newer = operationWithInterval(opOf(write));
   if (kind === 'initial')
-    return `${subject}, the initial value, although ${newer} comes before that read: ${chainText(edges, opOf)}`;
-  return `${subject} although ${newer} had replaced it and comes before that read: ${chainText(edges, opOf)}`;
+    return `${subject}, the initial value, although ${newer} comes before that read. The order is: ${chainText(edges, opOf)}`;
+  return `${subject} although ${newer} had replaced it and comes before that read. The order is: ${chainText(edges, opOf)}`;
 }
 
 const chainText = (edges: readonly OrderEdge[], opOf: (index: number) => Operation): string =>
@@ -115,16 +116,16 @@ function reasonOf({ from, to, reason, because }: OrderEdge, opOf: (index: number
   const after = opOf(to);
   switch (reason) {
     case 'session':
-      return `session order of ${after.client}`;
+      return `session order of ${clientText(after)}`;
     case 'reads-from':
-      return `${after.client} saw it`;
+      return `${clientText(after)} saw it`;
     case 'overwritten': {
       const read = opOf(because as number);
-      return `${read.client} returned ${assignedText(read.key, read.f === 'cas' ? (read.input as unknown[])[0] : read.output)} (${intervalText(read)}) with the other write in its causal past`;
+      return `${clientText(read)} returned ${assignedText(read.key, read.f === 'cas' ? (read.input as unknown[])[0] : read.output)} (${intervalText(read)}) with the other write in its causal past`;
     }
     case 'overwrites':
-      return `it replaced the value that ${opOf(from).client} returned`;
+      return `it replaced the value that ${clientText(opOf(from))} returned`;
     case 'initial':
-      return `${opOf(from).client} still returned the initial value`;
+      return `${clientText(opOf(from))} still returned the initial value`;
   }
 }

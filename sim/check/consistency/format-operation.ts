@@ -1,4 +1,5 @@
 /** Formats operations for witness sentences, with their clients, values and times. */
+import { clientText } from '../../history/client-groups.ts';
 import { valueText } from '../../base/json.ts';
 import type { Operation } from '../../history/operation.ts';
 
@@ -18,9 +19,9 @@ export const assignedText = (key: string, value: unknown): string =>
 export function operationText(op: Operation): string {
   if (op.f === 'cas') {
     const [from, to] = op.input as [unknown, unknown];
-    return `${op.client}'s compare-and-set of ${op.key === '' ? 'the register' : op.key} from ${valueText(from)} to ${valueText(to)}`;
+    return `${clientText(op)}'s compare-and-set of ${op.key === '' ? 'the register' : op.key} from ${valueText(from)} to ${valueText(to)}`;
   }
-  return `${op.client}'s ${op.f} of ${assignedText(op.key, op.f === 'read' ? op.output : op.input)}`;
+  return `${clientText(op)}'s ${op.f} of ${assignedText(op.key, op.f === 'read' ? op.output : op.input)}`;
 }
 
 /** Describes an operation, followed by its interval in parentheses. */

@@ -7,6 +7,7 @@
  * A write with an unknown outcome is treated as having happened if and only if its value was read, directly or through
  * compare-and-sets. The others are dropped, because nothing can depend on them.
  */
+import { clientText } from '../../history/client-groups.ts';
 import type { Operation } from '../../history/operation.ts';
 import { NONE, slotOf } from './session-steps.ts';
 import type { Sessions, SessionStep } from './session-steps.ts';
@@ -90,5 +91,5 @@ function ambiguity({ values }: Sessions, { op, from }: SessionStep): string {
   const value = JSON.stringify(values.valueOf(from));
   const name = op.key === '' ? value : `${op.key}=${value}`;
   const why = from === 0 ? 'is the initial value and was also written' : 'was written more than once';
-  return `${name} ${why}, and read by ${op.client} (operation ${op.id}): the write that it observed is ambiguous; write unique values`;
+  return `${name} ${why}, and read by ${clientText(op)} (operation ${op.id}): the write that it observed is ambiguous; write unique values`;
 }

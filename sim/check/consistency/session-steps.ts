@@ -7,6 +7,7 @@
  * gets a chain of its own. Reads without a known result and failed writes are dropped, but failed writes are kept
  * separately to identify aborted reads.
  */
+import { clientText } from '../../history/client-groups.ts';
 import type { OptionFields } from '../../base/options.ts';
 import { ConfigError } from '../../base/errors.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -112,7 +113,7 @@ function chained(
     after.push(step.definite ? NONE : previous);
     const before = drafts[previous];
     if (before !== undefined && before.op.completed > step.op.invoked) {
-      problem ??= `${step.op.client} ran operations ${before.op.id} and ${step.op.id} concurrently, but a session must be sequential`;
+      problem ??= `${clientText(step.op)} ran operations ${before.op.id} and ${step.op.id} concurrently, but a session must be sequential`;
     }
     step.chain = step.definite ? step.client : chains.length;
     if (!step.definite) chains.push([]);

@@ -26,12 +26,15 @@ export const windowProblem = (window: Micros | undefined, end: Micros): string |
 interface Step {
   total: number;
   bad: number;
+  failed: number;
   firstBad: Operation | undefined;
 }
 
 export interface WorstWindow {
   readonly total: number;
   readonly bad: number;
+  /** The bad requests that ended with an error. */
+  readonly failed: number;
   readonly from: Micros;
   /** The period in words, with a leading space. */
   readonly text: string;
@@ -54,10 +57,11 @@ export class SloWindows {
   add(at: Micros, isBad: boolean, request?: Operation): void {
     const number = Math.floor((at * STEPS) / this.length);
     let step = this.steps.get(number);
-    if (step === undefined) this.steps.set(number, (step = { total: 0, bad: 0, firstBad: undefined }));
+    if (step === undefined) this.steps.set(number, (step = { total: 0, bad: 0, failed: 0, firstBad: undefined }));
     step.total++;
     if (!isBad) return;
     step.bad++;
+    if (request?.outcome === 'fail' || request?.outcome === 'info') step.failed++;
     step.firstBad ??= request;
   }
 
@@ -83,6 +87,7 @@ export class SloWindows {
     return {
       total: steps.reduce((sum, { total }) => sum + total, 0),
       bad: steps.reduce((sum, { bad }) => sum + bad, 0),
+      failed: steps.reduce((sum, { failed }) => sum + failed, 0),
       from: Math.round((start * this.length) / STEPS),
       examples: steps.flatMap(({ firstBad }) => firstBad ?? []),
     };

@@ -5,6 +5,7 @@
  * accounts, each with a numeric, non-negative balance, and the balances must add up to the total. The check takes O(n ·
  * accounts).
  */
+import { clientText } from '../../history/client-groups.ts';
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { canonicalJson } from '../../base/json.ts';
 import { ConfigError } from '../../base/errors.ts';
@@ -60,7 +61,7 @@ export function conservation(options: ConservationOptions): Check {
     for (const read of reads) {
       const wrong = wrongIn(read, options);
       if (wrong === undefined) continue;
-      const sentence = `${read.client} saw ${canonicalJson(read.output)} (#${read.id}): ${wrong}`;
+      const sentence = `${clientText(read)} saw ${canonicalJson(read.output)} (#${read.id}): ${wrong}`;
       const witness = {
         sentence,
         at: read.completedAt,

@@ -7,6 +7,7 @@
  * The check reads the history. An id is created between the invocation and the completion of its operation, so an
  * operation that completed before another was invoked has the older id. It takes O(n log n).
  */
+import { clientText } from '../../history/client-groups.ts';
 import { groupBy } from '../../base/collections.ts';
 import { checkOptions, renamedTo, type OptionFields } from '../../base/options.ts';
 import { canonicalJson } from '../../base/json.ts';
@@ -145,7 +146,7 @@ function outOfOrder(
     if (greatest === undefined || compare(greatest.output, later.output) < 0) continue;
     const apart = durationText(later.invokedAt - greatest.completedAt);
     return {
-      sentence: `${later.client} was given ${textOf(later.output)}${where}, which does not sort after ${textOf(greatest.output)}, given to ${greatest.client} ${apart} before this request (at ${instantText(greatest.completedAt)})`,
+      sentence: `${clientText(later)} was given ${textOf(later.output)}${where}, which does not sort after ${textOf(greatest.output)}, given to ${clientText(greatest)} ${apart} before this request (at ${instantText(greatest.completedAt)})`,
       operations: [greatest, later],
       facts: { earlier: greatest.output, later: later.output, within },
     };
@@ -169,7 +170,7 @@ function malformed(made: readonly Operation[], layout: (id: unknown) => IdFields
     for (const [field, [value, least, most]] of Object.entries(fields)) {
       if (Number.isSafeInteger(value) && value >= least && value <= most) continue;
       return {
-        sentence: `${textOf(op.output)}, given to ${op.client}, has ${field} ${value}, outside the range ${least} to ${most}`,
+        sentence: `${textOf(op.output)}, given to ${clientText(op)}, has ${field} ${value}, outside the range ${least} to ${most}`,
         operations: [op],
         facts: { id: op.output, field, value, least, most },
       };

@@ -5,6 +5,7 @@
  * record `publish` operations and consumers `process` operations, each with the message id as input. The check takes
  * O(n log n).
  */
+import { clientText } from '../../history/client-groups.ts';
 import { appendTo } from '../../base/collections.ts';
 import { checkOptions, renamedTo, type OptionFields } from '../../base/options.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -87,8 +88,8 @@ export function messageOrder(given: MessageOrderOptions = {}): Check {
       if (found === undefined) continue;
       const { first, second } = found;
       const sentence =
-        `${idOf(second.publish)} was published after ${idOf(first.publish)} (${which}), but ${second.process.client} had processed it ` +
-        `before ${first.process.client} started on the earlier message`;
+        `${idOf(second.publish)} was published after ${idOf(first.publish)} (${which}), but ${clientText(second.process)} had processed it ` +
+        `before ${clientText(first.process)} started on the earlier message`;
       const operations = [first.publish, second.publish, second.process, first.process].map(({ id }) => id);
       const witness = {
         sentence,

@@ -5,6 +5,7 @@
  * decides from the sizes whether two quorums can be disjoint. `quorumIntersection` checks whether any two in a run
  * were.
  */
+import { clientText } from '../../history/client-groups.ts';
 import { wholeNumber } from '../../base/numbers.ts';
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -85,7 +86,7 @@ export function quorumIntersection(options: QuorumIntersectionOptions): Check {
       );
       if (missed === undefined) continue;
       const sentence =
-        `the read #${read.operation.id} of ${read.operation.key} by ${read.operation.client} used the quorum {${read.members.join(', ')}}, ` +
+        `the read #${read.operation.id} of ${read.operation.key} by ${clientText(read.operation)} used the quorum {${read.members.join(', ')}}, ` +
         `which does not intersect {${missed.members.join(', ')}} of the earlier write #${missed.operation.id}`;
       const operations = [missed.operation.id, read.operation.id];
       return {

@@ -8,6 +8,7 @@
  * Each event reads the clients' open operations and the keys that `stamps` returns, which may be only those that
  * changed.
  */
+import { clientText } from '../../history/client-groups.ts';
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { ConfigError } from '../../base/errors.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -158,7 +159,7 @@ class QuorumReading<S, T> extends InvariantObserver<QuorumReplicasOptions<S, T>>
     });
     if (holders.length >= w) return;
     this.breaches.report(ENOUGH, {
-      sentence: `the ${operation.f} #${operation.id} of ${key} was acknowledged to ${operation.client}, but only {${holders.join(', ')}} have it, and ${w} are needed`,
+      sentence: `the ${operation.f} #${operation.id} of ${key} was acknowledged to ${clientText(operation)}, but only {${holders.join(', ')}} have it, and ${w} are needed`,
       nodes: holders,
       operations: [operation.id],
       facts: { key, stamp, holders, w },

@@ -10,6 +10,7 @@
  * released only its own acquisitions, it is checked like an owned lock. Otherwise an unbalanced window proves a
  * violation (lock-imbalance.ts), or the search decides.
  */
+import { clientText } from '../../history/client-groups.ts';
 import { groupBy } from '../../base/collections.ts';
 import { contradictingBlocks, type Block } from './blocks.ts';
 import { unbalancedWindow } from './lock-imbalance.ts';
@@ -141,7 +142,7 @@ const notHeld = (release: Span, before: Span | undefined): ObjectConflict => ({
   kind: 'not-held',
   steps: before === undefined ? [release] : [before, release],
   sentence: (words) =>
-    `${words.subject(release.source)}, but ${release.source.client} ${before === undefined ? 'had never acquired it' : 'had released it already'}`,
+    `${words.subject(release.source)}, but ${clientText(release.source)} ${before === undefined ? 'had never acquired it' : 'had released it already'}`,
 });
 
 const heldAtOnce = (a: Holding, b: Holding): ObjectConflict => ({

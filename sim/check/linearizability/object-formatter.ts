@@ -1,4 +1,5 @@
 /** Formats the operations of any object for witness sentences. */
+import { clientText } from '../../history/client-groups.ts';
 import type { Operation } from '../../history/operation.ts';
 import { ValueFormatter } from './value-formatter.ts';
 
@@ -16,7 +17,7 @@ export class ObjectFormatter extends ValueFormatter {
 
   /** Names an operation: `c1's enqueue of "a" on q`. */
   named(op: Operation): string {
-    return `${op.client}'s ${op.f}${op.input === undefined ? '' : ` of ${this.value(op.input)}`}${this.on}`;
+    return `${clientText(op)}'s ${op.f}${op.input === undefined ? '' : ` of ${this.value(op.input)}`}${this.on}`;
   }
 
   /** Describes an operation with its result and interval: `c1's dequeue on q returned "a" (0.0100–0.0200 s)`. */

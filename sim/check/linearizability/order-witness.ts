@@ -5,6 +5,7 @@
  * must return what the object returns when replayed in that order. Objects are independent, so only the order within
  * each object matters.
  */
+import { clientText } from '../../history/client-groups.ts';
 import type { Operation } from '../../history/operation.ts';
 import { callOf, type Call } from './object-model.ts';
 import { spanOf, type Span } from './span.ts';
@@ -37,7 +38,7 @@ export function orderError(
     const operation = left.get(id);
     if (operation === undefined) return `operation ${id} appears twice, or is not one of the checked operations`;
     left.delete(id);
-    const what = `operation ${id}, ${operation.client}'s ${operation.f}`;
+    const what = `operation ${id}, ${clientText(operation)}'s ${operation.f}`;
     if (operation.outcome === 'fail') return `${what}, failed`;
     const name = replay.partOf(operation);
     const part = parts.get(name) ?? { accepts: replay.acceptor(), latest: undefined };

@@ -1,4 +1,5 @@
 /** Describes the order of the operations in a counterexample, for any kind of object. */
+import { clientText } from '../../history/client-groups.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Edge } from '../core/verdict.ts';
 import type { Span } from './span.ts';
@@ -17,7 +18,7 @@ export function realTimeEdges(all: readonly Span[], words: ValueFormatter): Edge
     for (const b of core) {
       if (a.ret >= b.call || core.some((c) => a.ret < c.call && c.ret < b.call)) continue;
       const [x, y] = [a.source, b.source];
-      const reason = `real time: ${x.client} ended at ${words.instant(x.completedAt)}, ${y.client} began at ${words.instant(y.invokedAt)}`;
+      const reason = `real time: ${clientText(x)} ended at ${words.instant(x.completedAt)}, ${clientText(y)} began at ${words.instant(y.invokedAt)}`;
       edges.push({ before: x.id, after: y.id, reason });
     }
   }

@@ -1,4 +1,5 @@
 /** Formats register violations as witness sentences, with their clients, values and times. */
+import { clientText } from '../../history/client-groups.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Evidence } from './register-evidence.ts';
 import { casArguments } from './register-step.ts';
@@ -38,16 +39,16 @@ export class RegisterFormatter extends ValueFormatter {
   named(op: Operation): string {
     if (op.f === 'cas') {
       const [from, to] = casArguments(op);
-      return `${op.client}'s compare-and-set of ${this.register} from ${this.value(from)} to ${this.value(to)}`;
+      return `${clientText(op)}'s compare-and-set of ${this.register} from ${this.value(from)} to ${this.value(to)}`;
     }
     const shown = this.value(op.f === 'write' ? op.input : op.output);
-    return `${op.client}'s ${op.f} of ${this.key === '' ? shown : `${this.key}=${shown}`}`;
+    return `${clientText(op)}'s ${op.f} of ${this.key === '' ? shown : `${this.key}=${shown}`}`;
   }
 
   /** Describes the culprit's operation, as the start of a sentence. */
   subject(culprit: RegisterStep): string {
     const op = culprit.source;
-    if (op.f === 'read') return `${op.client} read ${this.assigned(culprit.from)} (${this.interval(op)})`;
+    if (op.f === 'read') return `${clientText(op)} read ${this.assigned(culprit.from)} (${this.interval(op)})`;
     return `${this.named(op)} ${culprit.kind === 'mismatch' ? 'was rejected' : 'succeeded'} (${this.interval(op)})`;
   }
 
@@ -55,8 +56,9 @@ export class RegisterFormatter extends ValueFormatter {
   private ended(step: RegisterStep): string {
     const op = step.source;
     if (step.kind === 'write')
-      return `${this.assigned(step.to)} had been acknowledged to ${op.client} at ${this.instant(op.completedAt)}`;
-    if (op.f === 'read') return `${op.client} had read ${this.assigned(step.from)} by ${this.instant(op.completedAt)}`;
+      return `${this.assigned(step.to)} had been acknowledged to ${clientText(op)} at ${this.instant(op.completedAt)}`;
+    if (op.f === 'read')
+      return `${clientText(op)} had read ${this.assigned(step.from)} by ${this.instant(op.completedAt)}`;
     return `${this.named(op)} had been acknowledged at ${this.instant(op.completedAt)}`;
   }
 
@@ -90,9 +92,9 @@ export class RegisterFormatter extends ValueFormatter {
 
   private stale(culprit: RegisterStep, evidence: Extract<Evidence, { newer: RegisterStep }>, subject: string): string {
     const { newer, last, older, all } = evidence;
-    const began = culprit.source.f === 'read' ? 'before this read began' : 'before this compare-and-set began';
-    const first = `${subject} although ${this.ended(newer)}, ${began}`;
-    if (older === undefined) return `${first}; ${this.assigned(culprit.from)} is only the initial value`;
+    const began = culprit.source.f === 'read' ? 'Before this read began' : 'Before this compare-and-set began';
+    const first = `${subject}, but that value was stale. ${began}, ${this.ended(newer)}`;
+    if (older === undefined) return `${first}. The stale value is the initial one`;
     const proof = all
       ? `the last write of ${this.assigned(culprit.from)} had ended at ${this.instant(older.source.completedAt)}`
       : this.ended(older);
@@ -104,7 +106,7 @@ export class RegisterFormatter extends ValueFormatter {
           : newer.kind === 'read'
             ? 'that read'
             : 'that';
-    return `${first}; ${proof}, before ${what} was invoked at ${this.instant(last.source.invokedAt)}`;
+    return `${first}. Earlier, ${proof}, before ${what} was invoked at ${this.instant(last.source.invokedAt)}`;
   }
 
   private replacing(culprit: RegisterStep, cas: RegisterStep): string {

@@ -2,6 +2,7 @@
  * Builds the witness of a register violation: a description, a minimal set of operations and their ordering
  * constraints.
  */
+import { clientText } from '../../history/client-groups.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Edge, Witness } from '../core/verdict.ts';
 import { coreOf, shortestFailingPrefix, Trials } from './counterexample.ts';
@@ -110,7 +111,7 @@ function edgesOf(core: readonly RegisterStep[], words: RegisterFormatter): Edge[
     const writers = core.filter((step) => step.to === reader.from);
     const writer = writers[0];
     if (writers.length !== 1 || writer === undefined || reader.from === INITIAL) continue;
-    const reason = `reads from: ${reader.source.client} observed ${words.assigned(reader.from)}, written by ${writer.source.client}`;
+    const reason = `reads from: ${clientText(reader.source)} observed ${words.assigned(reader.from)}, written by ${clientText(writer.source)}`;
     edges.push({ before: writer.source.id, after: reader.source.id, reason });
   }
   return edges;
@@ -122,7 +123,7 @@ function replacements(culprit: RegisterStep, evidence: Evidence | undefined, wor
   const by = evidence.kind === 'lost-cas' ? evidence.cas : 'newer' in evidence ? evidence.newer : undefined;
   if (by === undefined) return [];
   const old = words.assigned(culprit.from);
-  const reason = `overwritten: ${words.named(by.source)} came after ${old} was replaced, so ${culprit.source.client}, which observed ${old}, comes before it`;
+  const reason = `overwritten: ${words.named(by.source)} came after ${old} was replaced, so ${clientText(culprit.source)}, which observed ${old}, comes before it`;
   return [{ before: culprit.source.id, after: by.source.id, reason }];
 }
 

@@ -54,7 +54,7 @@ const stale = (read: Span, missing: Span, root: Span | undefined, reads: readonl
   sentence(words) {
     const [subject, ended] = [words.subject(read.source), words.ended(missing.source, read.source)];
     if (reads.includes(missing.source.f))
-      return `${subject} although more had been read: ${words.subject(missing.source)}; ${ended}`;
+      return `${subject} although more had been read: ${words.subject(missing.source)}. Earlier, ${ended}`;
     return `${subject}, without ${words.named(missing.source)}; but ${ended}`;
   },
 });

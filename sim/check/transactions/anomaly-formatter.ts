@@ -1,4 +1,5 @@
 /** Formats transaction anomalies: the transactions, keys and values involved, and the reason for each dependency. */
+import { clientText } from '../../history/client-groups.ts';
 import { canonicalJson } from '../../base/json.ts';
 import { instantText } from '../../base/time.ts';
 import type { Edge } from '../core/verdict.ts';
@@ -31,7 +32,7 @@ export class AnomalyFormatter {
     const { op, micros } = this.of(index);
     const otherwise = op.outcome === 'fail' ? ', failed' : ', outcome unknown';
     const end = op.outcome === 'ok' ? `–${instantText(op.completedAt)}` : otherwise;
-    return `${this.name(index)} = ${op.client} (${instantText(op.invokedAt)}${end}) [${micros.map(microText).join(', ')}]`;
+    return `${this.name(index)} = ${clientText(op)} (${instantText(op.invokedAt)}${end}) [${micros.map(microText).join(', ')}]`;
   }
 
   /** Describes a dependency cycle: "T1 < T2 because …; however T2 < T1 because …: a contradiction". */
@@ -56,7 +57,7 @@ export class AnomalyFormatter {
     const key = this.keys[topic];
     switch (kind) {
       case 'so':
-        return `${this.of(from).op.client} ran ${before} before ${after}`;
+        return `${clientText(this.of(from).op)} ran ${before} before ${after}`;
       case 'rt':
         return `${before} had completed at ${instantText(this.of(from).op.completedAt)}, before ${after} was invoked at ${instantText(this.of(to).op.invokedAt)}`;
       case 'wr':
@@ -72,7 +73,7 @@ export class AnomalyFormatter {
     const [who, writer] = [this.name(reader), other === undefined ? '' : this.name(other)];
     switch (name) {
       case 'G1a':
-        return `${who} read ${text(value)} from ${key}, which ${writer} wrote and which never committed: ${this.of(other as number).op.client}'s transaction failed`;
+        return `${who} read ${text(value)} from ${key}, which ${writer} wrote and which never committed: ${clientText(this.of(other as number).op)}'s transaction failed`;
       case 'G1b':
         return `${who} read ${text(value)} from ${key}, which is not the last value that ${writer} wrote to it`;
       case 'garbage read':

@@ -1,7 +1,7 @@
 /** Data checks evaluate what each component acknowledged in the run, by any route, and list the components that they evaluated. */
 import { describe, expect, test } from '@jest/globals';
 import * as checks from '../../../design/index.ts';
-import { checkFacts } from '../../../reports/summary/tables.ts';
+import { checkTexts } from '../../../reports/summary/check-texts.ts';
 import { defineActor, linearizable, register, run } from '../../../sim/index.ts';
 import { runDesign, scenarioFrom, statuses, verdictOf } from './run-design.ts';
 
@@ -77,7 +77,7 @@ describe('writes', () => {
     const parts = [shop('calls: [events, other]'), 'events: { type: event store }', OTHER];
     const verdict = verdictOf(runDesign(design(parts, DURABLE, '{ wipe: events, at: 2s, for: 10ms }')), 'writes');
     expect(verdict).toMatchObject({ status: 'violated', components: ['events', 'other'] });
-    expect(checkFacts(verdict)).toEqual([expect.stringContaining('events, other')]);
+    expect(checkTexts(verdict)).toContainEqual(expect.stringContaining('events, other'));
   });
 
   test('a custom component that acknowledges a write and drops it has lost it', () => {

@@ -17,7 +17,7 @@ import {
   withId,
 } from '../../../sim/index.ts';
 import { summariseRun } from '../../../reports/index.ts';
-import { checkFacts } from '../../../reports/summary/tables.ts';
+import { checkTexts } from '../../../reports/summary/check-texts.ts';
 import { runDesign, scenarioFrom, statuses, verdictOf } from './run-design.ts';
 
 const design = (parts, rest, length = '6s') => `question: Does it hold?\nrun: ${length}\nparts:${parts}\n${rest}`;
@@ -255,7 +255,7 @@ describe('check ids', () => {
 
 test('the summary shows the measured value of each client group', () => {
   const verdict = verdictOf(runDesign(design(TWO_GROUPS, 'promises: { latency: 95% within 200ms }')), 'latency');
-  expect(checkFacts(verdict)).toEqual([
+  expect(checkTexts(verdict)).toEqual([
     expect.stringMatching(/^Web-Users.* 100 %/),
     expect.stringMatching(/^batch.* 0 %/),
   ]);

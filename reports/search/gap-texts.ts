@@ -1,0 +1,53 @@
+/** Formats the coverage gaps of a search: the kinds of fault that never affected a component. */
+import { groupBy } from '../../sim/base/collections.ts';
+import type { UnexercisedCell } from '../../sim/search/coverage.ts';
+import type { SearchSummary } from '../../sim/search/summary.ts';
+import { counted } from '../base/quantity.ts';
+import { faultNoun, targetText } from './finding-text.ts';
+
+const NOT_RUNNING: ReadonlySet<string> = new Set(['crashed', 'restarting', 'gone', 'ended']);
+/** The room for named gaps in the line of the terminal, in characters. */
+const LINE_WIDTH = 48;
+
+/** Joins alternatives: `a, b or c`. */
+const anyOf = (words: readonly string[]): string =>
+  words.length > 1 ? `${words.slice(0, -1).join(', ')} or ${words.at(-1)}` : words.join('');
+
+interface Gap {
+  readonly fault: string;
+  /** A component, or else the nodes of a role. Its phases follow if the fault affected it in others: `db (while primary)`. */
+  readonly target: string;
+}
+
+function gapsOf({ gaps, strategy, coverage, components = {} }: SearchSummary): readonly Gap[] {
+  // A systematic search is measured by its calls.
+  if (strategy === 'systematic') return [];
+  const running = gaps.cells.filter(({ phase }) => !NOT_RUNNING.has(phase));
+  return [...groupBy(running, ({ family, role }) => `${family} ${role}`).values()].flatMap((cells) => {
+    const { family, role } = cells[0] as UnexercisedCell;
+    const observed = Object.keys(coverage.phases[role] ?? {}).filter((phase) => !NOT_RUNNING.has(phase));
+    const phases = new Set(cells.map((cell) => (targetText(cell) === role ? 'running' : cell.phase)));
+    const when = cells.length < observed.length ? ` (while ${anyOf([...phases])})` : '';
+    const names = (Object.hasOwn(components, role) ? components[role] : undefined) ?? [`${role} nodes`];
+    return names.map((name) => ({ fault: faultNoun(family), target: name + when }));
+  });
+}
+
+/** Lists all gaps: `db (while primary): no crash or pause fault`. */
+export const gapTexts = (summary: SearchSummary): string[] =>
+  [...groupBy(gapsOf(summary), ({ target }) => target)].map(
+    ([target, own]) => `${target}: no ${anyOf(own.map(({ fault }) => fault))} fault`,
+  );
+
+/** Names as many gaps as fit into one line, crashes first, and counts the others. Returns no line if there is no gap. */
+export function gapLine(summary: SearchSummary): string[] {
+  const gaps = gapsOf(summary);
+  const textOf = (some: readonly Gap[]): string =>
+    [...groupBy(some, ({ fault }) => fault)]
+      .map(([fault, own]) => `${fault} of ${own.map(({ target }) => target).join(', ')}`)
+      .join('; ');
+  let shown = 1;
+  while (shown < gaps.length && textOf(gaps.slice(0, shown + 1)).length <= LINE_WIDTH) shown++;
+  const rest = gaps.length > shown ? `, and ${counted(gaps.length - shown, 'more gap')} in the search report` : '';
+  return gaps.length === 0 ? [] : [textOf(gaps.slice(0, shown)) + rest];
+}
