@@ -23,11 +23,11 @@ export function length(us: Micros): string {
 
 /**
  * Rewrites the exact durations in a check's message (`797508us`, `5s`) in readable units (`797.5 ms`, `5 s`). Quoted
- * text is a value and is left unchanged.
+ * text is a value or code, and is left unchanged.
  */
 export const withUnits = (sentence: string): string =>
   sentence.replace(
-    /"[^"]*"|(?<![\w.])(\d{1,15})us\b|(?<![\w.])([\d.]+)(ms|s)\b/g,
+    /"[^"]*"|`[^`]*`|(?<![\w.])(\d{1,15})us\b|(?<![\w.])([\d.]+)(ms|s)\b/g,
     (found, us?: string, n?: string, unit?: string) =>
       us !== undefined ? length(Number(us)) : n !== undefined ? `${n} ${unit}` : found,
   );

@@ -1,5 +1,5 @@
 /** Draws one panel of the dashboard as SVG. */
-import { binEnd, type Series, type TimeBins } from '../base/time-bins.ts';
+import { binEnd, type TimeBins } from '../base/time-bins.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import { html, type Markup } from '../base/markup.ts';
 import { formatTick, timeTicks } from './axes.ts';
@@ -8,9 +8,9 @@ import type { Marker } from './markers.ts';
 import type { Line, Panel } from './panels.ts';
 import type { SloLine } from './slo-lines.ts';
 
-const HEIGHT = 190;
 const TOP = 20;
-const BOTTOM = HEIGHT - 22;
+/** The height of the time axis. */
+const FOOT = 22;
 const LEFT = 56;
 const RIGHT = 14;
 /** The minimum distances between the labels of ticks and of markers, in px. */
@@ -29,25 +29,30 @@ export const timeAt = (x: number, width: number, { end }: TimeBins): Micros =>
 interface Scale {
   readonly bins: TimeBins;
   readonly right: number;
+  readonly bottom: number;
   x(at: Micros): number;
   y(value: number): number;
 }
 
-export function chartSvg(panel: Panel, { bins, markers }: DashboardData, width: number): Markup {
+export function chartSvg(panel: Panel, { bins, markers }: DashboardData, width: number, height = 190): Markup {
+  const bottom = height - FOOT;
   const scale: Scale = {
     bins,
+    bottom,
     right: width - RIGHT,
     x: (at) => xOf(at, width, bins),
-    y: (value) => round(BOTTOM - (BOTTOM - TOP) * panel.axis.heightOf(value)),
+    y: (value) => round(bottom - (bottom - TOP) * panel.axis.heightOf(value)),
   };
-  return html`<svg width="${width}" height="${HEIGHT}" aria-hidden="true">
-    ${failureShading(panel.failures ?? [], scale)}${axes(panel, scale)}${markerLines(markers, scale)}
-    ${panel.slos.map((slo) => sloLine(slo, scale))}${panel.lines.map((line) => seriesPath(line, scale))}
-    <path class="dash-cursor" d="M0 ${TOP}V${BOTTOM}" visibility="hidden" />
+  // The lines of other variants go behind those of this run.
+  const lines = panel.lines.toSorted((a, b) => Number(a.bins === undefined) - Number(b.bins === undefined));
+  return html`<svg width="${width}" height="${height}" aria-hidden="true">
+    ${axes(panel, scale)}${markerLines(markers, scale)}
+    ${panel.slos.map((slo) => sloLine(slo, scale))}${lines.map((line) => seriesPath(line, scale))}
+    <path class="dash-cursor" d="M0 ${TOP}V${bottom}" visibility="hidden" />
   </svg>`;
 }
 
-function axes({ axis, unit }: Panel, { x, y, right, bins }: Scale): Markup {
+function axes({ axis, unit }: Panel, { x, y, right, bottom, bins }: Scale): Markup {
   const values = axis.ticks.map(
     (tick) =>
       html`<path d="M${LEFT} ${y(tick)}H${right}" /><text x="${LEFT - 6}" y="${y(tick) + 4}" text-anchor="end"
@@ -56,9 +61,9 @@ function axes({ axis, unit }: Panel, { x, y, right, bins }: Scale): Markup {
   );
   const times = timeTicks(bins.end, Math.max(2, (right - LEFT) / TICK_GAP)).map(
     ([at, label]) =>
-      html`<path d="M${x(at)} ${BOTTOM}v4" /><text
+      html`<path d="M${x(at)} ${bottom}v4" /><text
           x="${Math.min(x(at), right + RIGHT - label.length * 3.2)}"
-          y="${HEIGHT - 5}"
+          y="${bottom + FOOT - 5}"
           text-anchor="middle"
           >${label}</text
         >`,
@@ -66,21 +71,8 @@ function axes({ axis, unit }: Panel, { x, y, right, bins }: Scale): Markup {
   return html`<g class="dash-axes">${values}${times}</g>`;
 }
 
-/** Shades each bin in which requests failed. The opacity grows with the error rate. */
-function failureShading(errorRate: Series, { x, bins }: Scale): Markup {
-  const bars = errorRate.map((share, bin) =>
-    share === null || share === 0
-      ? ''
-      : html`<path
-          d="M${x(bin * bins.width)} ${TOP}H${x(binEnd(bins, bin))}V${BOTTOM}H${x(bin * bins.width)}"
-          opacity="${(0.05 + 0.32 * Math.sqrt(share)).toFixed(2)}"
-        />`,
-  );
-  return html`<g class="dash-failures">${bars}</g>`;
-}
-
 /** Draws each marker with its number in the list of markers, unless an earlier number is in the way. */
-function markerLines(markers: readonly Marker[], { x }: Scale): readonly Markup[] {
+function markerLines(markers: readonly Marker[], { x, bottom }: Scale): readonly Markup[] {
   let free = 0;
   return markers.map(({ kind, text, at, until }, i) => {
     const [from, to] = [x(at), x(until ?? at)];
@@ -89,8 +81,8 @@ function markerLines(markers: readonly Marker[], { x }: Scale): readonly Markup[
     if (hasCapacity) free = middle + MARKER_GAP;
     const tag = html`<circle cx="${middle}" cy="8" r="7.5" /><text x="${middle}" y="11.5">${i + 1}</text>`;
     return html`<g class="dash-marker dash-${kind}"
-      ><title>${text}</title><rect x="${from}" y="${TOP}" width="${round(to - from)}" height="${BOTTOM - TOP}" /><path
-        d="M${middle} 12L${from} ${TOP}V${BOTTOM}${to > from ? `M${to} ${TOP}V${BOTTOM}` : ''}"
+      ><title>${text}</title><rect x="${from}" y="${TOP}" width="${round(to - from)}" height="${bottom - TOP}" /><path
+        d="M${middle} 12L${from} ${TOP}V${bottom}${to > from ? `M${to} ${TOP}V${bottom}` : ''}"
       />${hasCapacity && tag}</g
     >`;
   });
@@ -115,9 +107,12 @@ const SYMBOLS: Partial<Record<Line['shape'], string>> = {
   rings: 'm-2.5 0a2.5 2.5 0 1 0 5 0a2.5 2.5 0 1 0-5 0',
 };
 
-function seriesPath({ values, tone, shape }: Line, { x, y, bins }: Scale): Markup {
+function seriesPath({ values, tone, shape, bins: own }: Line, { x, y, bottom, bins: shown }: Scale): Markup {
+  const bins = own ?? shown;
   const points = values.map((value, bin): Point | undefined =>
-    value === null ? undefined : [x((bin * bins.width + binEnd(bins, bin)) / 2), y(value)],
+    value === null || bin * bins.width >= shown.end
+      ? undefined
+      : [x((bin * bins.width + binEnd(bins, bin)) / 2), y(value)],
   );
   const symbol = SYMBOLS[shape];
   const segments = segmentsOf(points);
@@ -125,7 +120,7 @@ function seriesPath({ values, tone, shape }: Line, { x, y, bins }: Scale): Marku
     symbol === undefined
       ? segments.map((segment) => `M${segment.join(' ')}`)
       : points.map((point) => (point === undefined ? '' : `M${point.join()}${symbol}`));
-  const area = segments.map((segment) => `M${segment.join(' ')}V${BOTTOM}H${segment[0]?.[0]}z`);
+  const area = segments.map((segment) => `M${segment.join(' ')}V${bottom}H${segment[0]?.[0]}z`);
   return html`<g class="dash-series dash-${tone} dash-${shape}"
     >${shape === 'area' && html`<path class="dash-fill" d="${area}" />`}<path d="${line}"
   /></g>`;

@@ -2,6 +2,7 @@
  * Builds the data of a dashboard from the result of a run. It is plain data, and its size does not depend on the number
  * of requests.
  */
+import { groupBy } from '../../sim/base/collections.ts';
 import { chooseBins, peakOf, type TimeBins } from '../base/time-bins.ts';
 import { clientGroups, clientNodeOf, userRequests } from '../../sim/history/client-groups.ts';
 import type { Operation } from '../../sim/history/operation.ts';
@@ -26,6 +27,8 @@ export interface Subject extends ResourceSeries {
   /** Set if `requests` are background jobs. */
   readonly isWorker?: true;
   readonly slos: readonly SloLine[];
+  /** The requests of a client group to each endpoint, highest error rate first. Absent unless there are several. */
+  readonly endpoints?: readonly Subject[];
   /** Set for a service of `machines()`. Its charts replace the error rate, and its status the health in the list. */
   readonly service?: {
     readonly status: string;
@@ -41,7 +44,7 @@ export interface DashboardData {
   readonly bins: TimeBins;
   /** The client groups. If there are several, the first entry is their total. */
   readonly clients: readonly Subject[];
-  /** The components, with the highest error rate and utilisation first. */
+  /** The components, with the most failed requests and then the highest utilisation first. */
   readonly components: readonly Subject[];
   readonly markers: readonly Marker[];
   /** The number of entries that were left out of each list to bound the size. */
@@ -57,6 +60,7 @@ export interface DashboardOptions {
 }
 
 const MAX_CLIENT_GROUPS = 16;
+const MAX_ENDPOINTS = 12;
 const MAX_COMPONENTS = 100;
 const MAX_MARKERS = 24;
 const MAX_NODES = 48;
@@ -92,7 +96,7 @@ export function dashboardOf(result: RunResult, options: DashboardOptions = {}): 
   const servers = components.filter(
     (one) => !groups.includes(one) || one.ids.some((id) => metrics.gauge(id, 'cpu.busy') !== undefined),
   );
-  const subjects = bySeverity(componentSubjects(servers, run));
+  const subjects = byImpact(componentSubjects(servers, run));
   const markers = markersOf(result);
   return {
     bins,
@@ -124,6 +128,10 @@ export const peakUtilisation = ({ utilisation = [] }: Subject): number =>
 const bySeverity = (subjects: readonly Subject[]): readonly Subject[] =>
   subjects.toSorted((a, b) => overallErrorRate(b) - overallErrorRate(a) || peakUtilisation(b) - peakUtilisation(a));
 
+/** Ranking by error rate would put a component with a handful of requests, and nearly empty charts, first. */
+const byImpact = (subjects: readonly Subject[]): readonly Subject[] =>
+  bySeverity(subjects).toSorted((a, b) => (b.requests?.totals.failed ?? 0) - (a.requests?.totals.failed ?? 0));
+
 const scopedSlos = ({ name, ids }: ComponentNodes, { slos }: Run): readonly SloLine[] =>
   slos.filter(({ scope }) => scope !== undefined && (scope === name || ids.includes(scope))).map(({ line }) => line);
 
@@ -133,6 +141,7 @@ function clientSubject(group: ComponentNodes, run: Run): Subject {
     name: group.name,
     nodes: group.ids.slice(0, MAX_NODES),
     requests: sentRequests(group.ids, run),
+    ...endpointsOf(group.ids, run),
     slos: mergeSlos([...unscoped, ...scopedSlos(group, run)]),
   };
 }
@@ -142,7 +151,18 @@ function allClients(clients: readonly Subject[], nodes: readonly string[], run: 
   const slos = mergeSlos(clients.flatMap((client) => client.slos)).filter(({ label }) =>
     clients.every((client) => client.slos.some((line) => line.label === label)),
   );
-  return { name: 'All clients', nodes: [], requests: sentRequests(nodes, run), slos };
+  return { name: 'All clients', nodes: [], requests: sentRequests(nodes, run), ...endpointsOf(nodes, run), slos };
+}
+
+function endpointsOf(nodes: readonly string[], { bins, requests }: Run): Pick<Subject, 'endpoints'> {
+  const named = nodes.flatMap((node) => requests.get(node)?.filter(({ endpoint }) => endpoint !== undefined) ?? []);
+  const endpoints = [...groupBy(named, ({ endpoint = '' }) => endpoint)].map(([name, own]): Subject => ({
+    name,
+    nodes: [],
+    requests: recordedRequests(bins, [own]),
+    slos: [],
+  }));
+  return endpoints.length < 2 ? {} : { endpoints: bySeverity(endpoints).slice(0, MAX_ENDPOINTS) };
 }
 
 function sentRequests(nodes: readonly string[], { result, bins, metrics, requests }: Run): RequestSeries {

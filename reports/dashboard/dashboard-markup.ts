@@ -28,7 +28,6 @@ export const panelFrame = (panel: Panel, subject: Subject, { end }: TimeBins): M
     ></div>
     <ul class="dash-legend">
       ${panel.lines.map((line) => html`<li>${legendKey(line)}${isolated(line.name)} <b></b></li>`)}
-      ${panel.failures && html`<li><i class="dash-shade"></i>error rate <b></b></li>`}
       ${panel.slos.map((slo) => html`<li>${legendKey(sloStyle(slo))}SLO ${isolated(slo.label)}${slo.isViolated && ', violated'}</li>`)}
     </ul>
   </figure>`;
@@ -39,12 +38,9 @@ export function readingsAt(
   bins: TimeBins,
   at: Micros,
 ): readonly (readonly [name: string, value: string])[] {
-  const { lines, unit, failures } = panel;
-  const entries = lines.map(({ name, values }) => ({ name, values, unit }));
-  if (failures !== undefined) entries.push({ name: 'error rate', values: failures, unit: 'share' });
-  return entries.map((entry) => {
-    const value = entry.values[binAt(bins, at)] ?? undefined;
-    return [entry.name, value === undefined ? '–' : formatValue(value, entry.unit)];
+  return panel.lines.map(({ name, values, bins: own = bins }) => {
+    const value = (at > own.end && own !== bins ? undefined : values[binAt(own, at)]) ?? undefined;
+    return [name, value === undefined ? '–' : formatValue(value, panel.unit)];
   });
 }
 
@@ -65,6 +61,8 @@ function healthOf(subject: Subject): Markup {
   if (errors > 0) return html`<small class="dash-red">${formatValue(errors, 'share')} errors</small>`;
   if (requests?.latency?.unanswered !== undefined && subject.isWorker === undefined)
     return html`<small class="dash-red">unanswered requests</small>`;
+  if (peakOf(subject.lag) >= 10)
+    return html`<small class="dash-amber">lag up to ${grouped(Math.round(peakOf(subject.lag)))}</small>`;
   if (resource !== undefined && (busy >= SATURATED || queued < 10))
     return html`<small class="${busy >= SATURATED ? 'dash-amber' : ''}"
       >${isolated(resource.name)} up to ${Math.round(busy * 100)} %</small
@@ -83,6 +81,20 @@ export const subjectButtons = (subjects: readonly Subject[], label: string, omit
         </button>`,
     )}${omittedNote(omitted)}
   </div>`;
+
+/** Returns a toggle button for each endpoint of a client group. None is pressed while the charts show all requests. */
+export const endpointButtons = ({ endpoints = [] }: Subject, chosen: Subject): Markup =>
+  html`${
+    endpoints.length > 0 &&
+    html`<div class="dash-choices" role="group" aria-label="Endpoints">
+      ${endpoints.map(
+        (endpoint, i) =>
+          html`<button type="button" data-endpoint="${i}" aria-pressed="${String(endpoint === chosen)}">
+            ${isolated(endpoint.name)}${healthOf(endpoint)}
+          </button>`,
+      )}
+    </div>`
+  }`;
 
 export function markerList({ markers, omitted, bins }: DashboardData): Markup | false {
   const time = (at: Micros): string => (at === 0 ? '0 s' : length(at));

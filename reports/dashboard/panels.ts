@@ -1,5 +1,5 @@
 /** Chooses the charts of a client group or component, with their lines and scales. */
-import { peakOf, type Series } from '../base/time-bins.ts';
+import { peakOf, type TimeBins } from '../base/time-bins.ts';
 import { counted } from '../base/quantity.ts';
 import { formatValue, linearAxis, logAxis, type Axis, type Unit } from './axes.ts';
 import { overallErrorRate, type Subject } from './dashboard-data.ts';
@@ -9,8 +9,10 @@ import type { SloLine } from './slo-lines.ts';
 
 export interface Line extends NamedSeries {
   /** The colour's name in the style sheet. */
-  readonly tone: 'grey' | 'green' | 'red' | 'blue' | 'purple' | 'amber';
+  readonly tone: 'grey' | 'green' | 'red' | 'blue' | 'purple' | 'amber' | 'teal' | 'pink';
   readonly shape: 'solid' | 'dashed' | 'dotted' | 'area' | 'crosses' | 'rings';
+  /** The bins of a line from another run. */
+  readonly bins?: TimeBins;
 }
 
 export interface Panel {
@@ -21,20 +23,22 @@ export interface Panel {
   readonly axis: Axis;
   readonly lines: readonly Line[];
   readonly slos: readonly SloLine[];
-  /** The error rate, which a latency chart shows as red shading. */
-  readonly failures?: Series;
 }
+
+/** A queue whose mean length stays below this would be an empty chart. */
+const NOTABLE_QUEUE = 0.1;
 
 /** Returns throughput, error rate and latency, followed by the resources that the subject has. */
 export function panelsOf(subject: Subject): readonly Panel[] {
-  const { requests, utilisation, queues, hitRate, instances, service } = subject;
+  const { requests, utilisation, queues, lag, hitRate, instances, service } = subject;
   return [
     requests && throughputPanel(requests, subject.isWorker === true),
     service === undefined ? requests && errorPanel(subject, requests) : undefined,
-    requests?.latency && latencyPanel(subject, requests.latency, requests.errorRate),
+    requests?.latency && latencyPanel(subject, requests.latency),
+    lag && levelPanel('Consumer lag', 'count', [{ name: 'messages behind', values: lag }]),
     ...(service?.charts ?? []).map(({ title, unit, series }) => levelPanel(title, unit, series)),
     utilisation && levelPanel('Utilisation', 'share', utilisation),
-    queues && levelPanel('Queue length', 'count', queues),
+    queues && highest(queues) >= NOTABLE_QUEUE ? levelPanel('Queue length', 'count', queues) : undefined,
     hitRate && { ...levelPanel('Hit rate', 'share', [{ name: 'hits', values: hitRate }]), remark: 'share of lookups' },
     instances && levelPanel('Instances', 'count', instances),
   ].filter((panel) => panel !== undefined);
@@ -64,31 +68,55 @@ function errorPanel(subject: Subject, { errorRate }: RequestSeries): Panel {
 /** A latency axis is logarithmic if its highest value is this many times its lowest. */
 const LOGARITHMIC_RANGE = 30;
 
-function latencyPanel(subject: Subject, latency: LatencySeries, errorRate: Series): Panel {
-  const { p50, p95, p99, failed, unanswered } = latency;
-  const hasFailures = peakOf(errorRate) > 0;
+/** Shows the tail before the median. The tail is p99, unless only p95 has an SLO. */
+function latencyPanel(subject: Subject, latency: LatencySeries): Panel {
+  const { p50, failed, unanswered } = latency;
+  const slos = subject.slos.filter(({ chart }) => chart === 'latency');
+  const shares = slos.map(({ share }) => share);
+  const tail = shares.includes(0.95) && !shares.includes(0.99) ? 'p95' : 'p99';
+  const hasFailures = failed.some((time) => time !== null);
   const lines: readonly Line[] = [
+    { name: tail, values: latency[tail], tone: 'amber', shape: 'solid' },
     { name: 'p50', values: p50, tone: 'blue', shape: 'solid' },
-    { name: 'p95', values: p95, tone: 'purple', shape: 'dashed' },
-    { name: 'p99', values: p99, tone: 'amber', shape: 'solid' },
     ...(hasFailures ? [{ name: 'failed after', values: failed, tone: 'red', shape: 'crosses' } as const] : []),
     ...(unanswered ? [{ name: 'unanswered for', values: unanswered, tone: 'red', shape: 'rings' } as const] : []),
   ];
-  const slos = subject.slos.filter(({ chart }) => chart === 'latency');
+  return { title: 'Latency', unit: 'duration', lines, slos, ...latencyScale(lines, slos) };
+}
+
+function latencyScale(lines: readonly Line[], slos: readonly SloLine[]): Pick<Panel, 'axis' | 'remark'> {
   const max = highest(lines, slos) || 1_000;
-  const lows = [...p50, ...slos.map(({ value }) => value)];
+  // Failures can be immediate, so only percentiles set the lower end.
+  const percentiles = lines.filter(({ tone }) => tone !== 'red').flatMap(({ values }) => values);
+  const lows = [...percentiles, ...slos.map(({ value }) => value)];
   const min = lows.reduce<number>((low, value) => Math.min(low, value || low), max);
   const axis = max / min >= LOGARITHMIC_RANGE ? logAxis(min, max) : linearAxis(Math.max(4, max), 'duration');
-  const remark = `percentiles of successes${axis.isLogarithmic ? ', log scale' : ''}`;
-  return {
-    title: 'Latency',
-    remark,
-    unit: 'duration',
-    axis,
-    lines,
-    slos,
-    ...(hasFailures ? { failures: errorRate } : {}),
-  };
+  return { axis, remark: `of successes${axis.isLogarithmic ? ', log scale' : ''}` };
+}
+
+/** The same client group, endpoint or component in another variant of the design. */
+export interface Counterpart {
+  readonly title: string;
+  readonly bins: TimeBins;
+  readonly subject: Subject;
+}
+
+const VARIANT_TONES = ['purple', 'teal', 'pink'] as const;
+
+/** Adds to a panel its first line as each of the other variants has it. */
+export function overlaid(panel: Panel, others: readonly Counterpart[]): Panel {
+  const added = others.flatMap(({ title, bins, subject }, i): Line[] => {
+    const same = panelsOf(subject).find((one) => one.title === panel.title);
+    const line = same?.lines.find(({ name }) => name === panel.lines[0]?.name);
+    const tone = VARIANT_TONES[i % VARIANT_TONES.length] as Line['tone'];
+    const shape = i < VARIANT_TONES.length ? 'solid' : 'dotted';
+    return line === undefined ? [] : [{ name: title, values: line.values, bins, tone, shape }];
+  });
+  if (added.length === 0) return panel;
+  const { unit, axis, slos } = panel;
+  const lines = [...panel.lines, ...added];
+  if (unit === 'duration') return { ...panel, lines, ...latencyScale(lines, slos) };
+  return { ...panel, lines, axis: linearAxis(Math.max(highest(lines), ...axis.ticks), unit) };
 }
 
 const LEVEL_STYLES = [

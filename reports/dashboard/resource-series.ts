@@ -12,7 +12,7 @@ import {
 import { groupBy } from '../../sim/base/collections.ts';
 import type { NamedGauge, NodeMetrics } from '../summary/node-metrics.ts';
 import { identify, limitedResources, qualifiedName } from '../summary/limited-resources.ts';
-import { queuesOf } from '../summary/resources.ts';
+import { hasLag, queuesOf } from '../summary/resources.ts';
 
 export interface NamedSeries {
   readonly name: string;
@@ -25,6 +25,8 @@ export interface ResourceSeries {
   readonly utilisation?: readonly NamedSeries[];
   /** The mean length of each queue, summed over the instances. */
   readonly queues?: readonly NamedSeries[];
+  /** The messages of a log, a stream or an outbox that this consumer has not yet taken. */
+  readonly lag?: Series;
   readonly hitRate?: Series;
   readonly instances?: readonly NamedSeries[];
 }
@@ -46,10 +48,12 @@ export function resourceSeries(controllers: readonly string[], source: Source): 
   const instances = instanceCounts(controllers, source);
   const lookups = (...names: readonly string[]): readonly number[] =>
     totalsPerBin(bins, counterSeries(metrics, nodes, names));
+  const lags = nodes.filter((node) => hasLag(node, metrics)).map((node) => metrics.gauge(node, 'waiting'));
   const isCache = metrics.total(nodes, 'hits', 'misses') > 0;
   return {
     ...(utilisation.length === 0 ? {} : { utilisation }),
     ...(queues.length === 0 ? {} : { queues }),
+    ...(lags.length === 0 ? {} : { lag: levels(bins, lags).map(compact) }),
     ...(isCache ? { hitRate: ratios(lookups('hits'), lookups('hits', 'misses')) } : {}),
     ...(instances.length === 0 ? {} : { instances }),
   };
@@ -115,7 +119,9 @@ function meanUtilisation(usages: readonly Usage[]): Series {
 }
 
 function queueLengths({ bins, metrics, nodes, componentOf }: Source): readonly NamedSeries[] {
-  const gauges = nodes.flatMap((node) => queuesOf(node, metrics));
+  const gauges = nodes.flatMap((node) =>
+    queuesOf(node, metrics).filter(({ name }) => name !== 'waiting' || !hasLag(node, metrics)),
+  );
   const nameOf = ({ name }: NamedGauge): string =>
     name.endsWith('.queue') ? `waiting for ${labelOf(name.slice(0, -'.queue'.length), componentOf)}` : 'waiting';
   return highest(

@@ -7,6 +7,8 @@ export interface SloLine {
   readonly chart: 'latency' | 'errors';
   /** A latency in µs, or an error rate from 0 to 1. */
   readonly value: number;
+  /** The share of requests that must meet a latency. */
+  readonly share?: number;
   readonly label: string;
   readonly isViolated: boolean;
 }
@@ -23,7 +25,7 @@ function lineOf({ metric, threshold }: Measurement): Omit<SloLine, 'isViolated'>
   const within = /^requests within (\S+)$/.exec(metric)?.[1];
   if (within !== undefined) {
     const value = parseDuration(within, metric);
-    return { chart: 'latency', value, label: `${percent(threshold)} % within ${length(value)}` };
+    return { chart: 'latency', value, share: threshold, label: `${percent(threshold)} % within ${length(value)}` };
   }
   if (metric === 'availability')
     return { chart: 'errors', value: 1 - threshold, label: `${percent(threshold)} % available` };

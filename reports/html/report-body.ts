@@ -21,7 +21,7 @@ import type { HtmlOptions } from './report.ts';
 import { placeSection, type Sections } from './sections.ts';
 import { hasServices, requestsSection, servicesSection } from './services-section.ts';
 import { sessionsSection } from './sessions-section.ts';
-import { summaryTable } from './summary-section.ts';
+import { summaryTable } from '../summary/table-markup.ts';
 import { diagramSection, eventsSection, stateSection } from './trace-sections.ts';
 import { verdictHeader } from './verdict-header.ts';
 

@@ -18,7 +18,7 @@ import { summariseRun } from '../summary/run-summary.ts';
 import { serviceTable } from '../summary/tables.ts';
 import { runWarnings, unusedServices } from '../summary/warnings.ts';
 import type { PageData } from './page-data.ts';
-import { summaryTable } from './summary-section.ts';
+import { summaryTable } from '../summary/table-markup.ts';
 
 export const hasServices = ({ nodes, serviceRequests }: RunResult): boolean =>
   serviceRequests !== undefined || nodes.some(({ service }) => service !== undefined);

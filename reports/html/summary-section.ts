@@ -1,17 +1,10 @@
 /** The summary of a run: client groups, components, the bottleneck and the warnings. */
-import { framedTable, numeric } from '../base/html-table.ts';
+import { summaryTable } from '../summary/table-markup.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';
 import { ledgerTable } from '../summary/ledger-table.ts';
 import { summariseLoad } from '../summary/run-summary.ts';
-import {
-  clientTable,
-  componentTable,
-  formatBottleneck,
-  formatSpan,
-  resourceTable,
-  type SummaryTable,
-} from '../summary/tables.ts';
+import { clientTable, componentTable, formatBottleneck, formatSpan, resourceTable } from '../summary/tables.ts';
 import { loadWarnings } from '../summary/warnings.ts';
 
 export function summarySection(result: RunResult): Markup {
@@ -31,17 +24,4 @@ export function summarySection(result: RunResult): Markup {
     ${summaryTable(ledgerTable(summary))}
     ${warnings.map(({ message }) => html`<p class="warning">${isolated(message)}</p>`)}
   </section>`;
-}
-
-export function summaryTable({ header: [title = '', ...header], rows, notes }: SummaryTable): Markup {
-  if (rows.length === 0) return html``;
-  const body = rows.map(
-    ([name = '', ...cells]) =>
-      html`<tr>
-        <th scope="row">${isolated(name)}</th>
-        ${cells.map((cell) => html`<td class="number">${cell}</td>`)}
-      </tr>`,
-  );
-  return html`${framedTable([title, ...header.map(numeric)], body, 'compact')}
-    <div class="quiet notes">${notes.map((note) => html`<p>${isolated(note)}</p>`)}</div>`;
 }

@@ -73,7 +73,7 @@ export function graphOf({ parts, links: all }: MapData): { links: MapLink[]; box
   const links = all.filter(({ from, to }) => from !== to);
   return {
     links,
-    boxes: parts.map(({ asked }) => ({ size: 0, first: asked !== undefined })),
+    boxes: parts.map(({ asked, consumes }) => ({ size: 0, first: asked !== undefined && consumes === undefined })),
     arrows: links.map(({ from, to, sent }) => ({ from, to, weight: sent.reduce((a, b) => a + b, 0) })),
   };
 }

@@ -2,7 +2,8 @@
  * The data for the system map: components, the traffic between them, and faults, over time. It is plain data, built
  * from a run whose traffic was counted.
  */
-import { type Bins, countsIn } from '../base/time-bins.ts';
+import { consumersOf, withDeliveries, type BinnedSeries } from './consumers.ts';
+import { type Bins, countsIn, type Series } from '../base/time-bins.ts';
 import { smoothedAt } from './smoothing.ts';
 import { clientNodeOf } from '../../sim/history/client-groups.ts';
 import { isTransient } from '../../sim/base/instantaneous-faults.ts';
@@ -18,6 +19,13 @@ import { linksOf, type MapLink, withRequests } from './links.ts';
 import { type MapNode, nodesOf, unusedNodes } from './map-nodes.ts';
 import { boxesOf, type ComponentNodes } from './boxes.ts';
 
+export interface ChartedRequests {
+  readonly bins: Bins;
+  readonly offered: Series;
+  readonly successful: Series;
+  readonly errorRate: Series;
+}
+
 export interface MapPart {
   readonly name: string;
   /** The type of the component. */
@@ -31,6 +39,12 @@ export interface MapPart {
   readonly good?: readonly number[];
   /** Those that were in flight at the end of the run and could still succeed. They are not failures. */
   readonly open?: readonly number[];
+  /** The client group's series in the dashboard. They replace the smoothed counts, so that one instant has one value. */
+  readonly charted?: ChartedRequests;
+  /** The queue, log or stream that it consumes. */
+  readonly consumes?: string;
+  /** For the consumer of a log, a stream or an outbox, the mean number of messages that it has not taken in each bin. */
+  readonly lag?: BinnedSeries;
   /** The regions of its nodes, if the system has more than one. */
   readonly regions?: readonly string[];
   /** For a box that stands for a tier or a region, the components in it. */
@@ -88,12 +102,13 @@ export function buildMap(result: RunResult, traffic: Traffic, components?: reado
   }));
   const shown = new Set(grouped.flatMap(({ ids }) => ids));
   const asked = askedBy(grouped, result);
-  const parts = grouped.map((part, i) => partOf(part, asked[i], result, bins));
+  const consumers = consumersOf(result, grouped, { ...bins, end });
+  const parts = grouped.map((part, i) => ({ ...partOf(part, asked[i], result, bins), ...consumers[i]?.shown }));
   const map = {
     end,
     bins,
     parts,
-    links: withRequests(linksOf(traffic, bins, grouped), parts),
+    links: withDeliveries(withRequests(linksOf(traffic, bins, grouped), parts), parts, consumers),
     faults: faultsOf(result)
       .filter((fault) => fault.nodes.length === 0 || fault.nodes.some((id) => !unused.has(id)))
       .map((fault) => withoutHidden(fault, shown)),

@@ -44,8 +44,19 @@ type ResultNode = RunResult['nodes'][number];
 function nodeOf(node: ResultNode, result: RunResult, bins: Bins): MapNode {
   const { id } = node;
   const gauges = result.metrics.gauges.filter(({ scope, series }) => scope === id && series !== undefined);
-  const busy = gauges.find(({ name, capacity = Infinity }) => name === 'cpu.busy' && capacity < Infinity);
-  const [queue] = gauges.filter(({ name, max }) => isQueue(name) && max > 0).toSorted((a, b) => b.max - a.max);
+  // A log's consumer is limited by its concurrency, and its gauge `waiting` is the lag of all instances.
+  const isConsumer = result.metrics.counters.some(({ scope, name }) => scope === id && name === 'consumed');
+  const [busy] = gauges
+    .filter(({ name }) => name === 'cpu.busy' || (isConsumer && name === 'concurrency.busy'))
+    .map((gauge) => {
+      const size = gauge.name === 'cpu.busy' ? undefined : gauges.find(({ name }) => name === 'concurrency.size');
+      return { ...gauge, capacity: gauge.capacity ?? size?.max ?? Infinity };
+    })
+    .filter(({ capacity }) => capacity < Infinity)
+    .toSorted((a, b) => b.mean / b.capacity - a.mean / a.capacity);
+  const [queue] = gauges
+    .filter(({ name, max }) => isQueue(name) && max > 0 && !(isConsumer && name === 'waiting'))
+    .toSorted((a, b) => b.max - a.max);
   const running = gauges.find(({ name }) => name === 'running');
   const place = placeOf(node, result.nodes);
   const phases = phasesOf(node, result);

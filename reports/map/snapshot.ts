@@ -1,4 +1,5 @@
 /** Computes the values and labels of the map at one point in time. The drawing and its table both use them. */
+import { binAt } from '../base/time-bins.ts';
 import { smoothedAt } from './smoothing.ts';
 import { phaseRank } from '../../sim/base/phases.ts';
 import type { Micros } from '../../sim/base/time.ts';
@@ -115,20 +116,61 @@ export interface ComponentSnapshot {
   readonly tone: Tone;
 }
 
+/** The rates of a client group or a worker, per second. */
+export interface SuccessRates {
+  readonly due: number;
+  readonly done: number;
+  readonly inFlight: number;
+  /** Set if `done` is `due` less the error rate. The chart's throughput differs from it by the requests in flight. */
+  readonly isDerived?: true;
+}
+
+/** Below this share of successes, a service is degraded. */
+export const ENOUGH = 0.85;
+
+/** Returns the rates that the dashboard shows at a time if it has this component, and otherwise smoothed ones. */
+export function successAt(
+  { bins }: MapData,
+  { asked = [], good = [], open = [], charted }: MapPart,
+  at: Micros,
+): SuccessRates {
+  const rateOf = (counts: readonly number[]): number => (smoothedAt(bins, counts, at) * 1e6) / bins.width;
+  const inFlight = rateOf(open);
+  const smoothed = { due: rateOf(asked) - inFlight, done: rateOf(good), inFlight };
+  if (charted === undefined || smoothed.due < IDLE_RATE) return smoothed;
+  const bin = binAt(charted.bins, at);
+  const due = charted.offered[bin] ?? 0;
+  const done = charted.successful[bin] ?? 0;
+  const share = 1 - (charted.errorRate[bin] ?? 0);
+  if (due === 0) return smoothed;
+  // Throughput also trails the load when it rises, so a gap counts only if requests fail, now or when they end.
+  const isShort = done < due * ENOUGH && (share < ENOUGH || smoothed.done < smoothed.due * ENOUGH);
+  return isShort ? { due, done, inFlight } : { due, done: due * share, inFlight, isDerived: true };
+}
+
+/** A lag below this is not highlighted. */
+const LAGGING = 10;
+
+/** Returns the lag of a log's consumer, or 0 if it keeps up. */
+export function lagAt({ lag }: MapPart, at: Micros): number {
+  const behind = Math.round(lag?.values[binAt(lag.bins, at)] ?? 0);
+  return behind < LAGGING ? 0 : behind;
+}
+
 export function partAt(map: MapData, part: MapPart, at: Micros): ComponentSnapshot {
-  const { bins } = map;
-  const { name, role, asked, good, open = [] } = part;
+  const { name, role, asked, good } = part;
+  const lag = lagAt(part, at);
+  if (lag > 0) return { text: `${grouped(lag)} messages behind`, tone: 'warn' };
   const count = instancesAt(map, part, at);
   const kind = name === role ? '' : role;
   const copies = count === 1 ? '' : `${grouped(count)} ${name === role ? 'nodes' : 'instances'}`;
   if (asked === undefined || good === undefined)
     return { text: [kind, copies].filter((text) => text !== '').join(', '), tone: 'calm' };
-  const rateOf = (counts: readonly number[]): number => (smoothedAt(bins, counts, at) * 1e6) / bins.width;
-  const [done, inFlight] = [rateOf(good), rateOf(open)];
-  const due = rateOf(asked) - inFlight;
+  const { due, done, inFlight, isDerived } = successAt(map, part, at);
   if (due < IDLE_RATE)
     return { text: inFlight < IDLE_RATE ? 'idle' : `${perSecond(inFlight)} in flight`, tone: 'calm' };
-  const text = `${perSecond(Math.min(due, done)).slice(0, -2)} of ${perSecond(due)} succeed`;
+  const share = done < due ? `${Math.floor((100 * done) / due + 1e-6)} %` : 'all';
+  const text = `${isDerived ? share : perSecond(Math.min(due, done)).slice(0, -2)} of ${perSecond(due)} succeed`;
   return { text, tone: done < due * 0.8 ? 'bad' : 'calm' };
 }
 
@@ -148,7 +190,7 @@ export function healthAt(map: MapData, part: MapPart, at: Micros): NodeSnapshot 
     `${found.length < nodes.length ? `${found.length} of ${count} ` : ''}${found[0]?.text}`;
   const affected = now.filter(({ tone }) => tone === 'bad');
   if (affected.length > 0) return { text: some(affected), tone: 'bad', ...level };
-  if (part.asked !== undefined) return partAt(map, part, at);
+  if (part.asked !== undefined || lagAt(part, at) > 0) return partAt(map, part, at);
   const waiting = Math.round(nodes.reduce((sum, node) => sum + smoothedAt(map.bins, node.queue ?? [], at), 0));
   if (waiting >= LONG * Math.max(1, nodes.length))
     return { text: `${grouped(waiting)} queued`, tone: 'warn', ...level };

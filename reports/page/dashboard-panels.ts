@@ -5,7 +5,7 @@ import { html } from '../base/markup.ts';
 import { chartSvg, timeAt, xOf } from '../dashboard/chart.ts';
 import type { DashboardData, Subject } from '../dashboard/dashboard-data.ts';
 import { binText, panelFrame, readingsAt } from '../dashboard/dashboard-markup.ts';
-import { panelsOf, type Panel } from '../dashboard/panels.ts';
+import { overlaid, panelsOf, type Counterpart, type Panel } from '../dashboard/panels.ts';
 
 export interface CursorHooks {
   /** The pointer is over a time, or has left the charts. */
@@ -29,6 +29,7 @@ interface Plot {
   readonly panel: Panel;
   readonly element: HTMLElement;
   width: number;
+  height: number;
 }
 
 export class DashboardPanels {
@@ -45,13 +46,13 @@ export class DashboardPanels {
   }
 
   /** `root` must be in the document, so that the charts can be measured. */
-  show(data: DashboardData, subject: Subject): void {
-    const panels = panelsOf(subject);
+  show(data: DashboardData, subject: Subject, others: readonly Counterpart[]): void {
+    const panels = panelsOf(subject).map((panel) => overlaid(panel, others));
     const frames = panels.map((panel) => panelFrame(panel, subject, data.bins));
     this.#data = data;
     this.root.innerHTML = html`${panels.length === 0 ? 'This component received no requests.' : frames}`.text;
     const elements = this.root.querySelectorAll<HTMLElement>('.dash-plot');
-    this.#plots = panels.map((panel, i) => ({ panel, element: elements[i] as HTMLElement, width: 0 }));
+    this.#plots = panels.map((panel, i) => ({ panel, element: elements[i] as HTMLElement, width: 0, height: 0 }));
     for (const plot of this.#plots) this.#listen(plot, data);
     this.#draw();
   }
@@ -76,12 +77,12 @@ export class DashboardPanels {
   }
 
   #draw(): void {
-    const widths = this.#plots.map(({ element }) => element.clientWidth);
+    const sizes = this.#plots.map(({ element }) => [element.clientWidth, element.clientHeight]);
     for (const [i, plot] of this.#plots.entries()) {
-      const width = widths[i] ?? 0;
-      if (this.#data === undefined || width === 0 || width === plot.width) continue;
-      plot.width = width;
-      plot.element.innerHTML = chartSvg(plot.panel, this.#data, width).text;
+      const [width = 0, height = 0] = sizes[i] ?? [];
+      if (this.#data === undefined || width === 0 || (width === plot.width && height === plot.height)) continue;
+      Object.assign(plot, { width, height });
+      plot.element.innerHTML = chartSvg(plot.panel, this.#data, width, height).text;
     }
     this.setTime(this.#at);
   }

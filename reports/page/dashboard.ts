@@ -2,7 +2,8 @@
 import type { Micros } from '../../sim/base/time.ts';
 import { html, isolated } from '../base/markup.ts';
 import type { DashboardData, Subject } from '../dashboard/dashboard-data.ts';
-import { binText, markerList, subjectButtons } from '../dashboard/dashboard-markup.ts';
+import { binText, endpointButtons, markerList, subjectButtons } from '../dashboard/dashboard-markup.ts';
+import type { Counterpart } from '../dashboard/panels.ts';
 import { DashboardPanels } from './dashboard-panels.ts';
 
 export interface DashboardHooks {
@@ -17,9 +18,15 @@ export interface DashboardHooks {
   readonly componentsRoot?: HTMLElement | undefined;
 }
 
+/** Another variant of the design, whose lines are drawn over the charts. */
+export interface Variant {
+  readonly title: string;
+  readonly dashboard: DashboardData | undefined;
+}
+
 export interface Dashboard {
-  /** Shows another run. The selected component and client group are kept if that run has them. */
-  show(data: DashboardData | undefined): void;
+  /** Shows another run. The selected component, client group and endpoint are kept if that run has them. */
+  show(data: DashboardData | undefined, others?: readonly Variant[]): void;
   /** Selects a component by its name or by one of its nodes. An unknown one is ignored. Initially the first in the list is shown. */
   select(component: string | undefined): void;
   /** Moves the cursor, and shows the values at that time in the legends. */
@@ -57,16 +64,16 @@ class Section {
     this.root.querySelector('.dash-title')?.after(this.panels.root);
   }
 
-  /** `index` is the subject's position among the buttons, or -1. */
-  show(data: DashboardData, subject: Subject, index: number): void {
+  /** `index` is the position of the pressed button, or -1. */
+  show(data: DashboardData, subject: Subject, index: number, title: string, others: readonly Counterpart[]): void {
     if (subject === this.shown) return;
     this.shown = subject;
     const buttons = this.root.querySelectorAll<HTMLElement>('[data-index]');
     buttons.forEach((button, i) => button.setAttribute('aria-pressed', String(i === index)));
     scrollWithinParent(buttons[index]);
-    const title = this.root.querySelector('.dash-title strong');
-    if (title !== null) title.innerHTML = isolated(subject.name).text;
-    this.panels.show(data, subject);
+    const heading = this.root.querySelector('.dash-title strong');
+    if (heading !== null) heading.innerHTML = isolated(title).text;
+    this.panels.show(data, subject, others);
   }
 
   setTime(at: Micros | undefined, text: string): void {
@@ -90,7 +97,10 @@ class Mounted implements Dashboard {
   readonly #clients: Section;
   readonly #components: Section;
   #data: DashboardData | undefined;
-  #group: string | undefined;
+  #others: readonly Variant[] = [];
+  #group: Subject | undefined;
+  #groupName: string | undefined;
+  #endpoint: string | undefined;
   #component: string | undefined;
   #at: Micros | undefined;
 
@@ -103,8 +113,17 @@ class Mounted implements Dashboard {
       },
     };
     this.#clients = new Section('dash-clients', new DashboardPanels(cursor), (index) => {
-      this.#group = this.#data?.clients[index]?.name;
+      this.#groupName = this.#data?.clients[index]?.name;
+      this.#endpoint = undefined;
       this.#update();
+    });
+    this.#clients.root.addEventListener('click', ({ target }) => {
+      const index = (target as Element).closest<HTMLElement>('[data-endpoint]')?.dataset['endpoint'];
+      if (index === undefined) return;
+      const name = this.#group?.endpoints?.[Number(index)]?.name;
+      this.#endpoint = name === this.#endpoint ? undefined : name;
+      this.#update();
+      this.#clients.root.querySelector<HTMLElement>(`[data-endpoint="${index}"]`)?.focus();
     });
     this.#components = new Section('dash-components', new DashboardPanels(cursor), (index) => {
       const name = this.#data?.components[index]?.name;
@@ -115,14 +134,19 @@ class Mounted implements Dashboard {
     (hooks.componentsRoot ?? root).append(this.#components.root);
   }
 
-  show(data: DashboardData | undefined): void {
+  show(data: DashboardData | undefined, others: readonly Variant[] = []): void {
     this.#data = data;
+    this.#others = others;
     this.#clients.root.hidden = data === undefined;
     this.#components.root.hidden = data === undefined || data.components.length === 0;
     if (data === undefined) return;
     const { clients, components, omitted } = data;
     const groups = clients.length > 1 && subjectButtons(clients, 'Client groups', omitted.clients);
-    this.#clients.reset(html`${groups}`.text, html`${markerList(data)}`.text);
+    const lists = html`<div class="dash-lists">
+      ${groups}
+      <div class="dash-endpoints"></div>
+    </div>`;
+    this.#clients.reset(lists.text, html`${markerList(data)}`.text);
     this.#components.reset(subjectButtons(components, 'Components', omitted.components).text);
     this.#update();
   }
@@ -146,11 +170,36 @@ class Mounted implements Dashboard {
     // A large healthy group would hide a small one that misses its SLO in the total.
     const missing = clients.slice(1).filter(({ slos }) => slos.some(({ isViolated }) => isViolated));
     const usual = (missing.length < clients.length - 1 ? missing[0] : undefined) ?? clients[0];
-    const group = findSubject(clients, this.#group) ?? usual;
+    const group = findSubject(clients, this.#groupName) ?? usual;
     const component = selectable(data, this.#component) ?? components[0];
-    if (group !== undefined) this.#clients.show(data, group, clients.indexOf(group));
-    if (component !== undefined) this.#components.show(data, component, components.indexOf(component));
+    if (group !== undefined) this.#showClients(data, group);
+    if (component !== undefined) {
+      const others = this.#counterparts((other) => selectable(other, component.name));
+      this.#components.show(data, component, components.indexOf(component), component.name, others);
+    }
     this.#showTime(this.#at);
+  }
+
+  #showClients(data: DashboardData, group: Subject): void {
+    const endpoint = findSubject(group.endpoints ?? [], this.#endpoint);
+    const subject = endpoint ?? group;
+    if (subject === this.#clients.shown) return;
+    this.#group = group;
+    const list = this.#clients.root.querySelector('.dash-endpoints');
+    if (list !== null) list.innerHTML = endpointButtons(group, subject).text;
+    const others = this.#counterparts(({ clients }) => {
+      const same = findSubject(clients, group.name);
+      return endpoint === undefined ? same : findSubject(same?.endpoints ?? [], endpoint.name);
+    });
+    const title = endpoint === undefined ? group.name : `${group.name}: ${endpoint.name}`;
+    this.#clients.show(data, subject, data.clients.indexOf(group), title, others);
+  }
+
+  #counterparts(find: (data: DashboardData) => Subject | undefined): readonly Counterpart[] {
+    return this.#others.flatMap(({ title, dashboard }) => {
+      const subject = dashboard && find(dashboard);
+      return dashboard === undefined || subject === undefined ? [] : { title, bins: dashboard.bins, subject };
+    });
   }
 
   #showTime(at: Micros | undefined): void {

@@ -4,7 +4,6 @@ import type { MapData } from '../map/map-data.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';
 import type { CheckResult, Outcome } from './messages.ts';
 import { counted } from '../base/quantity.ts';
-import { sparklineOf } from './sparkline.ts';
 import { clock, listed } from './format.ts';
 
 const MARKS = { held: '✓', violated: '✗', undecided: '?' } as const;
@@ -57,8 +56,17 @@ function checkMarkup(
   </li>`;
 }
 
+export const warningsMarkup = ({ warnings }: Outcome): Markup =>
+  html`${warnings.map((warning) => html`<p class="warning">${isolated(warning)}</p>`)}`;
+
+/** A run is green only if every check held without a warning. */
+export function verdictTone({ promises, warnings }: Outcome): 'good' | 'warn' | 'bad' {
+  if (promises.some(({ status }) => status === 'violated')) return 'bad';
+  return warnings.length > 0 || promises.some(({ status }) => status !== 'held') ? 'warn' : 'good';
+}
+
 /** Summarises the verdicts: `1 of 3 checks violated, as the design expects`. */
-export function verdictText({ promises, isExpected }: Outcome, expects: boolean): string {
+export function verdictText({ promises, isExpected, warnings }: Outcome, expects: boolean): string {
   const of = (status: CheckResult['status']): number => promises.filter((one) => one.status === status).length;
   const undecided = of('undecided') > 0 ? `, ${of('undecided')} undecided` : '';
   const summary =
@@ -70,10 +78,11 @@ export function verdictText({ promises, isExpected }: Outcome, expects: boolean)
   // An undecided run misses every expectation, also that all checks hold.
   const isDecided = of('violated') > 0 || undecided === '';
   const expected = expects && isDecided ? expectationText(of('violated') > 0, isExpected) : '';
-  return promises.length === 0 ? 'No checks' : `${summary}${undecided}${expected}`;
+  const warned = warnings.length === 0 ? '' : `; ${counted(warnings.length, 'warning')}`;
+  return (promises.length === 0 ? 'No checks' : `${summary}${undecided}${expected}`) + warned;
 }
 
-/** Renders a card for each variant, with its throughput and its violated checks. */
+/** Renders a card for each variant, with its violated checks. The charts overlay their lines. */
 export function variantsMarkup(
   outcomes: readonly Outcome[],
   chosen: number,
@@ -89,7 +98,6 @@ export function variantsMarkup(
     return html`<button type="button" class="variant" data-variant="${i}" aria-pressed="${String(i === chosen)}">
       <strong>${isolated(outcome.title)}</strong>
       <span class="${broken.length > 0 ? 'bad' : isUndecided ? 'quiet' : 'good'}">${verdict}</span>
-      ${sparklineOf(outcome)}
     </button>`;
   });
   const waiting = Array.from(

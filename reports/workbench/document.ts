@@ -82,6 +82,7 @@ const RESULTS = html`<div id="results">
   <section id="system" aria-labelledby="system-title">
     <div id="map-bar">
       <h2 id="system-title">Map</h2>
+      <div id="tools" role="group" aria-label="Inject a fault"></div>
       <button type="button" id="collapse" hidden>Collapse</button>
       <select id="map-view" aria-label="Grouping">
         <option value="instance">Instances</option>
@@ -96,12 +97,18 @@ const RESULTS = html`<div id="results">
         <div id="boxes"></div>
       </div>
     </div>
-    <div id="tools" role="group" aria-label="Inject a fault"></div>
+    <p id="map-hint" class="quiet">
+      Arrow width shows traffic, and red shows errors. Click a component for its charts.
+    </p>
     <div id="component"></div>
     <details id="map-details">
       <summary>Show as a table</summary>
       <div id="map-table"></div>
     </details>
+  </section>
+  <section id="totals" aria-labelledby="totals-title">
+    <h2 id="totals-title">Summary</h2>
+    <div id="tables"></div>
   </section>
 </div>`;
 
@@ -110,6 +117,7 @@ const sideOf = (picker: Markup): Markup =>
     <section id="promised" aria-labelledby="promised-title">
       <h2 id="promised-title">Checks</h2>
       <div id="promises"></div>
+      <div id="warnings"></div>
       <div id="hunt">
         <button type="button" id="search">Find what breaks it</button>
         <div id="found" role="status"></div>

@@ -22,6 +22,9 @@ type View = 'instance' | 'component' | Grouping;
 /** A large map opens grouped by tier if it would otherwise be scaled to less than this. */
 const LEGIBLE = 0.5;
 const LEAST_HEIGHT = 120;
+/** The least scale at which a map is fitted into the first screen, and the space below it, in px. */
+const SMALLEST_FITTED = 0.65;
+const MARGIN = 8;
 
 interface Drawn {
   readonly map: MapData;
@@ -109,7 +112,9 @@ export class MapStage {
   draw(map: MapData, at: Micros, chosen: MapSelection | undefined): void {
     // The map is hidden behind the gallery, and is redrawn when it gets a size.
     if (this.#stage.clientWidth === 0) return;
+    this.#offer(map, at, chosen);
     const { frame, shown } = this.#layOut(map);
+    this.#fitHeight(frame);
     setHtml(this.#figure, mapSvg(shown, withSpace(shown, frame, at), at, chosen?.name).text);
     // Skip the table while it is collapsed.
     if (this.#details.open) setHtml(byId('map-table'), mapTable(map, at).text);
@@ -118,7 +123,17 @@ export class MapStage {
       if (part.members === undefined) button.setAttribute('aria-pressed', String(part.name === chosen?.name));
       button.setAttribute('aria-label', `${part.name}: ${(frame.compact ? healthAt : partAt)(shown, part, at).text}`);
     }
-    this.#offer(map, at, chosen);
+  }
+
+  /** Scales the map to the rest of the first screen, as far as it stays legible. A phone scrolls through it instead. */
+  #fitHeight(frame: Frame): void {
+    const width = this.#stage.clientWidth;
+    const natural = frame.height * Math.min(1, width / frame.width);
+    const room = window.innerHeight - this.#stage.getBoundingClientRect().top - window.scrollY - MARGIN;
+    const fits = room >= frame.height * SMALLEST_FITTED;
+    const tallest = frame.down ? Infinity : fits ? room : 0.75 * window.innerHeight;
+    const height = Math.max(frame.width > 1.5 * width ? 320 : LEAST_HEIGHT, Math.min(tallest, natural));
+    this.#stage.style.height = `${Math.ceil(height)}px`;
   }
 
   /** The layout is cached until the map, the view or the width changes. */
@@ -132,10 +147,6 @@ export class MapStage {
     this.#picker.value = view;
     byId<HTMLOptionElement>('by-region').disabled = !hasRegions;
     byId('collapse').hidden = this.#expanded.size === 0;
-    // A phone scrolls through a tall map, which is easier to read than a scaled one.
-    const tallest = frame.down ? Infinity : 0.75 * window.innerHeight;
-    const height = Math.min(tallest, frame.height * Math.min(1, width / frame.width));
-    this.#stage.style.height = `${Math.ceil(Math.max(frame.width > 1.5 * width ? 320 : LEAST_HEIGHT, height))}px`;
     this.#viewport.setSize(Math.ceil(frame.width), Math.ceil(frame.height));
     const buttons = shown.parts.map(
       ({ name, members }, i) =>
@@ -152,8 +163,7 @@ export class MapStage {
   #offer(map: MapData, at: Micros, chosen: MapSelection | undefined): void {
     const part = map.parts.find(({ name }) => name === chosen?.name);
     if (part === undefined || chosen === undefined) {
-      const hint = 'Arrow width shows traffic, and red shows errors. Click a component for its metrics and faults.';
-      setHtml(this.#tools, html`<p class="quiet">${hint}</p>`.text);
+      setHtml(this.#tools, html`<p class="quiet">Click a component to crash, slow or isolate it.</p>`.text);
       return;
     }
     const on = part.nodes.find(({ id }) => id === chosen.node)?.id ?? part.name;
@@ -167,8 +177,8 @@ export class MapStage {
     const buttons = WAYS.map(
       ({ kind, text }) => html`<button type="button" data-kind="${kind}" data-on="${on}">${text}</button> `,
     );
-    const when = html`<span class="quiet"
-      >at ${clock(at, map.end)} for ${length(faultDurationFor(map.end))}. This adds a fault to the YAML.</span
+    const when = html`<span class="quiet" title="This adds a fault to the YAML."
+      >at ${clock(at, map.end)} for ${length(faultDurationFor(map.end))}</span
     >`;
     setHtml(this.#tools, html`${nodes} ${buttons} ${when}`.text);
   }

@@ -6,6 +6,7 @@ import type { Micros } from '../../sim/base/time.ts';
 import type { Design, Problem } from '../../design/core/design.ts';
 import type { DashboardData } from '../dashboard/dashboard-data.ts';
 import type { MapData } from '../map/map-data.ts';
+import type { SummaryTable } from '../summary/tables.ts';
 
 export interface Document {
   /** The file name, such as `shop.yaml`. */
@@ -53,6 +54,8 @@ export interface Measurements {
   readonly retries: readonly number[];
   /** The number of requests that its rate limit rejected. */
   readonly limited: readonly number[];
+  /** The endpoints, reads or writes of a client group that fail while its other requests may succeed. */
+  readonly failing: readonly (readonly string[])[];
 }
 
 /** The result of running one variant. */
@@ -64,11 +67,12 @@ export interface Outcome {
   readonly map: MapData;
   /** Undefined if no client made a request. */
   readonly dashboard: DashboardData | undefined;
-  /** The indices of the components whose requests count towards throughput. */
-  readonly users: readonly number[];
   /** One entry for each component of the map. */
   readonly measurements: readonly Measurements[];
   readonly promises: readonly CheckResult[];
+  readonly warnings: readonly string[];
+  /** The clients with their endpoints, and the ledger, as the terminal shows them. */
+  readonly tables: readonly SummaryTable[];
   readonly isExpected: boolean;
 }
 

@@ -2,10 +2,11 @@
  * Explains the state of the system at one point in time: the active faults, their impact on users, and the cause of
  * that impact.
  */
+import { binAt } from '../base/time-bins.ts';
 import { smoothedAt } from '../map/smoothing.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import type { Design } from '../../design/core/design.ts';
-import { faultsAt, isRunning, linkAt, nodeAt, IDLE_RATE } from '../map/snapshot.ts';
+import { faultsAt, isRunning, linkAt, nodeAt, lagAt, successAt, ENOUGH, IDLE_RATE } from '../map/snapshot.ts';
 import type { MapLink } from '../map/links.ts';
 import type { MapData, MapFault, MapPart } from '../map/map-data.ts';
 import type { MapNode } from '../map/map-nodes.ts';
@@ -138,39 +139,49 @@ interface ClientMetrics {
   readonly rank: number;
 }
 
-/** Success rates below which the service is down, and below which it is degraded. */
+/** The success rate below which the service is down. */
 const NEXT_TO_NONE = 0.04;
-const ENOUGH = 0.85;
+/** The severity of a failing endpoint: worse than slow responses, and better than many errors overall. */
+const PARTLY_FAILING = 1.5;
 /** The service is slow if its p50 latency is this many times the usual value and exceeds NOTICED µs. */
 const SLOWER = 4;
 const NOTICED = 200_000;
 
 /** Returns the severity of the error rate before the first fault. Errors that a design always has are no failure to recover. */
-function rankBeforeFaults({ map: { bins, faults } }: Outcome, { asked = [], good = [] }: MapPart): number {
+function rankBeforeFaults({ map: { bins, faults, parts }, measurements }: Outcome, part: MapPart): number {
+  const { asked = [], good = [] } = part;
   const count = Math.floor((faults[0]?.at ?? 0) / bins.width);
   const total = (counts: readonly number[]): number => counts.slice(0, count).reduce((sum, n) => sum + n, 0);
-  return total(good) < total(asked) * NEXT_TO_NONE ? 3 : total(good) < total(asked) * ENOUGH ? 2 : 0;
+  if (total(good) < total(asked) * ENOUGH) return total(good) < total(asked) * NEXT_TO_NONE ? 3 : 2;
+  const before = measurements[parts.indexOf(part)]?.failing.slice(0, Math.max(0, count - 1)) ?? [];
+  return before.some((classes) => classes.length > 0) ? PARTLY_FAILING : 0;
 }
 
 function clientMetricsOf({ map, measurements }: Outcome, part: MapPart, at: Micros): ClientMetrics {
   const { bins, parts } = map;
-  const { p50 } = measurements[parts.indexOf(part)] as Measurements;
+  const { p50, failing } = measurements[parts.indexOf(part)] as Measurements;
   const asks = isUser(part);
-  const perSecond = (counts?: readonly number[]): number => rateAt(map, counts, at);
-  const inFlight = perSecond(part.open);
-  const [due, done] = [perSecond(part.asked) - inFlight, perSecond(part.good)];
+  const { due, done, inFlight, isDerived } = successAt(map, part, at);
   const who = parts.filter(({ asked }) => asked !== undefined).length > 1 ? ` from ${part.name}` : '';
   const what = `${amount(due)} ${asks ? 'requests' : 'jobs'} per second${who}`;
 
   if (due < IDLE_RATE && inFlight >= IDLE_RATE) return { text: 'The last requests are still in flight.', rank: 0 };
   if (due < IDLE_RATE) return { text: 'There are no requests.', rank: 0 };
   if (done < due * NEXT_TO_NONE) return { text: `${done === 0 ? 'None' : 'Almost none'} of ${what} succeed.`, rank: 3 };
-  if (done < due * ENOUGH) return { text: `Only ${amount(done)} of ${what} succeed.`, rank: 2 };
-  const now = p50[Math.floor(at / bins.width)] ?? 0;
-  const known = p50.filter((value) => value !== null).toSorted((a, b) => a - b);
-  const usual = known[Math.floor(known.length / 4)] ?? 0;
   // The margin absorbs the rounding errors of smoothing.
   const percent = Math.floor((100 * done) / due + 1e-6);
+  if (done < due * ENOUGH)
+    return { text: `Only ${isDerived ? `${percent} %` : amount(done)} of ${what} succeed.`, rank: 2 };
+  const bin = binAt(bins, at);
+  const classes = failing[bin] ?? [];
+  if (classes.length > 0) {
+    const names = classes.map((name) => (/(reads|writes|requests)$/.test(name) ? name : `${name} requests`));
+    const text = `${listed(names)}${who} are failing${percent < 100 ? `, although ${percent} % of all requests succeed` : ''}.`;
+    return { text: `The ${text}`, rank: PARTLY_FAILING };
+  }
+  const now = p50[bin] ?? 0;
+  const known = p50.filter((value) => value !== null).toSorted((a, b) => a - b);
+  const usual = known[Math.floor(known.length / 4)] ?? 0;
   const succeed = `${percent < 100 ? `${percent} % of` : 'All'} ${what} succeed`;
   if (asks && now > usual * SLOWER && now > NOTICED)
     return { text: `${succeed}, but slowly: p50 is ${length(now)}.`, rank: 1 };
@@ -220,7 +231,7 @@ function causes({ map, measurements }: Outcome, at: Micros): readonly string[] {
     if (queueLength >= LONG_QUEUE)
       description.unshift(`Traffic from ${name(index)} is ${amount(Math.round(queueLength))} times the usual rate.`);
     if (due > IDLE_RATE && sent > due * STORM)
-      description.push(`Retries amplify ${amount(due)} requests per second to ${amount(sent)}.`);
+      description.push(`Retries amplify the load ${amount(sent / due)} times.`);
   }
   return description;
 }
@@ -279,6 +290,10 @@ function asides(map: MapData, at: Micros): readonly string[] {
   return [
     ...leads.map(({ id }) => `${id} has taken over.`),
     ...waiting.map(({ id, count }) => `${id} has a backlog of ${amount(count)}.`),
+    ...map.parts.flatMap((part) => {
+      const lag = lagAt(part, at);
+      return lag === 0 ? [] : `${part.name} is ${amount(lag)} messages behind ${part.consumes}.`;
+    }),
     ...(ejected.length === 0 ? [] : [`A load balancer has ejected ${listed(ejected.map(({ id }) => id))}.`]),
   ];
 }

@@ -13,7 +13,7 @@ export class TimePane {
   readonly #button = byId('play');
   readonly #dashboard: ReturnType<typeof mountDashboard>;
   readonly #moveTo: (at: Micros) => void;
-  #drawn: Outcome | undefined;
+  #drawn: { readonly outcomes: readonly Outcome[]; readonly variant: number } | undefined;
   #end: Micros = 1;
   #at: Micros = 0;
   #playing = false;
@@ -30,10 +30,16 @@ export class TimePane {
   }
 
   /** `spoken` describes the current state for screen readers. */
-  draw(outcome: Outcome, { at, spoken }: { readonly at: Micros; readonly spoken: string }): void {
+  draw(
+    outcomes: readonly Outcome[],
+    variant: number,
+    { at, spoken }: { readonly at: Micros; readonly spoken: string },
+  ): void {
+    const outcome = outcomes[variant] as Outcome;
     const { end } = outcome.map;
-    if (this.#drawn !== outcome) this.#dashboard.show(outcome.dashboard);
-    this.#drawn = outcome;
+    if (this.#drawn?.outcomes !== outcomes || this.#drawn.variant !== variant)
+      this.#dashboard.show(outcome.dashboard, outcomes.toSpliced(variant, 1));
+    this.#drawn = { outcomes, variant };
     this.#dashboard.setTime(at);
     this.#end = end;
     this.#at = at;

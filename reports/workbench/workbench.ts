@@ -1,4 +1,6 @@
 /** The workbench. The YAML text is the single source of truth, and all other panes show the result of running it. */
+import { html } from '../base/markup.ts';
+import { summaryTable } from '../summary/table-markup.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import type { Design, Problem } from '../../design/core/design.ts';
 import type { MapData } from '../map/map-data.ts';
@@ -8,7 +10,7 @@ import { RunStatus } from './run-status.ts';
 import { SearchPane } from './search-pane.ts';
 import { faultDurationFor, MapStage, type MapSelection } from './map-stage.ts';
 import type { NamedDocument, Outcome, WorkerMessage } from './messages.ts';
-import { checksMarkup, variantsMarkup, verdictText } from './checks-table.ts';
+import { checksMarkup, variantsMarkup, verdictText, verdictTone, warningsMarkup } from './checks-table.ts';
 import { encodeShareLink } from './share.ts';
 import { designSchema, Simulator } from './simulator.ts';
 import { narrationAt } from './narration.ts';
@@ -244,7 +246,7 @@ export class Workbench {
     const story = narrationAt(outcome, design, at);
     setText(byId('question'), design.question);
     setText(byId('verdict'), verdictText(outcome, variant === 0));
-    byId('verdict').className = outcome.promises.some(({ status }) => status === 'violated') ? 'bad' : 'good';
+    byId('verdict').className = verdictTone(outcome);
     setText(byId('clock'), clock(at, map.end));
     setText(byId('struck'), story.struck);
     setText(byId('fare'), story.fare);
@@ -252,8 +254,11 @@ export class Workbench {
     byId('now').className = story.isBad ? 'is-bad' : 'is-good';
     setHtml(byId('variants'), variantsMarkup(outcomes, variant, variants, fixError).text);
     setHtml(byId('promises'), checksMarkup(outcomes, variant, design, text).text);
+    setHtml(byId('warnings'), warningsMarkup(outcome).text);
+    setHtml(byId('tables'), html`${outcome.tables.map(summaryTable)}`.text);
+    this.#time.draw(outcomes, variant, { at, spoken: `${story.struck} ${story.fare}` });
+    // The map takes the height that the charts leave.
     this.#map.draw(map, at, this.#chosen);
-    this.#time.draw(outcome, { at, spoken: `${story.struck} ${story.fare}` });
     if (this.#isFresh) this.#editor.mark({ part: this.#chosenLines, faults: faultLines(design, at) });
   }
 

@@ -164,7 +164,7 @@ function evaluate(view: RunView, target: Target, sink: Goodput, whole: Goodput, 
   const value = status === 'recovered' ? time : null;
   const measured = { metric: 'recovery time', value, comparison: '<=', threshold: within, unit: 'us' } as const;
   if (status === 'recovered' && time <= within) {
-    const when = time === 0 ? 'at once' : `within ${roundedText(time)}`;
+    const when = time === 0 ? 'immediately' : `within ${roundedText(time)}`;
     const message = `${subject} was back at ${goal} ${when} after the last ${cause}`;
     return { ...base, status: 'held', message, measured };
   }

@@ -88,7 +88,7 @@ describe('the series of a client group', () => {
     const failed = during(data, panel?.lines.find(({ shape }) => shape === 'crosses')?.values, 4.7, 6.8);
     expect(failed).toBeGreaterThan(200_000);
     expect(failed).toBeLessThan(panel?.axis.ticks.at(-1) ?? 0);
-    expect(during(data, panel?.failures, 4.7, 6.8)).toBe(1);
+    expect(panel?.lines.map(({ name }) => name)).toEqual(['p99', 'p50', 'failed after']);
   });
 
   test('show requests that never get a response', () => {

@@ -262,6 +262,41 @@ components:
     expect(await page.locator('#fare').innerText()).toContain('none of');
     await page.locator('.variant').nth(1).click();
     expect(await page.locator('#fare').innerText()).toMatch(/^All \d+ requests per second succeed\.$/);
+    expect(await page.locator('#time .dash-legend').first().innerText()).toMatch(/retries: 3 0\/s/);
+    await close();
+  });
+
+  test('the first screen has the whole map, the fault buttons and the charts of an endpoint', async () => {
+    const text = `question: Does the shop survive?
+duration: 8s
+components:
+  web: { type: clients, rate: 20/s, reads: 50%, endpoints: { list: 80%, pay: 20% }, calls: lb }
+  app: { type: clients, rate: 10/s, endpoints: { list: 80%, pay: 20% }, calls: lb }
+  lb: { type: load balancer, calls: api }
+  api: { type: server, instances: 2, endpoints: { list: { calls: [a, b, c] }, pay: { calls: [bank, db] } } }
+  a: { type: server }
+  b: { type: server }
+  c: { type: server }
+  bank: { type: server }
+  db: { type: kv store }
+faults: [{ crash: bank, at: 3s, for: 3s }]`;
+    const { page, complaints, close } = await visit(browser(), urlOf('shop', text));
+    await page
+      .locator('#boxes')
+      .getByRole('button', { name: /^api: / })
+      .click();
+    for (const selector of ['#stage', '#tools']) {
+      const { y, height } = await page.locator(selector).boundingBox();
+      expect(y + height + (await page.evaluate(() => scrollY))).toBeLessThanOrEqual(900);
+    }
+    const pay = page.getByRole('group', { name: 'Endpoints' }).getByRole('button', { name: /pay/ });
+    await pay.click();
+    expect(await page.locator('#time .dash-title').innerText()).toContain(': pay');
+    await pay.click();
+    expect(await page.locator('#time .dash-title').innerText()).not.toContain('pay');
+    expect(await page.locator('#totals').innerText()).toMatch(/pay[^]*db: writes/);
+    expect(await page.locator('#warnings').innerText()).toContain('no check');
+    expect(complaints).toEqual([]);
     await close();
   });
 

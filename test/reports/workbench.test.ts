@@ -196,9 +196,7 @@ test('the narration of a retry storm reports that the fault has ended, that no r
   const after = narrationAt(first, design, s(16));
   expect(after.struck).toBe('The fault on stock ended 8 s ago.');
   expect(after.fare).toMatch(/^Not recovered: none of \d+ requests per second succeed\.$/);
-  expect(after.why).toMatch(
-    /calls from web to stock fail.*stock is saturated.*Retries amplify \d+ requests per second to/,
-  );
+  expect(after.why).toMatch(/calls from web to stock fail.*stock is saturated.*Retries amplify the load [\d.]+ times/);
 });
 
 test('the narration of a traffic spike reports the increase and the rate limiter’s rejections @slow', () => {
@@ -328,5 +326,5 @@ test.each([
   ['violated', false, '1 of 1 check violated'],
   ['undecided', false, 'No checks violated, 1 undecided'],
 ])('the verdict mentions only an expected violation (%s, expected: %s)', (status, isExpected, text) => {
-  expect(verdictText({ promises: [{ status }], isExpected }, true)).toBe(text);
+  expect(verdictText({ promises: [{ status }], isExpected, warnings: [] }, true)).toBe(text);
 });

@@ -1,8 +1,14 @@
 /** Runs a design and converts the result to the data that the workbench shows. */
+import { failingClasses } from './failing-classes.ts';
+import { loadWarnings } from '../../summary/warnings.ts';
+import { ledgerTable } from '../../summary/ledger-table.ts';
+import { clientTable } from '../../summary/tables.ts';
+import { summariseLoad } from '../../summary/run-summary.ts';
+import { violationTime } from '../../analysis/violation-time.ts';
 import { totalsPerBin, completedIn, type Bins } from '../../base/time-bins.ts';
 import { clientGroups, latencyStart, run, type Operation, type RunResult, type Scenario } from '../../../sim/index.ts';
 import type { Traffic } from '../../../sim/world/traffic.ts';
-import { dashboardOf } from '../../dashboard/dashboard-data.ts';
+import { dashboardOf, type DashboardData } from '../../dashboard/dashboard-data.ts';
 import { counterSeries } from '../../dashboard/resource-series.ts';
 import { NodeMetrics } from '../../summary/node-metrics.ts';
 import { EjectionLog } from '../../map/ejections.ts';
@@ -23,29 +29,36 @@ export function outcomeOf(scenario: Scenario, { title, params }: Choice, report:
   const result = run(watched, { seed: scenario.seed, params, traffic: { latency: true } });
   const components = boxesOf(componentsOf(result).filter(({ owner }) => owner === undefined));
   const map = buildMap(result, result.traffic as Traffic, components);
+  const dashboard = dashboardOf(result, { components });
+  const summary = summariseLoad(result);
   return {
     title,
     seed: result.seed,
     digest: result.digest,
-    map: withEjections(map, ejections),
-    dashboard: dashboardOf(result, { components }),
-    users: usersIn(map),
+    map: withChartedRates(withEjections(map, ejections), dashboard),
+    dashboard,
     measurements: measurementsOf(result, components, map),
     promises: checksOf(result),
+    warnings: loadWarnings(result).map(({ message }) => message),
+    tables: [clientTable(summary), ledgerTable(summary)],
     isExpected: result.expectation.met,
   };
 }
 
-const checksOf = ({ verdicts, expectation }: RunResult): readonly CheckResult[] =>
-  verdicts
+const checksOf = (result: RunResult): readonly CheckResult[] =>
+  result.verdicts
     .filter(({ check }) => check !== EJECTIONS && check !== PROGRESS)
-    .map(({ check, status, message, witness }) => ({
-      check,
-      status,
-      measured: withUnits(message),
-      isExpected: (status === 'violated') === (expectation.checks?.includes(check) ?? false),
-      ...(status === 'violated' && witness?.at !== undefined ? { from: witness.at } : {}),
-    }));
+    .map((verdict) => {
+      const { check, status, message } = verdict;
+      const from = status === 'violated' ? violationTime(verdict, result) : undefined;
+      return {
+        check,
+        status,
+        measured: withUnits(message),
+        isExpected: (status === 'violated') === (result.expectation.checks?.includes(check) ?? false),
+        ...(from === undefined ? {} : { from }),
+      };
+    });
 
 const withEjections = (map: MapData, ejections: EjectionLog): MapData => ({
   ...map,
@@ -58,11 +71,16 @@ const withEjections = (map: MapData, ejections: EjectionLog): MapData => ({
   })),
 });
 
-/** Returns the indices of the client components. If there are none, returns those that run operations of their own. */
-function usersIn({ parts }: MapData): readonly number[] {
-  const asking = parts.flatMap((part, i) => (part.asked === undefined ? [] : [i]));
-  const users = asking.filter((i) => parts[i]?.role === 'clients');
-  return users.length === 0 ? asking : users;
+/** Gives the map the series of the charts, so that the headline, the map and the legends agree. */
+function withChartedRates(map: MapData, dashboard: DashboardData | undefined): MapData {
+  if (dashboard === undefined) return map;
+  const { bins, clients, components } = dashboard;
+  const parts = map.parts.map((part) => {
+    const requests = clients.findLast(({ name }) => name === part.name)?.requests;
+    const lag = components.find(({ name }) => name === part.name)?.lag;
+    return { ...part, ...(requests && { charted: { ...requests, bins } }), ...(lag && { lag: { bins, values: lag } }) };
+  });
+  return { ...map, parts };
 }
 
 function measurementsOf(
@@ -75,10 +93,13 @@ function measurementsOf(
   return components.map(({ ids }) => {
     const counted = (...names: readonly string[]): readonly number[] =>
       totalsPerBin({ ...bins, end }, counterSeries(metrics, ids, names));
+    const own = ids.flatMap((id) => operations.get(id) ?? []);
     return {
-      p50: mediansOf(
-        ids.flatMap((id) => operations.get(id) ?? []),
+      p50: mediansOf(own, bins),
+      failing: failingClasses(
+        own.filter(({ background }) => background !== true),
         bins,
+        end,
       ),
       retries: counted('retries', 'retry.retries'),
       limited: counted('limited'),

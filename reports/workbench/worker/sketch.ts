@@ -1,4 +1,5 @@
 /** Draws the map of a design without running it. */
+import { consumedBy } from '../../../design/framework/routes.ts';
 import type { Design } from '../../../design/core/design.ts';
 import { withType } from '../../../design/language/component-types.ts';
 import { nodesOf } from '../../../design/language/topology.ts';
@@ -12,9 +13,11 @@ export function sketchOf({ components, run }: Design): MapData {
     const references = withType(part).type.fields.filter(({ refersTo }) => refersTo !== undefined);
     const caches = part.calls.flatMap(({ values }) => Object.values(values));
     const named = [...part.calls.map(({ to }) => to), ...caches, ...references.map(({ key }) => part.values[key])];
-    return names.flatMap((name, to): MapLink[] =>
-      named.includes(name) ? [{ from, to, sent: [], ended: [], bad: [], word: 'fail' }] : [],
-    );
+    const source = consumedBy(withType(part));
+    return names.flatMap((name, to): MapLink[] => {
+      const ends = name === source ? { from: to, to: from } : { from, to };
+      return named.includes(name) ? [{ ...ends, sent: [], ended: [], bad: [], word: 'fail' }] : [];
+    });
   });
   const boxes = components.map((part): MapPart => ({
     name: part.name,
