@@ -1,6 +1,6 @@
 /**
  * `orrery weak-points`: measures the impact of each component's failure. Exits with code 1 if a component or a zone is
- * a single point of failure.
+ * a single point of failure, or if its failure loses acknowledged data.
  */
 import { availableParallelism } from 'node:os';
 import { inOwnTurn } from '../../programs/node/realm/own-turn.ts';
@@ -15,8 +15,8 @@ import {
   type FaultImpact,
   type WeakPointsOptions,
 } from '../../sim/index.ts';
-import { isSinglePointOfFailure, weakPointsCsv, weakPointsPage, weakPointsText } from '../../reports/index.ts';
-import { isUndecided } from '../../reports/experiment/weak-points-text.ts';
+import { weakPointsCsv, weakPointsPage, weakPointsText } from '../../reports/index.ts';
+import { isUndecided, isWeakPoint } from '../../reports/experiment/weak-points-text.ts';
 import { ExitCode } from '../host/exit-codes.ts';
 import { deliver, experimentJson, outputTargetsOf } from '../experiment/output.ts';
 import { commandText } from '../experiment/plan.ts';
@@ -90,7 +90,7 @@ export async function findWeakPoints(
     },
     terminal,
   );
-  if (damages.some(isSinglePointOfFailure)) return ExitCode.violated;
+  if (damages.some(isWeakPoint)) return ExitCode.violated;
   return damages.some(isUndecided) ? ExitCode.undecided : ExitCode.asExpected;
 }
 

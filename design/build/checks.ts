@@ -1,11 +1,21 @@
 /** Builds the checks of a design. A check without a scope is evaluated separately for each client group or component that it applies to. */
-import { forClients, forEachClient, forEachScope, type Check, type PlannedDisturbance } from '../../sim/index.ts';
+import {
+  forClients,
+  forEachClient,
+  forEachScope,
+  type Check,
+  type NodeRef,
+  type PlannedDisturbance,
+} from '../../sim/index.ts';
 import { limitFor, objectiveText, type Objective } from '../../sim/slo/metric-limit.ts';
 import { metricSlo } from '../checks/metric-slo.ts';
+import { withWorkRecovery } from '../checks/work-recovery.ts';
 import type { Design, Values } from '../core/design.ts';
 import { DEFAULT_SCOPE, splitScope, targetsOf } from '../../sim/slo/scoped-target.ts';
 import { percentileName } from '../../sim/slo/slo-targets.ts';
 import type { LatencyTarget } from '../core/value-types.ts';
+import { valueOf } from '../core/field.ts';
+import { ASYNC } from '../framework/call-fields.ts';
 import {
   attributed,
   listedComponents,
@@ -73,6 +83,21 @@ function combined(check: string, subjects: readonly Subject[], { use }: Topology
     : use({ forEachScope }).forEachScope(Object.fromEntries(checks));
 }
 
+const defersWork = ({ type, calls }: Component): boolean =>
+  type.buffers === true || type.backlog !== undefined || calls.some((call) => valueOf(call, ASYNC));
+
+/** Extends a check on the requests of some clients, or of all, to the work that they owe after their responses. */
+function withWork(name: string, target: unknown, check: Check, context: Context, clients?: readonly NodeRef[]): Check {
+  const { components, ledger, use } = context;
+  const all = [...components.values()];
+  const hasWork = all.some(defersWork) && all.some(({ type }) => type.holding !== undefined);
+  if (checkTypeOf(name).coversWork !== true || !hasWork) return check;
+  return use({ withWorkRecovery }).withWorkRecovery(
+    { ledger, within: target as number, ...defined({ clients }) },
+    check,
+  );
+}
+
 /** `named` are the scopes that have their own targets. */
 function unscopedChecks(name: string, target: unknown, named: readonly string[], context: Context): readonly Check[] {
   const { buildForClients } = checkTypeOf(name);
@@ -82,7 +107,7 @@ function unscopedChecks(name: string, target: unknown, named: readonly string[],
     const check = forEachPercentile(target, context, (one) =>
       buildForClients(name, one, context.use, context.disturbances),
     );
-    return [context.use({ forEachClient }).forEachClient(clients, check)];
+    return [withWork(name, target, context.use({ forEachClient }).forEachClient(clients, check), context)];
   }
   // Repros store these titles, so they must not change.
   const isSingle = hasOneTitle(name, components);
@@ -106,7 +131,8 @@ function scopedCheck(check: string, scope: string, target: unknown, context: Con
     const clientCheck = forEachPercentile(target, context, (one) =>
       buildForClients(name, one, context.use, context.disturbances),
     );
-    return context.use({ forClients }).forClients(refsOf(context, scope), clientCheck);
+    const clients = refsOf(context, scope);
+    return withWork(check, target, context.use({ forClients }).forClients(clients, clientCheck), context, clients);
   }
   if (named.type.clients === undefined) return build(check, { ...context, name, component: named, target });
   const subjects = componentsFor(check, context).map((component) => ({

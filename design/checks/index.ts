@@ -27,4 +27,5 @@ export { withinScope, type RequestScope } from '../observation/request-scope.ts'
 export { noStaleLockWrites, type StaleLockWritesOptions } from './stale-lock-writes.ts';
 export * from '../observation/state-readers.ts';
 export { withoutUnknownReads } from './unknown-reads.ts';
+export { withWorkRecovery, type WorkRecoveryOptions } from './work-recovery.ts';
 export { queuedMessages } from '../../models/queue/queued-messages.ts';

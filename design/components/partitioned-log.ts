@@ -35,6 +35,7 @@ export const PARTITIONED_LOG: ComponentType = {
     'A replicated log, modelled on Kafka. The node with the name of the component is a producer that appends each request as a message. It ignores reads.',
   fields: [PARTITIONS],
   buffers: true,
+  partitions: topicOf,
   holding({ component, ...topology }) {
     const brokers = refsOf(topology, `${component.name}.brokers`);
     const rows = topology.use({ loggedMessages }).loggedMessages(brokers, topicOf(component));

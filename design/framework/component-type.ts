@@ -79,6 +79,8 @@ export interface ComponentType extends Term {
   readonly hasEffects?: true;
   /** It responds as soon as it has stored a request, which other components process later. This implies `hasEffects`. */
   readonly buffers?: true;
+  /** Returns the names of the partitions that it spreads keys over. */
+  partitions?(component: Component): readonly string[];
   /** It publishes a new event for each request, so consumers store the request under its id instead of its key. */
   readonly rekeys?: true;
   /** It sends each request to only one of its callees. */

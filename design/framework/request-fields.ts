@@ -1,4 +1,5 @@
 /** The fields that describe the requests of a client group: their keys, their priority and their endpoints. */
+import { groupBy } from '../../sim/base/collections.ts';
 import type { RequestMixOptions } from '../../models/client/request-mix.ts';
 import { field, isSet, valueOf, type Field } from '../core/field.ts';
 import { LIMITS, upTo } from '../core/limits.ts';
@@ -8,8 +9,8 @@ import { ABSENT, none, unlimited } from '../core/special-values.ts';
 import { suggestName } from '../core/suggestions.ts';
 import { anyText, count, countFromZero, NUMBER, oneOf, percent, phrase } from '../core/value-types.ts';
 import type { Component } from './component-type.ts';
-import { sendsCommands } from './routes.ts';
-import { defined, type Topology } from './site.ts';
+import { consumedBy, sendsCommands } from './routes.ts';
+import { componentName, defined, type Topology } from './site.ts';
 import { ENDPOINTS, pathTo, problemIf, type Inconsistency, type Validation } from './validation.ts';
 
 export const READS = field(
@@ -69,14 +70,34 @@ export const requestedEndpoints = (clients: Component): readonly string[] =>
     valueOf(clients, ENDPOINT) ?? '',
   ];
 
-export function requestMixOptions(clients: Component, { components }: Topology): RequestMixOptions {
+/** Returns the shards or partitions of each component that has several, and that a request of `clients` can reach with its key. */
+function reachedShards(clients: Component, { components }: Topology): readonly (readonly string[])[] {
+  const all = [...components.values()];
+  const reached = new Set([clients]);
+  for (const { name, type, calls } of reached) {
+    if (type.rekeys === true) continue;
+    for (const { to } of calls) reached.add(components.get(to) as Component);
+    for (const consumer of all.filter((one) => consumedBy(one) === name)) reached.add(consumer);
+  }
+  const listed = groupBy(
+    all.filter((one) => reached.has(one)),
+    componentName,
+  );
+  return [...listed.values()]
+    .map((shards) => shards.flatMap((one) => one.type.partitions?.(one) ?? one.name))
+    .filter((names) => names.length > 1);
+}
+
+export function requestMixOptions(clients: Component, topology: Topology): RequestMixOptions {
+  const shards = reachedShards(clients, topology);
   const only = valueOf(clients, ENDPOINT);
   const endpoints: Shares | undefined = only === undefined ? valueOf(clients, ENDPOINT_MIX) : [[only, 1]];
   return {
     keys: valueOf(clients, KEYS),
     skew: valueOf(clients, SKEW),
     reads: valueOf(clients, READS),
-    sideEffects: sendsCommands(clients, components),
+    sideEffects: sendsCommands(clients, topology.components),
+    ...(shards.length > 0 && { shards }),
     ...defined({ priority: valueOf(clients, PRIORITY), endpoints: endpoints?.filter(([, share]) => share > 0) }),
   };
 }

@@ -54,6 +54,8 @@ interface Traits {
   readonly callees?: { includes(type: ComponentType): boolean; build(callee: Callee): Check };
   /** Builds the check for one component and the client group that it names, if the component's own check cannot. */
   readonly buildForWriters?: (subject: Subject) => Check;
+  /** Its target is a recovery time, which also applies to the work that requests leave to queues and consumers. */
+  readonly coversWork?: true;
   /** Builds one check for all components, given any of them. */
   readonly buildForAll?: (subject: Subject) => Check;
   /** Returns the implementation for a type that does not list one under `checks`. */
@@ -146,9 +148,10 @@ export const CHECK_TYPES: readonly CheckType[] = [
   objective(
     'recovery',
     within,
-    'The goodput of each endpoint, and of reads and writes, returns to 90% of its baseline within this time after the last fault, release, rate spike or disruptive action.',
+    'The goodput of each endpoint, of reads and writes, and of each shard returns to 90% of its baseline within this time after the last fault, release, rate spike or disruptive action. After a fault, queued work must also resume.',
     {
       hasOneVerdict: true,
+      coversWork: true,
       buildForClients: (name, target, use, disturbances = []) =>
         use({ goodputRecovers }).goodputRecovers({
           within: target as number,

@@ -8,6 +8,7 @@ import type { Entry } from './entry.ts';
 import { Fates, keyOfSource, type Fate } from './fates.ts';
 import { assumedHoldings, finalHoldings } from './holdings.ts';
 import { itemsOf, type Item, type ItemState, type Tally } from './items.ts';
+import { Progress, type Timeline } from './progress.ts';
 import { Recorder } from './recorder.ts';
 import { Settlement } from './settlement.ts';
 import { TableHistory } from './table-history.ts';
@@ -63,6 +64,8 @@ export class Books {
   private readonly recorder: Recorder;
   private readonly settlement: Settlement;
   private readonly doubts: Doubts;
+  private readonly progress: Progress;
+  private timelines: readonly Timeline[] | undefined;
   private readonly isHistoryDropped: () => boolean;
   /** The accounts that a call to a node, or a request of a client, can concern. */
   private readonly concerned = new Map<string, Account[]>();
@@ -92,11 +95,13 @@ export class Books {
     const assumed = new Map(accounts.map((account) => [account, assumedHoldings(account)]));
     const assumedItems = (entry: Entry, account: Account): readonly Item[] =>
       itemsOf(entry, account, assumed.get(account)?.(entry) ?? [], { view, isUsed: true });
+    this.progress = new Progress(view.end);
     this.settlement = new Settlement(
       view,
       accounts,
       entries,
       (entry) => new Map(this.accountsOf(entry).map((account) => [account, assumedItems(entry, account)])),
+      this.progress,
     );
     this.isHistoryDropped = this.follow();
   }
@@ -104,6 +109,13 @@ export class Books {
   /** Call it only when the run has ended. */
   balanceOf(account: Account): Balance {
     return (this.balances ??= this.close()).get(account) as Balance;
+  }
+
+  /** Returns when each class of deferred work was owed and done. Call it only when the run has ended. */
+  timelinesOfWork(): readonly Timeline[] {
+    if (this.timelines !== undefined) return this.timelines;
+    for (const account of this.accounts) this.progress.addItems(account, this.balanceOf(account).items);
+    return (this.timelines = this.progress.timelines);
   }
 
   /** Repeats the run with its history if that has been dropped, by asking for it. */

@@ -42,7 +42,7 @@ export interface Item extends Tally {
 }
 
 /** Returns the number of calls that a request must lead to at the component. */
-function debtOf({ request }: Entry, account: Account): number {
+export function debtOf({ request }: Entry, account: Account): number {
   if (request?.outcome !== 'ok' || account.debts === undefined) return 0;
   const client = clientNodeOf(request);
   const debt = account.debts.find(({ clients, endpoint }) => clients.id === client && endpoint === request.endpoint);

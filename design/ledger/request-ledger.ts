@@ -16,6 +16,7 @@ import type { Account } from './account.ts';
 import { Books, type Balance } from './books.ts';
 import { NO_CONSUMER } from './doubts.ts';
 import type { Entry } from './entry.ts';
+import type { Timeline } from './progress.ts';
 
 /** The options of `requestLedger`. */
 export interface RequestLedgerOptions {
@@ -32,6 +33,11 @@ export interface RequestLedger extends Audit {
    * @internal
    */
   read(view: RunView, account: string): () => Reading;
+  /**
+   * Starts recording a run for a check, and returns a function that gives the progress of deferred work when the run has ended.
+   * @internal
+   */
+  readProgress(view: RunView): () => readonly Timeline[];
   /** @internal */
   account(name: string): Account;
 }
@@ -75,6 +81,10 @@ export function requestLedger(options: RequestLedgerOptions): RequestLedger {
         needHistory: () => books.needEverything(),
       });
     },
+    readProgress(view) {
+      const { books } = runOf(view);
+      return () => books.timelinesOfWork();
+    },
     begin(view) {
       if (accounts.length === 0) return () => ({});
       const run = runOf(view);
@@ -97,6 +107,7 @@ function findingsOf(
   );
   const doubts = new Set(balances.flatMap(({ balance }) => balance.doubtsAboutPending));
   return {
+    progress: () => books.timelinesOfWork(),
     ledger: balances
       .map(({ account, balance }) => rowOf(account, balance))
       .filter(({ acknowledged, optionalLost }) => acknowledged + optionalLost > 0),

@@ -13,6 +13,7 @@ import { shardNodesOf, type Account, type Shard } from './account.ts';
 import { jobsFrom, type Entry } from './entry.ts';
 import { writesOf } from './holdings.ts';
 import type { Item, Tally } from './items.ts';
+import type { Progress } from './progress.ts';
 import { TableHistory } from './table-history.ts';
 
 /** The number of requests that are kept from each period. */
@@ -33,6 +34,7 @@ export class Settlement {
   private readonly view: RunView;
   private readonly entries: Map<string, Entry>;
   private readonly itemsOf: (entry: Entry) => ReadonlyMap<Account, readonly Item[]>;
+  private readonly progress: Progress;
   private readonly tallies = new Map<Account, Map<string, Tally>>();
   /** By each node of a shard. */
   private readonly tenures = new Map<string, Tenure>();
@@ -48,10 +50,12 @@ export class Settlement {
     accounts: readonly Account[],
     entries: Map<string, Entry>,
     itemsOf: Settlement['itemsOf'],
+    progress: Progress,
   ) {
     this.view = view;
     this.entries = entries;
     this.itemsOf = itemsOf;
+    this.progress = progress;
     for (const nodes of accounts.flatMap(shardNodesOf)) {
       const tenure: Tenure = { node: '', life: 0, latest: [] };
       for (const { id } of nodes) this.tenures.set(id, tenure);
@@ -119,6 +123,7 @@ export class Settlement {
   private settle(entry: Entry, items: ReadonlyMap<Account, readonly Item[]>): void {
     this.entries.delete(entry.id);
     for (const [account, own] of items) {
+      this.progress.addItems(account, own);
       const tallies = valueAt(this.tallies, account, () => new Map());
       for (const { state, count, client, isPromised, shard } of own) {
         const key = `${state} ${isPromised} ${shard} ${client}`;

@@ -21,6 +21,8 @@ export type RequestOf<P> = {
     readonly f?: string;
     readonly key?: string;
     readonly input?: unknown;
+    /** The names of the shards that hold the key. */
+    readonly shards?: readonly string[];
     /** The node to send this request to, overriding the client's targets. */
     readonly target?: NodeRef<P>;
   };

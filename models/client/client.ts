@@ -415,10 +415,11 @@ class OperationRunner<P> {
   }
 
   private invoke(ctx: ClientContext, request: RequestOf<P>, session: number, intended: Micros | undefined): number {
-    const { f = request.message, key, input } = request;
+    const { f = request.message, key, input, shards } = request;
     // Assignments are several times faster than conditional spreads.
     const invocation: Invocation = key === undefined ? { f } : { f, key };
     if (input !== undefined) invocation.input = input;
+    if (shards !== undefined) invocation.shards = shards;
     const endpoint = (request.payload as { readonly endpoint?: unknown } | undefined)?.endpoint;
     if (typeof endpoint === 'string') invocation.endpoint = endpoint;
     if (intended !== undefined) invocation.intended = intended;

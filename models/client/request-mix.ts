@@ -6,6 +6,7 @@
 import { checkOptions, ConfigError, renamedTo, checkFraction, wholeNumber } from '../../sim/index.ts';
 import type { OptionFields, RandomSource } from '../../sim/index.ts';
 import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
+import { murmur3 } from '../hashing/murmur3.ts';
 import { namesOfKeys } from './kv-operations.ts';
 import type { ClientOptions, RequestOf } from './client.ts';
 import { zipf } from './zipf.ts';
@@ -52,6 +53,12 @@ export interface RequestMixOptions {
    * @defaultValue Requests name no endpoint.
    */
   readonly endpoints?: readonly (readonly [name: string, weight: number])[];
+  /**
+   * The shard names of each sharded component that the requests reach, such as `[['db-1', 'db-2']]`. The history records which of
+   * them hold the key of each request, by the hash that a call's `shard` filter uses.
+   * @defaultValue None.
+   */
+  readonly shards?: readonly (readonly string[])[];
 }
 
 const OPTIONS: OptionFields<RequestMixOptions> = {
@@ -64,6 +71,7 @@ const OPTIONS: OptionFields<RequestMixOptions> = {
   people: renamedTo('users'),
   priority: true,
   endpoints: true,
+  shards: true,
 };
 
 /** Above this count, key names are generated when sampled instead of in advance. */
@@ -84,6 +92,7 @@ export function requestMix(given: RequestMixOptions = {}): RequestMix {
   if (users !== undefined) wholeNumber(users, 'requestMix.users');
   if (priority !== undefined) wholeNumber(priority, 'requestMix.priority', { min: 0 });
   const endpointOf = endpoints && endpointSampler(endpoints);
+  const shardsOf = options.shards && shardFinder(options.shards);
   const { keys = 1 } = options;
   const names = typeof keys === 'number' && keys > MAX_LISTED_KEYS ? undefined : namesOfKeys(keys, 'requestMix.keys');
   const popularity = zipf(names?.length ?? wholeNumber(keys as number, 'requestMix.keys'), skew);
@@ -99,14 +108,27 @@ export function requestMix(given: RequestMixOptions = {}): RequestMix {
         op === 'write' ? { op, key, operation, value: operation } : { op, key, operation };
       if (priority !== undefined) payload = { ...payload, priority };
       if (endpointOf !== undefined) payload = { ...payload, endpoint: endpointOf(draws) };
-      return op === 'read'
-        ? { message: 'ask', payload, f: op, key }
-        : { message: 'ask', payload, f: op, key, input: operation };
+      const request: RequestOf<ComponentProtocol> =
+        op === 'read'
+          ? { message: 'ask', payload, f: op, key }
+          : { message: 'ask', payload, f: op, key, input: operation };
+      return shardsOf === undefined ? request : { ...request, shards: shardsOf(key) };
     },
     // A read's value comes from the store at the end of the chain. Without a store it is undefined, and there is
     // nothing to check.
     outcome: (reply, { f }) =>
       f === 'read' ? { outcome: 'ok', output: (reply as ComponentResponse).value } : { outcome: 'ok' },
+  };
+}
+
+function shardFinder(components: NonNullable<RequestMixOptions['shards']>): (key: string) => readonly string[] {
+  const isValid = (names: unknown): boolean =>
+    Array.isArray(names) && names.length > 0 && names.every((name) => typeof name === 'string');
+  if (!Array.isArray(components) || !components.every(isValid))
+    throw new ConfigError('requestMix.shards', components, 'a list of shard names for each component');
+  return (key) => {
+    const hash = murmur3(key);
+    return components.map((names) => names[hash % names.length] as string);
   };
 }
 

@@ -10,8 +10,10 @@ import type { ExperimentHeader } from './experiment-page.ts';
 import {
   recoveryText,
   isHarmful,
-  isSinglePointOfFailure,
+  isAvoidable,
   isUndecided,
+  isWeakPoint,
+  dataLossText,
   lostText,
   outageText,
   componentText,
@@ -26,7 +28,7 @@ export function weakPointsPage(
   { style }: Pick<PageAssets, 'style'>,
 ): string {
   const body = html`<header
-      class="verdict ${damages.some(isSinglePointOfFailure) ? 'is-violated' : damages.some(isUndecided) ? 'is-undecided' : 'is-held'}"
+      class="verdict ${damages.some(isWeakPoint) ? 'is-violated' : damages.some(isUndecided) ? 'is-undecided' : 'is-held'}"
     >
       <h1><span class="scenario">${isolated(title)}</span></h1>
       <p class="sentence">${isolated(weakPointsConclusion(damages))}</p>
@@ -40,7 +42,14 @@ export function weakPointsPage(
     <main>
       <section aria-labelledby="table" class="blows">
         <h2 id="table">Injected faults</h2>
-        ${grid(damages)}
+        ${grid(damages.filter(isAvoidable))}
+      </section>
+      <section aria-labelledby="unavoidable" class="blows">
+        <h2 id="unavoidable">Faults that do not count</h2>
+        <p class="quiet">
+          They hit the whole network, all disks or every instance. Look at the recovery and the violated checks.
+        </p>
+        ${grid(damages.filter((damage) => !isAvoidable(damage)))}
       </section>
     </main>`;
   return documentOf({ title: printable(title), body, assets: { style } });
@@ -69,6 +78,7 @@ function cell(damage: FaultImpact | undefined): Markup {
   const service = damage.takesDown
     ? html`<strong class="bad">${isolated(serviceText(damage).replace('DOWN', 'down'))}</strong>`
     : html`<span class="warn">${isolated(serviceText(damage))}</span>`;
-  return html`${service}, ${lostText(damage)} lost, longest outage: ${outageText(damage)}, recovery:
-  ${recoveryText(damage)} ${damage.broke.map((check) => html`<div class="quiet">✗ ${isolated(check)}</div>`)}`;
+  const loss = damage.dataLoss ? html`<div class="bad">${isolated(dataLossText(damage))} lost</div>` : html``;
+  return html`${service}, ${lostText(damage)} lost, longest outage: ${outageText(damage)}, recovery after the fault:
+  ${recoveryText(damage)} ${loss} ${damage.broke.map((check) => html`<div class="quiet">✗ ${isolated(check)}</div>`)}`;
 }

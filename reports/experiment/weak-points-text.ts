@@ -4,20 +4,26 @@ import { className, covers, isWhole } from '../../sim/history/request-classes.ts
 import type { ClassService } from '../../sim/run/outage.ts';
 import { csvLine } from '../base/csv.ts';
 import { counted, length } from '../base/quantity.ts';
-import type { Cells } from './rows.ts';
 import { textTable } from './text-table.ts';
 
 /**
  * Returns false for faults that no design can survive: losing the network, all disks or all instances of a component.
  * For these, only the recovery matters.
  */
-const isAvoidable = ({ shared }: FaultImpact): boolean => !['role', 'network', 'disks'].includes(shared?.is ?? '');
+export const isAvoidable = ({ shared }: FaultImpact): boolean =>
+  !['role', 'network', 'disks'].includes(shared?.is ?? '');
 
 const isPair = ({ nodes, shared }: FaultImpact): boolean => nodes.length > 1 && shared === undefined;
 
 /** Returns true if the failure of one component, location or named dependency is enough to take the service down. */
 export const isSinglePointOfFailure = (damage: FaultImpact): boolean =>
   damage.takesDown && isAvoidable(damage) && !isPair(damage);
+
+const losesDataAlone = (damage: FaultImpact): boolean =>
+  damage.dataLoss !== undefined && isAvoidable(damage) && !isPair(damage);
+
+/** Returns true if one failure takes the service down or loses acknowledged data. */
+export const isWeakPoint = (damage: FaultImpact): boolean => isSinglePointOfFailure(damage) || losesDataAlone(damage);
 
 export function componentText({ shared, nodes }: FaultImpact): string {
   if (shared === undefined) return nodes.join(' + ');
@@ -26,6 +32,13 @@ export function componentText({ shared, nodes }: FaultImpact): string {
 }
 
 export const lostText = ({ lost, of }: FaultImpact): string => shareText(lost / Math.max(1, of));
+
+/** Returns a text such as `12 writes of db`, or '' if no data was lost. */
+export function dataLossText({ dataLoss }: FaultImpact): string {
+  if (dataLoss === undefined) return '';
+  const { count, unit, component } = dataLoss;
+  return counted(count, unit.replace(/s$/, '')) + (component === undefined ? '' : ` of ${component}`);
+}
 
 export const recoveryText = ({ backAfter }: FaultImpact): string =>
   typeof backAfter === 'string' ? backAfter : backAfter === 0 ? 'immediate' : length(backAfter);
@@ -42,9 +55,13 @@ const isSuspect = ({ level, failed }: ClassService): boolean => level === 'undec
 export const isUndecided = (damage: FaultImpact): boolean =>
   isAvoidable(damage) && !isPair(damage) && damage.service?.some(isSuspect) === true;
 
-/** Returns true if the fault lowered the service level, violated a check or lost more than 1 % of the responses. */
-export const isHarmful = ({ lost, of, takesDown, broke, service = [] }: FaultImpact): boolean =>
-  takesDown || broke.length > 0 || lost > of / 100 || service.some((one) => one.level === 'degraded' || isSuspect(one));
+/** Returns true if the fault lowered the service level, violated a check, or lost data or more than 1 % of the responses. */
+export const isHarmful = ({ lost, of, takesDown, broke, dataLoss, service = [] }: FaultImpact): boolean =>
+  takesDown ||
+  dataLoss !== undefined ||
+  broke.length > 0 ||
+  lost > of / 100 ||
+  service.some((one) => one.level === 'degraded' || isSuspect(one));
 
 const MAX_NAMED = 3;
 
@@ -67,7 +84,10 @@ export function serviceText({ takesDown, downFor, service }: FaultImpact): strin
   if (service === undefined)
     return takesDown ? `DOWN${downFor === undefined ? '' : ` for ${downFor.join(', ')}`}` : 'up';
   const down = service.filter(({ level }) => level === 'down');
-  const others = service.filter((one) => !down.some((other) => contains(other, one) || contains(one, other)));
+  // An endpoint is degraded by a shard that is down, although neither class contains the other.
+  const explains = (part: ClassService, one: ClassService): boolean =>
+    contains(part, one) || contains(one, part) || (part.shard !== undefined && part.client === one.client);
+  const others = service.filter((one) => !down.some((part) => explains(part, one)));
   // A class is not named for the failures of a part, if another part is healthy.
   const isMixed = (one: ClassService): boolean =>
     service.some((part) => contains(one, part) && part.level === 'degraded') &&
@@ -79,23 +99,49 @@ export function serviceText({ takesDown, downFor, service }: FaultImpact): strin
   return texts.join('; ') || 'up';
 }
 
-const weakCells = (damages: readonly FaultImpact[]): Cells => ({
-  head: ['component', 'fault', 'service', 'violated', 'responses lost', 'longest outage', 'recovery'],
-  rows: damages.map((damage) => [
-    componentText(damage),
-    damage.kind,
-    serviceText(damage),
-    damage.broke.join(', '),
-    lostText(damage),
-    outageText(damage),
-    recoveryText(damage),
-  ]),
-});
+const COLUMNS: Readonly<Record<string, (damage: FaultImpact) => string>> = {
+  fault: ({ kind, shared }) => (shared?.is === 'disks' && kind === 'kill' ? 'fail' : kind),
+  service: serviceText,
+  'data lost': dataLossText,
+  violated: ({ broke }) => broke.join(', '),
+  'responses lost': lostText,
+  'longest outage': outageText,
+  'recovery after fault': recoveryText,
+};
+/** The last columns are numbers. */
+const NUMBER_COLUMNS = 3;
+
+/** Returns a table without its empty columns, or '' if there is no fault. */
+function faultTable(title: string, damages: readonly FaultImpact[]): string {
+  if (damages.length === 0) return '';
+  const columns = Object.entries({ [title]: componentText, ...COLUMNS }).filter(([, text]) =>
+    damages.some((damage) => text(damage) !== ''),
+  );
+  const rows = damages.map((damage) => columns.map(([, text]) => text(damage)));
+  return textTable(
+    columns.map(([head]) => head),
+    rows,
+    columns.length - NUMBER_COLUMNS,
+  );
+}
+
+/** Puts `db-2` before `db-10`. */
+const sortKey = (name: string): string => name.replace(/\d+/g, (digits) => digits.padStart(9, '0'));
+
+const named = (some: readonly FaultImpact[]): string[] =>
+  [...new Set(some.map(componentText))].sort((a, b) => (sortKey(a) < sortKey(b) ? -1 : 1));
 
 /** Returns the conclusion of the scan in one sentence. */
 export function weakPointsConclusion(damages: readonly FaultImpact[]): string {
+  const losing = named(damages.filter(losesDataAlone));
+  if (losing.length === 0) return serviceConclusion(damages);
+  const loss = `acknowledged data is lost if ${losing.join(' or ')} fails`;
+  const isDown = damages.some((damage) => isSinglePointOfFailure(damage) || isUndecided(damage));
+  return isDown ? `${serviceConclusion(damages)}; ${loss}` : `${loss}; no single failure takes the service down`;
+}
+
+function serviceConclusion(damages: readonly FaultImpact[]): string {
   const down = damages.filter((damage) => damage.takesDown && isAvoidable(damage));
-  const named = (some: readonly FaultImpact[]): string[] => [...new Set(some.map(componentText))];
   const alone = named(down.filter(isSinglePointOfFailure));
   if (alone.length > 0)
     return `${alone.length === 1 ? 'single point of failure' : 'single points of failure'}: ${alone.join(', ')}`;
@@ -118,17 +164,25 @@ export function weakPointsConclusion(damages: readonly FaultImpact[]): string {
 /** Formats a scan for single points of failure for the terminal: the harmful faults and the conclusion. */
 export function weakPointsText(damages: readonly FaultImpact[]): string {
   const reported = damages.filter(isHarmful);
-  const { head, rows } = weakCells(reported);
   const quiet = damages.length - reported.length;
-  const rest = quiet === 0 ? '' : `\n\n${counted(quiet, 'other fault')} lost at most 1 % of the responses`;
-  const table = reported.length === 0 ? '' : `${textTable(head, rows, 4)}${rest}\n\n`;
-  return `${table}${weakPointsConclusion(damages)}`;
+  const unavoidable = faultTable(
+    'dependency',
+    reported.filter((damage) => !isAvoidable(damage)),
+  );
+  return [
+    faultTable('component', reported.filter(isAvoidable)),
+    unavoidable && `Faults of the whole network, of all disks or of every instance do not count:\n${unavoidable}`,
+    quiet > 0 && reported.length > 0 ? `${counted(quiet, 'other fault')} lost at most 1 % of the responses` : '',
+    weakPointsConclusion(damages),
+  ]
+    .filter((block) => block !== '')
+    .join('\n\n');
 }
 
 /** Exports the results of the scan as CSV with one line for each fault. Durations are in µs. */
 export const weakPointsCsv = (damages: readonly FaultImpact[]): string =>
   [
-    csvLine(['part', 'blow', 'takes_down', 'answers_lost', 'answers_without', 'back_after_us', 'broke']),
+    csvLine(['part', 'blow', 'takes_down', 'answers_lost', 'answers_without', 'back_after_us', 'broke', 'data_lost']),
     ...damages.map((damage) =>
       csvLine([
         componentText(damage),
@@ -138,6 +192,7 @@ export const weakPointsCsv = (damages: readonly FaultImpact[]): string =>
         damage.of,
         damage.backAfter,
         damage.broke.join('; '),
+        damage.dataLoss?.count ?? 0,
       ]),
     ),
   ].join('');

@@ -128,8 +128,9 @@ function groupRecovery(nodes: readonly ClientRecovery[]): RecoverySummary | unde
   if (nodes.length === 0) return undefined;
   const alike = byKey(nodes.flatMap(({ classes = [] }) => classes.map((one) => [classKey(one), one] as const)));
   const classes = [...alike.values()].map((same) => {
-    const { endpoint, kind } = same[0] ?? {};
-    return { ...(endpoint === undefined ? {} : { endpoint }), ...(kind && { kind }), ...worstRecovery(same) };
+    const { endpoint, kind, shard } = same[0] ?? {};
+    const of = { ...(endpoint === undefined ? {} : { endpoint }), ...(kind && { kind }), ...(shard && { shard }) };
+    return { ...of, ...worstRecovery(same) };
   });
   return { ...worstRecovery(nodes), ...(classes.length === 0 ? {} : { classes }) };
 }

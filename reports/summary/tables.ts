@@ -129,7 +129,7 @@ function classNotes({
     return names.length === 0 ? [] : `still ${level}: ${names.slice(0, MAX_CAUSES).join(', ')}${more}`;
   });
   const kinds = classes.filter(
-    ({ endpoint, longestOutageUs }) => endpoint === undefined && longestOutageUs !== undefined,
+    ({ endpoint, shard, longestOutageUs }) => (endpoint ?? shard) === undefined && longestOutageUs !== undefined,
   );
   const outages = kinds.map(({ longestOutageUs = 0 }) => longestOutageUs);
   const texts = kinds.map(({ kind, longestOutageUs: us = 0 }) => `${us === 0 ? 'none' : duration(us)} for ${kind}`);

@@ -1,12 +1,14 @@
 /** Measures the recovery of one class of requests, whether the run keeps its history or drops it. */
-import type { Micros } from '../base/time.ts';
+import { groupBy } from '../base/collections.ts';
+import { s, type Micros } from '../base/time.ts';
 import { clientNodeOf, userRequests } from '../history/client-groups.ts';
 import type { Operation } from '../history/operation.ts';
-import { asServed, isInClass, isWhole, type RequestClass } from '../history/request-classes.ts';
+import { asServed, isInClass, isWhole, shardOfNode, withAllKeys } from '../history/request-classes.ts';
+import type { ByRequestClass, RequestClass } from '../history/request-classes.ts';
 import type { FaultlessRun, RunView } from './core/check.ts';
 import type { RecoverySpan } from './recovery-steps.ts';
 import { measureRecovery, RecoveryMeter, type Recovery } from './recovery-time.ts';
-import { DOWN_BELOW } from './service-level.ts';
+import { DOWN_BELOW, isWorseThanOthers, type Sample } from './service-level.ts';
 
 /** Returns false for a request that a client has left open because it is paused at the end of the run: no response can reach it. */
 export const isAnswerable = (request: Operation, view: RunView): boolean =>
@@ -24,6 +26,8 @@ export function answerableRequests({ nodes, operations }: FaultlessRun, of: Requ
 export class ClassRecovery {
   readonly of: RequestClass;
   readonly span: RecoverySpan;
+  /** The outcomes of the requests from the first fault on. */
+  readonly sinceFault: Sample = { ok: 0, failed: 0 };
   private readonly meter: RecoveryMeter | undefined;
   private readonly kept: Operation[] = [];
   private result: Recovery | undefined = undefined;
@@ -35,6 +39,10 @@ export class ClassRecovery {
   }
 
   add(request: Operation): void {
+    const { firstFaultAt, end } = this.span;
+    const { outcome, invokedAt } = request;
+    const isKnown = outcome !== 'pending' || invokedAt + s(1) < end;
+    if (invokedAt >= firstFaultAt && isKnown) this.sinceFault[outcome === 'ok' ? 'ok' : 'failed']++;
     if (this.meter === undefined) this.kept.push(request);
     else this.meter.add(request);
   }
@@ -52,6 +60,22 @@ export class ClassRecovery {
     return (this.result = measureRecovery({ ...span, requests, unsent: (longest) => unsent(longest, requests) }));
   }
 }
+
+/** Returns the classes that are evaluated besides all requests together. Call it when the run has ended. */
+export const notableParts = <S extends ClassRecovery>(classes: ByRequestClass<S>): readonly S[] =>
+  classes
+    .parts()
+    .map(([, part]) => part)
+    .filter(
+      ({ of, sinceFault }) =>
+        of.shard === undefined || isWorseThanOthers(sinceFault, (classes.get(withAllKeys(of)) as S).sinceFault),
+    );
+
+/** Returns the classes of the shards whose nodes are all down. */
+export const deadShards = <S extends ClassRecovery>(classes: ByRequestClass<S>, view: RunView): readonly S[] =>
+  [...groupBy(view.nodes, ({ id }) => shardOfNode(id))].flatMap(([shard, nodes]) =>
+    nodes.every(({ status }) => status !== 'up') ? (classes.ofShard(shard) ?? []) : [],
+  );
 
 /**
  * Returns whether the failures of a class are the excess of a load that has grown. Only the baseline goodput is

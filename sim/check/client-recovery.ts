@@ -4,7 +4,7 @@ import { cachedClientNodeOf } from '../history/client-groups.ts';
 import type { Operation } from '../history/operation.ts';
 import { ByRequestClass, type RequestClass } from '../history/request-classes.ts';
 import { worstRecovery, type RecoveryOutcome } from '../metrics/recovery-outcome.ts';
-import { ClassRecovery, isAnswerable, isExcessLoad, outageLevel } from './class-recovery.ts';
+import { ClassRecovery, isAnswerable, isExcessLoad, notableParts, outageLevel } from './class-recovery.ts';
 import type { RunView } from './core/check.ts';
 import { foldRequests } from './core/request-fold.ts';
 import { OutageMeter } from './longest-outage.ts';
@@ -16,7 +16,7 @@ export interface ClientRecovery extends RecoveryOutcome {
   readonly client: string;
   /** The instant from which recovery time is counted: the end of the last fault, or the start of a fault that never heals. */
   readonly from: Micros;
-  /** The separate results for each endpoint, and for reads and writes. Absent if all requests are alike. */
+  /** The separate results for each endpoint, for reads and writes, and for the keys of each failing shard. Absent if all requests are alike. */
   readonly classes?: readonly (RequestClass & RecoveryOutcome)[];
 }
 
@@ -51,7 +51,10 @@ export function followRecoveries(view: RunView): () => readonly ClientRecovery[]
       const recoveryOf = (one: Meters): Recovery =>
         from === undefined ? notMeasured('the run ends before the last fault does') : one.finish(view, client);
       const whole = recoveryOf(meters.whole);
-      const classes = meters.parts().map(([of, one]) => ({ ...of, ...outcomeOf(ofPart(recoveryOf(one), whole), one) }));
+      const classes = notableParts(meters).map((one) => ({
+        ...one.of,
+        ...outcomeOf(ofPart(recoveryOf(one), whole), one),
+      }));
       const overall = worstRecovery([outcomeOf(whole, meters.whole)], classes);
       return { client, from: span.from, ...overall, ...(classes.length === 0 ? {} : { classes }) };
     });

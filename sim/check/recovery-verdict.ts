@@ -1,8 +1,9 @@
-/** Decides the recovery check for all requests together, for each endpoint, and for reads and writes. */
+/** Decides the recovery check for all requests together, for each endpoint, for reads and writes, and for the keys of each shard. */
 import { durationText, ms, s, type Micros } from '../base/time.ts';
 import type { Operation } from '../history/operation.ts';
 import { ByRequestClass, className, covers, isWhole, type RequestClass } from '../history/request-classes.ts';
-import { answerableRequests, ClassRecovery, isAnswerable, isExcessLoad, outageLevel } from './class-recovery.ts';
+import { answerableRequests, ClassRecovery, deadShards, isAnswerable } from './class-recovery.ts';
+import { isExcessLoad, notableParts, outageLevel } from './class-recovery.ts';
 import { withOperations } from './client-scope.ts';
 import type { FaultlessRun, RunView } from './core/check.ts';
 import { notEvaluated } from './core/not-evaluated.ts';
@@ -82,8 +83,7 @@ export function followGoodput(
     finish(notBefore) {
       const classes = fold();
       const isMeasurable = view.firstFaultAt !== undefined && startOf(view) !== undefined;
-      const parts = isMeasurable ? classes.parts().map(([, part]) => part) : [];
-      const sinks = [classes.whole, ...parts.filter((part) => isRelevant(view, part, classes.whole))];
+      const sinks = [classes.whole, ...(isMeasurable ? relevantParts(view, classes) : [])];
       all = sinks.map((sink) => ({ sink, verdict: evaluate(view, target, sink, classes.whole, notBefore) }));
       return worstOf(all);
     },
@@ -96,6 +96,12 @@ export function followGoodput(
         })),
       ),
   };
+}
+
+/** A shard that is down has not recovered until a request shows that it is not needed, however rare its keys are. */
+function relevantParts(view: RunView, classes: ByRequestClass<Goodput>): ReadonlySet<Goodput> {
+  const relevant = notableParts(classes).filter((part) => isRelevant(view, part, classes.whole));
+  return new Set([...relevant, ...deadShards(classes, view).filter(({ successesAfter }) => successesAfter === 0)]);
 }
 
 /** Returns whether the requests of a class show anything about its recovery. */
@@ -147,7 +153,7 @@ function evaluate(view: RunView, target: Target, sink: Goodput, whole: Goodput, 
     return { ...base, status: 'undecided', message: `the run ends before the last ${cause} does` };
   const recovery = sink.finish(view);
   if (recovery.status === 'not measured') {
-    const isUnaffected = sink.requests > 0 && sink.successes === sink.requests;
+    const isUnaffected = sink.of.shard === undefined && sink.requests > 0 && sink.successes === sink.requests;
     return {
       ...notEvaluated({ name, kind: 'slo' }, recovery.reason.replace('fault', cause)),
       ...(isUnaffected ? { irrelevant: true } : {}),

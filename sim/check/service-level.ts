@@ -37,6 +37,16 @@ function divergence({ ok, failed }: Sample, rate: number): number {
 export const isBelow = (sample: Sample, rate: number): boolean =>
   successRate(sample) < rate && divergence(sample, rate) > SIGNIFICANT;
 
+/**
+ * Returns whether the keys of one shard do worse than the others among `all`. There can be many shards with few requests each, so one
+ * is evaluated separately only then.
+ */
+export function isWorseThanOthers(shard: Sample, all: Sample): boolean {
+  const others = minus(all, shard);
+  if (others.ok <= 0) return false;
+  return (shard.ok === 0 && shard.failed > 0 && others.failed === 0) || failsMoreOften(shard, others);
+}
+
 /** Returns whether `suspect` fails significantly more often than `usual`. A few consecutive failures suffice if `usual` has none. */
 export function failsMoreOften(suspect: Sample, usual: Sample): boolean {
   if (suspect.failed < MIN_FAILURES || successRate(suspect) >= successRate(usual)) return false;

@@ -5,7 +5,8 @@
  * Service is measured in the second half of the fault, when a failover has had time to complete.
  */
 import { schedule } from '../faults/core/schedule.ts';
-import type { FaultWindow } from '../run/outage.ts';
+import type { Audit, AuditFindings } from '../run/audit.ts';
+import type { FaultWindow, ServedRun } from '../run/outage.ts';
 import type { RunResult } from '../run/result.ts';
 import { run } from '../run/run.ts';
 import type { Scenario } from '../run/scenario.ts';
@@ -21,6 +22,25 @@ export interface FaultScan extends FaultWindow {
 export function runWithFault(scenario: Scenario, scan: FaultScan, fault: InjectedFault): RunResult {
   const { seed, params, at, for: length } = scan;
   return run(scenario, { seed, params, faults: schedule(faultsOf(fault, { at, for: length })) });
+}
+
+/** Performs a run, and adds the progress of the work that the scenario's audits have observed. */
+export function withProgress(scenario: Scenario, perform: (scenario: Scenario) => RunResult): RunResult & ServedRun {
+  let findings: AuditFindings[] = [];
+  const observed = (audit: Audit): Audit => ({
+    ...audit,
+    begin(view) {
+      findings = [];
+      const finish = audit.begin(view);
+      return (verdicts) => {
+        const found = finish(verdicts);
+        findings.push(found);
+        return found;
+      };
+    },
+  });
+  const result = perform({ ...scenario, audits: (built) => scenario.audits?.(built).map(observed) ?? [] });
+  return { ...result, progress: findings.flatMap(({ progress }) => progress?.() ?? []) };
 }
 
 /** Returns every unordered pair of these nodes. */

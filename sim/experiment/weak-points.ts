@@ -3,8 +3,8 @@
  * resource, then each pair of components. The impact is measured at the clients.
  *
  * Every run has the same seed and one long fault in the middle, and is compared with the baseline run without it. A
- * component is a single point of failure if a client group, one of its endpoints, its reads or its writes are down
- * during the second half of the fault, when a failover has had time to complete. Background jobs are not user requests.
+ * component is a single point of failure if a class of a client group's requests, or of the work that they owe, is down
+ * during the second half of the fault, when a failover has had time to complete. The scan also reports lost data.
  * Clients, operators and embedded load balancers are never faulted.
  */
 import { countBelow } from '../base/binary-search.ts';
@@ -14,13 +14,16 @@ import { checkOptions, type OptionFields } from '../base/options.ts';
 import { durationText, parsePeriod, type Duration, type Micros } from '../base/time.ts';
 import { isExemptRole } from '../faults/nemesis/limits.ts';
 import { clientGroups, userRequests } from '../history/client-groups.ts';
+import { classKey } from '../history/request-classes.ts';
+import type { LedgerRow, WorkProgress } from '../run/audit.ts';
 import { afterFailover, baselineService, defaultWindow, isDown, serviceDuring } from '../run/outage.ts';
-import type { BaselineService, ClassService } from '../run/outage.ts';
+import type { BaselineService, ClassService, ServedRun } from '../run/outage.ts';
 import type { RunResult } from '../run/result.ts';
 import { run } from '../run/run.ts';
 import type { Scenario } from '../run/scenario.ts';
 import { topologyOf } from '../run/topology-of.ts';
-import { pairsOf, runWithFault, type FaultScan } from './fault-scan.ts';
+import { dataLossOf, type DataLoss } from './data-loss.ts';
+import { pairsOf, runWithFault, withProgress, type FaultScan } from './fault-scan.ts';
 import { faultsAt, sharedResourceFaults, type InjectedFault } from './injected-faults.ts';
 
 /** The options of `weakPoints` and `baselineRun`. */
@@ -76,13 +79,15 @@ export interface BaselineRun extends FaultScan {
   readonly answers: readonly Micros[];
   /** The same times for each client group that counts. */
   readonly groups: Readonly<Record<string, readonly Micros[]>>;
-  /** The outcomes of each client group that counts, of its endpoints, and of its reads and writes. */
+  /** The outcomes of each client group that counts, and of each class of its requests and their work. */
   readonly service: readonly BaselineService[];
   readonly shared: NonNullable<WeakPointsOptions['shared']>;
   /** The client nodes, which are never faulted. */
   readonly clients: readonly string[];
   /** The checks that are violated even without a fault. */
   readonly violated: readonly string[];
+  /** The ledger, with the losses that occur even without a fault. */
+  readonly ledger?: readonly LedgerRow[];
 }
 
 /** An injected fault and its effect on clients, compared with the baseline run. */
@@ -91,9 +96,9 @@ export interface FaultImpact extends InjectedFault {
   readonly lost: number;
   /** The number of successful requests of the baseline in that period. */
   readonly of: number;
-  /** Whether a client group, one of its endpoints, its reads or its writes are down. */
+  /** Whether a client group, one of its endpoints, its reads, its writes, the keys of a shard or the work behind a queue are down. */
   readonly takesDown: boolean;
-  /** The service level of each client group, of its endpoints, and of its reads and writes. */
+  /** The service level of each client group, and of each class of its requests and their work. */
   readonly service?: readonly ClassService[];
   /** The longest period in which some of these were degraded or down, in µs. */
   readonly longestOutage?: Micros;
@@ -103,6 +108,8 @@ export interface FaultImpact extends InjectedFault {
   readonly backAfter: Micros | 'never' | 'unknown';
   /** The names of the checks that the fault caused to be violated. */
   readonly broke: readonly string[];
+  /** The largest loss of acknowledged data that the fault caused, if any. */
+  readonly dataLoss?: DataLoss;
 }
 
 /**
@@ -130,7 +137,7 @@ export function baselineRun(scenario: Scenario, options: WeakPointsOptions = {})
       `a fault that ends before the run does: ${time} is not less than ${durationText(end)}`,
     );
   }
-  const result = run(scenario, { seed, params, faults: [] });
+  const result = withProgress(scenario, (observed) => run(observed, { seed, params, faults: [] }));
   const asking = [...clientGroups(userRequests(result.operations)).keys()];
   for (const name of options.clients ?? []) oneOf(name, asking, 'weakPoints.clients');
   const groups = answersIn(result, options.clients ?? asking);
@@ -156,6 +163,7 @@ export function baselineRun(scenario: Scenario, options: WeakPointsOptions = {})
     shared,
     clients,
     violated: violatedIn(result),
+    ...(result.ledger && { ledger: result.ledger }),
   };
 }
 
@@ -197,17 +205,19 @@ export function pairFaults(singles: readonly FaultImpact[]): readonly InjectedFa
 /** Runs the scenario with one injected fault, and measures its impact against the baseline. */
 export function faultImpact(scenario: Scenario, injected: InjectedFault, baseline: BaselineRun): FaultImpact {
   const { at, end, violated } = baseline;
-  const result = runWithFault(scenario, baseline, injected);
+  const runWith = (seed: string): RunResult & ServedRun =>
+    withProgress(scenario, (observed) => runWithFault(observed, { ...baseline, seed }, injected));
+  const result = runWith(baseline.seed);
   const names = Object.keys(baseline.groups);
   const answers = merged(answersIn(result, names));
   const [of, left] = [baseline.answers, answers].map((all) => between(all, at, end)) as [number, number];
-  const service = serviceDuring(result, baseline, baseline.service, (seed) =>
-    runWithFault(scenario, { ...baseline, seed }, injected),
-  );
+  const service = serviceDuring(result, baseline, baseline.service, injected.nodes, runWith);
+  const dataLoss = dataLossOf(result, baseline);
   const downFor = names.filter((name) => isDown(service.filter(({ client }) => client === name)));
   const outages = (result.recovery ?? []).flatMap((one) =>
     names.includes(one.client) ? (one.longestOutageUs ?? []) : [],
   );
+  const stalled = stalledWork(result, service);
   return {
     ...injected,
     lost: Math.max(0, of - left),
@@ -215,9 +225,14 @@ export function faultImpact(scenario: Scenario, injected: InjectedFault, baselin
     takesDown: downFor.length > 0,
     ...(downFor.length > 0 && downFor.length < names.length ? { downFor } : {}),
     service,
-    longestOutage: Math.max(0, ...outages),
-    backAfter: slowestRecovery(result, names),
+    longestOutage: Math.max(0, ...outages, ...stalled.map((work) => work.longestStall())),
+    backAfter: slowestRecovery(
+      result,
+      names,
+      stalled.map((work) => resumptionAfter(work, at + baseline.for)),
+    ),
     broke: violatedIn(result).filter((check) => !violated.includes(check)),
+    ...(dataLoss && { dataLoss }),
   };
 }
 
@@ -225,16 +240,35 @@ export function faultImpact(scenario: Scenario, injected: InjectedFault, baselin
 const between = (instants: readonly Micros[], from: Micros, to: Micros): number =>
   countBelow(instants, to) - countBelow(instants, from);
 
-function slowestRecovery({ recovery = [] }: RunResult, names: readonly string[]): FaultImpact['backAfter'] {
+/** Returns the classes of work that are down. */
+const stalledWork = ({ progress = [] }: ServedRun, service: readonly ClassService[]): readonly WorkProgress[] =>
+  progress.filter(({ client, of }) =>
+    service.some((one) => one.level === 'down' && one.client === client && classKey(one) === classKey(of)),
+  );
+
+/** Returns the time from `healedAt` until work is done again, or `Infinity`. */
+function resumptionAfter(work: WorkProgress, healedAt: Micros): Micros {
+  const stall = work.stalls().find(({ from, until }) => from <= healedAt && healedAt < until);
+  return stall === undefined ? 0 : stall.until - healedAt;
+}
+
+function slowestRecovery(
+  { recovery = [] }: RunResult,
+  names: readonly string[],
+  resumptions: readonly Micros[],
+): FaultImpact['backAfter'] {
   const groups = recovery.filter(({ client }) => names.includes(client));
-  if (groups.some(({ status }) => status === 'not recovered')) return 'never';
+  if (groups.some(({ status }) => status === 'not recovered') || resumptions.includes(Infinity)) return 'never';
   const times = groups.flatMap(({ timeUs }) => timeUs ?? []);
-  return times.length === 0 ? 'unknown' : Math.max(...times);
+  return times.length === 0 ? 'unknown' : Math.max(...times, ...resumptions);
 }
 
 /** Compares fault impacts for sorting, most severe first. */
 export const bySeverity = (a: FaultImpact, b: FaultImpact): number =>
-  Number(b.takesDown) - Number(a.takesDown) || a.nodes.length - b.nodes.length || b.lost - a.lost;
+  Number(b.takesDown) - Number(a.takesDown) ||
+  Number(b.dataLoss !== undefined) - Number(a.dataLoss !== undefined) ||
+  a.nodes.length - b.nodes.length ||
+  b.lost - a.lost;
 
 /**
  * Finds single points of failure by injecting faults into each component, shared resource and pair. Returns the

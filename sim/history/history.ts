@@ -21,6 +21,11 @@ export interface Invocation {
    */
   endpoint?: string;
   /**
+   * The names of the shards that hold the key. Recovery checks and weak-point scans evaluate the keys of each separately.
+   * @defaultValue None.
+   */
+  shards?: readonly string[];
+  /**
    * The time at which the operation was meant to start, in µs on the client's monotonic clock. It must not be in the
    * future.
    * @defaultValue The current time.
@@ -134,6 +139,7 @@ export class History {
       completedAt: NEVER,
     };
     if (invocation.endpoint !== undefined && invocation.endpoint !== '') operation.endpoint = invocation.endpoint;
+    if (invocation.shards !== undefined) operation.shards = invocation.shards;
     if (late > 0) operation.intendedAt = Math.max(0, at - late);
     if (invocation.background === true) operation.background = true;
     if (invocation.afterLoad === true) operation.afterLoad = true;

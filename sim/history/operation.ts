@@ -21,6 +21,8 @@ export interface Operation {
   readonly key: string;
   /** The endpoint or route that the request names, such as `checkout` or `GET /items/:id`. */
   readonly endpoint?: string;
+  /** The shards and log partitions that hold its key, one for each sharded component that the client can reach. */
+  readonly shards?: readonly string[];
   /** The argument: the value for a write, `[from, to]` for a compare-and-set, and undefined for a read. */
   readonly input: unknown;
   /**

@@ -1,10 +1,15 @@
-/** Splits requests by endpoint and into reads and writes, so that a healthy majority cannot hide a failing minority. */
+/** Splits requests by endpoint, by shard and into reads and writes, so that a healthy majority cannot hide a failing minority. */
+import { valueAt } from '../base/collections.ts';
 import { isRejectedCas, type Operation } from './operation.ts';
 
-/** The requests to one endpoint, of one kind, or both. Without either field, it has all requests. */
+/** The requests that match every field. Without any, it has all requests. */
 export interface RequestClass {
   readonly endpoint?: string;
   readonly kind?: 'reads' | 'writes' | 'other requests';
+  /** The shard or log partition that holds their keys. */
+  readonly shard?: string;
+  /** Set if the class has not the requests but the work that they owe after their responses, such as `messages of jobs`. */
+  readonly work?: string;
 }
 
 type Kind = NonNullable<RequestClass['kind']>;
@@ -12,21 +17,39 @@ type Kind = NonNullable<RequestClass['kind']>;
 const kindOf = ({ f }: Operation): Kind =>
   f === 'read' ? 'reads' : f === 'write' || f === 'post' || f === 'patch' ? 'writes' : 'other requests';
 
-/** Returns a name such as `checkout`, `writes` or `checkout writes`. It is empty for the class of all requests. */
-export const className = ({ endpoint, kind }: RequestClass): string =>
-  [endpoint, kind].filter((part) => part !== undefined).join(' ');
+/** Returns a name such as `checkout`, `checkout writes` or `keys of db-2`. It is empty for the class of all requests. */
+export function className({ endpoint, kind, shard, work }: RequestClass): string {
+  const requests = [endpoint, kind, work].filter((part) => part !== undefined).join(' ');
+  if (shard === undefined) return requests;
+  return requests === '' ? `keys of ${shard}` : `${requests} with keys of ${shard}`;
+}
 
 /** Identifies a class. Unlike its name, it differs for the writes and an endpoint that is called `writes`. */
-export const classKey = ({ endpoint = '', kind }: RequestClass): string => `${kind ?? ''}:${endpoint}`;
+export const classKey = ({ endpoint = '', kind, shard = '', work }: RequestClass): string =>
+  `${work ?? kind ?? ''}:${shard}:${endpoint}`;
 
-export const isWhole = ({ endpoint, kind }: RequestClass): boolean => endpoint === undefined && kind === undefined;
+export const isWhole = ({ endpoint, kind, shard, work }: RequestClass): boolean =>
+  (endpoint ?? kind ?? shard ?? work) === undefined;
 
 /** Returns whether every request of `inner` belongs to `outer`. */
 export const covers = (outer: RequestClass, inner: RequestClass): boolean =>
-  (outer.endpoint ?? inner.endpoint) === inner.endpoint && (outer.kind ?? inner.kind) === inner.kind;
+  outer.work === inner.work &&
+  (['endpoint', 'kind', 'shard'] as const).every((field) => (outer[field] ?? inner[field]) === inner[field]);
 
-export const isInClass = (request: Operation, { endpoint, kind }: RequestClass): boolean =>
-  (endpoint === undefined || endpoint === request.endpoint) && (kind === undefined || kind === kindOf(request));
+export const isInClass = (request: Operation, { endpoint, kind, shard }: RequestClass): boolean =>
+  (endpoint === undefined || endpoint === request.endpoint) &&
+  (kind === undefined || kind === kindOf(request)) &&
+  (shard === undefined || request.shards?.includes(shard) === true);
+
+/** Returns the same requests with the keys of all shards. */
+export const withAllKeys = <C extends RequestClass>({ shard: _, ...others }: C): Omit<C, 'shard'> => others;
+
+/** Returns the name of the shard that a node would belong to. The replicas of `db-2` are named `db-2.1`, `db-2.2` and so on. */
+export const shardOfNode = (node: string): string => node.replace(/\.\d+$/, '');
+
+/** Returns whether two names are those of shards of one component, such as `db-2` and `db-7`. */
+export const areSiblings = (shard: string, other: string): boolean =>
+  shard.replace(/-\d+$/, '-') === other.replace(/-\d+$/, '-');
 
 /**
  * Within a class, a rejected compare-and-set counts as served. How many are rejected depends on the stored values, and
@@ -42,8 +65,17 @@ interface Entry<S> {
   readonly members: number[];
 }
 
-const rankOf = ({ endpoint, kind }: RequestClass): number =>
-  (endpoint === undefined ? 0 : 1) + (kind === undefined ? 0 : 2);
+/** The classes of one combination of endpoint and kind. */
+interface Combination<S> {
+  readonly number: number;
+  readonly classes: readonly RequestClass[];
+  /** Their sinks other than `whole`. */
+  readonly sinks: readonly S[];
+  readonly byShard: Map<string, readonly S[]>;
+}
+
+const rankOf = ({ endpoint, kind, shard }: RequestClass): number =>
+  (endpoint === undefined ? 0 : 1) + (kind === undefined ? 0 : 2) + (shard === undefined ? 0 : 4);
 
 /** Passes each request to one sink for each class that it belongs to. */
 export class ByRequestClass<S extends { add(request: Operation): void }> {
@@ -51,7 +83,7 @@ export class ByRequestClass<S extends { add(request: Operation): void }> {
   readonly whole: S;
   private readonly create: (of: RequestClass) => S;
   private readonly entries = new Map<string, Entry<S>>();
-  private readonly sinks = new Map<string | undefined, Partial<Record<Kind, readonly S[]>>>();
+  private readonly byEndpoint = new Map<string | undefined, Partial<Record<Kind, Combination<S>>>>();
   private combinations = 0;
 
   constructor(create: (of: RequestClass) => S) {
@@ -65,37 +97,63 @@ export class ByRequestClass<S extends { add(request: Operation): void }> {
     const served = asServed(request);
     const { endpoint } = request;
     const kind = kindOf(request);
-    let byKind = this.sinks.get(endpoint);
-    if (byKind === undefined) this.sinks.set(endpoint, (byKind = {}));
-    for (const sink of (byKind[kind] ??= this.sinksOf(endpoint, kind))) sink.add(served);
+    let byKind = this.byEndpoint.get(endpoint);
+    if (byKind === undefined) this.byEndpoint.set(endpoint, (byKind = {}));
+    const combination = (byKind[kind] ??= this.combinationOf(endpoint, kind));
+    for (const sink of combination.sinks) sink.add(served);
+    if (request.shards === undefined) return;
+    for (const shard of request.shards) for (const sink of this.sinksOfShard(combination, shard)) sink.add(served);
   }
 
   get(of: RequestClass): S | undefined {
     return this.entries.get(classKey(of))?.sink;
   }
 
-  /** Returns the endpoints, the kinds and then their combinations, except those with the same requests as the whole or an earlier class. */
+  /** Returns the sink of a shard's keys, even if no request had one. It is undefined if the requests do not reach the shard's component. */
+  ofShard(shard: string): S | undefined {
+    const isReached = [...this.entries.values()].some(
+      ({ of }) => of.shard !== undefined && areSiblings(of.shard, shard),
+    );
+    return isReached ? this.entryOf({ shard }).sink : undefined;
+  }
+
+  /** Returns the endpoints, the kinds, their combinations and then the shards, except those with the same requests as the whole or an earlier class. */
   parts(): readonly (readonly [RequestClass, S])[] {
     const sorted = [...this.entries.values()].sort(
       (a, b) => rankOf(a.of) - rankOf(b.of) || (className(a.of) < className(b.of) ? -1 : 1),
     );
     const distinct = new Map<string, readonly [RequestClass, S]>();
-    for (const { of, sink, members } of sorted)
-      if (!distinct.has(members.join())) distinct.set(members.join(), [of, sink]);
+    for (const { of, sink, members } of sorted) {
+      const requests = `${members.join()} ${of.shard}`;
+      if (!distinct.has(requests)) distinct.set(requests, [of, sink]);
+    }
     return [...distinct.values()].slice(1);
   }
 
-  /** Returns the sinks other than `whole`. */
-  private sinksOf(endpoint: string | undefined, kind: Kind): readonly S[] {
+  private combinationOf(endpoint: string | undefined, kind: Kind): Combination<S> {
     const classes: RequestClass[] = [
       {},
       { kind },
       ...(endpoint === undefined ? [] : [{ endpoint }, { endpoint, kind }]),
     ];
+    const number = this.combinations++;
+    return { number, classes, sinks: this.join(classes, number).slice(1), byShard: new Map() };
+  }
+
+  private sinksOfShard({ number, classes, byShard }: Combination<S>, shard: string): readonly S[] {
+    return valueAt(byShard, shard, () =>
+      this.join(
+        classes.map((of) => ({ ...of, shard })),
+        number,
+      ),
+    );
+  }
+
+  /** Adds a combination to its classes, and returns their sinks. */
+  private join(classes: readonly RequestClass[], combination: number): readonly S[] {
     const entries = classes.map((of) => this.entryOf(of));
-    for (const { members } of entries) members.push(this.combinations);
-    this.combinations++;
-    return entries.slice(1).map(({ sink }) => sink);
+    for (const { members } of entries) members.push(combination);
+    return entries.map(({ sink }) => sink);
   }
 
   private entryOf(of: RequestClass): Entry<S> {

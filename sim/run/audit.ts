@@ -1,6 +1,9 @@
 /** Audits observe a run as checks do, but have no verdict. They add warnings and a ledger to its result. */
+import type { Micros } from '../base/time.ts';
 import type { RunView } from '../check/core/check.ts';
 import type { Verdict } from '../check/core/verdict.ts';
+import type { Sample } from '../check/service-level.ts';
+import type { RequestClass } from '../history/request-classes.ts';
 
 /** What acknowledged requests owe to one component, and what became of it. The six states add up to `acknowledged`. */
 export interface LedgerRow {
@@ -24,7 +27,29 @@ export interface LedgerRow {
   readonly optionalLost: number;
 }
 
+/** A period in which new work arrived and none was done. */
+export interface Stall {
+  readonly from: Micros;
+  /** It is `Infinity` if nothing was done until the end of the run. */
+  readonly until: Micros;
+  /** The amount of new work. */
+  readonly waiting: number;
+}
+
+/** One class of the work that a client group's successful requests owe after their responses. */
+export interface WorkProgress {
+  readonly client: string;
+  readonly of: RequestClass;
+  stalls(): readonly Stall[];
+  /** Returns the length of the longest stall, up to the end of the run. */
+  longestStall(): Micros;
+  /** Counts the work that was done in a period as `ok`, and the excess of new work as `failed`. */
+  between(from: Micros, to: Micros): Sample;
+}
+
 export interface AuditFindings {
+  /** A weak-point scan reads it. It is not part of the result. */
+  readonly progress?: () => readonly WorkProgress[];
   readonly warnings?: readonly string[];
   readonly ledger?: readonly LedgerRow[];
 }

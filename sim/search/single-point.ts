@@ -49,7 +49,8 @@ function isSinglePoint(node: NemesisNode, { property, topology, runWith }: Singl
   const [baseline, crashed] = [runWith([]), runWith(faults)];
   if (baseline.result === undefined || crashed.result === undefined) return false;
   const usual = baselineService(baseline.result, window);
-  if (isDown(serviceDuring(crashed.result, window, usual, (seed) => runWith(faults, seed).result))) return true;
+  if (isDown(serviceDuring(crashed.result, window, usual, [node.id], (seed) => runWith(faults, seed).result)))
+    return true;
   const isOnly = topology.nodes.every((other) => other.id === node.id || componentOf(other) !== componentOf(node));
   return isOnly && failuresOf(crashed, false).includes(property);
 }

@@ -53,7 +53,14 @@ const LIST_HELPERS = ['sim/base/binary-search.ts', 'sim/base/collections.ts'];
 export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   sim: [],
   models: ['sim/index.ts', ...LIST_HELPERS],
-  design: ['sim/index.ts', ...LIST_HELPERS, 'sim/check/core/slo-windows.ts', 'sim/slo/', 'models/'],
+  design: [
+    'sim/index.ts',
+    ...LIST_HELPERS,
+    'sim/check/core/slo-windows.ts',
+    'sim/history/request-classes.ts',
+    'sim/slo/',
+    'models/',
+  ],
   learn: ['sim/index.ts', 'sim/base/', 'sim/experiment/estimate.ts', 'design/'],
   compat: ['models/', 'design/'],
   scenarios: ['sim/index.ts', 'models/', 'design/index.ts', 'compat/check-ids.ts', 'compat/scenario-names.ts'],
