@@ -19,6 +19,7 @@ import { ASYNC } from '../framework/call-fields.ts';
 import {
   attributed,
   listedComponents,
+  nonEmpty,
   type CheckContext,
   type ComponentCheck,
   type Subject,
@@ -37,6 +38,7 @@ import {
   METRICS,
 } from '../language/check-types.ts';
 import { isAsWritten, withParams } from '../language/overrides.ts';
+import { subscriptionOf } from '../language/slo-checks.ts';
 import type { RequestLedger } from '../ledger/request-ledger.ts';
 import { disturbancesOf } from './disturbances.ts';
 
@@ -92,8 +94,9 @@ function withWork(name: string, target: unknown, check: Check, context: Context,
   const all = [...components.values()];
   const hasWork = all.some(defersWork) && all.some(({ type }) => type.holding !== undefined);
   if (checkTypeOf(name).coversWork !== true || !hasWork) return check;
+  const subscriptions = all.flatMap((one) => subscriptionOf(one, context) ?? []);
   return use({ withWorkRecovery }).withWorkRecovery(
-    { ledger, within: target as number, ...defined({ clients }) },
+    { ledger, within: target as number, ...nonEmpty({ subscriptions }), ...defined({ clients }) },
     check,
   );
 }

@@ -12,6 +12,7 @@ import {
 } from '../../sim/index.ts';
 import type { Audit } from '../../sim/run/audit.ts';
 import { DELAY_OPTIONS, DelayObjective, Delays, type DelayOptions } from './delay-objective.ts';
+import { ConsumerProgress, type Partitioning } from '../ledger/consumer-progress.ts';
 import { clientOfRequest } from '../observation/request-scope.ts';
 
 /** The origin of a consumer's messages. */
@@ -28,6 +29,11 @@ export interface LagSource {
    * @defaultValue None.
    */
   readonly sharedWith?: readonly NodeRef[];
+  /**
+   * The partitions of the messages. Recovery checks and weak-point scans evaluate each separately.
+   * @defaultValue One partition.
+   */
+  readonly partitions?: Partitioning;
 }
 
 /** The options of `consumerLag`. */
@@ -41,6 +47,7 @@ const SUBSCRIPTION: OptionFields<Subscription> = {
   consumers: 'a list of the nodes of the consumer',
   type: true,
   sharedWith: true,
+  partitions: true,
 };
 
 interface LagListener {
@@ -50,7 +57,11 @@ interface LagListener {
 }
 
 /** Returns the live map of the times at which the waiting messages were stored, oldest first. */
-function followLag(view: RunView, subscription: Subscription, listener: LagListener): ReadonlyMap<string, Micros> {
+export function followLag(
+  view: RunView,
+  subscription: Subscription,
+  listener: LagListener,
+): ReadonlyMap<string, Micros> {
   const { from, consumers, type: wanted, sharedWith = [] } = subscription;
   const waiting = new Map<string, Micros>();
   // A retry stores a message again, and a consumer can take one before it is acknowledged.
@@ -85,15 +96,17 @@ export function consumerLag(subscription: Subscription): Audit {
       const length = metrics.gauge(scope, 'waiting', { series: true });
       const delays = metrics.histogram(scope, 'queue.delay');
       const counters = new Map(consumers.map((node) => [node, metrics.counter(node.id, 'consumed', { series: true })]));
+      const progress = new ConsumerProgress(view, subscription);
       const waiting = followLag(view, subscription, {
         changed: () => length.set(waiting.size),
-        taken(_id, storedAt, consumer) {
+        taken(id, storedAt, consumer) {
+          progress.taken(id, storedAt);
           delays.record(view.now - storedAt);
           counters.get(consumer)?.add();
         },
       });
       metrics.includeOpenWaits(scope, 'queue.delay', waiting);
-      return () => ({});
+      return () => ({ progress: () => progress.finish(waiting) });
     },
   };
 }

@@ -11,17 +11,24 @@ import {
   type NodeRef,
   type OptionFields,
   type RunView,
+  type Stall,
   type Verdict,
 } from '../../sim/index.ts';
-import type { Stall } from '../../sim/run/audit.ts';
+import { ConsumerProgress } from '../ledger/consumer-progress.ts';
 import type { Timeline } from '../ledger/progress.ts';
 import type { RequestLedger } from '../ledger/request-ledger.ts';
+import { followLag, type Subscription } from './consumer-lag.ts';
 
 /** The options of `withWorkRecovery`. */
 export interface WorkRecoveryOptions {
   readonly ledger: RequestLedger;
   /** The longest acceptable recovery time, in µs. */
   readonly within: Micros;
+  /**
+   * The consumers of logs, streams and outboxes.
+   * @defaultValue None.
+   */
+  readonly subscriptions?: readonly Subscription[];
   /**
    * The clients whose work is checked.
    * @defaultValue All work is checked.
@@ -32,6 +39,7 @@ export interface WorkRecoveryOptions {
 const OPTIONS: OptionFields<WorkRecoveryOptions> = {
   ledger: 'a requestLedger',
   within: 'the longest recovery time',
+  subscriptions: true,
   clients: true,
 };
 
@@ -108,23 +116,30 @@ function worstFinding(findings: readonly Finding[]): Finding | undefined {
   return widest.find(({ timeline }) => timeline.consumers !== undefined) ?? widest[0];
 }
 
+function readConsumer(view: RunView, subscription: Subscription): () => readonly Timeline[] {
+  const progress = new ConsumerProgress(view, subscription);
+  const waiting = followLag(view, subscription, progress);
+  return () => progress.finish(waiting);
+}
+
 /**
  * Returns a recovery check that is also violated if, after the last fault, new work waits for longer than `within` and none is done.
  * This covers the work that successful requests owe through a queue, a log, an outbox or an asynchronous call.
  */
 export function withWorkRecovery(options: WorkRecoveryOptions, check: Check): Check {
-  const { ledger, within, clients } = checkOptions(options, OPTIONS, 'withWorkRecovery');
+  const { ledger, within, clients, subscriptions = [] } = checkOptions(options, OPTIONS, 'withWorkRecovery');
   const isChecked = ({ client }: Timeline): boolean => clients?.some(({ id }) => id === client) ?? true;
   return {
     ...check,
     begin(view) {
-      const timelines = ledger.readProgress(view);
+      const readers = [ledger.readProgress(view), ...subscriptions.map((one) => readConsumer(view, one))];
+      let timelines: readonly Timeline[] | undefined;
       const run = check.begin(view);
       const withWork = (verdict: Verdict): Verdict => {
         const start = view.healedAt ?? view.recoveryFrom;
         if (verdict.status === 'violated' || view.firstFaultAt === undefined || start === undefined) return verdict;
-        const checked = timelines().filter(isChecked);
-        const finding = worstFinding(checked.flatMap((timeline) => findingOf(timeline, view, start, within)));
+        timelines ??= readers.flatMap((read) => read()).filter(isChecked);
+        const finding = worstFinding(timelines.flatMap((timeline) => findingOf(timeline, view, start, within)));
         if (finding === undefined || finding.status === verdict.status) return verdict;
         return verdictOf(verdict, finding, start, within);
       };

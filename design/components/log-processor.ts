@@ -30,7 +30,11 @@ export const LOG_PROCESSOR: ComponentType = {
   fields: [SOURCE, COMMIT, MEMBERS, MESSAGE_TIME],
   notCallable: 'call the partitioned log that it consumes',
   consumes: SOURCE,
-  lag: (component, topology) => ({ from: [refOf(topology, valueOf(component, SOURCE))] }),
+  lag(component, topology) {
+    const log = logOf(component, topology);
+    const names = topicOf(log);
+    return { from: [refOf(topology, log.name)], ...(names.length > 1 && { partitions: { names, hash: 'murmur3' } }) };
+  },
   multiplexes: (component) => [`${valueOf(component, SOURCE)}.brokers`],
   holding(subject) {
     const brokers = refsOf(subject, `${valueOf(subject.component, SOURCE)}.brokers`);

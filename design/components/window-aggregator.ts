@@ -86,7 +86,11 @@ export const WINDOW_AGGREGATOR: ComponentType = {
   fields: [SOURCE, SIZE, SLIDE, SESSIONS, ALLOWED_LATENESS, EMIT, PARALLELISM],
   notCallable: 'call the stream that it consumes',
   consumes: SOURCE,
-  lag: (component, topology) => ({ from: [refOf(topology, valueOf(component, SOURCE))] }),
+  lag(component, topology) {
+    const names = refsOf(topology, component.name).map(({ id }) => id);
+    const from = [refOf(topology, valueOf(component, SOURCE))];
+    return { from, ...(names.length > 1 && { partitions: { names, hash: 'fnv1a' } }) };
+  },
   checks: { windows },
   usage(component) {
     const [size, slide] = [givenValue(component, SIZE), valueOf(component, SLIDE)];

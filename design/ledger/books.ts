@@ -50,9 +50,11 @@ export class Balance {
   get doubtsAboutPending(): readonly string[] {
     const fates = this.items.flatMap(({ state, fate }) => (state === 'pending' ? (fate ?? []) : []));
     const done = this.count('done', 'repeated');
-    return [...groupBy(fates, ({ source }) => keyOfSource(source)).values()].flatMap(
-      (pending) => this.doubts.about((pending[0] as Fate).source, pending, done) ?? [],
-    );
+    const isUpstream = this.items.every(({ held }) => held?.fate === undefined);
+    return [...groupBy(fates, ({ source }) => keyOfSource(source)).values()].flatMap((pending) => {
+      const { source } = pending[0] as Fate;
+      return this.doubts.about(source, pending, done) ?? (isUpstream ? this.doubts.aboutJobs(source) : undefined) ?? [];
+    });
   }
 }
 

@@ -62,6 +62,14 @@ export class Doubts {
     return this.growth(source, done) ?? (source.kind === 'queue' ? this.failures(source, pending) : undefined);
   }
 
+  /** A dead-letter queue keeps a message whose jobs fail, but the components behind the workers never get it. */
+  aboutJobs(source: BacklogSource): string | undefined {
+    if (source.kind !== 'queue') return undefined;
+    const recent = this.finishedJobs(source).slice(-LEAST_STALLED);
+    const areFailing = recent.length === LEAST_STALLED && recent.every(({ outcome }) => outcome !== 'ok');
+    return areFailing ? `every job from ${source.node.id} fails at the end of the run` : undefined;
+  }
+
   private growth(source: BacklogSource, done: number): string | undefined {
     const { name } = partiesOf(source);
     const { end } = this.view;

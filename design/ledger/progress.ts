@@ -3,10 +3,8 @@
  * and after it. Only counts in a bounded number of intervals are kept.
  */
 import { valueAt } from '../../sim/base/collections.ts';
-import type { Sample } from '../../sim/check/service-level.ts';
 import { classKey, type RequestClass } from '../../sim/history/request-classes.ts';
-import { ms, type Micros, type NodeRef } from '../../sim/index.ts';
-import type { Stall, WorkProgress } from '../../sim/run/audit.ts';
+import { ms, type Micros, type NodeRef, type Stall, type WorkProgress } from '../../sim/index.ts';
 import { shardNodesOf, type Account, type QueueHolding } from './account.ts';
 import { callsTo, jobsFrom } from './entry.ts';
 import { debtOf, type Item } from './items.ts';
@@ -42,7 +40,7 @@ export class Timeline implements WorkProgress {
     valueAt(this.counts, at - (at % this.interval), () => ({ owed: 0, done: 0 }))[event]++;
   }
 
-  between(from: Micros, to: Micros): Sample {
+  between(from: Micros, to: Micros): ReturnType<WorkProgress['between']> {
     let owed = 0;
     let done = 0;
     for (const [at, counts] of this.counts) {

@@ -59,7 +59,7 @@ export function logPublisher(options: LogPublisherOptions): Actor<LeaderCache, C
         const writer = new IdempotentWriter(id, brokers, ctx);
         yield* ctx.race([writer.write(partition, { id, key, body }), givesUp(partition, ctx)]);
         ctx.count('published');
-        ctx.announceMessage('stored', id);
+        ctx.announceMessage('stored', id, undefined, key);
         return { by: ctx.self.id };
       },
     },

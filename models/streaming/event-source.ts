@@ -113,7 +113,7 @@ function* record(event: TimedEvent, ctx: SourceContext): Flow {
     state.arrived = ctx.clock.monotonic;
     return { kind: 'event', event: copyOf(event) };
   });
-  ctx.announceMessage('stored', event.id);
+  ctx.announceMessage('stored', event.id, undefined, event.key);
 }
 
 /** Records each request other than a read as an event with value 1 and the arrival time as its event time. */

@@ -153,7 +153,12 @@ function evaluate(view: RunView, target: Target, sink: Goodput, whole: Goodput, 
     return { ...base, status: 'undecided', message: `the run ends before the last ${cause} does` };
   const recovery = sink.finish(view);
   if (recovery.status === 'not measured') {
-    const isUnaffected = sink.of.shard === undefined && sink.requests > 0 && sink.successes === sink.requests;
+    if (sink.of.shard !== undefined)
+      return notEvaluated(
+        { name, kind: 'slo' },
+        'a shard is down, but too few requests had its keys; raise their rate',
+      );
+    const isUnaffected = sink.requests > 0 && sink.successes === sink.requests;
     return {
       ...notEvaluated({ name, kind: 'slo' }, recovery.reason.replace('fault', cause)),
       ...(isUnaffected ? { irrelevant: true } : {}),

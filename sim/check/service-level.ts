@@ -42,7 +42,8 @@ export const isBelow = (sample: Sample, rate: number): boolean =>
  * is evaluated separately only then.
  */
 export function isWorseThanOthers(shard: Sample, all: Sample): boolean {
-  const others = minus(all, shard);
+  // A draining backlog of other keys offsets the undone work of `shard` in `all`.
+  const others = { ok: all.ok - shard.ok, failed: Math.max(0, all.failed - shard.failed) };
   if (others.ok <= 0) return false;
   return (shard.ok === 0 && shard.failed > 0 && others.failed === 0) || failsMoreOften(shard, others);
 }

@@ -37,3 +37,4 @@ export {
   type SharedResource,
 } from './injected-faults.ts';
 export * from './deprecated.ts';
+export type { DataLoss } from './data-loss.ts';

@@ -42,7 +42,7 @@ export const isInClass = (request: Operation, { endpoint, kind, shard }: Request
   (shard === undefined || request.shards?.includes(shard) === true);
 
 /** Returns the same requests with the keys of all shards. */
-export const withAllKeys = <C extends RequestClass>({ shard: _, ...others }: C): Omit<C, 'shard'> => others;
+export const withAllKeys = <C extends RequestClass>({ shard: _shard, ...others }: C): Omit<C, 'shard'> => others;
 
 /** Returns the name of the shard that a node would belong to. The replicas of `db-2` are named `db-2.1`, `db-2.2` and so on. */
 export const shardOfNode = (node: string): string => node.replace(/\.\d+$/, '');

@@ -36,4 +36,4 @@ export type SideCallObserver = (call: SideCall) => (error?: string) => void;
 /** A log or an outbox has `stored` a message, or a consumer has `taken` it and begins to process it. Either can be repeated. */
 export type MessageEvent = 'stored' | 'taken';
 
-export type MessageObserver = (event: MessageEvent, id: string, type: string | undefined) => void;
+export type MessageObserver = (event: MessageEvent, id: string, type: string | undefined, key?: string) => void;

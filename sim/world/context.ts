@@ -391,9 +391,9 @@ export class Context<S = unknown> {
    * Tells observers that this node has stored a message for its consumers, or takes one to process it.
    * @internal
    */
-  announceMessage(event: MessageEvent, id: string, type?: string): void {
+  announceMessage(event: MessageEvent, id: string, type?: string, key?: string): void {
     const observers = this.#node.messageObservers;
-    if (observers !== undefined) for (const observer of observers) observer(event, id, type);
+    if (observers !== undefined) for (const observer of observers) observer(event, id, type, key);
   }
 
   /**

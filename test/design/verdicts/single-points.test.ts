@@ -22,6 +22,17 @@ const queued = (workers = '', call = '{}') => [
   `crew: { type: workers, queue: tasks, ${workers} }`,
 ];
 
+const logged = (instances) => [
+  web('feed'),
+  'feed: { type: partitioned log, partitions: 3 }',
+  `reader: { type: log processor, source: feed, commit: after, instances: ${instances} }`,
+];
+const aggregated = [
+  web('taps'),
+  'taps: { type: stream }',
+  'sums: { type: window aggregator, source: taps, instances: 3, size: 2s }',
+];
+
 /** Returns the impact of killing each of these nodes or groups of nodes. */
 function killed(text, ...targets) {
   const scenario = scenarioFrom(text);
@@ -51,6 +62,15 @@ describe('weak-points', () => {
     expect(down(only)).toMatchObject([{ work: 'messages of tasks' }]);
     expect(only.longestOutage).toBeGreaterThan(3.5e6);
     expect(killed(design(queued('instances: 2')), 'crew.1').filter(isWeakPoint)).toEqual([]);
+  });
+
+  test('finds the only consumer of a log, and clears one of two @slow', () => {
+    expect(down(killed(design(logged(1)), 'reader')[0])).toMatchObject([{ work: 'messages to reader' }]);
+    expect(killed(design(logged(2)), 'reader.1').filter(isWeakPoint)).toEqual([]);
+  });
+
+  test('finds that each instance of an aggregator is the only one for its keys', () => {
+    expect(down(killed(design(aggregated), 'sums.2')[0])).toContainEqual(expect.objectContaining({ shard: 'sums.2' }));
   });
 
   test('finds a shard behind workers @slow', () => {
@@ -127,6 +147,8 @@ describe('recovery', () => {
     ['the only worker is destroyed', queued(), '{ destroy: crew, at: 4s }', 'violated'],
     ['the only worker returns', queued(), '{ crash: crew, at: 3s, for: 3s }', 'held'],
     ['one of two workers is destroyed', queued('instances: 2'), '{ destroy: crew.1, at: 4s }', 'held'],
+    ['the only consumer of a log is destroyed', logged(1), '{ destroy: reader, at: 4s }', 'violated'],
+    ['an instance of an aggregator is destroyed', aggregated, '{ destroy: sums.2, at: 4s }', 'violated'],
     ['the queue of an async call is gone', queued('', '{ async: yes }'), '{ destroy: tasks, at: 4s }', 'violated'],
     [
       'a shard behind the workers stays down',
@@ -140,7 +162,7 @@ describe('recovery', () => {
       '{ crash: crew, at: 4s, for: 1s }',
       'held',
     ],
-  ])('if %s', (_, parts, faults, status) => {
+  ])('if %s @slow', (_, parts, faults, status) => {
     expect(recovery(parts, faults).status).toBe(status);
   });
 
@@ -153,4 +175,16 @@ describe('recovery', () => {
     expect(verdictOf(kept, 'recovery').measured.value / 1e6).toBeCloseTo(5, 0);
     expect([dropped.operations, dropped.verdicts]).toEqual([[], kept.verdicts]);
   });
+});
+
+test('a store behind jobs that all fail is not excused by a dead-letter queue', () => {
+  const parts = [
+    ...queued('calls: relay').with(1, 'tasks: { type: queue, dead letter queue: failed }'),
+    'failed: { type: queue }',
+    'relay: { type: server, calls: rows }',
+    'rows: { type: kv store }',
+  ];
+  const checks = 'writes: never lost, messages: never lost for tasks';
+  const { verdicts } = runDesign(design(parts, { faults: '{ crash: relay, at: 4s }', checks }));
+  expect(verdicts.map(({ status }) => status)).toEqual(['undecided', 'held']);
 });
