@@ -7,6 +7,7 @@ import { buildLagMeters } from './build/lag-meters.ts';
 import { buildLedger } from './build/ledger.ts';
 import { formatLocation } from './build/located-error.ts';
 import { buildNodes, networkOf } from './build/nodes.ts';
+import { steadyStateOf } from './build/steady-state.ts';
 import type { Design, Values } from './core/design.ts';
 import type { CustomComponent } from './framework/custom-component.ts';
 import { withParams } from './language/overrides.ts';
@@ -44,6 +45,7 @@ export function scenarioOf(parsed: Design, custom: Readonly<Record<string, Custo
     faults: ({ effective, site }) => buildFaults(effective, site),
     checks: ({ effective, site, ledger }) => buildChecks(effective, site, ledger),
     audits: ({ site, ledger }) => [ledger, ...buildLagMeters(site)],
+    steadyState: ({ effective, site }) => steadyStateOf(effective, site),
     warnings: warningsOf(design),
     expect(given) {
       const { checks, also } = expectedViolations(design, given);

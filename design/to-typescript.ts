@@ -9,6 +9,7 @@ import { durationText, readParams, type NodeRef, type WorldBuilder } from '../si
 import { buildChecks, expectedViolations, type ExpectedViolations } from './build/checks.ts';
 import { buildFaults, faultLimits } from './build/faults.ts';
 import { buildLagMeters } from './build/lag-meters.ts';
+import { steadyStateOf } from './build/steady-state.ts';
 import { buildLedger } from './build/ledger.ts';
 import { buildNodes, networkOf } from './build/nodes.ts';
 import type { Design, Values } from './core/design.ts';
@@ -133,6 +134,7 @@ class Writer {
     const expectation = this.expectation();
     const limits = faultLimits(this.design);
     const audits = [...(hasLedger ? ['ledger'] : []), ...buildLagMeters(site).map((meter) => this.code(meter, 2))];
+    const steadyState = this.code(steadyStateOf(this.design, site), 1);
     const argumentOf = (code: readonly string[]): string => {
       const parts = variables.filter((one) => code.some((line) => mentions(line, one)));
       return parts.length === 0 ? '()' : `({ ${parts.join(', ')} })`;
@@ -153,6 +155,7 @@ class Writer {
       `  checks: ${checks.length === 0 ? '() => []' : `${argumentOf(checks)} => [`}${checks.length === 0 ? ',' : ''}`,
       ...(checks.length === 0 ? [] : [...checks.map((check) => `    ${check},`), '  ],']),
       ...(audits.length === 0 ? [] : [`  audits: ${argumentOf(audits)} => [${audits.join(', ')}],`]),
+      `  steadyState: ${argumentOf([steadyState])} => (${steadyState}),`,
       `  expect: ${expectation},`,
     ];
     return [

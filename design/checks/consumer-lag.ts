@@ -138,7 +138,7 @@ export function consumerDelay(options: ConsumerDelayOptions): Check {
   return {
     ...objective.description,
     begin(view) {
-      const delays = new Delays(objective, view.end);
+      const delays = new Delays(objective, view);
       const waiting = followLag(view, options, {
         taken: (id, storedAt) => void (counts(id) && delays.record(storedAt, view.now)),
       });

@@ -7,6 +7,7 @@ import {
   type Duration,
   type Micros,
   type OptionFields,
+  type RunView,
   type Verdict,
 } from '../../sim/index.ts';
 import {
@@ -16,6 +17,8 @@ import {
   windowText,
   type WindowOption,
 } from '../../sim/check/core/slo-windows.ts';
+import { inSteadyState } from '../../sim/check/steady-state/in-steady-state.ts';
+import { SloCourse } from '../../sim/check/steady-state/slo-course.ts';
 
 /** The options that every SLO on a waiting time has. */
 export interface DelayOptions extends WindowOption {
@@ -66,9 +69,14 @@ export class Delays {
   readonly windows: SloWindows | undefined;
   /** Why the run cannot be evaluated. */
   readonly problem: string | undefined;
+  readonly view: RunView;
+  readonly course: SloCourse | undefined;
   private readonly within: Micros;
 
-  constructor({ within, window }: DelayObjective, end: Micros) {
+  constructor({ within, window }: DelayObjective, view: RunView) {
+    const { end, steadyState } = view;
+    this.view = view;
+    this.course = steadyState && new SloCourse(end);
     this.windows = window === undefined ? undefined : new SloWindows(window);
     this.problem = windowProblem(window, end);
     this.within = within;
@@ -80,6 +88,7 @@ export class Delays {
     this.longest = Math.max(this.longest, to - from);
     const isLate = to - from > this.within || isLost;
     this.windows?.add(from, isLate);
+    this.course?.add(from, to, isLate);
     if (!isLate) return;
     this.late++;
     this.firstLateAt = Math.min(this.firstLateAt, to, from + this.within);
@@ -89,6 +98,7 @@ export class Delays {
   recordUnfinished(from: Micros, end: Micros): void {
     this.pending++;
     if (end - from > this.within) this.record(from, end);
+    else this.course?.add(from, end, false);
   }
 }
 
@@ -135,7 +145,10 @@ export class DelayObjective {
       ...(window === undefined ? {} : { window }),
     } as const;
     const message = `${percentText(value)} of ${count} ${items} waited at most ${limit} ${place}${text}; the longest wait was ${durationText(longest)}`;
-    if (value >= this.share - ROUNDING) return { ...base, status: 'held', message, measured };
+    if (value >= this.share - ROUNDING) {
+      const evidence = { items, budget: 1 - this.share, within: this.within, waiting: pending };
+      return inSteadyState(delays.view, { ...base, status: 'held', message, measured }, delays.course, evidence);
+    }
     const witness = { sentence: message, at: Math.max(from, firstLateAt), operations: [], nodes };
     return { ...base, status: 'violated', message, measured, witness };
   }

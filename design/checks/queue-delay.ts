@@ -106,7 +106,7 @@ export function queueDelay(options: QueueDelayOptions): Check {
     watches: () => [queue.id],
     begin(view) {
       const watch = new DelayWatch(
-        new Delays(objective, view.end),
+        new Delays(objective, view),
         (one) => ids?.includes(clientOfRequest(one.id)) ?? true,
       );
       view.observe?.(queue, (event, call) => event === 'replied' && watch.acknowledged(idempotencyKeyOf(call) ?? ''));
@@ -150,7 +150,7 @@ export function requestQueueDelay(options: RequestQueueDelayOptions): Check {
     ...objective.description,
     watches: () => calls.nodes.map(({ id }) => id),
     begin(view) {
-      const delays = new Delays(objective, view.end);
+      const delays = new Delays(objective, view);
       const waiting = new Map<ObservedCall, Micros>();
       const lives = new Map<string, number>();
       const leave = (call: ObservedCall, at: Micros, counts: (since: Micros) => boolean): void => {

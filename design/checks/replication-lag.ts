@@ -115,7 +115,7 @@ export function replicationLag(options: ReplicationLagOptions): Check {
     ...objective.description,
     watches: () => nodes,
     begin(view) {
-      const delays = new Delays(objective, view.end);
+      const delays = new Delays(objective, view);
       const watches = groups.map((group) => new LagWatch(view, group, delays));
       const watchOf = new Map(groups.flatMap((group, i) => group.map(({ id }) => [id, watches[i]] as const)));
       return {

@@ -87,11 +87,11 @@ export const CLIENTS: ComponentType = {
     endpoints: requestedEndpoints,
   },
   schedule: (component) =>
-    stepsOf(valueOf(component, RATE) ?? [])
+    loadSteps(component)
       .filter(([at]) => at > 0)
       .map(([at, , change]) => ({ field: RATE, at, label: `the ${change?.kind ?? 'step'}` })),
   disturbances: (component) =>
-    stepsOf(valueOf(component, RATE) ?? [])
+    loadSteps(component)
       .filter(isSpike)
       .map((spike) => ({ at: spike[0], until: endOf(spike) })),
   isScopeOf: ['writes', 'reads', 'messages', 'payments', 'effects'],
@@ -125,6 +125,9 @@ export const CLIENTS: ComponentType = {
   },
 };
 
+/** Returns the steps of a client group's rate. A closed loop has none. */
+export const loadSteps = (component: Component): readonly RateStep[] => stepsOf(valueOf(component, RATE) ?? []);
+
 function stopsAt(component: Component, end: Micros): Micros {
   return valueOf(component, UNTIL) ?? Math.max(WARM_UP + 1, end - s(1));
 }
@@ -140,7 +143,7 @@ function workloadOf(component: Component, site: Site): Workload {
   const until = stopsAt(component, site.duration);
   if (users !== undefined)
     return use.closedLoop({ from: WARM_UP, users, think: thinkTimeOf(component), stagger: true, until });
-  return use.openLoop({ from: WARM_UP, rate: rateOption(stepsOf(valueOf(component, RATE) ?? []), site.use), until });
+  return use.openLoop({ from: WARM_UP, rate: rateOption(loadSteps(component), site.use), until });
 }
 
 function loadProblems(component: Component, design: Validation): readonly Inconsistency[] {
@@ -189,7 +192,7 @@ function idleResponseTime({ calls }: Component, { components }: Design): Micros 
 /** A closed loop sends the most requests when the system is idle. */
 function expectedSteps(component: Component, design: Design): readonly RateStep[] {
   const users = valueOf(component, USERS);
-  if (users === undefined) return stepsOf(valueOf(component, RATE) ?? []);
+  if (users === undefined) return loadSteps(component);
   return [[0, (users * s(1)) / (compile(thinkTimeOf(component)).mean + idleResponseTime(component, design))]];
 }
 

@@ -161,3 +161,5 @@ export const QUEUE: ComponentType = {
     });
   },
 };
+
+export const isBoundedQueue = (one: Component): boolean => one.type === QUEUE && valueOf(one, MAX_LENGTH) !== undefined;

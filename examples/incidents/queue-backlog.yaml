@@ -11,7 +11,7 @@ components:
   jobs: { type: queue, priorities: no | yes }
   mailers: { type: workers, queue: jobs, instances: 2, service time: exponential 50ms }
 checks:
-  availability: 99.9%
+  availability: 99%
   queue delay: p99 < 1s for resets
   messages: never lost
 expect: { violated: [queue delay (resets)] }

@@ -61,7 +61,9 @@ export function capacityCells(load: string, probes: readonly Probe[]): Cells {
       .map((probe) => [
         loadText(probe),
         ...figureCells(probe),
-        probe.met ? 'met' : `missed: ${probe.missed.map(({ figure }) => figure.replace(CHECK_METRIC, '')).join(', ')}`,
+        probe.met
+          ? 'met'
+          : `missed: ${probe.missed.map(({ figure }) => figure.replace(CHECK_METRIC, '')).join(', ') || `overload at ${probe.overloaded}`}`,
       ]),
   };
 }

@@ -17,6 +17,8 @@ import { percentText, reaches, WITNESS_SIZE } from './core/ratio.ts';
 import { foldRequests, type Folded } from './core/request-fold.ts';
 import { SloWindows, windowOf, windowProblem, windowText, type WindowOption } from './core/slo-windows.ts';
 import type { Measurement, Verdict } from './core/verdict.ts';
+import { inSteadyState } from './steady-state/in-steady-state.ts';
+import { SloCourse } from './steady-state/slo-course.ts';
 
 /** The options of `availabilitySlo`. */
 export interface AvailabilitySloOptions extends WindowOption {
@@ -124,7 +126,7 @@ const outcomeCheck = (objective: Objective): Check => ({
   needsHistory: false,
   promise: `${objective.goal} of requests ${objective.comparison === '>=' ? 'succeed' : 'fail'}${windowText(objective.window)}`,
   begin(view) {
-    const fold = foldRequests(view, () => new Outcomes(view.end, objective.window));
+    const fold = foldRequests(view, () => new Outcomes(view, objective.window));
     return { finish: () => evaluate(objective, fold(), view) };
   },
 });
@@ -140,9 +142,11 @@ class Outcomes {
   /** How long each request without an outcome has waited, if that exceeds `MIN_HANG`. */
   readonly waits: { readonly from: Micros; readonly waited: Micros }[] = [];
   readonly windows: SloWindows | undefined;
+  readonly course: SloCourse | undefined;
   private readonly end: Micros;
 
-  constructor(end: Micros, window: Micros | undefined) {
+  constructor({ end, steadyState }: RunView, window: Micros | undefined) {
+    this.course = steadyState && new SloCourse(end);
     this.windows = window === undefined ? undefined : new SloWindows(window);
     this.end = end;
   }
@@ -150,6 +154,7 @@ class Outcomes {
   add(request: Operation): void {
     const from = latencyStart(request);
     const waited = Math.min(request.completedAt, this.end) - from;
+    this.course?.add(from, request.completedAt, request.outcome === 'fail' || request.outcome === 'info');
     if (request.outcome !== 'pending') this.windows?.add(from, request.outcome !== 'ok', request);
     if (request.outcome === 'ok') {
       this.ok++;
@@ -192,7 +197,9 @@ function evaluate(objective: Objective, { sink, requests = [] }: Folded<Outcomes
   const message = `${percentText(value)} of ${total} ${view.measures ?? 'requests'} ${isAvailability ? 'succeeded' : 'failed'}${worst?.text ?? hung}`;
   const base = { check: name, kind: 'slo', measured } as const;
   if (isAvailability ? reaches(value, threshold, exclusive) : reaches(threshold, value, exclusive))
-    return { ...base, status: 'held', message };
+    return inSteadyState(view, { ...base, status: 'held', message }, sink.course, {
+      budget: isAvailability ? 1 - threshold : threshold,
+    });
   const sentence = `${message}; the SLO is ${goal}${windowText(window)}`;
   view.cite?.(examples);
   const witness = {

@@ -14,6 +14,7 @@ import { RECOVERY_SHARE } from './recovery-time.ts';
 import { followGoodput, type Target } from './recovery-verdict.ts';
 import { percentText } from './core/ratio.ts';
 import type { Verdict } from './core/verdict.ts';
+import { unlessBacklogGrows } from './steady-state/in-steady-state.ts';
 
 /** The default title of the recovery check. Pass it to `violates` to expect a violation. */
 export const GOODPUT_RECOVERS = 'goodput recovers';
@@ -70,10 +71,10 @@ export function goodputRecovers(options: GoodputOptions): Check {
     promise: `goodput is back at ${percentText(share)} of its baseline within ${durationText(within)} after the last ${target.cause}`,
     ...(span === undefined ? {} : { watches: () => span.nodes }),
     begin(view) {
-      if (span === undefined) return followGoodput(view, target);
+      if (span === undefined) return unlessBacklogGrows(view, followGoodput(view, target));
       const disturbed = afterDisturbances(withDisturbances(view, span), target);
-      if (view.firstFaultAt === undefined) return disturbed;
-      return afterBoth(followGoodput(view, { ...target, cause: 'fault' }), disturbed);
+      if (view.firstFaultAt === undefined) return unlessBacklogGrows(view, disturbed);
+      return unlessBacklogGrows(view, afterBoth(followGoodput(view, { ...target, cause: 'fault' }), disturbed));
     },
   };
 }

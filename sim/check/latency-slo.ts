@@ -18,6 +18,8 @@ import { percentText, reaches, WITNESS_SIZE } from './core/ratio.ts';
 import { foldRequests, type Folded } from './core/request-fold.ts';
 import { SloWindows, windowOf, windowProblem, windowText, type WindowOption } from './core/slo-windows.ts';
 import type { Verdict } from './core/verdict.ts';
+import { inSteadyState } from './steady-state/in-steady-state.ts';
+import { SloCourse } from './steady-state/slo-course.ts';
 
 /** The default title of the latency check. Pass it to `violates` to expect a violation. */
 export const LATENCY_SLO = 'latency SLO';
@@ -74,7 +76,7 @@ export function latencySlo(options: LatencySloOptions): Check {
       const isDue = (from: Micros): boolean =>
         from + within <= end &&
         (excuse === undefined || !faults.some(({ at, until }) => from <= until && at <= from + within));
-      const fold = foldRequests(view, () => new LateRequests(target, isDue));
+      const fold = foldRequests(view, () => new LateRequests(target, isDue, view.steadyState && new SloCourse(end)));
       return { finish: () => evaluate(target, fold(), view) };
     },
   };
@@ -89,6 +91,7 @@ interface Target {
 
 class LateRequests {
   readonly windows: SloWindows | undefined;
+  readonly course: SloCourse | undefined;
   due = 0;
   late = 0;
   /** The late requests that ended with an error. */
@@ -98,7 +101,8 @@ class LateRequests {
   readonly isDue: (from: Micros) => boolean;
   private readonly within: Micros;
 
-  constructor({ within, window }: Target, isDue: (from: Micros) => boolean) {
+  constructor({ within, window }: Target, isDue: (from: Micros) => boolean, course: SloCourse | undefined) {
+    this.course = course;
     this.windows = window === undefined ? undefined : new SloWindows(window);
     this.within = within;
     this.isDue = isDue;
@@ -107,6 +111,9 @@ class LateRequests {
   add(request: Operation): void {
     const from = latencyStart(request);
     const isInTime = request.completedAt - from <= this.within;
+    const isMissed =
+      request.outcome === 'pending' ? !isInTime && this.isDue(from) : !isInTime || request.outcome !== 'ok';
+    this.course?.add(from, request.completedAt, isMissed);
     // A call that its caller cancelled early, such as the loser of a hedge, might still have been in time.
     if (!this.isDue(from) || (isInTime && request.outcome === 'pending')) return;
     this.due++;
@@ -153,7 +160,11 @@ function evaluate(
     unit: 'ratio',
     ...(window === undefined ? {} : { window }),
   } as const;
-  if (reaches(reached, share)) return { ...base, status: 'held', message, measured };
+  if (reaches(reached, share))
+    return inSteadyState(view, { ...base, status: 'held', message, measured }, sink.course, {
+      budget: 1 - share,
+      within,
+    });
   // The percentiles of a summary leave out failed requests, so they can all be below the limit.
   const causes = failed === 0 && view.measures === undefined ? '' : ` (${failed} failed, ${late - failed} too slow)`;
   const sentence = `${message}${causes}; the SLO is ${percentText(share)}${windowText(window)}`;

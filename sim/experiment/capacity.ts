@@ -7,11 +7,13 @@ import { numberWithin, wholeNumber } from '../base/numbers.ts';
 import { checkOptions, renamedTo, type OptionFields } from '../base/options.ts';
 import { ConfigError } from '../base/errors.ts';
 import { hasOpenParams } from '../run/params.ts';
+import type { RunResult } from '../run/result.ts';
 import type { Scenario } from '../run/scenario.ts';
 import type { Estimate } from './estimate.ts';
 import { KnownMetrics } from './known-metrics.ts';
 import { loadAxis, type LoadAxis } from './load-axis.ts';
 import { CHECK_METRIC, isMet, type Objective } from './objective.ts';
+import { Saturation } from './saturation.ts';
 import { replicate, type ConfigurationOptions, type Replicated, type ReplicationOptions } from './replications.ts';
 
 /** The options of `capacity`. */
@@ -74,6 +76,8 @@ export interface Probe extends Replicated {
   readonly met: boolean;
   /** The objectives that were not met. */
   readonly missed: readonly Objective[];
+  /** The node that cannot sustain this load. The load is then missed, even if the runs were short enough to meet every objective. */
+  readonly overloaded?: string;
 }
 
 /** The result of a capacity search. */
@@ -87,7 +91,7 @@ export interface Capacity {
 }
 
 /**
- * Finds the highest load at which a scenario meets its service level objectives. Yields each load that it tries, and
+ * Finds the highest load at which a scenario meets its service level objectives and no backlog keeps growing. Yields each load that it tries, and
  * returns the result.
  * @throws ConfigError if an option is invalid.
  */
@@ -161,14 +165,27 @@ function probeAt(
   const metrics = [...new Set(objectives.map(({ figure }) => figure))];
   const value = axis.valueAt(load);
   const params = { ...options.params, [axis.name]: value };
+  // An objective for one client group allows a full server to shed the requests of the others.
+  const isRate = axis.unit === '/s' && !metrics.some((name) => name.includes('/'));
+  const rate = isRate ? { client: axis.name.split('.')[0] as string, perSecond: load } : undefined;
   for (let replications = fewest; ; replications = Math.min(most, replications * GROWTH)) {
-    const replicated = replicate(scenario, params, { ...options, metrics, replications }, place);
+    const saturation = new Saturation(rate);
+    const observe = (result: RunResult): void => saturation.add(result);
+    const replicated = replicate(scenario, params, { ...options, metrics, replications }, { ...place, observe });
+    const overloaded = saturation.node;
     const estimateOf = ({ figure }: Objective): Estimate => replicated.figures[figure] as Estimate;
     const missed = objectives.filter((one) => !isMet(one, estimateOf(one)));
     const close = objectives.filter((one) => isClose(one, estimateOf(one)));
-    const isDecided = close.length === 0 || missed.some((one) => !close.includes(one));
+    const isDecided = close.length === 0 || overloaded !== undefined || missed.some((one) => !close.includes(one));
     if (isDecided || replications >= most)
-      return { ...replicated, load, ...(typeof value === 'string' ? { value } : {}), met: missed.length === 0, missed };
+      return {
+        ...replicated,
+        load,
+        ...(typeof value === 'string' ? { value } : {}),
+        met: missed.length === 0 && overloaded === undefined,
+        missed,
+        ...(overloaded === undefined ? {} : { overloaded }),
+      };
   }
 }
 

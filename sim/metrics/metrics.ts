@@ -132,6 +132,24 @@ export class Metrics {
     throw clash(scope, name, 'a figure');
   }
 
+  /**
+   * Returns a gauge without creating it.
+   * @internal
+   */
+  findGauge(scope: string, name: string): Gauge | undefined {
+    const measure = this.#find(scope, name);
+    return measure instanceof Gauge ? measure : undefined;
+  }
+
+  /**
+   * Returns the highest value among the counters of a scope, which approximates the number of its requests.
+   * @internal
+   */
+  largestCount(scope: string): number {
+    const measures = [...(this.#scopes.get(scope)?.values() ?? [])];
+    return measures.reduce((most: number, one) => (one instanceof Counter ? Math.max(most, one.value) : most), 0);
+  }
+
   toJSON(): MetricsJson {
     const counters: (Named & CounterJson)[] = [];
     const gauges: (Named & GaugeJson)[] = [];

@@ -131,7 +131,7 @@ export function evaluatedPilotRun(
   let verdicts: PilotVerdicts | undefined;
   let chosen: readonly Fault[] = [];
   let whenFull: RunSpan | undefined;
-  const evaluating: PilotChecks = (world, given, end) => {
+  const evaluating: PilotChecks = (world, given, end, built) => {
     const declared = validateChecks(given, `scenario ${scenario.name}: checks`);
     // Coverage checks steer the pilot, so they must see what they see in a pilot run without verdicts.
     let isSteering = false;
@@ -151,7 +151,8 @@ export function evaluatedPilotRun(
     const span = new OpenSpan(end, () => world.now, settled);
     const watching = (check: Check): Check =>
       check.kind === 'sometimes' ? reportingCoverage(world, check, steer) : check;
-    const board = new CheckRunner(world, span, declared.map(watching));
+    const board = new CheckRunner(world, span, declared.map(watching), scenario.steadyState?.(built));
+    for (const audit of scenario.audits?.(built) ?? []) if (audit.recordsMetrics) audit.begin(board.view);
     const counts = new EventCounts(world);
     const finish = (live: LiveFaults, limits: Limits): void => {
       const planned = schedule(chosen);

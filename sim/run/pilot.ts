@@ -38,7 +38,12 @@ interface Evaluation {
 }
 
 /** Begins the checks of a pilot run, before boot. */
-export type PilotChecks = (world: World, checks: readonly Check[], end: Micros) => Evaluation | undefined;
+export type PilotChecks = (
+  world: World,
+  checks: readonly Check[],
+  end: Micros,
+  built: object,
+) => Evaluation | undefined;
 
 /** Thrown to leave the event loop. */
 const DONE = new Error('the pilot is done');
@@ -66,8 +71,8 @@ export function pilotRun(
     world.steps = new StepWatcher(world, (step) => void (steps[waiting++] = step));
     const end = scenario.duration(params);
     const built = scenario.build({ world, params, duration: end });
-    const checks = scenario.checks({ ...(built as object), params, duration: end });
-    const evaluation = beginChecks(world, checks, end);
+    const context = { ...(built as object), params, duration: end };
+    const evaluation = beginChecks(world, scenario.checks(context), end, context);
     const { redraw } = options;
     if (redraw !== undefined) world.at(redraw.at, { fire: () => world.redraw(redraw.salt) });
     world.start();

@@ -226,7 +226,8 @@ function simulate(
   );
   const recovery = new RequiredRecovery(scenario, world, declared, healed, end);
   const checks = applicableChecks(recovery.checks, planned.length > 0);
-  const board = new CheckRunner(world, spanOf(planned, end, options.owedFrom), checks);
+  const steady = guarded('steadyState', () => scenario.steadyState?.(context));
+  const board = new CheckRunner(world, spanOf(planned, end, options.owedFrom), checks, steady);
   const audits = guarded('audits', () =>
     (scenario.audits?.(context) ?? [])
       .filter(({ recordsMetrics }) => recordsMetrics ?? !world.isScreening)
@@ -250,7 +251,6 @@ function simulate(
 interface Ended extends Omit<Finished, 'faults' | 'verdicts' | 'notApplicable'> {
   readonly declared: readonly Check[];
   readonly checks: readonly Check[];
-  readonly board: CheckRunner;
   readonly known?: Resolved | undefined;
 }
 
@@ -265,8 +265,9 @@ export function evaluate(scenario: Scenario, world: World, options: RunOptions, 
   const asserted = assertionsIn(world);
   const finished = [...recovery.judged(withoutIdleComponents(evaluated, checks), requests), ...asserted.verdicts];
   finished.push(...defaultVerdicts(world, board.view, declared, () => faultless(scenario, options)));
+  const tested = board.steadyState?.withRollouts(finished) ?? finished;
   const verdicts = withoutVacuousPasses(
-    undecidedIfFaultsMissed(isBaseline ? withoutUnmetCoverage(finished) : finished, late),
+    undecidedIfFaultsMissed(isBaseline ? withoutUnmetCoverage(tested) : tested, late),
     world,
     requests,
     planned[0]?.at,
@@ -354,6 +355,7 @@ interface Finished {
   readonly healed: Micros | undefined;
   readonly recovery: RequiredRecovery;
   readonly readers: HistoryReaders;
+  readonly board: CheckRunner;
   readonly isBaseline: boolean;
   readonly notApplicable: NonNullable<RunResult['notApplicable']>;
   readonly verdicts: readonly Verdict[];
@@ -407,6 +409,7 @@ function conclude(
     warnings: [
       ...guarded('warnings', () => scenario.warnings?.(params) ?? []),
       ...warningsOf(world, recovery, verdicts, planned, engine.reached),
+      ...(run.board.steadyState?.warnings(verdicts) ?? []),
       ...findings.flatMap((one) => one.warnings ?? []),
     ],
     ...(routeWarningsIn(world).length > 0 && { routeWarnings: routeWarningsIn(world) }),

@@ -8,6 +8,7 @@ import type { Fault } from '../faults/core/fault.ts';
 import type { NemesisLimits } from '../faults/nemesis/limits.ts';
 import { profileNamed, USUAL_PROFILES } from '../faults/nemesis/profiles.ts';
 import type { Limits } from '../kernel/limits.ts';
+import type { SteadyStateOptions } from '../check/steady-state/options.ts';
 import type { Audit } from './audit.ts';
 import type { ParamSpecs, ParamsOf } from './params.ts';
 import type { World } from '../world/world.ts';
@@ -109,6 +110,12 @@ export interface ScenarioSpec<D extends ParamSpecs, T> {
    */
   audits?(built: T & { readonly params: ParamsOf<D>; readonly duration: Micros }): readonly Audit[];
   /**
+   * Describes the load, so that a check is undecided if a longer run would violate it: a backlog grows, requests keep failing, or a
+   * release has not finished. An SLO with too few requests for its target then gets a warning.
+   * @defaultValue Checks judge only the time that the run covers.
+   */
+  steadyState?(built: T & { readonly params: ParamsOf<D>; readonly duration: Micros }): SteadyStateOptions;
+  /**
    * Returns warnings about the scenario itself, such as an option without effect. They are added to the result.
    * @defaultValue No warnings.
    */
@@ -171,6 +178,7 @@ export interface Scenario extends Lesson {
   faults(built: unknown): readonly Fault[];
   checks(built: unknown): readonly Check[];
   audits?(built: unknown): readonly Audit[];
+  steadyState?(built: unknown): SteadyStateOptions | undefined;
   warnings?(params: Readonly<Record<string, unknown>>): readonly string[];
   expect(params: Readonly<Record<string, unknown>>): Expectation;
   /** The faults that a search may generate for this scenario. */
@@ -210,6 +218,7 @@ const SCENARIO_FIELDS = [
   'faults',
   'checks',
   'audits',
+  'steadyState',
   'warnings',
   'expect',
   'recovery',
@@ -269,6 +278,7 @@ export function defineScenario<D extends ParamSpecs, T>(spec: ScenarioSpec<D, T>
     faults: (built) => typed.faults?.(built as never) ?? [],
     checks: (built) => (typed.checks === undefined ? [] : typed.checks(built as never)),
     audits: (built) => typed.audits?.(built as never) ?? [],
+    steadyState: (built) => typed.steadyState?.(built as never),
     warnings: (params) => spec.warnings?.(params as ParamsOf<D>) ?? [],
     expect: (params) =>
       expectationFrom(typeof expect === 'function' ? expect(params as ParamsOf<D>) : expect, `${where}: expect`),

@@ -10,6 +10,8 @@ import type { CallObserver, MessageObserver, ResultObserver, SideCallObserver } 
 import type { Node } from '../../world/node.ts';
 import type { Observer, World } from '../../world/world.ts';
 import type { Check, CheckRun, FaultlessRun, NodeView, RunView } from './check.ts';
+import type { SteadyStateOptions } from '../steady-state/options.ts';
+import { SteadyState } from '../steady-state/steady-state.ts';
 import { withCauses, type Disturbance } from './loss.ts';
 import { DisruptionRecorder } from './disruptions.ts';
 import { gapsIn } from './gaps.ts';
@@ -69,6 +71,7 @@ class WorldView implements RunView {
   readonly cite: RunView['cite'];
   private readonly world: World;
   readonly span: RunSpan;
+  steadyState: SteadyState | undefined = undefined;
 
   constructor(world: World, span: RunSpan) {
     this.world = world;
@@ -152,33 +155,39 @@ class WorldView implements RunView {
 
 export class CheckRunner implements Observer {
   readonly view: RunView;
+  readonly steadyState: SteadyState | undefined;
   private readonly world: World;
   private readonly disruptions: DisruptionRecorder | undefined;
   private readonly checks: Check[];
   private readonly runs: CheckRun[];
   /** For each node index, the checks that watch the node. */
-  private readonly watchers: CheckRun[][] = [];
+  private readonly watchers: Pick<CheckRun, 'handled'>[][] = [];
 
-  constructor(world: World, span: RunSpan, checks: readonly Check[]) {
+  constructor(world: World, span: RunSpan, checks: readonly Check[], steady?: SteadyStateOptions) {
     this.world = world;
     this.disruptions = checks.some(({ findsLosses }) => findsLosses === true)
       ? new DisruptionRecorder(world)
       : undefined;
     const view = new WorldView(world, span);
     this.view = view;
+    this.steadyState = steady && new SteadyState(view, steady);
+    view.steadyState = this.steadyState;
+    if (this.steadyState !== undefined) this.watch(this.steadyState.watched, this.steadyState);
     this.checks = [...checks];
     this.runs = checks.map((check) => {
       const run = beginCheck(check, view);
-      if (run.handled !== undefined) {
-        for (const id of check.watches?.(view) ?? []) {
-          const node = world.named(id);
-          node.watched = true;
-          (this.watchers[node.index] ??= []).push(run);
-        }
-      }
+      if (run.handled !== undefined) this.watch(check.watches?.(view) ?? [], run);
       return run;
     });
     world.observers.push(this);
+  }
+
+  private watch(ids: readonly string[], watcher: Pick<CheckRun, 'handled'>): void {
+    for (const id of ids) {
+      const node = this.world.named(id);
+      node.watched = true;
+      (this.watchers[node.index] ??= []).push(watcher);
+    }
   }
 
   /** Adds a check that reads only the stored history, and so can begin at any time. */

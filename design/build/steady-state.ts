@@ -1,0 +1,70 @@
+/** Describes the load and the releases of a design, so that a run can tell whether it has reached a steady state. */
+import { s, type Micros } from '../../sim/index.ts';
+import type { ExpectedRollout, SteadyStateOptions } from '../../sim/check/steady-state/options.ts';
+import { loadSteps } from '../components/clients.ts';
+import { isBoundedQueue } from '../components/queue.ts';
+import { RELEASE, releaseOf, releaseStartupTime } from '../components/release.ts';
+import type { Design } from '../core/design.ts';
+import { givenValue, valueOf } from '../core/field.ts';
+import { endOf, type RateStep } from '../core/rate-schedule.ts';
+import { FOREVER } from '../core/special-values.ts';
+import { ACTION_AT, undoStep } from '../framework/actions.ts';
+import { CALL_TIMEOUT, isOptionalCall } from '../framework/calls.ts';
+import { nonEmpty } from '../framework/component-checks.ts';
+import type { Component } from '../framework/component-type.ts';
+import { DRAIN, STARTUP_TIME } from '../framework/lifecycle-fields.ts';
+import { defined, refOf, WARM_UP, type Topology } from '../framework/site.ts';
+import { INSTANCES } from '../framework/standard-fields.ts';
+
+/** The time that an instance takes to start by default, which also covers the pauses of a rollout. */
+const REPLACEMENT = s(1);
+
+/** A release whose instances never become ready is in its final state from the start. */
+function rolloutsTo(server: Component, topology: Topology): ExpectedRollout | [] {
+  const release = releaseOf(server, topology.components.values());
+  if (release === undefined) return [];
+  const at = release.values['at'] as Micros;
+  const startup = releaseStartupTime(release) ?? givenValue(server, STARTUP_TIME) ?? 0;
+  if (at >= FOREVER || startup >= FOREVER) return [];
+  const perInstance = REPLACEMENT + startup + (givenValue(server, DRAIN) ?? 0);
+  return { node: refOf(topology, release.name), at, perInstance, instances: valueOf(server, INSTANCES) };
+}
+
+export function steadyStateOf({ run }: Design, topology: Topology): SteadyStateOptions {
+  const all = [...topology.components.values()];
+  const clients = all.filter(({ type }) => type.clients !== undefined);
+  const stops = clients.map((one) => one.type.clients?.stopsAt(one, run) as Micros);
+  const until = Math.min(run, clients.length === 0 ? run : Math.max(...stops));
+  const steps = clients.flatMap(loadSteps).filter(([at]) => at < until);
+  // A ramp that ends late leaves too little of a constant load to judge.
+  const isLateRamp = (step: RateStep): boolean => step[2]?.kind === 'ramp' && endOf(step) > (3 * until) / 4;
+  const cycles = steps.flatMap(([, , change]) => (change?.kind === 'cycle' ? change.period : []));
+  const changes = [
+    ...stops,
+    ...steps.flatMap((step) => (isLateRamp(step) ? step[0] : [step[0], endOf(step)])),
+    ...all.filter(({ type }) => type === RELEASE).map(({ values }) => values['at'] as Micros),
+    ...all
+      .flatMap(({ actions = [] }) => actions)
+      .flatMap((action) => {
+        const at = valueOf(action, ACTION_AT);
+        return [at, at + (undoStep(action, { label: '', orders: [] })[0]?.after ?? 0)];
+      }),
+  ];
+  const timeout = Math.max(0, ...clients.flatMap(({ calls }) => calls.map((call) => valueOf(call, CALL_TIMEOUT))));
+  const awaited = new Set(clients);
+  for (const { calls } of awaited)
+    for (const call of calls) if (!isOptionalCall(call)) awaited.add(topology.components.get(call.to) as Component);
+  return {
+    from: Math.max(WARM_UP, ...changes.filter((at) => at < until)),
+    until,
+    ...defined({
+      ramps: steps.some(isLateRamp) || undefined,
+      cycle: cycles.length === 0 ? undefined : Math.max(...cycles),
+      timeout: timeout > 0 && timeout < FOREVER ? timeout : undefined,
+    }),
+    ...nonEmpty({
+      boundedQueues: [...awaited].filter(isBoundedQueue).map(({ name }) => refOf(topology, name)),
+      rollouts: all.flatMap((server) => rolloutsTo(server, topology)),
+    }),
+  };
+}

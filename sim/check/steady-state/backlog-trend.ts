@@ -1,0 +1,90 @@
+/** Extrapolates a backlog that has not reached a steady state. */
+import { sum } from '../../base/collections.ts';
+import { s, type Micros } from '../../base/time.ts';
+import { backlogGrowth, type BacklogSample } from '../backlog-growth.ts';
+import type { BacklogSeries } from './slo-course.ts';
+
+const SAMPLES = 32;
+/** A smaller rise is the ordinary queueing of a busy system. */
+const LEAST_RISE = 3;
+/** A random walk of `SAMPLES` steps ends about five steps above its lowest point. Independent samples end one or two above it. */
+const UNSETTLED_STEPS = 2.2;
+/** A wait that has grown by less than this share of its final length is not extrapolated. */
+const LEAST_SHARE = 0.2;
+
+/** Returns whether a gauge counts waiting work: that of a CPU, a pool, a server, a message queue or a log's consumer. */
+export const isBacklogGauge = (name: string): boolean => /(^|\.)queue$|^waiting$/.test(name);
+
+export const mean = (values: readonly number[]): number => (values.length === 0 ? 0 : sum(values) / values.length);
+
+function meanBetween({ bucketUs, values }: BacklogSeries, from: Micros, to: Micros): number {
+  const first = Math.round(from / bucketUs);
+  return mean(values.slice(first, Math.max(first + 1, Math.round(to / bucketUs))));
+}
+
+/** Returns the mean sizes in equal parts of a period. */
+export function samplesOf(series: BacklogSeries, from: Micros, to: Micros): readonly BacklogSample[] {
+  const step = (to - from) / SAMPLES;
+  return Array.from({ length: SAMPLES }, (_, i) => from + i * step).map((at) => ({
+    at: at + step / 2,
+    size: meanBetween(series, at, at + step),
+  }));
+}
+
+/**
+ * Returns whether a backlog ends far above its lowest level, compared with its own steps, in most of these runs. A stable queue keeps
+ * returning to that level. At 100 % utilisation and above it does not, even if the run is too short to prove that it grows.
+ */
+export function isUnsettled(runs: readonly (readonly BacklogSample[])[]): boolean {
+  // The first samples are warm-up.
+  const sizes = runs.map((samples) => samples.slice(SAMPLES / 8).map(({ size }) => size));
+  const rise = mean(sizes.map((one) => mean(one.slice(-SAMPLES / 4)) - Math.min(...one)));
+  const steps = sizes.flatMap((one) => one.slice(1).map((size, i) => (size - (one[i] as number)) ** 2));
+  return rise >= LEAST_RISE && rise > UNSETTLED_STEPS * Math.sqrt(mean(steps));
+}
+
+/** A backlog in a period in which only the load may change. */
+export interface BacklogPeriod {
+  readonly series: BacklogSeries;
+  readonly from: Micros;
+  readonly until: Micros;
+  /** The period of a load that repeats. */
+  readonly cycle?: Micros | undefined;
+  /** Returns the number of items that arrived between two instants. */
+  arrivals(from: Micros, to: Micros): number;
+}
+
+export interface BacklogTrend {
+  /** Whether the rise is more than a system at 100 % utilisation shows. Otherwise the backlog has merely not settled. */
+  readonly isCertain: boolean;
+  /** The growth in items per second. */
+  readonly growth: number;
+  /** The final arrival rate, per µs. */
+  readonly rate: number;
+  /** The final wait, by Little's law. */
+  readonly wait: Micros;
+  /** Returns the time at which the wait reaches `limit`. */
+  reaches(limit: Micros): Micros;
+}
+
+/** Returns undefined if the backlog is steady. It follows the wait, because a rising load has more items in flight without any queueing. */
+export function backlogTrend({ series, from, until, cycle, arrivals }: BacklogPeriod): BacklogTrend | undefined {
+  const quarter = (until - from) / 4;
+  // A cycle is compared with the same phase of the previous one.
+  const isCyclic = cycle !== undefined && cycle <= 3.5 * quarter;
+  const width = isCyclic ? Math.min(cycle, quarter) / 2 : quarter;
+  const sizeUntil = (to: Micros): number => meanBetween(series, to - width, to);
+  const waitUntil = (to: Micros): Micros => (sizeUntil(to) * width) / Math.max(1, arrivals(to - width, to));
+  const wait = waitUntil(until);
+  const rate = arrivals(until - width, until) / width;
+  const span = isCyclic ? cycle : 2 * quarter;
+  const rise = Math.min(wait - waitUntil(until - span), (sizeUntil(until) - sizeUntil(until - span)) / rate);
+  if (rate === 0 || rise * rate < LEAST_RISE || rise < LEAST_SHARE * wait) return undefined;
+  const samples = samplesOf(series, from, until);
+  const noise = Math.sqrt(arrivals(until - span, until));
+  const isCertain = isCyclic ? rise * rate > 3 * noise : rise * rate > noise && backlogGrowth(samples) !== undefined;
+  if (!isCertain && (isCyclic || !isUnsettled([samples]))) return undefined;
+  const slope = rise / span;
+  const reaches = (limit: Micros): Micros => until - width / 2 + Math.max(0, limit - wait) / slope;
+  return { isCertain, growth: slope * rate * s(1), rate, wait, reaches };
+}

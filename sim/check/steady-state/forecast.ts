@@ -1,0 +1,150 @@
+/** Predicts whether an SLO that held would be missed if the run continued as it ended. */
+import { durationText, s, type Micros } from '../../base/time.ts';
+import type { RunView } from '../core/check.ts';
+import { percentText } from '../core/ratio.ts';
+import { backlogTrend, type BacklogPeriod, type BacklogTrend } from './backlog-trend.ts';
+import type { LoadPlan } from './options.ts';
+import type { SloEvidence } from './slo-course.ts';
+
+/** Why a longer run would miss an objective, and the length of a run that shows it. */
+export interface Forecast {
+  readonly reason: string;
+  readonly duration: Micros;
+}
+
+/** Clients stop a second before the end. A load that ends earlier than this is meant to be finite. */
+const LONGEST_PAUSE = s(2);
+/** A backlog that has merely not settled counts if it would reach the limit in a period this many times as long. */
+const HORIZON = 4;
+/** A shorter share of the run after the last change shows no trend. */
+const LEAST_PERIOD = 1 / 8;
+/** The standard deviations by which the final misses must exceed the budget. */
+const SIGNIFICANCE = 3;
+/** The misses have stopped if this many were expected since the last one. */
+const STOPPED = 6;
+/** Fewer waiting items can be those of a few long jobs. */
+const LEAST_WAITING = 10;
+/** Extrapolations are rough, so the advised run is longer by this factor. */
+const MARGIN = 1.25;
+
+export const advice = (duration: Micros): string =>
+  `run for at least ${durationText(s(Math.ceil(Number((duration / s(1)).toPrecision(2)))))}`;
+
+const growthText = ({ growth }: BacklogTrend): string => `grows by ${Number(growth.toPrecision(2))}/s`;
+
+export class Forecaster {
+  private readonly view: RunView;
+  private readonly plan: LoadPlan;
+  /** The time of the last change, including the start or the end of a fault. */
+  private readonly from: Micros;
+  private readonly until: Micros;
+  private readonly continues: boolean;
+
+  /** Create it when the run has ended. */
+  constructor(view: RunView, plan: LoadPlan) {
+    const { end, faults } = view;
+    this.view = view;
+    this.plan = plan;
+    this.from = faults.reduce((last, { at, until }) => Math.max(last, until < end ? until : at), plan.from);
+    this.until = Math.min(end, plan.until);
+    this.continues = end - this.until <= LONGEST_PAUSE + end / 32 && this.from < this.until;
+  }
+
+  ofSlo(evidence: SloEvidence): Forecast | undefined {
+    const { waiting } = evidence;
+    return (
+      this.growingWait(evidence) ??
+      this.continuingMisses(evidence) ??
+      (waiting === undefined ? this.fillingQueue() : this.slowDrain(evidence, waiting))
+    );
+  }
+
+  /** Predicts a metric that is proportional to a backlog of a node, and has used `share` of its limit. */
+  ofBacklog(node: string, gauge: string, share: number): Forecast | undefined {
+    const trend = this.trendOfGauge(node, gauge);
+    const at = this.from + (this.until - this.from) / share;
+    if (trend === undefined || !this.counts(trend, at)) return undefined;
+    return { reason: `the backlog of ${node} ${growthText(trend)}`, duration: this.runUntil(at) };
+  }
+
+  private trend(backlog: Pick<BacklogPeriod, 'series' | 'arrivals'>): BacklogTrend | undefined {
+    const { from, until } = this;
+    if (!this.continues || until - from < LEAST_PERIOD * this.view.end) return undefined;
+    return backlogTrend({ ...backlog, from, until, cycle: this.plan.cycle });
+  }
+
+  private trendOfGauge(node: string, gauge: string): BacklogTrend | undefined {
+    const { metrics, end } = this.view;
+    const { series } = metrics.findGauge(node, gauge)?.toJSON() ?? {};
+    const rate = Math.max(1, metrics.largestCount(node)) / end;
+    return series && this.trend({ series, arrivals: (from, to) => rate * (to - from) });
+  }
+
+  /** Under a load that changes gradually, a wait also rises towards a steady level, so only an overload counts. */
+  private counts({ isCertain }: BacklogTrend, at: Micros): boolean {
+    const { ramps, cycle } = this.plan;
+    return isCertain || (!ramps && cycle === undefined && at <= this.from + HORIZON * (this.until - this.from));
+  }
+
+  private runUntil(at: Micros): Micros {
+    const { end } = this.view;
+    return MARGIN * (Number.isFinite(at) ? Math.max(at, end) : HORIZON * end);
+  }
+
+  private growingWait({ course, items, budget, within = Infinity, waiting }: SloEvidence): Forecast | undefined {
+    const trend = this.trend({ series: course.backlog, arrivals: (from, to) => course.count('started', from, to) });
+    if (trend === undefined) return undefined;
+    const { timeout } = this.plan;
+    const limit = waiting === undefined && trend.wait < timeout ? Math.min(within, timeout) : within;
+    // From then on every item is late, which uses up the budget.
+    const at = trend.reaches(limit) / (1 - budget);
+    if (!this.counts(trend, at)) return undefined;
+    return { reason: `the backlog of ${items} ${growthText(trend)}`, duration: this.runUntil(at) };
+  }
+
+  /** A healthy start can hide that the system ends in a state that misses the objective. */
+  private continuingMisses({ course, items, budget }: SloEvidence): Forecast | undefined {
+    const { until } = this;
+    if (!this.continues || this.plan.cycle !== undefined) return undefined;
+    const from = Math.max(this.from, (3 * until) / 4);
+    const middle = (from + until) / 2;
+    const shareIn = (start: Micros, to: Micros): number =>
+      course.count('missed', start, to) / Math.max(1, course.count('started', start, to));
+    const started = course.count('started', from, until);
+    const allowed = budget * started;
+    const share = shareIn(from, until);
+    const persists =
+      Math.min(shareIn(from, middle), shareIn(middle, until)) > budget &&
+      share * started > allowed + SIGNIFICANCE * Math.sqrt(Math.max(1, allowed)) &&
+      share * course.count('started', course.lastMissAt, until) < STOPPED;
+    if (!persists) return undefined;
+    const spare = budget * course.count('started', 0, until) - course.count('missed', 0, until);
+    const at = until + ((spare / (share - budget)) * (until - from)) / started;
+    const reason = `${percentText(Number(share.toPrecision(2)))} of the last ${started} ${items} missed the objective`;
+    return { reason, duration: this.runUntil(at) };
+  }
+
+  private fillingQueue(): Forecast | undefined {
+    for (const node of this.plan.boundedQueues) {
+      const { capacity = 0, max = 0 } = this.view.metrics.findGauge(node, 'queue limit.busy')?.toJSON() ?? {};
+      const trend = max < capacity ? this.trendOfGauge(node, 'queue limit.busy') : undefined;
+      if (trend === undefined) continue;
+      const at = trend.reaches(capacity / trend.rate);
+      const reason = `the backlog of ${node} ${growthText(trend)} towards its limit of ${capacity}`;
+      if (this.counts(trend, at)) return { reason, duration: this.runUntil(at) };
+    }
+    return undefined;
+  }
+
+  /** The items that wait at the end are not overdue yet, but they will be unless the queue drains faster than it has lately. */
+  private slowDrain({ course, items, budget, within = Infinity }: SloEvidence, waiting: number): Forecast | undefined {
+    const { end } = this.view;
+    const step = end / 32;
+    const steps = Array.from({ length: 8 }, (_, i) => end - i * step);
+    const fastest = Math.max(...steps.map((to) => course.count('ended', to - step, to))) / step;
+    const late = waiting - fastest * Math.max(0, MARGIN * within - (end - this.until));
+    if (late < Math.max(LEAST_WAITING, budget * course.count('started', 0, end))) return undefined;
+    const reason = `${waiting} ${items} still wait, and do not drain within ${durationText(within)}`;
+    return { reason, duration: this.runUntil(this.until + within) };
+  }
+}

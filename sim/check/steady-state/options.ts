@@ -1,0 +1,106 @@
+/** The facts about a scenario's load and releases from which a run decides whether it has reached a steady state. */
+import { checkOptions, type OptionFields } from '../../base/options.ts';
+import { parseDuration, type Duration, type Micros } from '../../base/time.ts';
+import type { NodeRef } from '../../world/actor.ts';
+
+/** A release that must finish before the load ends. */
+export interface ExpectedRollout {
+  /** The node of a `rollout`. */
+  readonly node: NodeRef;
+  /** The time at which it starts. */
+  readonly at: Duration;
+  /** The time that one instance takes to be replaced. */
+  readonly perInstance: Duration;
+  /** The number of instances to replace. */
+  readonly instances: number;
+}
+
+/** The value of a scenario's `steadyState`. */
+export interface SteadyStateOptions {
+  /** The time of the last planned change other than a fault, such as the start of the load, a rate step or an operator's action. */
+  readonly from: Duration;
+  /** The time at which the load ends. */
+  readonly until: Duration;
+  /**
+   * Whether the load changes gradually after `from`.
+   * @defaultValue `false`
+   */
+  readonly ramps?: boolean;
+  /**
+   * The period of a load that repeats.
+   * @defaultValue The load does not repeat.
+   */
+  readonly cycle?: Duration;
+  /**
+   * The time after which clients give up a request.
+   * @defaultValue Never.
+   */
+  readonly timeout?: Duration;
+  /**
+   * The `workQueue` nodes with a capacity whose rejections fail the requests of clients.
+   * @defaultValue None.
+   */
+  readonly boundedQueues?: readonly NodeRef[];
+  /**
+   * The releases that must finish.
+   * @defaultValue None.
+   */
+  readonly rollouts?: readonly ExpectedRollout[];
+}
+
+const OPTIONS: OptionFields<SteadyStateOptions> = {
+  from: 'a duration such as "1s"',
+  until: 'a duration such as "29s"',
+  ramps: true,
+  cycle: true,
+  timeout: true,
+  boundedQueues: true,
+  rollouts: true,
+};
+
+const ROLLOUT: OptionFields<ExpectedRollout> = {
+  node: 'the node of a rollout',
+  at: 'a duration such as "5s"',
+  perInstance: 'a duration such as "2s"',
+  instances: 'a number of instances',
+};
+
+export interface RolloutPlan {
+  readonly id: string;
+  readonly at: Micros;
+  readonly perInstance: Micros;
+  readonly instances: number;
+}
+
+export interface LoadPlan {
+  readonly from: Micros;
+  readonly until: Micros;
+  readonly ramps: boolean;
+  readonly cycle: Micros | undefined;
+  readonly timeout: Micros;
+  readonly boundedQueues: readonly string[];
+  readonly rollouts: readonly RolloutPlan[];
+}
+
+/** @throws ConfigError if an option is invalid. */
+export function loadPlanOf(options: SteadyStateOptions): LoadPlan {
+  const { from, until, ramps = false, cycle, timeout, ...nodes } = checkOptions(options, OPTIONS, 'steadyState');
+  const time = (value: Duration, field: string): Micros => parseDuration(value, `steadyState.${field}`);
+  return {
+    from: time(from, 'from'),
+    until: time(until, 'until'),
+    ramps,
+    cycle: cycle === undefined ? undefined : time(cycle, 'cycle'),
+    timeout: timeout === undefined ? Infinity : time(timeout, 'timeout'),
+    boundedQueues: (nodes.boundedQueues ?? []).map(({ id }) => id),
+    rollouts: (nodes.rollouts ?? []).map((one, i) => {
+      const { node, at, perInstance, instances } = checkOptions(one, ROLLOUT, `steadyState.rollouts.${i}`);
+      return {
+        id: node.id,
+        at: time(at, `rollouts.${i}.at`),
+        perInstance: time(perInstance, `rollouts.${i}.perInstance`),
+        instances,
+      };
+    }),
+  };
+}

@@ -1,0 +1,74 @@
+/** Counts, in constant memory, how the requests or messages of an SLO fared in each part of a run. */
+import { sum } from '../../base/collections.ts';
+import type { Micros } from '../../base/time.ts';
+
+const BINS = 256;
+
+/** The mean size of a backlog in each bucket of time. */
+export interface BacklogSeries {
+  readonly bucketUs: Micros;
+  readonly values: readonly number[];
+}
+
+/** The observations behind the verdict of an SLO. */
+export interface SloEvidence {
+  readonly course: SloCourse;
+  /** The things that the SLO counts, such as `requests`. */
+  readonly items: string;
+  /** The share of them that may miss the objective. */
+  readonly budget: number;
+  /** The longest acceptable wait, if the SLO has one. */
+  readonly within?: Micros | undefined;
+  /** Set if the items wait in a queue instead of being requests: the number that still wait at the end. */
+  readonly waiting?: number;
+}
+
+export class SloCourse {
+  private readonly width: Micros;
+  private readonly end: Micros;
+  private readonly started = new Float64Array(BINS + 1);
+  private readonly ended = new Float64Array(BINS + 1);
+  private readonly missed = new Float64Array(BINS + 1);
+  /** The time from each start to the end of its bin, minus the same for each end. */
+  private readonly remainders = new Float64Array(BINS + 1);
+  /** The start of the latest item that missed the objective. */
+  lastMissAt: Micros = 0;
+
+  constructor(end: Micros) {
+    this.end = end;
+    this.width = end / BINS;
+  }
+
+  /** Adds an item that was outstanding between two instants. `to` is at or after the end of the run if it still is. */
+  add(from: Micros, to: Micros, isMissed: boolean): void {
+    const first = this.binOf(from);
+    const last = this.binOf(to);
+    (this.started[first] as number)++;
+    (this.ended[last] as number)++;
+    (this.remainders[first] as number) += (first + 1) * this.width - from;
+    (this.remainders[last] as number) -= (last + 1) * this.width - to;
+    if (!isMissed) return;
+    (this.missed[first] as number)++;
+    if (from > this.lastMissAt) this.lastMissAt = from;
+  }
+
+  /** Returns the number of items that started, ended, or started and missed the objective between two instants. */
+  count(what: 'started' | 'ended' | 'missed', from: Micros, to: Micros): number {
+    const edge = (at: Micros): number => Math.min(BINS, Math.round(at / this.width));
+    return sum([...this[what].subarray(edge(from), edge(to))]);
+  }
+
+  /** The number of outstanding items over time. */
+  get backlog(): BacklogSeries {
+    const values: number[] = [];
+    for (let bin = 0, open = 0; bin < BINS; bin++) {
+      values.push(open + (this.remainders[bin] as number) / this.width);
+      open += (this.started[bin] as number) - (this.ended[bin] as number);
+    }
+    return { bucketUs: this.width, values };
+  }
+
+  private binOf(at: Micros): number {
+    return at >= this.end ? BINS : Math.max(0, Math.floor(at / this.width));
+  }
+}

@@ -1,0 +1,157 @@
+/** A check that a longer run would violate is undecided, and the run that it advises violates it. */
+import { describe, expect, test } from '@jest/globals';
+import { capacity } from '../../../sim/index.ts';
+import { runDesign, scenarioFrom, statuses } from './run-design.ts';
+
+const design = (rate, components, rest, duration = '12s') => `
+question: Would a longer run pass?
+duration: ${duration}
+components:
+  users: { type: clients, rate: ${rate}, reads: 0%, calls: { front: { timeout: 8s } } }
+  ${components.join('\n  ')}
+${rest}`;
+
+const queue = (fields = '') => [`front: { type: queue${fields} }`, 'w: { type: workers, queue: front, latency: 40ms }'];
+const SERVER = ['front: { type: server, service time: 40ms }'];
+const POOL = [
+  'front: { type: server, calls: { db: { pool: 1, timeout: 1m } } }',
+  'db: { type: server, latency: 40ms }',
+];
+const LOG = [
+  'front: { type: partitioned log, partitions: 1 }',
+  'reader: { type: log processor, source: front, service time: 40ms }',
+];
+
+function advisedSeconds({ verdicts }) {
+  const [, amount, unit] = /run for at least (\d+)(s|m)/.exec(verdicts[0].message);
+  return Number(amount) * (unit === 'm' ? 60 : 1);
+}
+
+describe.each([
+  ['latency behind a server', SERVER, 'p99: 7s'],
+  ['availability behind a server', SERVER, 'availability: 99%'],
+  ['errors behind a pool', POOL, 'error rate: < 1%'],
+  ['the wait for a core', SERVER, 'queue delay: p99 < 7s for front'],
+  ['the delay of a queue', queue(), 'queue delay: p99 < 10s'],
+  ['the lag of a log', LOG, 'queue delay: p99 < 10s'],
+  ['availability in front of a bounded queue', queue(', max length: 250'), 'availability: 99%'],
+  ['a limit on the length of a queue', queue(), 'metrics: front/waiting.max <= 250'],
+  ['a limit on a latency metric', SERVER, 'metrics: latency.p99 <= 7s'],
+])('%s', (_name, components, check) => {
+  const at = (rate, duration) => runDesign(design(rate, components, `checks: { ${check} }`, duration));
+
+  test('is undecided above the service rate, and violated in the advised run @slow', () => {
+    const result = at('36/s');
+    expect(result.status).toBe('undecided');
+    expect(at('36/s', `${advisedSeconds(result)}s`).status).toBe('violated');
+  });
+
+  test('holds below the service rate', () => expect(at('17/s').status).toBe('held'));
+});
+
+test('a replica that falls behind leaves its lag undecided @slow', () => {
+  const store = ['front: { type: kv store, replicas: 1, apply time: 40ms }'];
+  const at = (rate) => runDesign(design(rate, store, 'checks: { replication lag: p99 < 20s }')).status;
+  expect([at('15/s'), at('40/s')]).toEqual(['held', 'undecided']);
+});
+
+test('goodput has not recovered while a backlog of requests grows', () => {
+  const slowed = (factor) =>
+    design(
+      '23/s',
+      ['front: { type: server, service time: 10ms }'],
+      `faults: [{ slow: front, by: ${factor}, at: 4s }]\nchecks: { recovery: within 3s }`,
+    );
+  expect(runDesign(slowed('2x')).status).toBe('held');
+  expect(runDesign(slowed('6x')).status).not.toBe('held');
+});
+
+test('a finite burst is undecided only if it cannot drain in time', () => {
+  const burst = (limit) =>
+    design('150/s', queue(), `checks: { queue delay: p99 < ${limit} }`, '8s').replace('reads:', 'until: 4s, reads:');
+  expect(runDesign(burst('9s')).status).toBe('undecided');
+  expect(runDesign(burst('30s')).status).toBe('held');
+});
+
+test.each([
+  ['a ramp', '[5/s, ramp to 60/s from 1s over 11s]', ['front: { type: server, latency: 800ms }'], 'p99: 900ms'],
+  ['a spike that drains', '[10/s, spike to 60/s at 6s for 3s]', queue(), 'queue delay: p99 < 10s'],
+  ['a cycle', '{ min: 1/s, max: 36/s, period: 5s, peak at: 10s }', queue(), 'queue delay: p99 < 10s'],
+  ['long requests', '20/s', ['front: { type: server, latency: 4s }'], 'p99: 5s'],
+])('%s is no growing backlog', (_name, rate, components, check) => {
+  expect(runDesign(design(rate, components, `checks: { ${check} }`)).status).toBe('held');
+});
+
+test('errors that continue at the end are undecided, and errors that have stopped are not', () => {
+  const crash = (fields) =>
+    runDesign(
+      design(
+        '40/s',
+        ['front: { type: server }'],
+        `faults: [{ crash: front, ${fields} }]\nchecks: { availability: 80% }`,
+      ),
+    );
+  expect(crash('at: 10s').status).toBe('undecided');
+  expect(crash('at: 9s, for: 1s').status).toBe('held');
+});
+
+describe('a release', () => {
+  const release = (server, fields, duration) =>
+    runDesign(
+      design(
+        '20/s',
+        [`front: { type: server, instances: 3, ${server} }`, `next: { type: release, target: front, ${fields} }`],
+        'checks: { availability: 95%, p90: 1s }',
+        duration,
+      ),
+    );
+  const SURGE = 'at: 3s, max surge: 1, max unavailable: 0';
+
+  test('that has served nothing leaves every check undecided, and fails in the advised run @slow', () => {
+    const result = release('startup time: 15s', `${SURGE}, error rate: 100%`);
+    expect(statuses(result)).toEqual({ availability: 'undecided', p90: 'undecided' });
+    expect(release('startup time: 15s', `${SURGE}, error rate: 100%`, `${advisedSeconds(result)}s`).status).toBe(
+      'violated',
+    );
+  });
+
+  test('that has replaced only some instances is undecided', () => {
+    expect(release('startup time: 4s, drain: 1s', SURGE).status).toBe('undecided');
+  });
+
+  test('that has finished, or never becomes ready, is judged', () => {
+    expect(release('startup time: 1s, drain: 1s', SURGE).status).toBe('held');
+    expect(release('drain: 1s', `${SURGE}, startup time: never`).status).toBe('held');
+  });
+});
+
+test.each([
+  ['availability: 99.99%', 30_000],
+  ['error rate: < 0.1%', 3_000],
+  ['p99.9: 1s', 3_000],
+  ['availability: 99%', undefined],
+  ['availability: 100%', undefined],
+])('300 requests for %s need %s', (check, needed) => {
+  const { warnings, status } = runDesign(design('30/s', ['front: { type: server }'], `checks: { ${check} }`));
+  expect(status).toBe('held');
+  expect(warnings).toEqual(needed === undefined ? [] : [expect.stringMatching(new RegExp(` ${needed}$`))]);
+});
+
+test.each([
+  ['a worker', queue()],
+  ['a bounded queue', queue(', max length: 10')],
+  ['a server', SERVER],
+  ['a pool', POOL],
+])('the capacity of %s that serves 25/s is close to that and not above it @slow', (_name, components) => {
+  const search = capacity(scenarioFrom(design('16/s', components, '', '20s')), {
+    seed: 'rate',
+    replications: 3,
+    load: 'users.rate',
+    precision: 0.04,
+    objectives: [{ figure: 'ok', relation: '>=', limit: 0.5 }],
+  });
+  let step = search.next();
+  while (!step.done) step = search.next();
+  expect(step.value.highest).toBeLessThanOrEqual(25);
+  expect(step.value.highest).toBeGreaterThan(19);
+});
