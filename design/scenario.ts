@@ -3,6 +3,7 @@ import { ConfigError, defineScenario, holds, violates, type Scenario } from '../
 import { withoutAliases } from './core/stored-design.ts';
 import { buildChecks, expectedViolations } from './build/checks.ts';
 import { buildFaults, faultLimits } from './build/faults.ts';
+import { hiddenFailures } from './build/hidden-failures.ts';
 import { buildLagMeters } from './build/lag-meters.ts';
 import { buildLedger } from './build/ledger.ts';
 import { formatLocation } from './build/located-error.ts';
@@ -44,7 +45,7 @@ export function scenarioOf(parsed: Design, custom: Readonly<Record<string, Custo
     nemesis: { limits: ({ effective }) => faultLimits(effective) },
     faults: ({ effective, site }) => buildFaults(effective, site),
     checks: ({ effective, site, ledger }) => buildChecks(effective, site, ledger),
-    audits: ({ site, ledger }) => [ledger, ...buildLagMeters(site)],
+    audits: ({ site, ledger }) => [ledger, hiddenFailures(site), ...buildLagMeters(site)],
     steadyState: ({ effective, site }) => steadyStateOf(effective, site),
     warnings: warningsOf(design),
     expect(given) {

@@ -9,8 +9,8 @@ import { durationText, readParams, type NodeRef, type WorldBuilder } from '../si
 import { buildChecks, expectedViolations, type ExpectedViolations } from './build/checks.ts';
 import { buildFaults, faultLimits } from './build/faults.ts';
 import { buildLagMeters } from './build/lag-meters.ts';
+import { buildAccounts, buildLedger } from './build/ledger.ts';
 import { steadyStateOf } from './build/steady-state.ts';
-import { buildLedger } from './build/ledger.ts';
 import { buildNodes, networkOf } from './build/nodes.ts';
 import type { Design, Values } from './core/design.ts';
 import { isSet } from './core/field.ts';
@@ -125,8 +125,9 @@ class Writer {
         3,
       ),
     );
-    const ledger = buildLedger(site);
-    const hasLedger = [...site.components.values()].some(({ type }) => type.holding !== undefined);
+    const accounts = buildAccounts(site);
+    const ledger = buildLedger(site, accounts);
+    const hasLedger = accounts.length > 0;
     const ledgerLines = hasLedger ? [`    const ledger = ${this.code(ledger, 2)};`] : [];
     this.variables.set(ledger, 'ledger');
     const variables = [...this.names.values(), ...(hasLedger ? ['ledger'] : [])];

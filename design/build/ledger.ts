@@ -2,7 +2,9 @@
 import type { Account, Debt } from '../ledger/account.ts';
 import type { Handover } from '../ledger/handovers.ts';
 import { requestLedger, type RequestLedger } from '../ledger/request-ledger.ts';
-import { isOptionalCall } from '../framework/calls.ts';
+import { valueOf } from '../core/field.ts';
+import { ASYNC } from '../framework/call-fields.ts';
+import { isOptionalCall, OPTIONAL } from '../framework/calls.ts';
 import {
   listedComponents,
   nodesOfSubject,
@@ -11,6 +13,7 @@ import {
   type Located,
 } from '../framework/component-checks.ts';
 import type { Component } from '../framework/component-type.ts';
+import { effectHolding } from '../framework/holdings.ts';
 import { Routes } from '../framework/routes.ts';
 import { componentName, defined, refOf, type Topology } from '../framework/site.ts';
 
@@ -36,7 +39,7 @@ function debtsTo({ component, routes, ...topology }: Located): readonly Debt[] {
 /** `holders` can hold a request back, and `sideCallees` are the callees of asynchronous and optional calls. */
 function accountOf(subject: Located, holders: readonly Component[], sideCallees: readonly Component[]): Account | [] {
   const { component, routes } = subject;
-  const holding = component.type.holding?.(subject);
+  const holding = (component.type.holding ?? effectHolding)(subject);
   if (holding === undefined) return [];
   const name = componentName(component);
   const all = routes.endpoints;
@@ -60,15 +63,30 @@ function accountOf(subject: Located, holders: readonly Component[], sideCallees:
   return { name, ...holding, ...defined({ check }), ...nonEmpty({ debts: debtsTo(subject), handovers, backlog }) };
 }
 
-export function buildLedger(topology: Topology): RequestLedger {
-  const { components, use } = topology;
+/** Returns the components that receive work after its request has succeeded, and that neither keep it nor pass it to one that does. */
+function plainSinks({ components, routes }: CheckContext): ReadonlySet<string> {
+  const all = [...components.values()];
+  const keepers = all.filter(({ type }) => type.holding !== undefined).map(componentName);
+  const deferred = all.flatMap(({ type, calls }) =>
+    calls.filter((call) => !valueOf(call, OPTIONAL) && (valueOf(call, ASYNC) || type.handover !== undefined)),
+  );
+  const reachesKeeper = (callee: Component): boolean =>
+    routes.endpoints.some((endpoint) => keepers.some((name) => routes.destinationsOf([callee, endpoint]).has(name)));
+  return new Set(deferred.map(({ to }) => to).filter((to) => !reachesKeeper(components.get(to) as Component)));
+}
+
+export function buildAccounts(topology: Topology): readonly Account[] {
+  const { components } = topology;
   const context: CheckContext = { ...topology, routes: new Routes(components) };
   const all = [...components.values()];
   const holders = all.filter(({ type }) => (type.handover ?? type.backlog) !== undefined);
   const called = new Set(all.flatMap(({ calls }) => calls.filter(isOptionalCall).map(({ to }) => to)));
   const sideCallees = listedComponents(topology, ({ name }) => called.has(name));
-  const accounts = listedComponents(topology, ({ type }) => type.holding !== undefined).flatMap((component) =>
-    accountOf({ ...context, component }, holders, sideCallees),
+  const plain = plainSinks(context);
+  return listedComponents(topology, ({ name, type }) => type.holding !== undefined || plain.has(name)).flatMap(
+    (component) => accountOf({ ...context, component }, holders, sideCallees),
   );
-  return use({ requestLedger }).requestLedger({ accounts });
 }
+
+export const buildLedger = (topology: Topology, accounts = buildAccounts(topology)): RequestLedger =>
+  topology.use({ requestLedger }).requestLedger({ accounts });

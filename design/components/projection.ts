@@ -1,5 +1,7 @@
 /** The `projection` component. */
 import { latestValues } from '../../models/event-sourcing/latest-values.ts';
+import { ASKED } from '../../models/event-sourcing/stored-event.ts';
+import { projectedEvents } from '../observation/state-readers.ts';
 import { field, valueOf } from '../core/field.ts';
 import { term } from '../core/terms.ts';
 import { oneOf } from '../core/value-types.ts';
@@ -23,6 +25,18 @@ export const PROJECTION: ComponentType = {
   fields: [SOURCE, GAPS, EVENT_TIME],
   consumes: SOURCE,
   lag: (component, topology) => ({ from: [refOf(topology, valueOf(component, SOURCE))] }),
+  holding(subject) {
+    const { component, use } = subject;
+    const store = refOf(subject, valueOf(component, SOURCE));
+    const effects = use({ projectedEvents }).projectedEvents(refOf(subject, component.name), store);
+    return { unit: 'effects', nodes: [store], effects, keepers: [store] };
+  },
+  backlog: (component, context) => ({
+    kind: 'reactor',
+    node: refOf(context, component.name),
+    store: refOf(context, valueOf(component, SOURCE)),
+    type: ASKED,
+  }),
   storesValues: true,
   checks: {
     reads: linearizabilityCheck((subject) => ({ writtenAt: [refOf(subject, valueOf(subject.component, SOURCE))] })),

@@ -7,7 +7,8 @@ import { term } from '../core/terms.ts';
 import { count } from '../core/value-types.ts';
 import type { ComponentType } from '../framework/component-type.ts';
 import { effectHolding } from '../framework/holdings.ts';
-import { asNode } from '../framework/site.ts';
+import { asNode, refOf } from '../framework/site.ts';
+import { soldItems } from '../observation/state-readers.ts';
 
 const STOCK = field('stock', count, 'The number of items at the start of the run.', {
   isRequired: true,
@@ -21,7 +22,8 @@ export const WAREHOUSE: ComponentType = {
     'An inventory service. A read returns the remaining stock, and every other request buys one item until none is left.',
   fields: [STOCK],
   hasEffects: true,
-  holding: effectHolding,
+  holding: (subject) =>
+    effectHolding(subject, ({ component, use }) => use({ soldItems }).soldItems(refOf(subject, component.name))),
   ignoresClocks: ['monotonic'],
   build: (component, site) =>
     asNode({ actor: site.use({ warehouse }).warehouse({ stock: valueOf(component, STOCK) }) }),

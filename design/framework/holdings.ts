@@ -28,8 +28,8 @@ export function handoverByCalls(component: Component, context: CheckContext, tar
 }
 
 /**
- * Describes a component with side effects. `effects` returns the function that reads them at the end of a run. With `perRequest`, a request
- * may have one effect in all of its calls, including those to another component of the type as a fallback.
+ * Describes a component with side effects. `effects` returns the function that reads them at the end of a run. An effect that also happens
+ * at a fallback of the same type is a duplicate. With `perRequest`, a request may have one effect in all of its calls.
  */
 export function effectHolding(
   subject: Located,
@@ -37,7 +37,7 @@ export function effectHolding(
   { perRequest = false } = {},
 ): Holding {
   const { component, routes } = subject;
-  const others = perRequest ? routes.alternativesTo(component.name) : new Set();
+  const others = routes.alternativesTo(component.name);
   const alternatives = listedComponents(subject, ({ type, name }) => type === component.type && others.has(name));
   return {
     unit: 'effects',

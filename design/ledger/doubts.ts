@@ -25,6 +25,9 @@ const RECENT_JOBS = 40;
 /** The expected number of dropped messages above which failed ones are not excused. */
 const TOLERATED_RISK = 0.05;
 
+/** The factor by which the advice lengthens a run whose backlog grows. */
+const LONGER_RUN = 4;
+
 /** Begins the one doubt that is a mistake in the design, whatever happens in the run. */
 export const NO_CONSUMER = 'nothing consumes';
 
@@ -58,7 +61,7 @@ export class Doubts {
     const { name, consumers } = partiesOf(source);
     if (consumers?.length === 0) return `${NO_CONSUMER} ${name}`;
     if (consumers?.every((node) => this.view.node(node).status !== 'up') === true)
-      return `every consumer of ${name} is down at the end of the run`;
+      return `${source.kind === 'queue' ? `every consumer of ${name}` : name} is down at the end of the run`;
     return this.growth(source, done) ?? (source.kind === 'queue' ? this.failures(source, pending) : undefined);
   }
 
@@ -83,11 +86,8 @@ export class Doubts {
         : undefined;
     const growth = backlogGrowth(samples);
     if (growth === undefined) return undefined;
-    const advice =
-      done === 0
-        ? ''
-        : `; to see whether it drains, run for at least ${wholeSeconds(end * (1 + size / done))} with \`until: ${wholeSeconds(last.at)}\``;
-    return `the backlog of ${name} grows by ${Number(growth.toPrecision(2))}/s${advice}`;
+    const advice = `add capacity, or run for ${wholeSeconds(LONGER_RUN * end)} to see whether it keeps growing`;
+    return `the backlog of ${name} grows by ${Number(growth.toPrecision(2))}/s; ${advice}`;
   }
 
   /** The last sample can be long before the last request, so a queue is also asked for its last finished job. */

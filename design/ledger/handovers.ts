@@ -86,7 +86,7 @@ export function acceptancesOf(entry: Entry, handover: Handover, view: RunView): 
 
 function asyncAcceptance({ key, caller, life, callee, at, end }: SideCallRecord, view: RunView): Acceptance {
   const common = { key, node: caller, at, isPassedOn: end !== undefined && end.error === undefined };
-  const call = `an async call to ${callee}`;
+  const call = `an async call to ${callee.replace(/\.\d+$/, '')}`;
   if (end !== undefined) return { ...common, cause: `dropped when ${call} failed (${end.error})`, failedAt: end.at };
   const isRunning = view.node(caller).life === life && view.state(caller) !== undefined;
   return {

@@ -1,7 +1,7 @@
 /** Compares what a component has acknowledged with what it holds at the end of a run. */
 import { groupBy, valueAt } from '../../sim/base/collections.ts';
 import { clientNodeOf, type Micros, type NodeRef, type RunView } from '../../sim/index.ts';
-import { deliveriesIn, isAcknowledged, originOf } from '../observation/received-calls.ts';
+import { deliveriesIn, idempotencyKeyOf, isAcknowledged, originOf } from '../observation/received-calls.ts';
 import { requestIdOf } from '../observation/request-scope.ts';
 import { plainWrites, type StoreWrite } from '../observation/store-writes.ts';
 import { areGone, type Account, type EffectHolding, type QueueHolding, type TableHolding } from './account.ts';
@@ -52,10 +52,13 @@ export function assumedHoldings(account: Account): Holdings {
         })),
       );
   }
+  // A call whose response came too late has still had its effect.
+  const hasReplied = (entry: Entry, key: string): boolean =>
+    callsTo(entry, account.nodes).some((call) => call.repliedAt < Infinity && idempotencyKeyOf(call) === key);
   return (entry) =>
     [...deliveriesOf(entry, account)].map(([key, call]) => ({
       key,
-      times: Number(isAcknowledged(call)),
+      times: Number(isAcknowledged(call) || (account.effects === undefined && hasReplied(entry, key))),
       ...acknowledgementOf(call),
     }));
 }

@@ -14,9 +14,8 @@ import {
 } from '../../sim/index.ts';
 import type { Account } from './account.ts';
 import { Books, type Balance } from './books.ts';
-import { NO_CONSUMER } from './doubts.ts';
-import type { Entry } from './entry.ts';
 import type { Timeline } from './progress.ts';
+import { ledgerWarnings, type AccountBalance } from './warnings.ts';
 
 /** The options of `requestLedger`. */
 export interface RequestLedgerOptions {
@@ -52,7 +51,7 @@ export interface Reading {
 
 interface Run {
   readonly books: Books;
-  readonly covered: Balance[];
+  readonly covered: AccountBalance[];
 }
 
 /** Creates a ledger. As an audit, it adds a table to the result, and warns about the losses that no check covers. */
@@ -77,7 +76,7 @@ export function requestLedger(options: RequestLedgerOptions): RequestLedger {
       books.isChecked = true;
       return () => ({
         balance: books.balanceOf(account(name)),
-        cover: (balance) => void covered.push(balance),
+        cover: (balance) => void covered.push({ account: account(name), balance }),
         needHistory: () => books.needEverything(),
       });
     },
@@ -88,7 +87,7 @@ export function requestLedger(options: RequestLedgerOptions): RequestLedger {
     begin(view) {
       if (accounts.length === 0) return () => ({});
       const run = runOf(view);
-      return (verdicts) => findingsOf(accounts, run, verdicts);
+      return (verdicts) => findingsOf(accounts, run, verdicts, view);
     },
   };
 }
@@ -97,41 +96,19 @@ function findingsOf(
   accounts: readonly Account[],
   { books, covered }: Run,
   verdicts: readonly Verdict[],
+  view: RunView,
 ): AuditFindings {
   const balances = accounts.map((account) => ({
     account,
     balance: books.balanceOf(account).where(({ isPromised }) => isPromised),
   }));
-  const reported = new Set(
-    covered.flatMap(({ losses }) => losses.flatMap(({ items }) => items.map(({ entry }) => entry))),
-  );
-  const doubts = new Set(balances.flatMap(({ balance }) => balance.doubtsAboutPending));
   return {
     progress: () => books.timelinesOfWork(),
     ledger: balances
       .map(({ account, balance }) => rowOf(account, balance))
       .filter(({ acknowledged, optionalLost }) => acknowledged + optionalLost > 0),
-    warnings: [
-      ...balances.flatMap(({ account, balance }) => lossWarnings(account, balance, reported)),
-      ...[...doubts]
-        .filter((doubt) => doubt.startsWith(NO_CONSUMER) || !verdicts.some(({ message }) => message.includes(doubt)))
-        .map((doubt) => `acknowledged work may never be done: ${doubt}`),
-    ],
+    warnings: ledgerWarnings(balances, covered, verdicts, view),
   };
-}
-
-/** Warns once about each lost request, and adds it to `reported`. */
-function lossWarnings(
-  { name, unit, check }: Account,
-  { losses, acknowledged }: Balance,
-  reported: Set<Entry>,
-): string[] {
-  return losses.flatMap(({ cause, count, items }) => {
-    if (items.every(({ entry }) => reported.has(entry))) return [];
-    for (const { entry } of items) reported.add(entry);
-    const advice = check === undefined ? '' : `; no check covers them, so add \`${check}\``;
-    return `${count} of ${acknowledged} acknowledged ${unit} of ${name} are lost: ${cause}${advice}`;
-  });
 }
 
 const rowOf = ({ name, unit }: Account, balance: Balance): LedgerRow => ({

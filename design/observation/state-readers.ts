@@ -2,9 +2,13 @@
 import type { DiskView, NodeRef, RunView } from '../../sim/index.ts';
 import type { CourierState } from '../../models/applications/courier.ts';
 import type { PaymentsState } from '../../models/applications/payments.ts';
+import type { WarehouseState } from '../../models/applications/warehouse.ts';
 import { valuesIn, type EngineStoreState } from '../../models/engines/engine-store.ts';
 import type { EngineState, StorageEngine } from '../../models/engines/engine.ts';
 import type { EventStoreState } from '../../models/event-sourcing/event-store.ts';
+import { ASKED } from '../../models/event-sourcing/stored-event.ts';
+import { hasFollowed } from '../../models/event-sourcing/subscription-position.ts';
+import type { TrackedView } from '../../models/event-sourcing/tracked-view.ts';
 import { rowsAfter } from '../../models/isolation/replicated-database.ts';
 import type { TransactionalStoreState } from '../../models/isolation/transactional-store.ts';
 import { leadingReplica, messagesIn } from '../../models/log/log-inspection.ts';
@@ -138,4 +142,29 @@ export const charges =
   (view: RunView, idOf = requestIdOf): readonly string[] | undefined => {
     const charged = view.state<PaymentsState>(node)?.charged;
     return charged && [...charged].flatMap(([order, times]) => Array<string>(times).fill(idOf(order)));
+  };
+
+/** Reads the request id of each item that a `warehouse` has sold. */
+export const soldItems =
+  (node: NodeRef) =>
+  (view: RunView, idOf = requestIdOf): readonly string[] | undefined => {
+    const sold = view.state<WarehouseState>(node)?.sold;
+    return sold && [...sold].map((order) => idOf(order));
+  };
+
+/** Reads the request id of each event that `latestValues` shows, or that a later event of its stream has replaced. */
+export const projectedEvents =
+  (node: NodeRef, store: NodeRef) =>
+  (view: RunView, idOf = requestIdOf): readonly string[] | undefined => {
+    const projection = view.state<TrackedView<ReadonlyMap<string, unknown>>>(node);
+    const stored = view.state<EventStoreState>(store)?.events;
+    if (projection === undefined || stored === undefined) return undefined;
+    const events = [...stored.values()].filter(({ type }) => type === ASKED);
+    const shown = new Map<string, number>();
+    for (const { stream, version, position, data } of events) {
+      const isShown = projection.view.has(stream) && projection.view.get(stream) === data;
+      if (isShown && hasFollowed(projection.followed, position))
+        shown.set(stream, Math.max(version, shown.get(stream) ?? 0));
+    }
+    return events.flatMap(({ id, stream, version }) => (version <= (shown.get(stream) ?? -1) ? idOf(id) : []));
   };

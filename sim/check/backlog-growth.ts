@@ -22,7 +22,7 @@ const LEAST_SAMPLES = 5;
  */
 export function backlogGrowth(samples: readonly BacklogSample[]): number | undefined {
   const last = (share: number): readonly BacklogSample[] => samples.slice(Math.floor(samples.length * (1 - share)));
-  return growthIn(last(1 / 2)) ?? growthIn(last(1 / 4)) ?? trendIn(last(3 / 4));
+  return trendIn(last(3 / 4)) ?? growthIn(last(1 / 2)) ?? growthIn(last(1 / 4));
 }
 
 function growthIn(samples: readonly BacklogSample[]): number | undefined {

@@ -1,0 +1,148 @@
+/** Harm that no listed check covers gives a warning, and its harmless counterpart gives none. */
+import { describe, expect, test } from '@jest/globals';
+import { runDesign } from '../verdicts/run-design.ts';
+
+const design = (
+  components,
+  { faults = '', checks = 'availability: 90%', users = 'reads: 0%', seconds = 10 } = {},
+) => `question: q
+duration: ${seconds}s
+components:
+  users: { type: clients, rate: 20/s, ${users}, calls: api }
+  ${components.join('\n  ')}
+faults: [${faults}]
+checks: { ${checks} }`;
+
+function warningsOf(text) {
+  const { verdicts, warnings } = runDesign(text);
+  expect(verdicts.filter(({ status }) => status === 'violated')).toEqual([]);
+  return warnings;
+}
+
+const rowOf = (text, name) => runDesign(text).ledger.find(({ component }) => component === name);
+
+describe('effects that happen twice', () => {
+  const billing = (timeout) => [
+    'api: { type: server, calls: bills }',
+    `bills: { type: queue, visibility timeout: ${timeout} }`,
+    'biller: { type: workers, queue: bills, concurrency: 40, latency: exponential 200ms, calls: bank }',
+    'bank: { type: payment service, idempotency keys: ignored }',
+  ];
+
+  test('a second charge is a warning without a check', () => {
+    expect(warningsOf(design(billing('400ms')))).toEqual([expect.stringMatching(/bank.*more than once.*payments/)]);
+    expect(warningsOf(design(billing('30s')))).toEqual([]);
+  });
+
+  test('an item that both a warehouse and its fallback sell is done twice', () => {
+    const shop = [
+      'api: { type: server, calls: { east: { timeout: 50ms, fallback: west } } }',
+      'east: { type: warehouse, stock: 1000 }',
+      'west: { type: warehouse, stock: 1000 }',
+    ];
+    expect(
+      rowOf(design(shop, { faults: '{ link delay: east -> api, by: 200ms, at: 3s, for: 2s }' }), 'east').repeated,
+    ).toBeGreaterThan(20);
+    expect(rowOf(design(shop, { faults: '{ isolate: east, at: 3s, for: 2s }' }), 'east').repeated).toBeLessThan(3);
+  });
+});
+
+describe('deferred work for a plain server', () => {
+  test.each([
+    ['an async call', 'api: { type: server, calls: { search: { async: yes } } }'],
+    ['a webhook', 'api: { type: webhook sender, calls: { search: { retries: 0 } } }'],
+  ])('%s that fails is a loss', (_name, caller) => {
+    const text = (rate) => design([caller, `search: { type: server, error rate: ${rate} }`]);
+    expect(warningsOf(text('30%'))).toEqual([expect.stringMatching(/effects of search are lost/)]);
+    expect(warningsOf(text('0%'))).toEqual([]);
+  });
+
+  test('a response that comes too late is no loss', () => {
+    const slow = [
+      'api: { type: server, calls: { search: { async: yes, timeout: 10ms } } }',
+      'search: { type: server, latency: 50ms }',
+    ];
+    expect(rowOf(design(slow), 'search')).toMatchObject({ lost: 0 });
+  });
+});
+
+test('many dead letters that nothing consumes are a warning, and a few are not', () => {
+  const text = (share) =>
+    design([
+      'api: { type: server, calls: jobs }',
+      'jobs: { type: queue, visibility timeout: 100ms, max attempts: 2, dead letter queue: parked }',
+      'parked: { type: queue }',
+      `worker: { type: workers, queue: jobs, poison messages: ${share} }`,
+    ]);
+  expect(warningsOf(text('50%'))).toEqual([expect.stringMatching(/wait in parked/)]);
+  expect(warningsOf(text('3%'))).toEqual([]);
+});
+
+describe('optional writes that fail', () => {
+  const stores = (calls) => [
+    `api: { type: server, calls: { ${calls}audit: { optional: yes, timeout: 50ms } } }`,
+    'audit: { type: kv store }',
+  ];
+  const both = [...stores('orders: {}, '), 'orders: { type: kv store }'];
+  const checks = 'writes: never lost';
+  const brief = '{ isolate: audit, at: 3s, for: 2s }';
+
+  test('are no warning beside a required write', () => {
+    expect(warningsOf(design(both, { faults: brief, checks }))).toEqual([]);
+  });
+
+  test('are a warning if the check has no other store', () => {
+    expect(warningsOf(design(stores(''), { faults: brief, checks }))).toEqual([
+      expect.stringMatching(/audit.*optional/),
+    ]);
+  });
+
+  test('are a warning if they never stop failing', () => {
+    const warnings = warningsOf(design(both, { faults: '{ isolate: audit, at: 3s }', checks }));
+    expect(warnings).toEqual([expect.stringMatching(/audit.*still fail/)]);
+  });
+});
+
+test('a projection that skips gaps loses events, and one that tracks them does not @slow', () => {
+  const text = (gaps) => `question: q
+duration: 6s
+components:
+  users: { type: clients, rate: 300/s, reads: 0%, keys: 100000, skew: uniform, calls: events }
+  events: { type: event store }
+  view: { type: projection, source: events, gaps: ${gaps} }
+faults: [{ disk slow: events, by: 5x, at: 2s, for: 2s }]
+checks: { writes: never lost }`;
+  expect(rowOf(text('skipped'), 'view').lost).toBeGreaterThan(0);
+  const { acknowledged, done } = rowOf(text('tracked'), 'view');
+  expect(done).toBe(acknowledged);
+});
+
+describe.each([
+  ['a CDN', 'api: { type: cdn, ttl: 60s, calls: origin }', 'destroy: origin'],
+  [
+    'stale responses',
+    'api: { type: server, calls: { origin: { timeout: 50ms, fallback: stale } } }',
+    'isolate: origin',
+  ],
+])('a source behind %s', (_name, front, fault) => {
+  const text = (faults) => design([front, 'origin: { type: server }'], { users: 'keys: 3', faults });
+
+  test('is a warning if it stays down', () => {
+    expect(warningsOf(text(`{ ${fault}, at: 4s }`))).toEqual([expect.stringMatching(/origin.*hide/)]);
+  });
+
+  test('is no warning if it returns', () => {
+    expect(warningsOf(text('{ crash: origin, at: 4s, for: 2s }'))).toEqual([]);
+  });
+});
+
+test('an endpoint that an average hides is a warning, unless a check names it', () => {
+  const text = (rate, checks) =>
+    design([`api: { type: server, endpoints: { home: {}, export: { error rate: ${rate} } } }`], {
+      users: 'endpoints: { home: 94%, export: 6% }',
+      checks,
+    });
+  expect(warningsOf(text('100%', 'availability: 85%'))).toEqual([expect.stringMatching(/endpoint export failed/)]);
+  expect(warningsOf(text('0%', 'availability: 85%'))).toEqual([]);
+  expect(warningsOf(text('60%', 'availability: { api.export: 5% }'))).toEqual([]);
+});
