@@ -8,6 +8,7 @@ import { buildLagMeters } from './build/lag-meters.ts';
 import { buildLedger } from './build/ledger.ts';
 import { formatLocation } from './build/located-error.ts';
 import { buildNodes, networkOf } from './build/nodes.ts';
+import { assumptionNotes, optimismAudit } from './build/optimism.ts';
 import { steadyStateOf } from './build/steady-state.ts';
 import type { Design, Values } from './core/design.ts';
 import type { CustomComponent } from './framework/custom-component.ts';
@@ -45,9 +46,15 @@ export function scenarioOf(parsed: Design, custom: Readonly<Record<string, Custo
     nemesis: { limits: ({ effective }) => faultLimits(effective) },
     faults: ({ effective, site }) => buildFaults(effective, site),
     checks: ({ effective, site, ledger }) => buildChecks(effective, site, ledger),
-    audits: ({ site, ledger }) => [ledger, hiddenFailures(site), ...buildLagMeters(site)],
     steadyState: ({ effective, site }) => steadyStateOf(effective, site),
+    audits: ({ effective, site, ledger }) => [
+      ledger,
+      hiddenFailures(site),
+      ...buildLagMeters(site),
+      optimismAudit(effective, site),
+    ],
     warnings: warningsOf(design),
+    assumptions: (given) => assumptionNotes(withParams(design, given)),
     expect(given) {
       const { checks, also } = expectedViolations(design, given);
       return checks.length + also.length === 0 ? holds() : violates(checks, { also });

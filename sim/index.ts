@@ -141,7 +141,7 @@ export { run, type RunOptions } from './run/run.ts';
 export { nemesisOf, topologyOf, type NemesisOf } from './run/topology-of.ts';
 export type { RunComponent } from './run/components.ts';
 export type { NodeComponent } from './world/node-component.ts';
-export type { Audit, AuditFindings, LedgerRow, Stall, WorkProgress } from './run/audit.ts';
+export type { Audit, AuditFindings, LedgerRow, Rerun, Stall, WorkProgress } from './run/audit.ts';
 export { RESULT_SCHEMA_VERSION, type FaultOutcome, type NetworkTotals, type RunResult } from './run/result.ts';
 export { parseRepro, replay, type Replay, type ReplayOutcome } from './run/replay.ts';
 export { reproOf, replayOptionsOf, type Repro, type ReproSource } from './run/repro.ts';

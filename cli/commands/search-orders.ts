@@ -5,7 +5,7 @@ import { readParams, type OrderFinding } from '../../sim/index.ts';
 import { inOwnTurn } from '../../programs/node/realm/own-turn.ts';
 import { orderText, type OrderEntry } from '../../reports/index.ts';
 import { changedParams } from '../load/command-text.ts';
-import { printScenarioWarnings } from '../experiment/scenario-warnings.ts';
+import { printSearchCaveats } from '../experiment/scenario-warnings.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { checkWritable } from '../host/files.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
@@ -33,7 +33,7 @@ export async function searchEventOrders(
   const plan = await planOf(args, order);
   checkWritable(args.out, '--out');
   terminal.err(openingLine(plan));
-  printScenarioWarnings(plan.one.scenario, [plan.params], terminal);
+  printSearchCaveats(plan.one.scenario, plan.params, terminal);
   const search = new OrderSearch(plan);
   try {
     const answer = await runToEnd(search, terminal, () => search.run());

@@ -48,7 +48,7 @@ import {
   timeFrom,
   requireInteger,
 } from '../args/parse-values.ts';
-import { printScenarioWarnings } from '../experiment/scenario-warnings.ts';
+import { printSearchCaveats } from '../experiment/scenario-warnings.ts';
 
 const DEFAULT_SCHEDULES = 1_000;
 /** The default time limit of a search of programs, which suits a pull request. */
@@ -99,7 +99,7 @@ async function searchFaults(given: SearchPlan, args: Arguments, terminal: Termin
   const local = earlier === undefined ? given : extended(given, earlier, args);
   terminal.err(openingLine(local, args.fleet));
   if (earlier !== undefined) terminal.err(`resuming after ${counted(earlier.schedules, 'schedule')}`);
-  printScenarioWarnings(local.one.scenario, [local.params], terminal);
+  printSearchCaveats(local.one.scenario, local.params, terminal);
   const code = args.fleet || local.shard.of > 1 ? await identifyCode(local.one, local, local.limit) : undefined;
   const fleet =
     args.fleet && code ? await fleetFor({ ...local, code }, `${path}.fleet`, args.jobs, terminal) : undefined;

@@ -18,3 +18,14 @@ export function printScenarioWarnings(
   }
   for (const warning of common ?? []) terminal.err(printable(`warning: ${prefix}${warning}`));
 }
+
+/** Prints the warnings of a scenario, and the assumptions that a search does not test. */
+export function printSearchCaveats(
+  scenario: Scenario,
+  params: Readonly<Record<string, unknown>>,
+  terminal: Terminal,
+): void {
+  printScenarioWarnings(scenario, [params], terminal);
+  for (const note of scenario.assumptions?.(readParams(scenario.params, params)) ?? [])
+    terminal.err(printable(`note: ${note}`));
+}

@@ -163,6 +163,7 @@ function necessityOf({ scenario }: LoadedScenario, result: RunResult): readonly 
     ...(streams === undefined ? {} : { streams }),
     ...(legacyPrograms && { legacyPrograms }),
     ...(legacyTiming && { legacyTiming }),
+    ...(result.legacyRetries && { legacyRetries: result.legacyRetries }),
     ...(limited === undefined ? {} : { limited }),
     ...(owedFrom === undefined ? {} : { owedFrom }),
   };

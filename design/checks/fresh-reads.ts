@@ -39,6 +39,8 @@ export interface ReadSource {
   readonly writtenAt?: readonly NodeRef[];
   /** Set if a command does not write its key. */
   readonly ignoresCommands?: true;
+  /** Set if it applies every attempt of a write. */
+  readonly appliesRetries?: true;
 }
 
 /** The options of `freshReads`. */
@@ -225,7 +227,7 @@ export function freshReads(options: FreshReadsOptions): Check {
             const writes = store.writes.filter(
               (call) => store.ignoresCommands !== true || requestOf(call)?.op !== 'do',
             );
-            traffic.set(store.name, new Traffic(readsIn(store.reads), writesIn(writes)));
+            traffic.set(store.name, new Traffic(readsIn(store.reads), writesIn(writes, store.appliesRetries)));
           }
           const writes = new Map<string, ClientAccess>();
           for (const access of clientAccesses(view.operations, calls, routes)) {

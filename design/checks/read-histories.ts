@@ -3,7 +3,7 @@ import { clientNodeOf, NEVER, type Micros, type NodeRef, type Operation } from '
 import type { ComponentRequest, ComponentResponse } from '../../models/base/component-request.ts';
 import { isAcknowledged, requestOf, type ReceivedCall } from '../observation/received-calls.ts';
 import { requestIdOf } from '../observation/request-scope.ts';
-import { plainWrites } from '../observation/store-writes.ts';
+import { appliedBy, plainWrites } from '../observation/store-writes.ts';
 
 /** The requests of one client group for one endpoint, and the stores that they can reach. */
 export interface RequestRoute {
@@ -57,10 +57,11 @@ export const readsIn = (calls: readonly ReceivedCall[]): readonly Access[] =>
     return { f: 'read', id, caller: call.caller, key, value, from: call.sentAt, to: call.acknowledgedAt };
   });
 
-export const writesIn = (calls: readonly ReceivedCall[]): readonly Access[] =>
+export const writesIn = (calls: readonly ReceivedCall[], appliesRetries = false): readonly Access[] =>
   [...plainWrites(calls).values()].flatMap((sameName) =>
-    sameName.map(({ id, caller, key, value, sentAt, acknowledgedAt }): Access => {
-      const to = sameName.length === 1 ? acknowledgedAt : Infinity;
+    sameName.map((write): Access => {
+      const { id, caller, key, value, sentAt } = write;
+      const to = sameName.length === 1 ? appliedBy(write, appliesRetries) : Infinity;
       return { f: 'write', id, caller, key, value, from: sentAt, to };
     }),
   );

@@ -9,6 +9,7 @@ import { after } from '../core/value-types.ts';
 import { CALL_TIMEOUT, onlyCall } from '../framework/calls.ts';
 import { CAPACITY, instancesField } from '../framework/standard-fields.ts';
 import type { ComponentType } from '../framework/component-type.ts';
+import { retriesFailures, retryOnField } from '../framework/optimism.ts';
 import { asNode, refsOf } from '../framework/site.ts';
 
 const EDGES = instancesField('The number of edge servers.');
@@ -17,15 +18,19 @@ const TTL = field('ttl', after, 'The time for which an edge serves a cached resp
   key: 'expires',
   keywords: noLimit(FOREVER),
 });
+const RETRY_ON = retryOnField(
+  'The failures after which a read goes to the next instance of the origin, each with those before it: no response, a rejection, and an `error rate`. Writes are not retried.',
+);
 
 export const CDN: ComponentType = {
   ...term('cdn'),
   description:
     'A content delivery network that caches the responses of one origin. Each edge sends writes to one fixed node, so put a server between a CDN and a replicated component.',
-  fields: [EDGES, CAPACITY, TTL],
+  fields: [EDGES, CAPACITY, TTL, RETRY_ON],
   calls: { count: 'exactly one', options: [CALL_TIMEOUT] },
   probes: { failsOver: true },
   cacheTtl: (component) => valueOf(component, TTL),
+  optimism: (component, all) => retriesFailures(RETRY_ON, 'failures', component, all),
   ignoresClocks: ['wall'],
   build(component, site, index) {
     const use = site.use({ cdnCache, lru });
@@ -37,6 +42,7 @@ export const CDN: ComponentType = {
       actor: use.cdnCache({
         upstreams: [...upstreams.slice(first), ...upstreams.slice(0, first)],
         asks: true,
+        retryOn: valueOf(component, RETRY_ON),
         capacity: valueOf(component, CAPACITY),
         policy: use.lru(),
         defaultTtl: valueOf(component, TTL),

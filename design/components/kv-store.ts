@@ -1,7 +1,6 @@
 /** The `kv store` component. */
-import type { Actor, NodeRef } from '../../sim/index.ts';
+import type { NodeRef } from '../../sim/index.ts';
 import { failOver } from '../framework/action-handlers.ts';
-import type { ComponentProtocol } from '../../models/base/component-request.ts';
 import { btree } from '../../models/engines/btree.ts';
 import { engineStore } from '../../models/engines/engine-store.ts';
 import type { EngineState, StorageEngine } from '../../models/engines/engine.ts';
@@ -27,6 +26,7 @@ import {
 import type { Component, ComponentType } from '../framework/component-type.ts';
 import { tableHolding } from '../framework/holdings.ts';
 import { REPLICAS, REPLICATION, replicationOptions, replicationProblems } from '../framework/replication.ts';
+import { retryHandlingOf, STORE_DEDUPLICATION, storeOptimism, withDeduplication } from '../framework/optimism.ts';
 import { asNode, defined, type Site, type Topology } from '../framework/site.ts';
 import { deadlineOptions } from '../framework/store-deadlines.ts';
 import { pathTo, problemIf } from '../framework/validation.ts';
@@ -82,11 +82,12 @@ export const KV_STORE: ComponentType = {
   ...term('kv store', { key: 'store', synonyms: ['key value store', 'kv'] }),
   description:
     'A durable key-value store with optional sharding, and primary-replica replication with failover and read replicas.',
-  fields: [SHARDS, ...REPLICATION, OPERATION_TIME, CORES, MAX_CONNECTIONS, ENGINE, FENCING],
+  fields: [SHARDS, ...REPLICATION, OPERATION_TIME, CORES, MAX_CONNECTIONS, ENGINE, FENCING, STORE_DEDUPLICATION],
   storesValues: true,
   actions: [failOver],
   holding,
-  checks: { writes: IN_LEDGER, reads: linearizabilityCheck(), locks },
+  optimism: storeOptimism,
+  checks: { writes: IN_LEDGER, reads: linearizabilityCheck(retryHandlingOf), locks },
   validate: (component, design) => [
     ...replicationProblems(component, design),
     ...problemIf(
@@ -96,7 +97,7 @@ export const KV_STORE: ComponentType = {
     ),
   ],
   build(component, site) {
-    const store = storeOf(component, site) as Actor<unknown, ComponentProtocol>;
+    const store = withDeduplication(storeOf(component, site), component, site);
     const maxConnections = valueOf(component, MAX_CONNECTIONS);
     const use = site.use({ connectionLimit });
     return asNode({

@@ -23,6 +23,7 @@ import { distancesTo, localityWarnings, missingLocation } from '../framework/loc
 import { groupSize } from '../framework/replication.ts';
 import { COST, INSTANCES, MTBF, timeoutField } from '../framework/standard-fields.ts';
 import type { Component, ComponentType, Usage } from '../framework/component-type.ts';
+import { retriesFailures, retryOnField } from '../framework/optimism.ts';
 import { asNode, componentName, defined, refsOf, type Site } from '../framework/site.ts';
 import { noEffectIf, pathTo, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
 import { hasLocalSessions } from './server.ts';
@@ -37,11 +38,15 @@ const TIMEOUT = timeoutField('The maximum time to wait for each backend.', '1s')
 const BACKEND_RETRIES = field(
   'retries',
   countFromZero,
-  'The number of other backends that are tried after one rejects a request.',
+  'The number of other backends that are tried after a failure that `retry on` covers.',
   {
     absent: 'all',
     keywords: { ...never(0), ...unlimited(ABSENT), 'at every other backend': ABSENT },
   },
+);
+const RETRY_ON = retryOnField(
+  'The failures that are retried, each with those before it: a backend that is not ready, any other rejection, and an `error rate` in a read or in any request. Timeouts and resets are not retried.',
+  'errors',
 );
 const HEALTH_CHECK = field(
   'health check',
@@ -295,6 +300,7 @@ export const LOAD_BALANCER: ComponentType = {
     PREFER,
     TIMEOUT,
     BACKEND_RETRIES,
+    RETRY_ON,
     HEALTH_CHECK,
     CHECK_TIMEOUT,
     UNHEALTHY,
@@ -309,6 +315,11 @@ export const LOAD_BALANCER: ComponentType = {
   picksOneCallee: true,
   probes: { needs: () => true, failsOver: true },
   usage,
+  // A design that sets the number of retries has asked for them.
+  optimism: (component, all) =>
+    settingOf(component, BACKEND_RETRIES, RETRIES) === undefined
+      ? retriesFailures(RETRY_ON, 'retried', component, all)
+      : undefined,
   validate: (component, design) => [
     ...outlierWarnings(component, design),
     ...localityProblems(component, design),
@@ -358,6 +369,7 @@ export const LOAD_BALANCER: ComponentType = {
         ...(isSticky ? { keyOf: use.requestKey() } : {}),
         timeout: settingOf(component, TIMEOUT, CALL_TIMEOUT),
         ...(retries === undefined ? {} : { attempts: 1 + retries }),
+        retryOn: valueOf(component, RETRY_ON),
         ...activeOptions(component),
         ...passiveOptions(component),
         ...defined({

@@ -13,12 +13,17 @@ import { count } from '../core/value-types.ts';
 import { IN_LEDGER } from '../framework/component-checks.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
 import { consumedBy } from '../framework/routes.ts';
+import { deduplicates, deduplicationField, EFFECT_CHECKS, withDeduplication } from '../framework/optimism.ts';
 import { asNode, refOf, refsOf, type Site } from '../framework/site.ts';
 
 const PARTITIONS = field('partitions', count, 'The number of partitions. Each is replicated on three brokers.', {
   default: '2',
   limit: upTo(1_000),
 });
+
+const DEDUPLICATION = deduplicationField(
+  'Whether requests with the same idempotency key become one message. With `no`, as in Kafka, the retry of a caller adds a message.',
+);
 
 /** Returns the partitions of the topic that is named after a log, or after a processor for its output. */
 export const topicOf = (component: Component): readonly string[] =>
@@ -33,7 +38,7 @@ export const PARTITIONED_LOG: ComponentType = {
   ...term('partitioned log', { key: 'log', synonyms: ['kafka'] }),
   description:
     'A replicated log, modelled on Kafka. The node with the name of the component is a producer that appends each request as a message. It ignores reads.',
-  fields: [PARTITIONS],
+  fields: [PARTITIONS, DEDUPLICATION],
   buffers: true,
   partitions: topicOf,
   holding({ component, ...topology }) {
@@ -47,13 +52,18 @@ export const PARTITIONED_LOG: ComponentType = {
     };
   },
   checks: { messages: { ...IN_LEDGER, sharesTitle: true } },
+  optimism: () => deduplicates(DEDUPLICATION, EFFECT_CHECKS),
   // As in Kafka, a producer pipelines its batches over one connection to each broker, which keeps them in order.
   multiplexes: ({ name }) => [`${name}.brokers`],
   build: (log, site) =>
     asNode({
-      actor: site
-        .use({ logPublisher })
-        .logPublisher({ brokers: refsOf(site, `${log.name}.brokers`), partitions: topicOf(log) }),
+      actor: withDeduplication(
+        site
+          .use({ logPublisher })
+          .logPublisher({ brokers: refsOf(site, `${log.name}.brokers`), partitions: topicOf(log) }),
+        log,
+        site,
+      ),
     }),
   companions: {
     brokers: {

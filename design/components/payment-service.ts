@@ -8,6 +8,7 @@ import { serviceTimeField } from '../framework/standard-fields.ts';
 import { IN_LEDGER } from '../framework/component-checks.ts';
 import type { ComponentType } from '../framework/component-type.ts';
 import { effectHolding } from '../framework/holdings.ts';
+import { deduplicates, EFFECT_CHECKS } from '../framework/optimism.ts';
 import { asNode, refOf } from '../framework/site.ts';
 
 const CHARGE_TIME = serviceTimeField('The time that one charge takes.');
@@ -31,6 +32,7 @@ export const PAYMENT_SERVICE: ComponentType = {
       perRequest: true,
     }),
   checks: { payments: IN_LEDGER },
+  optimism: () => deduplicates(IDEMPOTENCY_KEYS, EFFECT_CHECKS, 'ignored'),
   ignoresClocks: ['wall', 'monotonic'],
   build: (component, site) =>
     asNode({

@@ -12,6 +12,7 @@ import { IN_LEDGER, ownWrites, type CheckContext, type ComponentCheck } from '..
 import type { Component, ComponentType } from '../framework/component-type.ts';
 import { DEAD_LETTER_QUEUE, deadLetterQueueOf } from '../framework/dead-letters.ts';
 import { consumedBy } from '../framework/routes.ts';
+import { deduplicates, deduplicationField, EFFECT_CHECKS } from '../framework/optimism.ts';
 import { asNode, defined, refOf, refsOf } from '../framework/site.ts';
 import { pathTo, pathToCall, type Inconsistency, type Validation } from '../framework/validation.ts';
 import type { QueueBacklog } from '../ledger/backlog.ts';
@@ -45,11 +46,8 @@ const PRIORITIES = field(
   'Whether messages are delivered by the `priority` of their request, 0 first, instead of in order of arrival. A job in progress is never preempted.',
   { default: 'no', synonyms: ['priority'] },
 );
-const DEDUPLICATION = field(
-  'deduplication',
-  yesOrNo,
+const DEDUPLICATION = deduplicationField(
   'Whether publishes with the same idempotency key become one message. With `no`, a retry adds a message, and so does each component that publishes for the same request.',
-  { default: 'yes' },
 );
 const MAX_LENGTH = field(
   'max length',
@@ -140,6 +138,7 @@ export const QUEUE: ComponentType = {
   handover: ({ name }, context) => ({ by: 'jobs', from: [refOf(context, name)] }),
   holding: (subject) => ({ unit: 'messages', queue: backlogOf(subject.component, subject) }),
   checks: { messages: IN_LEDGER, 'queue delay': delay },
+  optimism: () => deduplicates(DEDUPLICATION, EFFECT_CHECKS),
   backlog: backlogOf,
   validate,
   build(component, site) {

@@ -20,10 +20,10 @@ import type { Component, ComponentType } from '../framework/component-type.ts';
 import { asNode, componentsOfType, defined, refOf, refsOf, type Site } from '../framework/site.ts';
 import { pathTo, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
 
-const TARGET = field('target', anyText, 'The server that gets the new version.', {
+const TARGET = field('target', anyText, 'The server or the workers that get the new version.', {
   isRequired: true,
   key: 'of',
-  refersTo: 'server',
+  refersTo: ['server', 'workers'],
 });
 const AT = field('at', duration, 'The time at which the rollout starts. It must be before the end of the run.', {
   isRequired: true,
@@ -100,7 +100,8 @@ const rollback: ActionHandler = {
 
 export const RELEASE: ComponentType = {
   ...term('release', { synonyms: ['rollout'] }),
-  description: 'Deploys a new version to the instances of a server during the run. That server cannot set `sessions`.',
+  description:
+    'Deploys a new version to the instances of a server or of workers during the run. That server cannot set `sessions`. Workers are replaced in place, each after its jobs have finished or its `grace period` has ended.',
   fields: [
     TARGET,
     AT,
@@ -132,19 +133,20 @@ export const RELEASE: ComponentType = {
     const servers = refsOf<DeployProtocol>(site, valueOf(component, TARGET));
     const strategy = valueOf(component, STRATEGY);
     const canary = strategy === 'canary' ? { canary: {} } : {};
-    const method = isControlled(server)
-      ? {
-          strategy: use.controlledRollout({
-            controller: refOf<ControllerProtocol>(site, controllerOf(server)),
+    const method =
+      isControlled(server) && server.type.runsJobs !== true
+        ? {
+            strategy: use.controlledRollout({
+              controller: refOf<ControllerProtocol>(site, controllerOf(server)),
+              ...canary,
+            }),
+          }
+        : {
+            ...(strategy === 'all at once' ? { batchSize: servers.length } : {}),
+            // A canary under light traffic takes long to collect its requests, and an instance may take long to drain and start.
             ...canary,
-          }),
-        }
-      : {
-          ...(strategy === 'all at once' ? { batchSize: servers.length } : {}),
-          // A canary under light traffic takes long to collect its requests, and an instance may take long to drain and start.
-          ...canary,
-          ...(strategy === 'canary' || isSlowToReplace(server) ? { maxWait: site.duration } : {}),
-        };
+            ...(strategy === 'canary' || isSlowToReplace(server) ? { maxWait: site.duration } : {}),
+          };
     return asNode({
       actor: use.rollout({
         servers,
@@ -158,7 +160,8 @@ export const RELEASE: ComponentType = {
   },
 };
 
-const isSlowToReplace = (server: Component): boolean => isSet(server, DRAIN) || isSet(server, SERVER_STARTUP_TIME);
+const isSlowToReplace = (server: Component): boolean =>
+  server.type.runsJobs === true || isSet(server, DRAIN) || isSet(server, SERVER_STARTUP_TIME);
 
 /** Returns the release that deploys to a server, if there is one. */
 export const releaseOf = (server: Component, all: Iterable<Component>): Component | undefined =>
@@ -194,6 +197,20 @@ export function sparesForRelease(release: Component, instances: number, drains: 
   return drains ? instances : Math.max(surge, Number(valueOf(release, STRATEGY) === 'canary'));
 }
 
+/** Workers are replaced in place, so their release has no surge limits. */
+export function surgeProblems({ name }: Component, design: Validation): readonly Inconsistency[] {
+  const releases = componentsOfType(design, RELEASE.name).filter((one) => design.valuesOf(one, TARGET).includes(name));
+  return releases.flatMap((release) =>
+    [MAX_SURGE, MAX_UNAVAILABLE].flatMap((one) =>
+      problemIf(
+        design.valuesOf(release, one).length > 0,
+        pathTo(release, one),
+        `the workers "${name}" are replaced in place; remove the field, and use \`strategy\``,
+      ),
+    ),
+  );
+}
+
 /** Checks that a server is the target of at most one release, and that it then sets none of the `unsupported` fields. */
 export function releaseProblems(
   server: Component,
@@ -216,6 +233,6 @@ export function releaseProblems(
     ),
     ...(second === undefined
       ? []
-      : [{ path: pathTo(second, TARGET), message: `${conflict} already; use one release per server` }]),
+      : [{ path: pathTo(second, TARGET), message: `${conflict} already; use one release per component` }]),
   ];
 }

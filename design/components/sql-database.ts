@@ -13,6 +13,7 @@ import { failOver } from '../framework/action-handlers.ts';
 import type { ComponentType } from '../framework/component-type.ts';
 import { tableHolding } from '../framework/holdings.ts';
 import { REPLICAS, REPLICATION, replicationOptions, replicationProblems } from '../framework/replication.ts';
+import { retryHandlingOf, STORE_DEDUPLICATION, storeOptimism, withDeduplication } from '../framework/optimism.ts';
 import { asNode, defined } from '../framework/site.ts';
 import { deadlineOptions } from '../framework/store-deadlines.ts';
 import { ENDPOINTS } from '../framework/validation.ts';
@@ -56,12 +57,13 @@ export const SQL_DATABASE: ComponentType = {
   ...term('sql database', { key: 'database', synonyms: ['db', 'postgres', 'postgresql', 'mysql', 'mariadb'] }),
   description:
     'A transactional database with MVCC, modelled on PostgreSQL. It supports primary-replica replication with failover and read replicas.',
-  fields: [ISOLATION, QUERY_CORES, QUERY_TIME, QUERIES, MAX_CONNECTIONS, ...REPLICATION],
+  fields: [ISOLATION, QUERY_CORES, QUERY_TIME, QUERIES, MAX_CONNECTIONS, ...REPLICATION, STORE_DEDUPLICATION],
   storesValues: true,
   endpoints: (component) => Object.keys(valueOf(component, QUERIES) ?? {}),
   actions: [failOver],
   holding: (subject) => tableHolding(subject, subject.use({ storedRows }).storedRows),
-  checks: { writes: IN_LEDGER, reads: linearizabilityCheck() },
+  checks: { writes: IN_LEDGER, reads: linearizabilityCheck(retryHandlingOf) },
+  optimism: storeOptimism,
   validate: replicationProblems,
   build(component, site) {
     const use = site.use({ postgres, replicatedDatabase, transactionalStore });
@@ -76,10 +78,9 @@ export const SQL_DATABASE: ComponentType = {
       ...deadlineOptions(site),
       ...(needsChangeFeed(component, site) ? { changeFeed: true } : {}),
     };
-    if (!isSet(component, REPLICAS)) return asNode({ ...cpuOf(component), actor: use.transactionalStore(options) });
-    return asNode({
-      ...cpuOf(component),
-      actor: use.replicatedDatabase({ ...replicationOptions(component, site, options.serviceTime), ...options }),
-    });
+    const store = isSet(component, REPLICAS)
+      ? use.replicatedDatabase({ ...replicationOptions(component, site, options.serviceTime), ...options })
+      : use.transactionalStore(options);
+    return asNode({ ...cpuOf(component), actor: withDeduplication(store, component, site) });
   },
 };

@@ -2,20 +2,25 @@
 import { ms } from '../../sim/index.ts';
 import type { LockProtocol } from '../../models/lease/lock-server.ts';
 import { inboxWorker } from '../../models/outbox/inbox-worker.ts';
+import { deployableWorker } from '../../models/queue/deployable-worker.ts';
 import type { JobOptions } from '../../models/queue/job-work.ts';
 import { queueWorker } from '../../models/queue/queue-worker.ts';
 import { inboxEffects } from '../observation/state-readers.ts';
+import type { CallDesign } from '../core/design.ts';
 import { field, givenValue, isSet, valueOf, type Field } from '../core/field.ts';
-import { LIMITS } from '../core/limits.ts';
-import { ABSENT } from '../core/special-values.ts';
+import { LIMITS, MAX_DURATION } from '../core/limits.ts';
+import { ABSENT, FOREVER, noLimit, none } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
-import { anyText, distribution, percent, yesOrNo } from '../core/value-types.ts';
-import { CALL_TIMEOUT, downstreamCalls, onlyCall } from '../framework/calls.ts';
+import { anyText, distribution, duration, percent, yesOrNo } from '../core/value-types.ts';
+import { CALL_FOR, CALL_TIMEOUT, downstreamCalls, onlyCall } from '../framework/calls.ts';
 import { concurrencyField, CORES, cpuOf, INSTANCES, serviceTimeField } from '../framework/standard-fields.ts';
 import { IN_LEDGER, type Located } from '../framework/component-checks.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
 import { effectHolding } from '../framework/holdings.ts';
-import { firstScalingDecision } from '../framework/lifecycle-fields.ts';
+import { firstScalingDecision, GRACE_PERIOD as SERVER_GRACE_PERIOD } from '../framework/lifecycle-fields.ts';
+import type { Optimism } from '../framework/optimism.ts';
+import { CALL_READ_FROM } from '../framework/replication.ts';
+import { isStandby } from '../framework/resolved-calls.ts';
 import {
   asNode,
   calleeName,
@@ -27,17 +32,27 @@ import {
   type AnyNodeOptions,
   type Site,
 } from '../framework/site.ts';
-import { pathTo, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
+import { noEffectIf, pathTo, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
 import {
+  isScaled,
   scaleWorkers,
   SCALING_FIELDS,
   scalingProblems,
   scalingUsage,
+  STARTUP_TIME,
   withScaling,
   withSpareWorkers,
   workerController,
 } from '../framework/worker-scaling.ts';
 import type { Holding } from '../ledger/account.ts';
+import {
+  FIRST_VERSION,
+  releasedVersion,
+  releaseOf,
+  releaseProblems,
+  releaseStartupTime,
+  surgeProblems,
+} from './release.ts';
 
 export const CONCURRENCY = concurrencyField('The number of jobs that each instance processes at the same time.', 1);
 export const SOURCE_QUEUE = field(
@@ -89,12 +104,63 @@ const POISON = field(
   { absent: 'none', synonyms: ['poison'] },
 );
 
-const jobOptions = (component: Component): JobOptions =>
-  defined({
+const GRACE_PERIOD = field(
+  SERVER_GRACE_PERIOD.name,
+  duration,
+  "The time for which jobs can continue when their instance is scaled in or replaced. The others are interrupted, and delivered again after the queue's `visibility timeout`.",
+  {
+    absent: 'unlimited',
+    synonyms: ['termination grace period'],
+    keywords: { ...noLimit(FOREVER), ...none(0) },
+    limit: MAX_DURATION,
+  },
+);
+
+const isEverStopped = (workers: Component, all: Iterable<Component>): boolean =>
+  isScaled(workers) || releaseOf(workers, all) !== undefined;
+
+/** Kubernetes kills a pod after 30 s. */
+const FINISHES_JOBS: Optimism = {
+  field: GRACE_PERIOD,
+  off: '30s',
+  claim: 'finishes its jobs before it stops',
+  checks: /^(messages|effects|payments|writes)\b/,
+  counter: 'drained',
+};
+
+function jobOptions(component: Component, site: Site): JobOptions {
+  const release = releaseOf(component, site.components.values());
+  const { startUp: _startUp, ...version } = release === undefined ? {} : releasedVersion(release);
+  const grace = givenValue(component, GRACE_PERIOD);
+  return defined({
+    grace: grace === FOREVER ? undefined : grace,
+    versions: release && { [release.name]: version },
     latency: valueOf(component, LATENCY),
     errorRate: valueOf(component, ERROR_RATE),
     poison: valueOf(component, POISON),
   });
+}
+
+function withRelease(node: AnyNodeOptions, workers: Component, site: Site): AnyNodeOptions {
+  const release = releaseOf(workers, site.components.values());
+  if (release === undefined) return node;
+  const actor = site.use({ deployableWorker }).deployableWorker({
+    worker: node.actor as never,
+    version: FIRST_VERSION,
+    ...defined({ startUp: releaseStartupTime(release) ?? givenValue(workers, STARTUP_TIME) }),
+  });
+  return { ...node, actor: actor as never };
+}
+
+/** Returns whether jobs read through a call. With `read from`, they do so in addition to their write. */
+export const readsThrough = (call: CallDesign): boolean =>
+  valueOf(call, CALL_FOR) === undefined ? isSet(call, CALL_READ_FROM) : valueOf(call, CALL_FOR) === 'reads';
+
+/** Returns the calls of jobs that read, of which the others only write. */
+const withWritesMarked = (calls: readonly CallDesign[]): readonly CallDesign[] =>
+  calls.map((call) =>
+    readsThrough(call) || isStandby(call) ? call : { ...call, values: { ...call.values, [CALL_FOR.key]: 'writes' } },
+  );
 
 const takesLock = (component: Component): boolean => isSet(component, LOCK);
 
@@ -108,7 +174,8 @@ function holding(subject: Located): Holding | undefined {
 
 export const WORKERS: ComponentType = {
   ...term('workers', { synonyms: ['worker'] }),
-  description: 'Background workers that take jobs from a queue and make their calls for each job.',
+  description:
+    'Background workers that take jobs from a queue and make their calls for each job. A call is a write, unless it has `for: reads`. Such a call reads the key of the message when the job starts, and so does one with `read from`, which also writes.',
   fields: [
     INSTANCES,
     CONCURRENCY,
@@ -121,6 +188,7 @@ export const WORKERS: ComponentType = {
     POISON,
     CORES,
     ...SCALING_FIELDS,
+    GRACE_PERIOD,
   ],
   calls: { routesToShards: true },
   notCallable: 'call the queue that the workers consume',
@@ -140,14 +208,27 @@ export const WORKERS: ComponentType = {
       amount: valueOf(component, INSTANCES) * valueOf(component, CONCURRENCY),
     },
   ],
-  validate: (component, design) => [...validate(component, design), ...scalingProblems(component, design)],
+  validate: (component, design) => [
+    ...validate(component, design),
+    ...scalingProblems(component, design),
+    ...releaseProblems(component, [], design),
+    ...surgeProblems(component, design),
+    ...[STARTUP_TIME, GRACE_PERIOD].flatMap((one) =>
+      noEffectIf(
+        isSet(component, one) && !isEverStopped(component, design.components.values()),
+        pathTo(component, one),
+        'no instance is started or stopped; set `autoscale`, or add a `scale` action or a release',
+      ),
+    ),
+  ],
+  optimism: (component, all) => (isEverStopped(component, all) ? FINISHES_JOBS : undefined),
   actions: [scaleWorkers],
   derive: withSpareWorkers,
   companions: { controller: workerController },
   schedule: firstScalingDecision,
   build(component, site, index) {
     const node = isSet(component, INBOX) ? buildWithInbox(component, site) : buildPlain(component, site);
-    return withScaling(node, component, site, index);
+    return withRelease(withScaling(node, component, site, index), component, site);
   },
 };
 
@@ -189,6 +270,7 @@ function buildPlain(component: Component, site: Site): AnyNodeOptions {
           resource,
           deadline: givenValue(lockCall, CALL_TIMEOUT) ?? ms(200),
         };
+  const reads = lock === undefined && otherCalls.some(readsThrough);
   return asNode({
     ...cpuOf(component),
     actor: site.use({ queueWorker }).queueWorker({
@@ -197,8 +279,9 @@ function buildPlain(component: Component, site: Site): AnyNodeOptions {
       from: WARM_UP,
       serviceTime: valueOf(component, JOB_TIME),
       concurrency: valueOf(component, CONCURRENCY),
-      ...jobOptions(component),
-      calls: downstreamCalls(otherCalls, site),
+      ...jobOptions(component, site),
+      ...(reads && { reads }),
+      calls: downstreamCalls(reads ? withWritesMarked(otherCalls) : otherCalls, site),
     }),
   });
 }
@@ -216,7 +299,7 @@ function buildWithInbox(component: Component, site: Site): AnyNodeOptions {
       record: true,
       serviceTime: valueOf(component, JOB_TIME),
       concurrency: valueOf(component, CONCURRENCY),
-      ...jobOptions(component),
+      ...jobOptions(component, site),
       ...defined({ timeout: givenValue(call, CALL_TIMEOUT) }),
     }),
   });

@@ -14,8 +14,8 @@ interface FieldOptions {
   readonly limit?: FieldLimit;
   /** The name of a field that can replace this required one. */
   readonly replacedBy?: string;
-  /** The value is the name of a component of this type. */
-  readonly refersTo?: string;
+  /** The value is the name of a component of this type, or of one of these types. */
+  readonly refersTo?: string | readonly string[];
   /** The value is a count of which more is better. It may have a range, as in `4 (3 to 6)`. */
   readonly isCapacity?: true;
   /** The value is the interval of a periodic event, which occurs once per node or once per node and callee. */

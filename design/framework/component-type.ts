@@ -10,6 +10,7 @@ import type { BacklogSource } from '../ledger/backlog.ts';
 import type { Handover } from '../ledger/handovers.ts';
 import type { ActionHandler } from './actions.ts';
 import type { CheckContext, ComponentCheck, Located } from './component-checks.ts';
+import type { Optimism } from './optimism.ts';
 import type { Hop, Routes } from './routes.ts';
 import type { AnyNodeOptions, Site, Topology } from './site.ts';
 import type { Inconsistency, Validation } from './validation.ts';
@@ -98,6 +99,8 @@ export interface ComponentType extends Term {
   holding?(subject: Located): Holding | undefined;
   /** The checks that can be evaluated for it, by name. */
   readonly checks?: Readonly<Record<string, ComponentCheck>>;
+  /** Returns its default that can hide a failure from a check. `all` are the components as the design lists them. */
+  optimism?(component: Component, all: readonly Component[]): Optimism | undefined;
   /** The other checks that can name it as their scope. */
   readonly isScopeOf?: readonly string[];
   /** The checks that are valid only in a design that has a component of this type. */

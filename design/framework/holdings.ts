@@ -13,6 +13,7 @@ import {
   type Located,
 } from './component-checks.ts';
 import type { Component } from './component-type.ts';
+import { retryHandlingOf } from './optimism.ts';
 import { REPLICAS } from './replication.ts';
 import { consumedBy } from './routes.ts';
 import { defined, refsOf } from './site.ts';
@@ -57,7 +58,7 @@ export function tableHolding(subject: Located, rows: (nodes: readonly NodeRef[])
   const shards = shardsOfSubject(subject).map(({ name }) => refsOf(subject, name));
   return {
     unit: 'writes',
-    shards: shards.map((nodes) => ({ nodes, rows: read(nodes) })),
+    shards: shards.map((nodes) => ({ nodes, rows: read(nodes), ...retryHandlingOf(subject) })),
     ...(isReplicated && { log: true }),
   };
 }

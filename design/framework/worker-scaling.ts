@@ -22,7 +22,7 @@ import {
 import { consumedBy } from './routes.ts';
 import { asNode, defined, refOf, refsOf, type AnyNodeOptions, type Site } from './site.ts';
 import { INSTANCES } from './standard-fields.ts';
-import { noEffectIf, pathTo, problemIf, type Inconsistency, type Validation } from './validation.ts';
+import { pathTo, problemIf, type Inconsistency, type Validation } from './validation.ts';
 
 const MIN = field(
   'min',
@@ -46,10 +46,10 @@ const AUTOSCALE_BY_QUEUE = field(
   'Scales the instances with the depth of their queue, like KEDA. `instances` is the number at the start, and is kept between `min` and `max`.',
   { absent: 'none', synonyms: ['autoscaling', 'keda'], keywords: OFF },
 );
-const STARTUP_TIME = field(
+export const STARTUP_TIME = field(
   'startup time',
   duration,
-  'The time until an instance that is added by scaling out takes its first job.',
+  'The time until an instance that is added by scaling out takes its first job. It also applies after a release, where it is 1s unless it is set.',
   {
     default: '0',
     synonyms: ['start up time', 'boot time'],
@@ -60,7 +60,7 @@ const STARTUP_TIME = field(
 export const SCALING_FIELDS: readonly Field[] = [AUTOSCALE_BY_QUEUE, STARTUP_TIME];
 
 const isAutoscaled = (workers: Component): boolean => isSet(workers, AUTOSCALE_BY_QUEUE);
-const isScaled = (workers: Component): boolean => isAutoscaled(workers) || actionsOn(workers, SCALE).length > 0;
+export const isScaled = (workers: Component): boolean => isAutoscaled(workers) || actionsOn(workers, SCALE).length > 0;
 
 /** Returns the values of workers with one node for each instance that they can have. */
 export function withSpareWorkers(workers: Component): Values {
@@ -128,10 +128,5 @@ export const scalingProblems = (workers: Component, design: Validation): readonl
       !design.isUnparsed(workers, workers.type.consumes as Field),
     pathTo(workers, AUTOSCALE),
     'workers scale with the depth of their queue; set `queue`',
-  ),
-  ...noEffectIf(
-    isSet(workers, STARTUP_TIME) && !isScaled(workers),
-    pathTo(workers, STARTUP_TIME),
-    'the workers never scale out; set `autoscale`, or add a `scale` action',
   ),
 ];

@@ -23,6 +23,11 @@ export interface Debt {
 export interface Shard {
   readonly nodes: readonly NodeRef[];
   readonly rows: (view: RunView) => Rows | undefined;
+  /**
+   * Whether it applies every attempt of a write, so that a retry can replace a later write.
+   * @defaultValue `false`
+   */
+  readonly appliesRetries?: boolean;
 }
 
 /** Returns the idempotency key of each effect, converted with `idOf`, or undefined if the component is down. */

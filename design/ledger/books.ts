@@ -154,7 +154,9 @@ export class Books {
   }
 
   private tablesOf(account: Account): readonly TableHistory[] {
-    return valueAt(this.tables, account, () => shardNodesOf(account).map(() => new TableHistory()));
+    return valueAt(this.tables, account, () =>
+      'shards' in account ? account.shards.map((one) => new TableHistory(one.appliesRetries)) : [],
+    );
   }
 
   private close(): ReadonlyMap<Account, Balance> {

@@ -82,9 +82,9 @@ export class Settlement {
   }
 
   /** Returns true if a store that has just restarted lacks one of its latest writes. Later writes would hide that. */
-  hasLostLatest({ nodes, rows }: Shard, node: string): boolean {
+  hasLostLatest({ nodes, rows, appliesRetries }: Shard, node: string): boolean {
     const writes = [...new Set(this.tenures.get(node)?.latest)].flatMap((entry) => writesOf(entry, nodes));
-    const table = new TableHistory();
+    const table = new TableHistory(appliesRetries);
     table.record(this.view.now, rows(this.view) ?? []);
     return [...table.missing(writes, true).keys()].some(isAcknowledged);
   }

@@ -1,7 +1,7 @@
 /** The contents of a table after each restart of its store. The final contents alone would not show a loss that later writes have covered. */
 import type { Micros } from '../../sim/index.ts';
 import { groupBy } from '../../sim/base/collections.ts';
-import type { StoreWrite } from '../observation/store-writes.ts';
+import { appliedBy, type StoreWrite } from '../observation/store-writes.ts';
 
 export type Rows = Iterable<readonly [key: string, value: unknown]>;
 
@@ -21,6 +21,11 @@ interface Observation {
 
 export class TableHistory {
   private readonly snapshots: Snapshot[] = [];
+  private readonly appliesRetries: boolean;
+
+  constructor(appliesRetries = false) {
+    this.appliesRetries = appliesRetries;
+  }
 
   record(at: Micros, contents: Rows): void {
     const rows = new Map([...contents].map(([key, value]) => [key, rowText(key, value)]));
@@ -48,7 +53,7 @@ export class TableHistory {
     const earlier = [...this.snapshots];
     const last = earlier.pop();
     if (last === undefined) return missing;
-    const observation = observationsAmong(writes, areLatest);
+    const observation = observationsAmong(writes, areLatest, this.appliesRetries);
     const keys = new Set(writes.map(({ key }) => key));
     // Going back in time, this holds the oldest value that each key has had since.
     const oldest = new Map([...keys].map((key) => [key, observation(key, last)]));
@@ -71,6 +76,7 @@ export class TableHistory {
 function observationsAmong(
   writes: readonly StoreWrite[],
   areLatest: boolean,
+  appliesRetries: boolean,
 ): (key: string, snapshot: Snapshot) => Observation {
   const byRow = groupBy(writes, ({ key, value }) => rowText(key, value));
   return (key, { at, rows }) => {
@@ -78,6 +84,6 @@ function observationsAmong(
     const row = rows.get(key) ?? absent;
     const sources = byRow.get(row)?.filter(({ sentAt }) => sentAt <= at) ?? [];
     if (sources.length === 0) return { at, writtenBy: row === absent || areLatest ? -1 : Infinity };
-    return { at, writtenBy: sources.reduce((latest, { acknowledgedAt }) => Math.max(latest, acknowledgedAt), 0) };
+    return { at, writtenBy: sources.reduce((latest, one) => Math.max(latest, appliedBy(one, appliesRetries)), 0) };
   };
 }

@@ -1,5 +1,6 @@
 /** State readers for checks. Each takes nodes and returns a function that reads their state at the end of a run, or undefined if they are down. */
 import type { DiskView, NodeRef, RunView } from '../../sim/index.ts';
+import { groupBy } from '../../sim/base/collections.ts';
 import type { CourierState } from '../../models/applications/courier.ts';
 import type { PaymentsState } from '../../models/applications/payments.ts';
 import type { WarehouseState } from '../../models/applications/warehouse.ts';
@@ -14,6 +15,7 @@ import type { TransactionalStoreState } from '../../models/isolation/transaction
 import { leadingReplica, messagesIn } from '../../models/log/log-inspection.ts';
 import type { ReplicaState } from '../../models/replication/replica-state.ts';
 import type { KvStoreState } from '../../models/storage/kv-store.ts';
+import { sentKeyOf } from '../../models/storage/without-deduplication.ts';
 import type { EventSourceState } from '../../models/streaming/event-source.ts';
 import type { WebhookReceiverState } from '../../models/webhooks/webhook-receiver.ts';
 import { requestIdOf } from '../observation/request-scope.ts';
@@ -128,12 +130,15 @@ export const streamedEvents =
     return known && [...new Set([...known].map(idOf))];
   };
 
-/** Reads the distinct request ids for which a `courier` has sent something. A parcel and a letter for one request count once. */
+/** Reads the request ids for which a `courier` has sent something. A parcel and a letter for one request count once, but a repeat counts again. */
 export const courierDeliveries =
   (node: NodeRef) =>
   (view: RunView, idOf = requestIdOf): readonly string[] | undefined => {
     const sent = view.state<CourierState>(node)?.sent;
-    return sent && [...new Set([...sent.keys()].map(idOf))];
+    if (sent === undefined) return undefined;
+    const keys = [...sent.keys()].map(sentKeyOf);
+    const repeats = [...groupBy(keys, String).values()].flatMap((same) => same.slice(1));
+    return [...new Set(keys.map(idOf)), ...repeats.map(idOf)];
   };
 
 /** Reads the request id of each charge at a `payments` service. An id appears once per charge. */

@@ -16,9 +16,15 @@ export interface StoreWrite {
   acknowledgedAt: Micros;
   /** The time at which the store sent that acknowledgement or, without one, its first successful response. */
   repliedAt: Micros;
+  /** If it has several attempts, the time by which the store has responded to all, or `Infinity`. */
+  allRepliedAt?: Micros;
   /** The node that acknowledged it. */
   node: string;
 }
+
+/** Returns the latest time at which a write can have taken effect. */
+export const appliedBy = ({ acknowledgedAt, allRepliedAt = 0 }: StoreWrite, appliesRetries: boolean): Micros =>
+  appliesRetries ? Math.max(acknowledgedAt, allRepliedAt) : acknowledgedAt;
 
 /** Returns the writes of generic requests, by idempotency key. If different writes share one, a store applies only one of them. */
 export function plainWrites(calls: readonly ReceivedCall[]): ReadonlyMap<string, readonly StoreWrite[]> {
@@ -32,6 +38,7 @@ export function plainWrites(calls: readonly ReceivedCall[]): ReadonlyMap<string,
     const node = (call.response as ComponentResponse | undefined)?.by ?? call.node;
     const sameName = writes.get(id) ?? [];
     const earlier = sameName.find((one) => one.key === key && one.value === value);
+    if (earlier !== undefined) earlier.allRepliedAt = Math.max(earlier.allRepliedAt ?? earlier.repliedAt, repliedAt);
     if (earlier === undefined)
       writes.set(id, [...sameName, { id, key, value, caller, sentAt, repliedAt, acknowledgedAt, node }]);
     else if (acknowledgedAt < earlier.acknowledgedAt) Object.assign(earlier, { repliedAt, acknowledgedAt, node });

@@ -15,12 +15,14 @@ export const componentProblems = (component: Component, design: Validation): rea
 ];
 
 function referenceProblems(component: Component, reference: Field, design: Validation): readonly Inconsistency[] {
-  const { refersTo } = reference;
-  if (refersTo === undefined) return [];
+  if (reference.refersTo === undefined) return [];
+  const types = [reference.refersTo].flat();
   return design
     .valuesOf(component, reference)
     .flatMap((name) =>
-      design.referenceProblems(pathTo(component, reference), String(name), refersTo, (type) => type.name === refersTo),
+      design.referenceProblems(pathTo(component, reference), String(name), types.join(' or '), (type) =>
+        types.includes(type.name),
+      ),
     );
 }
 

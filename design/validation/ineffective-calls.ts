@@ -1,6 +1,6 @@
 /** Warns about calls that are never made, and about call options that the caller or the callee does not use. */
 import * as types from '../components/index.ts';
-import { INBOX, SOURCE_QUEUE } from '../components/workers.ts';
+import { INBOX, readsThrough, SOURCE_QUEUE } from '../components/workers.ts';
 import type { CallDesign } from '../core/design.ts';
 import { givenValue, isSet, valueOf, type Field } from '../core/field.ts';
 import {
@@ -61,10 +61,14 @@ interface Rule {
 const isBalancer = ({ caller }: Use): boolean => caller.type === types.LOAD_BALANCER;
 const isLimiter = ({ caller }: Use): boolean => caller.type === types.RATE_LIMITER;
 const isWorkers = ({ caller }: Use): boolean => caller.type === types.WORKERS;
-const onlyWrites = (caller: Component): boolean =>
-  caller.type === types.EVENT_HANDLER || (caller.type === types.WORKERS && !takesLock(caller));
+/** A fallback is called for whatever has failed. */
+const jobsRead = (caller: Component, call: CallDesign): boolean =>
+  takesLock(caller) || (isStandby(call) ? caller.calls.some(readsThrough) : readsThrough(call));
+const onlyWrites = (caller: Component, call: CallDesign): boolean =>
+  caller.type === types.EVENT_HANDLER || (caller.type === types.WORKERS && !jobsRead(caller, call));
 const sendsNoReads = ({ call, caller }: Use): boolean =>
-  onlyWrites(caller) || (valueOf(call, CALL_FOR) === 'writes' && caller.type !== types.CLIENTS && !isStandby(call));
+  onlyWrites(caller, call) ||
+  (valueOf(call, CALL_FOR) === 'writes' && caller.type !== types.CLIENTS && !isStandby(call));
 
 /** Returns the components that a request to the callee reaches, along those that `pass` it on. */
 function reachedFrom({ callee, all }: Use, pass: (one: Component) => boolean): readonly Component[] {
@@ -295,11 +299,12 @@ export function ineffectiveCalls(caller: Component, all: Components): readonly I
     ];
     if (callee === undefined) return [];
     if (skipped !== undefined) return noEffectIf(true, path, skipped);
-    if (onlyWrites(caller) && callee.type === types.PROJECTION)
+    if (onlyWrites(caller, written) && callee.type === types.PROJECTION)
       return [
         {
           path,
-          message: 'always fails, because jobs and events are writes, which a projection rejects; call its event store',
+          message:
+            'always fails, because jobs and events are writes, which a projection rejects; call its event store, or give the call of a job `for: reads`',
           isWarning: true,
         },
       ];

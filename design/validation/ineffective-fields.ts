@@ -118,7 +118,19 @@ const RULES: readonly Rule[] = [
     when: (one, all) => calls(one, all, hasLocalSessions),
     because: 'a backend keeps its sessions in memory, so each user stays on one instance; use `sessions: shared`',
   },
-  { types: [types.LOAD_BALANCER], fields: ['retries'], when: hasOneBackend, because: ONE_BACKEND },
+  { types: [types.LOAD_BALANCER], fields: ['retries', 'retry on'], when: hasOneBackend, because: ONE_BACKEND },
+  {
+    types: [types.LOAD_BALANCER],
+    fields: ['retry on'],
+    when: (one) => settingOf(one, 'retries') === 0,
+    because: 'requests are never retried; set `retries` to at least 1',
+  },
+  {
+    types: [types.CDN],
+    fields: ['retry on'],
+    when: hasOneBackend,
+    because: 'a CDN retries only on another instance of its origin, which has just one; add an instance',
+  },
   {
     types: [types.MONITOR],
     fields: ['repair time'],

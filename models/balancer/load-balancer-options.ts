@@ -1,5 +1,6 @@
 /** The options of a load balancer. */
 import { renamedTo, type OptionFields, type Duration, type NodeRef } from '../../sim/index.ts';
+import type { RetryOn } from '../base/retry-on.ts';
 import type { AffinityOptions } from './affinity.ts';
 import type { ActiveHealth, PassiveHealth } from './health.ts';
 import type { BalancerPolicy } from './policy.ts';
@@ -31,6 +32,12 @@ export interface LoadBalancerOptions<P, S> {
    * @defaultValue All backends.
    */
   readonly attempts?: number;
+  /**
+   * The definite failures that are retried. Each value includes those before it: `unreachable` (the backend is not
+   * serving), `rejections`, `read errors` (the code `error` in response to a read) and `errors`.
+   * @defaultValue `'errors'`
+   */
+  readonly retryOn?: RetryOn;
   /**
    * The messages that are safe to apply twice, and are therefore also retried after a timeout or a reset.
    * @defaultValue None.
@@ -123,6 +130,7 @@ export const LOAD_BALANCER_OPTIONS: OptionFields<LoadBalancerOptions<never, neve
   timeout: true,
   deadline: renamedTo('timeout'),
   attempts: true,
+  retryOn: true,
   idempotent: true,
   keyOf: true,
   pools: true,

@@ -2,7 +2,7 @@
  * A load balancer: a proxy for any protocol that spreads requests over backends and avoids those that fail.
  *
  * Guarantee: no request is lost while a healthy backend is reachable. An attempt that failed *definitely* (rejected, or
- * never started) is retried on another backend. After a timeout or a reset the request may have taken effect, so it is
+ * never started) is retried on another backend, unless `retryOn` excludes it. After a timeout or a reset the request may have taken effect, so it is
  * retried only if its message is declared idempotent. Otherwise the error goes to the caller.
  *
  * The backend is selected in steps. If there are pools, the request's content selects one. Pools correspond to Envoy's
@@ -36,6 +36,7 @@ import {
   type NodeRef,
 } from '../../sim/index.ts';
 import { resultOf } from '../base/result-of.ts';
+import { isRetriedOn, RETRY_ON, type RetryOn } from '../base/retry-on.ts';
 import { succeeds } from '../base/attempt.ts';
 import { affinity, type Affinity, type StickTable } from './affinity.ts';
 import { activeRules, freshBackend, isUsable, passiveRules } from './health.ts';
@@ -130,6 +131,7 @@ class BalancerBehaviour<P, S> {
   private readonly pools: readonly Pool[];
   private readonly callOptions: CallOptions;
   private readonly attempts: number;
+  private readonly retryOn: RetryOn;
   private readonly idempotent: ReadonlySet<string>;
   private readonly affinity: Affinity | undefined;
   private readonly slowStart: SlowStart | undefined;
@@ -161,6 +163,7 @@ class BalancerBehaviour<P, S> {
     this.panic = panic;
     this.callOptions = { timeout: parsePeriod(options.timeout ?? '1s', 'balancer.timeout') };
     this.attempts = wholeNumber(attempts, 'balancer.attempts');
+    this.retryOn = oneOf(options.retryOn ?? 'errors', RETRY_ON, 'balancer.retryOn');
     const { idempotent = [] } = options;
     if (!Array.isArray(idempotent)) throw new ConfigError('balancer.idempotent', idempotent, 'a list of messages');
     this.idempotent = new Set<string>(idempotent as readonly string[]);
@@ -228,7 +231,8 @@ class BalancerBehaviour<P, S> {
         this.ended(ctx, request.pool, chosen, sent, error);
         request.tried.push(chosen);
         request.error = error;
-        if (!this.mayRetry(request, message, error, ctx)) throw error;
+        const retryOn = ctx.legacyRetries && this.retryOn === 'read errors' ? 'errors' : this.retryOn;
+        if (!isRetriedOn(retryOn, error, payload) || !this.mayRetry(request, message, error, ctx)) throw error;
       }
     }
   }

@@ -15,11 +15,16 @@ export interface ComponentRequest extends ServiceRequest {
   readonly value?: string | number;
   /** The idempotency key, which is unique to the operation and the same for all attempts. */
   readonly operation?: string;
+  /** Identifies a read that a CDN has passed on. Its response serves many requests, so it has no `operation`. */
+  readonly readId?: string;
   /**
    * The fencing token of the lock that the caller holds. A store with fencing rejects the tokens of earlier holders.
    */
   readonly token?: number;
 }
+
+/** Returns an id that all attempts of a request share, if it has one. */
+export const identityOf = ({ operation, readId }: Partial<ComponentRequest>): string | undefined => operation ?? readId;
 
 export interface ComponentResponse {
   /** The node that produced the response. */

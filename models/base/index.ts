@@ -8,4 +8,5 @@
  * @module orrery/models/base
  */
 export type { ComponentResponse, ComponentRequest, ComponentProtocol } from './component-request.ts';
+export type { RetryOn } from './retry-on.ts';
 export * from './deprecated.ts';

@@ -19,13 +19,13 @@ export class AsideReads {
     this.timeout = parseDuration(maxWait, `${where}.maxWait`);
   }
 
-  /** Reads a key through the cache. On a miss, `ask` reads it from the store. */
-  *get(key: string, ask: () => Waitable<KvFound>, ctx: Inner<AsideState>): Flow<KvFound> {
+  /** Reads a key through the cache. On a miss, `ask` reads it from the store. All attempts of a request have the same `request`. */
+  *get(key: string, ask: () => Waitable<KvFound>, ctx: Inner<AsideState>, request?: string): Flow<KvFound> {
     const { strict, health } = this.host;
     const until = ctx.clock.monotonic + this.timeout;
     do {
       const [server] = health.holders(key, ctx);
-      const looked = server === undefined ? undefined : yield* this.lookup(server, key, ctx);
+      const looked = server === undefined ? undefined : yield* this.lookup(server, key, request, ctx);
       if (server === undefined || looked === undefined) {
         if (strict) throw reject('cache-away', 'the cache is unavailable, and strict mode does not bypass it');
         ctx.count('past-the-cache');
@@ -50,9 +50,15 @@ export class AsideReads {
     return yield* this.load(ask, ctx);
   }
 
-  private lookup(server: CacheServerRef, key: string, ctx: Inner<AsideState>): Flow<LookupResult | undefined> {
+  private lookup(
+    server: CacheServerRef,
+    key: string,
+    request: string | undefined,
+    ctx: Inner<AsideState>,
+  ): Flow<LookupResult | undefined> {
     const { health, cacheDeadline } = this.host;
-    return health.ask(server, ctx.call(server, 'lookup', { key }, { timeout: cacheDeadline }), ctx);
+    const payload = request === undefined ? { key } : { key, request };
+    return health.ask(server, ctx.call(server, 'lookup', payload, { timeout: cacheDeadline }), ctx);
   }
 
   private *load(ask: () => Waitable<KvFound>, ctx: Inner<AsideState>): Flow<KvFound> {

@@ -20,7 +20,12 @@
 import { checkOptions, compile, defineActor, parseDuration, renamedTo, type OptionFields } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, NodeRef, Op, Payload, Sampler } from '../../sim/index.ts';
 import type { KvFound, KvProtocol, KvValue } from '../storage/kv-protocol.ts';
-import type { ComponentProtocol, ComponentRequest, ComponentResponse } from '../base/component-request.ts';
+import {
+  identityOf,
+  type ComponentProtocol,
+  type ComponentRequest,
+  type ComponentResponse,
+} from '../base/component-request.ts';
 import type { ServiceTimeOptions } from '../base/service-time.ts';
 import { ASIDE_OPTIONS, Aside, type AsideOptions, type AsideState } from './cache-aside-core.ts';
 import { keyOf, loadFrom, responseOf, writeTo } from './cache-requests.ts';
@@ -68,7 +73,7 @@ export function cacheAside(given: CacheAsideOptions): Actor<CacheAsideState, KvP
     options.serviceTime === undefined ? undefined : compile(options.serviceTime, 'cacheAside.serviceTime');
 
   function get(key: string, ctx: Context<CacheAsideState>, asked?: ComponentRequest): Flow<KvFound> {
-    const read = aside.reads.get(key, () => loadFrom(store, key, asked, timeout, ctx), ctx);
+    const read = aside.reads.get(key, () => loadFrom(store, key, asked, timeout, ctx), ctx, asked && identityOf(asked));
     return service === undefined ? read : afterWork(service, read, ctx);
   }
 

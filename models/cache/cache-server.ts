@@ -53,7 +53,8 @@ export interface LookupResult {
 }
 
 export interface CacheServerProtocol extends ComponentProtocol {
-  lookup(payload: { readonly key: string }): LookupResult;
+  /** `request` is an id that all attempts of one request share. */
+  lookup(payload: { readonly key: string; readonly request?: string }): LookupResult;
   /** Returns a lease token for the key, even if a value is cached. */
   claim(payload: { readonly key: string }): { readonly token: number };
   /** Stores a value. If the server uses tokens, it stores nothing unless `token` is valid. */
@@ -148,7 +149,7 @@ export function cacheServer<S>(given: CacheServerOptions<S>): Actor<CacheServerS
     ...(options.hitRate === undefined ? {} : { recover: () => behaviour.empty() }),
     on: { health: () => ({ ok: true }) },
     flows: {
-      lookup: ({ key }, ctx) => served(ctx, (state) => behaviour.lookup(state, key, ctx)),
+      lookup: ({ key, request }, ctx) => served(ctx, (state) => behaviour.lookup(state, key, ctx, request)),
       claim: ({ key }, ctx) => served(ctx, (state) => ({ token: behaviour.grant(state, key, ctx) })),
       fill: ({ key, found, token }, ctx) => served(ctx, (state) => behaviour.fill(state, key, found, token, ctx)),
       drop: ({ key }, ctx) => served(ctx, (state) => behaviour.drop(state, key, ctx)),
@@ -202,7 +203,8 @@ class CacheServerBehaviour<S> {
     state: CacheServerState<S>,
     key: string,
     ctx: Context<CacheServerState<S>>,
-    name = key,
+    name: string,
+    request?: string,
   ): KvFound | undefined {
     const now = ctx.clock[this.expiry.clock];
     const entry = this.shape.lookup(state.table, name, now);
@@ -211,7 +213,8 @@ class CacheServerBehaviour<S> {
     let found = entry && copyOf(entry.value);
     if (warmth !== undefined && (found === undefined || (handovers?.get(name) ?? 0) <= ctx.clock.monotonic)) {
       handovers?.delete(name);
-      const isHit = this.hitRate?.isHit(warmth, key, ctx) === true;
+      const subject = request && `${ctx.self.id} ${request} ${name} ${entry?.filled}`;
+      const isHit = this.hitRate?.isHit(warmth, key, subject, ctx) === true;
       found = isHit ? (found ?? { found: true, value: UNKNOWN_VALUE }) : undefined;
     }
     ctx.count(found === undefined ? 'misses' : 'hits');
@@ -240,8 +243,8 @@ class CacheServerBehaviour<S> {
       this.store(state, key, { found: false }, ctx, PLAIN + key);
   }
 
-  lookup(state: CacheServerState<S>, key: string, ctx: Context<CacheServerState<S>>): LookupResult {
-    const hit = this.find(state, key, ctx);
+  lookup(state: CacheServerState<S>, key: string, ctx: Context<CacheServerState<S>>, request?: string): LookupResult {
+    const hit = this.find(state, key, ctx, key, request);
     if (hit !== undefined) return { hit };
     if (this.tokens === 'none') return {};
     const token = this.tokens === 'exclusive' ? this.validToken(state, key, ctx.clock[this.expiry.clock]) : undefined;

@@ -7,6 +7,8 @@
  * of them with probability h(1 − w)/(1 − hw), and its fill adds 1/N. If every miss is filled, w = 1 − e^(−hn/N) after n
  * lookups.
  *
+ * A request that has missed keeps missing until the key is filled, however often it is retried.
+ *
  * A server has a separate warmth for the keys of each other server, starting at 0, so a tier that loses a server loses
  * that share of its hits until the others have loaded it.
  */
@@ -40,7 +42,7 @@ export const HIT_RATE_OPTIONS: OptionFields<HitRateOptions> = { hitRate: true, w
 /** The warmth for the keys of each server of the tier, by its name. A missing entry means 0. */
 export type Warmth = Map<string, number>;
 
-type ServerContext = Pick<Context, 'self' | 'random'>;
+type ServerContext = Pick<Context, 'self' | 'chanceFor'>;
 
 /** Holds configuration only, no simulation state. */
 export class HitRate {
@@ -64,8 +66,9 @@ export class HitRate {
     throw new ConfigError(`${where}.hitRate`, undefined, 'a fraction, because workingSet or placement is set');
   }
 
-  isHit(warmth: Warmth, key: string, { self, random }: ServerContext): boolean {
-    return random.chance(this.rate * (warmth.get(this.placement?.owner(key) ?? self.id) ?? 0));
+  /** Lookups with the same `subject` share one sample. */
+  isHit(warmth: Warmth, key: string, subject: string | undefined, ctx: ServerContext): boolean {
+    return ctx.chanceFor(subject, this.rate * (warmth.get(this.placement?.owner(key) ?? ctx.self.id) ?? 0));
   }
 
   filled(warmth: Warmth, key: string, { self }: ServerContext): void {

@@ -167,8 +167,9 @@ class CdnBehaviour<S> {
     let url = `/${ask.key ?? ''}`;
     if (ask.op !== 'read') return yield* this.changed([url], this.upstreams.ask(ask, ctx), () => [url], ctx);
     const variant = ask.endpoint === undefined ? {} : { headers: { endpoint: ask.endpoint } };
+    const read = requestClassOf(ask.operation === undefined ? ask : { ...ask, readId: ask.operation });
     for (let redirects = 0; ; redirects++) {
-      const request = { method: 'GET', url, ...requestClassOf(ask), ...variant };
+      const request = { method: 'GET', url, ...read, ...variant };
       const { status, headers, body } = yield* this.request(request, ctx);
       if (status === 200) return { by: ctx.self.id, value: body };
       if (status === 404) return { by: ctx.self.id, value: null };

@@ -18,14 +18,17 @@ export interface HttpRequest {
   readonly endpoint?: string;
   /** The priority of the `ask` request that caused this one. */
   readonly priority?: number;
+  /** The id that all attempts of a generic read share. */
+  readonly readId?: string;
 }
 
-type RequestClass = Pick<HttpRequest, 'endpoint' | 'priority'>;
+type RequestClass = Pick<HttpRequest, 'endpoint' | 'priority' | 'readId'>;
 
 /** Returns the fields that a read keeps on its way through a cache. */
-export const requestClassOf = ({ endpoint, priority }: RequestClass): RequestClass => ({
+export const requestClassOf = ({ endpoint, priority, readId }: RequestClass): RequestClass => ({
   ...(endpoint === undefined ? {} : { endpoint }),
   ...(priority === undefined ? {} : { priority }),
+  ...(readId === undefined ? {} : { readId }),
 });
 
 export interface HttpResponse {

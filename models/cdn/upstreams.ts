@@ -1,6 +1,7 @@
 /** The upstream calls of a CDN cache: to a shield or the origin, with failover to a secondary origin. */
-import { CallError, ConfigError, parsePeriod, renamedTo, wholeNumber } from '../../sim/index.ts';
+import { CallError, ConfigError, oneOf, parsePeriod, renamedTo, wholeNumber } from '../../sim/index.ts';
 import type { Context, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
+import { isRetriedOn, RETRY_ON, type RetryOn } from '../base/retry-on.ts';
 import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
 import {
   isSafe,
@@ -26,6 +27,11 @@ export interface UpstreamOptions {
    */
   readonly attempts?: number;
   /**
+   * The failures of a call after which a safe request goes to the next upstream. See the same option of `loadBalancer`.
+   * @defaultValue `'errors'`
+   */
+  readonly retryOn?: RetryOn;
+  /**
    * The timeout for each upstream call. Must be positive.
    * @defaultValue `'10s'`, as in CloudFront.
    */
@@ -43,6 +49,7 @@ export interface UpstreamOptions {
 export const UPSTREAM_OPTIONS: OptionFields<UpstreamOptions> = {
   upstreams: 'a list of at least one node',
   attempts: true,
+  retryOn: true,
   timeout: true,
   deadline: renamedTo('timeout'),
   asks: true,
@@ -52,17 +59,22 @@ export const UPSTREAM_OPTIONS: OptionFields<UpstreamOptions> = {
 export class Upstreams {
   private readonly nodes: readonly NodeRef<UpstreamProtocol>[];
   private readonly attempts: number;
+  private readonly retryOn: RetryOn;
   private readonly timeout: Micros;
   private readonly asks: boolean;
 
   /** @throws ConfigError if an option is invalid. */
-  constructor({ upstreams, attempts = 1, timeout = '10s', asks = false }: UpstreamOptions, field: string) {
+  constructor(
+    { upstreams, attempts = 1, retryOn = 'errors', timeout = '10s', asks = false }: UpstreamOptions,
+    field: string,
+  ) {
     if (upstreams.length === 0 || upstreams.some((node) => typeof node?.id !== 'string'))
       throw new ConfigError(`${field}.upstreams`, upstreams, 'a list of at least one node');
     this.nodes = upstreams;
     if (typeof asks !== 'boolean') throw new ConfigError(`${field}.asks`, asks, 'true or false');
     this.asks = asks;
     this.attempts = wholeNumber(attempts, `${field}.attempts`);
+    this.retryOn = oneOf(retryOn, RETRY_ON, `${field}.retryOn`);
     this.timeout = parsePeriod(timeout, `${field}.timeout`);
   }
 
@@ -77,6 +89,7 @@ export class Upstreams {
         failed = response;
       } catch (error) {
         if (!(error instanceof CallError)) throw error;
+        if (!isRetriedOn(this.retryOn, error, request)) break;
       }
     }
     return failed;

@@ -208,7 +208,7 @@ class Inbox {
     const slots = ctx.resource('concurrency', this.options.concurrency ?? 1);
     slots.addBusy(1);
     try {
-      yield* this.process(idOf(message), ctx);
+      yield* this.work.supervise(this.process(idOf(message), ctx), ctx);
     } catch (error) {
       if (operation !== undefined && error instanceof CallError)
         ctx.completed(operation, error.definite ? 'fail' : 'info', error.code);

@@ -203,7 +203,7 @@ class Relay {
     ctx.announceMessage('taken', id);
     for (;;) {
       try {
-        yield* ctx.call(this.queue, 'publish', { id, body: event, group }, { timeout: this.timeout });
+        yield* ctx.call(this.queue, 'publish', { id, body: event, group, isRequest: true }, { timeout: this.timeout });
         ctx.update((state) => state.sent++);
         ctx.count('sent');
         return;

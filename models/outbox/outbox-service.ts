@@ -226,7 +226,7 @@ class Service {
       yield* ctx.call(
         queue as NodeRef<QueueProtocol>,
         'publish',
-        { id: event.id, body: event },
+        { id: event.id, body: event, isRequest: true },
         { timeout: this.timeout },
       );
     } catch (error) {

@@ -1,7 +1,7 @@
 /** The receive, process and acknowledge loop that all consumers of a work queue share. */
 import { CallError, ms, type Context, type Flow, type Micros, type NodeRef } from '../../sim/index.ts';
 import type { Delivered } from './queue-state.ts';
-import { isStopped, untilStarted } from './scalable-worker.ts';
+import { changeActive, isStopped, untilStarted } from './worker-lifecycle.ts';
 import type { QueueProtocol } from './work-queue.ts';
 
 /** The time allowed for a round trip to the broker, in addition to any long-poll time. */
@@ -36,10 +36,14 @@ export interface ConsumerLoop {
 export type ProcessOutcome = 'done' | 'skipped' | 'failed';
 
 /** Consumes messages one at a time. A consumer runs one such loop for each message that it processes concurrently. */
-export function* consume(loop: ConsumerLoop, ctx: Pick<Context, 'self' | 'call' | 'sleep' | 'state' | 'wait'>): Flow {
+export function* consume(
+  loop: ConsumerLoop,
+  ctx: Pick<Context, 'self' | 'call' | 'sleep' | 'state' | 'wait' | 'update' | 'signal'>,
+): Flow {
   const { queue, session, wait, ackTimeout = ROUND_TRIP } = loop;
   for (let seq = 1; loop.isRunning?.() ?? true; seq++) {
     if (isStopped(ctx)) yield* untilStarted(ctx);
+    changeActive(1, ctx);
     try {
       const request = { consumer: ctx.self.id, wait, asks: { session, seq } };
       const message = yield* ctx.call(queue, 'receive', request, { timeout: wait + ROUND_TRIP });
@@ -50,6 +54,8 @@ export function* consume(loop: ConsumerLoop, ctx: Pick<Context, 'self' | 'call' 
       if (outcome !== 'failed') continue;
     } catch (error) {
       if (!(error instanceof CallError)) throw error;
+    } finally {
+      changeActive(-1, ctx);
     }
     yield* ctx.sleep(loop.onFailure());
   }

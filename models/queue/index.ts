@@ -15,6 +15,8 @@ export type { JobOptions } from './job-work.ts';
 export { queueAutoscaler, type QueueAutoscalerOptions, type QueueAutoscalerState } from './queue-autoscaler.ts';
 export { queueConsumer, type ConsumerOptions, type ConsumerState } from './queue-consumer.ts';
 export { queueProducer, type ProducerOptions, type ProducerState } from './queue-producer.ts';
+export { deployableWorker, type DeployableWorkerOptions } from './deployable-worker.ts';
+export type { WorkerVersion } from './job-work.ts';
 export { queueWorker, type QueueWorkerOptions, type WorkerState } from './queue-worker.ts';
 export type { Delivered, Delivery, QueuedMessage, QueueState } from './queue-state.ts';
 export { queuedMessages } from './queued-messages.ts';

@@ -33,6 +33,11 @@ export interface PublishRequest {
   readonly id: string;
   readonly body: unknown;
   /**
+   * Whether `id` is the idempotency key of a request. A queue without `deduplication` then treats it like that of an `ask`.
+   * @defaultValue `false`
+   */
+  readonly isRequest?: boolean;
+  /**
    * The priority; higher values are delivered first.
    * @defaultValue `0`
    */

@@ -38,7 +38,7 @@ import { attempt } from '../base/attempt.ts';
 import { consume, type ProcessOutcome } from './consumer-loop.ts';
 import { JOB_OPTIONS, JobWork, type JobOptions } from './job-work.ts';
 import type { Delivered } from './queue-state.ts';
-import { isStopped, untilStarted } from './scalable-worker.ts';
+import { changeActive, isStopped, untilStarted } from './worker-lifecycle.ts';
 import type { MessageBody, QueueProtocol } from './work-queue.ts';
 
 export interface QueueWorkerOptions extends JobOptions {
@@ -59,6 +59,12 @@ export interface QueueWorkerOptions extends JobOptions {
    * @defaultValue None.
    */
   readonly calls?: readonly DownstreamCall[];
+  /**
+   * Whether each job first makes its calls as a read of its message's key. Use `only.ops` to limit a call to the read or
+   * to the write.
+   * @defaultValue `false`
+   */
+  readonly reads?: boolean;
   /**
    * The number of jobs that are processed concurrently. At least 1.
    * @defaultValue `1`
@@ -104,6 +110,7 @@ const QUEUE_WORKER_OPTIONS: OptionFields<QueueWorkerOptions> = {
   serviceTime: true,
   service: renamedTo('serviceTime'),
   calls: true,
+  reads: true,
   concurrency: true,
   atOnce: renamedTo('concurrency'),
   wait: true,
@@ -135,6 +142,8 @@ interface Job {
   readonly id: string;
   readonly body: MessageBody;
 }
+
+const asRead = ({ value: _value, ...request }: ComponentRequest): ComponentRequest => ({ ...request, op: 'read' });
 
 /**
  * Creates a background worker that processes jobs from a queue and calls downstream services for each. It records each
@@ -200,7 +209,12 @@ class Worker {
       return yield* consume({ queue, session, wait: this.wait, isRunning, process, onFailure: pause }, ctx);
     }
     while (isRunning()) {
-      yield* isStopped(ctx) ? untilStarted(ctx) : this.ownJobs(lane, ctx);
+      if (isStopped(ctx)) yield* untilStarted(ctx);
+      else {
+        changeActive(1, ctx);
+        yield* this.ownJobs(lane, ctx);
+        changeActive(-1, ctx);
+      }
       yield* ctx.sleep(pause());
     }
   }
@@ -242,7 +256,7 @@ class Worker {
     );
     this.changeBusy(1, ctx);
     try {
-      yield* held === undefined ? this.serve(job, ctx) : this.underLock(held, job, ctx);
+      yield* this.work.supervise(held === undefined ? this.serve(job, ctx) : this.underLock(held, job, ctx), ctx);
       ctx.completed(operation, 'ok');
       ctx.update((state) => state.done++);
       ctx.count('done');
@@ -264,8 +278,10 @@ class Worker {
   }
 
   private *serve(job: Job, ctx: WorkerContext): Flow {
+    const request: ComponentRequest = { ...job.body, op: 'do', operation: job.body.operation ?? job.id };
+    if (this.options.reads === true) yield* this.call(asRead(request), ctx);
     yield* this.work.run(job.id, ctx);
-    yield* this.call({ ...job.body, op: 'do', operation: job.body.operation ?? job.id }, ctx);
+    yield* this.call(request, ctx);
   }
 
   private *call(payload: ComponentRequest, ctx: WorkerContext): Flow {

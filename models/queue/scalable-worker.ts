@@ -1,11 +1,12 @@
 /**
  * Lets an operator take a worker out of service and put it back, which is how a pool of workers scales. A worker that is
- * stopped finishes its jobs, as after SIGTERM, and a receive request that is already waiting can still bring it one more.
+ * stopped finishes its jobs, as after SIGTERM, unless its option `grace` cuts them off. A receive request that is already
+ * waiting can still bring it one more.
  */
-import { checkOptions, defineActor, hours, parseDuration } from '../../sim/index.ts';
+import { checkOptions, defineActor, parseDuration } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, Micros, OptionFields } from '../../sim/index.ts';
-import { signalWithin } from '../base/wait-for-signal.ts';
 import { readDurable, writeDurable } from '../deployment/durable-value.ts';
+import { SWITCHED } from './worker-lifecycle.ts';
 
 export interface ScalableWorkerProtocol {
   /** Starts or stops the worker. The order survives a restart. With `ifChanged`, a repeated order costs no disk write. */
@@ -40,24 +41,15 @@ interface Switched {
 }
 
 const FILE = 'running';
-const STARTED = 'started';
-
-export const isStopped = (ctx: Pick<Context, 'state'>): boolean =>
-  (ctx.state as Switched | undefined)?.isStopped === true;
-
-/** Waits until the worker may take a job. */
-export function* untilStarted(ctx: Pick<Context, 'state' | 'wait'>): Flow {
-  while (isStopped(ctx)) yield* signalWithin(STARTED, hours(1_000), ctx);
-}
 
 function switchTo<S extends Switched>(running: boolean, ctx: Context<S>): void {
-  if (isStopped(ctx) === running) ctx.connections.closePools(running);
+  if (ctx.state.isStopped === running) ctx.connections.closePools(running);
   ctx.update((state) => {
     state.isStopped = !running;
     delete state.readyAt;
   });
   ctx.gauge('running', Number(running));
-  ctx.signal(STARTED);
+  ctx.signal(SWITCHED);
 }
 
 function* startAfter<S extends Switched>(startUp: Micros, ctx: Context<S>): Flow {
@@ -93,7 +85,7 @@ export function scalableWorker<S extends object>(
     },
     flows: {
       *setRunning(order, ctx) {
-        const isOn = (): boolean => !isStopped(ctx) || ctx.state.readyAt !== undefined;
+        const isOn = (): boolean => ctx.state.isStopped !== true || ctx.state.readyAt !== undefined;
         if (order.ifChanged === true && order.running === isOn()) return;
         yield* writeDurable(ctx, FILE, order.running);
         if (!order.running || startUp === 0) switchTo(order.running, ctx);

@@ -93,7 +93,8 @@ export function workQueue(given: WorkQueueOptions = {}): Actor<QueueState, Queue
         ctx.spawn(forwardDeadLetters(settings.deadLetterQueue, () => durable(settings, ctx), ctx));
     },
     flows: {
-      publish: (request, ctx) => publish(request, settings, ctx),
+      publish: (request, ctx) =>
+        publish(request.isRequest === true ? asMessage(request, settings, ctx) : request, settings, ctx),
       receive: (request, ctx) => receive(request, settings, ctx),
       *acknowledge({ id, receipt }, ctx) {
         yield* handled(settings, ctx);
@@ -170,15 +171,23 @@ function* ask(asked: ComponentRequest, settings: Settings, ctx: QueueContext): F
   if (op === 'read') return { by: ctx.self.id };
   const body: MessageBody = {
     op,
-    ...(settings.deduplication ? {} : { operation }),
     ...(key === undefined ? {} : { key }),
     ...(value === undefined ? {} : { value }),
     ...(endpoint === undefined ? {} : { endpoint }),
     ...(priority === 0 ? {} : { priority }),
   };
-  const id = settings.deduplication ? operation : `${operation}/${ctx.random.int(2 ** 32)}`;
-  yield* publish({ id, body, priority: priority === 0 ? 0 : -priority }, settings, ctx);
+  const request = { id: operation, body, priority: priority === 0 ? 0 : -priority };
+  yield* publish(asMessage(request, settings, ctx), settings, ctx);
   return { by: ctx.self.id };
+}
+
+/** Without deduplication, the message of a request gets its own id, and its body keeps the idempotency key. */
+function asMessage(request: PublishRequest, { deduplication }: Settings, ctx: QueueContext): PublishRequest {
+  if (deduplication) return request;
+  const { id: operation } = request;
+  const { op, ...rest } = request.body as Partial<MessageBody>;
+  const body = { ...(op === undefined ? {} : { op }), operation, ...rest };
+  return { ...request, id: `${operation}/${ctx.random.int(2 ** 32)}`, body };
 }
 
 /** Enqueues a message, waiting up to `fullWait` for space. */

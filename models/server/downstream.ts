@@ -7,7 +7,8 @@ import type { CallOptions, Context, Flow, NodeRef, Op, Waitable } from '../../si
 import { merged } from '../base/merged.ts';
 import type { Aside, AsideState } from '../cache/cache-aside-core.ts';
 import { preferringCall, type Preference } from '../client/routing.ts';
-import type { ComponentResponse, ComponentRequest } from '../base/component-request.ts';
+import { identityOf, type ComponentResponse, type ComponentRequest } from '../base/component-request.ts';
+import { murmur3 } from '../hashing/murmur3.ts';
 import { innerContext } from '../base/inner-context.ts';
 import type { PolicyChain, PolicyStates } from '../resilience/chain.ts';
 import type { Attempt, CallScope } from '../resilience/policy.ts';
@@ -38,6 +39,8 @@ export class Downstream<S extends Guarded> {
   private readonly parallel: boolean;
   /** Whether some calls overlap although the node makes its calls in order. */
   private readonly hasStages: boolean;
+  /** The same for all nodes that make the same calls, such as the instances of a service. */
+  private readonly fingerprint: number;
 
   /**
    * `firstPlace` is the index of the first call's policy states in the server's state, and `firstPool` that of the first pool.
@@ -56,6 +59,7 @@ export class Downstream<S extends Guarded> {
       stateful: this.stateful,
       pools: this.pools,
     } = compileCalls(given, firstPlace, where, firstPool));
+    this.fingerprint = murmur3(this.calls.map(({ targets, chance }) => `${targets[0]?.id} ${chance}`).join());
     this.isGuarded = this.calls.some(needsState);
     this.hasStages = !parallel && this.calls.some((call) => call.parallel === true || call.async === 'in-order');
   }
@@ -92,7 +96,7 @@ export class Downstream<S extends Guarded> {
     for (let i = 0; i < calls.length; i++) {
       const call = calls[i] as Call;
       if (call.wants?.(served.payload) === false) continue;
-      if (!call.isRepeat) isMade = ctx.random.chance(call.chance);
+      if (!call.isRepeat) isMade = call.chance === 1 || ctx.chanceFor(this.subjectOf(i, served.payload), call.chance);
       if (!isMade || call.ownsKey?.(repeated(call, served).payload) === false) continue;
       // An `in-order` call has nothing to wait for if no call precedes it.
       if (call.async === true || (call.async === 'in-order' && (only === undefined || this.parallel)))
@@ -105,6 +109,12 @@ export class Downstream<S extends Guarded> {
       return this.parallel ? this.sideBySide(several, served, ctx) : this.oneByOne(several, served, ctx);
     }
     return only && this.call(only, served, ctx);
+  }
+
+  /** Identifies one call of a request, so that a retry has the same `share` and the same cache miss, even at another instance. */
+  private subjectOf(call: number | string, payload: ServiceRequest): string | undefined {
+    const request = identityOf(payload);
+    return request && `${this.fingerprint} ${call} ${request} ${payload.key}`;
   }
 
   /** Reads from each target through its call, with the call's timeout and policies, but without a cache or a fallback. */
@@ -252,7 +262,7 @@ export class Downstream<S extends Guarded> {
 
   /** Makes a call through the cache. Requests without a key bypass it. Stores treat a `do` as a write, and so does the cache. */
   private *cached(
-    { place, chain, cachePrefix = '' }: Call,
+    { place, nth, chain, cachePrefix = '' }: Call,
     aside: Aside,
     ask: () => Waitable<unknown>,
     { payload }: Served,
@@ -263,7 +273,12 @@ export class Downstream<S extends Guarded> {
     const at = chain?.policies.length ?? 0;
     const inner = innerContext(ctx, (state: S) => (guardOf(state).states[place] as PolicyStates)[at] as AsideState);
     if (op !== 'read') return yield* aside.writes.write(cachePrefix + key, ask, () => value, inner);
-    const read = yield* aside.reads.get(cachePrefix + key, () => foundIn(ask()), inner);
+    const read = yield* aside.reads.get(
+      cachePrefix + key,
+      () => foundIn(ask()),
+      inner,
+      this.subjectOf(`${place}.${nth}`, payload),
+    );
     return { value: read.found ? read.value : null };
   }
 }

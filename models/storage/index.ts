@@ -24,6 +24,7 @@ export {
 } from './bloom-filter.ts';
 export { Journal, type JournalledState } from './journal.ts';
 export type { KvFound, KvProtocol, KvValue } from './kv-protocol.ts';
+export { withoutDeduplication } from './without-deduplication.ts';
 export { connectionLimit, type ConnectionLimitOptions } from './connection-limit.ts';
 export type { DeadlineOptions } from './deadline-work.ts';
 export { kvStore, type KvStoreOptions, type KvStoreState } from './kv-store.ts';

@@ -89,7 +89,10 @@ function valueForm(one: Field): string {
     (keyword) => specialValues(one).has(keyword) && !form.includes(keyword),
   );
   const limit = one.limit === undefined ? '' : `, at most ${one.limit.text}`;
-  const base = one.refersTo === undefined ? `${form}${limit}` : `name of a component of type ${code(one.refersTo)}`;
+  const base =
+    one.refersTo === undefined
+      ? `${form}${limit}`
+      : `name of a component of type ${[one.refersTo].flat().map(code).join(' or ')}`;
   return keywords.length === 0 || one.type === yesOrNo ? base : `${base}; or ${codeList(keywords)}`;
 }
 

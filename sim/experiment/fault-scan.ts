@@ -33,7 +33,8 @@ export function withProgress(scenario: Scenario, perform: (scenario: Scenario) =
       findings = [];
       const finish = audit.begin(view);
       return (verdicts) => {
-        const found = finish(verdicts);
+        // A scan shows no warnings, so it does not repeat its runs for them.
+        const found = finish(verdicts, () => []);
         findings.push(found);
         return found;
       };

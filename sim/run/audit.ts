@@ -54,10 +54,13 @@ export interface AuditFindings {
   readonly ledger?: readonly LedgerRow[];
 }
 
+/** Repeats the run with these parameters changed and without the audits that only report. Returns its verdicts, or none if it aborts. */
+export type Rerun = (params: Readonly<Record<string, unknown>>) => readonly Verdict[];
+
 /** An observer of a run that adds findings to its result. */
 export interface Audit {
   /** Set if it records metrics. Checks can read those, so a search runs it too. */
   readonly recordsMetrics?: true;
   /** Called before the run. The returned function is called after it, with the verdicts of the checks. */
-  begin(view: RunView): (verdicts: readonly Verdict[]) => AuditFindings;
+  begin(view: RunView): (verdicts: readonly Verdict[], rerun: Rerun) => AuditFindings;
 }

@@ -25,7 +25,7 @@ import { undecidedIfFaultsMissed } from '../check/core/not-evaluated.ts';
 import type { Verdict } from '../check/core/verdict.ts';
 import { validateChecks } from '../check/core/validation.ts';
 import { faultOutcome, nodeOutcome, printedBy } from './outcomes.ts';
-import type { Audit } from './audit.ts';
+import type { Audit, Rerun } from './audit.ts';
 import { listComponents } from './components.ts';
 import { compareExpectation } from './expectation-outcome.ts';
 import type { Fault } from '../faults/core/fault.ts';
@@ -59,7 +59,7 @@ import type { OperationLimits } from '../world/operation-limits.ts';
 import { warningsOf } from './warnings.ts';
 
 /** The options of `run`. */
-export interface RunOptions extends Pick<WorldOptions, 'legacyPrograms' | 'legacyTiming'> {
+export interface RunOptions extends Pick<WorldOptions, 'legacyPrograms' | 'legacyTiming' | 'legacyRetries'> {
   /** The seed from which all randomness derives. It is required, because a run never uses the host's randomness. */
   readonly seed: string;
   /**
@@ -151,6 +151,7 @@ const RUN_OPTIONS: OptionFields<RunOptions> = {
   streams: true,
   legacyPrograms: true,
   legacyTiming: true,
+  legacyRetries: true,
 };
 
 /**
@@ -339,8 +340,21 @@ function faultless(scenario: Scenario, given: RunOptions): FaultlessRun | undefi
     recovery: false,
   };
   const plain: RunOptions = { ...options, record: false, traffic: false, history: 'keep', faults: [], baseline: true };
+  const result = unlessAborted(unevaluated, plain);
+  return result && { ...result, world };
+}
+
+function verdictsWith(changed: RunOptions['params'], scenario: Scenario, given: RunOptions): readonly Verdict[] {
+  const { director: _, ...options } = given;
+  const params = { ...options.params, ...changed };
+  const plain: RunOptions = { ...options, params, record: false, traffic: false, history: 'auto' };
+  const audits: Scenario['audits'] = (built) => scenario.audits?.(built).filter((one) => one.recordsMetrics) ?? [];
+  return unlessAborted({ ...scenario, audits }, plain)?.verdicts ?? [];
+}
+
+function unlessAborted(scenario: Scenario, options: RunOptions): RunResult | undefined {
   try {
-    return { ...run(unevaluated, plain), world };
+    return run(scenario, options);
   } catch (error) {
     if (error instanceof SimulationError) return undefined;
     throw error;
@@ -365,19 +379,16 @@ interface Finished {
   readonly trace?: Trace | undefined;
 }
 
-function conclude(
-  scenario: Scenario,
-  world: World,
-  { seed, noise, operations, owedFrom, streams }: RunOptions,
-  run: Finished,
-): RunResult {
+function conclude(scenario: Scenario, world: World, options: RunOptions, run: Finished): RunResult {
+  const { seed, noise, operations, owedFrom, streams } = options;
   const { params, planned, faults, injector, healed, recovery, verdicts, engine, order, trace } = run;
   const { network, metrics } = world;
   injector.sightings.lookAround();
   measureFigures(world);
   const measured = metrics.toJSON();
   assertConserved(world, measured);
-  const findings = guarded('audits', () => run.audits?.map((finish) => finish(verdicts)) ?? []);
+  const rerun: Rerun = (changed) => verdictsWith(changed, scenario, options);
+  const findings = guarded('audits', () => run.audits?.map((finish) => finish(verdicts, rerun)) ?? []);
   const ledger = findings.flatMap((one) => one.ledger ?? []);
   return {
     schemaVersion: RESULT_SCHEMA_VERSION,
@@ -391,6 +402,7 @@ function conclude(
     seed,
     ...(streams === 1 ? { streams } : {}),
     ...(world.legacyPrograms ? { legacyPrograms: true } : world.legacyTiming && { legacyTiming: true }),
+    ...(world.legacyRetries && { legacyRetries: true }),
     ...(noise === 'nominal' ? { noise } : {}),
     ...(operations === undefined ? {} : { limited: operations }),
     ...(owedFrom === undefined || owedFrom === healed ? {} : { owedFrom }),

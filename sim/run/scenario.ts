@@ -120,6 +120,11 @@ export interface ScenarioSpec<D extends ParamSpecs, T> {
    * @defaultValue No warnings.
    */
   warnings?(params: ParamsOf<D>): readonly string[];
+  /**
+   * Returns the assumptions that can hide a failure. A search prints them, because it does not run the `audits` that test them.
+   * @defaultValue None.
+   */
+  assumptions?(params: ParamsOf<D>): readonly string[];
   /** The expected outcome: `holds()`, `violates(check)`, or a function of the parameters that returns one. */
   readonly expect: Expectation | ((params: ParamsOf<D>) => Expectation);
   /**
@@ -180,6 +185,7 @@ export interface Scenario extends Lesson {
   audits?(built: unknown): readonly Audit[];
   steadyState?(built: unknown): SteadyStateOptions | undefined;
   warnings?(params: Readonly<Record<string, unknown>>): readonly string[];
+  assumptions?(params: Readonly<Record<string, unknown>>): readonly string[];
   expect(params: Readonly<Record<string, unknown>>): Expectation;
   /** The faults that a search may generate for this scenario. */
   readonly nemesis: {
@@ -220,6 +226,7 @@ const SCENARIO_FIELDS = [
   'audits',
   'steadyState',
   'warnings',
+  'assumptions',
   'expect',
   'recovery',
   'limits',
@@ -280,6 +287,7 @@ export function defineScenario<D extends ParamSpecs, T>(spec: ScenarioSpec<D, T>
     audits: (built) => typed.audits?.(built as never) ?? [],
     steadyState: (built) => typed.steadyState?.(built as never),
     warnings: (params) => spec.warnings?.(params as ParamsOf<D>) ?? [],
+    assumptions: (params) => spec.assumptions?.(params as ParamsOf<D>) ?? [],
     expect: (params) =>
       expectationFrom(typeof expect === 'function' ? expect(params as ParamsOf<D>) : expect, `${where}: expect`),
     nemesis: nemesisFrom(typed, where),

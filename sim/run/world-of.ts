@@ -20,5 +20,6 @@ export function worldOf(options: Options, trace: Trace | undefined, { maxPending
     traffic,
     legacyPrograms,
     legacyTiming,
+    legacyRetries: options.legacyRetries,
   });
 }

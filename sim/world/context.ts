@@ -122,6 +122,21 @@ export class Context<S = unknown> {
     return this.#node.random;
   }
 
+  /**
+   * Like `random.chance`, but every node gets the same sample for one `subject`. Use it for a property of a request, which
+   * a retry must not sample again. Without a subject, each sample is new.
+   * @internal
+   */
+  chanceFor(subject: string | undefined, p: number): boolean {
+    if (subject === undefined || p === 0 || p === 1 || this.legacyRetries) return this.random.chance(p);
+    return this.#world.samples.first(subject, this.random.next()) < p;
+  }
+
+  /** @internal */
+  get legacyRetries(): boolean {
+    return this.#world.legacyRetries;
+  }
+
   get disk(): ActorDisk {
     return this.#node.disk;
   }

@@ -43,4 +43,10 @@ export interface WorldOptions {
    * @defaultValue `false`
    */
   readonly legacyTiming?: boolean | undefined;
+  /**
+   * Whether retries behave as up to Orrery 0.4.0, for its repros: each samples its cache hits and shares again, and the
+   * load balancer of a design retries the errors of writes.
+   * @defaultValue `false`
+   */
+  readonly legacyRetries?: boolean | undefined;
 }

@@ -4,6 +4,7 @@
  * A scenario builds it (`refs`, `node`, `links`), `run` drives it, and faults change it through the lifecycle and
  * network functions. Actors never see it, and get a Context instead.
  */
+import { FirstValues } from '../base/first-values.ts';
 import { canonicalJson } from '../base/json.ts';
 import { ConfigError, SimulationError } from '../base/errors.ts';
 import { instantText, NEVER, type Micros } from '../base/time.ts';
@@ -109,8 +110,11 @@ export class World {
   booting: Node | undefined = undefined;
   /** The background flows that ended with an unhandled failure. */
   readonly unhandled: { count: number; first: string | undefined } = { count: 0, first: undefined };
+  /** The random values that belong to a request rather than to one of its attempts. */
+  readonly samples = new FirstValues<number>();
   readonly legacyPrograms: boolean;
   readonly legacyTiming: boolean;
+  readonly legacyRetries: boolean;
   /** The functions that free host resources when the run ends. */
   readonly cleanUps: (() => void)[] = [];
   private started = false;
@@ -127,6 +131,7 @@ export class World {
     this.seed = options.seed;
     this.legacyPrograms = options.legacyPrograms === true;
     this.legacyTiming = this.legacyPrograms || options.legacyTiming === true;
+    this.legacyRetries = options.legacyRetries === true;
     this.queue = new EventQueue(options.maxPending === undefined ? {} : { maxPending: options.maxPending });
     this.metrics = new Metrics(this.queue);
     const withNoise = options.noise === 'nominal' ? nominalLatencies() : <T>(law: T): T => law;

@@ -161,6 +161,7 @@ export const COMPONENT_WITNESSES: Witnesses = {
   backup: ['null, spare', 'it: { calls: { spare: {} } }, spare: { type: server }'],
   embedded: [SWITCH],
   retries: ['0, 2', 'it-next: { service time: 100ms, max queue: 0 }'],
+  'retry on': ['unreachable, read errors', 'it-next: { error rate: 50% }'],
   'health check': ['50ms, 500ms'],
   ...under('', BALANCER_CHECKS, {
     'health check timeout': ['20ms, 1s'],
@@ -299,6 +300,7 @@ export const COMPONENT_WITNESSES: Witnesses = {
     emit: ['on checkpoint, immediately'],
   }),
   'workers: startup time': [TIMES, BUSY, 'actions: [{ scale: it, to: 3, at: 1200ms }]'],
+  'workers: grace period': [TIMES, 'it: { instances: 2, latency: 200ms }, actions: [{ scale: it, to: 0, at: 1200ms }]'],
   queue: source('queue'),
   inbox: [SWITCH, 'it: { calls: { db: {} } }, db: { type: sql database }', RESTARTS],
   'cache: clock': ['monotonic, wall', CACHED, 'it: { ttl: 10s }, users: { reads: 100% }', CLOCK_AHEAD],

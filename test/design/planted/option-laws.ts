@@ -92,7 +92,7 @@ const LAWS: Record<string, (draft: Draft) => void> = {
   'a slowdown multiplies the latency of every type that has one'(d) {
     const [latency, factor] = [d.pick(20, 40), d.pick(3, 8)];
     const slowed = WAITING_TYPES.map(({ name, consumes }) => {
-      const source = consumes && d.add(consumes.refersTo!);
+      const source = consumes && d.add(consumes.refersTo as string);
       const one = d.add(name, {
         latency: `${latency}ms`,
         'service time': '10us',

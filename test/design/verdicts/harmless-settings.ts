@@ -53,6 +53,7 @@ export const COMPONENT_SETTINGS: Readonly<Record<string, Groups>> = {
     ],
     [{ 'panic threshold': '50%' }, { 'slow start': '2s' }],
     [{ timeout: '2s' }, { retries: 1 }],
+    [{ 'retry on': 'errors' }],
   ],
   clients: [
     [{ skew: 'uniform' }, { skew: 1.5 }],
@@ -63,8 +64,8 @@ export const COMPONENT_SETTINGS: Readonly<Record<string, Groups>> = {
       { rate: undefined, users: 3, 'think time': 'between 100ms and 300ms', until: '5s' },
     ],
   ],
-  store: [connections],
-  database: [connections, [{ endpoints: { report: { 'service time': '2ms' } } }]],
+  store: [connections, [{ deduplication: 'yes' }]],
+  database: [connections, [{ deduplication: 'yes' }], [{ endpoints: { report: { 'service time': '2ms' } } }]],
   cache: [
     [{ instances: 3 }],
     [{ capacity: 5 }],
@@ -95,6 +96,7 @@ export const CONSUMER_SETTINGS: Groups = [
     {
       autoscale: { min: 2, max: 3, 'queue depth': 1, ...SCALING, every: '1s', 'stabilisation window': '1s' },
       'startup time': '200ms',
+      'grace period': '2s',
     },
   ],
 ];

@@ -1,0 +1,21 @@
+/** The failures after which a proxy sends a request to another backend. */
+import type { CallError } from '../../sim/index.ts';
+import type { ComponentRequest } from './component-request.ts';
+
+/** Each value includes those before it. */
+export const RETRY_ON = ['unreachable', 'rejections', 'read errors', 'errors'] as const;
+
+export type RetryOn = (typeof RETRY_ON)[number];
+
+/** A process that is starting refuses connections, and a proxy of a replicated store looks for its primary. */
+const NOT_SERVING: ReadonlySet<string> = new Set(['not-ready', 'not-primary', 'not-leader']);
+
+/** Returns the lowest value of `RETRY_ON` that covers a failure. A request without an `op` counts as a read. */
+export function failureClassOf({ kind, code }: CallError, request: unknown): RetryOn {
+  if (kind === 'reset' || code === 'timeout' || NOT_SERVING.has(code)) return 'unreachable';
+  if (code !== 'error') return 'rejections';
+  return ((request as Partial<ComponentRequest> | undefined)?.op ?? 'read') === 'read' ? 'read errors' : 'errors';
+}
+
+export const isRetriedOn = (retryOn: RetryOn, error: CallError, request: unknown): boolean =>
+  RETRY_ON.indexOf(failureClassOf(error, request)) <= RETRY_ON.indexOf(retryOn);

@@ -1,0 +1,223 @@
+/** No default makes a design pass without a warning that the real system would fail. */
+import { describe, expect, test } from '@jest/globals';
+import { scenarioOf } from '../../design/index.ts';
+import { replay, reproOf, run } from '../../sim/index.ts';
+import { counterOf, designOf, runDesign, statusesOf, successRate, type DesignLines } from './run-design.ts';
+
+const runWith = (lines: DesignLines, params: Record<string, string>) =>
+  run(scenarioOf(designOf(lines)), { seed: '1', params });
+
+describe('a retry is the same request', () => {
+  const reading = (api: string, ...more: string[]): DesignLines => ({
+    parts: [
+      'users: { type: clients, rate: 150/s, keys: 100000, skew: 0, calls: { front: { retries: 3, backoff: 1ms } } }',
+      api,
+      'db: { type: kv store }',
+      ...more,
+    ],
+    faults: ['crash: db, at: 500ms'],
+    seconds: 4,
+  });
+  const CACHE = 'hot: { type: cache, hit rate: 70% }';
+
+  test.each([
+    ['a cache miss', reading('front: { type: server, instances: 2, calls: [hot, db] }', CACHE)],
+    [
+      'a cache miss behind a CDN',
+      reading('front: { type: cdn, calls: api }', 'api: { type: server, instances: 3, calls: [hot, db] }', CACHE),
+    ],
+    ['the share of a call', reading('front: { type: server, instances: 2, calls: { db: { share: 30% } } }')],
+  ])('it repeats %s', (_what, lines) => {
+    expect(Math.abs(successRate(runDesign(lines)) - 0.7)).toBeLessThan(0.08);
+  });
+
+  test('a read that waits for another one to load its key does not hit meanwhile', () => {
+    const parts = [
+      'users: { type: clients, rate: 100/s, keys: 1, calls: api }',
+      'api: { type: server, calls: [hot, db] }',
+      'hot: { type: cache, hit rate: 70%, single flight: yes }',
+      'db: { type: kv store }',
+    ];
+    expect(successRate(runDesign({ parts, faults: ['crash: db, at: 500ms'], seconds: 4 }), 0, 2)).toBeLessThan(0.85);
+  });
+
+  test('the hit rate of two calls through one cache is the one that the design sets', () => {
+    const parts = [
+      'users: { type: clients, rate: 150/s, calls: api }',
+      'api: { type: server, calls: [{ db: { cache: hot } }, { db: { cache: hot } }] }',
+      'hot: { type: cache, hit rate: 50% }',
+      'db: { type: kv store }',
+    ];
+    const result = runDesign({ parts, seconds: 4 });
+    const hits = counterOf(result, 'hot', 'hits');
+    expect(hits / (hits + counterOf(result, 'hot', 'misses'))).toBeCloseTo(0.5, 1);
+  });
+});
+
+const proxied = (proxy: string, reads: string, availability = '99%'): DesignLines => ({
+  parts: [
+    `users: { type: clients, rate: 80/s, reads: ${reads}, keys: 100000, skew: 0, calls: front }`,
+    `front: { type: ${proxy}, calls: api }`,
+    'api: { type: server, instances: 4, error rate: 15% }',
+  ],
+  promises: [`availability: ${availability}`],
+  seconds: 4,
+});
+
+describe('a load balancer', () => {
+  test('passes on the application error of a write, unless it retries on errors', () => {
+    const lines = proxied('load balancer', '0%');
+    expect(statusesOf(runDesign(lines))).toEqual(['violated']);
+    const retried = runWith(lines, { 'front.retry-on': 'errors' });
+    expect(statusesOf(retried)).toEqual(['held']);
+    expect(retried.warnings.join()).not.toContain('retry-on');
+  });
+
+  test('retries every error in a repro of 0.4.0', () => {
+    const scenario = scenarioOf(designOf(proxied('load balancer', '0%')));
+    const recorded = run(scenario, { seed: '1', params: { 'front.retry-on': 'errors' } });
+    const repro = { ...reproOf(recorded, { file: 'design.yaml' }), params: {} };
+    expect(replay(scenario, { ...repro, engine: '0.4.0' }).outcome).toBe('identical');
+    expect(replay(scenario, repro).result.status).toBe('violated');
+  });
+
+  test('causes no warning if the check would hold without its retries', () => {
+    expect(runDesign(proxied('load balancer', '100%', '50%')).warnings).toEqual([]);
+  });
+
+  test('causes no warning by avoiding an instance that is starting', () => {
+    const parts = [
+      'users: { type: clients, rate: 50/s, calls: front }',
+      'front: { type: load balancer, calls: api }',
+      'api: { type: server, instances: 2 }',
+      'v2: { type: release, target: api, at: 1s }',
+    ];
+    const result = runDesign({ parts, promises: ['availability: 95%'] });
+    expect(counterOf(result, 'front', 'retried')).toBeGreaterThan(10);
+    expect(result.warnings).toEqual([]);
+  });
+});
+
+const SLOW_JOBS = [
+  'users: { type: clients, rate: 5/s, until: 2s, calls: jobs }',
+  'jobs: { type: queue, visibility timeout: 200ms, max attempts: 2 }',
+  'crew: { type: workers, queue: jobs, concurrency: 10, latency: 300ms, calls: sink }',
+];
+const redelivered = (type: string, check: string): DesignLines => ({
+  parts: [...SLOW_JOBS, `sink: { type: ${type} }`],
+  promises: [check],
+  seconds: 4,
+});
+const IMPATIENT = 'users: { type: clients, rate: 20/s, until: 2s, calls: { sink: { timeout: 50ms, retries: 9 } } }';
+const republished = (...parts: string[]): DesignLines => ({
+  parts: [IMPATIENT, ...parts],
+  faults: ['pause: sink, at: 1500ms, for: 200ms'],
+  promises: ['effects: exactly once'],
+  seconds: 4,
+});
+const rewritten = (type: string): DesignLines => ({
+  parts: [
+    'users: { type: clients, rate: 60/s, keys: 1, reads: 60%, calls: { api: { timeout: 100ms, retries: 9 } } }',
+    'api: { type: server, calls: sink }',
+    `sink: { type: ${type} }`,
+  ],
+  faults: ['clog: api -> users, at: 1500ms, for: 300ms', 'clog: api -> users, at: 2200ms, for: 300ms'],
+  promises: ['reads: never stale'],
+  seconds: 4,
+});
+const INBOXLESS = ['crew: { type: workers, queue: sink, inbox: no, calls: db }', 'db: { type: sql database }'];
+const OUTBOX: DesignLines = {
+  parts: [
+    'users: { type: clients, rate: 20/s, until: 2s, calls: shop }',
+    'shop: { type: outbox service, calls: db }',
+    'relay: { type: outbox relay, timeout: 50ms, calls: [db, sink] }',
+    'sink: { type: queue }',
+    ...INBOXLESS,
+  ],
+  faults: ['pause: sink, at: 1500ms, for: 300ms'],
+  promises: ['effects: exactly once'],
+  seconds: 4,
+};
+
+describe('a default that hides a failure', () => {
+  test.each([
+    ['mailer', redelivered('mailer', 'effects: exactly once'), 'sink.deduplication', 'no', 'yes'],
+    [
+      'payment service',
+      redelivered('payment service', 'payments: charged once'),
+      'sink.idempotency-keys',
+      'ignored',
+      'durable',
+    ],
+    ['webhook receiver', redelivered('webhook receiver', 'effects: exactly once'), 'sink.inbox', 'no', 'yes'],
+    ['queue', republished('sink: { type: queue }', ...INBOXLESS), 'sink.deduplication', 'no', 'yes'],
+    ['queue behind an outbox', OUTBOX, 'sink.deduplication', 'no', 'yes'],
+    [
+      'log',
+      republished('sink: { type: kafka }', 'proc: { type: log processor, source: sink }'),
+      'sink.deduplication',
+      'no',
+      'yes',
+    ],
+    ['kv store', rewritten('kv store'), 'sink.deduplication', 'no', 'yes'],
+    ['replicated database', rewritten('sql database, replicas: "1, sync"'), 'sink.deduplication', 'no', 'yes'],
+    ['load balancer', proxied('load balancer', '100%'), 'front.retry-on', 'unreachable', 'read errors'],
+    ['CDN', proxied('cdn', '100%'), 'front.retry-on', 'unreachable', 'read errors'],
+  ])('of a %s causes a warning until the design sets the field @slow', (_type, lines, param, off, on) => {
+    const unset = runDesign(lines);
+    expect(statusesOf(unset)).toEqual(['held']);
+    expect(unset.warnings).toEqual([expect.stringContaining(`-p ${param}=${off}`)]);
+    expect(statusesOf(runWith(lines, { [param]: off }))).toEqual(['violated']);
+    const chosen = runWith(lines, { [param]: on });
+    expect([chosen.digest, chosen.warnings]).toEqual([unset.digest, []]);
+  });
+
+  test('is found behind another one', () => {
+    const lines = republished(
+      'sink: { type: queue }',
+      'crew: { type: workers, queue: sink, calls: post }',
+      'post: { type: mailer }',
+    );
+    expect(runDesign(lines).warnings).toEqual([
+      expect.stringContaining('-p sink.deduplication=no -p post.deduplication=no'),
+    ]);
+  });
+
+  test('causes no warning if the design handles the duplicates itself', () => {
+    const parts = ['sink: { type: queue }', ...INBOXLESS.map((one) => one.replace('inbox: no', 'inbox: yes'))];
+    expect(runDesign(republished(...parts)).warnings).toEqual([]);
+  });
+
+  test('is named to the user of a search, if a check depends on it', () => {
+    const notesOf = (check: string, params = {}) =>
+      scenarioOf(designOf(redelivered('mailer', check))).assumptions?.(params);
+    expect(notesOf('effects: exactly once')).toEqual([expect.stringContaining('-p sink.deduplication=no')]);
+    expect(notesOf('effects: exactly once', { 'sink.deduplication': 'yes', 'jobs.deduplication': 'no' })).toEqual([]);
+    expect(notesOf('availability: 99%')).toEqual([]);
+  });
+});
+
+test.each(['kv store', 'kv store, engine: lsm', 'kv store, replicas: "1, sync"', 'sql database'])(
+  'without deduplication, a %s loses no write that is retried after a crash',
+  (type) => {
+    const parts = [
+      'users: { type: clients, rate: 40/s, reads: 0%, calls: { api: { timeout: 100ms, retries: 9 } } }',
+      'api: { type: server, calls: db }',
+      `db: { type: ${type}, service time: 15ms, deduplication: no }`,
+    ];
+    const faults = ['clog: api -> users, at: 1200ms, for: 200ms', 'restart: db, at: 2s'];
+    expect(statusesOf(runDesign({ parts, faults, promises: ['writes: never lost'] }))).toEqual(['held']);
+  },
+);
+
+test('an early duplicate is found in a long run that drops its history @slow', () => {
+  const parts = [IMPATIENT.replace('20/s, until: 2s', '600/s'), 'sink: { type: mailer, service time: 10us }'];
+  const lines = {
+    parts,
+    faults: ['pause: sink, at: 1500ms, for: 100ms'],
+    promises: ['effects: exactly once'],
+    seconds: 30,
+  };
+  const { warnings } = run(scenarioOf(designOf(lines)), { seed: '1', history: 'auto' });
+  expect(warnings).toEqual([expect.stringContaining('-p sink.deduplication=no')]);
+});
