@@ -393,6 +393,25 @@ describe('conversion and documentation', () => {
     },
   );
 
+  test('deduplication, retries, reading jobs and a release of workers give the same run as TypeScript', async () => {
+    const source = `question: x
+duration: 4s
+components:
+  users: { type: clients, rate: 20/s, reads: 20%, calls: lb }
+  lb: { type: load balancer, retry on: rejections, calls: api }
+  api: { type: server, instances: 2, error rate: 10%, calls: [jobs, db] }
+  jobs: { type: queue, visibility timeout: 200ms }
+  crew: { type: workers, queue: jobs, latency: 300ms, grace period: 50ms, calls: [{ db: { for: reads } }, post] }
+  v2: { type: release, target: crew, at: 1500ms, startup time: 100ms, slowdown: 2x }
+  db: { type: kv store, deduplication: no }
+  post: { type: mailer, deduplication: no }
+checks: [effects exactly once, reads never stale, writes never lost]
+`;
+    const written = run(await imported(designToTypeScript(parseDesign(source, 'design').design)), { seed: '1' });
+    const read = run(scenarioIn(source), { seed: '1' });
+    expect([written.digest, written.verdicts]).toEqual([read.digest, read.verdicts]);
+  });
+
   test('components can have the names of models and of JavaScript keywords', async () => {
     const source = `question: x
 run: 4s

@@ -218,6 +218,11 @@ export const COMPONENT_WITNESSES: Witnesses = {
     'it-workers: { service time: 60ms }, batch: { type: clients, rate: 20/s, priority: low, calls: it }',
   ],
   deduplication: [SWITCH, RETRIED, fault('pause: it')],
+  'kv store: deduplication': [
+    SWITCH,
+    'users: { keys: 1, calls: { it: { timeout: 100ms, retries: 9 } } }, checks: { reads: never stale }',
+    fault('clog: it -> users'),
+  ],
   'max length': ['1, 100', 'it-workers: { service time: 60ms }'],
 
   target: ['it-next, other', 'other: { type: server }'],
