@@ -60,7 +60,8 @@ export {
   type ProtocolOf,
   type Reply,
 } from './world/actor.ts';
-export type { CallOptions, Context, SendOptions } from './world/context.ts';
+export type { Context } from './world/context.ts';
+export type { CallOptions, SendOptions } from './world/message-options.ts';
 export type { LogLine, LogBatch, LogPosition } from './world/logs.ts';
 export type { Measured, MeasuredHistogram } from './world/meters.ts';
 export { Op } from './world/op.ts';

@@ -2,9 +2,8 @@
  * Finds the checks that hold only because of an optimistic default. If such a default has taken effect in a run, the run
  * is repeated without it, so a warning is never a guess.
  */
-import { FirstValues } from '../../sim/base/first-values.ts';
-import type { NodeRef, RunView, Verdict } from '../../sim/index.ts';
-import type { Audit, Rerun } from '../../sim/run/audit.ts';
+import { FirstValues } from '../../sim/base/collections.ts';
+import type { Audit, NodeRef, Rerun, RunView, Verdict } from '../../sim/index.ts';
 import { idempotencyKeyOf } from '../observation/received-calls.ts';
 import type { Design } from '../core/design.ts';
 import { defaultText, isSet } from '../core/field.ts';

@@ -11,7 +11,7 @@ export type RetryOn = (typeof RETRY_ON)[number];
 const NOT_SERVING: ReadonlySet<string> = new Set(['not-ready', 'not-primary', 'not-leader']);
 
 /** Returns the lowest value of `RETRY_ON` that covers a failure. A request without an `op` counts as a read. */
-export function failureClassOf({ kind, code }: CallError, request: unknown): RetryOn {
+function failureClassOf({ kind, code }: CallError, request: unknown): RetryOn {
   if (kind === 'reset' || code === 'timeout' || NOT_SERVING.has(code)) return 'unreachable';
   if (code !== 'error') return 'rejections';
   return ((request as Partial<ComponentRequest> | undefined)?.op ?? 'read') === 'read' ? 'read errors' : 'errors';

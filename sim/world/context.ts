@@ -22,6 +22,7 @@ import { exit, processOf, type ProcessHandle } from './process.ts';
 import type { Load } from './load.ts';
 import type { LogBatch, LogPosition } from './logs.ts';
 import type { Measured, Meters } from './meters.ts';
+import type { SendOptions, CallOptions } from './message-options.ts';
 import type { Node } from './node.ts';
 import type { NodeClock } from './node-clock.ts';
 import type { Op } from './op.ts';
@@ -30,36 +31,6 @@ import type { ResourceMeter } from './resource-meter.ts';
 import { retrying, type RetryPolicy } from './retry.ts';
 import { armTimer } from './timers.ts';
 import type { World } from './world.ts';
-
-/** The options of `ctx.send`. */
-export interface SendOptions {
-  /**
-   * The size of the message on the wire, for bandwidth limits.
-   * @defaultValue `512`
-   */
-  readonly sizeBytes?: number;
-}
-
-/** The options of `ctx.call`. */
-export interface CallOptions extends SendOptions {
-  /**
-   * The maximum time to wait for the response, measured on the caller's clock. With `retry`, it applies to each attempt.
-   * @defaultValue `'30s'`
-   */
-  readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly deadline?: Duration;
-  /**
-   * The policy for retrying failed attempts.
-   * @defaultValue No retries.
-   */
-  readonly retry?: RetryPolicy;
-  /**
-   * The size of the response on the wire.
-   * @defaultValue `512`
-   */
-  readonly replySizeBytes?: number;
-}
 
 /** The part of NodeClock that an actor may read. */
 export type ClockView = Pick<NodeClock, 'wall' | 'monotonic'>;

@@ -4,7 +4,7 @@
  * A scenario builds it (`refs`, `node`, `links`), `run` drives it, and faults change it through the lifecycle and
  * network functions. Actors never see it, and get a Context instead.
  */
-import { FirstValues } from '../base/first-values.ts';
+import { FirstValues } from '../base/collections.ts';
 import { canonicalJson } from '../base/json.ts';
 import { ConfigError, SimulationError } from '../base/errors.ts';
 import { instantText, NEVER, type Micros } from '../base/time.ts';
@@ -16,7 +16,6 @@ import { RandomStream } from '../random/stream.ts';
 import { Digest } from '../trace/digest.ts';
 import type { Actor, Flow, NodeRef } from './actor.ts';
 import { type CallOp, Response, badVersionResponse } from './call.ts';
-import type { DiskLoss } from './disk.ts';
 import type { CallError } from './call-error.ts';
 import { CompiledActor, MessageNames, type TimerStep } from './compiled-actor.ts';
 import { countInFlight } from './conservation.ts';
@@ -32,6 +31,7 @@ import { nominalLatencies } from './nominal-latency.ts';
 import { Node, type NodeOptions } from './node.ts';
 import { NodeColumns, PAUSED, WATCHED } from './node-columns.ts';
 import { checkNodeOptions } from './check-node-options.ts';
+import type { Observer } from './observer.ts';
 import type { Op } from './op.ts';
 import { RecordedPath } from './recorded-path.ts';
 import type { StepWatcher } from './steps.ts';
@@ -43,22 +43,6 @@ import { Output, type PrintedLine } from './output.ts';
 import { foldCompletion } from './output-digest.ts';
 import { OperationWithheld, Withholding } from './operation-limits.ts';
 import type { WorldOptions } from './world-options.ts';
-
-/** Observes a running world, for checks and coverage. */
-export interface Observer {
-  /** Called after a watched node has handled an event. */
-  handled(node: Node): void;
-  /** Called when any node has lost its memory, and possibly data on disk. */
-  crashed?(node: Node, loss: CrashLoss): void;
-  /** Called when a fault starts or ends. */
-  disturbed?(): void;
-}
-
-/** The data that a crash lost, and the faults responsible. */
-export interface CrashLoss extends DiskLoss {
-  /** The ids of the faults that crashed the node. */
-  readonly crashFaults: readonly string[];
-}
 
 /** A callback or flow that runs after the current handler returns. */
 interface Deferred {

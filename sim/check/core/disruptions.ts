@@ -2,7 +2,8 @@
 import { phaseRank, type PhaseRank } from '../../base/phases.ts';
 import type { Micros } from '../../base/time.ts';
 import type { Node } from '../../world/node.ts';
-import type { CrashLoss, Observer, World } from '../../world/world.ts';
+import type { World } from '../../world/world.ts';
+import type { CrashLoss, Observer } from '../../world/observer.ts';
 
 export type Disruption = { readonly at: Micros; readonly node: string } & (
   | ({ readonly kind: 'crash' } & CrashLoss)

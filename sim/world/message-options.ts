@@ -1,0 +1,33 @@
+/** The options of the messages and calls that an actor sends. */
+import type { Duration } from '../base/time.ts';
+import type { RetryPolicy } from './retry.ts';
+
+/** The options of `ctx.send`. */
+export interface SendOptions {
+  /**
+   * The size of the message on the wire, for bandwidth limits.
+   * @defaultValue `512`
+   */
+  readonly sizeBytes?: number;
+}
+
+/** The options of `ctx.call`. */
+export interface CallOptions extends SendOptions {
+  /**
+   * The maximum time to wait for the response, measured on the caller's clock. With `retry`, it applies to each attempt.
+   * @defaultValue `'30s'`
+   */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
+  readonly deadline?: Duration;
+  /**
+   * The policy for retrying failed attempts.
+   * @defaultValue No retries.
+   */
+  readonly retry?: RetryPolicy;
+  /**
+   * The size of the response on the wire.
+   * @defaultValue `512`
+   */
+  readonly replySizeBytes?: number;
+}

@@ -1,0 +1,19 @@
+/** The interface by which checks and coverage follow a running world. */
+import type { DiskLoss } from './disk.ts';
+import type { Node } from './node.ts';
+
+/** Observes a running world, for checks and coverage. */
+export interface Observer {
+  /** Called after a watched node has handled an event. */
+  handled(node: Node): void;
+  /** Called when any node has lost its memory, and possibly data on disk. */
+  crashed?(node: Node, loss: CrashLoss): void;
+  /** Called when a fault starts or ends. */
+  disturbed?(): void;
+}
+
+/** The data that a crash lost, and the faults responsible. */
+export interface CrashLoss extends DiskLoss {
+  /** The ids of the faults that crashed the node. */
+  readonly crashFaults: readonly string[];
+}
