@@ -175,9 +175,9 @@ function clientMetricsOf({ map, measurements }: Outcome, part: MapPart, at: Micr
   const bin = binAt(bins, at);
   const classes = failing[bin] ?? [];
   if (classes.length > 0) {
-    const names = classes.map((name) => (/(reads|writes|requests)$/.test(name) ? name : `${name} requests`));
-    const text = `${listed(names)}${who} are failing${percent < 100 ? `, although ${percent} % of all requests succeed` : ''}.`;
-    return { text: `The ${text}`, rank: PARTLY_FAILING };
+    const names = classes.map((name) => `many ${name}${/(^| )(reads|writes|requests)$/.test(name) ? '' : ' requests'}`);
+    const overall = percent < 100 ? `, although ${percent} % of all requests succeed` : '';
+    return { text: `M${listed(names).slice(1)}${who} fail${overall}.`, rank: PARTLY_FAILING };
   }
   const now = p50[bin] ?? 0;
   const known = p50.filter((value) => value !== null).toSorted((a, b) => a - b);

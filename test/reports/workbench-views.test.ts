@@ -39,7 +39,7 @@ describe('a rare endpoint', () => {
       const run = opened(shop('', `error rate: ${rate}`));
       return [3, 4, 5, 6, 7].filter((at) => run.storyAt(at).isBad).length;
     };
-    expect([redShare('60%'), redShare('3%')]).toEqual([5, 0]);
+    expect([redShare('30%'), redShare('3%')]).toEqual([5, 0]);
   });
 
   test('has its own charts and its own row', () => {

@@ -1,4 +1,5 @@
 /** Finds the times at which one endpoint, or the reads or the writes, fail. The total of a client group hides a rare one. */
+import { partitionPoint } from '../../../sim/base/binary-search.ts';
 import type { Micros } from '../../../sim/base/time.ts';
 import { ByRequestClass, className, covers } from '../../../sim/history/request-classes.ts';
 import { latencyStart, type Operation } from '../../../sim/index.ts';
@@ -6,12 +7,22 @@ import { midpoints, type Bins } from '../../base/time-bins.ts';
 import { ENOUGH } from '../../map/snapshot.ts';
 
 /** The numbers of consecutive requests that are tested. A short outage needs few, and a partial one many. */
-const SAMPLE_SIZES = [4, 8, 24];
+const SAMPLE_SIZES = [4, 8, 24, 64];
 /** The standard deviations by which the failures of a sample must exceed the tolerated share. */
 const DEVIATIONS = 2.3;
 
+/** The share of failures that a class may always have. If other requests fail too, it is up to `1 - ENOUGH`. */
+const LEAST_TOLERATED = 0.05;
+
+interface Sent {
+  readonly at: Micros;
+  readonly isFailed: boolean;
+}
+
+const failuresIn = (requests: readonly Sent[]): number => requests.filter(({ isFailed }) => isFailed).length;
+
 class Requests {
-  readonly #all: { readonly at: Micros; readonly isFailed: boolean }[] = [];
+  readonly #all: Sent[] = [];
   readonly #end: Micros;
   #slowest = 0;
 
@@ -27,25 +38,29 @@ class Requests {
     if (outcome !== 'pending' || this.#end - at > 2 * this.#slowest) this.#all.push({ at, isFailed: outcome !== 'ok' });
   }
 
-  /** Returns whether significantly many requests fail around each of the ascending times. */
-  failsAt(times: readonly Micros[]): readonly boolean[] {
-    let next = 0;
-    return times.map((time) => {
-      while ((this.#all[next]?.at ?? Infinity) <= time) next++;
-      return SAMPLE_SIZES.some((size) => this.#failsAround(next, size));
+  /** Returns whether significantly many requests fail around a time. `whole` has all requests of the client group. */
+  failsAt(time: Micros, whole: Requests): boolean {
+    const index = this.#indexAfter(time);
+    return SAMPLE_SIZES.some((size) => {
+      const before = this.#all.slice(Math.max(0, index - size / 2), index);
+      const after = this.#all.slice(index, index + size / 2);
+      // Without a failure on each side, the time is before the outage or after it.
+      if (failuresIn(before) === 0 || failuresIn(after) === 0) return false;
+      const sample = [...before, ...after];
+      const usual = whole.#failedShare(sample[0]?.at ?? time, sample.at(-1)?.at ?? time);
+      const share = Math.min(1 - ENOUGH, Math.max(LEAST_TOLERATED, 2 * usual));
+      const expected = sample.length * share;
+      return failuresIn(sample) > Math.max(2, expected + DEVIATIONS * Math.sqrt(expected * (1 - share)));
     });
   }
 
-  #failsAround(index: number, size: number): boolean {
-    const failures = (from: number, to: number): number =>
-      this.#all.slice(Math.max(0, from), to).filter(({ isFailed }) => isFailed).length;
-    const half = Math.ceil(size / 2);
-    const before = failures(index - half, index);
-    const after = failures(index, index + half);
-    const count = Math.min(index, half) + Math.min(this.#all.length - index, half);
-    const tolerated = count * (1 - ENOUGH) + DEVIATIONS * Math.sqrt(count * ENOUGH * (1 - ENOUGH));
-    // Without a failure on each side, the time is before the outage or after it.
-    return before > 0 && after > 0 && before + after > Math.max(2, tolerated);
+  #failedShare(from: Micros, to: Micros): number {
+    const requests = this.#all.slice(this.#indexAfter(from - 1), this.#indexAfter(to));
+    return failuresIn(requests) / Math.max(1, requests.length);
+  }
+
+  #indexAfter(time: Micros): number {
+    return partitionPoint(this.#all, ({ at }) => at <= time);
   }
 }
 
@@ -53,12 +68,9 @@ class Requests {
 export function failingClasses(requests: readonly Operation[], bins: Bins, end: Micros): readonly string[][] {
   const classes = new ByRequestClass(() => new Requests(end));
   for (const request of requests.toSorted((a, b) => a.invokedAt - b.invokedAt)) classes.add(request);
-  const times = midpoints(bins);
-  const parts = classes.parts().map(([of, sink]) => ({ of, fails: sink.failsAt(times) }));
-  return times.map((_, bin) => {
-    const failing = parts.filter(({ fails }) => fails[bin]);
-    return failing
-      .filter((one) => !failing.some((other) => other !== one && covers(other.of, one.of)))
-      .map(({ of }) => className(of));
+  const parts = classes.parts();
+  return midpoints(bins).map((time) => {
+    const failing = parts.filter(([, own]) => own.failsAt(time, classes.whole)).map(([of]) => of);
+    return failing.filter((one) => !failing.some((other) => other !== one && covers(other, one))).map(className);
   });
 }
