@@ -78,7 +78,7 @@ describe('the end-of-run metrics of a node', () => {
   test('appear in the terminal, the HTML report and CSV', () => {
     const result = runWith(both, true);
     const text = textReport([{ result, replayCommand: 'none' }]);
-    expect(text).toContain('\n    <clock>  in this life unknown · ticks, of all 0.004\n');
+    expect(text).toContain('<clock> (clock): ticks, of all = 0.004\n');
     const { measures } = renderSections(result);
     expect(measures).toContain('&lt;clock&gt;');
     expect(measures).toMatch(/ticks, of all.*0\.004/s);

@@ -17,7 +17,7 @@ export function formatMetric(value: number, isDuration: boolean): string {
 }
 
 /** Formats a mean with its confidence interval: `12.4 ms ± 0.3 ms`. A single replication has no interval. */
-export function estimateText({ n, mean, halfWidth }: Estimate, isDuration: boolean): string {
+function estimateText({ n, mean, halfWidth }: Estimate, isDuration: boolean): string {
   const middle = formatMetric(mean, isDuration);
   return n < 2 ? middle : `${middle} ± ${formatMetric(halfWidth, isDuration)}`;
 }

@@ -41,7 +41,7 @@ export function comparisonCells({ first, figures }: Comparison, names: readonly 
     rows: figures.map(({ name, first: a, second: b, difference, secondIs, tooFewRuns }) => [
       metricTitle(name),
       ...[a, b].map((one) => metricText(name, one, first)),
-      name.startsWith(CHECK_METRIC)
+      name.startsWith(CHECK_METRIC) && difference.n > 0
         ? counted(Math.round(difference.mean * difference.n), 'run')
         : metricText(name, difference, first),
       tooFewRuns ? 'unknown: too few runs, use -n 3 or more' : secondIs,

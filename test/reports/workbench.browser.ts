@@ -278,6 +278,7 @@ components:
   b: { type: server }
   c: { type: server }
   bank: { type: server }
+  forgotten: { type: server }
   db: { type: kv store }
 faults: [{ crash: bank, at: 3s, for: 3s }]`;
     const { page, complaints, close } = await visit(browser(), urlOf('shop', text));
@@ -295,7 +296,7 @@ faults: [{ crash: bank, at: 3s, for: 3s }]`;
     await pay.click();
     expect(await page.locator('#time .dash-title').innerText()).not.toContain('pay');
     expect(await page.locator('#totals').innerText()).toMatch(/pay[^]*db: writes/);
-    expect(await page.locator('#warnings').innerText()).toContain('no check');
+    expect(await page.locator('#warnings').innerText()).toContain('forgotten');
     expect(complaints).toEqual([]);
     await close();
   });
