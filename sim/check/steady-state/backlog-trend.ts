@@ -9,7 +9,7 @@ const SAMPLES = 32;
 const LEAST_RISE = 3;
 /** A random walk of `SAMPLES` steps ends about five steps above its lowest point. Independent samples end one or two above it. */
 const UNSETTLED_STEPS = 2.2;
-/** A wait that has grown by less than this share of its final length is not extrapolated. */
+/** A backlog that has grown by less than this share of its final size is not extrapolated. */
 const LEAST_SHARE = 0.2;
 
 /** Returns whether a gauge counts waiting work: that of a CPU, a pool, a server, a message queue or a log's consumer. */
@@ -39,8 +39,8 @@ export function isUnsettled(runs: readonly (readonly BacklogSample[])[]): boolea
   // The first samples are warm-up.
   const sizes = runs.map((samples) => samples.slice(SAMPLES / 8).map(({ size }) => size));
   const rise = mean(sizes.map((one) => mean(one.slice(-SAMPLES / 4)) - Math.min(...one)));
-  const steps = sizes.flatMap((one) => one.slice(1).map((size, i) => (size - (one[i] as number)) ** 2));
-  return rise >= LEAST_RISE && rise > UNSETTLED_STEPS * Math.sqrt(mean(steps));
+  const steps = sizes.flatMap((one) => one.slice(1).map((size, i) => size - (one[i] as number)));
+  return rise >= LEAST_RISE && rise > UNSETTLED_STEPS * Math.sqrt(mean(steps.map((step) => step * step)));
 }
 
 /** A backlog in a period in which only the load may change. */
@@ -48,6 +48,8 @@ export interface BacklogPeriod {
   readonly series: BacklogSeries;
   readonly from: Micros;
   readonly until: Micros;
+  /** Whether the load changes gradually. */
+  readonly ramps: boolean;
   /** The period of a load that repeats. */
   readonly cycle?: Micros | undefined;
   /** Returns the number of items that arrived between two instants. */
@@ -67,24 +69,40 @@ export interface BacklogTrend {
   reaches(limit: Micros): Micros;
 }
 
-/** Returns undefined if the backlog is steady. It follows the wait, because a rising load has more items in flight without any queueing. */
-export function backlogTrend({ series, from, until, cycle, arrivals }: BacklogPeriod): BacklogTrend | undefined {
+/** Returns undefined if the backlog is steady. */
+export function backlogTrend({ series, from, until, ramps, cycle, arrivals }: BacklogPeriod): BacklogTrend | undefined {
   const quarter = (until - from) / 4;
   // A cycle is compared with the same phase of the previous one.
   const isCyclic = cycle !== undefined && cycle <= 3.5 * quarter;
   const width = isCyclic ? Math.min(cycle, quarter) / 2 : quarter;
-  const sizeUntil = (to: Micros): number => meanBetween(series, to - width, to);
-  const waitUntil = (to: Micros): Micros => (sizeUntil(to) * width) / Math.max(1, arrivals(to - width, to));
-  const wait = waitUntil(until);
-  const rate = arrivals(until - width, until) / width;
   const span = isCyclic ? cycle : 2 * quarter;
-  const rise = Math.min(wait - waitUntil(until - span), (sizeUntil(until) - sizeUntil(until - span)) / rate);
-  if (rate === 0 || rise * rate < LEAST_RISE || rise < LEAST_SHARE * wait) return undefined;
+  const arrived = arrivals(until - width, until);
+  const size = meanBetween(series, until - width, until);
+  // A higher load has more items in flight without any queueing (Little's law).
+  const isGradual = ramps || cycle !== undefined;
+  const factor = isGradual ? Math.max(1, arrived / Math.max(1, arrivals(until - span - width, until - span))) : 1;
+  const rise = size - factor * meanBetween(series, until - span - width, until - span);
+  if (arrived === 0 || rise < LEAST_RISE) return undefined;
   const samples = samplesOf(series, from, until);
-  const noise = Math.sqrt(arrivals(until - span, until));
-  const isCertain = isCyclic ? rise * rate > 3 * noise : rise * rate > noise && backlogGrowth(samples) !== undefined;
-  if (!isCertain && (isCyclic || !isUnsettled([samples]))) return undefined;
-  const slope = rise / span;
-  const reaches = (limit: Micros): Micros => until - width / 2 + Math.max(0, limit - wait) / slope;
-  return { isCertain, growth: slope * rate * s(1), rate, wait, reaches };
+  const noise = Math.sqrt(arrivals(until - span, until) + 2 * size);
+  const isCertain = isCyclic ? rise > 3 * noise : rise > noise && backlogGrowth(samples) !== undefined;
+  // Under a load that changes gradually, a backlog also rises towards a steady level, so not settling says little.
+  const isLikely = (rise > noise && peaksRise(samples)) || (!isGradual && isUnsettled([samples]));
+  if (!isCertain && (isCyclic || !isLikely || rise < LEAST_SHARE * size)) return undefined;
+  const rate = arrived / width;
+  const reaches = (limit: Micros): Micros => until - width / 2 + (Math.max(0, limit * rate - size) * span) / rise;
+  return { isCertain, growth: (rise * s(1)) / span, rate, wait: size / rate, reaches };
+}
+
+/** Returns whether a backlog rises in a period that is too short for a trend. */
+export function isRising({ series, from, until, arrivals }: BacklogPeriod): boolean {
+  const third = (until - from) / 3;
+  const rise = meanBetween(series, until - third, until) - meanBetween(series, from, from + third);
+  return rise > Math.max(LEAST_RISE, Math.sqrt(arrivals(from + third, until)));
+}
+
+/** A consumer that works in batches leaves a sawtooth, whose mean depends on where it is cut. */
+function peaksRise(samples: readonly BacklogSample[]): boolean {
+  const sizes = samples.map(({ size }) => size);
+  return Math.max(...sizes.slice(-SAMPLES / 4)) > 1.5 * Math.max(...sizes.slice(0, SAMPLES / 2));
 }

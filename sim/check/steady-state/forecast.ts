@@ -2,7 +2,7 @@
 import { durationText, s, type Micros } from '../../base/time.ts';
 import type { RunView } from '../core/check.ts';
 import { percentText } from '../core/ratio.ts';
-import { backlogTrend, type BacklogPeriod, type BacklogTrend } from './backlog-trend.ts';
+import { backlogTrend, isRising, type BacklogPeriod, type BacklogTrend } from './backlog-trend.ts';
 import type { LoadPlan } from './options.ts';
 import type { SloEvidence } from './slo-course.ts';
 
@@ -14,9 +14,9 @@ export interface Forecast {
 
 /** Clients stop a second before the end. A load that ends earlier than this is meant to be finite. */
 const LONGEST_PAUSE = s(2);
-/** A backlog that has merely not settled counts if it would reach the limit in a period this many times as long. */
+/** A backlog that has merely not settled counts if it would reach the limit in a run this many times as long. */
 const HORIZON = 4;
-/** A shorter share of the run after the last change shows no trend. */
+/** A shorter share of the run after the last change shows no trend by itself. */
 const LEAST_PERIOD = 1 / 8;
 /** The standard deviations by which the final misses must exceed the budget. */
 const SIGNIFICANCE = 3;
@@ -67,10 +67,14 @@ export class Forecaster {
     return { reason: `the backlog of ${node} ${growthText(trend)}`, duration: this.runUntil(at) };
   }
 
-  private trend(backlog: Pick<BacklogPeriod, 'series' | 'arrivals'>): BacklogTrend | undefined {
-    const { from, until } = this;
-    if (!this.continues || until - from < LEAST_PERIOD * this.view.end) return undefined;
-    return backlogTrend({ ...backlog, from, until, cycle: this.plan.cycle });
+  private trend(backlog: Pick<BacklogPeriod, 'series' | 'arrivals'>, warmUp = 0): BacklogTrend | undefined {
+    const { until } = this;
+    const from = this.from + warmUp;
+    if (!this.continues || from >= until) return undefined;
+    const period = { ...backlog, from, until, ramps: this.plan.ramps, cycle: this.plan.cycle };
+    if (until - from >= LEAST_PERIOD * this.view.end) return backlogTrend(period);
+    // A late fault or step must not hide an overload that outlasts it.
+    return isRising(period) ? backlogTrend({ ...period, from: until / 2 }) : undefined;
   }
 
   private trendOfGauge(node: string, gauge: string): BacklogTrend | undefined {
@@ -80,10 +84,8 @@ export class Forecaster {
     return series && this.trend({ series, arrivals: (from, to) => rate * (to - from) });
   }
 
-  /** Under a load that changes gradually, a wait also rises towards a steady level, so only an overload counts. */
   private counts({ isCertain }: BacklogTrend, at: Micros): boolean {
-    const { ramps, cycle } = this.plan;
-    return isCertain || (!ramps && cycle === undefined && at <= this.from + HORIZON * (this.until - this.from));
+    return isCertain || at <= HORIZON * this.view.end;
   }
 
   private runUntil(at: Micros): Micros {
@@ -92,7 +94,9 @@ export class Forecaster {
   }
 
   private growingWait({ course, items, budget, within = Infinity, waiting }: SloEvidence): Forecast | undefined {
-    const trend = this.trend({ series: course.backlog, arrivals: (from, to) => course.count('started', from, to) });
+    const arrivals = (from: Micros, to: Micros): number => course.count('started', from, to);
+    // Without any queueing, the number in flight rises for as long as one item takes.
+    const trend = this.trend({ series: course.backlog, arrivals }, course.shortest);
     if (trend === undefined) return undefined;
     const { timeout } = this.plan;
     const limit = waiting === undefined && trend.wait < timeout ? Math.min(within, timeout) : within;

@@ -33,6 +33,8 @@ export class SloCourse {
   private readonly remainders = new Float64Array(BINS + 1);
   /** The start of the latest item that missed the objective. */
   lastMissAt: Micros = 0;
+  /** The shortest time of an item that ended without missing it, or undefined if none has. */
+  shortest: Micros | undefined = undefined;
 
   constructor(end: Micros) {
     this.end = end;
@@ -47,7 +49,10 @@ export class SloCourse {
     (this.ended[last] as number)++;
     (this.remainders[first] as number) += (first + 1) * this.width - from;
     (this.remainders[last] as number) -= (last + 1) * this.width - to;
-    if (!isMissed) return;
+    if (!isMissed) {
+      if (to < this.end) this.shortest = Math.min(this.shortest ?? Infinity, to - from);
+      return;
+    }
     (this.missed[first] as number)++;
     if (from > this.lastMissAt) this.lastMissAt = from;
   }

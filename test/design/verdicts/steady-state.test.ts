@@ -66,6 +66,13 @@ test('goodput has not recovered while a backlog of requests grows', () => {
   expect(runDesign(slowed('6x')).status).not.toBe('held');
 });
 
+test('a late fault neither hides an overload nor looks like one', () => {
+  const rest = 'faults: [{ slow: w, by: 2x, at: 16s, for: 1s }]\nchecks: { queue delay: p99 < 15s }';
+  const components = ['front: { type: queue }', 'w: { type: workers, queue: front, service time: 20ms }'];
+  const at = (rate) => runDesign(design(rate, components, rest, '20s')).status;
+  expect([at('35/s'), at('80/s')]).toEqual(['held', 'undecided']);
+});
+
 test('a finite burst is undecided only if it cannot drain in time', () => {
   const burst = (limit) =>
     design('150/s', queue(), `checks: { queue delay: p99 < ${limit} }`, '8s').replace('reads:', 'until: 4s, reads:');
