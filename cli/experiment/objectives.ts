@@ -2,8 +2,9 @@
  * Reads the `--slo` flags with the grammar of a YAML design's `checks`. An SLO that equals a limit on a metric is
  * measured as that metric, with a confidence interval. Any other becomes a check that must hold in every run.
  */
+import { CHECK_METRIC } from '../../sim/metrics/check-metric.ts';
 import { parseCheckSentence, type CheckSentence } from '../../design/language/check-sentence.ts';
-import { CHECK_METRIC, objectiveOf } from '../../sim/experiment/objective.ts';
+import { objectiveOf } from '../../sim/experiment/objective.ts';
 import { ConfigError, forClients, topologyOf } from '../../sim/index.ts';
 import type { Check, Objective, Scenario } from '../../sim/index.ts';
 import { hasOpenParams } from '../../sim/run/params.ts';

@@ -1,7 +1,7 @@
 /**
  * Formats metric values: durations with a unit, and other numbers with about four digits or their whole integer part.
  */
-import { CHECK_METRIC } from '../../sim/experiment/objective.ts';
+import { CHECK_METRIC } from '../../sim/metrics/check-metric.ts';
 import type { Estimate } from '../../sim/experiment/estimate.ts';
 import type { Replicated } from '../../sim/experiment/replications.ts';
 import { valueText } from '../base/value-text.ts';

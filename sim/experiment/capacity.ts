@@ -3,6 +3,7 @@
  * makes an objective easier to meet, and the list of probes shows whether that was true. If the load has no bounds, as
  * in a YAML design, the search starts at the configured value and doubles or halves it until the result is bracketed.
  */
+import { CHECK_METRIC } from '../metrics/check-metric.ts';
 import { numberWithin, wholeNumber } from '../base/numbers.ts';
 import { checkOptions, renamedTo, type OptionFields } from '../base/options.ts';
 import { ConfigError } from '../base/errors.ts';
@@ -12,7 +13,7 @@ import type { Scenario } from '../run/scenario.ts';
 import type { Estimate } from './estimate.ts';
 import { KnownMetrics } from './known-metrics.ts';
 import { loadAxis, type LoadAxis } from './load-axis.ts';
-import { CHECK_METRIC, isMet, type Objective } from './objective.ts';
+import { isMet, type Objective } from './objective.ts';
 import { Saturation } from './saturation.ts';
 import { replicate, type ConfigurationOptions, type Replicated, type ReplicationOptions } from './replications.ts';
 

@@ -1,4 +1,5 @@
 /** Service level objectives (SLOs), such as `latency.p99 <= 50ms` and `ok >= 0.999`. */
+import { CHECK_METRIC } from '../metrics/check-metric.ts';
 import { ConfigError } from '../base/errors.ts';
 import type { RunResult } from '../run/result.ts';
 import { isWithin, limitFor, parseMetricLimit, STATISTICS, type Objective } from '../slo/metric-limit.ts';
@@ -8,9 +9,6 @@ import { percentileName, type LatencyTarget, type RatioTarget } from '../slo/slo
 import type { Estimate } from './estimate.ts';
 
 export { objectiveText, type Objective } from '../slo/metric-limit.ts';
-
-/** The prefix of a metric that is 1 in a run in which a check held, and otherwise 0: `checks.recovery`. */
-export const CHECK_METRIC = 'checks.';
 
 /** Returns those of the metrics `names` that refer to a check of the run. One covers all its scopes, such as `latency (api)`. */
 export const checkMetrics = (

@@ -1,5 +1,5 @@
 /** Runs a design and converts the result to the data that the workbench shows. */
-import { failingClasses } from './failing-classes.ts';
+import { failingClasses } from '../../map/failing-classes.ts';
 import { loadWarnings } from '../../summary/warnings.ts';
 import { ledgerTable } from '../../summary/ledger-table.ts';
 import { clientTable } from '../../summary/tables.ts';

@@ -1,10 +1,11 @@
 /** Finds the times at which one endpoint, or the reads or the writes, fail. The total of a client group hides a rare one. */
-import { partitionPoint } from '../../../sim/base/binary-search.ts';
-import type { Micros } from '../../../sim/base/time.ts';
-import { ByRequestClass, className, covers } from '../../../sim/history/request-classes.ts';
-import { latencyStart, type Operation } from '../../../sim/index.ts';
-import { midpoints, type Bins } from '../../base/time-bins.ts';
-import { ENOUGH } from '../../map/snapshot.ts';
+import { partitionPoint } from '../../sim/base/binary-search.ts';
+import type { Micros } from '../../sim/base/time.ts';
+import { ByRequestClass, className, covers } from '../../sim/history/request-classes.ts';
+import type { Operation } from '../../sim/history/operation.ts';
+import { latencyStart } from '../../sim/metrics/latency-start.ts';
+import { midpoints, type Bins } from '../base/time-bins.ts';
+import { ENOUGH } from './snapshot.ts';
 
 /** The numbers of consecutive requests that are tested. A short outage needs few, and a partial one many. */
 const SAMPLE_SIZES = [4, 8, 24, 64];
