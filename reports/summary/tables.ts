@@ -109,7 +109,7 @@ export function clientTable({ clients }: RunSummary): SummaryTable {
     'max',
     'attempts',
     'outage',
-    'recovery',
+    'after fault',
   ];
   return table(header, rows, [...shown.flatMap(clientNotes), ...omitted(clients.length - shown.length)]);
 }
