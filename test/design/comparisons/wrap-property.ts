@@ -20,6 +20,8 @@ const callsIn = ({ components }) => [
 
 const callsTo = (design, name) => callsIn(design).filter((calls) => name in calls);
 
+const isCached = (design, name) => callsTo(design, name).some((calls) => calls[name].cache !== undefined);
+
 /** Each wrapper changes a design in place. `fits` says whether it can be put around a component. */
 const WRAPPERS = {
   shards: {
@@ -29,9 +31,7 @@ const WRAPPERS = {
   balancer: {
     // A balancer cannot route to shards, and a cache belongs in front of the store itself.
     fits: (design, name) =>
-      design.components[name].shards === undefined &&
-      callsTo(design, name).length > 0 &&
-      callsTo(design, name).every((calls) => calls[name].cache === undefined),
+      design.components[name].shards === undefined && callsTo(design, name).length > 0 && !isCached(design, name),
     wrap(design, name) {
       for (const calls of callsTo(design, name)) {
         const entries = Object.entries(calls);
@@ -42,7 +42,8 @@ const WRAPPERS = {
     },
   },
   retries: {
-    fits: () => true,
+    // A retry is most likely to hide a store that is behind a cache.
+    fits: (design, name) => isCached(design, name) || !design.needs.some((other) => isCached(design, other)),
     wrap(design) {
       for (const options of callsIn(design).flatMap(Object.values)) options.retries = (options.retries ?? 0) + 2;
     },
@@ -74,14 +75,14 @@ function wrappedDesign(design, number) {
 
 const onlyReading = (design) => ({
   ...design,
-  components: { ...design.components, users: { ...design.components.users, reads: '100%' } },
+  components: { ...design.components, users: { ...design.components.users, reads: '100%', rate: '60/s' } },
   checks: { availability: '99%' },
 });
 
 function brokenByWrapping(plain, wrapped, name, number) {
   const broken = hiddenChecks(plain, wrapped, name).map((check) => `${check} holds without ${name}`);
   // Failed writes would conceal what happens to the reads that miss a cache.
-  if (callsTo(plain, name).some((calls) => calls[name].cache !== undefined))
+  if (isCached(plain, name))
     broken.push(
       ...hiddenChecks(onlyReading(plain), onlyReading(wrapped), name).map((check) => `${check} of reads holds`),
     );
