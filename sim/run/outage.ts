@@ -179,7 +179,10 @@ export function serviceDuring(
   // The keys of a faulted shard also belong to shards of other components, which are not to blame.
   const isNotable = (one: BaselineService): boolean =>
     one.shard === undefined || (ofFaulted.length === 0 && isWorseThanOthers(first(one), first(withAllKeys(one))));
-  const classes = [...baseline.filter(isNotable), ...ofFaulted];
+  // The endpoints and kinds of a replicated shard are too many to repeat the run for each that has had no request.
+  const isFollowed = (one: BaselineService): boolean =>
+    (one.endpoint ?? one.kind) === undefined || faulted.includes(one.shard ?? '') || sizeOf(first(one)) > 0;
+  const classes = [...baseline.filter(isNotable), ...ofFaulted.filter(isFollowed)];
   let services: readonly ClassService[] = [];
   for (let next: ServedRun | undefined = run, repeats = 0; next !== undefined;) {
     const sampleOf = next === run ? first : samplesIn(next, window);

@@ -23,3 +23,20 @@ test('orrery weak-points names a check that is violated without any fault', asyn
   expect(err).toContain('violated even without faults, and therefore ignored: latency');
   expect(JSON.parse(out).violatedAnyway).toEqual(['latency']);
 });
+
+const LAGGING = `question: Does a failover lose writes?
+duration: 10s
+components:
+  writers: { type: clients, rate: 15/s, reads: 0%, calls: { rows: { retries: 2, timeout: 200ms } } }
+  rows: { type: kv store, replicas: "1, async", replication lag: 600ms }
+`;
+
+test('orrery weak-points exits with 1 if one failure loses data, and lists that failure first @slow', async () => {
+  const file = join(folder, 'lagging.yaml');
+  writeFileSync(file, LAGGING);
+  const { code, out } = await attempt(['weak-points', file, '--no-pairs', '--jobs', '1', '--for', '6s']);
+  const lines = out.trim().split('\n');
+  expect(code).toBe(1);
+  expect(lines[1]).toMatch(/^rows\.1 .* up .*writes of rows/);
+  expect(lines.at(-1)).toMatch(/data is lost if rows\.1 fails/);
+});
