@@ -60,5 +60,6 @@ export function outageDesign(seed) {
     },
   });
   const kinds = components.users.reads === '100%' ? ['read'] : ['read', 'write'];
-  return { text, fault, slo, kinds, hasEndpoints, scanned: pick('kill', 'pause', 'cut off') };
+  const hasAsyncCall = text.includes('async: true');
+  return { text, fault, slo, kinds, hasEndpoints, hasAsyncCall, scanned: pick('kill', 'pause', 'cut off') };
 }

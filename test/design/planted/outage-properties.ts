@@ -101,7 +101,9 @@ function weakPoint({ seed }, design, scenario) {
   );
   const fault = { kill: crash, pause, 'cut off': isolate }[design.scanned]({ node: 'target', ...window });
   const classes = exposed(run(scenario, { seed, faults: [fault] }), design).map((all) => between(all, s(3), s(14.5)));
-  const { takesDown, service } = impact;
+  // The writes of an async call are not in the history. Only those can be down while their requests succeed.
+  const service = impact.service.filter(({ work }) => work === undefined || !design.hasAsyncCall);
+  const takesDown = design.hasAsyncCall ? service.some(({ level }) => level === 'down') : impact.takesDown;
   const isAffected = service.some(({ level }) => level === 'down' || level === 'degraded');
   if (failures(classes[0]).length === 0 && classes.every(({ length }) => length >= 10))
     return ['healthy', !isAffected, service];
