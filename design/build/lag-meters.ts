@@ -1,5 +1,5 @@
 /** Builds the observers that record the lag of each consumer of a log, a stream or an outbox. */
-import type { Audit } from '../../sim/run/audit.ts';
+import type { Audit } from '../../sim/index.ts';
 import { consumerLag } from '../checks/consumer-lag.ts';
 import type { Topology } from '../framework/site.ts';
 import { subscriptionOf } from '../language/slo-checks.ts';

@@ -1,6 +1,5 @@
 /** Describes the load and the releases of a design, so that a run can tell whether it has reached a steady state. */
-import { s, type Micros } from '../../sim/index.ts';
-import type { ExpectedRollout, SteadyStateOptions } from '../../sim/check/steady-state/options.ts';
+import { s, type ExpectedRollout, type Micros, type SteadyStateOptions } from '../../sim/index.ts';
 import { loadSteps } from '../components/clients.ts';
 import { isBoundedQueue } from '../components/queue.ts';
 import { RELEASE, releaseOf, releaseStartupTime } from '../components/release.ts';

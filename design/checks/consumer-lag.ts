@@ -4,13 +4,13 @@
  */
 import {
   checkOptions,
+  type Audit,
   type Check,
   type Micros,
   type NodeRef,
   type OptionFields,
   type RunView,
 } from '../../sim/index.ts';
-import type { Audit } from '../../sim/run/audit.ts';
 import { DELAY_OPTIONS, DelayObjective, Delays, type DelayOptions } from './delay-objective.ts';
 import { ConsumerProgress, type Partitioning } from '../ledger/consumer-progress.ts';
 import { clientOfRequest } from '../observation/request-scope.ts';

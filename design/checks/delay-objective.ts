@@ -17,8 +17,7 @@ import {
   windowText,
   type WindowOption,
 } from '../../sim/check/core/slo-windows.ts';
-import { inSteadyState } from '../../sim/check/steady-state/in-steady-state.ts';
-import { SloCourse } from '../../sim/check/steady-state/slo-course.ts';
+import { SloCourse } from '../../sim/check/core/slo-course.ts';
 
 /** The options that every SLO on a waiting time has. */
 export interface DelayOptions extends WindowOption {
@@ -146,8 +145,10 @@ export class DelayObjective {
     } as const;
     const message = `${percentText(value)} of ${count} ${items} waited at most ${limit} ${place}${text}; the longest wait was ${durationText(longest)}`;
     if (value >= this.share - ROUNDING) {
-      const evidence = { items, budget: 1 - this.share, within: this.within, waiting: pending };
-      return inSteadyState(delays.view, { ...base, status: 'held', message, measured }, delays.course, evidence);
+      const { course, view } = delays;
+      const held: Verdict = { ...base, status: 'held', message, measured };
+      const evidence = course && { course, items, budget: 1 - this.share, within: this.within, waiting: pending };
+      return (evidence && view.steadyState?.judge(held, evidence)) ?? held;
     }
     const witness = { sentence: message, at: Math.max(from, firstLateAt), operations: [], nodes };
     return { ...base, status: 'violated', message, measured, witness };

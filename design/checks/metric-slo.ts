@@ -1,12 +1,14 @@
 /** A limit on any metric of a run, measured as a capacity search measures it. */
-import { durationText, nearest, runMetrics, type Check, type RunView, type Verdict } from '../../sim/index.ts';
+import {
+  durationText,
+  nearest,
+  runMetrics,
+  type Check,
+  type RunResult,
+  type RunView,
+  type Verdict,
+} from '../../sim/index.ts';
 import { isDuration, isRatio, isWithin, objectiveText, type Objective } from '../../sim/slo/metric-limit.ts';
-import { inSteadyState } from '../../sim/check/steady-state/in-steady-state.ts';
-import { SloCourse } from '../../sim/check/steady-state/slo-course.ts';
-import { isBacklogGauge } from '../../sim/check/steady-state/backlog-trend.ts';
-import type { MeasuredRun } from '../../sim/experiment/request-metrics.ts';
-import { clientGroups, userRequests } from '../../sim/history/client-groups.ts';
-import { latencyStart } from '../../sim/metrics/latency-start.ts';
 import { unevaluated } from '../../models/base/end-check.ts';
 
 /** Checks that a metric of the whole run is within a limit. It is undecided if the run does not produce the metric. */
@@ -18,7 +20,8 @@ export const metricSlo = (name: string, objective: Objective): Check => ({
     finish: () => {
       const measurements = view.measurements?.() ?? { metrics: view.metrics.toJSON() };
       const verdict: Verdict = { check: name, kind: 'slo', ...evaluate(objective, view, measurements) };
-      return verdict.status === 'held' ? withForecast(verdict, objective, view, measurements.metrics) : verdict;
+      if (verdict.status !== 'held') return verdict;
+      return view.steadyState?.judgeMetric(verdict, objective, measurements.metrics.gauges) ?? verdict;
     },
   }),
 });
@@ -26,7 +29,7 @@ export const metricSlo = (name: string, objective: Objective): Check => ({
 function evaluate(
   objective: Objective,
   view: RunView,
-  measurements: Pick<MeasuredRun, 'metrics' | 'neverBegun'>,
+  measurements: Pick<RunResult, 'metrics' | 'neverBegun'>,
 ): Omit<Verdict, 'check' | 'kind'> {
   const { figure, relation, limit, exclusive } = objective;
   const run = { ...measurements, operations: view.operations, engine: { reached: view.end } };
@@ -55,43 +58,4 @@ function evaluate(
     measured,
     witness: { sentence: message, at: view.end, operations: [], isFinalState: true },
   };
-}
-
-/** The metrics of a node that grow with its backlog, such as `cpu.queue.max` and `queue.delay.p99`. */
-const OF_BACKLOG = /(^|\.)(queue|waiting|wait|delay|lag|undelivered)\.[^.]+$/;
-const OF_REQUESTS = /^(ok|fail|info|availability|goodput|throughput|latency\..*)$/;
-
-/** Leaves a limit undecided if a longer run would miss it. */
-function withForecast(held: Verdict, objective: Objective, view: RunView, { gauges }: MeasuredRun['metrics']): Verdict {
-  const { figure, relation, limit } = objective;
-  const slash = figure.indexOf('/');
-  const scope = figure.slice(0, Math.max(0, slash));
-  const metric = figure.slice(slash + 1);
-  if (view.steadyState === undefined) return held;
-  if (OF_BACKLOG.test(metric) && relation === '<=') {
-    const backlogs = gauges.filter((one) => (scope === '*' || one.scope === scope) && isBacklogGauge(one.name));
-    return view.steadyState.judgeBacklog(held, backlogs, (held.measured?.value ?? 0) / limit);
-  }
-  const isUpperLimit = /^(fail|info|latency)/.test(metric);
-  if (!OF_REQUESTS.test(metric) || isUpperLimit !== (relation === '<=')) return held;
-  const all = userRequests(view.operations);
-  const within = isDuration(figure) ? limit : undefined;
-  const budget = budgetOf(objective);
-  const course = new SloCourse(view.end);
-  for (const request of scope === '' ? all : (clientGroups(all).get(scope) ?? [])) {
-    const { outcome, completedAt } = request;
-    const from = latencyStart(request);
-    const hasFailed =
-      metric === 'fail' || metric === 'info' ? outcome === metric : outcome === 'fail' || outcome === 'info';
-    const isLate = Math.min(completedAt, view.end) - from > (within ?? Infinity);
-    course.add(from, completedAt, budget !== undefined && (hasFailed || isLate));
-  }
-  return inSteadyState(view, held, course, { budget: budget ?? 0, within });
-}
-
-/** Returns the share of requests that may fail or be late. A rate, a mean and a maximum have none. */
-function budgetOf({ figure, relation, limit }: Objective): number | undefined {
-  if (isRatio(figure)) return relation === '<=' ? limit : 1 - limit;
-  const [, percentile] = /latency\.p(\d+)$/.exec(figure) ?? [];
-  return percentile === undefined ? undefined : 1 - Number(percentile) / 100;
 }

@@ -23,7 +23,6 @@ import {
   type Flow,
   type OptionFields,
 } from '../../sim/index.ts';
-import type { ResourceMeter } from '../../sim/world/resource-meter.ts';
 import { murmur3 } from '../hashing/murmur3.ts';
 import { nextIncarnation } from '../base/next-incarnation.ts';
 import { runMember, committed, noteCommittedAhead, owns, type MemberSettings } from './group-member.ts';
@@ -122,7 +121,7 @@ export function logProcessor(options: LogProcessorOptions): Actor<LogConsumerSta
 }
 
 /** Returns the meter of a member's concurrency, which is one thread for each partition that it owns. */
-function measureThreads(ctx: ConsumerContext): ResourceMeter {
+function measureThreads(ctx: ConsumerContext): ReturnType<ConsumerContext['resource']> {
   const owned = Object.keys(ctx.state.partitions).length;
   const threads = ctx.resource('concurrency', owned);
   threads.resize(owned);

@@ -18,7 +18,7 @@ import { foldRequests, type Folded } from './core/request-fold.ts';
 import { SloWindows, windowOf, windowProblem, windowText, type WindowOption } from './core/slo-windows.ts';
 import type { Measurement, Verdict } from './core/verdict.ts';
 import { inSteadyState } from './steady-state/in-steady-state.ts';
-import { SloCourse } from './steady-state/slo-course.ts';
+import { SloCourse } from './core/slo-course.ts';
 
 /** The options of `availabilitySlo`. */
 export interface AvailabilitySloOptions extends WindowOption {

@@ -16,7 +16,7 @@ export type { CallEvent, CallObserver, ObservedCall } from '../world/call-observ
 /** @internal */
 export type { SideCall } from '../world/call-observer.ts';
 /** @internal */
-export { backlogGrowth, type BacklogSample } from './backlog-growth.ts';
+export { backlogGrowth, type BacklogSample } from './steady-state/backlog-growth.ts';
 export type { PredicateResult, Check, CheckRun, NodeView, RunView } from './core/check.ts';
 export { checkStaleness, checkVersionsBehind } from './consistency/bounded-staleness.ts';
 export type { CausalModel } from './consistency/causal.ts';

@@ -19,7 +19,7 @@ import { foldRequests, type Folded } from './core/request-fold.ts';
 import { SloWindows, windowOf, windowProblem, windowText, type WindowOption } from './core/slo-windows.ts';
 import type { Verdict } from './core/verdict.ts';
 import { inSteadyState } from './steady-state/in-steady-state.ts';
-import { SloCourse } from './steady-state/slo-course.ts';
+import { SloCourse } from './core/slo-course.ts';
 
 /** The default title of the latency check. Pass it to `violates` to expect a violation. */
 export const LATENCY_SLO = 'latency SLO';

@@ -7,7 +7,7 @@
  */
 import { sum, valueAt } from '../base/collections.ts';
 import { s, type Micros } from '../base/time.ts';
-import { backlogGrowth, type BacklogSample } from '../check/backlog-growth.ts';
+import { backlogGrowth, type BacklogSample } from '../check/steady-state/backlog-growth.ts';
 import { isBacklogGauge, isUnsettled, mean, samplesOf } from '../check/steady-state/backlog-trend.ts';
 import { clientNodeOf, userRequests } from '../history/client-groups.ts';
 import type { Operation } from '../history/operation.ts';

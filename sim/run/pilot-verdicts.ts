@@ -8,6 +8,7 @@ import type { Micros } from '../base/time.ts';
 import { CheckRunner, type RunSpan } from '../check/core/check-runner.ts';
 import type { Check } from '../check/core/check.ts';
 import { validateChecks } from '../check/core/validation.ts';
+import { steadyStateRules } from '../check/steady-state/steady-state.ts';
 import type { Fault } from '../faults/core/fault.ts';
 import { schedule, type FaultSchedule } from '../faults/core/schedule.ts';
 import type { LiveFaults } from '../faults/inject/live-faults.ts';
@@ -151,7 +152,7 @@ export function evaluatedPilotRun(
     const span = new OpenSpan(end, () => world.now, settled);
     const watching = (check: Check): Check =>
       check.kind === 'sometimes' ? reportingCoverage(world, check, steer) : check;
-    const board = new CheckRunner(world, span, declared.map(watching), scenario.steadyState?.(built));
+    const board = new CheckRunner(world, span, declared.map(watching), steadyStateRules(scenario.steadyState?.(built)));
     for (const audit of scenario.audits?.(built) ?? []) if (audit.recordsMetrics) audit.begin(board.view);
     const counts = new EventCounts(world);
     const finish = (live: LiveFaults, limits: Limits): void => {

@@ -25,6 +25,7 @@ import { undecidedIfFaultsMissed } from '../check/core/not-evaluated.ts';
 import type { Verdict } from '../check/core/verdict.ts';
 import { validateChecks } from '../check/core/validation.ts';
 import { faultOutcome, nodeOutcome, printedBy } from './outcomes.ts';
+import { steadyStateRules } from '../check/steady-state/steady-state.ts';
 import type { Audit, Rerun } from './audit.ts';
 import { listComponents } from './components.ts';
 import { compareExpectation } from './expectation-outcome.ts';
@@ -228,7 +229,7 @@ function simulate(
   const recovery = new RequiredRecovery(scenario, world, declared, healed, end);
   const checks = applicableChecks(recovery.checks, planned.length > 0);
   const steady = guarded('steadyState', () => scenario.steadyState?.(context));
-  const board = new CheckRunner(world, spanOf(planned, end, options.owedFrom), checks, steady);
+  const board = new CheckRunner(world, spanOf(planned, end, options.owedFrom), checks, steadyStateRules(steady));
   const audits = guarded('audits', () =>
     (scenario.audits?.(context) ?? [])
       .filter(({ recordsMetrics }) => recordsMetrics ?? !world.isScreening)

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import seedrandom from 'seedrandom';
-import { backlogGrowth } from '../../sim/check/backlog-growth.ts';
+import { backlogGrowth } from '../../sim/check/steady-state/backlog-growth.ts';
 
 const sampled = (sizeAt) => Array.from({ length: 32 }, (_, i) => ({ at: i * 1e6, size: sizeAt(i) }));
 

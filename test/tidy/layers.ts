@@ -56,6 +56,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   design: [
     'sim/index.ts',
     ...LIST_HELPERS,
+    'sim/check/core/slo-course.ts',
     'sim/check/core/slo-windows.ts',
     'sim/history/request-classes.ts',
     'sim/slo/',

@@ -11,10 +11,9 @@ import type { Node } from '../../world/node.ts';
 import type { World } from '../../world/world.ts';
 import type { Observer } from '../../world/observer.ts';
 import type { Check, CheckRun, FaultlessRun, NodeView, RunView } from './check.ts';
-import type { SteadyStateOptions } from '../steady-state/options.ts';
-import { SteadyState } from '../steady-state/steady-state.ts';
 import { withCauses, type Disturbance } from './loss.ts';
 import { DisruptionRecorder } from './disruptions.ts';
+import type { Forecasts } from './forecasts.ts';
 import { gapsIn } from './gaps.ts';
 import { notEvaluated } from './not-evaluated.ts';
 import { stateReads } from './state-reads.ts';
@@ -23,6 +22,17 @@ import { beginCheck, validateVerdict } from './validation.ts';
 
 /** The facts about a run that follow from its duration and its faults. */
 export type RunSpan = Pick<RunView, 'end' | 'healedAt' | 'recoveryFrom' | 'firstFaultAt' | 'faults' | 'expectsFaults'>;
+
+/** The rules of a scenario that requires a steady state, for one run. */
+export interface SteadyStateRules extends Forecasts {
+  /** The nodes whose events `handled` needs. */
+  readonly watched: readonly string[];
+  handled(node: NodeView): void;
+  /** No check holds if a release has not been tested. */
+  withRollouts(verdicts: readonly Verdict[]): readonly Verdict[];
+  /** Warns about each SLO that held on so few items that its budget is less than one of them. */
+  warnings(verdicts: readonly Verdict[]): readonly string[];
+}
 
 function followerOf(history: History): RunView['follow'] {
   return (read) => {
@@ -72,7 +82,7 @@ class WorldView implements RunView {
   readonly cite: RunView['cite'];
   private readonly world: World;
   readonly span: RunSpan;
-  steadyState: SteadyState | undefined = undefined;
+  steadyState: RunView['steadyState'] = undefined;
 
   constructor(world: World, span: RunSpan) {
     this.world = world;
@@ -156,7 +166,7 @@ class WorldView implements RunView {
 
 export class CheckRunner implements Observer {
   readonly view: RunView;
-  readonly steadyState: SteadyState | undefined;
+  readonly steadyState: SteadyStateRules | undefined;
   private readonly world: World;
   private readonly disruptions: DisruptionRecorder | undefined;
   private readonly checks: Check[];
@@ -164,14 +174,14 @@ export class CheckRunner implements Observer {
   /** For each node index, the checks that watch the node. */
   private readonly watchers: Pick<CheckRun, 'handled'>[][] = [];
 
-  constructor(world: World, span: RunSpan, checks: readonly Check[], steady?: SteadyStateOptions) {
+  constructor(world: World, span: RunSpan, checks: readonly Check[], steady?: (view: RunView) => SteadyStateRules) {
     this.world = world;
     this.disruptions = checks.some(({ findsLosses }) => findsLosses === true)
       ? new DisruptionRecorder(world)
       : undefined;
     const view = new WorldView(world, span);
     this.view = view;
-    this.steadyState = steady && new SteadyState(view, steady);
+    this.steadyState = steady?.(view);
     view.steadyState = this.steadyState;
     if (this.steadyState !== undefined) this.watch(this.steadyState.watched, this.steadyState);
     this.checks = [...checks];

@@ -7,7 +7,7 @@ import type { Metrics } from '../../metrics/metrics.ts';
 import type { NodeRef } from '../../world/actor.ts';
 import type { CallObserver, MessageObserver, ResultObserver, SideCallObserver } from '../../world/call-observer.ts';
 import type { Lifecycle } from '../../world/node.ts';
-import type { SloEvidence } from '../steady-state/slo-course.ts';
+import type { Forecasts } from './forecasts.ts';
 import type { RunMeasurements } from './run-measurements.ts';
 import type { Verdict } from './verdict.ts';
 
@@ -24,20 +24,6 @@ export interface NodeView {
   readonly state: unknown;
   /** The current contents of the node's disk, as the node would read them. */
   readonly disk?: DiskView;
-}
-
-/**
- * Returns the verdict of an SLO that held, or an undecided one if a longer run would miss it.
- * @internal
- */
-export interface Forecasts {
-  judge(verdict: Verdict, evidence: SloEvidence): Verdict;
-  /** For a metric that grows with the backlog in one of `gauges`, and has used `share` of its limit. */
-  judgeBacklog(
-    verdict: Verdict,
-    gauges: readonly { readonly scope: string; readonly name: string }[],
-    share: number,
-  ): Verdict;
 }
 
 /** A check's view of a run. */

@@ -1,8 +1,8 @@
 /** Extrapolates a backlog that has not reached a steady state. */
 import { sum } from '../../base/collections.ts';
 import { s, type Micros } from '../../base/time.ts';
-import { backlogGrowth, type BacklogSample } from '../backlog-growth.ts';
-import type { BacklogSeries } from './slo-course.ts';
+import { backlogGrowth, type BacklogSample } from './backlog-growth.ts';
+import type { BacklogSeries } from '../core/slo-course.ts';
 
 const SAMPLES = 32;
 /** A smaller rise is the ordinary queueing of a busy system. */

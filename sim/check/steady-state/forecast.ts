@@ -4,7 +4,7 @@ import type { RunView } from '../core/check.ts';
 import { percentText } from '../core/ratio.ts';
 import { backlogTrend, isRising, type BacklogPeriod, type BacklogTrend } from './backlog-trend.ts';
 import type { LoadPlan } from './options.ts';
-import type { SloEvidence } from './slo-course.ts';
+import type { SloEvidence } from '../core/slo-course.ts';
 
 /** Why a longer run would miss an objective, and the length of a run that shows it. */
 export interface Forecast {

@@ -3,7 +3,7 @@ import { latencyStart } from '../../metrics/latency-start.ts';
 import type { CheckRun, RunView } from '../core/check.ts';
 import { foldRequests } from '../core/request-fold.ts';
 import type { Verdict } from '../core/verdict.ts';
-import { SloCourse, type SloEvidence } from './slo-course.ts';
+import { SloCourse, type SloEvidence } from '../core/slo-course.ts';
 
 /** Returns the verdict of an SLO that held, unless the scenario requires a steady state and a longer run would miss the SLO. */
 export function inSteadyState(

@@ -4,12 +4,15 @@
  */
 import { valueAt } from '../../base/collections.ts';
 import { instantText, s, type Micros } from '../../base/time.ts';
-import type { Forecasts, NodeView, RunView } from '../core/check.ts';
+import type { Objective } from '../../slo/metric-limit.ts';
+import type { SteadyStateRules } from '../core/check-runner.ts';
+import type { NodeView, RunView } from '../core/check.ts';
 import { undecidedIfHeld } from '../core/not-evaluated.ts';
 import { percentText } from '../core/ratio.ts';
 import type { Verdict } from '../core/verdict.ts';
 import { advice, Forecaster, type Forecast } from './forecast.ts';
-import type { SloEvidence } from './slo-course.ts';
+import type { SloEvidence } from '../core/slo-course.ts';
+import { growsWith, requestEvidence } from './metric-evidence.ts';
 import { loadPlanOf, type LoadPlan, type RolloutPlan, type SteadyStateOptions } from './options.ts';
 
 /** The phases of a `rollout` that still has instances to replace. */
@@ -27,7 +30,12 @@ interface Sample {
   size: number;
 }
 
-export class SteadyState implements Forecasts {
+/** Returns the last argument of a `CheckRunner`. */
+export const steadyStateRules = (
+  options: SteadyStateOptions | undefined,
+): ((view: RunView) => SteadyStateRules) | undefined => options && ((view) => new SteadyState(view, options));
+
+class SteadyState implements SteadyStateRules {
   private readonly view: RunView;
   private readonly plan: LoadPlan;
   /** The phase of each rollout, and the time at which it began. */
@@ -41,7 +49,6 @@ export class SteadyState implements Forecasts {
     this.plan = loadPlanOf(options);
   }
 
-  /** The nodes whose events `handled` needs. */
   get watched(): readonly string[] {
     return this.plan.rollouts.map(({ id }) => id);
   }
@@ -61,17 +68,17 @@ export class SteadyState implements Forecasts {
     return withForecast(verdict, new Forecaster(this.view, this.plan).ofSlo(evidence));
   }
 
-  judgeBacklog(
-    verdict: Verdict,
-    gauges: readonly { readonly scope: string; readonly name: string }[],
-    share: number,
-  ): Verdict {
+  judgeMetric(held: Verdict, objective: Objective, gauges: readonly { scope: string; name: string }[]): Verdict {
+    const evidence = requestEvidence(objective, this.view);
+    if (evidence !== undefined) return this.judge(held, evidence);
     const forecaster = new Forecaster(this.view, this.plan);
-    const [forecast] = gauges.flatMap(({ scope, name }) => forecaster.ofBacklog(scope, name, share) ?? []);
-    return withForecast(verdict, forecast);
+    const share = (held.measured?.value ?? 0) / objective.limit;
+    const [forecast] = gauges
+      .filter((gauge) => growsWith(objective, gauge))
+      .flatMap(({ scope, name }) => forecaster.ofBacklog(scope, name, share) ?? []);
+    return withForecast(held, forecast);
   }
 
-  /** No check holds if a release has not been tested. */
   withRollouts(verdicts: readonly Verdict[]): readonly Verdict[] {
     const [doubt] = this.plan.rollouts.flatMap((rollout) => this.doubtAbout(rollout) ?? []);
     if (doubt === undefined) return verdicts;
@@ -90,7 +97,6 @@ export class SteadyState implements Forecasts {
     return `the release ${id} had not finished when the load ended at ${instantText(until)}; ${advice(Math.max(finish, end) + AFTER_ROLLOUT)}${longer}`;
   }
 
-  /** Warns about each SLO that held on so few items that its budget is less than one of them. */
   warnings(verdicts: readonly Verdict[]): readonly string[] {
     const held = new Set(verdicts.flatMap(({ check, status }) => (status === 'held' ? check : [])));
     return [...this.samples.values()]

@@ -1,6 +1,6 @@
 /** Tells a backlog that keeps growing from one that fluctuates, has settled at a higher level, or is draining. */
-import { sum } from '../base/collections.ts';
-import { s, type Micros } from '../base/time.ts';
+import { sum } from '../../base/collections.ts';
+import { s, type Micros } from '../../base/time.ts';
 
 /** The size of a backlog at one instant. */
 export interface BacklogSample {

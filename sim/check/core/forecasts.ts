@@ -1,0 +1,10 @@
+import type { Objective } from '../../slo/metric-limit.ts';
+import type { SloEvidence } from './slo-course.ts';
+import type { Verdict } from './verdict.ts';
+
+/** Each method returns the verdict of a check that held, or an undecided one if a longer run would violate the check. */
+export interface Forecasts {
+  judge(held: Verdict, evidence: SloEvidence): Verdict;
+  /** `gauges` are those of the run. */
+  judgeMetric(held: Verdict, objective: Objective, gauges: readonly { scope: string; name: string }[]): Verdict;
+}
