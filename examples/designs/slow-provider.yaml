@@ -15,7 +15,7 @@ components:
       cards: { timeout: 4s }
 
   notices: { type: event handler, source: orders, event type: paid, calls: post }
-  cards: { type: payment service, service time: lognormal median 250ms p99 2s }
+  cards: { type: payment service, service time: lognormal median 250ms p99 2s, idempotency keys: durable }
   post: { type: courier }
 
 faults:
