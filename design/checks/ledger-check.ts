@@ -150,6 +150,12 @@ function summaryOf(account: Account, balance: Balance): string {
   return `${acknowledged} acknowledged, ${done} took effect, none twice${parked}`;
 }
 
+/** The ledger's table counts only the requests that users saw succeed. */
+function beyondLedger(balance: Balance): string {
+  const count = balance.where(({ isPromised, client }) => !isPromised && client !== undefined).acknowledged;
+  return count === 0 || count === balance.acknowledged ? '' : ` (${count} of them for requests that did not succeed)`;
+}
+
 function verdictWithoutLoss(check: string, account: Account, balance: Balance): Verdict {
   const { acknowledged, doubtsAboutPending: doubts } = balance;
   const base = { check, kind: 'history' } as const;
@@ -171,6 +177,6 @@ function verdictWithoutLoss(check: string, account: Account, balance: Balance): 
     const message = `${pending} of ${acknowledged} ${account.unit} are still pending, and ${doubts.join(', and ')}`;
     return { ...base, status: 'undecided', message, pending };
   }
-  const held: Verdict = { ...base, status: 'held', message: summaryOf(account, balance) };
+  const held: Verdict = { ...base, status: 'held', message: summaryOf(account, balance) + beyondLedger(balance) };
   return withPending(held, { pending, done: acknowledged - pending, isKnown: true });
 }

@@ -12,7 +12,7 @@ components:
   bills:
     type: queue
     visibility timeout: 20s
-    max attempts: 6
+    max attempts: 20
 
   cashier:
     type: workers

@@ -104,7 +104,14 @@ function draftsOf(context: StepContext): Draft[] {
  */
 function latestCause({ result, verdict, until, loss }: StepContext, witness: WitnessSteps | undefined): Micros {
   if (verdict?.kind !== 'history' || loss !== undefined || verdict.witness?.edges !== undefined) return until;
-  return witness?.violation.operation === undefined ? result.engine.reached : until;
+  return witness?.violation.operation === undefined && !isDatedByLoss(verdict, result) ? result.engine.reached : until;
+}
+
+/** A check that knows when acknowledged work was dropped dates its violation by that. */
+function isDatedByLoss({ witness }: Verdict, { operations }: RunResult): boolean {
+  const kind = witness?.facts?.['kind'];
+  const first = operations[witness?.operations[0] ?? -1];
+  return (kind === 'lost' || kind === 'missing') && first !== undefined && (witness?.at ?? 0) > first.completedAt;
 }
 
 /**

@@ -207,3 +207,20 @@ describe('pending work is an excuse', () => {
     expect(simulate(design, MESSAGES, '', Number(seconds)).status).toBe('violated');
   });
 });
+
+test('the steps end when the work was dropped, and not at a later write of its key', () => {
+  const result = runDesign(
+    `question: q
+duration: 8s
+components:
+  users: { type: clients, rate: 20/s, reads: 0%, keys: 2, calls: api }
+  api: { type: server, calls: { db: {}, post: { async: yes } } }
+  db: { type: sql database }
+  post: { type: mailer }
+faults: [{ kill: post, at: 3s, for: 1s }]
+checks: { effects: exactly once }`,
+    { record: true },
+  );
+  const { kind, at } = stepsOf(result).at(-1);
+  expect([kind, at]).toEqual(['violation', result.verdicts[0].witness.at]);
+});
