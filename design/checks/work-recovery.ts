@@ -100,7 +100,7 @@ function verdictOf({ check, kind }: Verdict, finding: Finding, start: Micros, wi
       sentence: message,
       at: Math.max(start, stall.from) + within,
       operations: [],
-      facts: { service: 'down' },
+      facts: { stalledWork: className(timeline.of) },
     },
     measured: { metric: 'recovery time', value: time, comparison: '<=', threshold: within, unit: 'us' },
   };

@@ -8,7 +8,7 @@ import { ExitCode } from '../../cli/host/exit-codes.ts';
 const EXIT_CODES: Readonly<Record<keyof typeof ExitCode, string>> = {
   asExpected: 'Success: every scenario had its expected outcome, or the search found no failure',
   violated:
-    'A check was violated, an expected violation did not occur, no load met the SLOs, or there is a single point of failure',
+    'A check was violated, an expected violation did not occur, no load met the SLOs, or one failure takes the service down or loses data',
   usage:
     'Invalid usage, configuration, scenario, fault or repro file; an error in scenario code; or a file could not be written',
   undecided: 'A check could not be decided, and none was violated',

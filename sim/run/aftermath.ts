@@ -47,7 +47,13 @@ export function aftermathOf(result: RunResult): Aftermath {
   if (faults.some(({ at }) => at >= engine.reached)) return undecided('the run ends before a fault starts');
   const down = recovery.filter(({ status }) => status === 'not recovered');
   if (down.length === 0) {
-    const times = recovery.flatMap(({ timeUs }) => timeUs ?? []);
+    const stalled = result.verdicts.find(({ witness }) => witness?.facts?.['stalledWork'] !== undefined)?.measured;
+    if (stalled?.value === null)
+      return undecided('requests succeed, but their work is still stalled when the run ends');
+    const times = [
+      ...recovery.flatMap(({ timeUs }) => timeUs ?? []),
+      ...(stalled === undefined ? [] : [stalled.value]),
+    ];
     if (times.length > 0) return { status: 'recovered', timeUs: Math.round(Math.max(0, ...times)) };
     return undecided(recovery[0]?.reason ?? 'the run has no client requests');
   }

@@ -3,6 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import { isWeakPoint } from '../../../reports/experiment/weak-points-text.ts';
 import { weakPointsText } from '../../../reports/index.ts';
 import { baselineRun, faultImpact, run } from '../../../sim/index.ts';
+import { aftermathOf } from '../../../sim/run/aftermath.ts';
 import { runDesign, scenarioFrom, verdictOf } from './run-design.ts';
 
 const design = (components, { users = '', faults = '', checks = '', seconds = 10 } = {}) => `
@@ -173,6 +174,7 @@ describe('recovery', () => {
     const [kept, dropped] = ['keep', 'auto'].map((history) => run(scenarioFrom(text), { seed: '1', history }));
     expect(verdictOf(kept, 'recovery').status).toBe('violated');
     expect(verdictOf(kept, 'recovery').measured.value / 1e6).toBeCloseTo(5, 0);
+    expect(aftermathOf(kept)).toEqual({ status: 'recovered', timeUs: verdictOf(kept, 'recovery').measured.value });
     expect([dropped.operations, dropped.verdicts]).toEqual([[], kept.verdicts]);
   });
 });
