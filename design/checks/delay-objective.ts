@@ -70,6 +70,7 @@ export class Delays {
   readonly problem: string | undefined;
   readonly view: RunView;
   readonly course: SloCourse | undefined;
+  redeliveries: SloCourse | undefined = undefined;
   private readonly within: Micros;
 
   constructor({ within, window }: DelayObjective, view: RunView) {
@@ -91,6 +92,12 @@ export class Delays {
     if (!isLate) return;
     this.late++;
     this.firstLateAt = Math.min(this.firstLateAt, to, from + this.within);
+  }
+
+  /** Records deliveries that end no wait, but keep the consumers busy. */
+  recordRedeliveries(count: number, at: Micros): void {
+    if (this.course === undefined) return;
+    for (let i = 0; i < count; i++) (this.redeliveries ??= new SloCourse(this.view.end)).add(at, at, false);
   }
 
   /** Records a wait that continues at the end of the run. It is ignored if it could still end in time. */
@@ -145,9 +152,16 @@ export class DelayObjective {
     } as const;
     const message = `${percentText(value)} of ${count} ${items} waited at most ${limit} ${place}${text}; the longest wait was ${durationText(longest)}`;
     if (value >= this.share - ROUNDING) {
-      const { course, view } = delays;
+      const { course, redeliveries, view } = delays;
       const held: Verdict = { ...base, status: 'held', message, measured };
-      const evidence = course && { course, items, budget: 1 - this.share, within: this.within, waiting: pending };
+      const evidence = course && {
+        course,
+        redeliveries,
+        items,
+        budget: 1 - this.share,
+        within: this.within,
+        waiting: pending,
+      };
       return (evidence && view.steadyState?.judge(held, evidence)) ?? held;
     }
     const witness = { sentence: message, at: Math.max(from, firstLateAt), operations: [], nodes };

@@ -62,6 +62,7 @@ class DelayWatch {
     this.confirmed = Math.min(this.confirmed, arrivals);
     if (this.arrivals === arrivals && this.receipts === receipts) return;
     const delivered = this.receipts === receipts ? [] : Object.values(inFlight).map(({ message }) => message);
+    let repeated = receipts - this.receipts;
     this.receipts = receipts;
     while (this.arrivals < arrivals) {
       const sequence = ++this.arrivals;
@@ -78,7 +79,9 @@ class DelayWatch {
       this.waiting.delete(sequence);
       this.unconfirmed.delete(keyOf(message));
       this.delays.record(enqueuedAt, now);
+      repeated--;
     }
+    this.delays.recordRedeliveries(repeated, now);
   }
 
   finish(end: Micros): Delays {

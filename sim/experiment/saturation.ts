@@ -24,7 +24,7 @@ const FULL: ReadonlyMap<string, number> = new Map([
   ['concurrency.busy', 0.98],
 ]);
 /** The margin below `FULL`, in standard errors of a mean of exponential service times. */
-const MARGIN = 1.5;
+const MARGIN = 2;
 /** The load is constant if no eighth of it differs from the mean by this many standard deviations. */
 const LOAD_NOISE = 4.5;
 /** The counters of the requests that a node rejected because its queue was full or too slow, and of those that it accepted. */
@@ -98,8 +98,12 @@ export class Saturation {
 
   /** The node with the largest backlog that is not steady, or else one that is offered more than it can serve. */
   get node(): string | undefined {
-    const growing = [...this.backlogs.values()]
-      .map(({ node, runs }) => ({ node, runs, samples: meanOf(runs) }))
+    // The utilisation of a CPU is the more precise test, if it is known.
+    const isMeasured = (key: string): boolean =>
+      this.isConstant && this.resources.has(key.replace(/\/cpu\.queue$/, '/cpu.busy'));
+    const growing = [...this.backlogs]
+      .filter(([key]) => !isMeasured(key))
+      .map(([, { node, runs }]) => ({ node, runs, samples: meanOf(runs) }))
       .filter(({ runs, samples }) => this.grows(runs, samples))
       .toSorted((a, b) => (b.samples.at(-1)?.size ?? 0) - (a.samples.at(-1)?.size ?? 0));
     const isFull = ({ runs }: Measured<number>): boolean =>

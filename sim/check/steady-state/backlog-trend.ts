@@ -17,7 +17,7 @@ export const isBacklogGauge = (name: string): boolean => /(^|\.)queue$|^waiting$
 
 export const mean = (values: readonly number[]): number => (values.length === 0 ? 0 : sum(values) / values.length);
 
-function meanBetween({ bucketUs, values }: BacklogSeries, from: Micros, to: Micros): number {
+export function meanBetween({ bucketUs, values }: BacklogSeries, from: Micros, to: Micros): number {
   const first = Math.round(from / bucketUs);
   return mean(values.slice(first, Math.max(first + 1, Math.round(to / bucketUs))));
 }

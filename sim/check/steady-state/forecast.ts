@@ -2,7 +2,7 @@
 import { durationText, s, type Micros } from '../../base/time.ts';
 import type { RunView } from '../core/check.ts';
 import { percentText } from '../core/ratio.ts';
-import { backlogTrend, isRising, type BacklogPeriod, type BacklogTrend } from './backlog-trend.ts';
+import { backlogTrend, isRising, meanBetween, type BacklogPeriod, type BacklogTrend } from './backlog-trend.ts';
 import type { LoadPlan } from './options.ts';
 import type { SloEvidence } from '../core/slo-course.ts';
 
@@ -24,6 +24,8 @@ const SIGNIFICANCE = 3;
 const STOPPED = 6;
 /** Fewer waiting items can be those of a few long jobs. */
 const LEAST_WAITING = 10;
+/** With a shorter mean queue, the consumers are mostly idle. */
+const LEAST_CONTENTION = 0.1;
 /** Extrapolations are rough, so the advised run is longer by this factor. */
 const MARGIN = 1.25;
 
@@ -55,7 +57,9 @@ export class Forecaster {
     return (
       this.growingWait(evidence) ??
       this.continuingMisses(evidence) ??
-      (waiting === undefined ? this.fillingQueue() : this.slowDrain(evidence, waiting))
+      (waiting === undefined
+        ? this.fillingQueue()
+        : (this.slowDrain(evidence, waiting) ?? this.risingRedeliveries(evidence)))
     );
   }
 
@@ -138,6 +142,22 @@ export class Forecaster {
       if (this.counts(trend, at)) return { reason, duration: this.runUntil(at) };
     }
     return undefined;
+  }
+
+  /** Messages that fail again and again accumulate, and take more and more of the consumers' time from new ones. */
+  private risingRedeliveries({ course, redeliveries }: SloEvidence): Forecast | undefined {
+    const { from, until } = this;
+    if (!this.continues || redeliveries === undefined) return undefined;
+    const quarter = (until - from) / 4;
+    const perMessage = (to: Micros): number =>
+      redeliveries.count('started', to - quarter, to) / Math.max(1, course.count('started', to - quarter, to));
+    const last = perMessage(until);
+    const rises =
+      redeliveries.count('started', until - quarter, until) >= LEAST_WAITING &&
+      last > Math.max(1 / 2, 1.5 * perMessage(until - 2 * quarter)) &&
+      meanBetween(course.backlog, until - quarter, until) >= LEAST_CONTENTION;
+    const reason = `redeliveries keep rising, to ${Number(last.toPrecision(2))} for each new message`;
+    return rises ? { reason, duration: this.runUntil(Infinity) } : undefined;
   }
 
   /** The items that wait at the end are not overdue yet, but they will be unless the queue drains faster than it has lately. */

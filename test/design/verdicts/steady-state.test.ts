@@ -73,6 +73,15 @@ test('a late fault neither hides an overload nor looks like one', () => {
   expect([at('35/s'), at('80/s')]).toEqual(['held', 'undecided']);
 });
 
+test('poison messages leave the delay undecided if they accumulate', () => {
+  const workers = 'w: { type: workers, queue: front, service time: 15ms, poison messages: 15% }';
+  const at = (attempts) => {
+    const front = `front: { type: queue, visibility timeout: 1s, max attempts: ${attempts} }`;
+    return runDesign(design('20/s', [front, workers], 'checks: { queue delay: p95 < 5s }')).status;
+  };
+  expect([at(2), at(100)]).toEqual(['held', 'undecided']);
+});
+
 test('a finite burst is undecided only if it cannot drain in time', () => {
   const burst = (limit) =>
     design('150/s', queue(), `checks: { queue delay: p99 < ${limit} }`, '8s').replace('reads:', 'until: 4s, reads:');

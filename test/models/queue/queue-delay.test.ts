@@ -56,16 +56,19 @@ const seconds = (us = NaN): number => us / s(1);
 describe('the metrics of a work queue', () => {
   test.each(['at-least-once', 'at-most-once'] as const)('cover delivered and waiting messages (%s)', (delivery) => {
     const { delay, level } = measure({ delivery, visibilityTimeout: '1min' }, threeInTwoOut);
-    expect(delay?.count).toBe(2);
+    expect(delay?.count).toBe(3);
     expect(seconds(delay?.min)).toBeCloseTo(4, 1);
-    expect(seconds(delay?.max)).toBeCloseTo(5, 1);
+    expect(seconds(delay?.p50)).toBeCloseTo(5, 1);
+    // The third message still waits at the end.
+    expect(seconds(delay?.max)).toBeCloseTo(8, 1);
     expect([level('waiting'), level('queue.undelivered')]).toEqual([1, 1]);
     expect(seconds(level('queue.oldestAt'))).toBeCloseTo(2, 1);
   });
 
   test('measure only the first delivery of a message', () => {
     const { delay, level } = measure({ visibilityTimeout: ms(100) }, threeInTwoOut);
-    expect(delay?.count).toBe(1);
+    // One message is delivered twice, and two still wait.
+    expect(delay?.count).toBe(3);
     expect([level('waiting'), level('queue.undelivered')]).toEqual([3, 2]);
   });
 
