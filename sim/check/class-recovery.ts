@@ -74,7 +74,7 @@ export const notableParts = <S extends ClassRecovery>(classes: ByRequestClass<S>
 /** Returns the classes of the shards whose nodes are all down. */
 export const deadShards = <S extends ClassRecovery>(classes: ByRequestClass<S>, view: RunView): readonly S[] =>
   [...groupBy(view.nodes, ({ id }) => shardOfNode(id))].flatMap(([shard, nodes]) =>
-    nodes.every(({ status }) => status !== 'up') ? (classes.ofShard(shard) ?? []) : [],
+    nodes.every(({ status }) => status !== 'up') ? classes.ofShard(shard) : [],
   );
 
 /**

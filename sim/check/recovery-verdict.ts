@@ -98,7 +98,7 @@ export function followGoodput(
   };
 }
 
-/** A shard that is down has not recovered until a request shows that it is not needed, however rare its keys are. */
+/** A shard that is down has not recovered until a request of each class shows that it is not needed, however rare its keys are. */
 function relevantParts(view: RunView, classes: ByRequestClass<Goodput>): ReadonlySet<Goodput> {
   const relevant = notableParts(classes).filter((part) => isRelevant(view, part, classes.whole));
   return new Set([...relevant, ...deadShards(classes, view).filter(({ successesAfter }) => successesAfter === 0)]);

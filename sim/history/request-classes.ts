@@ -109,12 +109,11 @@ export class ByRequestClass<S extends { add(request: Operation): void }> {
     return this.entries.get(classKey(of))?.sink;
   }
 
-  /** Returns the sink of a shard's keys, even if no request had one. It is undefined if the requests do not reach the shard's component. */
-  ofShard(shard: string): S | undefined {
-    const isReached = [...this.entries.values()].some(
-      ({ of }) => of.shard !== undefined && areSiblings(of.shard, shard),
-    );
-    return isReached ? this.entryOf({ shard }).sink : undefined;
+  /** Returns the sinks of a shard's keys in each class, even the empty ones. There is none if no request reaches the shard's component. */
+  ofShard(shard: string): readonly S[] {
+    const classes = this.parts().map(([of]) => of);
+    if (!classes.some((of) => of.shard !== undefined && areSiblings(of.shard, shard))) return [];
+    return [{}, ...classes.filter((of) => of.shard === undefined)].map((of) => this.entryOf({ ...of, shard }).sink);
   }
 
   /** Returns the endpoints, the kinds, their combinations and then the shards, except those with the same requests as the whole or an earlier class. */

@@ -133,6 +133,15 @@ describe('recovery', () => {
     expect(statuses).not.toContain('held');
   });
 
+  test('is not excused by an endpoint that does not use a dead shard, but holds if the call is optional @slow', () => {
+    const statusOf = (call, share) => {
+      const endpoints = `web: { type: server, endpoints: { save: { calls: { rows: ${call} } }, ping: {} } }`;
+      const users = `rate: 80/s, endpoints: { save: ${share}%, ping: ${100 - share}% }`;
+      return recovery(store('shards: 8').with(0, endpoints), '{ crash: rows-3, at: 6s }', { users }).status;
+    };
+    expect([statusOf('{}', 3), statusOf('{ optional: yes }', 50)]).toEqual(['undecided', 'held']);
+  });
+
   test('holds when the shard returns, although other requests fail at random @slow', () => {
     const parts = store('shards: 32').with(0, 'web: { type: server, error rate: 10%, calls: rows }');
     const options = {
