@@ -46,7 +46,7 @@ export function scenarioOf(parsed: Design, custom: Readonly<Record<string, Custo
     nemesis: { limits: ({ effective }) => faultLimits(effective) },
     faults: ({ effective, site }) => buildFaults(effective, site),
     checks: ({ effective, site, ledger }) => buildChecks(effective, site, ledger),
-    steadyState: ({ effective, site }) => steadyStateOf(effective, site),
+    steadyState: ({ effective, site }) => ({ ...steadyStateOf(effective, site), durationParam: 'duration' }),
     audits: ({ effective, site, ledger }) => [
       ledger,
       hiddenFailures(site),

@@ -32,7 +32,8 @@ function assumptionsOf(design: Design): readonly Assumption[] {
 const claimsOf = (all: readonly Assumption[]): string =>
   all.map(({ component, claim }) => `${component} ${claim}`).join(' and ');
 
-const flagsOf = (all: readonly Assumption[]): string => all.map(({ param, off }) => `-p ${param}=${off}`).join(' ');
+const flagsOf = (all: readonly Assumption[]): string =>
+  all.map(({ param, off }) => `-p ${off.includes(' ') ? `'${param}=${off}'` : `${param}=${off}`}`).join(' ');
 
 /** Returns what a search, which runs no audits, must tell its user. */
 export function assumptionNotes(design: Design): readonly string[] {
@@ -67,7 +68,9 @@ function hiddenBy(assumptions: readonly Assumption[], held: readonly string[], r
   return verdicts.flatMap(({ check, status }) => {
     const causes = assumptions.filter(({ checks }) => checks.test(check));
     if (status !== 'violated' || !held.includes(check) || causes.length === 0) return [];
-    const settings = [...new Set(causes.map(({ field }) => `\`${field.name}: ${defaultText(field)}\``))].join(' and ');
+    const settings = [...new Set(causes.map(({ field, on }) => `\`${field.name}: ${on ?? defaultText(field)}\``))].join(
+      ' and ',
+    );
     return `“${check}” holds only because ${claimsOf(causes)} by default, and is violated with \`${flagsOf(causes)}\`. If the real system does that, set ${settings}`;
   });
 }

@@ -29,7 +29,15 @@ function rolloutsTo(server: Component, topology: Topology): ExpectedRollout | []
   return { node: refOf(topology, release.name), at, perInstance, instances: valueOf(server, INSTANCES) };
 }
 
-export function steadyStateOf({ run }: Design, topology: Topology): SteadyStateOptions {
+/** The keys of the fields of components, endpoints and faults that make requests fail at random. */
+const CHANCES: readonly string[] = ['error rate', 'errors', 'probability'];
+
+const hasChance = (values: object): boolean =>
+  Object.entries(values).some(([key, value]: [string, unknown]) =>
+    typeof value === 'object' && value !== null ? hasChance(value) : CHANCES.includes(key) && value !== 0,
+  );
+
+export function steadyStateOf({ run, faults }: Design, topology: Topology): SteadyStateOptions {
   const all = [...topology.components.values()];
   const clients = all.filter(({ type }) => type.clients !== undefined);
   const stops = clients.map((one) => one.type.clients?.stopsAt(one, run) as Micros);
@@ -59,6 +67,7 @@ export function steadyStateOf({ run }: Design, topology: Topology): SteadyStateO
     ...defined({
       ramps: steps.some(isLateRamp) || undefined,
       cycle: cycles.length === 0 ? undefined : Math.max(...cycles),
+      failsByChance: [...all, ...faults].some(({ values }) => hasChance(values)) ? undefined : false,
       timeout: timeout > 0 && timeout < FOREVER ? timeout : undefined,
     }),
     ...nonEmpty({

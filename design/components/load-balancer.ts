@@ -45,7 +45,7 @@ const BACKEND_RETRIES = field(
   },
 );
 const RETRY_ON = retryOnField(
-  'The failures that are retried, each with those before it: a backend that is not ready, any other rejection, and an `error rate` in a read or in any request. Timeouts and resets are not retried.',
+  'The failures that are retried, each with those before it: a backend that is not ready, any other rejection, and an `error rate` in a read or in any request. Timeouts and resets are not retried. If `retries` is set, the default is `errors`.',
   'errors',
 );
 const HEALTH_CHECK = field(
@@ -291,6 +291,9 @@ function backupPriorities(
   return { levels, overProvisioning: levels.length };
 }
 
+/** A design that sets the number of retries has asked for them. */
+const setsRetries = (component: Component): boolean => settingOf(component, BACKEND_RETRIES, RETRIES) !== undefined;
+
 export const LOAD_BALANCER: ComponentType = {
   ...term('load balancer', { key: 'balancer', synonyms: ['lb'] }),
   description: 'Distributes requests over the instances of the components that it calls.',
@@ -315,11 +318,11 @@ export const LOAD_BALANCER: ComponentType = {
   picksOneCallee: true,
   probes: { needs: () => true, failsOver: true },
   usage,
-  // A design that sets the number of retries has asked for them.
-  optimism: (component, all) =>
-    settingOf(component, BACKEND_RETRIES, RETRIES) === undefined
-      ? retriesFailures(RETRY_ON, 'retried', component, all)
-      : undefined,
+  optimism(component, all) {
+    const optimism = retriesFailures(RETRY_ON, 'retried', component, all);
+    if (optimism === undefined || !setsRetries(component)) return optimism;
+    return { ...optimism, on: 'errors', off: 'read errors', claim: 'retries the errors of writes' };
+  },
   validate: (component, design) => [
     ...outlierWarnings(component, design),
     ...localityProblems(component, design),
@@ -369,7 +372,7 @@ export const LOAD_BALANCER: ComponentType = {
         ...(isSticky ? { keyOf: use.requestKey() } : {}),
         timeout: settingOf(component, TIMEOUT, CALL_TIMEOUT),
         ...(retries === undefined ? {} : { attempts: 1 + retries }),
-        retryOn: valueOf(component, RETRY_ON),
+        retryOn: setsRetries(component) && !isSet(component, RETRY_ON) ? 'errors' : valueOf(component, RETRY_ON),
         ...activeOptions(component),
         ...passiveOptions(component),
         ...defined({

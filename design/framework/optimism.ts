@@ -12,6 +12,8 @@ import type { Site } from './site.ts';
 /** An optimistic default of one component. It applies only while the design does not set `field`. */
 export interface Optimism {
   readonly field: Field;
+  /** The value that applies while the field is not set, if that is not the field's default. */
+  readonly on?: string;
   /** The value that turns it off. */
   readonly off: string;
   /** Completes a sentence that starts with the name of the component. */

@@ -87,7 +87,9 @@ export class Doubts {
     const growth = backlogGrowth(samples);
     if (growth === undefined) return undefined;
     const advice = `add capacity, or run for ${wholeSeconds(LONGER_RUN * end)} to see whether it keeps growing`;
-    return `the backlog of ${name} grows by ${Number(growth.toPrecision(2))}/s; ${advice}`;
+    // A log's consumer commits whole batches, so its backlog rises faster between two commits than it does on average.
+    const rate = source.kind === 'processor' ? '' : ` by ${Number(growth.toPrecision(2))}/s`;
+    return `the backlog of ${name} grows${rate}; ${advice}`;
   }
 
   /** The last sample can be long before the last request, so a queue is also asked for its last finished job. */

@@ -21,7 +21,7 @@ export interface FaultScan extends FaultWindow {
 /** Runs the scenario with one injected fault instead of its own faults. */
 export function runWithFault(scenario: Scenario, scan: FaultScan, fault: InjectedFault): RunResult {
   const { seed, params, at, for: length } = scan;
-  return run(scenario, { seed, params, faults: schedule(faultsOf(fault, { at, for: length })) });
+  return run(scenario, { seed, params, faults: schedule(faultsOf(fault, { at, for: length })), reruns: false });
 }
 
 /** Performs a run, and adds the progress of the work that the scenario's audits have observed. */

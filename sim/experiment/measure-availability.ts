@@ -133,7 +133,7 @@ export function measureAvailability(scenario: Scenario, given: MeasureAvailabili
     ...result,
     operations: userRequests(result.operations).filter((one) => !own.has(clientNodeOf(one))),
   });
-  const calm = ofUsers(run(scenario, { seed, params, faults: [], traffic: true }));
+  const calm = ofUsers(run(scenario, { seed, params, faults: [], traffic: true, reruns: false }));
   const scan = { seed, params, ...defaultWindow(calm.engine.reached) };
   const { at } = scan;
   const settled = afterFailover(scan);
@@ -176,7 +176,7 @@ export function measureAvailability(scenario: Scenario, given: MeasureAvailabili
     trials: [
       ...failures,
       ...sites.map(({ name, nodes }) => down('site', name, nodes)),
-      trial('crowd', '', [], run(scenario, { seed, params, faults: spike })),
+      trial('crowd', '', [], run(scenario, { seed, params, faults: spike, reruns: false })),
     ],
     calm,
   };

@@ -141,7 +141,7 @@ export function replicate(
   const intervals = new LatencyIntervals(names, warmUp);
   let last: RunResult | undefined;
   for (let k = 1; k <= replicationsOf(options); k++) {
-    last = run(scenario, { seed: `${seed}/${k}`, params, ...(faults === undefined ? {} : { faults }) });
+    last = run(scenario, { seed: `${seed}/${k}`, params, ...(faults === undefined ? {} : { faults }), reruns: false });
     answers[last.verdicts.length === 0 ? 'undecided' : last.status]++;
     observe?.(last);
     course?.add(last);

@@ -79,7 +79,8 @@ export function* stabilitySweep(
         if (faultParams.length === 0) return;
         const { seed } = result;
         const key = `${seed} ${systemOf(at)}`;
-        if (!overloaded.has(key)) overloaded.set(key, isOverloaded(run(scenario, { seed, params, faults: [] })));
+        if (!overloaded.has(key))
+          overloaded.set(key, isOverloaded(run(scenario, { seed, params, faults: [], reruns: false })));
         outcomes.push(overloaded.get(key) === true ? { status: 'overloaded' } : outcomeOf(aftermathOf(result)));
       },
     });
@@ -140,7 +141,8 @@ function faultParamsOf(scenario: Scenario, options: SweepOptions, points: readon
   if (first === undefined || options.faults !== undefined || !isAboutLoad(scenario, { ...options.params, ...first }))
     return [];
   const paramsAt = (name: string, value: unknown): Params => ({ ...options.params, ...first, [name]: value });
-  const digestOf = (params: Params): string => run(scenario, { seed: `${options.seed}/1`, params, faults: [] }).digest;
+  const digestOf = (params: Params): string =>
+    run(scenario, { seed: `${options.seed}/1`, params, faults: [], reruns: false }).digest;
   return Object.keys(first).filter((name) => {
     const own = paramsAt(name, first[name]);
     const faults = faultsText(scenario, own);

@@ -137,7 +137,7 @@ export function baselineRun(scenario: Scenario, options: WeakPointsOptions = {})
       `a fault that ends before the run does: ${time} is not less than ${durationText(end)}`,
     );
   }
-  const result = withProgress(scenario, (observed) => run(observed, { seed, params, faults: [] }));
+  const result = withProgress(scenario, (observed) => run(observed, { seed, params, faults: [], reruns: false }));
   const asking = [...clientGroups(userRequests(result.operations)).keys()];
   for (const name of options.clients ?? []) oneOf(name, asking, 'weakPoints.clients');
   const groups = answersIn(result, options.clients ?? asking);

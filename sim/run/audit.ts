@@ -54,7 +54,7 @@ export interface AuditFindings {
   readonly ledger?: readonly LedgerRow[];
 }
 
-/** Repeats the run with these parameters changed and without the audits that only report. Returns its verdicts, or none if it aborts. */
+/** Repeats the run with these parameters changed and without the audits that only report. Returns its verdicts, or none if it aborts or is not allowed. */
 export type Rerun = (params: Readonly<Record<string, unknown>>) => readonly Verdict[];
 
 /** An observer of a run that adds findings to its result. */

@@ -96,6 +96,11 @@ export interface RunOptions extends Pick<WorldOptions, 'legacyPrograms' | 'legac
    */
   readonly history?: 'keep' | 'auto';
   /**
+   * Whether the run may be repeated with other parameters to test its verdicts. Experiments, which make many runs, turn it off.
+   * @internal
+   */
+  readonly reruns?: boolean;
+  /**
    * Resource limits, which override the scenario's.
    * @defaultValue The scenario's limits, then `DEFAULT_LIMITS`.
    */
@@ -143,6 +148,7 @@ const RUN_OPTIONS: OptionFields<RunOptions> = {
   record: true,
   traffic: true,
   history: true,
+  reruns: true,
   limits: true,
   noise: true,
   operations: true,
@@ -267,7 +273,8 @@ export function evaluate(scenario: Scenario, world: World, options: RunOptions, 
   const asserted = assertionsIn(world);
   const finished = [...recovery.judged(withoutIdleComponents(evaluated, checks), requests), ...asserted.verdicts];
   finished.push(...defaultVerdicts(world, board.view, declared, () => faultless(scenario, options)));
-  const tested = board.steadyState?.withRollouts(finished) ?? finished;
+  const rerun: Rerun = (changed) => (world.isScreening ? [] : verdictsWith(changed, scenario, options));
+  const tested = board.steadyState?.confirmed(finished, engine.events, rerun) ?? finished;
   const verdicts = withoutVacuousPasses(
     undecidedIfFaultsMissed(isBaseline ? withoutUnmetCoverage(tested) : tested, late),
     world,
@@ -347,8 +354,9 @@ function faultless(scenario: Scenario, given: RunOptions): FaultlessRun | undefi
 
 function verdictsWith(changed: RunOptions['params'], scenario: Scenario, given: RunOptions): readonly Verdict[] {
   const { director: _, ...options } = given;
+  if (options.reruns === false) return [];
   const params = { ...options.params, ...changed };
-  const plain: RunOptions = { ...options, params, record: false, traffic: false, history: 'auto' };
+  const plain: RunOptions = { ...options, params, record: false, traffic: false, history: 'auto', reruns: false };
   const audits: Scenario['audits'] = (built) => scenario.audits?.(built).filter((one) => one.recordsMetrics) ?? [];
   return unlessAborted({ ...scenario, audits }, plain)?.verdicts ?? [];
 }

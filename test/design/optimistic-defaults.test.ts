@@ -73,6 +73,11 @@ describe('a load balancer', () => {
     expect(retried.warnings.join()).not.toContain('retry-on');
   });
 
+  test('that sets its retries also retries the errors of writes, with a warning', () => {
+    const { status, warnings } = runWith(proxied('load balancer', '0%'), { 'front.retries': '3' });
+    expect([status, warnings]).toEqual(['held', [expect.stringContaining('retry on: errors')]]);
+  });
+
   test('retries every error in a repro of 0.4.0', () => {
     const scenario = scenarioOf(designOf(proxied('load balancer', '0%')));
     const recorded = run(scenario, { seed: '1', params: { 'front.retry-on': 'errors' } });

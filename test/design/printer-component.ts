@@ -4,7 +4,8 @@ import { courierDeliveries } from '../../design/observation/state-readers.ts';
 import { field, valueOf } from '../../design/core/field.ts';
 import { term } from '../../design/core/terms.ts';
 import { distribution } from '../../design/core/value-types.ts';
-import { exactlyOnceCheck } from '../../design/framework/component-checks.ts';
+import { IN_LEDGER } from '../../design/framework/component-checks.ts';
+import { effectHolding } from '../../design/framework/holdings.ts';
 import type { ComponentType } from '../../design/framework/component-type.ts';
 import { asNode, refOf } from '../../design/framework/site.ts';
 
@@ -15,11 +16,11 @@ export const PRINTER: ComponentType = {
   description: 'Prints one letter for each request.',
   fields: [PRINT_TIME],
   hasEffects: true,
-  checks: {
-    effects: exactlyOnceCheck((subject) =>
-      subject.use({ courierDeliveries }).courierDeliveries(refOf(subject, subject.component.name)),
+  holding: (subject) =>
+    effectHolding(subject, ({ component, use }) =>
+      use({ courierDeliveries }).courierDeliveries(refOf(subject, component.name)),
     ),
-  },
+  checks: { effects: IN_LEDGER },
   build: (component, site) =>
     asNode({ actor: site.use({ courier }).courier({ serviceTime: valueOf(component, PRINT_TIME) }) }),
 };

@@ -1,7 +1,7 @@
 /** A new component type is one file in design/components and one line in its registry. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { resolve } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { build } from 'esbuild';
 import type { run } from '../../sim/index.ts';
@@ -19,11 +19,13 @@ test('each type has one file, named after it, and one line in the registry', () 
   expect(readdirSync(FOLDER).toSorted()).toEqual([...files, 'index.ts'].toSorted());
 });
 
-/** The strings that equal the name of a type but mean something else. */
+/** The strings that equal the name of a type but mean something else, by file or folder. */
 const HOMONYMS: Readonly<Record<string, readonly string[]>> = {
-  // The kinds of `BacklogSource`.
-  'checks/backlog.ts': ['queue', 'webhooks', 'endpoint', 'reactor', 'processor'],
-  'checks/delivery-checks.ts': ['queue'],
+  // The kinds of `BacklogSource`, and fields of `Account`, `Handover` and the options of checks.
+  ledger: ['queue', 'webhooks', 'endpoint', 'reactor', 'processor', 'database'],
+  'build/ledger.ts': ['queue'],
+  'checks/ledger-check.ts': ['queue'],
+  'checks/delivery-checks.ts': ['queue', 'clients'],
   // A call option, and the transport of links.
   'framework/calls.ts': ['cache'],
   'framework/call-fields.ts': ['endpoint'],
@@ -45,7 +47,7 @@ test('no other file names a type, except the importer, which writes YAML', () =>
     .flatMap((file) => {
       const text = readFileSync(`design/${file}`, 'utf8');
       return names
-        .filter((name) => text.includes(`'${name}'`) && !HOMONYMS[file]?.includes(name))
+        .filter((name) => text.includes(`'${name}'`) && !(HOMONYMS[file] ?? HOMONYMS[dirname(file)])?.includes(name))
         .map((name) => `${file}: ${name}`);
     });
   expect(found).toEqual([]);

@@ -28,8 +28,12 @@ export interface SteadyStateRules extends Forecasts {
   /** The nodes whose events `handled` needs. */
   readonly watched: readonly string[];
   handled(node: NodeView): void;
-  /** No check holds if a release has not been tested. */
-  withRollouts(verdicts: readonly Verdict[]): readonly Verdict[];
+  /** Tests the checks that held in a longer run, if this one may have ended too early. `rerun` returns no verdicts if it cannot. */
+  confirmed(
+    verdicts: readonly Verdict[],
+    events: number,
+    rerun: (params: Readonly<Record<string, unknown>>) => readonly Verdict[],
+  ): readonly Verdict[];
   /** Warns about each SLO that held on so few items that its budget is less than one of them. */
   warnings(verdicts: readonly Verdict[]): readonly string[];
 }

@@ -2,9 +2,16 @@
 import { durationText, s, type Micros } from '../../base/time.ts';
 import type { RunView } from '../core/check.ts';
 import { percentText } from '../core/ratio.ts';
-import { backlogTrend, isRising, meanBetween, type BacklogPeriod, type BacklogTrend } from './backlog-trend.ts';
+import {
+  backlogTrend,
+  isBacklogGauge,
+  isRising,
+  meanBetween,
+  type BacklogPeriod,
+  type BacklogTrend,
+} from './backlog-trend.ts';
 import type { LoadPlan } from './options.ts';
-import type { SloEvidence } from '../core/slo-course.ts';
+import type { BacklogSeries, SloEvidence } from '../core/slo-course.ts';
 
 /** Why a longer run would miss an objective, and the length of a run that shows it. */
 export interface Forecast {
@@ -15,7 +22,7 @@ export interface Forecast {
 /** Clients stop a second before the end. A load that ends earlier than this is meant to be finite. */
 const LONGEST_PAUSE = s(2);
 /** A backlog that has merely not settled counts if it would reach the limit in a run this many times as long. */
-const HORIZON = 4;
+export const HORIZON = 4;
 /** A shorter share of the run after the last change shows no trend by itself. */
 const LEAST_PERIOD = 1 / 8;
 /** The standard deviations by which the final misses must exceed the budget. */
@@ -28,6 +35,10 @@ const LEAST_WAITING = 10;
 const LEAST_CONTENTION = 0.1;
 /** Extrapolations are rough, so the advised run is longer by this factor. */
 const MARGIN = 1.25;
+
+/** A backlog is worth a longer run if it ends this many items above this multiple of its earlier size. */
+const SUSPECT_RISE = 2;
+const SUSPECT_FACTOR = 1.25;
 
 export const advice = (duration: Micros): string =>
   `run for at least ${durationText(s(Math.ceil(Number((duration / s(1)).toPrecision(2)))))}`;
@@ -61,6 +72,22 @@ export class Forecaster {
         ? this.fillingQueue()
         : (this.slowDrain(evidence, waiting) ?? this.risingRedeliveries(evidence)))
     );
+  }
+
+  /** Returns true if the end of the load gives a reason to try a longer run: a backlog has risen, or an SLO is being missed. */
+  isSuspect(slos: readonly SloEvidence[]): boolean {
+    const { until, view } = this;
+    if (view.end - until > LONGEST_PAUSE + view.end / 32) return false;
+    const lastEighth = (7 * until) / 8;
+    const isMissing = ({ course, budget }: SloEvidence): boolean =>
+      course.count('missed', lastEighth, until) > Math.max(1, budget * course.count('started', lastEighth, until));
+    const hasRisen = (series: BacklogSeries): boolean =>
+      meanBetween(series, lastEighth, view.end) >
+      SUSPECT_RISE + SUSPECT_FACTOR * meanBetween(series, until / 4, until / 2);
+    const gauges = view.metrics
+      .toJSON()
+      .gauges.flatMap(({ name, series }) => (isBacklogGauge(name) ? (series ?? []) : []));
+    return slos.some(isMissing) || [...gauges, ...slos.map(({ course }) => course.backlog)].some(hasRisen);
   }
 
   /** Predicts a metric that is proportional to a backlog of a node, and has used `share` of its limit. */

@@ -46,6 +46,16 @@ export interface SteadyStateOptions {
    * @defaultValue None.
    */
   readonly rollouts?: readonly ExpectedRollout[];
+  /**
+   * The parameter that lengthens the run and its load. With it, a run that may have ended too early is repeated for longer.
+   * @defaultValue The run is not repeated.
+   */
+  readonly durationParam?: string;
+  /**
+   * Whether requests can fail by chance, as with an error rate. If not, fewer requests suffice to test a target for availability.
+   * @defaultValue `true`
+   */
+  readonly failsByChance?: boolean;
 }
 
 const OPTIONS: OptionFields<SteadyStateOptions> = {
@@ -56,6 +66,8 @@ const OPTIONS: OptionFields<SteadyStateOptions> = {
   timeout: true,
   boundedQueues: true,
   rollouts: true,
+  durationParam: true,
+  failsByChance: true,
 };
 
 const ROLLOUT: OptionFields<ExpectedRollout> = {
@@ -80,6 +92,8 @@ export interface LoadPlan {
   readonly timeout: Micros;
   readonly boundedQueues: readonly string[];
   readonly rollouts: readonly RolloutPlan[];
+  readonly durationParam: string | undefined;
+  readonly failsByChance: boolean;
 }
 
 /** @throws ConfigError if an option is invalid. */
@@ -90,6 +104,8 @@ export function loadPlanOf(options: SteadyStateOptions): LoadPlan {
     from: time(from, 'from'),
     until: time(until, 'until'),
     ramps,
+    durationParam: options.durationParam,
+    failsByChance: options.failsByChance ?? true,
     cycle: cycle === undefined ? undefined : time(cycle, 'cycle'),
     timeout: timeout === undefined ? Infinity : time(timeout, 'timeout'),
     boundedQueues: (nodes.boundedQueues ?? []).map(({ id }) => id),

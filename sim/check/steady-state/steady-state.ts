@@ -3,14 +3,14 @@
  * continue, or a release has not finished. An SLO that has too few requests for its target gets a warning.
  */
 import { valueAt } from '../../base/collections.ts';
-import { instantText, s, type Micros } from '../../base/time.ts';
+import { durationText, instantText, s, type Micros } from '../../base/time.ts';
 import type { Objective } from '../../slo/metric-limit.ts';
 import type { SteadyStateRules } from '../core/check-runner.ts';
 import type { NodeView, RunView } from '../core/check.ts';
 import { undecidedIfHeld } from '../core/not-evaluated.ts';
 import { percentText } from '../core/ratio.ts';
 import type { Verdict } from '../core/verdict.ts';
-import { advice, Forecaster, type Forecast } from './forecast.ts';
+import { advice, Forecaster, HORIZON, type Forecast } from './forecast.ts';
 import type { SloEvidence } from '../core/slo-course.ts';
 import { growsWith, requestEvidence } from './metric-evidence.ts';
 import { loadPlanOf, type LoadPlan, type RolloutPlan, type SteadyStateOptions } from './options.ts';
@@ -22,11 +22,34 @@ const FINISHED: readonly string[] = ['baking', 'done'];
 const AFTER_ROLLOUT = s(5);
 /** The rule of three: n items without a miss show, with 95 % confidence, that fewer than 3/n miss. */
 const CONFIDENT_MISSES = 3;
+/** If no request can fail by chance, a sample is too small only if its error budget is below this share of a request. */
+const LEAST_BUDGET_WITHOUT_CHANCE = 1 / 3;
+/** The estimated number of events above which a longer run is not tried. */
+const MOST_EVENTS = 1_000_000;
+/** Pending work is piling up if a longer run ends with this many items more than twice as many. */
+const PILED_UP = 40;
+/** Begins the message of a verdict that is undecided because of a release. */
+const RELEASE = 'the release';
+
+type Rerun = Parameters<SteadyStateRules['confirmed']>[2];
+
+const isHeld = ({ status, kind }: Verdict): boolean => status === 'held' && kind !== 'sometimes';
+const isAboutRelease = ({ status, message }: Verdict): boolean => status === 'undecided' && message.startsWith(RELEASE);
+
+/** Returns what the verdict of a longer run says against a check that held. */
+function doubtFrom({ pending = 0 }: Verdict, longer: Verdict, duration: Micros): string | undefined {
+  if (longer.status === 'violated') return `met so far, but violated in a longer run; ${advice(duration)} to see it`;
+  return (longer.pending ?? 0) > 2 * pending + PILED_UP
+    ? `met so far, but the pending work grows from ${pending} to ${longer.pending} in a longer run; ${advice(duration)} to see it`
+    : undefined;
+}
 
 interface Sample {
   readonly check: string;
   readonly items: string;
   readonly budget: number;
+  /** The number of misses that the budget must allow. */
+  readonly least: number;
   size: number;
 }
 
@@ -42,6 +65,9 @@ class SteadyState implements SteadyStateRules {
   private readonly phases = new Map<string, { readonly phase: string; readonly since: Micros }>();
   /** The client groups of one check are one sample. */
   private readonly samples = new Map<string, Sample>();
+  private readonly slos: SloEvidence[] = [];
+  /** Set if a release has not finished in the longer run either. */
+  private unfinishedRelease: string | undefined;
 
   /** @throws ConfigError if an option is invalid. */
   constructor(view: RunView, options: SteadyStateOptions) {
@@ -63,7 +89,9 @@ class SteadyState implements SteadyStateRules {
   judge(verdict: Verdict, evidence: SloEvidence): Verdict {
     const { course, items, budget } = evidence;
     const { check } = verdict;
-    const sample = valueAt(this.samples, `${check} ${budget}`, () => ({ check, items, budget, size: 0 }));
+    const least = this.plan.failsByChance || evidence.within !== undefined ? 1 : LEAST_BUDGET_WITHOUT_CHANCE;
+    const sample = valueAt(this.samples, `${check} ${budget}`, () => ({ check, items, budget, least, size: 0 }));
+    this.slos.push(evidence);
     sample.size += course.count('started', 0, this.view.end);
     return withForecast(verdict, new Forecaster(this.view, this.plan).ofSlo(evidence));
   }
@@ -79,13 +107,28 @@ class SteadyState implements SteadyStateRules {
     return withForecast(held, forecast);
   }
 
-  withRollouts(verdicts: readonly Verdict[]): readonly Verdict[] {
-    const [doubt] = this.plan.rollouts.flatMap((rollout) => this.doubtAbout(rollout) ?? []);
-    if (doubt === undefined) return verdicts;
-    return verdicts.map((verdict) => (verdict.kind === 'sometimes' ? verdict : undecidedIfHeld(verdict, doubt)));
+  confirmed(verdicts: readonly Verdict[], events: number, rerun: Rerun): readonly Verdict[] {
+    if (!verdicts.some(isHeld)) return verdicts;
+    const { durationParam, rollouts } = this.plan;
+    const { end } = this.view;
+    const [release] = rollouts.flatMap((rollout) => this.doubtAbout(rollout) ?? []);
+    const duration = s(Math.ceil(Math.max(HORIZON * end, release?.duration ?? 0) / s(1)));
+    const isWorthIt =
+      durationParam !== undefined &&
+      (events * duration) / end <= MOST_EVENTS &&
+      (release !== undefined || new Forecaster(this.view, this.plan).isSuspect(this.slos));
+    const longer = isWorthIt ? rerun({ [durationParam]: durationText(duration) }) : [];
+    if (release !== undefined && longer.some(isAboutRelease)) this.unfinishedRelease = release.reason;
+    return verdicts.map((verdict) => {
+      if (!isHeld(verdict)) return verdict;
+      const other = longer.find(({ check }) => check === verdict.check);
+      const doubt = other && doubtFrom(verdict, other, duration);
+      const message = other === undefined || doubt !== undefined ? (release?.reason ?? doubt) : undefined;
+      return message === undefined ? verdict : undecidedIfHeld(verdict, message);
+    });
   }
 
-  private doubtAbout({ id, at, perInstance, instances }: RolloutPlan): string | undefined {
+  private doubtAbout({ id, at, perInstance, instances }: RolloutPlan): Forecast | undefined {
     const { end } = this.view;
     const until = Math.min(end, this.plan.until);
     const { phase = 'waiting', since = 0 } = this.phases.get(id) ?? {};
@@ -94,18 +137,21 @@ class SteadyState implements SteadyStateRules {
     if (!isPending && !(FINISHED.includes(phase) && since > until)) return undefined;
     const finish = isPending ? at + Math.max(instances * perInstance, 2 * (end - at)) : since;
     const longer = this.plan.until < end - s(2) ? ', with a later `until`' : '';
-    return `the release ${id} had not finished when the load ended at ${instantText(until)}; ${advice(Math.max(finish, end) + AFTER_ROLLOUT)}${longer}`;
+    const duration = Math.max(finish, end) + AFTER_ROLLOUT;
+    const reason = `${RELEASE} ${id} had not finished when the load ended at ${instantText(until)}`;
+    return { reason: `${reason}; ${advice(duration)}${longer}`, duration };
   }
 
   warnings(verdicts: readonly Verdict[]): readonly string[] {
     const held = new Set(verdicts.flatMap(({ check, status }) => (status === 'held' ? check : [])));
-    return [...this.samples.values()]
-      .filter(({ check, budget, size }) => held.has(check) && budget > 0 && size < Math.round(1 / budget))
+    const tooFew = [...this.samples.values()]
+      .filter(({ check, budget, size, least }) => held.has(check) && budget > 0 && size < Math.round(least / budget))
       .map(
         ({ check, items, budget, size }) =>
           `${check}: ${size} ${items} are too few to test a target of ${percentText(1 - budget)}; ` +
           `raise the rate or the duration to get at least ${Math.round(CONFIDENT_MISSES / budget)}`,
       );
+    return this.unfinishedRelease === undefined ? tooFew : [this.unfinishedRelease, ...tooFew];
   }
 }
 

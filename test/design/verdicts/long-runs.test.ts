@@ -37,7 +37,12 @@ test.each([
 });
 
 test.each([
-  ['a check that reads it', design('  db: { type: kv store }\n  readers: { type: clients, rate: 5/s, calls: db }\nchecks: [p99 < 1s, reads never stale]')],
+  [
+    'a check that reads it',
+    design(
+      '  db: { type: kv store }\n  readers: { type: clients, rate: 5/s, calls: db }\nchecks: [p99 < 1s, reads never stale]',
+    ),
+  ],
   ['a check on jobs', design('checks: [p99 < 1s for mailer]')],
   ['closed-loop users', design('checks: [p99 < 1s]', 'users: 30, think time: 100ms')],
 ])('%s keeps the history @slow', (_name, text) => {

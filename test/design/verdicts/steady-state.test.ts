@@ -131,8 +131,14 @@ describe('a release', () => {
     );
   });
 
-  test('that has replaced only some instances is undecided', () => {
-    expect(release('startup time: 4s, drain: 1s', SURGE).status).toBe('undecided');
+  test('that has replaced only some instances is undecided if the rest would do harm @slow', () => {
+    const server = 'startup time: 7s, drain: 1s';
+    expect(statuses(release(server, `${SURGE}, error rate: 20%`)).availability).toBe('undecided');
+    expect(release(server, SURGE)).toMatchObject({ status: 'held', warnings: [] });
+  });
+
+  test('is undecided if it cannot be run to its end', () => {
+    expect(release('startup time: 10h, drain: 1s', SURGE).status).toBe('undecided');
   });
 
   test('that has finished, or never becomes ready, is judged', () => {
@@ -170,4 +176,22 @@ test.each([
   while (!step.done) step = search.next();
   expect(step.value.highest).toBeLessThanOrEqual(25);
   expect(step.value.highest).toBeGreaterThan(19);
+});
+
+test('a few requests suffice for availability if none can fail by chance, but not for any target', () => {
+  const warningsOf = (server, target) =>
+    runDesign(design('50/s', [`front: { type: server${server} }`], `checks: { availability: ${target} }`)).warnings;
+  expect(warningsOf('', '99.9%')).toEqual([]);
+  expect(warningsOf(', error rate: 0.01%', '99.9%')).toEqual([expect.stringContaining('3000')]);
+  expect(warningsOf('', '99.99%')).toEqual([expect.stringContaining('30000')]);
+});
+
+test('windows are undecided if an aggregator stays down, and hold if it returns @slow', () => {
+  const parts = ['front: { type: stream }', 'sums: { type: window aggregator, source: front, size: 1s, instances: 2 }'];
+  const statusWith = (end) =>
+    statuses(
+      runDesign(design('20/s', parts, `faults: [{ crash: sums.2, at: 6s${end} }]\nchecks: { windows: exactly once }`)),
+    );
+  expect(statusWith('')).toEqual({ windows: 'undecided' });
+  expect(statusWith(', for: 1s')).toEqual({ windows: 'held' });
 });
