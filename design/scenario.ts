@@ -3,7 +3,7 @@ import { ConfigError, defineScenario, holds, violates, type Scenario } from '../
 import { withoutAliases } from './core/stored-design.ts';
 import { buildChecks, expectedViolations } from './build/checks.ts';
 import { buildFaults, faultLimits } from './build/faults.ts';
-import { hiddenFailures } from './build/hidden-failures.ts';
+import { hiddenFailures } from './audits/hidden-failures.ts';
 import { buildLagMeters } from './build/lag-meters.ts';
 import { buildLedger } from './build/ledger.ts';
 import { formatLocation } from './build/located-error.ts';
@@ -49,7 +49,7 @@ export function scenarioOf(parsed: Design, custom: Readonly<Record<string, Custo
     steadyState: ({ effective, site }) => ({ ...steadyStateOf(effective, site), durationParam: 'duration' }),
     audits: ({ effective, site, ledger }) => [
       ledger,
-      hiddenFailures(site),
+      hiddenFailures(effective, site),
       ...buildLagMeters(site),
       optimismAudit(effective, site),
     ],

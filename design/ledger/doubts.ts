@@ -1,4 +1,5 @@
 /** Decides whether "still on its way" is an excuse. It is one only if something will process the work and the backlog is not growing. */
+import type { QueueState } from '../../models/queue/queue-state.ts';
 import { sum, valueAt } from '../../sim/base/collections.ts';
 import {
   backlogGrowth,
@@ -25,6 +26,8 @@ const RECENT_JOBS = 40;
 /** The expected number of dropped messages above which failed ones are not excused. */
 const TOLERATED_RISK = 0.05;
 
+/** Redeliveries reach a steady level within this many visibility timeouts. */
+const SETTLING_TIMEOUTS = 6;
 /** The factor by which the advice lengthens a run whose backlog grows. */
 const LONGER_RUN = 4;
 
@@ -51,7 +54,7 @@ export class Doubts {
     if (at < this.nextSampleAt) return;
     this.nextSampleAt = at + this.view.end / SAMPLES;
     for (const source of this.sources) {
-      const size = waitingIn(source, this.view)?.length;
+      const size = this.sizeOf(source);
       if (size !== undefined) valueAt(this.samples, keyOfSource(source), () => []).push({ at, size });
     }
   }
@@ -79,17 +82,28 @@ export class Doubts {
     const samples = this.samples.get(keyOfSource(source)) ?? [];
     const last = samples.at(-1);
     if (last === undefined) return undefined;
-    const size = waitingIn(source, this.view)?.length ?? 0;
+    const size = this.sizeOf(source) ?? 0;
     if (end - last.at > LONGEST_PAUSE + end / SAMPLES)
       return size >= Math.max(last.size, LEAST_STALLED) && (done === 0 || this.isStalled(source))
         ? `the backlog of ${name} has not shrunk since the load ended`
         : undefined;
     const growth = backlogGrowth(samples);
     if (growth === undefined) return undefined;
-    const advice = `add capacity, or run for ${wholeSeconds(LONGER_RUN * end)} to see whether it keeps growing`;
+    const advice = `run for ${wholeSeconds(LONGER_RUN * end)} to see whether its consumers catch up`;
     // A log's consumer commits whole batches, so its backlog rises faster between two commits than it does on average.
     const rate = source.kind === 'processor' ? '' : ` by ${Number(growth.toPrecision(2))}/s`;
     return `the backlog of ${name} grows${rate}; ${advice}`;
+  }
+
+  /** A message that has been delivered several times is part of the backlog while it is invisible, too. */
+  private sizeOf(source: BacklogSource): number | undefined {
+    const waiting = waitingIn(source, this.view)?.length;
+    if (waiting === undefined || source.kind !== 'queue') return waiting;
+    const { node, visibilityTimeout = Infinity } = source;
+    // In a shorter run, the number of such messages has not yet settled.
+    if (SETTLING_TIMEOUTS * visibilityTimeout > this.view.end) return waiting;
+    const inFlight = Object.values(this.view.state<QueueState>(node)?.inFlight ?? {});
+    return waiting + inFlight.filter(({ message }) => message.attempts > 1).length;
   }
 
   /** The last sample can be long before the last request, so a queue is also asked for its last finished job. */

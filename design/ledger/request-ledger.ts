@@ -87,7 +87,7 @@ export function requestLedger(options: RequestLedgerOptions): RequestLedger {
     begin(view) {
       if (accounts.length === 0) return () => ({});
       const run = runOf(view);
-      return (verdicts) => findingsOf(accounts, run, verdicts, view);
+      return (verdicts) => findingsOf(accounts, run, verdicts);
     },
   };
 }
@@ -96,7 +96,6 @@ function findingsOf(
   accounts: readonly Account[],
   { books, covered }: Run,
   verdicts: readonly Verdict[],
-  view: RunView,
 ): AuditFindings {
   const balances = accounts.map((account) => ({
     account,
@@ -107,7 +106,7 @@ function findingsOf(
     ledger: balances
       .map(({ account, balance }) => rowOf(account, balance))
       .filter(({ acknowledged, optionalLost }) => acknowledged + optionalLost > 0),
-    warnings: ledgerWarnings(balances, covered, verdicts, view),
+    warnings: ledgerWarnings(balances, covered, verdicts),
   };
 }
 

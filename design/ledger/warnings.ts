@@ -1,6 +1,6 @@
 /** Warns about the work that users did not get, where no check of the design says so. */
 import { sum } from '../../sim/base/collections.ts';
-import type { RunView, Verdict } from '../../sim/index.ts';
+import type { Verdict } from '../../sim/index.ts';
 import type { Account } from './account.ts';
 import type { Balance } from './books.ts';
 import { NO_CONSUMER } from './doubts.ts';
@@ -11,18 +11,17 @@ export interface AccountBalance {
   readonly balance: Balance;
 }
 
-/** A few dead letters are the purpose of a dead-letter queue. More than this share of the messages is an outage. */
-const USUAL_DEAD_LETTERS = 0.1;
-/** Optional calls keep failing if this share of the latest ones has failed. */
-const LASTING_FAILURES = 0.1;
-const LATEST_CALLS = 40;
+/** A few poison messages are the purpose of a dead-letter queue. More than this share of the messages is an outage. */
+const USUAL_DEAD_LETTERS = 0.05;
+/** The same for messages that another attempt could have processed. */
+const USUAL_FAILURES = 0.01;
+const LEAST_DEAD_LETTERS = 5;
 
 /** `covered` has what the checks of the design have read. */
 export function ledgerWarnings(
   all: readonly AccountBalance[],
   covered: readonly AccountBalance[],
   verdicts: readonly Verdict[],
-  view: RunView,
 ): readonly string[] {
   const reported = new Set(
     covered.flatMap(({ balance }) => balance.losses.flatMap(({ items }) => items.map(({ entry }) => entry))),
@@ -33,7 +32,7 @@ export function ledgerWarnings(
     ...all.flatMap((one) => losses(one, reported)),
     ...all.flatMap((one) => (checked.has(one.account) ? [] : duplicates(one))),
     ...all.flatMap(deadLetters),
-    ...all.flatMap((one) => optionalLosses(one, checked, view)),
+    ...all.flatMap((one) => optionalLosses(one, checked)),
     ...[...doubts]
       .filter((doubt) => doubt.startsWith(NO_CONSUMER) || !verdicts.some(({ message }) => message.includes(doubt)))
       .map((doubt) => `acknowledged work may never be done: ${doubt}`),
@@ -64,26 +63,20 @@ function deadLetters({ account, balance }: AccountBalance): string | [] {
   const queue = 'queue' in account ? account.queue.deadLetters : undefined;
   const count = balance.count('deadLettered');
   if (typeof queue !== 'object' || queue.consumers?.length !== 0) return [];
-  if (count <= USUAL_DEAD_LETTERS * balance.acknowledged) return [];
+  const failures = balance.items.filter(
+    ({ state, fate }) => state === 'deadLettered' && fate?.failedJob?.error !== 'poison-message',
+  ).length;
+  const isMany = (some: number, share: number): boolean =>
+    some >= LEAST_DEAD_LETTERS && some > share * balance.acknowledged;
+  if (!isMany(count, USUAL_DEAD_LETTERS) && !isMany(failures, USUAL_FAILURES)) return [];
   return `${count} of ${balance.acknowledged} messages of ${account.name} were not processed, and wait in ${queue.node.id}, which nothing consumes`;
 }
 
-/**
- * A failed optional call owes nothing. It deserves a warning if the design has a check that can only be about this component, or if the
- * calls never stop failing.
- */
-function optionalLosses(
-  { account, balance }: AccountBalance,
-  checked: ReadonlySet<Account>,
-  view: RunView,
-): string | [] {
+/** A failed optional call owes nothing. It deserves a warning if the design has a check that can only be about this component. */
+function optionalLosses({ account, balance }: AccountBalance, checked: ReadonlySet<Account>): string | [] {
   const { name, unit, check } = account;
   const count = balance.count('optionalLost');
   if (count === 0 || !checked.has(account)) return [];
-  const start = `${count} ${unit} for ${name} were dropped when an optional call failed, and \`${check}\` does not cover them`;
-  if (![...checked].some((other) => other !== account && other.check === check)) return start;
-  if (view.healedAt !== undefined && view.healedAt > 0) return [];
-  const latest = balance.items.toSorted((a, b) => a.entry.openedAt - b.entry.openedAt).slice(-LATEST_CALLS);
-  const failed = latest.filter(({ state }) => state === 'optionalLost');
-  return failed.length > LASTING_FAILURES * latest.length ? `${start}; they still fail at the end of the run` : [];
+  if ([...checked].some((other) => other !== account && other.check === check)) return [];
+  return `${count} ${unit} for ${name} were dropped when an optional call failed, and \`${check}\` does not cover them`;
 }

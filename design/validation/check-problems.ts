@@ -79,7 +79,7 @@ function scopeProblems(check: string, scope: string, validation: Validation): re
 }
 
 /** Returns the types of which a check needs one. Empty if the design has such a component. */
-function missingTypes(check: string, components: readonly Component[]): readonly string[] {
+export function missingTypes(check: string, components: readonly Component[]): readonly string[] {
   const required = COMPONENT_TYPES.filter((type) => type.isRequiredBy?.includes(check));
   if (required.length > 0) return components.some(({ type }) => required.includes(type)) ? [] : namesOf(required);
   return components.some((one) => isCheckedBy(one, check)) ? [] : checkedTypeNames(check);

@@ -365,7 +365,9 @@ function unlessAborted(scenario: Scenario, options: RunOptions): RunResult | und
   try {
     return run(scenario, options);
   } catch (error) {
-    if (error instanceof SimulationError) return undefined;
+    // Other parameters can break a limit or a rule of the scenario.
+    if (error instanceof SimulationError || (error instanceof ConfigError && error.field === 'params'))
+      return undefined;
     throw error;
   }
 }

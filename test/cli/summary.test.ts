@@ -33,7 +33,7 @@ test.each([
   [['one.yaml', '--no-summary'], 0],
   [['one.yaml', 'two.yaml', '--summary'], 2],
 ])('run %j prints %i summaries @slow', (args, count) => {
-  expect(run(...args).stdout.match(/^ +bottleneck: api/gm) ?? []).toHaveLength(count);
+  expect(run(...args).stdout.match(/^ +bottleneck: .*api/gm) ?? []).toHaveLength(count);
 });
 
 test('many runs print no summary, but their warnings and their JSON @slow', () => {

@@ -198,7 +198,7 @@ describe.each(['kv store', 'sql database'])('a %s', (type) => {
         context.world.node('admin', { actor: defineActor({ role: 'admin', init: () => ({}), start }) });
         return parts;
       };
-      return { result: run({ ...scenario, build }, { seed: '1' }), responses };
+      return { result: run({ ...scenario, build }, { seed: '1', reruns: false }), responses };
     }
     const promises = ['writes: never lost', 'reads: never stale'];
 

@@ -1,6 +1,7 @@
 /** Predicts whether an SLO that held would be missed if the run continued as it ended. */
 import { durationText, s, type Micros } from '../../base/time.ts';
 import type { RunView } from '../core/check.ts';
+import type { Verdict } from '../core/verdict.ts';
 import { percentText } from '../core/ratio.ts';
 import {
   backlogTrend,
@@ -74,10 +75,11 @@ export class Forecaster {
     );
   }
 
-  /** Returns true if the end of the load gives a reason to try a longer run: a backlog has risen, or an SLO is being missed. */
-  isSuspect(slos: readonly SloEvidence[]): boolean {
+  /** Returns true if the end of the load gives a reason to try a longer run: a lasting fault, a backlog, or an SLO that is being missed. */
+  isSuspect(slos: readonly SloEvidence[], verdicts: readonly Verdict[]): boolean {
     const { until, view } = this;
     if (view.end - until > LONGEST_PAUSE + view.end / 32) return false;
+    if (view.healedAt === undefined || verdicts.some(({ pending = 0 }) => pending >= LEAST_WAITING)) return true;
     const lastEighth = (7 * until) / 8;
     const isMissing = ({ course, budget }: SloEvidence): boolean =>
       course.count('missed', lastEighth, until) > Math.max(1, budget * course.count('started', lastEighth, until));

@@ -40,7 +40,7 @@ const isAboutRelease = ({ status, message }: Verdict): boolean => status === 'un
 function doubtFrom({ pending = 0 }: Verdict, longer: Verdict, duration: Micros): string | undefined {
   if (longer.status === 'violated') return `met so far, but violated in a longer run; ${advice(duration)} to see it`;
   return (longer.pending ?? 0) > 2 * pending + PILED_UP
-    ? `met so far, but the pending work grows from ${pending} to ${longer.pending} in a longer run; ${advice(duration)} to see it`
+    ? `met so far, but the pending work grows from ${pending} to ${longer.pending} in a run of ${durationText(duration)}`
     : undefined;
 }
 
@@ -116,7 +116,7 @@ class SteadyState implements SteadyStateRules {
     const isWorthIt =
       durationParam !== undefined &&
       (events * duration) / end <= MOST_EVENTS &&
-      (release !== undefined || new Forecaster(this.view, this.plan).isSuspect(this.slos));
+      (release !== undefined || new Forecaster(this.view, this.plan).isSuspect(this.slos, verdicts));
     const longer = isWorthIt ? rerun({ [durationParam]: durationText(duration) }) : [];
     if (release !== undefined && longer.some(isAboutRelease)) this.unfinishedRelease = release.reason;
     return verdicts.map((verdict) => {

@@ -99,7 +99,7 @@ describe('optional writes that fail', () => {
 
   test('are a warning if they never stop failing', () => {
     const warnings = warningsOf(design(both, { faults: '{ isolate: audit, at: 3s }', checks }));
-    expect(warnings).toEqual([expect.stringMatching(/audit.*still fail/)]);
+    expect(warnings).toEqual([expect.stringMatching(/calls to audit failed/)]);
   });
 });
 
@@ -145,4 +145,57 @@ test('an endpoint that an average hides is a warning, unless a check names it', 
   expect(warningsOf(text('100%', 'availability: 85%'))).toEqual([expect.stringMatching(/endpoint export failed/)]);
   expect(warningsOf(text('0%', 'availability: 85%'))).toEqual([]);
   expect(warningsOf(text('60%', 'availability: { api.export: 5% }'))).toEqual([]);
+});
+
+test('writes or a shard that stay down are a warning, however few their requests', () => {
+  const text = (faults) =>
+    design(['api: { type: server, calls: db }', 'db: { type: kv store, shards: 8 }'], {
+      users: 'reads: 90%, keys: 10000, skew: uniform',
+      checks: 'availability: 80%',
+      seconds: 20,
+      faults,
+    });
+  expect(warningsOf(text('{ crash: db-3, at: 12s }'))).toEqual([expect.stringMatching(/keys of db-3 failed/)]);
+  expect(warningsOf(text('{ disk full: db, at: 8s }'))).toEqual([expect.stringMatching(/writes failed/)]);
+  expect(warningsOf(text('{ crash: db-3, at: 12s, for: 2s }'))).toEqual([]);
+});
+
+test('optional reads are a warning if they keep failing, and not after a brief outage', () => {
+  const text = (end) =>
+    design(['api: { type: server, calls: { tips: { fallback: empty } } }', 'tips: { type: server }'], {
+      users: 'reads: 100%',
+      faults: `{ kill: tips, at: 6s${end} }`,
+    });
+  expect(warningsOf(text(''))).toEqual([expect.stringMatching(/calls to tips failed/)]);
+  expect(warningsOf(text(', for: 2s'))).toEqual([]);
+});
+
+test('windows that are counted twice are a warning without their check @slow', () => {
+  const text = (emit) =>
+    design(
+      [
+        'api: { type: stream, checkpoint interval: 3s }',
+        `sums: { type: window aggregator, source: api, size: 500ms, emit: ${emit} }`,
+      ],
+      { faults: '{ crash: sums, at: 5500ms, for: 500ms }' },
+    );
+  expect(warningsOf(text('immediately'))).toEqual([expect.stringContaining('windows: exactly once')]);
+  expect(warningsOf(text('on checkpoint'))).toEqual([]);
+});
+
+test('messages that a rate limit defers again and again leave the check undecided @slow', () => {
+  const statusAt = (limit) =>
+    runDesign(
+      design(
+        [
+          'api: { type: queue, visibility timeout: 15s, max attempts: 50, dead letter queue: parked }',
+          'parked: { type: queue }',
+          'sender: { type: workers, queue: api, concurrency: 4, calls: quota }',
+          `quota: { type: rate limiter, rate: ${limit}/s, calls: post }`,
+          'post: { type: mailer }',
+        ],
+        { checks: 'messages: never lost' },
+      ),
+    ).status;
+  expect([statusAt(14), statusAt(60)]).toEqual(['undecided', 'held']);
 });

@@ -154,7 +154,9 @@ test.each([
   ['availability: 99%', undefined],
   ['availability: 100%', undefined],
 ])('300 requests for %s need %s', (check, needed) => {
-  const { warnings, status } = runDesign(design('30/s', ['front: { type: server }'], `checks: { ${check} }`));
+  const { warnings, status } = runDesign(
+    design('30/s', ['front: { type: server, error rate: 0.001% }'], `checks: { ${check} }`),
+  );
   expect(status).toBe('held');
   expect(warnings).toEqual(needed === undefined ? [] : [expect.stringMatching(new RegExp(` ${needed}$`))]);
 });

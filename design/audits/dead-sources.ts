@@ -1,14 +1,5 @@
-/** Warns about failures that the checks of a design cannot see: an endpoint that an average hides, and a dead source behind cached values. */
-import { valueAt } from '../../sim/base/collections.ts';
-import {
-  durationText,
-  instantText,
-  type Audit,
-  type Micros,
-  type Operation,
-  type RunView,
-  type Verdict,
-} from '../../sim/index.ts';
+/** Finds a component that stays down behind cached or stale values. */
+import { durationText, instantText, type Micros, type RunView } from '../../sim/index.ts';
 import type { CallDesign } from '../core/design.ts';
 import { valueOf } from '../core/field.ts';
 import { FOREVER } from '../core/special-values.ts';
@@ -18,41 +9,7 @@ import type { Component } from '../framework/component-type.ts';
 import { fallbackCallee } from '../framework/resolved-calls.ts';
 import { Routes } from '../framework/routes.ts';
 import { refsOf, type Topology } from '../framework/site.ts';
-
-/** Fewer failures than this can be chance. */
-const LEAST_FAILURES = 5;
-/** An endpoint that fails this share of its requests is broken for its users, whatever the SLO of all requests. */
-const BROKEN_SHARE = 0.25;
-
-type Findings = (verdicts: readonly Verdict[]) => readonly string[];
-
-const isAbout = ({ check, scopes = [] }: Verdict, endpoint: string): boolean =>
-  check.endsWith(`.${endpoint})`) || scopes.some(({ scope }) => scope.endsWith(`.${endpoint}`));
-
-/** An endpoint that a check names has its own target. */
-function brokenEndpoints(view: RunView): Findings {
-  const counts = new Map<string, { sent: number; failed: number }>();
-  const count = ({ endpoint, outcome, background }: Operation): void => {
-    if (endpoint === undefined || background === true || outcome === 'pending') return;
-    const own = valueAt(counts, endpoint, () => ({ sent: 0, failed: 0 }));
-    own.sent++;
-    if (outcome !== 'ok') own.failed++;
-  };
-  const isDropped = view.follow?.(count);
-  return (verdicts) => {
-    if (isDropped?.() !== true) {
-      counts.clear();
-      view.operations.forEach(count);
-    }
-    const all = [...counts].filter(([, { sent, failed }]) => failed >= LEAST_FAILURES && failed >= BROKEN_SHARE * sent);
-    return all
-      .filter(([name]) => all.length < counts.size && !verdicts.some((verdict) => isAbout(verdict, name)))
-      .map(
-        ([name, { sent, failed }]) =>
-          `${failed} of ${sent} requests to the endpoint ${name} failed, and no check is about it`,
-      );
-  };
-}
+import { LEAST_FAILURES, type Finder } from './finder.ts';
 
 /** Returns what answers a read while its callee fails, and for how long it can, or undefined if nothing does. */
 function maskOf(caller: Component, call: CallDesign, { components }: Topology): readonly [string, Micros] | undefined {
@@ -84,7 +41,7 @@ function watchCallee(callee: Component, topology: Topology, routes: Routes, view
   };
 }
 
-function deadSources(topology: Topology, view: RunView): Findings {
+export function deadSources(topology: Topology, view: RunView): Finder {
   const { components } = topology;
   const routes = new Routes(components);
   const watched = [...components.values()].flatMap((caller) =>
@@ -99,20 +56,4 @@ function deadSources(topology: Topology, view: RunView): Findings {
       const cause = outage();
       return cause === undefined ? [] : `${cause}, and only ${mask} hide that${advice}`;
     });
-}
-
-/** It says nothing if a check is violated, which is reason enough to look at the run. */
-export function hiddenFailures(topology: Topology): Audit {
-  const hasEndpoints = [...topology.components.values()].some(
-    (one) => (one.type.clients?.endpoints(one).length ?? 0) > 1,
-  );
-  return {
-    begin(view) {
-      const all = [deadSources(topology, view), ...(hasEndpoints ? [brokenEndpoints(view)] : [])];
-      return (verdicts) =>
-        verdicts.some(({ status }) => status === 'violated')
-          ? {}
-          : { warnings: [...new Set(all.flatMap((find) => find(verdicts)))] };
-    },
-  };
 }

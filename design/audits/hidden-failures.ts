@@ -1,0 +1,24 @@
+/** Warns about failures that the checks of a design cannot see. */
+import type { Audit } from '../../sim/index.ts';
+import type { Design } from '../core/design.ts';
+import type { Topology } from '../framework/site.ts';
+import { brokenRequests } from './broken-requests.ts';
+import { deadSources } from './dead-sources.ts';
+import { failingOptionalCalls } from './failing-optional-calls.ts';
+import { unlistedChecks } from './unlisted-checks.ts';
+
+/** It says nothing if a check is violated, which is reason enough to look at the run. */
+export const hiddenFailures = (design: Design, topology: Topology): Audit => ({
+  begin(view) {
+    const finders = [
+      deadSources(topology, view),
+      failingOptionalCalls(topology, view),
+      brokenRequests(view),
+      unlistedChecks(design, topology),
+    ];
+    return (verdicts, rerun) =>
+      verdicts.some(({ status }) => status === 'violated')
+        ? {}
+        : { warnings: [...new Set(finders.flatMap((find) => find(verdicts, rerun)))] };
+  },
+});
