@@ -5,6 +5,7 @@ import type { Topology } from '../framework/site.ts';
 import { brokenRequests } from './broken-requests.ts';
 import { deadSources } from './dead-sources.ts';
 import { failingOptionalCalls } from './failing-optional-calls.ts';
+import { mergedMessages } from './merged-messages.ts';
 import { unlistedChecks } from './unlisted-checks.ts';
 
 /** It says nothing if a check is violated, which is reason enough to look at the run. */
@@ -14,6 +15,7 @@ export const hiddenFailures = (design: Design, topology: Topology): Audit => ({
       deadSources(topology, view),
       failingOptionalCalls(topology, view),
       brokenRequests(view),
+      mergedMessages(topology, view),
       unlistedChecks(design, topology),
     ];
     return (verdicts, rerun) =>

@@ -58,6 +58,7 @@ export function steadyStateOf({ run, faults }: Design, topology: Topology): Stea
       }),
   ];
   const timeout = Math.max(0, ...clients.flatMap(({ calls }) => calls.map((call) => valueOf(call, CALL_TIMEOUT))));
+  const windows = all.flatMap((one) => one.type.window?.(one) ?? []);
   const awaited = new Set(clients);
   for (const { calls } of awaited)
     for (const call of calls) if (!isOptionalCall(call)) awaited.add(topology.components.get(call.to) as Component);
@@ -66,6 +67,7 @@ export function steadyStateOf({ run, faults }: Design, topology: Topology): Stea
     until,
     ...defined({
       ramps: steps.some(isLateRamp) || undefined,
+      window: windows.length === 0 ? undefined : Math.max(...windows),
       cycle: cycles.length === 0 ? undefined : Math.max(...cycles),
       failsByChance: [...all, ...faults].some(({ values }) => hasChance(values)) ? undefined : false,
       timeout: timeout > 0 && timeout < FOREVER ? timeout : undefined,

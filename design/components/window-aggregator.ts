@@ -91,6 +91,7 @@ export const WINDOW_AGGREGATOR: ComponentType = {
     const from = [refOf(topology, valueOf(component, SOURCE))];
     return { from, ...(names.length > 1 && { partitions: { names, hash: 'fnv1a' } }) };
   },
+  window: (component) => valueOf(component, SIZE),
   checks: { windows },
   usage(component) {
     const [size, slide] = [givenValue(component, SIZE), valueOf(component, SLIDE)];

@@ -121,6 +121,8 @@ export interface ComponentType extends Term {
   readonly probes?: ProbeRules;
   /** It can be the `cache` of a call. */
   readonly isCache?: true;
+  /** Returns the length of the windows in which it collects work. */
+  window?(component: Component): Micros;
   /** Returns how long it serves a cached response, during which a monitor cannot see a failure behind it. */
   cacheTtl?(component: Component): Micros;
   /** Returns the time within which the failures that it detects are repaired. Undefined if it triggers no repairs. */

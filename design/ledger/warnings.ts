@@ -13,9 +13,9 @@ export interface AccountBalance {
 
 /** A few poison messages are the purpose of a dead-letter queue. More than this share of the messages is an outage. */
 const USUAL_DEAD_LETTERS = 0.05;
-/** The same for messages that another attempt could have processed. */
+/** The same for messages that another attempt could have processed, and for charges of failed requests. */
 const USUAL_FAILURES = 0.01;
-const LEAST_DEAD_LETTERS = 5;
+const LEAST_COUNT = 5;
 
 /** `covered` has what the checks of the design have read. */
 export function ledgerWarnings(
@@ -31,6 +31,8 @@ export function ledgerWarnings(
   return [
     ...all.flatMap((one) => losses(one, reported)),
     ...all.flatMap((one) => (checked.has(one.account) ? [] : duplicates(one))),
+    ...all.flatMap((one) => (checked.has(one.account) ? [] : unreadable(one))),
+    ...covered.flatMap(chargesOfFailedRequests),
     ...all.flatMap(deadLetters),
     ...all.flatMap((one) => optionalLosses(one, checked)),
     ...[...doubts]
@@ -59,6 +61,27 @@ function duplicates({ account, balance }: AccountBalance): string | [] {
   return `${count} of ${balance.acknowledged} effects of ${account.name} happened more than once${adviceFor(account)}`;
 }
 
+function unreadable({ account, balance }: AccountBalance): string | [] {
+  const count = balance.count('unknown');
+  if (count === 0 || account.unit === 'effects') return [];
+  return `${count} acknowledged ${account.unit} of ${account.name} cannot be read at the end of the run${adviceFor(account)}`;
+}
+
+/** A timeout leaves a few users unsure whether they have paid. Many charges that their caller knew of and then failed are a defect. */
+function chargesOfFailedRequests({ account, balance }: AccountBalance): string | [] {
+  if (!('perRequest' in account) || account.perRequest !== true) return [];
+  const { length } = balance.items.filter(
+    ({ state, accepted, entry: { request } }) =>
+      state === 'done' && accepted !== undefined && (request?.outcome === 'fail' || request?.outcome === 'info'),
+  );
+  return isMany(length, USUAL_FAILURES, balance)
+    ? `${length} requests took effect at ${account.name}, but their clients saw an error`
+    : [];
+}
+
+const isMany = (count: number, share: number, { acknowledged }: Balance): boolean =>
+  count >= LEAST_COUNT && count > share * acknowledged;
+
 function deadLetters({ account, balance }: AccountBalance): string | [] {
   const queue = 'queue' in account ? account.queue.deadLetters : undefined;
   const count = balance.count('deadLettered');
@@ -66,9 +89,7 @@ function deadLetters({ account, balance }: AccountBalance): string | [] {
   const failures = balance.items.filter(
     ({ state, fate }) => state === 'deadLettered' && fate?.failedJob?.error !== 'poison-message',
   ).length;
-  const isMany = (some: number, share: number): boolean =>
-    some >= LEAST_DEAD_LETTERS && some > share * balance.acknowledged;
-  if (!isMany(count, USUAL_DEAD_LETTERS) && !isMany(failures, USUAL_FAILURES)) return [];
+  if (!isMany(count, USUAL_DEAD_LETTERS, balance) && !isMany(failures, USUAL_FAILURES, balance)) return [];
   return `${count} of ${balance.acknowledged} messages of ${account.name} were not processed, and wait in ${queue.node.id}, which nothing consumes`;
 }
 
@@ -78,5 +99,5 @@ function optionalLosses({ account, balance }: AccountBalance, checked: ReadonlyS
   const count = balance.count('optionalLost');
   if (count === 0 || !checked.has(account)) return [];
   if ([...checked].some((other) => other !== account && other.check === check)) return [];
-  return `${count} ${unit} for ${name} were dropped when an optional call failed, and \`${check}\` does not cover them`;
+  return `${count} ${unit} for ${name} were dropped when a call with \`optional\` or \`fallback: empty\` failed, and \`${check}\` does not cover them`;
 }

@@ -52,6 +52,11 @@ export interface SteadyStateOptions {
    */
   readonly durationParam?: string;
   /**
+   * The length of the windows in which work is collected. The longer run ends at the same point of a window.
+   * @defaultValue 1 s.
+   */
+  readonly window?: Duration;
+  /**
    * Whether requests can fail by chance, as with an error rate. If not, fewer requests suffice to test a target for availability.
    * @defaultValue `true`
    */
@@ -67,6 +72,7 @@ const OPTIONS: OptionFields<SteadyStateOptions> = {
   boundedQueues: true,
   rollouts: true,
   durationParam: true,
+  window: true,
   failsByChance: true,
 };
 
@@ -93,6 +99,7 @@ export interface LoadPlan {
   readonly boundedQueues: readonly string[];
   readonly rollouts: readonly RolloutPlan[];
   readonly durationParam: string | undefined;
+  readonly window: Micros;
   readonly failsByChance: boolean;
 }
 
@@ -105,6 +112,7 @@ export function loadPlanOf(options: SteadyStateOptions): LoadPlan {
     until: time(until, 'until'),
     ramps,
     durationParam: options.durationParam,
+    window: time(options.window ?? '1s', 'window'),
     failsByChance: options.failsByChance ?? true,
     cycle: cycle === undefined ? undefined : time(cycle, 'cycle'),
     timeout: timeout === undefined ? Infinity : time(timeout, 'timeout'),

@@ -109,10 +109,10 @@ class SteadyState implements SteadyStateRules {
 
   confirmed(verdicts: readonly Verdict[], events: number, rerun: Rerun): readonly Verdict[] {
     if (!verdicts.some(isHeld)) return verdicts;
-    const { durationParam, rollouts } = this.plan;
+    const { durationParam, rollouts, window } = this.plan;
     const { end } = this.view;
     const [release] = rollouts.flatMap((rollout) => this.doubtAbout(rollout) ?? []);
-    const duration = s(Math.ceil(Math.max(HORIZON * end, release?.duration ?? 0) / s(1)));
+    const duration = end + window * Math.ceil((Math.max(HORIZON * end, release?.duration ?? 0) - end) / window);
     const isWorthIt =
       durationParam !== undefined &&
       (events * duration) / end <= MOST_EVENTS &&

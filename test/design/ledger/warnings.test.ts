@@ -155,7 +155,7 @@ test('writes or a shard that stay down are a warning, however few their requests
       seconds: 20,
       faults,
     });
-  expect(warningsOf(text('{ crash: db-3, at: 12s }'))).toEqual([expect.stringMatching(/keys of db-3 failed/)]);
+  expect(warningsOf(text('{ crash: db-3, at: 12s }'))).toContainEqual(expect.stringMatching(/keys of db-3 failed/));
   expect(warningsOf(text('{ disk full: db, at: 8s }'))).toEqual([expect.stringMatching(/writes failed/)]);
   expect(warningsOf(text('{ crash: db-3, at: 12s, for: 2s }'))).toEqual([]);
 });
@@ -198,4 +198,42 @@ test('messages that a rate limit defers again and again leave the check undecide
       ),
     ).status;
   expect([statusAt(14), statusAt(60)]).toEqual(['undecided', 'held']);
+});
+
+test('charges of requests that then fail are a warning', () => {
+  const text = (order) =>
+    design([`api: { type: server, calls: [${order}] }`, 'bank: { type: payment service }', 'db: { type: kv store }'], {
+      faults: '{ kill: db, at: 3s, for: 2s }',
+      checks: 'payments: charged once',
+    });
+  expect(warningsOf(text('bank, db'))).toEqual([expect.stringMatching(/bank, but their clients saw an error/)]);
+  expect(warningsOf(text('db, bank'))).toEqual([]);
+});
+
+test('the dropped messages of a second publisher are a warning, unless the design chooses that', () => {
+  const text = (fields) =>
+    design([
+      'api: { type: server, calls: [one, two] }',
+      'one: { type: server, calls: jobs }',
+      'two: { type: server, calls: jobs }',
+      `jobs: { type: queue${fields} }`,
+      'worker: { type: workers, queue: jobs }',
+    ]);
+  expect(warningsOf(text(''))).toEqual([expect.stringMatching(/jobs dropped/)]);
+  for (const setting of ['yes', 'no']) expect(warningsOf(text(`, deduplication: ${setting}`))).toEqual([]);
+});
+
+test('writes in a store that stays down are a warning without a check', () => {
+  const text = (end) =>
+    design(['api: { type: server, calls: db }', 'db: { type: kv store }'], {
+      users: 'reads: 0%, until: 4s',
+      faults: `{ crash: db, at: 5s${end} }`,
+    });
+  expect(warningsOf(text('')).filter((one) => one.includes('cannot be read'))).toHaveLength(1);
+  expect(warningsOf(text(', for: 1s')).filter((one) => one.includes('cannot be read'))).toEqual([]);
+});
+
+test.each([13, 17])('a long window that is open at the end of %i s is no backlog @slow', (seconds) => {
+  const parts = ['api: { type: stream }', 'sums: { type: window aggregator, source: api, size: 10s }'];
+  expect(runDesign(design(parts, { checks: 'windows: exactly once', seconds: seconds - 0.5 })).status).toBe('held');
 });

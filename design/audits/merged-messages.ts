@@ -1,0 +1,47 @@
+/** Finds a queue or a log whose default deduplication drops the messages of a second publisher, as if they were retries. */
+import { FirstValues } from '../../sim/base/collections.ts';
+import type { RunView } from '../../sim/index.ts';
+import { isSet } from '../core/field.ts';
+import type { Component } from '../framework/component-type.ts';
+import { componentName, refsOf, type Topology } from '../framework/site.ts';
+import { idempotencyKeyOf } from '../observation/received-calls.ts';
+import { isBroken, type Finder } from './finder.ts';
+
+/** A fallback to another publisher repeats fewer messages than this. Two regular publishers repeat half of them. */
+const REGULAR_SHARE = 0.25;
+
+function watch(
+  queue: Component,
+  publishers: readonly Component[],
+  topology: Topology,
+  view: RunView,
+): () => string | [] {
+  const nameOf = new Map(
+    publishers.flatMap((one) => refsOf(topology, one.name).map(({ id }) => [id, componentName(one)] as const)),
+  );
+  const firstPublishers = new FirstValues<string>();
+  const outcomes = { total: 0, failed: 0 };
+  for (const node of refsOf(topology, queue.name))
+    view.observe?.(node, (event, call) => {
+      const publisher = nameOf.get(call.callerNode?.id ?? '');
+      const key = event === 'succeeded' ? idempotencyKeyOf(call) : undefined;
+      if (publisher === undefined || key === undefined) return;
+      outcomes.total++;
+      if (firstPublishers.first(key, publisher) !== publisher) outcomes.failed++;
+    });
+  return () =>
+    isBroken(outcomes, REGULAR_SHARE)
+      ? `${queue.name} dropped ${outcomes.failed} of ${outcomes.total} messages, because another component had published one for the same request; set \`deduplication\``
+      : [];
+}
+
+export function mergedMessages(topology: Topology, view: RunView): Finder {
+  const all = [...topology.components.values()];
+  const watched = all.flatMap((queue) => {
+    const publishers = all.filter(({ calls }) => calls.some(({ to }) => to === queue.name));
+    if (queue.type.buffers !== true || publishers.length < 2) return [];
+    const setting = queue.type.optimism?.(queue, all)?.field;
+    return setting === undefined || isSet(queue, setting) ? [] : watch(queue, publishers, topology, view);
+  });
+  return () => watched.flatMap((find) => find());
+}
