@@ -37,6 +37,8 @@ const LEAST_CONTENTION = 0.1;
 /** Extrapolations are rough, so the advised run is longer by this factor. */
 const MARGIN = 1.25;
 
+/** The load begins by this time. */
+const WARM_UP = s(1);
 /** A backlog is worth a longer run if it ends this many items above this multiple of its earlier size. */
 const SUSPECT_RISE = 2;
 const SUSPECT_FACTOR = 1.25;
@@ -80,12 +82,14 @@ export class Forecaster {
     const { until, view } = this;
     if (view.end - until > LONGEST_PAUSE + view.end / 32) return false;
     if (view.healedAt === undefined || verdicts.some(({ pending = 0 }) => pending >= LEAST_WAITING)) return true;
-    const lastEighth = (7 * until) / 8;
+    const start = Math.min(this.plan.from, WARM_UP);
+    const after = (share: number): Micros => start + share * (until - start);
+    const lastEighth = after(7 / 8);
     const isMissing = ({ course, budget }: SloEvidence): boolean =>
       course.count('missed', lastEighth, until) > Math.max(1, budget * course.count('started', lastEighth, until));
     const hasRisen = (series: BacklogSeries): boolean =>
-      meanBetween(series, lastEighth, view.end) >
-      SUSPECT_RISE + SUSPECT_FACTOR * meanBetween(series, until / 4, until / 2);
+      meanBetween(series, lastEighth, until) >
+      SUSPECT_RISE + SUSPECT_FACTOR * meanBetween(series, after(1 / 4), after(1 / 2));
     const gauges = view.metrics
       .toJSON()
       .gauges.flatMap(({ name, series }) => (isBacklogGauge(name) ? (series ?? []) : []));

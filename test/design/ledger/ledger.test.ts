@@ -193,7 +193,9 @@ describe('pending work is an excuse', () => {
     ['jobs whose store never returns', 'calls: db', '{ crash: db, at: 4s }'],
   ])('but not for %s', (_name, work, faults) => {
     expect(simulate([...parts(work), DB], MESSAGES, faults, 12).status).toBe('undecided');
-    expect(simulate([...parts(work), DB], UP, faults, 12).warnings).toHaveLength(1);
+    expect(simulate([...parts(work), DB], UP, faults, 12).warnings).toContainEqual(
+      expect.stringContaining('may never be done'),
+    );
   });
 
   test('but not for a queue without consumers, which also causes a warning', () => {

@@ -197,5 +197,5 @@ test('a store behind jobs that all fail is not excused by a dead-letter queue', 
   ];
   const checks = 'writes: never lost, messages: never lost for tasks';
   const { verdicts } = runDesign(design(parts, { faults: '{ crash: relay, at: 4s }', checks }));
-  expect(verdicts.map(({ status }) => status)).toEqual(['undecided', 'held']);
+  expect(verdicts.map(({ status }) => status)).toEqual(['undecided', 'undecided']);
 });
