@@ -25,7 +25,23 @@ export { queueDelay, requestQueueDelay, type QueueDelayOptions, type RequestQueu
 export { replicationLag, type ReplicationLagOptions } from './replication-lag.ts';
 export { withinScope, type RequestScope } from '../observation/request-scope.ts';
 export { noStaleLockWrites, type StaleLockWritesOptions } from './stale-lock-writes.ts';
-export * from '../observation/state-readers.ts';
+export {
+  charges,
+  courierDeliveries,
+  engineValues,
+  inboxEffects,
+  loggedMessages,
+  processorOutputs,
+  projectedEvents,
+  receivedWebhooks,
+  replicatedLog,
+  replicatedWrites,
+  soldItems,
+  storedEvents,
+  storedRows,
+  storedValues,
+  streamedEvents,
+} from '../observation/state-readers.ts';
 export { withoutUnknownReads } from './unknown-reads.ts';
 export { withWorkRecovery, type WorkRecoveryOptions } from './work-recovery.ts';
 export { queuedMessages } from '../../models/queue/queued-messages.ts';

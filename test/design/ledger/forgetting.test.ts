@@ -1,11 +1,8 @@
-/** A seeded sample. forgetting.validate.ts runs more. */
+/** The ledger of a run that drops its history. forgetting.validate.ts compares generated designs. */
 import { expect, test } from '@jest/globals';
 import { requestLedger } from '../../../design/index.ts';
 import { run } from '../../../sim/index.ts';
 import { runDesign, scenarioFrom } from '../verdicts/run-design.ts';
-import { testForgetting } from './forgetting-property.ts';
-
-testForgetting(3);
 
 const shop = (store, rest = '', seconds = 14) => `question: q
 duration: ${seconds}s
