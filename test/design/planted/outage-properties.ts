@@ -31,7 +31,11 @@ function recovery(result, design) {
   const deadline = s(design.fault.at + (design.fault.for ?? 0) + 2);
   const { status } = verdictOf(result, 'recovery');
   const classes = exposed(result, design);
-  if (failures(between(classes[0], deadline)).length === 0) return ['healthy', status !== 'violated', status];
+  // The history does not show the writes of an async call. They can stay down if the fault lasts or opens a circuit breaker.
+  const mayDropWrites =
+    design.hasAsyncCall && (design.fault.for === undefined || design.text.includes('circuit breaker'));
+  if (failures(between(classes[0], deadline)).length === 0)
+    return mayDropWrites ? ['unclear', true] : ['healthy', status !== 'violated', status];
   const isHarmed = classes.some((requests) => {
     const [before, late] = [between(requests, 0, s(4.5)).length, between(requests, deadline)];
     const failed = failures(late).length;
@@ -129,7 +133,8 @@ export function injectOutages(count, first = 0) {
   const [problems, cases] = [[], {}];
   for (let i = first; i < first + count; i++) {
     const design = outageDesign(String(i));
-    const scenario = scenarioFrom(design.text);
+    // The oracles judge this run, and not what a longer one would show.
+    const scenario = { ...scenarioFrom(design.text), steadyState: undefined };
     const result = run(scenario, { seed: String(i) });
     const unchecked = { ...scenario, checks: () => [], recovery: false };
     for (const [name, property] of Object.entries(PROPERTIES)) {

@@ -92,7 +92,12 @@ export const DIRECT_ROUTES: Routes = {
   },
   share: (b, next) => b.server(next, { share: '70%' }),
   optional: (b, next) => b.server(next, { optional: 'yes' }),
-  async: (b, next) => b.server(next, { async: 'yes' }),
+  // It acknowledges a request before it has passed it on, as a buffer does.
+  async(b, next) {
+    const name = b.server(next, { async: 'yes' });
+    b.buffers.push({ name, out: next, defects: [] });
+    return name;
+  },
   times: (b, next) => b.server(next, { times: 2, parallel: b.pick('yes', 'no') }),
   retries: (b, next) => b.server(next, { retries: 2, timeout: '300ms' }),
   hedge: (b, next) => b.server(next, { hedge: '20ms' }),
