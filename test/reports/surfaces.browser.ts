@@ -31,12 +31,12 @@ const answerOf = ({ digest, verdicts, components }: RunResult) => ({
   components,
 });
 
-function inLibrary(name: string, text: string) {
+function inLibrary(name: string, text: string, reruns = true) {
   try {
     const { design, problems } = parseDesign(text, name);
     if (problems.length > 0) return { error: JSON.stringify(problems) };
     const scenario = scenarioOf(design);
-    return answerOf(run(scenario, { seed: scenario.seed }));
+    return answerOf(run(scenario, { seed: scenario.seed, reruns }));
   } catch (error) {
     return { error: String(error) };
   }
@@ -91,12 +91,15 @@ describeInBrowser('all surfaces agree', (browser) => {
       if (i === DRAWN) await page.evaluate(() => void (document.body.style.display = 'none'));
       const answers = {
         'the command line': direct.get(name),
-        explain: explained.get(name),
         'the workbench': { components: library.components, ...(await inWorkbench(page, name)) },
       };
-      for (const [surface, answer] of Object.entries(answers))
-        if (!isDeepStrictEqual(answer, library))
-          found.push(`${name}: ${surface} gives\n${JSON.stringify(answer)}, not\n${JSON.stringify(library)}\n${text}`);
+      const compare = (surface, answer, expected) => {
+        if (!isDeepStrictEqual(answer, expected))
+          found.push(`${name}: ${surface} gives\n${JSON.stringify(answer)}, not\n${JSON.stringify(expected)}\n${text}`);
+      };
+      for (const [surface, answer] of Object.entries(answers)) compare(surface, answer, library);
+      // The load of an exported scenario has a fixed length, so it cannot be repeated for longer.
+      compare('explain', explained.get(name), inLibrary(name, text, false));
       found.push(...complaints.splice(0).map((complaint) => `${name}: ${complaint}\n${text}`));
     }
     await close();
