@@ -66,7 +66,11 @@ function observedRun(design, seconds) {
       },
     }),
   };
-  const result = run({ ...scenario, checks: (built) => [...scenario.checks(built), observer] }, { seed: '1' });
+  // A repeat of the run would replace the observer's counts.
+  const result = run(
+    { ...scenario, checks: (built) => [...scenario.checks(built), observer] },
+    { seed: '1', reruns: false },
+  );
   return { result, counts };
 }
 
