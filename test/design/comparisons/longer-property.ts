@@ -14,7 +14,7 @@ function brokenByLongerRun(design) {
       ({ check, status }) => status === 'held' && (suspects?.some((one) => one.check === check) ?? true),
     );
     if (held.length === 0) return [];
-    suspects = runDesign(textOf(design, 4 * SECONDS), { seed }).verdicts.filter(
+    suspects = runDesign(textOf(design, 4 * SECONDS), { seed, reruns: false }).verdicts.filter(
       ({ check, status }) => status === 'violated' && held.some((one) => one.check === check),
     );
     if (suspects.length === 0) return [];
