@@ -1,11 +1,21 @@
 /** Finds a class of requests that an average hides: an endpoint, the reads or the writes, or the keys of a shard. */
 import { valueAt } from '../../sim/base/collections.ts';
-import { instantText, type Micros, type Operation, type RunView, type Verdict } from '../../sim/index.ts';
+import { durationText, instantText, type Micros, type Operation, type RunView, type Verdict } from '../../sim/index.ts';
+import { DEFAULT_SCOPE, eachTarget } from '../../sim/slo/scoped-target.ts';
+import type { Design } from '../core/design.ts';
+import type { LatencyTarget } from '../core/value-types.ts';
 import { isBroken, LEAST_FAILURES, type Finder, type Outcomes } from './finder.ts';
 
 const BROKEN_SHARE = 0.25;
+/** A class is slow if this share of its requests exceeds the highest latency limit. */
+const SLOW_SHARE = 0.5;
+/** A lower percentile expects many requests to exceed its limit. */
+const LEAST_PERCENTILE = 0.9;
+const LATENCY_CHECKS = /^(?:latency|p\d+)$/;
 
 interface Counts extends Outcomes {
+  /** The number of requests that succeeded after the latency limit. */
+  slow: number;
   /** The number of failures since the last success, and the time of the first. */
   streak: number;
   since: Micros;
@@ -15,6 +25,11 @@ interface Counts extends Outcomes {
 interface Division {
   classesOf(request: Operation): readonly string[];
   describe(name: string): string;
+}
+
+interface Table {
+  readonly division: Division;
+  readonly classes: Map<string, Counts>;
 }
 
 const DIVISIONS: readonly Division[] = [
@@ -29,32 +44,50 @@ const DIVISIONS: readonly Division[] = [
 const isAbout = ({ check, scopes = [] }: Verdict, endpoint: string): boolean =>
   check.endsWith(`.${endpoint})`) || scopes.some(({ scope }) => scope.endsWith(`.${endpoint}`));
 
-function count(classes: Map<string, Counts>, name: string, { outcome, invokedAt }: Operation): void {
-  const own = valueAt(classes, name, () => ({ total: 0, failed: 0, streak: 0, since: 0 }));
+/** Returns the highest limit of the latency checks that cover all requests, or Infinity if the design has none. */
+function latencyLimitOf({ checks }: Design): Micros {
+  const limits = checks
+    .flatMap(({ name, value }) => (LATENCY_CHECKS.test(name) ? eachTarget(value) : []))
+    .flatMap(([scope, target]) => (scope === DEFAULT_SCOPE ? (target as LatencyTarget) : []))
+    .flatMap(({ share, within }) => (share >= LEAST_PERCENTILE ? within : []));
+  return limits.length === 0 ? Infinity : Math.max(...limits);
+}
+
+function count(classes: Map<string, Counts>, name: string, request: Operation, limit: Micros): void {
+  const { outcome, invokedAt, completedAt } = request;
+  const own = valueAt(classes, name, () => ({ total: 0, failed: 0, slow: 0, streak: 0, since: 0 }));
   own.total++;
+  if (outcome === 'ok' && completedAt - invokedAt > limit) own.slow++;
   if (outcome === 'ok') return void (own.streak = 0);
   own.failed++;
   if (own.streak++ === 0) own.since = invokedAt;
 }
 
+const isFailing = (own: Counts): boolean => isBroken(own, BROKEN_SHARE) || own.streak >= LEAST_FAILURES;
+const isSlow = ({ total, slow }: Counts): boolean => isBroken({ total, failed: slow }, SLOW_SHARE);
+
 /** If every class is broken, the SLO shows it. An endpoint that a check names has its own target. */
-function warningsOf(division: Division, classes: ReadonlyMap<string, Counts>, verdicts: readonly Verdict[]): string[] {
-  const broken = [...classes].filter(([, own]) => isBroken(own, BROKEN_SHARE) || own.streak >= LEAST_FAILURES);
+function warningsOf({ division, classes }: Table, verdicts: readonly Verdict[], limit: Micros): string[] {
+  const broken = [...classes].filter(([, own]) => isFailing(own) || isSlow(own));
   if (broken.length === classes.size) return [];
   return broken
     .filter(([name]) => !verdicts.some((verdict) => isAbout(verdict, name)))
-    .map(([name, { total, failed, streak, since }]) => {
+    .map(([name, own]) => {
+      const { total, failed, slow, streak, since } = own;
+      if (!isFailing(own))
+        return `${slow} of ${total} ${division.describe(name)} took longer than ${durationText(limit)}, and no check is about them`;
       const lasting = streak >= LEAST_FAILURES && streak < total ? `, including all since ${instantText(since)}` : '';
       return `${failed} of ${total} ${division.describe(name)} failed${lasting}, and no check is about them`;
     });
 }
 
-export function brokenRequests(view: RunView): Finder {
-  const tables = DIVISIONS.map((division) => ({ division, classes: new Map<string, Counts>() }));
+export function brokenRequests(design: Design, view: RunView): Finder {
+  const limit = latencyLimitOf(design);
+  const tables = DIVISIONS.map((division): Table => ({ division, classes: new Map() }));
   const add = (request: Operation): void => {
     if (request.background === true || request.outcome === 'pending') return;
     for (const { division, classes } of tables)
-      for (const name of division.classesOf(request)) count(classes, name, request);
+      for (const name of division.classesOf(request)) count(classes, name, request, limit);
   };
   const isDropped = view.follow?.(add);
   return (verdicts) => {
@@ -63,7 +96,7 @@ export function brokenRequests(view: RunView): Finder {
       view.operations.forEach(add);
     }
     // One cause shows in several divisions.
-    const all = tables.map(({ division, classes }) => warningsOf(division, classes, verdicts));
+    const all = tables.map((table) => warningsOf(table, verdicts, limit));
     return all.find((warnings) => warnings.length > 0) ?? [];
   };
 }

@@ -6,6 +6,7 @@ import { brokenRequests } from './broken-requests.ts';
 import { deadSources } from './dead-sources.ts';
 import { failingOptionalCalls } from './failing-optional-calls.ts';
 import { mergedMessages } from './merged-messages.ts';
+import { staleReplicas } from './stale-replicas.ts';
 import { unlistedChecks } from './unlisted-checks.ts';
 
 /** It says nothing if a check is violated, which is reason enough to look at the run. */
@@ -14,7 +15,8 @@ export const hiddenFailures = (design: Design, topology: Topology): Audit => ({
     const finders = [
       deadSources(topology, view),
       failingOptionalCalls(topology, view),
-      brokenRequests(view),
+      brokenRequests(design, view),
+      staleReplicas(design, topology, view),
       mergedMessages(topology, view),
       unlistedChecks(design, topology),
     ];

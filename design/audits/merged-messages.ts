@@ -1,7 +1,7 @@
-/** Finds a queue or a log whose default deduplication drops the messages of a second publisher, as if they were retries. */
+/** Finds a queue or a log whose deduplication drops the messages of a second publisher, as if they were retries. */
 import { FirstValues } from '../../sim/base/collections.ts';
 import type { RunView } from '../../sim/index.ts';
-import { isSet } from '../core/field.ts';
+import { valueOf } from '../core/field.ts';
 import type { Component } from '../framework/component-type.ts';
 import { componentName, refsOf, type Topology } from '../framework/site.ts';
 import { idempotencyKeyOf } from '../observation/received-calls.ts';
@@ -31,7 +31,7 @@ function watch(
     });
   return () =>
     isBroken(outcomes, REGULAR_SHARE)
-      ? `${queue.name} dropped ${outcomes.failed} of ${outcomes.total} messages, because another component had published one for the same request; set \`deduplication\``
+      ? `${queue.name} dropped ${outcomes.failed} of ${outcomes.total} messages, because another component had published one for the same request; set \`deduplication: no\`, or keep only one publisher`
       : [];
 }
 
@@ -41,7 +41,7 @@ export function mergedMessages(topology: Topology, view: RunView): Finder {
     const publishers = all.filter(({ calls }) => calls.some(({ to }) => to === queue.name));
     if (queue.type.buffers !== true || publishers.length < 2) return [];
     const setting = queue.type.optimism?.(queue, all)?.field;
-    return setting === undefined || isSet(queue, setting) ? [] : watch(queue, publishers, topology, view);
+    return setting !== undefined && valueOf(queue, setting) === true ? watch(queue, publishers, topology, view) : [];
   });
   return () => watched.flatMap((find) => find());
 }

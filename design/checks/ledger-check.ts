@@ -12,8 +12,9 @@ import {
 } from '../../sim/index.ts';
 import type { Account } from '../ledger/account.ts';
 import type { Balance } from '../ledger/books.ts';
+import { callsTo } from '../ledger/entry.ts';
 import type { Item } from '../ledger/items.ts';
-import type { RequestLedger } from '../ledger/request-ledger.ts';
+import type { Reading, RequestLedger } from '../ledger/request-ledger.ts';
 import { notEvaluated, withoutWrites } from './component-verdicts.ts';
 
 /** The options of `ledgerCheck`. */
@@ -69,6 +70,8 @@ export function ledgerCheck(options: LedgerCheckOptions): Check {
           const balance = reading.balance.where(({ client }) => clients?.some(({ id }) => id === client) ?? true);
           reading.cover(balance);
           const witness = duplicate(account, balance) ?? loss(account, balance, view);
+          if (witness === undefined && isReplaced(account, reading))
+            return { ...notEvaluated(name, 'it handled no request, and has a fallback'), irrelevant: true };
           if (witness === undefined) return verdictWithoutLoss(name, account, balance);
           // Reports show the operations of a witness.
           reading.needHistory();
@@ -77,6 +80,13 @@ export function ledgerCheck(options: LedgerCheckOptions): Check {
       };
     },
   };
+}
+
+/** Returns true if a component has alternatives and has not handled any call, so that their verdicts cover every request. */
+function isReplaced(account: Account, { balance, needHistory }: Reading): boolean {
+  if (!('alternatives' in account) || balance.acknowledged > 0 || balance.count('unowed') === 0) return false;
+  needHistory();
+  return balance.items.every(({ entry }) => callsTo(entry, account.nodes).every((one) => one.repliedAt === Infinity));
 }
 
 function duplicate(account: Account, balance: Balance): Witness | undefined {

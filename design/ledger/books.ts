@@ -126,10 +126,12 @@ export class Books {
   }
 
   private follow(): () => boolean {
-    const commits = this.accounts.some(({ handovers = [] }) => handovers.some((one) => 'database' in one));
+    const keepsFailed = this.accounts.some(
+      ({ handovers = [], keepers }) => keepers !== undefined || handovers.some((one) => 'database' in one),
+    );
     const isDropped = this.view.follow?.((operation) => {
       this.recorder.file(operation);
-      if (isDropped?.() === true) this.settlement.sweep(operation.invokedAt, this.isChecked || commits);
+      if (isDropped?.() === true) this.settlement.sweep(operation.invokedAt, this.isChecked || keepsFailed);
     });
     return isDropped ?? (() => false);
   }
@@ -192,15 +194,29 @@ export class Books {
 
   /** Returns true if the requests that the ledger has forgotten may not be as finished as they seemed. */
   private concernsForgotten(account: Account, items: readonly Item[]): boolean {
-    const { entries } = this.recorder;
-    if (account.keepers !== undefined) return false;
-    if (items.some(({ state, held }) => state === 'lost' && held !== undefined && held.fate === undefined)) return true;
+    const { keepers } = account;
     const isLate = ({ entry }: Item): boolean => entry.request === undefined && this.recorder.isRequest(entry.id);
-    if ((this.isChecked || 'queue' in account) && items.some(isLate)) return true;
-    if (!('effects' in account) || areGone(account.nodes, this.view)) return false;
+    if ((this.isChecked || keepers !== undefined || 'queue' in account) && items.some(isLate)) return true;
+    const forgotten = this.forgottenIn(account);
+    if (new Set(forgotten).size < forgotten.length) return true;
+    if (keepers === undefined)
+      return items.some(({ state, held }) => state === 'lost' && held !== undefined && held.fate === undefined);
+    // The ledger does not see when separate keepers lose data, so it counts what they hold.
+    return forgotten.length !== sum(this.settlement.talliesOf(account).map(({ count }) => count));
+  }
+
+  /** Returns the effects, or the distinct messages of a log, that belong to forgotten requests. */
+  private forgottenIn(account: Account): readonly string[] {
+    const { view, recorder } = this;
+    const isForgotten = (id: string): boolean => recorder.entries.get(requestIdOf(id))?.request === undefined;
+    if (areGone(account.keepers ?? shardNodesOf(account).flat(), view)) return [];
+    if ('shards' in account) {
+      const rows = account.keepers === undefined ? [] : account.shards.flatMap((one) => [...(one.rows(view) ?? [])]);
+      return [...new Set(rows.map(([, value]) => String(value)))].filter(isForgotten);
+    }
+    if ('queue' in account) return [];
     const readers = [account.effects ?? [], account.alternatives ?? []].flat();
-    const ids = readers.flatMap((read) => read(this.view, account.perRequest === true ? requestIdOf : String) ?? []);
-    const forgotten = ids.filter((id) => entries.get(requestIdOf(id))?.request === undefined);
-    return new Set(forgotten).size < forgotten.length;
+    const idOf = account.perRequest === true ? requestIdOf : String;
+    return readers.flatMap((read) => read(view, idOf) ?? []).filter(isForgotten);
   }
 }

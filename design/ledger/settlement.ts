@@ -111,10 +111,11 @@ export class Settlement {
     this.sweepAt = this.entries.size + Math.max(SWEEP_AT, this.entries.size - this.finished.size);
   }
 
-  /** The ledger does not see when separate keepers lose data, so it keeps all their requests. */
   private isFinished(entry: Entry, account: Account, items: readonly Item[]): boolean {
     if (items.length === 0) return true;
-    if (account.keepers !== undefined || !items.every(({ state }) => FINISHED.has(state))) return false;
+    // What separate keepers hold is compared with the number of done items, so they must hold nothing else of a forgotten request.
+    if (account.keepers !== undefined) return items.every(({ state }) => state === 'done');
+    if (!items.every(({ state }) => FINISHED.has(state))) return false;
     if (!('queue' in account)) return true;
     const known = this.view.state<QueueState>(account.queue.node)?.known;
     return jobsFrom(entry, account.queue.node).every(({ input }) => known?.has(String(input)) === false);

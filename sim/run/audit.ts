@@ -1,7 +1,7 @@
 /** Audits observe a run as checks do, but have no verdict. They add warnings and a ledger to its result. */
 import type { Micros } from '../base/time.ts';
 import type { RunView } from '../check/core/check.ts';
-import type { Verdict } from '../check/core/verdict.ts';
+import type { Rerun, Verdict } from '../check/core/verdict.ts';
 import type { Sample } from '../check/service-level.ts';
 import type { RequestClass } from '../history/request-classes.ts';
 
@@ -53,9 +53,6 @@ export interface AuditFindings {
   readonly warnings?: readonly string[];
   readonly ledger?: readonly LedgerRow[];
 }
-
-/** Repeats the run with these parameters changed and without the audits that only report. Returns its verdicts, or none if it aborts or is not allowed. */
-export type Rerun = (params: Readonly<Record<string, unknown>>) => readonly Verdict[];
 
 /** An observer of a run that adds findings to its result. */
 export interface Audit {

@@ -22,11 +22,11 @@ import {
 } from '../check/core/applicability.ts';
 import type { Check, FaultlessRun } from '../check/core/check.ts';
 import { undecidedIfFaultsMissed } from '../check/core/not-evaluated.ts';
-import type { Verdict } from '../check/core/verdict.ts';
+import type { Rerun, Verdict } from '../check/core/verdict.ts';
 import { validateChecks } from '../check/core/validation.ts';
 import { faultOutcome, nodeOutcome, printedBy } from './outcomes.ts';
 import { steadyStateRules } from '../check/steady-state/steady-state.ts';
-import type { Audit, Rerun } from './audit.ts';
+import type { Audit } from './audit.ts';
 import { listComponents } from './components.ts';
 import { compareExpectation } from './expectation-outcome.ts';
 import type { Fault } from '../faults/core/fault.ts';

@@ -17,7 +17,7 @@ import type { Forecasts } from './forecasts.ts';
 import { gapsIn } from './gaps.ts';
 import { notEvaluated } from './not-evaluated.ts';
 import { stateReads } from './state-reads.ts';
-import type { Verdict } from './verdict.ts';
+import type { Rerun, Verdict } from './verdict.ts';
 import { beginCheck, validateVerdict } from './validation.ts';
 
 /** The facts about a run that follow from its duration and its faults. */
@@ -29,11 +29,7 @@ export interface SteadyStateRules extends Forecasts {
   readonly watched: readonly string[];
   handled(node: NodeView): void;
   /** Tests the checks that held in a longer run, if this one may have ended too early. `rerun` returns no verdicts if it cannot. */
-  confirmed(
-    verdicts: readonly Verdict[],
-    events: number,
-    rerun: (params: Readonly<Record<string, unknown>>) => readonly Verdict[],
-  ): readonly Verdict[];
+  confirmed(verdicts: readonly Verdict[], events: number, rerun: Rerun): readonly Verdict[];
   /** Warns about each SLO that held on so few items that its budget is less than one of them. */
   warnings(verdicts: readonly Verdict[]): readonly string[];
 }

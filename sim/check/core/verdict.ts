@@ -105,3 +105,6 @@ export interface Verdict {
   /** The number of steps that the checker's search took, if it searched. */
   readonly steps?: number;
 }
+
+/** Repeats the run with these parameters changed and without the audits that only report. Returns its verdicts, or none if it aborts or is not allowed. */
+export type Rerun = (params: Readonly<Record<string, unknown>>) => readonly Verdict[];

@@ -9,7 +9,7 @@ import type { SteadyStateRules } from '../core/check-runner.ts';
 import type { NodeView, RunView } from '../core/check.ts';
 import { undecidedIfHeld } from '../core/not-evaluated.ts';
 import { percentText } from '../core/ratio.ts';
-import type { Verdict } from '../core/verdict.ts';
+import type { Rerun, Verdict } from '../core/verdict.ts';
 import { advice, Forecaster, HORIZON, type Forecast } from './forecast.ts';
 import type { SloEvidence } from '../core/slo-course.ts';
 import { growsWith, requestEvidence } from './metric-evidence.ts';
@@ -30,17 +30,20 @@ const MOST_EVENTS = 1_000_000;
 const PILED_UP = 40;
 /** Begins the message of a verdict that is undecided because of a release. */
 const RELEASE = 'the release';
-
-type Rerun = Parameters<SteadyStateRules['confirmed']>[2];
+/** Begins the message of a verdict that is undecided because of a trend. */
+const MET_SO_FAR = 'met so far, but';
 
 const isHeld = ({ status, kind }: Verdict): boolean => status === 'held' && kind !== 'sometimes';
 const isAboutRelease = ({ status, message }: Verdict): boolean => status === 'undecided' && message.startsWith(RELEASE);
 
 /** Returns what the verdict of a longer run says against a check that held. */
 function doubtFrom({ pending = 0 }: Verdict, longer: Verdict, duration: Micros): string | undefined {
-  if (longer.status === 'violated') return `met so far, but violated in a longer run; ${advice(duration)} to see it`;
+  if (longer.status === 'violated') return `${MET_SO_FAR} violated in a longer run; ${advice(duration)} to see it`;
+  if (longer.status === 'undecided' && longer.message.startsWith(MET_SO_FAR)) return longer.message;
+  if (longer.status === 'undecided' && longer.pending !== undefined && !isAboutRelease(longer))
+    return `${MET_SO_FAR} in a run of ${durationText(duration)}, ${longer.message}`;
   return (longer.pending ?? 0) > 2 * pending + PILED_UP
-    ? `met so far, but the pending work grows from ${pending} to ${longer.pending} in a run of ${durationText(duration)}`
+    ? `${MET_SO_FAR} the pending work grows from ${pending} to ${longer.pending} in a run of ${durationText(duration)}`
     : undefined;
 }
 
@@ -160,5 +163,5 @@ const withForecast = (verdict: Verdict, forecast: Forecast | undefined): Verdict
     ? verdict
     : undecidedIfHeld(
         verdict,
-        `met so far, but ${forecast.reason}; ${advice(forecast.duration)} to see whether it is missed`,
+        `${MET_SO_FAR} ${forecast.reason}; ${advice(forecast.duration)} to see whether it is missed`,
       );

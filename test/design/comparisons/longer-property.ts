@@ -14,9 +14,13 @@ function brokenByLongerRun(design) {
       ({ check, status }) => status === 'held' && (suspects?.some((one) => one.check === check) ?? true),
     );
     if (held.length === 0) return [];
-    suspects = runDesign(textOf(design, 4 * SECONDS), { seed, reruns: false }).verdicts.filter(
-      ({ check, status }) => status === 'violated' && held.some((one) => one.check === check),
-    );
+    const brokenIn = (options) =>
+      runDesign(textOf(design, 4 * SECONDS), { seed, ...options }).verdicts.filter(
+        ({ check, status }) => status !== 'held' && held.some((one) => one.check === check),
+      );
+    suspects = brokenIn({ reruns: false });
+    // A run that is not repeated is cheaper, but is undecided about every release that has not finished.
+    if (suspects.some(({ status }) => status === 'undecided')) suspects = brokenIn({});
     if (suspects.length === 0) return [];
   }
   return suspects.map(({ check, message }) => `${check}: ${message}`);

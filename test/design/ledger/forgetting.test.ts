@@ -1,5 +1,5 @@
 /** The ledger of a run that drops its history. forgetting.validate.ts compares generated designs. */
-import { expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { requestLedger } from '../../../design/index.ts';
 import { run } from '../../../sim/index.ts';
 import { runDesign, scenarioFrom } from '../verdicts/run-design.ts';
@@ -56,4 +56,55 @@ test.each(['availability >= 1%', 'writes never lost, messages never lost, effect
 
 test('an unknown account is rejected', () => {
   expect(() => requestLedger({ accounts: [] }).account('db')).toThrow(/account/);
+});
+
+describe.each([
+  [
+    'a log and its processor',
+    ['events: { type: partitioned log }', 'out: { type: log processor, source: events }'],
+    'destroy: events.brokers',
+  ],
+  [
+    'an inbox',
+    [
+      'events: { type: queue }',
+      'out: { type: workers, queue: events, concurrency: 16, inbox: yes, calls: db }',
+      'db: { type: sql database, cores: 8 }',
+    ],
+    'wipe: db, for: 1s',
+  ],
+  [
+    'a projection',
+    ['events: { type: event store }', 'out: { type: projection, source: events }'],
+    'wipe: events, for: 1s',
+  ],
+])('behind %s', (_name, components, fault) => {
+  const text = (faults) => `question: q
+duration: 20s
+components:
+  users: { type: clients, rate: 300/s, reads: 0%, keys: 100000, skew: uniform, calls: events }
+  ${components.join('\n  ')}
+faults: [${faults}]
+checks: [availability >= 1%]`;
+
+  test('the ledger keeps only a few finished requests @slow', () => {
+    let read;
+    const reader = (ledger) => ({
+      begin(view) {
+        read = ledger.read(view, 'out');
+        return () => ({});
+      },
+    });
+    const audits = ({ ledger }) => [ledger, reader(ledger)];
+    const { ledger } = run({ ...scenarioFrom(text('')), audits }, { seed: '1', history: 'auto' });
+    expect(ledger.find(({ component }) => component === 'out').done).toBeGreaterThan(5_000);
+    expect(read().balance.items.length).toBeLessThan(3_000);
+  });
+
+  test('the loss of forgotten requests is still found @slow', () => {
+    const faulty = text(`{ ${fault}, at: 17s }`);
+    const [kept, auto] = ['keep', 'auto'].map((history) => runDesign(faulty, { history, reruns: false }));
+    expect(auto.ledger).toEqual(kept.ledger);
+    expect(kept.ledger.some(({ lost }) => lost > 3_000)).toBe(true);
+  });
 });

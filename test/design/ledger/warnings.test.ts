@@ -210,7 +210,7 @@ test('charges of requests that then fail are a warning', () => {
   expect(warningsOf(text('db, bank'))).toEqual([]);
 });
 
-test('the dropped messages of a second publisher are a warning, unless the design chooses that', () => {
+test('the dropped messages of a second publisher are a warning, unless the queue keeps both', () => {
   const text = (fields) =>
     design([
       'api: { type: server, calls: [one, two] }',
@@ -219,8 +219,9 @@ test('the dropped messages of a second publisher are a warning, unless the desig
       `jobs: { type: queue${fields} }`,
       'worker: { type: workers, queue: jobs }',
     ]);
-  expect(warningsOf(text(''))).toEqual([expect.stringMatching(/jobs dropped/)]);
-  for (const setting of ['yes', 'no']) expect(warningsOf(text(`, deduplication: ${setting}`))).toEqual([]);
+  for (const fields of ['', ', deduplication: yes'])
+    expect(warningsOf(text(fields))).toEqual([expect.stringMatching(/jobs dropped/)]);
+  expect(warningsOf(text(', deduplication: no'))).toEqual([]);
 });
 
 test('writes in a store that stays down are a warning without a check', () => {
@@ -236,4 +237,51 @@ test('writes in a store that stays down are a warning without a check', () => {
 test.each([13, 17])('a long window that is open at the end of %i s is no backlog @slow', (seconds) => {
   const parts = ['api: { type: stream }', 'sums: { type: window aggregator, source: api, size: 10s }'];
   expect(runDesign(design(parts, { checks: 'windows: exactly once', seconds: seconds - 0.5 })).status).toBe('held');
+});
+
+test('an endpoint that a percentile hides is a warning, unless it is fast or has its own limit @slow', () => {
+  const text = (latency, checks = 'p90: 300ms') =>
+    design([`api: { type: server, endpoints: { home: {}, export: { latency: ${latency} } } }`], {
+      users: 'endpoints: { home: 96%, export: 4% }',
+      checks,
+      seconds: 20,
+    });
+  expect(warningsOf(text('600ms'))).toEqual([expect.stringMatching(/endpoint export took longer than 300/)]);
+  expect(warningsOf(text('100ms'))).toEqual([]);
+  expect(warningsOf(text('600ms', 'p90: 300ms, p50: { api.export: 1s }'))).toEqual([]);
+});
+
+describe.each(['kv store', 'sql database'])('a replica of a %s that is cut off from its primary', (type) => {
+  const text = (source, end = '') =>
+    design(['api: { type: server, calls: db }', `db: { type: ${type}, replicas: "1, async", read from: ${source} }`], {
+      users: 'reads: 70%',
+      faults: `{ partition partial: [[db.1, db.2]], at: 2s${end} }`,
+      seconds: 12,
+    });
+
+  test('is a warning if it still answers reads @slow', () => {
+    expect(warningsOf(text('replicas'))).toEqual([expect.stringMatching(/db\.2 answers reads.*replication lag/)]);
+  });
+
+  test('is no warning if it catches up or answers none @slow', () => {
+    expect(warningsOf(text('replicas', ', for: 7s'))).toEqual([]);
+    expect(warningsOf(text('primary'))).toEqual([]);
+  });
+});
+
+test('a provider that has never answered is skipped if its fallback takes every charge, and not if it has charged', () => {
+  const statusWith = (faults) =>
+    runDesign(
+      design(
+        [
+          'api: { type: server, calls: { first: { timeout: 100ms, fallback: second } } }',
+          'first: { type: payment service }',
+          'second: { type: payment service }',
+        ],
+        { faults, checks: 'payments: charged once' },
+      ),
+    ).status;
+  expect(statusWith('{ crash: first, at: 500ms, permanent: yes }')).toBe('held');
+  const lateReplies = '{ link delay: first -> api, by: 500ms, at: 500ms }, { crash: first, at: 5s, permanent: yes }';
+  expect(statusWith(lateReplies)).not.toBe('held');
 });

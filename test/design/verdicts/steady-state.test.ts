@@ -197,3 +197,14 @@ test('windows are undecided if an aggregator stays down, and hold if it returns 
   expect(statusWith('')).toEqual({ windows: 'undecided' });
   expect(statusWith(', for: 1s')).toEqual({ windows: 'held' });
 });
+
+test('a check is undecided if a backlog grows once an unfinished release has finished @slow', () => {
+  const parts = (slowdown) => [
+    'front: { type: server, instances: 3, service time: 50ms }',
+    `v2: { type: release, target: front, at: 10s, startup time: 1s, slowdown: ${slowdown} }`,
+  ];
+  const statusAt = (slowdown) =>
+    runDesign(design('40/s', parts(slowdown), 'checks: { availability: 70% }').replace('timeout: 8s', 'timeout: 1m'))
+      .status;
+  expect([statusAt('2x'), statusAt('1x')]).toEqual(['undecided', 'held']);
+});
