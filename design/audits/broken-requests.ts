@@ -4,7 +4,7 @@ import { durationText, instantText, type Micros, type Operation, type RunView, t
 import { DEFAULT_SCOPE, eachTarget } from '../../sim/slo/scoped-target.ts';
 import type { Design } from '../core/design.ts';
 import type { LatencyTarget } from '../core/value-types.ts';
-import { isBroken, LEAST_FAILURES, type Finder, type Outcomes } from './finder.ts';
+import { foldRequests, isBroken, LEAST_FAILURES, type Finder, type Outcomes } from './finder.ts';
 
 const BROKEN_SHARE = 0.25;
 /** A class is slow if this share of its requests exceeds the highest latency limit. */
@@ -83,20 +83,17 @@ function warningsOf({ division, classes }: Table, verdicts: readonly Verdict[], 
 
 export function brokenRequests(design: Design, view: RunView): Finder {
   const limit = latencyLimitOf(design);
-  const tables = DIVISIONS.map((division): Table => ({ division, classes: new Map() }));
-  const add = (request: Operation): void => {
-    if (request.background === true || request.outcome === 'pending') return;
-    for (const { division, classes } of tables)
-      for (const name of division.classesOf(request)) count(classes, name, request, limit);
-  };
-  const isDropped = view.follow?.(add);
+  const tablesAtEnd = foldRequests(
+    view,
+    () => DIVISIONS.map((division): Table => ({ division, classes: new Map() })),
+    (tables, request) => {
+      for (const { division, classes } of tables)
+        for (const name of division.classesOf(request)) count(classes, name, request, limit);
+    },
+  );
   return (verdicts) => {
-    if (isDropped?.() !== true) {
-      for (const { classes } of tables) classes.clear();
-      view.operations.forEach(add);
-    }
     // One cause shows in several divisions.
-    const all = tables.map((table) => warningsOf(table, verdicts, limit));
+    const all = tablesAtEnd().map((table) => warningsOf(table, verdicts, limit));
     return all.find((warnings) => warnings.length > 0) ?? [];
   };
 }

@@ -21,18 +21,27 @@ function maskOf(caller: Component, call: CallDesign, { components }: Topology): 
 }
 
 /** Returns a function that says why a callee no longer answers at the end of the run, if it does not. */
-function watchCallee(callee: Component, topology: Topology, routes: Routes, view: RunView): () => string | undefined {
+function watchCallee(
+  caller: Component,
+  callee: Component,
+  topology: Topology,
+  routes: Routes,
+  view: RunView,
+): () => string | undefined {
+  const callers = new Set(refsOf(topology, caller.name).map(({ id }) => id));
   let failures = 0;
   let since: Micros = 0;
   for (const node of refsOf(topology, callee.name))
-    view.observe?.(node, (event, _call, at) => {
+    view.observe?.(node, (event, { callerNode }, at) => {
+      if (!callers.has(callerNode?.id ?? '')) return;
       if (event === 'succeeded') failures = 0;
       if (event === 'failed' && failures++ === 0) since = at;
     });
   return () => {
     // A fault that has healed leaves nothing to hide.
     if (view.healedAt !== undefined && view.healedAt > 0) return undefined;
-    if (failures >= LEAST_FAILURES) return `every call to ${callee.name} has failed since ${instantText(since)}`;
+    if (failures >= LEAST_FAILURES)
+      return `every call from ${caller.name} to ${callee.name} has failed since ${instantText(since)}`;
     const sources = routes.readSourcesOf([callee, '']).filter((name) => topology.components.has(name));
     const down = [callee.name, ...(sources.length === 1 ? sources : [])].find((name) =>
       refsOf(topology, name).every((node) => view.node(node).status !== 'up'),
@@ -47,7 +56,9 @@ export function deadSources(topology: Topology, view: RunView): Finder {
   const watched = [...components.values()].flatMap((caller) =>
     caller.calls.flatMap((call) => {
       const mask = maskOf(caller, call, topology);
-      return mask ? { mask, outage: watchCallee(components.get(call.to) as Component, topology, routes, view) } : [];
+      return mask
+        ? { mask, outage: watchCallee(caller, components.get(call.to) as Component, topology, routes, view) }
+        : [];
     }),
   );
   return () =>

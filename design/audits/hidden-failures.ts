@@ -5,9 +5,12 @@ import type { Topology } from '../framework/site.ts';
 import { brokenRequests } from './broken-requests.ts';
 import { deadSources } from './dead-sources.ts';
 import { failingOptionalCalls } from './failing-optional-calls.ts';
+import { lastingSlowdown, hiddenOutage } from './lapses.ts';
+import { lostSessions } from './lost-sessions.ts';
 import { mergedMessages } from './merged-messages.ts';
-import { staleReplicas } from './stale-replicas.ts';
+import { staleReads } from './stale-reads.ts';
 import { unlistedChecks } from './unlisted-checks.ts';
+import { unsafeRetries } from './unsafe-retries.ts';
 
 /** It says nothing if a check is violated, which is reason enough to look at the run. */
 export const hiddenFailures = (design: Design, topology: Topology): Audit => ({
@@ -16,8 +19,12 @@ export const hiddenFailures = (design: Design, topology: Topology): Audit => ({
       deadSources(topology, view),
       failingOptionalCalls(topology, view),
       brokenRequests(design, view),
-      staleReplicas(design, topology, view),
+      hiddenOutage(design, view),
+      lastingSlowdown(view),
+      lostSessions(view),
+      staleReads(design, topology, view),
       mergedMessages(topology, view),
+      unsafeRetries(topology),
       unlistedChecks(design, topology),
     ];
     return (verdicts, rerun) =>

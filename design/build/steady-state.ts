@@ -1,10 +1,10 @@
 /** Describes the load and the releases of a design, so that a run can tell whether it has reached a steady state. */
 import { s, type ExpectedRollout, type Micros, type SteadyStateOptions } from '../../sim/index.ts';
-import { loadSteps } from '../components/clients.ts';
+import { loadSteps, UNTIL } from '../components/clients.ts';
 import { isBoundedQueue } from '../components/queue.ts';
 import { RELEASE, releaseOf, releaseStartupTime } from '../components/release.ts';
 import type { Design } from '../core/design.ts';
-import { givenValue, valueOf } from '../core/field.ts';
+import { givenValue, isSet, valueOf } from '../core/field.ts';
 import { endOf, type RateStep } from '../core/rate-schedule.ts';
 import { FOREVER } from '../core/special-values.ts';
 import { ACTION_AT, undoStep } from '../framework/actions.ts';
@@ -37,6 +37,14 @@ const hasChance = (values: object): boolean =>
     typeof value === 'object' && value !== null ? hasChance(value) : CHANCES.includes(key) && value !== 0,
   );
 
+/** Returns the first time at which a cycle or a ramp reaches its rate. */
+function peakOf(step: RateStep): Micros {
+  const [from, , change] = step;
+  if (change?.kind !== 'cycle') return change?.kind === 'ramp' ? endOf(step) : from;
+  const { peakAt, period } = change;
+  return peakAt - period * Math.floor((peakAt - from) / period);
+}
+
 export function steadyStateOf({ run, faults }: Design, topology: Topology): SteadyStateOptions {
   const all = [...topology.components.values()];
   const clients = all.filter(({ type }) => type.clients !== undefined);
@@ -46,6 +54,10 @@ export function steadyStateOf({ run, faults }: Design, topology: Topology): Stea
   // A ramp that ends late leaves too little of a constant load to judge.
   const isLateRamp = (step: RateStep): boolean => step[2]?.kind === 'ramp' && endOf(step) > (3 * until) / 4;
   const cycles = steps.flatMap(([, , change]) => (change?.kind === 'cycle' ? change.period : []));
+  const peaks = clients
+    .filter((one) => !isSet(one, UNTIL))
+    .flatMap(loadSteps)
+    .flatMap((step) => (step[0] < until && peakOf(step) > until ? peakOf(step) : []));
   const changes = [
     ...stops,
     ...steps.flatMap((step) => (isLateRamp(step) ? step[0] : [step[0], endOf(step)])),
@@ -69,6 +81,7 @@ export function steadyStateOf({ run, faults }: Design, topology: Topology): Stea
       ramps: steps.some(isLateRamp) || undefined,
       window: windows.length === 0 ? undefined : Math.max(...windows),
       cycle: cycles.length === 0 ? undefined : Math.max(...cycles),
+      peakAt: peaks.length === 0 ? undefined : Math.max(...peaks),
       failsByChance: [...all, ...faults].some(({ values }) => hasChance(values)) ? undefined : false,
       timeout: timeout > 0 && timeout < FOREVER ? timeout : undefined,
     }),

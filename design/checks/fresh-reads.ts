@@ -4,11 +4,13 @@
  */
 import {
   checkOptions,
+  durationText,
   forEachScope,
   linearizable,
   register,
   withOperations,
   type Check,
+  type Micros,
   type NodeRef,
   type OptionFields,
   type RunView,
@@ -66,6 +68,11 @@ export interface FreshReadsOptions {
    * @defaultValue All reads are checked.
    */
   readonly clients?: readonly NodeRef[];
+  /**
+   * The longest time, in microseconds, by which a read may be out of date (bounded staleness).
+   * @defaultValue `0`
+   */
+  readonly staleness?: Micros;
 }
 
 const OPTIONS: OptionFields<FreshReadsOptions> = {
@@ -75,6 +82,7 @@ const OPTIONS: OptionFields<FreshReadsOptions> = {
   copies: true,
   only: true,
   clients: true,
+  staleness: true,
 };
 
 const responseText = (id: string, { key, value }: Access): string => `${id}\n${key}\n${String(value)}`;
@@ -153,27 +161,34 @@ function markStored(writes: ReadonlyMap<string, ClientAccess>, traffic: Readonly
     }
 }
 
-function registerVerdict(name: string, accesses: readonly Access[], view: RunView): Verdict {
+type Limit = Required<Pick<FreshReadsOptions, 'name' | 'staleness'>>;
+
+function registerVerdict({ name, staleness }: Limit, accesses: readonly Access[], view: RunView): Verdict {
   const known = view.operations.length;
-  const operations = asOperations(accesses, known);
+  const operations = asOperations(accesses, known, staleness);
   const verdict = linearizable(register(), { name })
     .begin(withOperations(view, () => operations))
     .finish();
   if (verdict.witness === undefined) return verdict;
   const { sentence, at, operations: cited, explained, facts } = verdict.witness;
+  if (staleness > 0) {
+    const message = `a read is more than ${durationText(staleness)} out of date: ${sentence}`;
+    return { ...verdict, message, witness: { sentence: message, at, operations: cited.filter((id) => id < known) } };
+  }
   if ([...cited, ...(explained?.order ?? [])].every((id) => id < known)) return verdict;
   // Calls between components are not in the history, so the witness cannot list them.
   return { ...verdict, witness: { sentence, at, operations: [], facts: { kind: facts?.['kind'] } } };
 }
 
 function storeVerdict(
-  name: string,
+  limit: Limit,
   store: string,
   traffic: Traffic,
   writes: ReadonlyMap<string, ClientAccess>,
   view: RunView,
   isChecked: (read: Access) => boolean,
 ): Verdict {
+  const { name } = limit;
   const { served, copied, waiting, ambiguous } = traffic;
   const sent = traffic.reads.filter(isChecked);
   if (sent.length + served.length + copied.length + ambiguous === 0)
@@ -186,7 +201,7 @@ function storeVerdict(
   const verdicts: Verdict[] = [];
   const evaluate = (reads: readonly Access[], written: () => readonly Access[]): void => {
     if (reads.length > 0 && verdicts.at(-1)?.status !== 'violated')
-      verdicts.push(registerVerdict(name, [...reads, ...written()], view));
+      verdicts.push(registerVerdict(limit, [...reads, ...written()], view));
   };
   evaluate(served, () => writesSeenByClients(store, traffic.writes, writes, served));
   evaluate(answered, () => traffic.writes);
@@ -204,9 +219,20 @@ function storeVerdict(
 
 /** Checks that no read is stale: the reads and writes of each store are linearizable, for its callers and for clients. */
 export function freshReads(options: FreshReadsOptions): Check {
-  const { name, stores, routes, copies = [], only, clients } = checkOptions(options, OPTIONS, 'freshReads');
+  const {
+    name,
+    stores,
+    routes,
+    copies = [],
+    only,
+    clients,
+    staleness = 0,
+  } = checkOptions(options, OPTIONS, 'freshReads');
   const isChecked = (read: Access): boolean => clients?.some(({ id }) => id === clientOfRequest(read.id)) ?? true;
-  const description = linearizable(register(), { name });
+  const description = {
+    ...linearizable(register(), { name }),
+    ...(staleness > 0 && { promise: `no read is more than ${durationText(staleness)} out of date` }),
+  };
   return {
     ...description,
     begin(view) {
@@ -239,7 +265,10 @@ export function freshReads(options: FreshReadsOptions): Check {
           markStored(writes, traffic);
           const verdicts = [...traffic]
             .filter(([store]) => store === (only ?? store))
-            .map(([store, own]) => [store, storeVerdict(name, store, own, writes, view, isChecked)] as const);
+            .map(
+              ([store, own]) =>
+                [store, storeVerdict({ name, staleness }, store, own, writes, view, isChecked)] as const,
+            );
           const relevant = verdicts.filter(([, { irrelevant }]) => irrelevant !== true);
           const checks = (relevant.length > 0 ? relevant : verdicts).map(
             ([store, verdict]) =>

@@ -140,10 +140,14 @@ export const completedWrites = (
     return cause !== undefined && cause.to > write.to ? { ...write, caller: cause.caller, to: cause.to } : write;
   });
 
-/** Converts accesses to operations. Those that are not in the history get ids from `firstId` on. Events at one instant are concurrent. */
-export function asOperations(accesses: readonly Access[], firstId: number): readonly Operation[] {
-  const sorted = accesses.toSorted((a, b) => a.from - b.from);
-  const times = [...sorted.map(({ from }) => from), ...sorted.map(({ to }) => Math.min(to, NEVER))];
+/**
+ * Converts accesses to operations. Those that are not in the history get ids from `firstId` on. Events at one instant are concurrent.
+ * A read is ordered as if it had begun `staleness` earlier (Δ-atomicity; Golab, Li and Shah, PODC 2011).
+ */
+export function asOperations(accesses: readonly Access[], firstId: number, staleness: Micros): readonly Operation[] {
+  const startOf = ({ f, from }: Access): Micros => (f === 'read' ? from - staleness : from);
+  const sorted = accesses.toSorted((a, b) => startOf(a) - startOf(b));
+  const times = [...sorted.map(startOf), ...sorted.map(({ to }) => Math.min(to, NEVER))];
   const order = [...times.keys()].sort((a, b) => (times[a] as Micros) - (times[b] as Micros));
   const ranks = new Uint32Array(times.length);
   for (const [rank, event] of order.entries()) ranks[event] = rank;

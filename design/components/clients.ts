@@ -68,7 +68,7 @@ const THINK_TIME = field(
   'The time from a response to the next request of the same user. It is at least 1ms on average.',
   { default: 'exponential 1s', synonyms: ['think'] },
 );
-const UNTIL = field('until', period, 'The time of the last request.', {
+export const UNTIL = field('until', period, 'The time of the last request.', {
   absent: '1s before the end',
   keywords: { ...noLimit(FOREVER), ...forever(FOREVER) },
 });

@@ -144,6 +144,17 @@ export function oneOf<const K extends string>(...given: readonly (K | Term<K>)[]
   };
 }
 
+const neverStale = oneOf(term('never stale', { synonyms: ['linearizable'] }));
+const boundedStaleness = phrase('`at most 5s stale`', `at most (${SPAN}) stale`, ([text]) => positive(span(text)));
+
+/** `never stale`, or the longest time by which a read may be out of date. */
+export const staleness: ValueType<string | number> = {
+  ...neverStale,
+  expected: `${neverStale.expected} or a limit such as ${boundedStaleness.expected}`,
+  schema: { anyOf: [neverStale.schema, boundedStaleness.schema] },
+  parse: (value) => neverStale.parse(value) ?? boundedStaleness.parse(value),
+};
+
 export const keyCount = phrase('a number of keys such as 1500', String.raw`(\d+)(?: keys?)?`, ([n]) =>
   positive(Number(n)),
 );

@@ -148,7 +148,7 @@ export function freshReadsOf(subject: Subject, only?: string): Check {
     stores,
     routes,
     ...nonEmpty({ copies: copiedSources(subject) }),
-    ...defined({ only }),
+    ...defined({ only, staleness: typeof subject.target === 'number' ? subject.target : undefined }),
     ...clientsOf(subject),
   });
 }

@@ -24,7 +24,7 @@ import {
 } from '../../sim/slo/slo-targets.ts';
 import { ABSENT, none, unlimited } from '../core/special-values.ts';
 import { plainName, term } from '../core/terms.ts';
-import { oneOf, within, type LatencyTarget, type ValueType } from '../core/value-types.ts';
+import { oneOf, staleness, within, type LatencyTarget, type ValueType } from '../core/value-types.ts';
 import { freshReadsOf, type ComponentCheck, type Subject } from '../framework/component-checks.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
 import type { UseModels } from '../framework/site.ts';
@@ -187,8 +187,8 @@ export const CHECK_TYPES: readonly CheckType[] = [
   ),
   guarantee(
     'reads',
-    oneOf(term('never stale', { synonyms: ['linearizable'] })),
-    'Every read returns the last acknowledged write (linearizability), for clients and for the callers of each store or cache.',
+    staleness,
+    'Every read returns the last acknowledged write (linearizability), or one that was the last within the limit, for clients and for the callers of each store or cache.',
     {
       buildForAll: freshReadsOf,
       hasOneVerdict: true,

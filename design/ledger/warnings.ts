@@ -32,7 +32,7 @@ export function ledgerWarnings(
     ...all.flatMap((one) => losses(one, reported)),
     ...all.flatMap((one) => (checked.has(one.account) ? [] : duplicates(one))),
     ...all.flatMap((one) => (checked.has(one.account) ? [] : unreadable(one))),
-    ...covered.flatMap(chargesOfFailedRequests),
+    ...new Set(covered.flatMap(effectsOfFailedRequests)),
     ...all.flatMap(deadLetters),
     ...all.flatMap((one) => optionalLosses(one, checked)),
     ...[...doubts]
@@ -67,14 +67,15 @@ function unreadable({ account, balance }: AccountBalance): string | [] {
   return `${count} acknowledged ${account.unit} of ${account.name} cannot be read at the end of the run${adviceFor(account)}`;
 }
 
-/** A timeout leaves a few users unsure whether they have paid. Many charges that their caller knew of and then failed are a defect. */
-function chargesOfFailedRequests({ account, balance }: AccountBalance): string | [] {
-  if (!('perRequest' in account) || account.perRequest !== true) return [];
-  const { length } = balance.items.filter(
-    ({ state, accepted, entry: { request } }) =>
-      state === 'done' && accepted !== undefined && (request?.outcome === 'fail' || request?.outcome === 'info'),
+/** A timeout leaves a few users unsure whether they have paid. Many effects that their caller knew of and then failed are a defect. */
+function effectsOfFailedRequests({ account, balance }: AccountBalance): string | [] {
+  if (account.unit !== 'effects' || account.keepers !== undefined) return [];
+  const done = balance.items.filter(
+    ({ state, accepted, isPromised }) => state === 'done' && accepted !== undefined && !isPromised,
   );
-  return isMany(length, USUAL_FAILURES, balance)
+  const countOf = (outcome: string): number => done.filter(({ entry }) => entry.request?.outcome === outcome).length;
+  const length = countOf('fail') + countOf('info');
+  return countOf('fail') >= LEAST_COUNT || isMany(length, USUAL_FAILURES, balance)
     ? `${length} requests took effect at ${account.name}, but their clients saw an error`
     : [];
 }

@@ -37,6 +37,8 @@ const LEAST_CONTENTION = 0.1;
 /** Extrapolations are rough, so the advised run is longer by this factor. */
 const MARGIN = 1.25;
 
+/** A planned change after this share of the load has had little time to take effect. */
+const LATE = 3 / 4;
 /** The load begins by this time. */
 const WARM_UP = s(1);
 /** A backlog is worth a longer run if it ends this many items above this multiple of its earlier size. */
@@ -77,11 +79,12 @@ export class Forecaster {
     );
   }
 
-  /** Returns true if the end of the load gives a reason to try a longer run: a lasting fault, a backlog, or an SLO that is being missed. */
+  /** Returns true if the end of the load gives a reason to try a longer run: a lasting fault, a late change, a backlog, or an SLO that is being missed. */
   isSuspect(slos: readonly SloEvidence[], verdicts: readonly Verdict[]): boolean {
     const { until, view } = this;
     if (view.end - until > LONGEST_PAUSE + view.end / 32) return false;
     if (view.healedAt === undefined || verdicts.some(({ pending = 0 }) => pending >= LEAST_WAITING)) return true;
+    if (this.plan.from > LATE * until) return true;
     const start = Math.min(this.plan.from, WARM_UP);
     const after = (share: number): Micros => start + share * (until - start);
     const lastEighth = after(7 / 8);
@@ -94,6 +97,16 @@ export class Forecaster {
       .toJSON()
       .gauges.flatMap(({ name, series }) => (isBacklogGauge(name) ? (series ?? []) : []));
     return slos.some(isMissing) || [...gauges, ...slos.map(({ course }) => course.backlog)].some(hasRisen);
+  }
+
+  /** Describes each queue of calls that certainly grows. Message queues are left to the checks of their messages. */
+  overloads(): readonly string[] {
+    return this.view.metrics.toJSON().gauges.flatMap(({ scope, name }) => {
+      const trend = isBacklogGauge(name) && name !== 'waiting' ? this.trendOfGauge(scope, name) : undefined;
+      return trend?.isCertain === true
+        ? `the backlog of ${scope} ${growthText(trend)}, and no check is about the calls that wait in it`
+        : [];
+    });
   }
 
   /** Predicts a metric that is proportional to a backlog of a node, and has used `share` of its limit. */

@@ -32,6 +32,11 @@ export interface SteadyStateOptions {
    */
   readonly cycle?: Duration;
   /**
+   * The time at which a cycle or a ramp reaches its highest rate, if that is after `until`.
+   * @defaultValue The load has peaked by then.
+   */
+  readonly peakAt?: Duration;
+  /**
    * The time after which clients give up a request.
    * @defaultValue Never.
    */
@@ -68,6 +73,7 @@ const OPTIONS: OptionFields<SteadyStateOptions> = {
   until: 'a duration such as "29s"',
   ramps: true,
   cycle: true,
+  peakAt: true,
   timeout: true,
   boundedQueues: true,
   rollouts: true,
@@ -95,6 +101,7 @@ export interface LoadPlan {
   readonly until: Micros;
   readonly ramps: boolean;
   readonly cycle: Micros | undefined;
+  readonly peakAt: Micros | undefined;
   readonly timeout: Micros;
   readonly boundedQueues: readonly string[];
   readonly rollouts: readonly RolloutPlan[];
@@ -115,6 +122,7 @@ export function loadPlanOf(options: SteadyStateOptions): LoadPlan {
     window: time(options.window ?? '1s', 'window'),
     failsByChance: options.failsByChance ?? true,
     cycle: cycle === undefined ? undefined : time(cycle, 'cycle'),
+    peakAt: options.peakAt === undefined ? undefined : time(options.peakAt, 'peakAt'),
     timeout: timeout === undefined ? Infinity : time(timeout, 'timeout'),
     boundedQueues: (nodes.boundedQueues ?? []).map(({ id }) => id),
     rollouts: (nodes.rollouts ?? []).map((one, i) => {

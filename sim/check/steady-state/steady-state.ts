@@ -18,8 +18,8 @@ import { loadPlanOf, type LoadPlan, type RolloutPlan, type SteadyStateOptions } 
 /** The phases of a `rollout` that still has instances to replace. */
 const UNFINISHED: readonly string[] = ['waiting', 'canary', 'rolling'];
 const FINISHED: readonly string[] = ['baking', 'done'];
-/** The time for which the advised run continues after a rollout. */
-const AFTER_ROLLOUT = s(5);
+/** The time for which the advised run continues after a rollout or a peak. */
+const AFTER_CHANGE = s(5);
 /** The rule of three: n items without a miss show, with 95 % confidence, that fewer than 3/n miss. */
 const CONFIDENT_MISSES = 3;
 /** If no request can fail by chance, a sample is too small only if its error budget is below this share of a request. */
@@ -69,8 +69,8 @@ class SteadyState implements SteadyStateRules {
   /** The client groups of one check are one sample. */
   private readonly samples = new Map<string, Sample>();
   private readonly slos: SloEvidence[] = [];
-  /** Set if a release has not finished in the longer run either. */
-  private unfinishedRelease: string | undefined;
+  /** The warnings about what the longer run has not covered either. */
+  private readonly untested: string[] = [];
 
   /** @throws ConfigError if an option is invalid. */
   constructor(view: RunView, options: SteadyStateOptions) {
@@ -112,16 +112,21 @@ class SteadyState implements SteadyStateRules {
 
   confirmed(verdicts: readonly Verdict[], events: number, rerun: Rerun): readonly Verdict[] {
     if (!verdicts.some(isHeld)) return verdicts;
-    const { durationParam, rollouts, window } = this.plan;
+    const { durationParam, rollouts, window, peakAt } = this.plan;
     const { end } = this.view;
     const [release] = rollouts.flatMap((rollout) => this.doubtAbout(rollout) ?? []);
-    const duration = end + window * Math.ceil((Math.max(HORIZON * end, release?.duration ?? 0) - end) / window);
+    const needed = Math.max(HORIZON * end, release?.duration ?? 0, (peakAt ?? 0) + AFTER_CHANGE);
+    const duration = end + window * Math.ceil((needed - end) / window);
     const isWorthIt =
       durationParam !== undefined &&
       (events * duration) / end <= MOST_EVENTS &&
-      (release !== undefined || new Forecaster(this.view, this.plan).isSuspect(this.slos, verdicts));
+      (release !== undefined ||
+        peakAt !== undefined ||
+        new Forecaster(this.view, this.plan).isSuspect(this.slos, verdicts));
     const longer = isWorthIt ? rerun({ [durationParam]: durationText(duration) }) : [];
-    if (release !== undefined && longer.some(isAboutRelease)) this.unfinishedRelease = release.reason;
+    if (release !== undefined && longer.some(isAboutRelease)) this.untested.push(release.reason);
+    if (peakAt !== undefined && longer.length === 0)
+      this.untested.push(`the load peaks at ${durationText(peakAt)}, after the end; ${advice(peakAt + AFTER_CHANGE)}`);
     return verdicts.map((verdict) => {
       if (!isHeld(verdict)) return verdict;
       const other = longer.find(({ check }) => check === verdict.check);
@@ -140,7 +145,7 @@ class SteadyState implements SteadyStateRules {
     if (!isPending && !(FINISHED.includes(phase) && since > until)) return undefined;
     const finish = isPending ? at + Math.max(instances * perInstance, 2 * (end - at)) : since;
     const longer = this.plan.until < end - s(2) ? ', with a later `until`' : '';
-    const duration = Math.max(finish, end) + AFTER_ROLLOUT;
+    const duration = Math.max(finish, end) + AFTER_CHANGE;
     const reason = `${RELEASE} ${id} had not finished when the load ended at ${instantText(until)}`;
     return { reason: `${reason}; ${advice(duration)}${longer}`, duration };
   }
@@ -154,7 +159,9 @@ class SteadyState implements SteadyStateRules {
           `${check}: ${size} ${items} are too few to test a target of ${percentText(1 - budget)}; ` +
           `raise the rate or the duration to get at least ${Math.round(CONFIDENT_MISSES / budget)}`,
       );
-    return this.unfinishedRelease === undefined ? tooFew : [this.unfinishedRelease, ...tooFew];
+    const isPass = verdicts.every(({ status, irrelevant }) => status === 'held' || irrelevant === true);
+    const overloads = isPass ? new Forecaster(this.view, this.plan).overloads() : [];
+    return [...this.untested, ...overloads, ...tooFew];
   }
 }
 

@@ -260,7 +260,7 @@ describe.each(['kv store', 'sql database'])('a replica of a %s that is cut off f
     });
 
   test('is a warning if it still answers reads @slow', () => {
-    expect(warningsOf(text('replicas'))).toEqual([expect.stringMatching(/db\.2 answers reads.*replication lag/)]);
+    expect(warningsOf(text('replicas'))).toEqual([expect.stringMatching(/out of date/)]);
   });
 
   test('is no warning if it catches up or answers none @slow', () => {
@@ -284,4 +284,134 @@ test('a provider that has never answered is skipped if its fallback takes every 
   expect(statusWith('{ crash: first, at: 500ms, permanent: yes }')).toBe('held');
   const lateReplies = '{ link delay: first -> api, by: 500ms, at: 500ms }, { crash: first, at: 5s, permanent: yes }';
   expect(statusWith(lateReplies)).not.toBe('held');
+});
+
+describe('reads that stay out of date', () => {
+  const text = (ttl, checks) => `question: q
+duration: 20s
+components:
+  readers: { type: clients, rate: 30/s, keys: 5, calls: api }
+  editors: { type: clients, rate: 1/s, keys: 5, reads: 0%, calls: db }
+  api: { type: server, calls: { db: { cache: pages } } }
+  pages: { type: cache, ttl: ${ttl} }
+  db: { type: kv store }
+checks: { availability: 90%${checks ?? ''} }`;
+
+  test('are a warning, unless a short TTL or a check says how stale they may be @slow', () => {
+    expect(warningsOf(text('1h'))).toEqual([expect.stringMatching(/reads: at most 5s stale/)]);
+    expect(warningsOf(text('8s'))).toEqual([]);
+    expect(warningsOf(text('1h', ', reads: at most 1h stale'))).toEqual([]);
+  });
+
+  test('violate a limit below the TTL, and not one above it', () => {
+    const statusAt = (limit) => runDesign(text('8s', `, reads: at most ${limit} stale`)).status;
+    expect([statusAt('4s'), statusAt('9s')]).toEqual(['violated', 'held']);
+  });
+});
+
+test('a release that stops every request is a warning, and a rolling one or a fault is not', () => {
+  const servers = ['api: { type: load balancer, calls: web }', 'web: { type: server, instances: 3 }'];
+  const release = (strategy) => `v2: { type: release, target: web, at: 3s, startup time: 2s, strategy: ${strategy} }`;
+  const options = { checks: 'availability: 80%', users: 'reads: 100%', seconds: 20 };
+  expect(warningsOf(design([...servers, release('all at once')], options))).toEqual([
+    expect.stringMatching(/every request failed/),
+  ]);
+  expect(warningsOf(design([...servers, release('rolling')], options))).toEqual([]);
+  expect(warningsOf(design(servers, { ...options, faults: '{ crash: web, at: 3s, for: 2s }' }))).toEqual([]);
+});
+
+test('latency that stays high after a fault has healed is a warning', () => {
+  const text = (delay) =>
+    design(
+      [
+        `api: { type: dns, policy: failover, ttl: 1s, health check: { every: 500ms }, fail back: { after: ${delay} }, calls: [near, far] }`,
+        'near: { type: server }',
+        'far: { type: server, latency: 60ms }',
+      ],
+      { faults: '{ crash: near, at: 4s, for: 3s }', checks: 'availability: 70%', seconds: 20 },
+    );
+  expect(warningsOf(text('1h'))).toEqual([expect.stringMatching(/has not returned/)]);
+  expect(warningsOf(text('1s'))).toEqual([]);
+});
+
+test('sessions that a restart loses are a warning', () => {
+  const text = (faults) =>
+    design(['api: { type: server, sessions: in memory }'], { users: 'keys: 30', checks: 'availability: 70%', faults });
+  expect(warningsOf(text('{ restart: api, at: 4s }'))).toEqual([expect.stringMatching(/logged out/)]);
+  expect(warningsOf(text(''))).toEqual([]);
+});
+
+test('an overloaded server that no request waits for is a warning @slow', () => {
+  const text = (time) =>
+    design(
+      [
+        'api: { type: server, calls: { index: { async: yes, timeout: none } } }',
+        `index: { type: server, service time: ${time} }`,
+      ],
+      { users: 'reads: 100%', seconds: 30 },
+    );
+  expect(warningsOf(text('80ms'))).toContainEqual(expect.stringMatching(/backlog of index grows/));
+  expect(warningsOf(text('30ms'))).toEqual([]);
+});
+
+test('a few charges of requests that then fail for certain are a warning @slow', () => {
+  const text = (rate) =>
+    design(
+      [
+        'api: { type: server, calls: [bank, seats] }',
+        'bank: { type: payment service }',
+        `seats: { type: server, error rate: ${rate} }`,
+      ],
+      { checks: 'payments: charged once', seconds: 100 },
+    );
+  expect(warningsOf(text('0.6%'))).toEqual([expect.stringMatching(/took effect at bank/)]);
+  expect(warningsOf(text('0%'))).toEqual([]);
+});
+
+test('parcels for orders that were never committed are a warning @slow', () => {
+  const text = (publish) =>
+    design(
+      [
+        `api: { type: outbox service, publish: ${publish}, calls: [db, orders] }`,
+        'db: { type: sql database }',
+        'orders: { type: queue }',
+        'packer: { type: workers, queue: orders, calls: van }',
+        'van: { type: courier }',
+      ],
+      { faults: '{ partition: [[db], [api]], at: 4s, for: 1s }', checks: 'effects: exactly once' },
+    );
+  expect(warningsOf(text('before commit'))).toEqual([expect.stringMatching(/took effect at van/)]);
+  expect(warningsOf(text('after commit'))).toEqual([]);
+});
+
+test('a job that reads its own key from a lagging replica is a warning @slow', () => {
+  const text = (source) =>
+    design([
+      'api: { type: server, calls: [db, jobs] }',
+      'db: { type: kv store, replicas: "1, async", replication lag: 300ms }',
+      'jobs: { type: queue }',
+      `worker: { type: workers, queue: jobs, calls: { db: { for: reads, read from: ${source} } } }`,
+    ]);
+  expect(warningsOf(text('replicas'))).toEqual([expect.stringContaining('reads: never stale')]);
+  expect(warningsOf(text('primary'))).toEqual([]);
+});
+
+test('a retry of a charge without idempotency keys is a warning, even if none happened', () => {
+  const text = (retries, keys) =>
+    design(
+      [
+        `api: { type: server, calls: { bank: { retries: ${retries} } } }`,
+        `bank: { type: payment service, idempotency keys: ${keys} }`,
+      ],
+      { checks: 'payments: charged once' },
+    );
+  expect(warningsOf(text(2, 'ignored'))).toEqual([expect.stringMatching(/api retries calls to bank/)]);
+  expect([warningsOf(text(0, 'ignored')), warningsOf(text(2, 'durable'))]).toEqual([[], []]);
+});
+
+test('an outage that a long run dilutes is a warning, unless a window covers it @slow', () => {
+  const text = (checks) =>
+    design(['api: { type: server }'], { faults: '{ crash: api, at: 100s, for: 4s }', seconds: 560, checks });
+  expect(warningsOf(text('availability: 99%'))).toEqual([expect.stringMatching(/every request failed/)]);
+  expect(warningsOf(text('availability: 50% in every 20s'))).toEqual([]);
 });

@@ -208,3 +208,16 @@ test('a check is undecided if a backlog grows once an unfinished release has fin
       .status;
   expect([statusAt('2x'), statusAt('1x')]).toEqual(['undecided', 'held']);
 });
+
+test.each([
+  ['a cycle that peaks after the end', (rate) => `{ min: 5/s, max: ${rate}/s, period: 200s }`, SERVER],
+  ['a ramp that ends after the end', (rate) => `[5/s, ramp to ${rate}/s from 2s over 100s]`, SERVER],
+  [
+    'a late step that a burst allowance hides',
+    (rate) => `[5/s, ${rate}/s from 10s]`,
+    ['front: { type: rate limiter, rate: 40/s, calls: api }', 'api: { type: server }'],
+  ],
+])('%s is tested in a longer run @slow', (_name, load, components) => {
+  const statusAt = (rate) => runDesign(design(load(rate), components, 'checks: { availability: 99% }')).status;
+  expect([statusAt(50), statusAt(15)]).toEqual(['undecided', 'held']);
+});
