@@ -46,7 +46,7 @@ export { assertHolds, type AssertHoldsOptions } from './assert-holds.ts';
 export { NODE_FLAGS } from './node/realm/internals.ts';
 export { inOwnTurn } from './node/realm/own-turn.ts';
 export { finalState } from '../services/base/final-state.ts';
-export type { Service } from '../services/base/service.ts';
+export type { Service } from './hosting/service.ts';
 export {
   testAuthority,
   type CertificateOptions,

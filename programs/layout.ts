@@ -2,7 +2,7 @@
 import { ConfigError, type NodeRef, type World } from '../sim/index.ts';
 import type { ProgramState } from './os/machine/state.ts';
 import type { KnownMachines } from './os/network/options.ts';
-import { isService, type Deployment, type ServiceMachine, type ServicePlace } from '../services/base/service.ts';
+import { isService, type Deployment, type ServiceMachine, type ServicePlace } from './hosting/service.ts';
 
 export type Entry<P> =
   | { readonly key: string; readonly program: P }

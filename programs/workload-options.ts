@@ -11,7 +11,7 @@ import {
   type NemesisLimits,
   type OptionFields,
 } from '../sim/index.ts';
-import type { Service } from '../services/base/service.ts';
+import type { Service } from './hosting/service.ts';
 import type { MachinesOptions } from './machines-options.ts';
 import type { PlacedMachine, ProgramOptions } from './machines.ts';
 import type { Plan } from './workloads/plan.ts';

@@ -10,7 +10,7 @@ import {
   type World,
 } from '../sim/index.ts';
 import { inlineSourceMap } from './node/modules/inline-source-map.ts';
-import { isService } from '../services/base/service.ts';
+import { isService } from './hosting/service.ts';
 import { machinesIn, type ProgramOptions } from './machines.ts';
 import { currentHostFiles } from './node/project/file-view.ts';
 import type { Recording } from './os/base/recorder.ts';

@@ -25,7 +25,7 @@ const PRODUCT = [
   'scenarios/index.ts',
   'reports/index.ts',
   'programs/index.ts',
-  'programs/compose/settings-schema.ts',
+  'compose/settings-schema.ts',
   'services/postgres/bridge/thread.ts',
   'cli/orrery.ts',
   'cli/run/run-worker.ts',

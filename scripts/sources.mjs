@@ -22,6 +22,7 @@ const FOLDERS = [
   'reports',
   'programs',
   'services',
+  'compose',
   'cli',
   'bench',
   'scripts',

@@ -2,7 +2,7 @@
 import { lstatSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { ConfigError } from '../../sim/index.ts';
-import { scenarioText, unsupportedText } from '../../programs/compose/scenario-text.ts';
+import { scenarioText, unsupportedText } from '../../compose/scenario-text.ts';
 import { withOverrides } from '../compose/files.ts';
 import { installCommands } from '../compose/needs.ts';
 import { readPlan, type ComposeFlags } from '../compose/read-plan.ts';

@@ -1,6 +1,6 @@
 /** Chooses the one step that would help a Compose project most, from a run without faults. */
-import type { ScenarioPlan } from '../../programs/compose/model.ts';
-import { noteText } from '../../programs/compose/scenario-text.ts';
+import type { ScenarioPlan } from '../../compose/model.ts';
+import { noteText } from '../../compose/scenario-text.ts';
 import { exitsOf } from '../../reports/analysis/program-exits.ts';
 import { s, type RunResult, type Verdict } from '../../sim/index.ts';
 import { installCommands } from './needs.ts';

@@ -1,9 +1,9 @@
 /** Maps Compose files to a scenario, for `init --from` and for the commands that accept them directly. */
 import { dirname, resolve } from 'node:path';
-import { readContainers } from '../../programs/compose/containers.ts';
-import type { ScenarioPlan } from '../../programs/compose/model.ts';
-import { planOf } from '../../programs/compose/plan.ts';
-import { scenarioText } from '../../programs/compose/scenario-text.ts';
+import { readContainers } from '../../compose/containers.ts';
+import type { ScenarioPlan } from '../../compose/model.ts';
+import { planOf } from '../../compose/plan.ts';
+import { scenarioText } from '../../compose/scenario-text.ts';
 import { withSlashes } from '../../programs/os/base/host-paths.ts';
 import { PROJECT_FILES } from '../host/project-files.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';

@@ -1,6 +1,6 @@
 /** Says what each service of a Compose project became, and what keeps the project from running. */
-import type { Entry, ScenarioPlan } from '../../programs/compose/model.ts';
-import { noteText } from '../../programs/compose/scenario-text.ts';
+import type { Entry, ScenarioPlan } from '../../compose/model.ts';
+import { noteText } from '../../compose/scenario-text.ts';
 
 function entryText({ factory, options }: Entry): string {
   const { instances, command, main, sql, url, hosts, openapi } = options;

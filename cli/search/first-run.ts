@@ -1,6 +1,6 @@
 /** Runs a Compose project once before its search, so that a wrong set-up is reported at once and is not a finding. */
 import { dirname } from 'node:path';
-import type { ScenarioPlan } from '../../programs/compose/model.ts';
+import type { ScenarioPlan } from '../../compose/model.ts';
 import { printable } from '../../reports/base/markup.ts';
 import { sessionLines, sessionsHeadline } from '../../reports/summary/sessions.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';

@@ -2,8 +2,8 @@
 import type { Micros } from '../../sim/index.ts';
 import type { Incarnation } from '../os/machine/incarnation.ts';
 import type { Connection } from '../os/network/connection.ts';
-import { idleSessions } from '../../services/base/idle-sessions.ts';
-import { keyActivity, type KeyLock } from '../../services/base/key-activity.ts';
+import { idleSessions } from '../hosting/idle-sessions.ts';
+import { keyActivity, type KeyLock } from '../hosting/key-activity.ts';
 import { listed } from '../os/protocols/decoder.ts';
 import { maskedKey } from '../os/protocols/masks.ts';
 import {

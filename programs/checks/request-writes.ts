@@ -2,7 +2,7 @@
  * Attributes committed writes and mail to the requests that were in progress, and learns what each route writes. It uses
  * times and values, because following causes through a program is slow, and works only for Node.
  */
-import { statementLogOf } from '../../services/base/statement-log.ts';
+import { statementLogOf } from '../hosting/statement-log.ts';
 import type { Micros } from '../../sim/index.ts';
 import { isServerFailure, succeeded, type Exchange } from '../clients/sessions/exchange.ts';
 import { openMailbox } from '../os/base/mailbox.ts';

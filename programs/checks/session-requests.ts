@@ -1,5 +1,5 @@
 /** Relates the requests of sessions to each other and to the faults. */
-import { statementLogOf, type LoggedStatement } from '../../services/base/statement-log.ts';
+import { statementLogOf, type LoggedStatement } from '../hosting/statement-log.ts';
 import { partitionPoint } from '../../sim/base/binary-search.ts';
 import { groupBy } from '../../sim/base/collections.ts';
 import type { Micros } from '../../sim/index.ts';

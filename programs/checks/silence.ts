@@ -1,6 +1,6 @@
 /** Distinguishes a consumer that has stopped listening from one that has no work, or that may still recover. */
 import type { Micros } from '../../sim/index.ts';
-import { keyActivity } from '../../services/base/key-activity.ts';
+import { keyActivity } from '../hosting/key-activity.ts';
 import type { Incarnation } from '../os/machine/incarnation.ts';
 import type { Connection } from '../os/network/connection.ts';
 import { outgoingOf, programsOf, type EndedRun } from './ended-run.ts';

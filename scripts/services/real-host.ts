@@ -1,6 +1,6 @@
 /** Runs one of Orrery's servers on the real machine, so that tests can compare it with the original. */
 import { createRequire } from 'node:module';
-import type { ServerHost, ServiceRequest } from '../../services/base/host.ts';
+import type { ServerHost, ServiceRequest } from '../../programs/hosting/host.ts';
 
 const UNREPORTED: ServiceRequest = { waits() {}, resumes() {}, ends() {} };
 

@@ -5,7 +5,7 @@ import type * as Tls from 'node:tls';
 import { asHost } from '../../programs/os/base/as-host.ts';
 import { testAuthority } from '../../programs/os/tls/authority.ts';
 import { HEADER, isStandIn, TYPE } from '../../programs/os/tls/record-layout.ts';
-import type { ServiceHost } from './host.ts';
+import type { ServiceHost } from '../../programs/hosting/host.ts';
 import { seededSession, type SeededSession } from './seeded-tls.ts';
 
 const recordSize = (bytes: Buffer): number => (bytes.length < HEADER ? Infinity : HEADER + bytes.readUInt16BE(3));

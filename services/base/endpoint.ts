@@ -2,7 +2,7 @@
 import { ConfigError, type OptionFields } from '../../sim/index.ts';
 import { normalizeName } from '../../programs/os/network/names.ts';
 import { isDnsName } from '../../programs/os/network/options.ts';
-import type { ServiceNodeOptions } from './service.ts';
+import type { ServiceNodeOptions } from '../../programs/hosting/service.ts';
 
 export interface EndpointOptions {
   /**

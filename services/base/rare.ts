@@ -1,6 +1,6 @@
 /** Behaviour that a real service allows but seldom shows. It is sampled from the seed, so searches find it and repros repeat it. */
 import { ConfigError } from '../../sim/index.ts';
-import type { ServerHost } from './host.ts';
+import type { ServerHost } from '../../programs/hosting/host.ts';
 
 /** @throws ConfigError unless the option `rareBehaviour` is absent or a probability. */
 export function rareBehaviourFrom(given: unknown, product: string): number | undefined {

@@ -4,7 +4,7 @@ import type * as Net from 'node:net';
 import type { Micros } from '../../sim/index.ts';
 import { asHost } from '../../programs/os/base/as-host.ts';
 import { acceptTls } from '../base/accept-tls.ts';
-import type { ServiceHost } from '../base/host.ts';
+import type { ServiceHost } from '../../programs/hosting/host.ts';
 import { parseBody, parseForm } from './call.ts';
 import { textOf } from './routes.ts';
 import type { Reply, Stub } from './stub.ts';

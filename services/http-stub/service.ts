@@ -2,7 +2,7 @@
 import { checkOptions } from '../../sim/index.ts';
 import { ENDPOINT, endpointFrom, type EndpointOptions } from '../base/endpoint.ts';
 import { reportRead } from '../base/final-state.ts';
-import type { Service, ServiceMachine } from '../base/service.ts';
+import type { Service, ServiceMachine } from '../../programs/hosting/service.ts';
 import type { HttpStubCall } from './call.ts';
 import { onceVerdict } from './once.ts';
 import { routesFrom, type HttpStubResponse } from './routes.ts';

@@ -1,8 +1,8 @@
 /** Apache Kafka as a service for `machines()`. */
 import { systemCallsOf } from '../../programs/node/files/feature.ts';
 import { deviceOf } from '../../programs/os/files/storage.ts';
-import type { ServiceHost } from '../base/host.ts';
-import type { Deployment, Service, ServiceMachine, ServicePlace } from '../base/service.ts';
+import type { ServiceHost } from '../../programs/hosting/host.ts';
+import type { Deployment, Service, ServiceMachine, ServicePlace } from '../../programs/hosting/service.ts';
 import type { Broker, BrokerMachine } from './broker/broker.ts';
 import { newCluster, type Cluster } from './cluster/cluster.ts';
 import { handleOf, type KafkaHandle, type ReadReplica } from './handle.ts';

@@ -2,7 +2,7 @@
 import { checkOptions, ConfigError, nearest, parseDuration, parsePeriod, wholeNumber } from '../../sim/index.ts';
 import type { Duration, OptionFields } from '../../sim/index.ts';
 import { rareBehaviourFrom } from '../base/rare.ts';
-import type { ServiceNodeOptions } from '../base/service.ts';
+import type { ServiceNodeOptions } from '../../programs/hosting/service.ts';
 import { isInternal, type ClusterSettings } from './cluster/metadata.ts';
 import { MAX_PARTITIONS, type NewTopic } from './cluster/topic-changes.ts';
 import { configProblem, isValidTopicName, TOPIC_DEFAULTS, type TopicConfig } from './cluster/topic-config.ts';

@@ -1,5 +1,5 @@
 /** Starts the processes of a cluster. */
-import type { ServerHost } from '../base/host.ts';
+import type { ServerHost } from '../../programs/hosting/host.ts';
 import { Connection } from './api/connection.ts';
 import { Broker, type BrokerMachine, type ReplicationMethods } from './broker/broker.ts';
 import type { Cluster } from './cluster/cluster.ts';

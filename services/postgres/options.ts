@@ -1,6 +1,6 @@
 /** The options of `postgres()`. */
 import { checkOptions, ConfigError, parseDuration, type Duration, type OptionFields } from '../../sim/index.ts';
-import type { ServiceNodeOptions } from '../base/service.ts';
+import type { ServiceNodeOptions } from '../../programs/hosting/service.ts';
 import { ADMIN, RESERVED_SETTINGS } from './cluster/configuration.ts';
 import type { EngineConfig } from './engine/engine.ts';
 import type { FailoverTimes } from './server/failover.ts';

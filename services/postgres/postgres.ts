@@ -4,7 +4,7 @@ import { serialize } from 'node:v8';
 import { hashOf } from '../../programs/os/base/host-cache.ts';
 import { ConfigError } from '../../sim/index.ts';
 import { findOptional, packageVersion } from '../base/packages.ts';
-import type { Service, ServiceMachine, ServicePlace } from '../base/service.ts';
+import type { Service, ServiceMachine, ServicePlace } from '../../programs/hosting/service.ts';
 import { isValidated } from '../../programs/os/base/validated.ts';
 import { EngineFailure } from './bridge/bridge.ts';
 import type { JournalEntry } from './bridge/journal.ts';

@@ -4,7 +4,7 @@ import type { Duplex } from 'node:stream';
 import { asHost } from '../../programs/os/base/as-host.ts';
 import type { MailMessage } from '../../programs/os/base/mailbox.ts';
 import { acceptTls } from '../base/accept-tls.ts';
-import type { ServiceHost } from '../base/host.ts';
+import type { ServiceHost } from '../../programs/hosting/host.ts';
 import { Dialogue, GOODBYE, START_TLS, type Deliver } from './dialogue.ts';
 import { decodeMime } from './mime.ts';
 

@@ -6,8 +6,8 @@ import { afterAll, expect, test } from '@jest/globals';
 import { transformSync } from 'esbuild';
 import fc from 'fast-check';
 import { initFromCompose } from '../../cli/commands/init-from.ts';
-import { prismaCommands } from '../../programs/compose/prisma.ts';
-import { scenarioText } from '../../programs/compose/scenario-text.ts';
+import { prismaCommands } from '../../compose/prisma.ts';
+import { scenarioText } from '../../compose/scenario-text.ts';
 import * as programs from '../../programs/index.ts';
 import { ConfigError } from '../../sim/index.ts';
 

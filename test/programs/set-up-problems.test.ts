@@ -1,7 +1,7 @@
 /** Runs in which a host is missing or a service only returns errors. */
 import { resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { ErrorWatch } from '../../services/base/error-watch.ts';
+import { ErrorWatch } from '../../programs/hosting/error-watch.ts';
 import { summariseServices } from '../../reports/summary/services.ts';
 import { temporaryProjects } from './project.ts';
 import { simulate } from './simulate.ts';

@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { finalState, reportRead } from '../../services/base/final-state.ts';
-import { reportRequest } from '../../services/base/requests.ts';
+import { reportRequest } from '../../programs/hosting/requests.ts';
 import { htmlReport, runWarnings, searchText, summariseRun, textReport } from '../../reports/index.ts';
 import { headline } from '../../reports/analysis/headline.ts';
 import { mapWithServices } from '../../reports/services/service-map.ts';

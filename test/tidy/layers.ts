@@ -11,6 +11,7 @@ export const FOLDERS = [
   'reports',
   'programs',
   'services',
+  'compose',
   'cli',
   'bench',
 ] as const;
@@ -74,7 +75,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   ],
   'reports/page': ['reports/', 'sim/base/', 'sim/metrics/', 'sim/index.ts'],
   'reports/workbench': ['reports/', 'sim/base/', 'sim/metrics/', 'sim/index.ts', 'sim/search/', 'design/'],
-  programs: ['sim/index.ts', 'programs/', 'services/base/'],
+  programs: ['sim/index.ts', 'programs/'],
   'programs/index.ts': ['programs/', 'services/'],
   'programs/os': ['sim/index.ts', 'sim/check/core/assertions.ts'],
   'programs/assert': [],
@@ -99,8 +100,9 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'programs/os/',
     'programs/clients/steps/conversation.ts',
     'programs/clients/sessions/exchange.ts',
-    'services/base/',
+    'programs/hosting/',
   ],
+  'programs/hosting': ['sim/index.ts', ...LIST_HELPERS, 'programs/os/', 'programs/node/', 'programs/clients/'],
   'programs/workloads': [
     'sim/index.ts',
     'sim/check/specification.ts',
@@ -108,7 +110,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'programs/os/',
   ],
   'programs/maelstrom': ['sim/index.ts', 'programs/os/', 'programs/node/'],
-  'programs/compose': [
+  compose: [
     'sim/index.ts',
     'design/import/',
     'programs/checks/options.ts',
@@ -125,6 +127,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'programs/os/',
     'programs/node/',
     'programs/clients/',
+    'programs/hosting/',
     'services/base/',
   ],
   cli: [
@@ -137,6 +140,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'reports/',
     'programs/',
     'services/',
+    'compose/',
     'package.json',
   ],
   bench: [
@@ -172,11 +176,11 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   seedrandom: ['sim/random/'],
   immer: ['sim/world/', 'sim/run/scenario.ts', 'sim/run/run.ts'],
   '@stdlib': ['sim/base/'],
-  yaml: ['models/base/yaml-data.ts', 'programs/compose/', 'design/', 'learn/', 'programs/clients/openapi/'],
+  yaml: ['models/base/yaml-data.ts', 'compose/', 'design/', 'learn/', 'programs/clients/openapi/'],
   '@apidevtools': ['programs/clients/openapi/'],
   'set-cookie-parser': ['programs/clients/openapi/'],
   'json-schema-faker': ['programs/clients/openapi/'],
-  valibot: ['sim/', 'models/', 'scenarios/', 'reports/', 'programs/compose/', 'cli/'],
+  valibot: ['sim/', 'models/', 'scenarios/', 'reports/', 'compose/', 'cli/'],
   '@noble': ['reports/', 'programs/os/passwords/hash-thread.ts'],
   'hash-wasm': ['programs/os/passwords/hash-thread.ts'],
   'get-tsconfig': ['programs/'],
@@ -189,14 +193,14 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   ioredis: ['cli/fleet/'],
   yargs: ['cli/'],
   esbuild: ['cli/', 'bench/base/bundled.ts'],
-  picomatch: ['cli/project/', 'programs/compose/'],
+  picomatch: ['cli/project/', 'compose/'],
   ignore: ['cli/project/'],
   expect: ['sim/testing/'],
   'fast-check': ['sim/testing/'],
 };
 
 /** The folders that may import Node's built-in modules. */
-export const NODE_FOLDERS: readonly string[] = ['programs', 'services', 'cli', 'bench'];
+export const NODE_FOLDERS: readonly string[] = ['programs', 'services', 'compose', 'cli', 'bench'];
 
 /** The paths in which doc-comments.ts requires doc comments. */
 export const DOCUMENTED: readonly string[] = [

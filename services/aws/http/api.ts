@@ -1,6 +1,6 @@
 /** The interface between the HTTP server and the APIs of S3 and SQS. Times are in microseconds. */
 import { createHash } from 'node:crypto';
-import type { ServerHost } from '../../base/host.ts';
+import type { ServerHost } from '../../../programs/hosting/host.ts';
 
 export const SECOND = 1_000_000;
 export const ACCOUNT = '000000000000';

@@ -2,7 +2,7 @@
 import type * as Http from 'node:http';
 import { ACCOUNT, DEFAULT_REGION, SECOND, Unsupported, type ApiResponse } from '../http/api.ts';
 import { elementsAt, textAt, type XmlElement } from '../http/xml.ts';
-import type { ServerHost } from '../../base/host.ts';
+import type { ServerHost } from '../../../programs/hosting/host.ts';
 import { unquoted } from './conditions.ts';
 import { s3Error } from './errors.ts';
 import { percentEncoded, xmlResponse, type S3Request } from './operation.ts';

@@ -1,6 +1,6 @@
 /** One incarnation of a broker: its copy of the metadata, its replicas, and its links to the controller and its peers. */
 import { CallError } from '../../../sim/index.ts';
-import type { ServerHost } from '../../base/host.ts';
+import type { ServerHost } from '../../../programs/hosting/host.ts';
 import { NO_METADATA, type Cluster } from '../cluster/cluster.ts';
 import { Controller, heartbeatIntervalOf, type ControllerMethods, type Heartbeat } from '../cluster/controller.ts';
 import { isAlive, keyOf, NO_LEADER, type Metadata, type TopicState } from '../cluster/metadata.ts';

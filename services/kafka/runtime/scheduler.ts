@@ -1,5 +1,5 @@
 /** The timers and delayed operations of one broker or controller. Times are in microseconds. */
-import type { ServerHost } from '../../base/host.ts';
+import type { ServerHost } from '../../../programs/hosting/host.ts';
 
 export const MILLISECOND = 1_000;
 export const SECOND = 1_000_000;

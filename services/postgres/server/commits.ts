@@ -1,6 +1,6 @@
 /** Logs the statements of a session, and follows its transactions to see which writes commit. */
-import type { ServiceHost } from '../../base/host.ts';
-import { statementLogOf, type LoggedStatement } from '../../base/statement-log.ts';
+import type { ServiceHost } from '../../../programs/hosting/host.ts';
+import { statementLogOf, type LoggedStatement } from '../../../programs/hosting/statement-log.ts';
 import { fieldsOf, typeOf } from '../engine/wire.ts';
 import { changesIn, statementsIn } from '../sql/statement-names.ts';
 import { queryText } from './report.ts';

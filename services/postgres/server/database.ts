@@ -1,6 +1,6 @@
 /** The state of one run's database that outlives the server's processes. */
-import type { ServiceHost } from '../../base/host.ts';
-import type { ServicePlace } from '../../base/service.ts';
+import type { ServiceHost } from '../../../programs/hosting/host.ts';
+import type { ServicePlace } from '../../../programs/hosting/service.ts';
 import { deviceOf, type Storage } from '../../../programs/os/files/storage.ts';
 import { Lease, type EngineOrder } from '../bridge/pool.ts';
 import type { EngineConfig } from '../engine/engine.ts';

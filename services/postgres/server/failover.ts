@@ -3,8 +3,8 @@
  * and it fences the old primary. Replication is synchronous and takes no time, because both machines use one engine.
  */
 import { durationText, type Replicated } from '../../../sim/index.ts';
-import type { ServiceHost } from '../../base/host.ts';
-import type { ServicePlace } from '../../base/service.ts';
+import type { ServiceHost } from '../../../programs/hosting/host.ts';
+import type { ServicePlace } from '../../../programs/hosting/service.ts';
 
 /** Times in microseconds. */
 export interface FailoverTimes {

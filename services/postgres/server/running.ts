@@ -1,5 +1,5 @@
 /** What a session knows about its statement in progress. */
-import type { ServiceRequest } from '../../base/host.ts';
+import type { ServiceRequest } from '../../../programs/hosting/host.ts';
 import type { Fields } from '../engine/wire.ts';
 import type { Batch, Query } from './pipeline.ts';
 import type { Outcome } from './report.ts';

@@ -1,6 +1,6 @@
 /** One process of the simulated server: accepts connections, and decides which session runs next. */
 import type * as Net from 'node:net';
-import type { ServiceHost } from '../../base/host.ts';
+import type { ServiceHost } from '../../../programs/hosting/host.ts';
 import { EngineFailure } from '../bridge/bridge.ts';
 import { ADMIN } from '../cluster/configuration.ts';
 import type { LockWait, Login, Step } from '../engine/engine.ts';
@@ -12,7 +12,7 @@ import { CANCELED, DEADLOCK, fatal, TERMINATED, TOO_MANY_CLIENTS } from './error
 import { HEALTH_CHECK_INTERVAL, type Failover } from './failover.ts';
 import { Session, type Postmaster } from './session.ts';
 import { Connection, type Listener } from './startup.ts';
-import { idleSessions, type IdleSession } from '../../base/idle-sessions.ts';
+import { idleSessions, type IdleSession } from '../../../programs/hosting/idle-sessions.ts';
 import { Wal } from './wal.ts';
 
 const PORT = 5432;

@@ -1,6 +1,6 @@
 /** One client's backend: passes its statements to the engine, and applies its timeouts in virtual time. */
 import type { Socket } from 'node:net';
-import type { ServiceHost, ServiceRequest } from '../../base/host.ts';
+import type { ServiceHost, ServiceRequest } from '../../../programs/hosting/host.ts';
 import type { Clock, LockWait, Login, Step } from '../engine/engine.ts';
 import {
   errorIn,

@@ -1,5 +1,5 @@
 /** Hides the results of the calls that check for disk space around a statement, and fails those that run alone. */
-import type { ServiceHost } from '../../base/host.ts';
+import type { ServiceHost } from '../../../programs/hosting/host.ts';
 import { errorMessage, fieldsOf, typeOf } from '../engine/wire.ts';
 import { INVALIDATE_INDEX, needsSpaceAlone, SPACE_FUNCTION } from '../sql/disk-space.ts';
 import { statementsOf } from '../sql/statements.ts';

@@ -1,7 +1,7 @@
 /** The timeouts of one session, in virtual time. */
 import type { Socket } from 'node:net';
 import type { Connection } from '../../../programs/os/network/connection.ts';
-import type { ServerHost } from '../../base/host.ts';
+import type { ServerHost } from '../../../programs/hosting/host.ts';
 import { exceedsKernelLimit, parseTimeout, SOCKET_OPTIONS, TIMEOUTS, type Timeout } from '../sql/settings.ts';
 import { statementsOf } from '../sql/statements.ts';
 

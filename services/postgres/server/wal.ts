@@ -4,7 +4,7 @@
  */
 import type * as Fs from 'node:fs';
 import { deviceOf, type Storage } from '../../../programs/os/files/storage.ts';
-import type { ServiceHost } from '../../base/host.ts';
+import type { ServiceHost } from '../../../programs/hosting/host.ts';
 import type { Member } from './database.ts';
 
 const FILE = '/tmp/pg_wal';

@@ -1,5 +1,5 @@
 /** Builds a server with the commands for data, connections and administration. */
-import type { ServerHost } from '../../base/host.ts';
+import type { ServerHost } from '../../../programs/hosting/host.ts';
 import type { CommandTable } from '../core/command.ts';
 import { RedisServer, type ServerOptions } from '../core/server.ts';
 import { ADMINISTRATION_COMMANDS } from './administration.ts';

@@ -1,6 +1,6 @@
 /** A client's state, and its connection if it has one. */
 import type { Socket } from 'node:net';
-import type { ServiceRequest } from '../../base/host.ts';
+import type { ServiceRequest } from '../../../programs/hosting/host.ts';
 import { encodeReply, type Resp } from '../protocol/encode.ts';
 import { RequestParser } from '../protocol/parse.ts';
 import { formatCommand, formatReply } from '../protocol/readable.ts';

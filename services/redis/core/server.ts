@@ -1,6 +1,6 @@
 /** One Redis process: its databases, its clients, and the execution of commands. */
 import type { Server, Socket } from 'node:net';
-import type { ServerHost } from '../../base/host.ts';
+import type { ServerHost } from '../../../programs/hosting/host.ts';
 import { quote } from '../protocol/readable.ts';
 import { catchError, RedisError, Status, type Reply } from '../protocol/reply.ts';
 import { involves, rejectionOf, resolveCommand } from './admission.ts';

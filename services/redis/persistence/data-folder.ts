@@ -1,7 +1,7 @@
 /** The folder of a server's files. Their contents are latin1 strings. */
 import { createHash } from 'node:crypto';
 import type * as Fs from 'node:fs';
-import type { ServerHost } from '../../base/host.ts';
+import type { ServerHost } from '../../../programs/hosting/host.ts';
 
 /** Returns 40 hexadecimal digits. */
 export const checksum = (text: string): string => createHash('sha1').update(text, 'latin1').digest('hex');

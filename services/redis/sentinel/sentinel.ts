@@ -1,5 +1,5 @@
 /** A Sentinel's server, with the commands that clients and other Sentinels use. */
-import type { ServerHost } from '../../base/host.ts';
+import type { ServerHost } from '../../../programs/hosting/host.ts';
 import { createServer } from '../commands/all.ts';
 import { NO_KEYS, type Args, type CommandTable, type Handler } from '../core/command.ts';
 import type { ServerOptions } from '../core/server.ts';

@@ -2,9 +2,9 @@
 import type { Socket } from 'node:net';
 import type { Replicated } from '../../../sim/index.ts';
 import { reportRead, StateUnavailable } from '../../base/final-state.ts';
-import type { ServerHost, ServiceHost, ServiceRequest } from '../../base/host.ts';
-import { keyActivity } from '../../base/key-activity.ts';
-import type { Deployment, ServiceMachine, ServicePlace } from '../../base/service.ts';
+import type { ServerHost, ServiceHost, ServiceRequest } from '../../../programs/hosting/host.ts';
+import { keyActivity } from '../../../programs/hosting/key-activity.ts';
+import type { Deployment, ServiceMachine, ServicePlace } from '../../../programs/hosting/service.ts';
 import { isMessage } from '../core/effects.ts';
 import type { RedisServer } from '../core/server.ts';
 import { checksum, DataFolder } from '../persistence/data-folder.ts';

@@ -2,7 +2,7 @@
 import { Directory } from '../../../programs/os/files/inode.ts';
 import { Volume } from '../../../programs/os/files/volume.ts';
 import type { Incarnation } from '../../../programs/os/machine/incarnation.ts';
-import type { ServiceHost } from '../../base/host.ts';
+import type { ServiceHost } from '../../../programs/hosting/host.ts';
 
 export const machineOf = ({ thread }: ServiceHost): Incarnation => thread.machine as Incarnation;
 

@@ -1,5 +1,5 @@
 /** Records which keys serve as queues and locks, also inside scripts and transactions, and across restarts and failovers. */
-import type { Hold, KeyActivity, KeyLock } from '../../base/key-activity.ts';
+import type { Hold, KeyActivity, KeyLock } from '../../../programs/hosting/key-activity.ts';
 import type { Call } from '../core/call.ts';
 import { keysOf } from '../core/command.ts';
 import type { RedisServer } from '../core/server.ts';

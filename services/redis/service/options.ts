@@ -7,7 +7,7 @@ import {
   type Duration,
   type OptionFields,
 } from '../../../sim/index.ts';
-import type { ServiceNodeOptions } from '../../base/service.ts';
+import type { ServiceNodeOptions } from '../../../programs/hosting/service.ts';
 import { configProblem } from '../core/config.ts';
 import { isSaveSetting } from '../persistence/persistence.ts';
 

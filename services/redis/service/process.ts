@@ -1,5 +1,5 @@
 /** A complete Redis server process: the core with scripts, persistence, replication, CONFIG REWRITE and SHUTDOWN. */
-import type { ServerHost } from '../../base/host.ts';
+import type { ServerHost } from '../../../programs/hosting/host.ts';
 import { createServer } from '../commands/all.ts';
 import { NO_KEYS } from '../core/command.ts';
 import { dumpDataset } from '../core/dump.ts';

@@ -1,5 +1,5 @@
 /** The Redis service. */
-import type { Service } from '../../base/service.ts';
+import type { Service } from '../../../programs/hosting/service.ts';
 import { RedisDeployment } from './deployment.ts';
 import type { RedisHandle } from './handle.ts';
 import { settingsOf, type RedisOptions } from './options.ts';

@@ -1,0 +1,145 @@
+/** Loads the started services of a Compose project. The variables of the shell are never read. */
+import { at, fieldsOf, formatList, listAt, textAt, textOf, unique, type Fields } from '../design/import/base/data.ts';
+import { documentsOf, folderOf, joinPath, REPLACES, type Files } from '../design/import/base/sources.ts';
+import type { ConfigFile, System } from '../design/import/base/system.ts';
+import { keyed } from '../design/import/compose/merge.ts';
+import { loadProject, type ComposeOptions } from '../design/import/compose/project.ts';
+import { environmentOf, linksOf, readCompose } from '../design/import/compose/read-compose.ts';
+import { parseEnvFile } from '../design/import/compose/variables.ts';
+import { ConfigError } from '../sim/index.ts';
+import type { Container, Env } from './model.ts';
+import { EnvFiles } from './secrets.ts';
+import { Settings } from './settings.ts';
+
+export interface ComposeProject {
+  readonly file: string;
+  readonly folder: string;
+  readonly containers: readonly Container[];
+  readonly system: System;
+  readonly settings: Settings;
+  /** The top-level `name`, or an empty string. */
+  readonly name: string;
+  readonly envFiles: EnvFiles;
+  /** Returns the variables of the `.env` file in a folder. */
+  dotenvIn(folder: string): Env;
+  /** Returns the remarks on all files that have been read. `used` is the text of the scenario's values. */
+  notes(used: string): readonly string[];
+}
+
+export function readContainers(
+  sources: readonly ConfigFile[],
+  options: ComposeOptions & { readonly files: Files },
+): ComposeProject {
+  const warnings = new Set<string>();
+  const warn = (message: string): void => void warnings.add(message);
+  const file = sources[0]?.name ?? '';
+  const written = sources.flatMap((source) => documentsOf(source, warn));
+  if (written.length === 0 || written.some(({ data }) => at(data, 'apiVersion') !== undefined))
+    throw new ConfigError(
+      'Compose file',
+      file,
+      'a Compose file with services. For Kubernetes manifests, use orrery import',
+    );
+  const envFiles = new EnvFiles(options.files, sources.map(({ text }) => text).join('\n'));
+  const settings = new Settings(sources, written);
+  const { profiles, env_file: variableFiles = [] } = settings.data;
+  const safe = {
+    files: envFiles.files,
+    profiles: options.profiles ?? profiles,
+    envFiles: options.envFiles ?? [variableFiles].flat().map((path) => joinPath(folderOf(file), path)),
+  };
+  for (const path of options.envFiles === undefined ? safe.envFiles : [])
+    if (safe.files.read(path) === undefined) settings.reject(['env_file'], variableFiles, 'existing files');
+  const defined = loadProject(written, safe, () => undefined);
+  for (const one of defined.included.filter((it) => !sources.some(({ name }) => name === it.file)))
+    new Settings([{ name: one.file, text: options.files.read(one.file) ?? '' }], [one]).rejectIncluded(file);
+  const documents = [...written, { file, line: 1, data: { services: overridesOf(settings, defined.services) } }];
+  settings.interpolate(defined.variable);
+  const project = loadProject(documents, safe, warn);
+  const system = readCompose(documents, safe, warn);
+  const links = Object.values(project.services).flatMap((service) => [...linksOf(service)]);
+  const containers = system.workloads.map((workload): Container => {
+    const { name } = workload;
+    checkName(name, file);
+    const service = fieldsOf(project.services[name]);
+    const aliases = [
+      service['container_name'],
+      service['hostname'],
+      ...Object.values(keyed(service['networks'])).flatMap((network) => listAt(network, 'aliases')),
+      ...links.flatMap(([alias, target]) => (target === name ? alias : [])),
+    ].map((alias) => textOf(alias).toLowerCase());
+    const env = Object.fromEntries(environmentOf(name, service, project, safe, warn));
+    return {
+      name,
+      service,
+      workload,
+      env,
+      aliases: unique(aliases).filter((one) => one !== '' && one !== name.toLowerCase()),
+    };
+  });
+  return {
+    file,
+    folder: folderOf(file),
+    containers,
+    system,
+    settings,
+    name: written.map(({ data }) => textAt(data, 'name')).findLast(Boolean) ?? '',
+    envFiles,
+    dotenvIn(folder) {
+      const env = parseEnvFile(envFiles.files.read(`${folder}/.env`) ?? '', () => undefined, `${folder}/.env`);
+      return Object.fromEntries(env);
+    },
+    notes: (used) => notesOf({ system, settings, envFiles }, warnings, used),
+  };
+}
+
+function checkName(name: string, file: string): void {
+  if (!/^[A-Za-z0-9][\w.-]{0,50}$/.test(name))
+    throw new ConfigError(
+      `${file}: services`,
+      name,
+      'a name of at most 51 letters, digits, dots, dashes and underscores',
+    );
+}
+
+function notesOf(
+  { system, settings, envFiles }: Pick<ComposeProject, 'system' | 'settings' | 'envFiles'>,
+  warnings: ReadonlySet<string>,
+  used: string,
+): readonly string[] {
+  const secrets = envFiles.replacedIn(used);
+  return [
+    ...[...system.inactive].map(([name, reason]) =>
+      settings.data.services?.[name] === false
+        ? `${name}: left out by x-orrery.`
+        : `${name}: not started (${reason.replace(/--profile (.*)/, 'profiles: [$1] in x-orrery')}).`,
+    ),
+    ...warnings,
+    ...[...envFiles.examples].map(([path, example]) => `${path} does not exist, so ${example} was read.`),
+    ...(envFiles.filled.size === 0
+      ? []
+      : [`These blank variables get test values: ${formatList([...envFiles.filled])}.`]),
+    ...(secrets.length === 0
+      ? []
+      : [`The secrets from env files are replaced by placeholders: ${formatList(secrets)}.`]),
+  ];
+}
+
+/** Returns `x-orrery.services` as the services of a last override file. */
+function overridesOf(settings: Settings, defined: Fields): Fields {
+  const profiles = unique(Object.values(defined).flatMap((service) => listAt(service, 'profiles').map(textOf)));
+  for (const [i, name] of (settings.data.profiles ?? []).entries())
+    if (name !== '*' && !profiles.includes(name)) settings.rejectName(['profiles', i], name, 'a profile', profiles);
+  return Object.fromEntries(
+    Object.entries(settings.data.services ?? {}).map(([name, service]) => {
+      const isComplete = service !== false && (service.command ?? service.build ?? service.image) !== undefined;
+      // The application that the files lack is called app.
+      if (!Object.hasOwn(defined, name) && !isComplete && (name !== 'app' || service === false))
+        settings.rejectName(['services', name], name, 'a new service with a command, or one of', Object.keys(defined));
+      if (service === false) return [name, { scale: 0, deploy: { replicas: 0 } }];
+      const { ports, scale, ...rest } = service;
+      const replaced = { ...(ports && { [`ports${REPLACES}`]: ports }), [`profiles${REPLACES}`]: [] };
+      return [name, { ...rest, ...replaced, ...(scale !== undefined && { scale, deploy: { replicas: scale } }) }];
+    }),
+  );
+}

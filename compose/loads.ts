@@ -1,0 +1,98 @@
+/** Chooses the options of each `httpLoad`, from `x-orrery` and the files of the service. */
+import { existsSync } from 'node:fs';
+import { formatList } from '../design/import/base/data.ts';
+import { baseName, joinPath } from '../design/import/base/sources.ts';
+import { buildContext } from '../design/import/compose/project-files.ts';
+import { httpLoad, type HttpLoadOptions } from '../programs/clients/http-load.ts';
+import { pathFrom } from '../programs/os/base/host-paths.ts';
+import type { ComposeProject } from './containers.ts';
+import { GoModule } from './go-module.ts';
+import type { Container, Entry, Env, Environment } from './model.ts';
+import { openApiFilesIn } from './openapi-files.ts';
+import { healthcheckUrl } from './ports.ts';
+
+/** A program that may serve HTTP. */
+export interface Target {
+  readonly container: Container;
+  readonly entry: Entry;
+  /** Each is `host:port`. There are none if the port is unknown. */
+  readonly addresses: readonly string[];
+}
+
+/** Returns the programs that get load. `published` are those that users can reach. */
+export function targetsOf(
+  { settings }: ComposeProject,
+  published: readonly Target[],
+  all: readonly Target[],
+): readonly Target[] {
+  const { load = {}, login } = settings.data;
+  const names = all.map(({ container }) => container.name);
+  const [url] = [load.url ?? []].flat();
+  if (url !== undefined && !(URL.canParse(url) && url.startsWith('http')))
+    settings.reject(['load', 'url'], url, `a URL such as http://${names[0]}:3000`);
+  const [named, other = named] = Object.entries({ url: url && new URL(url).hostname, service: load.service }).flatMap(
+    ([key, name]) => {
+      if (name === undefined) return [];
+      const isMeant = ({ container: one }: Target): boolean =>
+        [one.name, one.name.toLowerCase(), ...one.aliases].includes(name);
+      return [...published, ...all].find(isMeant) ?? settings.rejectName(['load', key], name, 'a program', names);
+    },
+  );
+  if (other?.container !== named?.container)
+    settings.reject(['load', 'service'], load.service, `no value, because load.url selects ${named?.container.name}`);
+  const usual = published.length > 0 ? published : all.filter(({ addresses }) => addresses.length > 0).slice(0, 1);
+  const chosen = named === undefined ? usual : [named];
+  if (login === undefined && Object.keys(load).length === 0) return chosen;
+  if (url === undefined && !chosen[0]?.addresses.length)
+    settings.reject(
+      ['load', 'url'],
+      url,
+      `a URL such as http://${load.service ?? names[0]}:3000, because no port is known`,
+    );
+  if (chosen.length > 1 && (load.steps || typeof load.openapi === 'string' || Array.isArray(login)))
+    settings.reject(['load', 'service'], undefined, `the service that gets these requests: ${formatList(names)}`);
+  return chosen;
+}
+
+export function loadOptions(target: Target, project: ComposeProject, around: Environment): Entry['options'] {
+  const { settings } = project;
+  const { load: { service: _, ...load } = {}, login } = settings.data;
+  const openapi = documentOf(target, project, around);
+  // Without a document, the path of the health check is the only one that is known.
+  const path = (openapi === true && healthcheckUrl(target.container)[1]) || '/';
+  const urls = target.addresses.map((address) => `http://${address}${path}`);
+  // A project's own certificate is issued for localhost or its public name, and may have expired by the simulated date.
+  const tls = [load.url ?? []].flat().some((url) => url.startsWith('https:')) && { tls: { rejectUnauthorized: false } };
+  const options = { url: urls.length === 1 ? urls[0] : urls, ...load, ...tls, openapi, login };
+  settings.locating(
+    (keys) => (keys[0] === 'login' ? keys : ['load', ...keys]),
+    () => httpLoad(options as HttpLoadOptions),
+  );
+  return options;
+}
+
+function documentOf(
+  { container, entry }: Target,
+  { settings, folder }: ComposeProject,
+  around: Environment,
+): string | true | undefined {
+  const { openapi, steps } = settings.data.load ?? {};
+  if (openapi === false || (openapi === undefined && steps !== undefined)) return undefined;
+  if (openapi === true || openapi?.startsWith('/')) return openapi;
+  if (openapi !== undefined) {
+    if (existsSync(joinPath(folder, openapi))) return pathFrom(around.folder, joinPath(folder, openapi));
+    settings.reject(['load', 'openapi'], openapi, 'an existing file, or a path on the service such as /docs-json');
+  }
+  const { main, cwd = '.' } = entry.options as Partial<Env>;
+  const home = joinPath(around.folder, main ?? cwd);
+  const own = main === undefined ? [home] : [home, GoModule.around(home, around.files)?.folder ?? home];
+  const found = [...own, buildContext(container.service) || folder].map((one) => openApiFilesIn(one, around.files));
+  const paths = (found.find((list) => list.length > 0) ?? []).map((path) => pathFrom(around.folder, path));
+  const [first] = [...paths.filter((path) => baseName(path).startsWith(`${container.name}.`)), ...paths];
+  if (new Set(paths.map((path) => path.replace(/\.\w+$/, ''))).size > 1)
+    around.note(
+      container.name,
+      `it has several OpenAPI documents, and load.openapi selects one: ${formatList(paths, 4)}.`,
+    );
+  return first ?? true;
+}

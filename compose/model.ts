@@ -1,0 +1,57 @@
+/** The input and the result of mapping a Compose project to a scenario. */
+import type { Fields } from '../design/import/base/data.ts';
+import type { Files } from '../design/import/base/sources.ts';
+import type { Workload } from '../design/import/base/system.ts';
+
+export type Env = Readonly<Record<string, string>>;
+
+/** One started service. */
+export interface Container {
+  readonly name: string;
+  /** Its merged attributes. Paths in them are absolute. */
+  readonly service: Fields;
+  readonly workload: Workload;
+  /** The variables from `env_file` and `environment`. */
+  readonly env: Env;
+  /** The further host names by which other services reach it. */
+  readonly aliases: readonly string[];
+}
+
+export interface Environment {
+  readonly files: Files;
+  /** The folder of the scenario file. */
+  readonly folder: string;
+  /** Records something that the scenario leaves out or guesses. */
+  note(service: string, text: string): void;
+}
+
+/** An entry of `machines()`: a program, or with `factory` a service or a load generator. */
+export interface Entry {
+  readonly name: string;
+  readonly factory?: string;
+  readonly options: Record<string, unknown>;
+}
+
+export interface SqlCheck {
+  readonly title: string;
+  readonly service: string;
+  readonly sql: string;
+}
+
+export interface ScenarioPlan {
+  readonly name: string;
+  readonly seconds: number;
+  readonly defaultChecks: boolean | object;
+  readonly checks: readonly SqlCheck[];
+  readonly entries: readonly Entry[];
+  readonly names: Readonly<Record<string, string | readonly string[]>>;
+  /** The programs that prepare the services before the run, in order. */
+  readonly setup: readonly Entry[];
+  /** The other programs that run once. */
+  readonly jobs: readonly string[];
+  readonly notes: readonly string[];
+  /** The databases that the programs need and Orrery does not simulate, such as `MySQL (db)`. */
+  readonly unsupported: readonly string[];
+  /** The absolute paths of the folders whose packages are not installed. */
+  readonly uninstalled: readonly string[];
+}
