@@ -1,5 +1,5 @@
 /** Loads the started services of a Compose project. The variables of the shell are never read. */
-import { at, fieldsOf, formatList, listAt, textAt, textOf, unique, type Fields } from '../design/import/base/data.ts';
+import { at, fieldsOf, listAt, textAt, textOf, unique, type Fields } from '../design/import/base/data.ts';
 import { documentsOf, folderOf, joinPath, REPLACES, type Files } from '../design/import/base/sources.ts';
 import type { ConfigFile, System } from '../design/import/base/system.ts';
 import { keyed } from '../design/import/compose/merge.ts';
@@ -107,7 +107,6 @@ function notesOf(
   warnings: ReadonlySet<string>,
   used: string,
 ): readonly string[] {
-  const secrets = envFiles.replacedIn(used);
   return [
     ...[...system.inactive].map(([name, reason]) =>
       settings.data.services?.[name] === false
@@ -115,13 +114,7 @@ function notesOf(
         : `${name}: not started (${reason.replace(/--profile (.*)/, 'profiles: [$1] in x-orrery')}).`,
     ),
     ...warnings,
-    ...[...envFiles.examples].map(([path, example]) => `${path} does not exist, so ${example} was read.`),
-    ...(envFiles.filled.size === 0
-      ? []
-      : [`These blank variables get test values: ${formatList([...envFiles.filled])}.`]),
-    ...(secrets.length === 0
-      ? []
-      : [`The secrets from env files are replaced by placeholders: ${formatList(secrets)}.`]),
+    ...envFiles.notes(used),
   ];
 }
 

@@ -9,6 +9,8 @@ export interface Draft extends Environment {
   readonly setup: Entry[];
   readonly programs: ReadonlyMap<Container, readonly Entry[]>;
   readonly aliases: (readonly [alias: string, machine: string])[];
+  /** The port of each service, if it can differ from the one that programs are given. */
+  readonly ports: (readonly [hosts: readonly string[], port: number])[];
   readonly leftOut: Set<string>;
   imageOf(container: Container): Image;
   freeName(wanted: string): string;

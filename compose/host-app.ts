@@ -77,7 +77,7 @@ export function onHost(
     service: { command: name === 'start' ? 'npm start' : `npm run ${name}`, ...service },
   });
   const starts = (one: Container): boolean =>
-    nodeProgramsOf(one, imageOf(one, files), { files, folder, note() {} }).programs.length > 0;
+    nodeProgramsOf(one, imageOf(one, files), { files, folder, note() {}, guess() {} }).programs.length > 0;
   return (
     START_SCRIPTS.filter((name) => name in scriptsIn(folder))
       .map(running)

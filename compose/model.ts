@@ -2,6 +2,8 @@
 import type { Fields } from '../design/import/base/data.ts';
 import type { Files } from '../design/import/base/sources.ts';
 import type { Workload } from '../design/import/base/system.ts';
+import type { Rule } from './guesses/rule.ts';
+import type { EnvFiles } from './secrets.ts';
 
 export type Env = Readonly<Record<string, string>>;
 
@@ -21,8 +23,10 @@ export interface Environment {
   readonly files: Files;
   /** The folder of the scenario file. */
   readonly folder: string;
-  /** Records something that the scenario leaves out or guesses. */
+  /** Records something that the scenario leaves out. */
   note(service: string, text: string): void;
+  /** Records that a rule has applied. */
+  guess(rule: Rule, service: string, text: string): void;
 }
 
 /** An entry of `machines()`: a program, or with `factory` a service or a load generator. */
@@ -49,6 +53,9 @@ export interface ScenarioPlan {
   readonly setup: readonly Entry[];
   /** The other programs that run once. */
   readonly jobs: readonly string[];
+  /** Further options of `machines()`. */
+  readonly options?: Readonly<Record<string, unknown>>;
+  readonly envFiles: EnvFiles;
   readonly notes: readonly string[];
   /** The databases that the programs need and Orrery does not simulate, such as `MySQL (db)`. */
   readonly unsupported: readonly string[];

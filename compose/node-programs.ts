@@ -1,7 +1,7 @@
 /** Maps a container that runs Node to programs: its server or worker, and the migrations that precede it. */
 import { existsSync } from 'node:fs';
 import { posix } from 'node:path';
-import { at, listAt, textAt, textOf } from '../design/import/base/data.ts';
+import { at, textOf } from '../design/import/base/data.ts';
 import { folderOf, joinPath } from '../design/import/base/sources.ts';
 import { buildContext } from '../design/import/compose/project-files.ts';
 import { currentHostFiles } from '../programs/node/project/file-view.ts';
@@ -24,6 +24,11 @@ export interface NodeProgram {
   readonly folder: string;
   readonly env: Env;
   readonly isBackground: boolean;
+  /**
+   * The processes above it in the container: `none` if it is process 1, `forwards` if each passes signals on to it, as tini does, and
+   * `ignores` if one does not, as a shell without `exec`.
+   */
+  readonly parent?: 'none' | 'forwards' | 'ignores';
   /** The paths of the env files that the command loads. */
   readonly envFiles?: readonly string[];
 }
@@ -256,14 +261,4 @@ function scriptOf(
   } catch {
     return undefined;
   }
-}
-
-/** Docker waits 100 ms before a restart, doubles that up to a minute, and starts over after 10 s. */
-export function supervisorOf({ name, service }: Container, around: Environment): object | undefined {
-  const policy = textAt(service, 'restart') || textAt(service, 'deploy.restart_policy.condition');
-  const restarts =
-    /^(?:always|unless-stopped|on-failure|any)/.test(policy) || listAt(service, 'deploy.restart_policy').length > 0;
-  if (!restarts && !/^(?:no|none|false|)$/.test(policy))
-    around.note(name, `the restart policy "${policy}" is unknown.`);
-  return restarts && policy !== 'none' ? { first: '100ms', max: '1m', forgetAfter: '10s' } : undefined;
 }

@@ -17,14 +17,17 @@ import { ownModuleOf, withGoBuild } from './go-guesses.ts';
 import { goProgramsOf, isGo, usualGoSetupOf } from './go-programs.ts';
 import { loadOptions, targetsOf, type Target } from './loads.ts';
 import type { Draft } from './draft.ts';
+import { addService } from './add-service.ts';
+import type { Rule } from './guesses/rule.ts';
+import { supervisorOf } from './lifecycle.ts';
 import { addProxy } from './proxies.ts';
 import { addOutside } from './outside.ts';
 import { unsupportedImage, unsupportedIn } from './unsupported.ts';
 import { imageOf, type Image } from './image.ts';
 import type { Container, Entry, Env, ScenarioPlan } from './model.ts';
-import { folderText, manifestIn, nodeProgramsOf, runsNode, supervisorOf, type NodeProgram } from './node-programs.ts';
+import { folderText, manifestIn, nodeProgramsOf, runsNode, type NodeProgram } from './node-programs.ts';
 import { httpPortOf, portsOf, withPort, withServiceAddresses } from './ports.ts';
-import { addSetup, addSqlStep, SECRET_FILE_TEXT, serviceOf } from './services.ts';
+import { addSetup, addSqlStep, SECRET_FILE_TEXT } from './services.ts';
 import { commandsOf } from './setup-commands.ts';
 import { commandText, takeSetupSteps } from './setup-steps.ts';
 import { StepReader } from './steps.ts';
@@ -34,8 +37,6 @@ const JOB_NAME = /(?:^|-)(?:migrat\w*|seed\w*|init|setup|bootstrap)(?:-|$)/;
 const NOT_SIMULATED = ['network_mode', 'extra_hosts', 'configs', 'volumes_from', 'dns'];
 const HOST_NAME = /^(?!(?:.*\.)?localhost$|[\d.]+$)[\w-]{1,63}(?:\.[\w-]{1,63})*$/;
 const MAX_INSTANCES = 250;
-/** The services that listen on one port, whichever ones the container has. */
-const SINGLE_PORTS: Readonly<Record<string, number>> = { postgres: 5432, kafka: 9092 };
 const AWS_VARIABLES = { AWS_REGION: 'us-east-1', AWS_ACCESS_KEY_ID: 'test', AWS_SECRET_ACCESS_KEY: 'test' };
 
 /** @throws ConfigError if the project has no Node or Go program. */
@@ -61,6 +62,7 @@ export function planOf(project: ComposeProject, files: Files, folder: string): S
     setup: [...taken, ...planner.setup],
     jobs,
     names: planner.names(taken),
+    envFiles: project.envFiles,
     notes,
     unsupported: unsupportedIn(planner),
     uninstalled: [...planner.uninstalled],
@@ -90,7 +92,7 @@ class Planner implements Draft {
   readonly project: ComposeProject;
   private readonly images = new Map<Container, Image>();
   readonly aliases: (readonly [alias: string, machine: string])[] = [];
-  private readonly ports: (readonly [hosts: readonly string[], port: number])[] = [];
+  readonly ports: (readonly [hosts: readonly string[], port: number])[] = [];
   private readonly published: Target[] = [];
   readonly leftOut = new Set<string>();
 
@@ -102,6 +104,10 @@ class Planner implements Draft {
 
   note(service: string, text: string): void {
     this.notes.push(`${service}: ${text}`);
+  }
+
+  guess({ name }: Rule, service: string, text: string): void {
+    this.note(service, `${text} [${name}]`);
   }
 
   imageOf(container: Container): Image {
@@ -116,7 +122,7 @@ class Planner implements Draft {
 
   addAll(): void {
     const { containers } = this.project;
-    const rest = containers.filter((one) => !this.addService(one));
+    const rest = containers.filter((one) => !addService(this, one));
     let others = rest.filter(
       (one) => !this.addPrograms(hasImage(one) ? withGoBuild(one, this.project, this) : this.fromHost(one)),
     );
@@ -146,29 +152,6 @@ class Planner implements Draft {
       const name = this.freeName(i === 0 ? 'users' : `${target.container.name}-users`);
       this.entries.push({ name, factory: 'httpLoad', options: loadOptions(target, this.project, this) });
     }
-  }
-
-  private addService(container: Container): boolean {
-    const entry = serviceOf(container, this.imageOf(container), this);
-    if (entry === undefined) return false;
-    const cluster = this.entries.find(({ factory }) => factory === 'kafka' && entry.factory === 'kafka');
-    let machine = container.name;
-    if (cluster === undefined) {
-      const supervisor = supervisorOf(container, this);
-      entry.options['node'] = supervisor && { supervisor };
-      this.entries.push(entry);
-    } else {
-      machine = `${cluster.name}-${(cluster.options['brokers'] = Number(cluster.options['brokers'] ?? 1) + 1)}`;
-      this.note(
-        container.name,
-        `it is the broker ${machine} of ${cluster.name}, with the same port and settings, and up to 3 replicas of each partition.`,
-      );
-    }
-    const hosts = [container.name, ...container.aliases];
-    const port = ((cluster ?? entry).options['port'] as number | undefined) ?? SINGLE_PORTS[entry.factory ?? ''];
-    if (port !== undefined && entry.factory !== 'smtp') this.ports.push([hosts, port]);
-    this.aliases.push(...hosts.filter((name) => name !== machine).map((alias) => [alias, machine] as const));
-    return true;
   }
 
   private addPrograms(container: Container): boolean {

@@ -40,8 +40,9 @@ function entryText({ name, factory, options }: Entry, indent: string): string {
 /** Returns a note as one line without control characters. */
 export const noteText = (note: string): string => printable(note.replaceAll(/\s+/g, ' ').replace(/^(.{500}).+/, '$1…'));
 
-function buildText({ entries, names, setup, defaultChecks }: ScenarioPlan): string {
+function buildText({ entries, names, setup, defaultChecks, options: more }: ScenarioPlan): string {
   const settings = {
+    ...more,
     defaultChecks,
     ...(Object.keys(names).length > 0 && { names }),
     ...(setup.length > 0 && { setup: setup.map((step) => step.options) }),

@@ -1,5 +1,6 @@
 /** Keeps the secrets of env files, which are usually not committed, out of the scenario, which is. */
 import { posix } from 'node:path';
+import { formatList } from '../design/import/base/data.ts';
 import type { Files } from '../design/import/base/sources.ts';
 import { ASSIGNMENT } from '../design/import/compose/variables.ts';
 import { isBlank, isEnvFile, isPem, originalOf, testKeyFor, testValueFor } from './env-examples.ts';
@@ -65,6 +66,18 @@ export class EnvFiles {
       ...files,
       read: (path) => (isData(path) ? files.read(path) : (this.read(path) ?? this.unset(path))),
     };
+  }
+
+  /** Returns the remarks on the env files. `used` is the text of the scenario's values. */
+  notes(used: string): readonly string[] {
+    const secrets = this.replacedIn(used);
+    return [
+      ...[...this.examples].map(([path, example]) => `${path} does not exist, so ${example} was read.`),
+      ...(this.filled.size === 0 ? [] : [`These blank variables get test values: ${formatList([...this.filled])}.`]),
+      ...(secrets.length === 0
+        ? []
+        : [`The secrets from env files are replaced by placeholders: ${formatList(secrets)}.`]),
+    ];
   }
 
   /** Returns the variables that have a placeholder in `text`. */
