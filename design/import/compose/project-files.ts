@@ -2,22 +2,8 @@
 import { at, fieldsOf, isFields, listAt, textAt, textOf, type Fields } from '../base/data.ts';
 import { baseName, folderOf, joinPath, type Files } from '../base/sources.ts';
 import type { ConfigFile, Workload } from '../base/system.ts';
-
-/** The last stage of a Dockerfile, with what it inherits from earlier stages. */
-interface Stage {
-  readonly baseImage: string;
-  readonly entrypoint: string;
-  readonly command: string;
-  readonly environment: readonly (readonly [string, string])[];
-  readonly copies: readonly Mount[];
-}
-
-interface Mount {
-  readonly source: string;
-  readonly target: string;
-}
-
-const EMPTY: Stage = { baseImage: '', entrypoint: '', command: '', environment: [], copies: [] };
+import { publishedStage, stageOf, type Stage } from '../dockerfile/stages.ts';
+import { keyed } from './merge.ts';
 
 export const buildContext = (service: unknown): string =>
   textAt(service, 'build.context') || textAt(service, 'build.folder');
@@ -36,50 +22,46 @@ export function foldersOf(service: unknown): Pick<Workload, 'build' | 'mounts'> 
   };
 }
 
-export function dockerfileOf(service: unknown, files: Files | undefined): Stage {
-  if (at(service, 'build') === undefined) return EMPTY;
+/** Evaluates the Dockerfile of a service. Without `build`, it returns what is known about the service's image. */
+export function stageOfService(service: unknown, files: Files | undefined): Stage {
+  if (at(service, 'build') === undefined) return publishedStage(textAt(service, 'image'));
   const context = buildContext(service);
   const path = dockerfilePath(service);
-  const text = textAt(service, 'build.dockerfile_inline') || (files?.read(path) ?? '');
-  const stages = new Map<string, Stage>();
-  let [stage, name] = [EMPTY, ''];
-  for (const line of text.replaceAll(/\\[ \t]*\r?\n/g, ' ').split('\n')) {
-    const [instruction = '', ...all] = line.trim().split(/\s+/);
-    const words = all.filter((word) => !word.startsWith('--'));
-    if (instruction.toUpperCase() === 'FROM') {
-      const [image = '', , alias = ''] = words;
-      [stage, name] = [stages.get(image) ?? { ...EMPTY, baseImage: image }, alias];
-    } else if (!all.some((word) => word.startsWith('--from'))) {
-      stage = afterInstruction(stage, instruction.toUpperCase(), words, context);
-    }
-    stages.set(name, stage);
-  }
-  const target = textAt(service, 'build.target');
-  return (target === '' ? undefined : stages.get(target)) ?? stage;
+  const inline = textAt(service, 'build.dockerfile_inline');
+  // Docker also accepts the default name in lower case.
+  const text =
+    inline ||
+    (files?.read(path) ?? files?.read(path.replace(/\/Dockerfile$|^Dockerfile$/, (name) => name.toLowerCase())));
+  if (text === undefined) return publishedStage('');
+  const args = Object.entries(keyed(at(service, 'build.args'))).filter(([, value]) => value !== null);
+  return stageOf({
+    file: inline === '' ? path : 'dockerfile_inline',
+    text,
+    context,
+    args: Object.fromEntries(args.map(([name, value]) => [name, textOf(value)])),
+    target: textAt(service, 'build.target'),
+  });
 }
 
-function afterInstruction(stage: Stage, instruction: string, words: readonly string[], context: string): Stage {
-  const plain = words.map((word) => word.replaceAll(/["'[\],]/g, ''));
-  switch (instruction) {
-    case 'CMD':
-      return { ...stage, command: plain.join(' ') };
-    case 'ENTRYPOINT':
-      return { ...stage, entrypoint: plain.join(' ') };
-    case 'ENV': {
-      const pairs = plain[0]?.includes('=') === true ? plain.map((word) => word.split('=')) : [plain];
-      const added = pairs.map(([key = '', ...value]) => [key, value.join('=')] as const);
-      return { ...stage, environment: [...stage.environment, ...added] };
-    }
-    case 'COPY':
-    case 'ADD': {
-      const added = plain
-        .slice(0, -1)
-        .map((one) => ({ source: joinPath(context, `./${one}`), target: plain.at(-1) ?? '' }));
-      return { ...stage, copies: [...stage.copies, ...added] };
-    }
-    default:
-      return stage;
-  }
+/** The parts of a built image from which an import infers a component. */
+interface BuiltImage extends Pick<Stage, 'copies' | 'problems'> {
+  readonly baseImage: string;
+  readonly entrypoint: string;
+  readonly command: string;
+  readonly environment: readonly (readonly [string, string])[];
+}
+
+export function dockerfileOf(service: unknown, files: Files | undefined): BuiltImage {
+  const stage = at(service, 'build') === undefined ? publishedStage('') : stageOfService(service, files);
+  const lineOf = (words: readonly string[]): string => (words[1] === '-c' ? words.slice(2) : words).join(' ');
+  return {
+    baseImage: stage.base,
+    entrypoint: lineOf(stage.entrypoint),
+    command: lineOf(stage.command),
+    environment: Object.entries(stage.env),
+    copies: stage.copies.filter(({ from }) => from === undefined),
+    problems: stage.problems,
+  };
 }
 
 const CONFIG_FILE = /\.(?:conf|cfg|ini|toml|properties|ya?ml|json|template|tmpl|vcl)$|^Caddyfile|^default$/i;
@@ -88,7 +70,12 @@ const NOT_CONFIG = /compose|lock|^package|^tsconfig|openapi|swagger/i;
 const CONFIG_FOLDER = /^\/etc\/|conf|nginx|caddy|haproxy|envoy|traefik/i;
 const MAX_FILES_PER_FOLDER = 40;
 
-export function configsOf(service: unknown, stage: Stage, defined: Fields, files: Files | undefined): ConfigFile[] {
+export function configsOf(
+  service: unknown,
+  stage: BuiltImage,
+  defined: Fields,
+  files: Files | undefined,
+): ConfigFile[] {
   const volumes = listAt(service, 'volumes').filter((one) => at(one, 'source') !== undefined);
   const mounted = volumes.map((one) => ({ source: textAt(one, 'source'), target: textAt(one, 'target') }));
   const copied = stage.copies.filter(({ target }) => !mounted.some((one) => one.target === target));
