@@ -3,7 +3,7 @@ import { at, fieldsOf, listAt, textAt, textOf, unique, type Fields } from '../de
 import { documentsOf, folderOf, joinPath, REPLACES, type Files } from '../design/import/base/sources.ts';
 import type { ConfigFile, System } from '../design/import/base/system.ts';
 import { keyed } from '../design/import/compose/merge.ts';
-import { loadProject, type ComposeOptions } from '../design/import/compose/project.ts';
+import { loadProject, type ComposeOptions, type Project } from '../design/import/compose/project.ts';
 import { environmentOf, linksOf, readCompose } from '../design/import/compose/read-compose.ts';
 import { parseEnvFile } from '../design/import/compose/variables.ts';
 import { ConfigError } from '../sim/index.ts';
@@ -11,7 +11,7 @@ import type { Container, Env } from './model.ts';
 import { EnvFiles } from './secrets.ts';
 import { Settings } from './settings.ts';
 
-export interface ComposeProject {
+export interface ComposeProject extends Pick<Project, 'configs' | 'secrets'> {
   readonly file: string;
   readonly folder: string;
   readonly containers: readonly Container[];
@@ -83,6 +83,8 @@ export function readContainers(
     containers,
     system,
     settings,
+    configs: project.configs,
+    secrets: project.secrets,
     name: written.map(({ data }) => textAt(data, 'name')).findLast(Boolean) ?? '',
     envFiles,
     dotenvIn(folder) {

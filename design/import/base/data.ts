@@ -24,6 +24,9 @@ export const textAt = (value: unknown, path: string): string => textOf(at(value,
 
 export const listAt = (value: unknown, path: string): readonly unknown[] => listOf(at(value, path));
 
+/** Compose also accepts a boolean as a string, since a variable can supply it. */
+export const isTrue = (value: unknown): boolean => /^(?:true|y|yes|on)$/i.test(textOf(value));
+
 export const unique = <T>(items: Iterable<T>): T[] => [...new Set(items)];
 
 export function groupBy<T, K>(items: Iterable<T>, keysOf: (item: T) => readonly K[]): Map<K, T[]> {

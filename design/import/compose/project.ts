@@ -3,8 +3,9 @@ import { ConfigError } from '../../../sim/index.ts';
 import { at, fieldsOf, formatList, isFields, listAt, listOf, textAt, textOf, type Fields } from '../base/data.ts';
 import { documentsOf, folderOf, isAbsolute, joinPath, type Files, type SourceDocument } from '../base/sources.ts';
 import type { Warn } from '../base/system.ts';
-import { merge, mountTarget } from './merge.ts';
+import { merge } from './merge.ts';
 import { interpolateAll, parseEnvFile, type Variables } from './variables.ts';
+import { longVolume, type ProjectPath } from './volumes.ts';
 
 export interface ComposeOptions {
   /** Without it, references to other files cause warnings. */
@@ -19,10 +20,19 @@ export interface ComposeOptions {
 /** The merged files. Paths in it include the folder of the file that gave them. */
 export interface Project {
   readonly services: Fields;
-  readonly configs: Fields;
+  readonly configs: Readonly<Record<string, FileSource>>;
+  readonly secrets: Readonly<Record<string, FileSource>>;
   /** The documents that `include` has added, at any depth. */
   readonly included: readonly SourceDocument[];
   readonly variable: Variables['get'];
+}
+
+/** An entry of the top-level `configs` or `secrets`. An external one has none of these fields. */
+export interface FileSource {
+  readonly file?: string;
+  /** The text of `content`, or the value of the variable that `environment` names if it is set. */
+  readonly content?: string;
+  readonly environment?: string;
 }
 
 /** The folder to which paths are relative, and the variables that apply. */
@@ -35,9 +45,11 @@ const MAX_FILES = 1_000;
 const MAX_CHAIN = 100;
 
 export function loadProject(documents: readonly SourceDocument[], options: ComposeOptions, warn: Warn): Project {
-  const loader = new Loader(options.files, warn);
-  const shell = new Map(Object.entries(options.environment ?? {}));
-  const scope = loader.scope(folderOf(documents[0]?.file ?? ''), options.envFiles ?? [], (name) => shell.get(name));
+  const folder = folderOf(documents[0]?.file ?? '');
+  const pwd = options.environment?.['PWD'] ?? folder;
+  const loader = new Loader(options.files, warn, pwd);
+  const shell = new Map(Object.entries({ ...options.environment, PWD: pwd }));
+  const scope = loader.scope(folder, options.envFiles ?? [], (name) => shell.get(name));
   const model = loader.model(documents, scope, []);
   if (loader.unset.size > 0)
     warn(
@@ -45,7 +57,8 @@ export function loadProject(documents: readonly SourceDocument[], options: Compo
     );
   return {
     services: fieldsOf(model['services']),
-    configs: fieldsOf(model['configs']),
+    configs: fieldsOf(model['configs']) as Project['configs'],
+    secrets: fieldsOf(model['secrets']) as Project['secrets'],
     included: loader.includedDocuments,
     variable: scope.variable,
   };
@@ -59,7 +72,10 @@ class Loader {
   private readonly parsed = new Map<string, readonly SourceDocument[]>();
   private includes = 0;
 
-  constructor(files: Files | undefined, warn: Warn) {
+  private readonly pwd: string;
+
+  constructor(files: Files | undefined, warn: Warn, pwd: string) {
+    this.pwd = pwd;
     this.files = files;
     this.warn = warn;
   }
@@ -83,10 +99,19 @@ class Loader {
       for (const entry of listOf(this.interpolated(at(data, 'include'), scope, `${file}: include`)))
         model = merge(model, this.included(entry, file, scope, [...trail, joinPath('.', file)]));
       const services = Object.keys(servicesIn(document)).map((name) => [name, this.service(document, name, scope, [])]);
-      const configs = Object.entries(fieldsOf(this.interpolated(at(data, 'configs'), scope, `${file}: configs`))).map(
-        ([name, config]) => [name, { ...fieldsOf(config), file: joinPath(scope.folder, textAt(config, 'file')) }],
-      );
-      model = merge(model, { services: Object.fromEntries(services), configs: Object.fromEntries(configs) });
+      const sources = (key: string): Fields =>
+        Object.fromEntries(
+          Object.entries(fieldsOf(this.interpolated(at(data, key), scope, `${file}: ${key}`))).map(([name, one]) => {
+            const content = scope.variable(textAt(one, 'environment'));
+            const path = at(one, 'file') === undefined ? {} : { file: joinPath(scope.folder, textAt(one, 'file')) };
+            return [name, { ...fieldsOf(one), ...path, ...(content !== undefined && { content }) }];
+          }),
+        );
+      model = merge(model, {
+        services: Object.fromEntries(services),
+        configs: sources('configs'),
+        secrets: sources('secrets'),
+      });
     }
     return fieldsOf(model);
   }
@@ -134,7 +159,11 @@ class Loader {
     const given = servicesIn(document)[name];
     if (given !== null && !isFields(given) && !name.includes(' !'))
       throw new ConfigError(where, given, 'a map, such as { image: nginx }');
-    const { extends: parent, ...own } = withPaths(fieldsOf(this.interpolated(given, scope, where)), scope.folder);
+    const { extends: parent, ...own } = withPaths(
+      fieldsOf(this.interpolated(given, scope, where)),
+      scope.folder,
+      this.pwd,
+    );
     if (parent === undefined || parent === null) return own;
     const base = isFields(parent) ? textAt(parent, 'service') : textOf(parent);
     if (trail.includes(where) || trail.length > MAX_CHAIN)
@@ -162,7 +191,9 @@ function servicesIn({ file, data }: SourceDocument): Fields {
 }
 
 /** Rewrites the attributes that hold paths to their long form, relative to `folder`. */
-function withPaths(service: Fields, folder: string): Fields {
+function withPaths(service: Fields, folder: string, pwd: string): Fields {
+  const projectPath: ProjectPath = (path) =>
+    !isAbsolute(path) || `${path}/`.startsWith(`${pwd}/`) ? joinPath(folder, path) : undefined;
   const rewrite = (key: string, value: unknown): unknown => {
     switch (key.split(' ')[0]) {
       case 'build':
@@ -174,12 +205,7 @@ function withPaths(service: Fields, folder: string): Fields {
           path: joinPath(folder, isFields(one) ? textAt(one, 'path') : textOf(one)),
         }));
       case 'volumes':
-        return listOf(value).map((one) => {
-          const source = isFields(one) ? textAt(one, 'source') : (textOf(one).split(':')[0] ?? '');
-          // Absolute paths are files of the host, not of the project.
-          const isProjectFile = source.startsWith('.') || (at(one, 'type') === 'bind' && !isAbsolute(source));
-          return { target: mountTarget(one), ...(isProjectFile && { source: joinPath(folder, source) }) };
-        });
+        return listOf(value).map((one) => longVolume(one, projectPath));
       default:
         return value;
     }
