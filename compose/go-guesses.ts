@@ -6,7 +6,14 @@ import type { Files } from '../design/import/base/sources.ts';
 import { lineOf } from '../programs/node/project/launchers.ts';
 import type { ComposeProject } from './containers.ts';
 import { GoModule } from './go-module.ts';
+import type { Rule } from './guesses/rule.ts';
 import type { Container, Env, Environment } from './model.ts';
+
+export const GO_IMAGE: Rule = {
+  name: 'go-image',
+  description:
+    'An image that has the name of the Go module, or of a folder with a Go Dockerfile, is built from that Dockerfile.',
+};
 
 const LISTENS = /ListenAndServe|\.(?:Listen|Serve)\(|gin-gonic\/gin"|labstack\/echo/;
 const SERVER_NAME = /api|serve|app|web|http|rest/;
@@ -68,6 +75,6 @@ export function withGoBuild(
     .filter((path) => path.split(/[./]/).includes(title) || (isOfModule && path === 'Dockerfile'))
     .find((path) => /\bgolang\b/.test(around.files.read(`${module.folder}/${path}`) ?? ''));
   if (dockerfile === undefined) return container;
-  around.note(name, `its image is assumed to be built from ${dockerfile}.`);
+  around.guess(GO_IMAGE, name, `its image is assumed to be built from ${dockerfile}.`);
   return { ...container, service: { ...service, build: { context: module.folder, dockerfile } } };
 }

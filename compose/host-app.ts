@@ -5,12 +5,24 @@ import { joinPath, type Files } from '../design/import/base/sources.ts';
 import { parseEnvFile } from '../design/import/compose/variables.ts';
 import type { ComposeProject } from './containers.ts';
 import { goStartIn, ownModuleOf } from './go-guesses.ts';
+import type { Rule } from './guesses/rule.ts';
 import { imageOf } from './image.ts';
 import type { Container, Entry, Env, Environment } from './model.ts';
 import { nodeProgramsOf, scriptsIn } from './node-programs.ts';
 import { portsOf, withServiceAddresses } from './ports.ts';
 import { configFilesIn, defaultPortsIn, exampleFromSources, PORT_NAMES } from './program-env.ts';
 import { findInSources, packageAbove } from './project-sources.ts';
+
+export const HOST_PROGRAM: Rule = {
+  name: 'host-program',
+  description:
+    "A service without an image runs the project's own development or start script, or its Go server, with the variables of `.env`. Its port comes from its variables or sources.",
+};
+export const USUAL_VARIABLES: Rule = {
+  name: 'usual-variables',
+  description:
+    'A Node program on the host that has neither `.env` nor an example of it gets working values for the usual variables that its sources read, such as `DATABASE_URL`.',
+};
 
 /** The scripts for development come first, because they load the local settings and need no build. */
 const START_SCRIPTS = ['start:dev', 'dev', 'start:local', 'start', 'serve', 'server', 'start:prod'];
@@ -68,7 +80,11 @@ export function onHost(
     working_dir: joinPath('/app', posix.relative(root, folder)),
   };
   const port = service.ports.length > 0 ? `, on port ${textOf(service.ports)}` : '';
-  around.note(container.name, `it has no image, so it runs from the sources with the variables of .env${port}.`);
+  around.guess(
+    HOST_PROGRAM,
+    container.name,
+    `it has no image, so it runs from the sources with the variables of .env${port}.`,
+  );
   const workload = { ...container.workload, environment: new Map(Object.entries(env)) };
   const running = (name: string): Container => ({
     ...container,
@@ -94,7 +110,11 @@ function guessDotenv(container: Container, folder: string, project: ComposeProje
     const names = Object.keys(example).filter((name) => !(name in container.env));
     project.envFiles.guessed.set(path, names.map((name) => `${name}=${example[name]}\n`).join(''));
     if (names.length > 0)
-      around.note(container.name, `there is no .env and no example, so these are guessed: ${formatList(names)}.`);
+      around.guess(
+        USUAL_VARIABLES,
+        container.name,
+        `there is no .env and no example, so these are guessed: ${formatList(names)}.`,
+      );
   }
   return project.dotenvIn(folder);
 }

@@ -8,8 +8,8 @@ import { pathFrom } from '../programs/os/base/host-paths.ts';
 import type { ComposeProject } from './containers.ts';
 import { GoModule } from './go-module.ts';
 import type { Container, Entry, Env, Environment } from './model.ts';
-import { openApiFilesIn } from './openapi-files.ts';
-import { healthcheckUrl } from './ports.ts';
+import { OPENAPI_FILE, openApiFilesIn } from './openapi-files.ts';
+import { healthcheckUrl, HTTP_PORT, portsOf } from './ports.ts';
 
 /** A program that may serve HTTP. */
 export interface Target {
@@ -61,6 +61,10 @@ export function loadOptions(target: Target, project: ComposeProject, around: Env
   // Without a document, the path of the health check is the only one that is known.
   const path = (openapi === true && healthcheckUrl(target.container)[1]) || '/';
   const urls = target.addresses.map((address) => `http://${address}${path}`);
+  const [only, other] = portsOf(target.container);
+  const isStated = other === undefined && target.addresses.every((address) => address.endsWith(`:${only?.target}`));
+  if (load.url === undefined && !isStated)
+    around.guess(HTTP_PORT, target.container.name, `it is assumed to serve HTTP at ${formatList(target.addresses)}.`);
   // A project's own certificate is issued for localhost or its public name, and may have expired by the simulated date.
   const tls = [load.url ?? []].flat().some((url) => url.startsWith('https:')) && { tls: { rejectUnauthorized: false } };
   const options = { url: urls.length === 1 ? urls[0] : urls, ...load, ...tls, openapi, login };
@@ -89,10 +93,10 @@ function documentOf(
   const found = [...own, buildContext(container.service) || folder].map((one) => openApiFilesIn(one, around.files));
   const paths = (found.find((list) => list.length > 0) ?? []).map((path) => pathFrom(around.folder, path));
   const [first] = [...paths.filter((path) => baseName(path).startsWith(`${container.name}.`)), ...paths];
-  if (new Set(paths.map((path) => path.replace(/\.\w+$/, ''))).size > 1)
-    around.note(
-      container.name,
-      `it has several OpenAPI documents, and load.openapi selects one: ${formatList(paths, 4)}.`,
-    );
+  const hasOthers = new Set(paths.map((path) => path.replace(/\.\w+$/, ''))).size > 1;
+  if (first !== undefined) {
+    const others = hasOthers ? `, and load.openapi selects another: ${formatList(paths, 4)}` : '';
+    around.guess(OPENAPI_FILE, container.name, `${first} is assumed to describe it${others}.`);
+  }
   return first ?? true;
 }

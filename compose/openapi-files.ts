@@ -1,5 +1,12 @@
 /** Finds the OpenAPI document of a service among its files. */
 import type { Files } from '../design/import/base/sources.ts';
+import type { Rule } from './guesses/rule.ts';
+
+export const OPENAPI_FILE: Rule = {
+  name: 'openapi-file',
+  description:
+    "Of the OpenAPI documents among a service's files, the one with its name or else with the most paths describes it. `load.openapi` selects another.",
+};
 
 const MAX_DEPTH = 5;
 /** These folders hold copies, samples, or the documents of APIs that the service calls. */

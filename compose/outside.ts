@@ -1,16 +1,28 @@
 /** Adds the servers that programs use but the Compose file lacks: a mail server, and the stubs of `x-orrery`. */
-import { unique } from '../design/import/base/data.ts';
+import { formatList, unique } from '../design/import/base/data.ts';
 import { baseName } from '../design/import/base/sources.ts';
 import { httpStub, type HttpStubOptions } from '../services/http-stub/index.ts';
 import type { Draft } from './draft.ts';
 import { isEnvFile } from './env-examples.ts';
 import { withValues } from './secrets.ts';
+import type { Rule } from './guesses/rule.ts';
 import type { Entry } from './model.ts';
 import type { Settings } from './settings.ts';
+
+export const MAIL_SERVER: Rule = {
+  name: 'mail-server',
+  description:
+    'An SMTP host in a variable, such as `SMTP_HOST`, leads to a simulated mail server. `localhost` or an IP address is replaced by its name.',
+};
 
 const MAIL_HOST = /^(?!.*(?:IMAP|POP3|API|MAILGUN))(\w*(?:SMTP|MAIL(?:ER)?)(?:_SERVER)?_*)(?:HOST(?:NAME)?|SERVER)$/i;
 const MAIL_URL = /^(smtps?:\/\/(?:.*@)?)([\w.-]+)(?::(\d+))?/;
 const ADDRESS = /^()([\w-]+(?:\.[\w-]+)*)(?::(\d+))?$/;
+
+interface MailVariable {
+  readonly key: string;
+  readonly host: string;
+}
 
 export function addOutside(plan: Draft): void {
   const machineOf = (host: string): string | undefined =>
@@ -20,7 +32,15 @@ export function addOutside(plan: Draft): void {
   // Node clients log in only if the server offers it, and then fail with blank credentials. Go's client requires the offer.
   const isGo = ({ factory, options }: Entry): boolean => factory === undefined && options['command'] === undefined;
   if (!plan.entries.some(isGo)) mail.options['auth'] = false;
-  if (routeMail([...plan.entries, ...plan.setup], mail, machineOf) && own === undefined) plan.entries.push(mail);
+  const routed = routeMail([...plan.entries, ...plan.setup], mail, machineOf);
+  if (routed.length > 0 && own === undefined) plan.entries.push(mail);
+  const guessed = routed.filter(({ host }) => host !== own?.name && machineOf(host) === undefined);
+  if (guessed.length > 0)
+    plan.guess(
+      MAIL_SERVER,
+      mail.name,
+      `it is the mail server of ${formatList(unique(guessed.map(({ key }) => key)))}.`,
+    );
   plan.entries.push(
     ...stubsOf(
       plan.project.settings,
@@ -30,11 +50,15 @@ export function addOutside(plan: Draft): void {
 }
 
 /**
- * Makes `mail` the server of every SMTP address in the variables of `programs`, and returns whether there is one.
+ * Makes `mail` the server of every SMTP address in the variables of `programs`, and returns those variables.
  * `machineOf` returns the machine that already has a host name.
  */
-function routeMail(programs: readonly Entry[], mail: Entry, machineOf: (host: string) => string | undefined): boolean {
-  let isUsed = false;
+function routeMail(
+  programs: readonly Entry[],
+  mail: Entry,
+  machineOf: (host: string) => string | undefined,
+): readonly MailVariable[] {
+  const found: MailVariable[] = [];
   const add = (key: string, value: unknown): void =>
     void (mail.options[key] = unique([mail.options[key] ?? [], value].flat()));
   for (const { options } of programs) {
@@ -47,7 +71,7 @@ function routeMail(programs: readonly Entry[], mail: Entry, machineOf: (host: st
       const [, start = '', host, port = all[`${prefix}PORT`]] =
         MAIL_URL.exec(value) ?? (prefix && ADDRESS.exec(value)) ?? [];
       if (host === undefined || (machineOf(host) ?? mail.name) !== mail.name) return value;
-      isUsed = true;
+      found.push({ key, host });
       if (/^\d+$/.test(port ?? '') && Number(port) > 0 && Number(port) < 65_536) add('port', Number(port));
       if (/^(?:localhost|[\d.]+)$|_/.test(host)) return start + mail.name + value.slice(start.length + host.length);
       if (host !== mail.name && machineOf(host) === undefined) add('hosts', host.toLowerCase());
@@ -56,7 +80,7 @@ function routeMail(programs: readonly Entry[], mail: Entry, machineOf: (host: st
     for (const [key, value] of Object.entries(env)) env[key] = routed(key, value);
     for (const [path, text] of envFiles) files[path] = withValues(text, routed);
   }
-  return isUsed;
+  return found;
 }
 
 /** `taken` are the names of the other machines. */

@@ -1,7 +1,14 @@
 /** Finds the ports of containers. */
 import { at, isFields, listAt, textAt, textOf } from '../design/import/base/data.ts';
+import type { Rule } from './guesses/rule.ts';
 import type { Image } from './image.ts';
 import type { Container, Env } from './model.ts';
+
+export const HTTP_PORT: Rule = {
+  name: 'http-port',
+  description:
+    "Unless a service publishes exactly one port, its HTTP port comes from a proxy's label, `PORT`, its health check or its first port that is not a debugger's. `load.url` replaces it.",
+};
 
 export interface Port {
   readonly published: number | undefined;

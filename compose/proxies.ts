@@ -3,8 +3,15 @@ import { addressesOf } from '../design/import/base/addresses.ts';
 import { unique } from '../design/import/base/data.ts';
 import { routesOf } from '../design/import/infer/proxy-routes.ts';
 import type { Draft } from './draft.ts';
+import type { Rule } from './guesses/rule.ts';
 import type { Container } from './model.ts';
 import { httpPortOf, portsOf } from './ports.ts';
+
+export const PROXY_NAME: Rule = {
+  name: 'proxy-name',
+  description:
+    'A reverse proxy with one route becomes a DNS name of its backends, and URLs that lead to it get their port.',
+};
 
 /** A proxy with one route becomes a DNS name. Returns the containers that get their load in its place. */
 export function addProxy(plan: Draft, proxy: Container): readonly Container[] {
@@ -23,7 +30,8 @@ export function addProxy(plan: Draft, proxy: Container): readonly Container[] {
   if (routes.length === 1 && ports.length === 1) {
     for (const alias of [name, ...proxy.aliases]) plan.aliases.push(...only.map(([one]) => [alias, one.name] as const));
     redirect(plan, [name, ...proxy.aliases], ports[0] ?? '');
-    plan.note(
+    plan.guess(
+      PROXY_NAME,
       name,
       `the proxy is a DNS name for ${only.map(([, to]) => to).join(', ')}, without its retries and rewrites.`,
     );

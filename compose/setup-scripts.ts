@@ -2,12 +2,19 @@
 import { listAt, textOf } from '../design/import/base/data.ts';
 import { joinPath, type Files } from '../design/import/base/sources.ts';
 import { quoted } from '../programs/node/project/shell.ts';
+import type { Rule } from './guesses/rule.ts';
 import { fromSources } from './host-app.ts';
 import { imageOf } from './image.ts';
 import type { Container, Entry, Env, Environment } from './model.ts';
 import { nodeProgramsOf, scriptsIn, type NodeProgram, type NodePrograms } from './node-programs.ts';
 import { prismaSetting } from './prisma.ts';
 import { findInSources, sourcesIn } from './project-sources.ts';
+
+export const USUAL_SETUP: Rule = {
+  name: 'usual-setup',
+  description:
+    "If no container creates the tables, the package's migration and seed scripts run first. `x-orrery.setup` replaces them.",
+};
 
 const NEUTRAL =
   /^(?:db|database|run|up|latest|deploy|apply|all|dev|local|start|(?:type|mikro)?orm|knex|sequelize|drizzle|prisma|pg|postgres)$/;
@@ -98,7 +105,11 @@ export function usualSetupOf(
   const folder = [own, ...shared.map((name) => joinPath(own, `../../packages/${name}`))].find(commandIn);
   if (folder === undefined) return { programs: [], migrations: [] };
   const command = commandIn(folder);
-  around.note(owner.name, `no container creates the tables, so "${command}" is assumed. x-orrery.setup replaces it.`);
+  around.guess(
+    USUAL_SETUP,
+    owner.name,
+    `no container creates the tables, so "${command}" is assumed. x-orrery.setup replaces it.`,
+  );
   const container = { ...owner, env, service: { ...fromSources(folder), command: ['sh', '-c', command] } };
   return nodeProgramsOf(container, imageOf(container, around.files), around);
 }
