@@ -75,6 +75,7 @@ function legacyOf({ engine, uses, file }: Repro): { legacyPrograms?: true; legac
   if (!Object.keys(uses ?? {}).some((name) => /^(Node$|Go\b)/.test(name)))
     return file !== undefined && /^0\.[1-4]\./.test(engine) ? { legacyRetries: true } : {};
   if (engine === '0.2.0') return { legacyPrograms: true };
+  if (engine === '0.4.0') return { legacyRetries: true };
   return engine === '0.3.0' ? { legacyTiming: true } : {};
 }
 

@@ -74,7 +74,7 @@ export class Connection implements Ends, ByteStream, Probed, Sender {
   private error = 0;
   /** Whether the program has closed the socket. */
   private isOrphan = false;
-  private keepAlive: KeepAlive | undefined;
+  keepAlive: KeepAlive | undefined;
   /** The timer for retransmission, window probes or FIN_WAIT2. */
   private timer: Task | undefined;
   /** The number of times that the timer has expired since the last progress, and since the last segment. */

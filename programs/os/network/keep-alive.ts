@@ -38,6 +38,11 @@ export class KeepAlive {
     return this.timer !== undefined && this.values.idle < LINUX_KEEP_ALIVE.idle;
   }
 
+  /** The idle time before the first probe, or undefined if keep-alive is off. */
+  get delay(): number | undefined {
+    return this.timer === undefined ? undefined : this.values.idle;
+  }
+
   /** A delay of 0 keeps the previous values. */
   start(seconds: number, probing: Probing = LIBUV): void {
     if (seconds > 0) this.values = { ...probing, idle: seconds * SECOND };
