@@ -48,7 +48,7 @@ export function prepareServices(world: World, call: MachinesCall): Origin {
       const { saved, uses } = afterSql(step, call, origin);
       for (const [file, digest] of uses) world.uses.set(file, digest);
       origin = { ...origin, saved: new Map(origin.saved).set(step.service, saved) };
-      before += JSON.stringify([step.service, uses]);
+      before += JSON.stringify([step.service, uses, step.database]);
       continue;
     }
     const key = hashOf(before + describe(step));
@@ -72,11 +72,12 @@ export function prepareServices(world: World, call: MachinesCall): Origin {
   return origin;
 }
 
-function afterSql({ where, service, paths }: SqlStep, { programs }: MachinesCall, origin: Origin): SqlResult {
+function afterSql(step: SqlStep, { programs }: MachinesCall, origin: Origin): SqlResult {
+  const { where, service, paths } = step;
   const database = programs[service];
   if (!isService(database) || database.afterSql === undefined)
     throw new ConfigError(`${where}.service`, service, 'the name of a postgres() service');
-  return database.afterSql({ ...origin, saved: origin.saved?.get(service) }, paths, `${where}.sql`);
+  return database.afterSql({ ...origin, saved: origin.saved?.get(service) }, paths, `${where}.sql`, step.database);
 }
 
 /** Where programs cannot run, the world cannot start either: it is built only to list its nodes. */

@@ -25,6 +25,7 @@ export interface Service<H extends object = object> {
     place: Pick<ServicePlace, 'folder' | 'epoch' | 'saved'>,
     paths: readonly string[],
     where: string,
+    database?: string,
   ) => SqlResult;
 }
 

@@ -31,12 +31,18 @@ export interface SqlSetupOptions {
   readonly service: string;
   /** The files or folders, as for its option `migrations`. */
   readonly sql: string | readonly string[];
+  /**
+   * The database in which the files run. It is created if necessary.
+   * @defaultValue The service's option `database`.
+   */
+  readonly database?: string;
 }
 
 export interface SqlStep {
   readonly where: string;
   readonly service: string;
   readonly paths: readonly string[];
+  readonly database: string | undefined;
 }
 
 export interface SetupStep {
@@ -64,14 +70,18 @@ export const START: OptionFields<StartOptions> = {
 
 const SETUP: OptionFields<SetupOptions> = { ...START, until: true, timeout: true };
 
-const SQL: OptionFields<SqlSetupOptions> = { service: 'the name of a postgres() service', sql: 'a path' };
+const SQL: OptionFields<SqlSetupOptions> = {
+  service: 'the name of a postgres() service',
+  sql: 'a path',
+  database: true,
+};
 
 function sqlStepFrom(options: SqlSetupOptions, where: string): SqlStep {
-  const { service, sql } = checkOptions(options, SQL, where);
+  const { service, sql, database } = checkOptions(options, SQL, where);
   const paths = [sql].flat();
   if (paths.length === 0 || paths.some((path) => typeof path !== 'string' || path === ''))
     throw new ConfigError(`${where}.sql`, sql, "a path or a list of paths, such as 'seed.sql'");
-  return { where, service, paths };
+  return { where, service, paths, database };
 }
 
 /** @throws ConfigError if an option is invalid. */
