@@ -15,6 +15,8 @@ export interface Step {
   readonly isConditional: boolean;
   /** Whether it is followed by `&`, so that the next step does not wait for it. */
   readonly isBackground?: boolean;
+  /** Its standard input, if that is known: an expanded here-document or here-string, or what `echo` pipes to it. */
+  readonly input?: string;
 }
 
 type Shell = Omit<Step, 'words'>;
