@@ -41,6 +41,7 @@ export { workload, workloadIn } from './workload.ts';
 export type { ProgramProtocol, ProgramState } from './os/machine/state.ts';
 export type { DnsChange, DnsNameOptions } from './os/network/options.ts';
 export type { Segment, SegmentKind } from './os/network/segment.ts';
+export { envFile, type EnvFile } from './secrets/env-file.ts';
 export { runFile, type RunFileOptions } from './run-file.ts';
 export { assertHolds, type AssertHoldsOptions } from './assert-holds.ts';
 export { NODE_FLAGS } from './node/realm/internals.ts';

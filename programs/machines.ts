@@ -36,6 +36,7 @@ import { placeService } from './hosting/placement.ts';
 import type { Service } from './hosting/service.ts';
 import { START } from './setup/options.ts';
 import { prepareServices } from './prepare-services.ts';
+import { secretsOf } from './secrets/run-secrets.ts';
 import { inStartOrder } from './start-order.ts';
 import { maskedPath } from './os/protocols/masks.ts';
 import { trafficWatchers } from './clients/steps/traffic.ts';
@@ -108,16 +109,29 @@ export const machinesIn =
   (folder: string): PlaceMachines =>
   (world: WorldBuilder, programs: Readonly<Record<string, object>>, options: MachinesOptions = {}) => {
     checkPrograms(programs);
-    // Preparing a service, such as running its migrations, can be slow.
-    activityListeners.get(world)?.begins('simulator');
-    const origin = prepareServices(world as World, {
-      programs,
-      options,
-      folder,
-      place: (own, layout, name, step) => addMachines(own, layout, setupPlacementsOf(own, layout, name, step), options),
-    });
-    const layout = layoutOf<object>(programs, world as World, origin);
-    return addMachines(world as World, layout, placementsOf(world as World, layout, layout.machines), options) as never;
+    const secrets = secretsOf(world as World);
+    secrets.folder = folder;
+    try {
+      // Preparing a service, such as running its migrations, can be slow.
+      activityListeners.get(world)?.begins('simulator');
+      const origin = prepareServices(world as World, {
+        programs,
+        options,
+        folder,
+        place: (own, layout, name, step) =>
+          addMachines(own, layout, setupPlacementsOf(own, layout, name, step), options),
+      });
+      const layout = layoutOf<object>(programs, world as World, origin);
+      return addMachines(
+        world as World,
+        layout,
+        placementsOf(world as World, layout, layout.machines),
+        options,
+      ) as never;
+    } catch (error) {
+      // A search also builds worlds that it does not run.
+      throw secrets.mask(error);
+    }
   };
 
 function addMachines(
@@ -129,7 +143,7 @@ function addMachines(
   const names = [...layout.machines.keys()];
   const nodes = Object.fromEntries(names.map((name) => [name, world.ref<ProgramProtocol>(name)]));
   const addresses = Object.fromEntries(names.map((name, i) => [name, addressOf(i)]));
-  const programs = Object.fromEntries(placed.map(({ name, program }) => [name, program]));
+  const programs = Object.fromEntries(placed.map(({ name, program }) => [name, secretsOf(world).watching(program)]));
   const watcherOf = callLogWatchers(world as World, addresses) ?? trafficWatchers(world, addresses);
   const cluster: ProgramWorld = {
     world,

@@ -3,16 +3,7 @@
  * bytes are an error, because replacing them with U+FFFD would make different strings equal.
  */
 import { ConfigError } from '../../sim/base/errors.ts';
-
-type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be';
-
-/** Detects the encoding from a byte order mark, or from the alternating zero bytes of ASCII text in UTF-16. */
-function encodingOf([a, b, c, d]: Uint8Array): Encoding {
-  if (a === 0xff && b === 0xfe) return 'utf-16le';
-  if (a === 0xfe && b === 0xff) return 'utf-16be';
-  if (a !== 0 && b === 0 && c !== 0 && d === 0) return 'utf-16le';
-  return a === 0 && b !== 0 && c === 0 && d !== 0 ? 'utf-16be' : 'utf-8';
-}
+import { encodingOf, type Encoding } from '../../programs/os/base/text-encoding.ts';
 
 /** Decodes a text in chunks and drops its byte order mark. Invalid bytes cause a ConfigError that names the line. */
 export class TextDecoding {
@@ -67,16 +58,3 @@ function linesBeforeBadByte(bytes: Uint8Array): number {
  */
 export const decoded = (bytes: Uint8Array, path: string, what: string): string =>
   new TextDecoding(path, what).text(bytes, true);
-
-/**
- * Decodes a file of another tool, such as `.env` or `nginx.conf`. Those tools accept any bytes, so text that is not
- * Unicode is read as Windows-1252, which keeps ASCII and gives each other byte its own character. Returns undefined for
- * binary data.
- */
-export function decodedLeniently(bytes: Uint8Array): string | undefined {
-  try {
-    return decoded(bytes, '', '');
-  } catch {
-    return bytes.includes(0) ? undefined : new TextDecoder('windows-1252').decode(bytes).replace(/^ï»¿/, '');
-  }
-}

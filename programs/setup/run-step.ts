@@ -100,6 +100,7 @@ export function runStep(step: SetupStep, machine: string, place: PlaceStep, onPr
   const [own, log] = [new StepRun(step), new InputLog()];
   const program = { ...step.start, records: [], onHostRead: log.add.bind(log) };
   let save!: ReturnType<PlaceStep>;
+  let mask: World['mask'];
   const scenario = defineScenario({
     name: 'set-up',
     question: 'Does the set-up step complete?',
@@ -107,6 +108,7 @@ export function runStep(step: SetupStep, machine: string, place: PlaceStep, onPr
     recovery: false,
     build({ world }) {
       save = place(world as World, { program, adapt: own.adapterIn(world as World) });
+      ({ mask } = world as World);
       own.watch(world as World, machine, onProgress);
       return {};
     },
@@ -116,7 +118,8 @@ export function runStep(step: SetupStep, machine: string, place: PlaceStep, onPr
   const { verdicts, engine, uses } = run(scenario, { seed: machine });
   const gap = verdicts.find((verdict) => verdict.gap !== undefined);
   const failure = gap === undefined ? own.failure : `it met ${gap.message}`;
-  if (failure !== undefined) throw errorOf(step, failure, own.state?.output ?? []);
+  const output = own.state?.output ?? [];
+  if (failure !== undefined) throw errorOf(step, failure, mask?.(output) ?? output);
   const inputs = log.all();
   return {
     state: serialize(save()),

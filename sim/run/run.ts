@@ -196,7 +196,7 @@ function runOnce(scenario: Scenario, options: RunOptions, known: Resolved | unde
     const result = watchGenerators(directed?.draws, () => simulate(scenario, world, options, setup));
     if (!world.history.isMissed) return result;
   } catch (error) {
-    if (!world.history.isMissed) throw error;
+    if (!world.history.isMissed) throw world.mask?.(error) ?? error;
   } finally {
     for (const cleanUp of world.cleanUps.splice(0).reverse()) cleanUp();
   }
@@ -281,7 +281,7 @@ export function evaluate(scenario: Scenario, world: World, options: RunOptions, 
     requests,
     planned[0]?.at,
   );
-  return conclude(scenario, world, options, {
+  const result = conclude(scenario, world, options, {
     ...ended,
     faults,
     notApplicable: [...skippedChecks(declared, verdicts), ...asserted.unmet],
@@ -294,6 +294,7 @@ export function evaluate(scenario: Scenario, world: World, options: RunOptions, 
       world,
     ),
   });
+  return world.mask?.(result) ?? result;
 }
 
 export function spanOf(planned: FaultSchedule, end: Micros, owedFrom?: Micros): RunSpan {
@@ -337,7 +338,10 @@ function faultless(scenario: Scenario, given: RunOptions): FaultlessRun | undefi
   let world: object | undefined;
   const build: Scenario['build'] = (context) => {
     ({ world } = context);
-    return scenario.build(context);
+    const built = scenario.build(context);
+    // Checks compare this run with their own, in which nothing is masked yet.
+    (world as World).mask = undefined;
+    return built;
   };
   const unevaluated: Scenario = {
     ...scenario,

@@ -82,6 +82,8 @@ export class World {
   steps: StepWatcher | undefined = undefined;
   /** @internal Set if only verdicts and coverage are needed. The result then has no digest, recovery times or unsent requests. */
   isScreening = false;
+  /** @internal Hides secrets in data that leaves the run, such as its result or an error. Programs set it. */
+  mask: (<T>(data: T) => T) | undefined = undefined;
   readonly observers: Observer[] = [];
   /** The run's inputs other than the scenario's code, each with its version or digest. */
   readonly uses = new Map<string, string>();

@@ -79,6 +79,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   'programs/index.ts': ['programs/', 'services/'],
   'programs/os': ['sim/index.ts', 'sim/check/core/assertions.ts'],
   'programs/assert': [],
+  'programs/secrets': ['sim/index.ts', 'programs/os/', 'design/import/compose/variables.ts'],
   'programs/wasi': ['sim/index.ts', 'programs/os/'],
   'programs/node': ['sim/index.ts', 'programs/assert/', 'sim/base/word-list.ts', 'programs/os/', 'programs/wasi/'],
   'programs/clients': [
@@ -114,6 +115,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'sim/index.ts',
     'design/import/',
     'programs/checks/options.ts',
+    'programs/secrets/',
     'programs/clients/',
     'programs/os/',
     'programs/node/',

@@ -32,14 +32,18 @@ export function withCallLog<T extends RunResult | undefined>(
   focus?: StackFocus,
 ): T {
   let request: CallLogRequest = {};
+  let world: World | undefined;
   const result = play({
     ...scenario,
     build(context) {
-      if ((context.world as World).keepsTrace) callLogRequests.set(context.world, (request = { focus }));
+      if ((context.world as World).keepsTrace) {
+        world = context.world as World;
+        callLogRequests.set(world, (request = { focus }));
+      }
       return scenario.build(context);
     },
   });
-  return request.log === undefined || result === undefined
-    ? result
-    : { ...result, callLog: request.log.finish(result) };
+  if (request.log === undefined || result === undefined) return result;
+  const callLog = request.log.finish(result);
+  return { ...result, callLog: world?.mask?.(callLog) ?? callLog };
 }

@@ -1,0 +1,47 @@
+/** Recognises env files, and reads and edits their text. */
+import { parseEnvFile } from '../../design/import/compose/variables.ts';
+import { ConfigError } from '../../sim/index.ts';
+
+const EXAMPLE = /[._-](?:example|sample|template|dist|defaults?)(?=[._-]|$)|^(?:example|sample|template)(?=\.env)/i;
+/** A character of Unicode's private use area, which stands for `$` while a file is parsed without interpolation. */
+const DOLLAR = '\ue024';
+
+export const isEnvFile = (name: string): boolean =>
+  /(?:^|\.)env(?:[._-]|$)/.test(name) && !/\.(?:[cm]?[jt]s|md|go|sh|json)$/.test(name);
+
+/** Returns the name of the file of which this one is an example, such as `.env` for `env.sample`. */
+export const originalOf = (name: string): string | undefined =>
+  EXAMPLE.test(name) ? name.replace(EXAMPLE, '').replace(/^env(?:-.*)?$/, '.env') : undefined;
+
+/** Whether the first line that is not a comment sets an upper-case variable. Padded Base64 is not an assignment. */
+export const startsLikeEnvFile = (text: string): boolean =>
+  /^(?:export +)?[A-Z][A-Z\d_]* *=(?!=)/.test(/^[ \t]*([^\s#].*)/m.exec(text)?.[1] ?? '') && !/^\w+=\s*$/.test(text);
+
+/**
+ * Returns the variables of an env file. Other loaders accept files that Compose rejects, so an invalid file is read line
+ * by line, and an invalid line has everything after its `=` as its value.
+ */
+export function variablesIn(text: string): ReadonlyMap<string, string> {
+  try {
+    return parseEnvFile(text, () => undefined, 'env file');
+  } catch (error) {
+    if (!(error instanceof ConfigError)) throw error;
+    if (text.includes('\n')) return new Map(text.split('\n').flatMap((line) => [...variablesIn(line)]));
+    const at = text.indexOf('=');
+    return new Map(at < 1 ? [] : [[text.slice(0, at).trim(), text.slice(at + 1).replaceAll(/^[\s"']+|\r/g, '')]]);
+  }
+}
+
+/** Returns the variables without interpolation, as Node and dotenv give them to a program. */
+export const literalVariablesIn = (text: string): ReadonlyMap<string, string> =>
+  new Map([...variablesIn(text.replaceAll('$', DOLLAR))].map(([name, value]) => [name, value.replaceAll(DOLLAR, '$')]));
+
+/** Returns an env file in which the lines of some variables are replaced. All other lines stay as they are. */
+export function withChanges(text: string, changes: Readonly<Record<string, string>>): string {
+  return text.replaceAll(/^([ \t]*(?:export[ \t]+)?)([\w.-]+)[ \t]*[=:].*/gm, (line, start: string, name: string) => {
+    if (!Object.hasOwn(changes, name)) return line;
+    const value = changes[name] as string;
+    const quote = /^[\w@:/.+=-]*$/.test(value) ? '' : '"';
+    return `${start}${name}=${quote}${value}${quote}`;
+  });
+}

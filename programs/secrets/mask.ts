@@ -1,0 +1,90 @@
+/** Replaces secrets with the names of their variables, in text and in plain data. */
+import { Finder } from './finder.ts';
+import type { Secret } from './values.ts';
+
+/** Replay and search read these fields of a result. They come from the scenario and not from its programs. */
+const INPUTS = new Set(['scenario', 'version', 'seed', 'params', 'schedule', 'order', 'limited', 'uses', 'digest']);
+/** These fields of a verdict identify its check. */
+const IDENTITY = new Set(['id', 'check']);
+/** A single word in one of these fields is one of Orrery's constants, even if a password is the same word. */
+const CONSTANTS = new Set(['status', 'kind', 'kinds', 'outcome', 'type', 'role', 'phase', 'verb']);
+
+export class Mask {
+  readonly #finder = new Finder();
+  readonly #labels = new Map<string, string>();
+  readonly #taken = new Set<string>();
+
+  get isEmpty(): boolean {
+    return this.#labels.size === 0;
+  }
+
+  /** Different values get different masks, even if their variables have the same name. */
+  add(secrets: readonly Secret[]): this {
+    // A password that is both a variable and a part of a URL gets the name of the variable.
+    for (const { name, part, value } of secrets.toSorted((a, b) => Number('part' in a) - Number('part' in b))) {
+      if (this.#labels.has(value)) continue;
+      const plain = (part === undefined ? name : `${name} ${part}`).replaceAll(/[^\w .-]/g, '_');
+      let label = plain;
+      for (let count = 2; this.#taken.has(label); count++) label = `${plain} ${count}`;
+      this.#taken.add(label);
+      this.#labels.set(value, label);
+      this.#finder.add(value, label);
+    }
+    return this;
+  }
+
+  text(text: string): string {
+    if (this.isEmpty) return text;
+    let result = '';
+    let from = 0;
+    for (const { start, end, label } of this.#finder.find(text)) {
+      result += `${text.slice(from, start)}[masked ${label}]`;
+      from = end;
+    }
+    return result + text.slice(from);
+  }
+
+  /**
+   * Returns data with its strings masked, except those that equal one of `names`. Only the objects that have a secret are
+   * copied. An error is changed in place, so that it keeps its class.
+   */
+  data<T>(data: T, names: Iterable<string> = []): T {
+    if (this.isEmpty) return data;
+    const known = new Map<unknown, unknown>([...names].map((name) => [name, name]));
+    const visit = (value: unknown, key = ''): unknown => {
+      if (typeof value === 'string' && CONSTANTS.has(key) && /^[a-z-]{1,12}$/.test(value)) return value;
+      if (typeof value !== 'string' && (typeof value !== 'object' || value === null)) return value;
+      if (!known.has(value)) {
+        // This ends the recursion in a cycle.
+        known.set(value, value);
+        known.set(value, typeof value === 'string' ? this.text(value) : copyOf(value, key, visit));
+      }
+      return known.get(value);
+    };
+    return visit(data) as T;
+  }
+}
+
+function copyOf(value: object, key: string, visit: (value: unknown, key?: string) => unknown): object {
+  if (Array.isArray(value)) {
+    const items = value.map((item) => visit(item, key));
+    return items.some((item, i) => !Object.is(item, value[i])) ? items : value;
+  }
+  if (ArrayBuffer.isView(value)) return value;
+  if (value instanceof Map) return new Map([...value].map(([name, item]) => [visit(name), visit(item)]));
+  if (value instanceof Set) return new Set([...value].map((item) => visit(item)));
+  if (value instanceof Error) {
+    for (const name of Object.getOwnPropertyNames(value)) Reflect.set(value, name, visit(Reflect.get(value, name)));
+    return value;
+  }
+  const isResult = key === '' && 'verdicts' in value;
+  const kept = isResult ? INPUTS : key === 'verdicts' || key === 'notApplicable' ? IDENTITY : undefined;
+  let isChanged = false;
+  const entries = Object.entries(value).map(([name, item]) => {
+    if (kept?.has(name) === true) return [name, item];
+    const entry = [/^[a-z]{1,12}(?:[A-Z][a-z]+)*$/.test(name) ? name : visit(name), visit(item, name)];
+    isChanged ||= entry[0] !== name || !Object.is(entry[1], item);
+    return entry;
+  });
+  return isChanged ? Object.fromEntries(entries) : value;
+}
