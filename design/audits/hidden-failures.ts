@@ -5,9 +5,10 @@ import type { Topology } from '../framework/site.ts';
 import { brokenRequests } from './broken-requests.ts';
 import { deadSources } from './dead-sources.ts';
 import { failingOptionalCalls } from './failing-optional-calls.ts';
-import { lastingSlowdown, hiddenOutage } from './lapses.ts';
+import { hiddenOutage } from './hidden-outage.ts';
 import { lostSessions } from './lost-sessions.ts';
 import { mergedMessages } from './merged-messages.ts';
+import { regressions } from './regressions.ts';
 import { staleReads } from './stale-reads.ts';
 import { unlistedChecks } from './unlisted-checks.ts';
 import { unsafeRetries } from './unsafe-retries.ts';
@@ -20,7 +21,7 @@ export const hiddenFailures = (design: Design, topology: Topology): Audit => ({
       failingOptionalCalls(topology, view),
       brokenRequests(design, view),
       hiddenOutage(design, view),
-      lastingSlowdown(view),
+      regressions(topology, view),
       lostSessions(view),
       staleReads(design, topology, view),
       mergedMessages(topology, view),

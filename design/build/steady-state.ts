@@ -11,6 +11,7 @@ import { ACTION_AT, undoStep } from '../framework/actions.ts';
 import { CALL_TIMEOUT, isOptionalCall } from '../framework/calls.ts';
 import { nonEmpty } from '../framework/component-checks.ts';
 import type { Component } from '../framework/component-type.ts';
+import { AUTOSCALE } from '../framework/lifecycle-fields.ts';
 import { DRAIN, STARTUP_TIME } from '../framework/lifecycle-fields.ts';
 import { defined, refOf, WARM_UP, type Topology } from '../framework/site.ts';
 import { INSTANCES } from '../framework/standard-fields.ts';
@@ -82,6 +83,7 @@ export function steadyStateOf({ run, faults }: Design, topology: Topology): Stea
       window: windows.length === 0 ? undefined : Math.max(...windows),
       cycle: cycles.length === 0 ? undefined : Math.max(...cycles),
       peakAt: peaks.length === 0 ? undefined : Math.max(...peaks),
+      drifts: all.some((one) => isSet(one, AUTOSCALE)) || undefined,
       failsByChance: [...all, ...faults].some(({ values }) => hasChance(values)) ? undefined : false,
       timeout: timeout > 0 && timeout < FOREVER ? timeout : undefined,
     }),

@@ -37,6 +37,11 @@ export interface SteadyStateOptions {
    */
   readonly peakAt?: Duration;
   /**
+   * Whether the system can still change under a constant load, as when it scales in. The run is then repeated for longer.
+   * @defaultValue `false`
+   */
+  readonly drifts?: boolean;
+  /**
    * The time after which clients give up a request.
    * @defaultValue Never.
    */
@@ -74,6 +79,7 @@ const OPTIONS: OptionFields<SteadyStateOptions> = {
   ramps: true,
   cycle: true,
   peakAt: true,
+  drifts: true,
   timeout: true,
   boundedQueues: true,
   rollouts: true,
@@ -100,6 +106,7 @@ export interface LoadPlan {
   readonly from: Micros;
   readonly until: Micros;
   readonly ramps: boolean;
+  readonly drifts: boolean;
   readonly cycle: Micros | undefined;
   readonly peakAt: Micros | undefined;
   readonly timeout: Micros;
@@ -118,6 +125,7 @@ export function loadPlanOf(options: SteadyStateOptions): LoadPlan {
     from: time(from, 'from'),
     until: time(until, 'until'),
     ramps,
+    drifts: options.drifts ?? false,
     durationParam: options.durationParam,
     window: time(options.window ?? '1s', 'window'),
     failsByChance: options.failsByChance ?? true,

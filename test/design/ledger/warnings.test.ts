@@ -330,7 +330,7 @@ test('latency that stays high after a fault has healed is a warning', () => {
       ],
       { faults: '{ crash: near, at: 4s, for: 3s }', checks: 'availability: 70%', seconds: 20 },
     );
-  expect(warningsOf(text('1h'))).toEqual([expect.stringMatching(/has not returned/)]);
+  expect(warningsOf(text('1h'))).toEqual([expect.stringMatching(/latency has risen/)]);
   expect(warningsOf(text('1s'))).toEqual([]);
 });
 
@@ -414,4 +414,19 @@ test('an outage that a long run dilutes is a warning, unless a window covers it 
     design(['api: { type: server }'], { faults: '{ crash: api, at: 100s, for: 4s }', seconds: 560, checks });
   expect(warningsOf(text('availability: 99%'))).toEqual([expect.stringMatching(/every request failed/)]);
   expect(warningsOf(text('availability: 50% in every 20s'))).toEqual([]);
+});
+
+test('a release that makes the service slower or less reliable within its SLO is a warning @slow', () => {
+  const text = (change) =>
+    design(
+      [
+        'api: { type: load balancer, health check: 200ms, calls: web }',
+        'web: { type: server, instances: 2, service time: 5ms, drain: 1s }',
+        `v2: { type: release, target: web, at: 10s${change} }`,
+      ],
+      { checks: 'availability: 80%', seconds: 40 },
+    );
+  expect(warningsOf(text(', slowdown: 8x'))).toEqual([expect.stringMatching(/release.*latency has risen/)]);
+  expect(warningsOf(text(', error rate: 8%'))).toEqual([expect.stringMatching(/release.*requests failed/)]);
+  expect(warningsOf(text(''))).toEqual([]);
 });

@@ -221,3 +221,15 @@ test.each([
   const statusAt = (rate) => runDesign(design(load(rate), components, 'checks: { availability: 99% }')).status;
   expect([statusAt(50), statusAt(15)]).toEqual(['undecided', 'held']);
 });
+
+test('scaling in after the end leaves availability undecided, unless the instances drain @slow', () => {
+  const scaling = 'autoscale: { min: 1, max: 4, cpu: 50%, every: 1s, stabilisation window: 15s }';
+  const statusWith = (drain) => {
+    const servers = [
+      'front: { type: load balancer, retries: 0, health check: 200ms, calls: web }',
+      `web: { type: server, instances: 4, latency: 300ms, ${scaling}${drain} }`,
+    ];
+    return runDesign(design('60/s', servers, 'checks: { availability: 99.9% }')).status;
+  };
+  expect([statusWith(''), statusWith(', drain: 2s')]).toEqual(['undecided', 'held']);
+});
