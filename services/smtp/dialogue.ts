@@ -1,4 +1,4 @@
-/** The server's side of one SMTP session (RFC 5321). It accepts any credentials, sender and recipient. */
+/** The server's side of one SMTP session (RFC 5321). It accepts any credentials, and any well-formed address. */
 
 export interface Envelope {
   readonly from: string;
@@ -20,9 +20,17 @@ const CHALLENGES: ReadonlyMap<string, readonly string[]> = new Map([
   ['XOAUTH2', ['']],
 ]);
 
-function addressIn(line: string): string | undefined {
-  const match = /^(?:MAIL FROM|RCPT TO): *(?:<([^>]*)>|([^\s<]+))/i.exec(Buffer.from(line, 'latin1').toString());
-  return match?.[1] ?? match?.[2];
+const PATH = /^(?:MAIL FROM|RCPT TO): *<((?:"(?:[^"\\]|\\.)*"|[^<>"])*)>(?: |$)/i;
+const LENIENT_PATH = /^(?:MAIL FROM|RCPT TO): *(?:<([^>]*)>|([^\s<]+))/i;
+/** Dot-separated words without white space or special characters. SMTPUTF8 allows any character beyond ASCII. */
+const DOTTED = String.raw`[^\s\p{Cc}()<>[\]:;@\\,".]+(?:\.[^\s\p{Cc}()<>[\]:;@\\,".]+)*`;
+const MAILBOX = new RegExp(String.raw`^(?:${DOTTED}|"(?:[^"\\]|\\.)*")@(?:${DOTTED}|\[[\w.:]+\])$`, 'u');
+
+/** Returns undefined for a malformed address. The sender of a bounce is empty. */
+function addressIn(bytes: string, isLenient: boolean): string | undefined {
+  const match = (isLenient ? LENIENT_PATH : PATH).exec(Buffer.from(bytes, 'latin1').toString());
+  const address = match?.[1] ?? match?.[2];
+  return isLenient || !address || MAILBOX.test(address) || /^postmaster$/i.test(address) ? address : undefined;
 }
 
 export class Dialogue {
@@ -30,13 +38,17 @@ export class Dialogue {
   private readonly isSecure: boolean;
   private readonly offersAuth: boolean;
   private readonly deliver: Deliver;
+  /** Whether it accepts malformed addresses and commands out of order, for the repros of earlier versions. */
+  private readonly isLenient: boolean;
+  private isGreeted = false;
   private envelope: Envelope | undefined;
   /** The lines of the message that is being received. */
   private lines: string[] | undefined;
   /** The remaining replies of an authentication. */
   private login: string[] = [];
 
-  constructor(name: string, isSecure: boolean, offersAuth: boolean, deliver: Deliver) {
+  constructor(name: string, isSecure: boolean, offersAuth: boolean, deliver: Deliver, isLenient = false) {
+    this.isLenient = isLenient;
     this.name = name;
     this.isSecure = isSecure;
     this.offersAuth = offersAuth;
@@ -52,9 +64,18 @@ export class Dialogue {
     return this.deliver(envelope as Envelope, lines.join('\r\n'));
   }
 
+  private orderMistake(verb: string | undefined): string | undefined {
+    if (verb !== 'MAIL' && verb !== 'AUTH') return undefined;
+    if (!this.isGreeted) return 'Send EHLO first';
+    return this.envelope && 'A mail transaction is in progress';
+  }
+
   private command(line: string): string {
     const [verb, mechanism = '', initial] = line.trim().toUpperCase().split(/ +/);
-    const address = addressIn(line);
+    const address = addressIn(line, this.isLenient);
+    this.isGreeted ||= verb === 'EHLO' || verb === 'HELO';
+    const mistake = this.isLenient ? undefined : this.orderMistake(verb);
+    if (mistake !== undefined) return `503 5.5.1 ${mistake}`;
     switch (verb) {
       case 'EHLO': {
         this.envelope = undefined;

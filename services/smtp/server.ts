@@ -4,6 +4,7 @@ import type { Duplex } from 'node:stream';
 import { asHost } from '../../programs/os/base/as-host.ts';
 import type { MailMessage } from '../../programs/os/base/mailbox.ts';
 import { acceptTls } from '../base/accept-tls.ts';
+import { isLegacyRun } from '../base/legacy.ts';
 import type { ServiceHost } from '../../programs/hosting/host.ts';
 import { Dialogue, GOODBYE, START_TLS, type Deliver } from './dialogue.ts';
 import { decodeMime } from './mime.ts';
@@ -40,7 +41,7 @@ function serve(
   const secure = (then: (stream: Duplex) => void): void =>
     acceptTls(host, socket, (stream) => (stream === socket ? void socket.destroy() : then(stream)));
   const converse = (stream: Duplex): void => {
-    const dialogue = new Dialogue(host.name, stream !== socket, offersAuth, deliver);
+    const dialogue = new Dialogue(host.name, stream !== socket, offersAuth, deliver, isLegacyRun(host));
     let rest = '';
     const read = (chunk: Buffer): void => {
       const lines = (rest + chunk.toString('latin1')).split(/\r?\n/);

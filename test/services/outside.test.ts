@@ -65,6 +65,30 @@ test.each([true, false])('AUTH is offered only on request: %s', (auth) => {
   expect(new Dialogue('mail', false, auth).respond('EHLO app').includes('AUTH')).toBe(auth);
 });
 
+test.each([
+  ['MAIL FROM:<a@x.test>|AUTH PLAIN YQ==', '503 503', '250 235'],
+  [
+    'HELO a|MAIL FROM:<>|MAIL FROM:<a@x.test>|RSET|MAIL FROM:<a@x.test> SIZE=1',
+    '250 250 503 250 250',
+    '250 250 250 250 250',
+  ],
+  ['EHLO a|MAIL FROM:<a>|MAIL FROM:a@x.test', '250 501 501', '250 250 250'],
+])('SMTP responds to %s with %s, and in the repros of earlier versions with %s', (lines, ...expected) => {
+  const dialogues = [false, true].map((isLenient) => new Dialogue('mail', false, true, undefined, isLenient));
+  const codesOf = (dialogue) => lines.split('|').map((line) => dialogue.respond(line).slice(0, 3));
+  expect(dialogues.map((dialogue) => codesOf(dialogue).join(' '))).toEqual(expected);
+});
+
+test.each([
+  ['250', ['a.b+c@x.test', "o'neil@localhost", '"a b"@x.test', 'a@[127.0.0.1]', 'jörg@bücher.test', 'Postmaster']],
+  ['501', ['', 'undefined', 'a@', '@x.test', 'a@b@x.test', 'a b@x.test', 'a..b@x.test', 'a@x.test.', 'a@x,test']],
+])('SMTP responds with %s to the recipients %j', (code, addresses) => {
+  const dialogue = new Dialogue('mail', false, true);
+  for (const line of ['EHLO a', 'MAIL FROM:<a@x.test>']) dialogue.respond(line);
+  const replies = addresses.map((one) => dialogue.respond(Buffer.from(`RCPT TO:<${one}>`).toString('latin1')));
+  expect(replies.map((reply) => reply.slice(0, 3))).toEqual(addresses.map(() => code));
+});
+
 function caller(responses) {
   const stub = new Stub(routesFrom(responses, 'responses'), 0);
   return (path, body, headers = {}) => stub.respond({ method: 'POST', host: 'a', path, query: {}, headers, body });
