@@ -13,10 +13,11 @@ const settle = () => new Promise((resolve) => setImmediate(resolve));
 const nothing = () => {};
 
 /** One broker with a manual clock. `call` sends the highest version of a request on a new connection. */
-function start(options = {}) {
+function start(options = {}, legacyRetries = false) {
   const [timers, lines, gaps] = [new Set(), [], []];
   let [now, randoms, accept] = [0, 0, nothing];
   const host = {
+    ctx: { legacyRetries },
     wall: () => now,
     monotonic: () => now,
     random: () => (++randoms * 0.618) % 1,
@@ -133,6 +134,65 @@ test('a batch with a known sequence number is dropped, and reported if its recor
   const { topics } = await call('Fetch', { maxBytes: 999, topics: [{ id, partitions: [{ maxBytes: 999 }] }] });
   const records = splitBatches(topics[0].partitions[0].records).flatMap(recordsOf);
   expect(records.map(({ value }) => String(value))).toEqual(['a']);
+});
+
+/** `open` starts a producer with an open transaction that times out after 3 s. */
+async function startTransactions(isLegacy) {
+  const { call, pass } = start({}, isLegacy);
+  const transactionalId = 'id';
+  const init = (known) =>
+    call('InitProducerId', { transactionalId, timeoutMs: 3_000, producerId: -1, producerEpoch: -1, ...known });
+  await call('FindCoordinator', { keyType: 1, keys: [transactionalId] });
+  await pass(1);
+  await init();
+  await settle();
+  async function open() {
+    const { producerId, producerEpoch } = await init();
+    const producer = { transactionalId, producerId, producerEpoch };
+    await call('AddPartitionsToTxn', { ...producer, topics: [{ name: 't', partitions: [0] }] });
+    return producer;
+  }
+  const commit = async (producer) => (await call('EndTxn', { ...producer, isCommit: true })).error;
+  return { init, open, commit, pass };
+}
+
+test.each([
+  [false, ['CONCURRENT_TRANSACTIONS', 'PRODUCER_FENCED']],
+  [true, ['PRODUCER_FENCED', 'NONE']],
+])("a zombie's InitProducerId aborts the open transaction, unless the repro is old: %s", async (isLegacy, errors) => {
+  const { init, open, commit, pass } = await startTransactions(isLegacy);
+  const zombie = await open();
+  await commit(zombie);
+  await pass(1);
+  const owner = await open();
+  expect([(await init(zombie)).error, await commit(owner)]).toEqual(errors);
+  await pass(1);
+  expect((await init(zombie)).error).toBe('PRODUCER_FENCED');
+});
+
+test.each([
+  [false, 'PRODUCER_FENCED'],
+  [true, 'NONE'],
+])(
+  'a producer that renews its epoch in a transaction is fenced, unless the repro is old: %s',
+  async (isLegacy, error) => {
+    const { init, open, pass } = await startTransactions(isLegacy);
+    const owner = await open();
+    expect((await init(owner)).error).toBe('CONCURRENT_TRANSACTIONS');
+    await pass(1);
+    expect((await init(owner)).error).toBe(error);
+  },
+);
+
+test.each([
+  [8, false, 'NONE'],
+  [9, false, 'PRODUCER_FENCED'],
+  [3, true, 'PRODUCER_FENCED'],
+])('an expired transaction lasts until the sweep: %s s, old repro: %s', async (seconds, isLegacy, error) => {
+  const { open, commit, pass } = await startTransactions(isLegacy);
+  const owner = await open();
+  await pass(seconds);
+  expect(await commit(owner)).toBe(error);
 });
 
 test('the transaction log never has unclean elections', async () => {

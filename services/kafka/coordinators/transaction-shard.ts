@@ -2,6 +2,7 @@
  * The transactions of one partition of `__transaction_state`, while this broker leads it (KIP-98). The coordinator
  * commits its decision to that log, and then writes a marker to each partition. A successor finishes what it has begun.
  */
+import { isLegacyRun } from '../../base/legacy.ts';
 import type { Request, Response } from '../protocol/apis.ts';
 import type { Marker, ProducerIdentity } from '../protocol/batch.ts';
 import type { ErrorName } from '../protocol/errors.ts';
@@ -12,6 +13,8 @@ import { entriesOf, type Journal } from './journal.ts';
 const MAX_TIMEOUT_MS = 900_000;
 const MAX_EPOCH = 2 ** 15 - 2;
 const BACKOFF = SECOND / 4;
+/** Kafka's `transaction.abort.timed.out.transaction.cleanup.interval.ms`. */
+const SWEEP_INTERVAL = 10 * SECOND;
 
 export interface TopicPartition {
   readonly topic: string;
@@ -58,19 +61,24 @@ export class TransactionShard {
     for (const entry of this.entries.values()) this.advance(entry);
   }
 
-  /** Fences earlier producers with the same transactional id, and aborts their open transaction. */
+  /**
+   * Fences earlier producers with the same transactional id, and aborts their open transaction. As in Kafka, the epoch is
+   * only checked once no transaction is open. So a zombie aborts its successor's transaction, and a producer that asks for
+   * a new epoch during its own transaction is fenced by that abort.
+   */
   async init(transactionalId: string, request: Request<'InitProducerId'>): Promise<Response<'InitProducerId'>> {
     const { timeoutMs, producerEpoch: renewedEpoch } = request;
     if (timeoutMs <= 0 || timeoutMs > MAX_TIMEOUT_MS) return { error: 'INVALID_TRANSACTION_TIMEOUT' };
     const known = this.entries.get(transactionalId);
     if (known?.state === 'Prepare') return { error: 'CONCURRENT_TRANSACTIONS' };
+    const isLegacy = isLegacyRun(this.journal.scheduler.host);
     if (known !== undefined && request.producerId >= 0) {
-      const isOwn = request.producerId === known.producerId;
-      if (!isOwn || ![known.producerEpoch, known.renewedEpoch].includes(renewedEpoch))
+      const isStale = ![known.producerEpoch, known.renewedEpoch].includes(renewedEpoch);
+      if (request.producerId !== known.producerId || (isStale && (known.state !== 'Ongoing' || isLegacy)))
         return { error: 'PRODUCER_FENCED' };
     }
     if (known?.state === 'Ongoing') {
-      const error = await this.commit(this.fence(known, renewedEpoch));
+      const error = await this.commit(this.fence(known, isLegacy ? renewedEpoch : -1));
       return { error: error === 'NONE' ? 'CONCURRENT_TRANSACTIONS' : error };
     }
     const producer =
@@ -148,7 +156,14 @@ export class TransactionShard {
       });
       this.timeouts.set(transactionalId, cancel);
     };
-    expireAfter(Math.min(timeoutMs, startedAtMs + timeoutMs - journal.scheduler.wallMs) * MILLISECOND);
+    const left = Math.min(timeoutMs, startedAtMs + timeoutMs - journal.scheduler.wallMs) * MILLISECOND;
+    expireAfter(isLegacyRun(journal.scheduler.host) ? left : this.untilSweepAfter(Math.max(0, left)));
+  }
+
+  /** A broker looks for expired transactions periodically from its start. Until then, their producers can still commit. */
+  private untilSweepAfter(delay: number): number {
+    const { host, startedAt } = this.journal.scheduler;
+    return delay + SWEEP_INTERVAL - ((host.monotonic() - startedAt + delay) % SWEEP_INTERVAL);
   }
 
   private async complete(entry: TransactionEntry): Promise<void> {

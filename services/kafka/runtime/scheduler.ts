@@ -8,6 +8,8 @@ export type Cancel = () => void;
 
 export class Scheduler {
   readonly host: ServerHost;
+  /** By the host's monotonic clock. */
+  readonly startedAt: number;
   isStopped = false;
   private readonly waiting = new Map<() => boolean, () => void>();
   private readonly resources = new Set<() => void>();
@@ -15,6 +17,7 @@ export class Scheduler {
 
   constructor(host: ServerHost) {
     this.host = host;
+    this.startedAt = host.monotonic();
   }
 
   get wallMs(): number {
