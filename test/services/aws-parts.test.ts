@@ -8,6 +8,7 @@ import { decodeChunks } from '../../services/aws/s3/payload.ts';
 import { compareKeys } from '../../services/aws/s3/store.ts';
 import { sqsHandle } from '../../services/aws/sqs/handle.ts';
 import { digestOf } from '../../services/aws/sqs/message.ts';
+import { MESSAGE_ACTIONS } from '../../services/aws/sqs/message-actions.ts';
 import { brokerFactory } from '../../services/aws/sqs/options.ts';
 import { parseQuery } from '../../services/aws/sqs/query-protocol.ts';
 import { RandomStream } from '../../sim/random/stream.ts';
@@ -204,6 +205,28 @@ test('the handle shows a message in flight, and then as a dead letter until its 
     ['visible'],
     [],
   ]);
+});
+
+/** Sends a batch of three messages of one group, of which a fault fails the entry `failing`. */
+function sendBatch(failing, legacyRetries = false) {
+  const { broker } = open('q.fifo', { contentBasedDeduplication: true });
+  const Entries = ['a', 'b', 'c'].map((Id) => ({ Id, MessageBody: Id, MessageGroupId: 'g' }));
+  const env = { now: () => 0, host: { ctx: { legacyRetries } } };
+  let count = 0;
+  const request = { broker, env, http: {}, note() {}, failsEntry: () => count++ === failing };
+  return MESSAGE_ACTIONS.SendMessageBatch({ QueueUrl: 'http://sqs/1/q.fifo', Entries }, request).Successful;
+}
+
+test('the entries of a FIFO batch fail one by one, except in an old repro', () => {
+  expect([sendBatch(1), sendBatch(1, true)].map((sent) => sent.map(({ Id }) => Id))).toEqual([['a', 'c'], ['a']]);
+});
+
+test('sequence numbers increase with gaps, except in an old repro', () => {
+  const numbers = (sent) => sent.map(({ SequenceNumber }) => BigInt(SequenceNumber));
+  const gaps = (all) => all.slice(1).map((one, i) => one - all[i]);
+  const [first, second] = gaps(numbers(sendBatch(-1)));
+  expect([first > 1n, second > 1n, first === second]).toEqual([true, true, false]);
+  expect(gaps(numbers(sendBatch(-1, true)))).toEqual([1n, 1n]);
 });
 
 test('a FIFO dead letter has its message id as its deduplication id', () => {

@@ -1,5 +1,6 @@
 /** The actions that send, receive and delete messages. */
 import { createHash } from 'node:crypto';
+import { isLegacyRun } from '../../base/legacy.ts';
 import { ACCOUNT, AwsError, md5, SECOND } from '../http/api.ts';
 import type { XmlFields } from '../http/xml.ts';
 import { MAX_MESSAGE_BYTES, RANGES } from './attributes.ts';
@@ -17,6 +18,13 @@ type EntryAction = (queue: Queue, input: Input, request: SqsRequest) => XmlField
 /** Reports abbreviate the id of a message and its body. */
 const shortId = (id: string): string => `#${id.slice(0, 8)}`;
 export const shortBody = (body: string): string => (body.length > 80 ? `${body.slice(0, 79)}…` : body);
+
+/** Sequence numbers increase, but are not consecutive. The gaps follow from the ids of the messages. */
+function sequenceNumberOf({ sequence, id }: Message, { host }: SqsRequest['env']): string {
+  if (isLegacyRun(host)) return sequence;
+  const spread = (BigInt(sequence.slice(1)) << 17n) + BigInt(`0x${id.slice(0, 4)}`);
+  return `18${String(spread).padStart(18, '0')}`;
+}
 
 function tokenIn(input: Input, name: string): string | undefined {
   const value = optionalText(input, name);
@@ -61,7 +69,7 @@ const send: EntryAction = (queue, input, { env, broker, note, noteRare }) => {
   note(() => shortId(message.id) + (isNew ? '' : ' (deduplicated)'));
   return {
     MessageId: message.id,
-    SequenceNumber: queue.isFifo ? message.sequence : undefined,
+    SequenceNumber: queue.isFifo ? sequenceNumberOf(message, env) : undefined,
     MD5OfMessageBody: md5(content.body),
     MD5OfMessageAttributes: digestOf(content.attributes),
     MD5OfMessageSystemAttributes: digestOf(content.systemAttributes),
@@ -131,7 +139,7 @@ const changeVisibility: EntryAction = (queue, input, { env, note }) => {
   return {};
 };
 
-function formatDelivery(queue: Queue, delivery: Delivery, input: Input, { http }: SqsRequest): XmlFields {
+function formatDelivery(queue: Queue, delivery: Delivery, input: Input, { http, env }: SqsRequest): XmlFields {
   const { message } = delivery;
   const milliseconds = (time = 0): string => String(Math.floor(time / 1_000));
   const names = [...namesIn(input, 'AttributeNames'), ...namesIn(input, 'MessageSystemAttributeNames')];
@@ -142,7 +150,7 @@ function formatDelivery(queue: Queue, delivery: Delivery, input: Input, { http }
     ApproximateFirstReceiveTimestamp: milliseconds(message.firstReceivedAt),
     MessageGroupId: message.groupId,
     MessageDeduplicationId: message.deduplicationId,
-    SequenceNumber: queue.isFifo ? message.sequence : undefined,
+    SequenceNumber: queue.isFifo ? sequenceNumberOf(message, env) : undefined,
     DeadLetterQueueSourceArn: message.source && arnOf(message.source, http.region),
     ...Object.fromEntries(message.systemAttributes.map(([name, { StringValue }]) => [name, StringValue])),
   }).filter(([name, value]) => value !== undefined && (names.includes('All') || names.includes(name)));
@@ -266,12 +274,13 @@ const batch =
     const [queue, entries] = [queueOf(input, request), entriesIn(input)];
     checkBatch(entries, act === send && !request.env.host.legacyTiming ? entrySizeOf : bodySizeOf);
     const [Successful, Failed]: [XmlFields[], XmlFields[]] = [[], []];
+    const failsRest = queue.isFifo && isLegacyRun(request.env.host);
     let hasFailed = false;
     for (const entry of entries) {
       const Id = entry['Id'] as string;
       try {
-        // In a FIFO queue, a fault fails the rest of the batch too, so that it cannot change the order.
-        hasFailed = (hasFailed && queue.isFifo) || request.failsEntry();
+        // Each entry fails on its own, so in a FIFO queue the retry of one can follow later messages of its group.
+        hasFailed = (hasFailed && failsRest) || request.failsEntry();
         if (hasFailed) throw internalError();
         Successful.push({ Id, ...act(queue, entry, request) });
       } catch (error) {
