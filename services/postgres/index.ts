@@ -3,7 +3,7 @@ import { addProtocol } from '../../programs/clients/steps/conversation.ts';
 import { isPostgresStartUp, PostgresDecoder } from './steps.ts';
 
 export type { PostgresHandle } from './handle/handle.ts';
-export type { PostgresOptions } from './options.ts';
+export type { PostgresMigration, PostgresOptions } from './options.ts';
 export { postgres } from './postgres.ts';
 
 addProtocol((messages, bytes) => (isPostgresStartUp(bytes) ? new PostgresDecoder(messages) : undefined));

@@ -5,6 +5,7 @@ import { join, relative, resolve } from 'node:path';
 import { ConfigError } from '../../sim/index.ts';
 import { hostFiles, withoutBom } from '../../programs/node/project/file-view.ts';
 import type { Migration } from './bridge/migrate.ts';
+import type { PostgresMigration } from './options.ts';
 import { pathFrom } from '../../programs/os/base/host-paths.ts';
 
 export interface MigrationFile extends Migration {
@@ -38,6 +39,14 @@ export const migrationFiles = (paths: readonly string[], folder: string, where: 
         throw new ConfigError(where, file, 'SQL text in UTF-8. Create a dump with pg_dump --format=plain');
       return { file, sql: sql.replace(BREAKPOINT, ';') + record, digest: hostFiles.digest(path) };
     });
+  });
+
+/** Returns the files and statements of the option `migrations`. Those that are not files have an empty digest. */
+export const migrationsOf = (given: readonly PostgresMigration[], folder: string, where: string): MigrationFile[] =>
+  given.flatMap(({ database, path, sql = '' }, i) => {
+    const found =
+      path === undefined ? [{ file: `migrations[${i}].sql`, sql, digest: '' }] : migrationFiles([path], folder, where);
+    return found.map((one) => (database === undefined ? one : { ...one, database }));
   });
 
 interface Found {

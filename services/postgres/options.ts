@@ -3,8 +3,27 @@ import { checkOptions, ConfigError, parseDuration, type Duration, type OptionFie
 import type { ServiceNodeOptions } from '../../programs/hosting/service.ts';
 import { ADMIN, RESERVED_SETTINGS } from './cluster/configuration.ts';
 import type { EngineConfig } from './engine/engine.ts';
-import type { FailoverTimes } from './server/failover.ts';
+import type { StandbySettings } from './server/failover.ts';
 import { exceedsKernelLimit, isTimeout, normalTimeout, serverSettings } from './sql/settings.ts';
+
+/** A migration for another database than the option `database`, or one that is not in a file. */
+export interface PostgresMigration {
+  /**
+   * The database in which it runs. It is created unless an earlier migration has done so.
+   * @defaultValue The option `database`.
+   */
+  readonly database?: string;
+  /**
+   * An SQL file or a folder.
+   * @defaultValue No file.
+   */
+  readonly path?: string;
+  /**
+   * Statements, in place of `path`.
+   * @defaultValue No statements.
+   */
+  readonly sql?: string;
+}
 
 export interface PostgresOptions {
   /**
@@ -24,10 +43,10 @@ export interface PostgresOptions {
   readonly database?: string;
   /**
    * SQL files, or folders with them, relative to the scenario file. A folder can have the layout of Prisma or drizzle.
-   * They run once, and each run starts with their result.
+   * They run once, and each run starts with their result. `{ database: 'orders', path: 'orders/sql' }` adds a database.
    * @defaultValue `[]`
    */
-  readonly migrations?: string | readonly string[];
+  readonly migrations?: string | readonly (string | PostgresMigration)[];
   /**
    * The number of connections above which a client gets the error 53300.
    * @defaultValue `100`
@@ -56,6 +75,16 @@ export interface PostgresOptions {
   readonly standby?:
     | boolean
     | {
+        /**
+         * The name of its machine.
+         * @defaultValue The service's name followed by `-standby`.
+         */
+        readonly name?: string;
+        /**
+         * Whether it is promoted. With `false` it is a read replica.
+         * @defaultValue `true`
+         */
+        readonly failover?: boolean;
         /**
          * How long the primary must be down, paused or cut off before the standby is promoted.
          * @defaultValue `'1s'`
@@ -88,8 +117,8 @@ const MAX_CONNECTIONS = 10_000;
 
 export interface CheckedOptions {
   readonly config: Omit<EngineConfig, 'kind' | 'path'>;
-  readonly migrations: readonly string[];
-  readonly standby: FailoverTimes | undefined;
+  readonly migrations: readonly PostgresMigration[];
+  readonly standby: StandbySettings | undefined;
 }
 
 const isText = (value: unknown): value is string => typeof value === 'string' && value !== '' && !value.includes('\0');
@@ -113,8 +142,7 @@ export function checkPostgresOptions(options: PostgresOptions): CheckedOptions {
   } = options;
   const isRole = isName(user) && user !== ADMIN && !/^(pg_|public$|none$)/.test(user);
   expect('user', user, isRole, "a role name of at most 63 bytes that is not reserved, such as 'app'");
-  const isDatabase = isName(database) && !/^(template[01]|orrery_control)$/.test(database);
-  expect('database', database, isDatabase, "a database name of at most 63 bytes that is not reserved, such as 'shop'");
+  checkDatabase(database, 'postgres.database');
   expect(
     'password',
     password,
@@ -123,8 +151,6 @@ export function checkPostgresOptions(options: PostgresOptions): CheckedOptions {
   );
   const isCount = Number.isInteger(maxConnections) && maxConnections >= 1 && maxConnections <= MAX_CONNECTIONS;
   expect('maxConnections', maxConnections, isCount, `an integer from 1 to ${MAX_CONNECTIONS}`);
-  const paths: readonly unknown[] = Array.isArray(migrations) ? migrations : [migrations];
-  expect('migrations', migrations, paths.every(isText), "a path or a list of paths, such as 'db/migrations'");
   expect('engine', engine, [undefined, 'server', 'pglite'].includes(engine), "'server' or 'pglite'");
   expect(
     'binaries',
@@ -141,18 +167,54 @@ export function checkPostgresOptions(options: PostgresOptions): CheckedOptions {
   const settings = serverSettings(checkSettings(options.settings ?? {}), maxConnections);
   return {
     config: { user, password, database, maxConnections, settings },
-    migrations: paths as string[],
+    migrations: checkMigrations(migrations),
     standby: checkStandby(options),
   };
 }
 
-function checkStandby({ standby = false }: PostgresOptions): FailoverTimes | undefined {
+/** @throws ConfigError for `where` unless a user's database can have this name. */
+export function checkDatabase(name: string, where: string): void {
+  if (!isName(name) || /^(template[01]|orrery_control)$/.test(name))
+    throw new ConfigError(where, name, "a database name of at most 63 bytes that is not reserved, such as 'shop'");
+}
+
+function checkMigrations(given: NonNullable<PostgresOptions['migrations']>): PostgresMigration[] {
+  return [given].flat().map((one, i) => {
+    if (typeof one !== 'object' || one === null || !Array.isArray(given)) {
+      expect('migrations', given, isText(one), "a path or a list of paths, such as 'db/migrations'");
+      return { path: one as string };
+    }
+    const field = `migrations[${i}]`;
+    const { database, path, sql } = checkOptions(one, { database: true, path: true, sql: true }, `postgres.${field}`);
+    if (database !== undefined) checkDatabase(database, `postgres.${field}.database`);
+    expect(`${field}.path`, path, path === undefined || isText(path), "a path, such as 'db/migrations'");
+    expect(`${field}.sql`, sql, sql === undefined || isText(sql), "statements, such as 'create role app'");
+    const isClear = (database ?? path ?? sql) !== undefined && (path === undefined || sql === undefined);
+    expect(field, one, isClear, 'either path or sql, or only a database');
+    return one;
+  });
+}
+
+function checkStandby({ standby = false }: PostgresOptions): StandbySettings | undefined {
   if (standby === false) return undefined;
   const given = standby === true ? {} : standby;
   const isObject = typeof given === 'object' && given !== null && !Array.isArray(given);
   expect('standby', standby, isObject, "true, or an object such as { dnsTtl: '5s' }");
-  checkOptions(given, { downAfter: true, dnsTtl: true }, 'postgres.standby');
+  checkOptions(given, { name: true, failover: true, downAfter: true, dnsTtl: true }, 'postgres.standby');
+  const { name, failover = true } = given;
+  const isHost = name === undefined || (isText(name) && /^[\w][\w.-]*$/.test(name));
+  expect('standby.name', name, isHost, "a host name, such as 'replica'");
+  expect('standby.failover', failover, typeof failover === 'boolean', 'true or false');
+  for (const time of ['downAfter', 'dnsTtl'] as const)
+    expect(
+      `standby.${time}`,
+      given[time],
+      failover || given[time] === undefined,
+      'no value, because failover is false',
+    );
   return {
+    ...(name !== undefined && { name }),
+    ...(!failover && { isReadReplica: true }),
     downAfter: parseDuration(given.downAfter ?? '1s', 'postgres.standby.downAfter'),
     dnsTtl: parseDuration(given.dnsTtl ?? '2s', 'postgres.standby.dnsTtl'),
   };

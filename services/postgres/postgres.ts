@@ -12,11 +12,12 @@ import { prepareEngine, type EngineOrder } from './bridge/pool.ts';
 import { findBinaries, isSupported, OLDEST_VERSION, versionIn } from './cluster/binaries.ts';
 import type { EngineConfig } from './engine/engine.ts';
 import { handleOf, type PostgresHandle } from './handle/handle.ts';
-import { migrationFiles } from './migration-files.ts';
-import { checkPostgresOptions, type PostgresOptions } from './options.ts';
+import { migrationFiles, migrationsOf, type MigrationFile } from './migration-files.ts';
+import { checkDatabase, checkPostgresOptions, type PostgresOptions } from './options.ts';
 import { Database, definesListener } from './server/database.ts';
 import { Failover } from './server/failover.ts';
 import { Server } from './server/server.ts';
+import { withRecoveryGuards } from './sql/standby-bodies.ts';
 import { STANDBY_SQL } from './sql/standby.ts';
 
 /** The state after a set-up step. */
@@ -39,17 +40,21 @@ export function postgres(options: PostgresOptions = {}): Service<PostgresHandle>
     product: 'postgres',
     inputs(place) {
       const { kind, path } = chooseEngine(options, place);
-      const migrations = migrationFiles(checked.migrations, place.folder, `machines.${place.name}.migrations`);
+      const migrations = migrationsOf(checked.migrations, place.folder, `machines.${place.name}.migrations`);
       const version = kind === 'server' ? versionIn(path) : packageVersion(path);
       return [checked.config, path, version, migrations, checked.standby];
     },
-    afterSql({ folder, epoch, saved: given }, paths, where) {
+    afterSql({ folder, epoch, saved: given }, paths, where, database) {
       const before = given as SavedState | undefined;
-      const files = migrationFiles(paths, folder, where);
+      if (database !== undefined) checkDatabase(database, where.replace(/sql$/, 'database'));
+      const files = migrationFiles(paths, folder, where).map((file) => ({
+        ...(checked.standby === undefined ? file : guarded(file)),
+        ...(database !== undefined && { database }),
+      }));
       const uses = files.map(({ file, digest }) => [file, digest] as const);
       const saved: SavedState = {
         journal: [...(before?.journal ?? []), { files, epoch }],
-        digest: hashOf(JSON.stringify([before?.digest, uses, epoch])),
+        digest: hashOf(JSON.stringify([before?.digest, uses, epoch, database])),
         epoch: before?.epoch ?? epoch,
         hasListenerFunctions: before?.hasListenerFunctions === true || files.some(({ sql }) => definesListener(sql)),
       };
@@ -60,15 +65,17 @@ export function postgres(options: PostgresOptions = {}): Service<PostgresHandle>
       const saved = place.saved as SavedState | undefined;
       const { epoch } = saved ?? place;
       const config = { ...checked.config, ...chooseEngine(options, place) };
-      const files = migrationFiles(checked.migrations, folder, `machines.${name}.migrations`);
+      const files = migrationsOf(checked.migrations, folder, `machines.${name}.migrations`);
+      if (checked.standby?.name === name)
+        throw new ConfigError(`machines.${name}.standby.name`, name, "another name than the primary's");
       const failover = checked.standby && new Failover(place, checked.standby);
-      const migrations = failover ? [{ file: 'standby', digest: '', sql: STANDBY_SQL }, ...files] : files;
+      const migrations = failover ? forStandby(files, config.database) : files;
       const key = JSON.stringify([
         name,
         config,
         epoch,
         saved?.digest,
-        migrations.map(({ file, digest, sql }) => [file, digest, sql.length]),
+        migrations.map(({ file, digest, sql, database }) => [file, digest || hashOf(sql), sql.length, database]),
       ]);
       const recording = place.isSetup === true ? [...(saved?.journal ?? [])] : undefined;
       const order = { name, key, recording, blueprint: { config, migrations, epoch, journal: saved?.journal } };
@@ -78,9 +85,9 @@ export function postgres(options: PostgresOptions = {}): Service<PostgresHandle>
       database.hasListenerFunctions ||= saved?.hasListenerFunctions === true;
       const machine: ServiceMachine = {
         node: options.node,
-        replicated: failover,
+        replicated: checked.standby?.isReadReplica ? undefined : failover,
         start(host) {
-          for (const { file, digest } of files) host.thread.machine.uses(file, digest);
+          for (const { file, digest } of files) if (digest !== '') host.thread.machine.uses(file, digest);
           new Server(host, database).start();
         },
       };
@@ -96,6 +103,22 @@ export function postgres(options: PostgresOptions = {}): Service<PostgresHandle>
       };
     },
   };
+}
+
+const guarded = (file: MigrationFile): MigrationFile => ({ ...file, sql: withRecoveryGuards(file.sql) });
+
+/** Installs the functions of a standby in each database, before its first migration. */
+function forStandby(files: readonly MigrationFile[], main: string): MigrationFile[] {
+  const functions = { file: 'standby', digest: '', sql: STANDBY_SQL };
+  const prepared = new Set([main]);
+  const all: MigrationFile[] = [functions];
+  for (const file of files) {
+    const { database = main } = file;
+    if (!prepared.has(database)) all.push({ ...functions, database });
+    prepared.add(database);
+    all.push(guarded(file));
+  }
+  return all;
 }
 
 const withStandby = (machine: ServiceMachine, failover: Failover): Record<string, ServiceMachine> => ({

@@ -10,6 +10,8 @@ export interface Migration {
   /** The path as error messages show it. */
   readonly file: string;
   readonly sql: string;
+  /** Set if it is not the main database. It is created if it does not exist. */
+  readonly database?: string;
 }
 
 export interface MigrationFailure {
@@ -27,6 +29,7 @@ interface Command {
 }
 
 const PID = 1;
+const DUPLICATE_DATABASE = '42P04';
 const GOLDEN_RATIO = 0.618033988749895;
 const COPY = /^[ \t]*(COPY\b.*\bFROM stdin\b.*);[ \t]*\r?\n([^]*?)^\\\.\r?$/;
 /** pg_dump uses the form with `dbname` for a name with special characters. */
@@ -92,6 +95,13 @@ class MigrationSession {
     return error && { ...error, P: String(rewritten.positionOf(Number(error['P'] ?? 1) - 1)) };
   }
 
+  /** Creates a database unless it exists. */
+  async create(database: string): Promise<Fields | undefined> {
+    const sql = `create database "${database.replaceAll('"', '""')}"`;
+    const error = (await this.#connect(this.#config.database)) ?? (await this.run({ start: 0, sql }));
+    return error?.['C'] === DUPLICATE_DATABASE ? undefined : error;
+  }
+
   async close(): Promise<void> {
     if (this.#isOpen) await this.#engine.terminate(PID, this.#clock);
     this.#isOpen = false;
@@ -140,8 +150,12 @@ export async function migrate(
   seed = 0,
 ): Promise<MigrationFailure | undefined> {
   const session = new MigrationSession(engine, config, now, seed);
-  for (const { file, sql } of migrations) {
-    for (const command of [{ start: 0, sql: '', database: config.database }, ...commandsOf(sql)]) {
+  const existing = new Set([config.database]);
+  for (const { file, sql, database = config.database } of migrations) {
+    const failure = existing.has(database) ? undefined : await session.create(database);
+    if (failure !== undefined) return { place: `${file}:1`, reason: reasonOf(failure) };
+    existing.add(database);
+    for (const command of [{ start: 0, sql: '', database }, ...commandsOf(sql)]) {
       const error = await session.run(command);
       if (error === undefined) continue;
       const line = sql.slice(0, command.start + Number(error['P'] ?? 0)).split('\n').length;

@@ -4,6 +4,7 @@ import { finalState, reportRead, StateUnavailable } from '../../base/final-state
 import type { ServicePlace } from '../../../programs/hosting/service.ts';
 import { EngineFailure } from '../bridge/bridge.ts';
 import { Cursor, errorIn, messagesOf, statementMessages, SYNC, textRows, typeOf, type Fields } from '../engine/wire.ts';
+import { checkDatabase } from '../options.ts';
 import type { Database } from '../server/database.ts';
 import { rewrite } from '../sql/rewrite.ts';
 import { seedSql } from '../virtual/install.ts';
@@ -23,6 +24,11 @@ export interface PostgresHandle {
    * @example db.noRows('no order is charged twice', 'SELECT order_id FROM charges GROUP BY 1 HAVING count(*) > 1')
    */
   readonly noRows: (name: string, sql: string, values?: readonly unknown[]) => Check;
+  /**
+   * Returns the handle of another database on the same server.
+   * @example db.database('orders').query('SELECT count(*) FROM orders')
+   */
+  readonly database: (name: string) => PostgresHandle;
 }
 
 const READER = {
@@ -34,13 +40,17 @@ const READER = {
 };
 
 const ARRAY_TYPES = "select oid, typelem from pg_catalog.pg_type where typinput = 'array_in'::regproc";
-/** The SQLSTATEs of an unknown table, column, schema and function. */
-const UNDEFINED_OBJECT = /^(42P01|42703|3F000|42883)$/;
+/** The SQLSTATEs of an unknown database, table, column, schema and function. */
+const UNDEFINED_OBJECT = /^(3D000|42P01|42703|3F000|42883)$/;
 
-export function handleOf(database: Database, place: ServicePlace): PostgresHandle {
+export function handleOf(
+  database: Database,
+  place: ServicePlace,
+  selected: string = database.config.database,
+): PostgresHandle {
   const query = <Row>(sql: string, values: readonly unknown[] = []): Row[] => {
     checkArguments(`${place.name}.query`, sql, values);
-    const messages = read(database, place, sql, values);
+    const messages = read(database, place, selected, sql, values);
     const error = errorIn(messages);
     if (error !== undefined) throw errorFor(error, sql, database, place.name);
     const [own = [], tables = [], arrays = []] = resultsOf(messages).slice(-3);
@@ -58,6 +68,10 @@ export function handleOf(database: Database, place: ServicePlace): PostgresHandl
   };
   return {
     query,
+    database(name) {
+      checkDatabase(name, `${place.name}.database`);
+      return handleOf(database, place, name);
+    },
     noRows(name, sql, values = []) {
       checkArguments(`${place.name}.noRows`, sql, values);
       return finalState(name, () => query(sql, values));
@@ -72,9 +86,15 @@ function checkArguments(where: string, sql: unknown, values: unknown): void {
     throw new ConfigError(`${where}: values`, values, 'a list with the values of $1, $2 and so on');
 }
 
-function read(database: Database, place: ServicePlace, sql: string, values: readonly unknown[]): Buffer[] {
+function read(
+  database: Database,
+  place: ServicePlace,
+  name: string,
+  sql: string,
+  values: readonly unknown[],
+): Buffer[] {
   if (database.host === undefined) throw new StateUnavailable(`${place.name} has not started`);
-  const { user, password, database: name } = database.config;
+  const { user, password } = database.config;
   const now = place.epoch + place.now();
   try {
     if (!database.isRunning) database.recover();

@@ -26,6 +26,8 @@ const isWiped = ({ host }: Member): boolean => deviceOf({ disk: host.ctx.disk } 
 
 export class Database {
   readonly config: EngineConfig;
+  /** The databases that the options name. */
+  readonly names: readonly string[];
   readonly failover: Failover | undefined;
   /** Counts the restarts of the engine. Each ends the sessions of both the primary and the standby. */
   generation = 0;
@@ -53,6 +55,8 @@ export class Database {
     this.failover = failover;
     this.#order = order;
     this.config = order.blueprint.config;
+    const others = order.blueprint.migrations.flatMap(({ database }) => database ?? []);
+    this.names = [...new Set([this.config.database, ...others])];
     this.hasListenerFunctions = order.blueprint.migrations.some(({ sql }) => definesListener(sql));
   }
 

@@ -6,8 +6,11 @@ import { durationText, type Replicated } from '../../../sim/index.ts';
 import type { ServiceHost } from '../../../programs/hosting/host.ts';
 import type { ServicePlace } from '../../../programs/hosting/service.ts';
 
-/** Times in microseconds. */
-export interface FailoverTimes {
+/** Times are in microseconds. */
+export interface StandbySettings {
+  readonly name?: string;
+  /** Set if it is never promoted. */
+  readonly isReadReplica?: true;
   readonly downAfter: number;
   readonly dnsTtl: number;
 }
@@ -20,17 +23,17 @@ export class Failover implements Replicated {
   readonly members: readonly string[];
   primary: string;
   readonly #place: ServicePlace;
-  readonly #times: FailoverTimes;
+  readonly #settings: StandbySettings;
   /** The machine that the service's name stood for at the last health check, and the changes after it. */
   #named: string;
   #moves: { readonly at: number; readonly to: string }[] = [];
   #startedAt = -Infinity;
   #downSince: number | undefined;
 
-  constructor(place: ServicePlace, times: FailoverTimes) {
+  constructor(place: ServicePlace, settings: StandbySettings) {
     this.#place = place;
-    this.#times = times;
-    this.members = [place.name, `${place.name}-standby`];
+    this.#settings = settings;
+    this.members = [place.name, settings.name ?? `${place.name}-standby`];
     this.primary = this.#named = place.name;
   }
 
@@ -54,15 +57,15 @@ export class Failover implements Replicated {
   /** Returns the time for which that record remains valid. */
   ttl(): number {
     const now = this.#place.now();
-    return (this.#moves.find(({ at }) => at > now)?.at ?? now + this.#times.dnsTtl) - now;
+    return (this.#moves.find(({ at }) => at > now)?.at ?? now + this.#settings.dnsTtl) - now;
   }
 
   get takeoverTime(): number {
-    return this.#times.dnsTtl;
+    return this.#settings.dnsTtl;
   }
 
   canFailOver(): boolean {
-    return this.#place.isResponsive(this.standby);
+    return this.#settings.isReadReplica !== true && this.#place.isResponsive(this.standby);
   }
 
   failOver(): void {
@@ -70,7 +73,7 @@ export class Failover implements Replicated {
     this.primary = this.standby;
     this.#startedAt = this.#place.now();
     this.#downSince = undefined;
-    this.#moves.push({ at: this.#place.now() + this.#times.dnsTtl, to: this.primary });
+    this.#moves.push({ at: this.#place.now() + this.#settings.dnsTtl, to: this.primary });
   }
 
   /** Each running server calls this at the health check interval. */
@@ -81,12 +84,12 @@ export class Failover implements Replicated {
     this.#named = named;
     this.#moves = this.#moves.filter(({ at }) => at > now);
     if (this.#place.isResponsive(this.primary)) this.#downSince = undefined;
-    else if (now - (this.#downSince ??= now) >= this.#times.downAfter) this.failOver();
+    else if (now - (this.#downSince ??= now) >= this.#settings.downAfter) this.failOver();
   }
 
   /** Returns the line that a promoted server logs. */
   promotionText(): string {
-    const ttl = durationText(this.#times.dnsTtl);
+    const ttl = durationText(this.#settings.dnsTtl);
     return `failover: ${this.primary} is now the primary. The name ${this.#place.name} follows after its DNS TTL of ${ttl}`;
   }
 }

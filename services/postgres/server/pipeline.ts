@@ -5,6 +5,7 @@ import { Cursor, FLUSH, message, messagesOf, ProtocolError, statementMessages, t
 import { COUNT_ROWS, spaceCheckOf } from '../sql/disk-space.ts';
 import { rewrite, type Rewritten } from '../sql/rewrite.ts';
 import { standbySql } from '../sql/standby.ts';
+import { withRecoveryGuards } from '../sql/standby-bodies.ts';
 import { statementsOf } from '../sql/statements.ts';
 
 export interface Query {
@@ -43,8 +44,10 @@ export class Pipeline {
   readonly #statements = new Map<string, Query>();
   readonly #portals = new Map<string, Query>();
   readonly #isStandby: boolean;
+  readonly #hasStandby: boolean;
 
-  constructor(isStandby = false) {
+  constructor(isStandby = false, hasStandby = false) {
+    this.#hasStandby = hasStandby;
     this.#isStandby = isStandby;
   }
 
@@ -114,7 +117,8 @@ export class Pipeline {
     if (type === 'Q' || type === 'P') {
       const name = type === 'P' ? [cursor.string()] : [];
       const sql = cursor.string();
-      const text = this.#isStandby ? standbySql(sql) : sql;
+      const guarded = this.#hasStandby ? withRecoveryGuards(sql) : sql;
+      const text = this.#isStandby ? standbySql(guarded) : guarded;
       const rewritten = type === 'Q' ? rewrite(text, state.probes, state.isDiskFull()) : rewrite(text, 'never');
       this.#query = { sql, rewritten };
       if (name[0] !== undefined) this.#statements.set(name[0], this.#query);

@@ -1,6 +1,7 @@
 /** One process of the simulated server: accepts connections, and decides which session runs next. */
 import type * as Net from 'node:net';
 import type { ServiceHost } from '../../../programs/hosting/host.ts';
+import { isLegacyRun } from '../../base/legacy.ts';
 import { EngineFailure } from '../bridge/bridge.ts';
 import { ADMIN } from '../cluster/configuration.ts';
 import type { LockWait, Login, Step } from '../engine/engine.ts';
@@ -251,15 +252,15 @@ export class Server implements Postmaster, Listener {
     if (replicates) this.host.gap('replication connections are not supported. Poll a table, or use LISTEN and NOTIFY');
     if (replicates || user === ADMIN)
       return void socket.end(fatalMessage('28000', `role "${user}" is not permitted to log in`));
-    const name = this.database.config.database;
-    const session = new Session(this, socket, this.#isStandby ? standbyLogin(login) : login);
+    const { names } = this.database;
+    const session = new Session(this, socket, this.#isStandby ? standbyLogin(login, isLegacyRun(this.host)) : login);
     this.database.memberOf(this.host).backends.add(session.pid);
     this.sessions.set(session.pid, session);
     const isReserved = this.sessions.size > this.database.config.maxConnections - RESERVED_CONNECTIONS;
     const isOpen = session.open((isSuperuser) => (isReserved && !isSuperuser ? RESERVED : undefined));
-    if (isOpen && this.#isStandby && login.parameters['database'] !== name)
+    if (isOpen && this.#isStandby && !names.includes(login.parameters['database'] as string))
       this.host.gap(
-        `the standby serves only the database ${name}. Name the application's database in the option database`,
+        `the standby serves only ${names.length === 1 ? 'the database' : 'the databases'} ${names.join(', ')}. Name the application's database in the option database or migrations`,
       );
     return isOpen ? (messages) => session.receive(messages) : undefined;
   }

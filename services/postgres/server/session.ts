@@ -102,7 +102,7 @@ export class Session {
     this.#server = server;
     this.#socket = socket;
     this.login = login;
-    this.#pipeline = new Pipeline(isStandbyLogin(login));
+    this.#pipeline = new Pipeline(isStandbyLogin(login), database.failover !== undefined);
     this.pid = database.newPid();
     this.key = Math.floor(host.random() * 2 ** 31);
     this.name = host.sessionOf(socket);

@@ -19,6 +19,7 @@ export interface Rewritten {
 const PROBE = [...TRACKED, FLUSH_SETTING].map((name) => `;SHOW ${name}`).join('');
 export const PROBE_RESULTS: number = TRACKED.length + 1;
 
+const HAS_BODY = /^(do|create (or replace )?(function|procedure))\b/;
 const NAMES = TIMEOUTS.join('|');
 const MENTION = new RegExp(`${NAMES}|max_connections|synchronous_commit|(?:reset|discard)\\s+all`, 'i');
 const DYNAMIC_SET = new RegExp(`(?<=\\b(?:set|reset|show|local|session)\\s{1,9}"?)(?:${NAMES})\\b`, 'gi');
@@ -69,16 +70,22 @@ function settingEdits(sql: string, statement: Statement): Edit[] {
   const opening = words.slice(0, 4).join(' ');
   if (/^(set|reset|show|alter (role|user|database|system|function|procedure|routine))\b/.test(opening))
     return renames(sql, statement);
-  if (!/^(do|create (or replace )?(function|procedure))\b/.test(opening)) return [];
+  if (!HAS_BODY.test(opening)) return [];
   const clauses = renames(sql, statement);
-  const body = statement.tokens.find(
+  const body = bodyOf(statement);
+  return body === undefined ? clauses : [...clauses, ...bodyEdits(sql, body.token, body.isSql, clauses.length > 0)];
+}
+
+/** Returns the string with the code of a DO block, a function or a procedure, if it is SQL or PL/pgSQL. */
+export function bodyOf({ tokens, words }: Statement): { readonly token: Token; readonly isSql: boolean } | undefined {
+  if (!HAS_BODY.test(words.slice(0, 4).join(' '))) return undefined;
+  const token = tokens.find(
     ({ kind }, i) => kind === 'string' && (words[0] === 'do' ? words[i - 1] !== 'language' : words[i - 1] === 'as'),
   );
   const language = words.includes('language')
     ? words[words.lastIndexOf('language') + 1]?.replace(/['"]/g, '')
     : 'plpgsql';
-  if (body === undefined || (language !== 'sql' && language !== 'plpgsql')) return clauses;
-  return [...clauses, ...bodyEdits(sql, body, language === 'sql', clauses.length > 0)];
+  return token && (language === 'sql' || language === 'plpgsql') ? { token, isSql: language === 'sql' } : undefined;
 }
 
 /** Returns the positions of the tokens that name a setting after SET, RESET or SHOW. */

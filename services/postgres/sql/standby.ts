@@ -13,15 +13,19 @@ const HOT_STANDBY = 'in_hot_standby';
 /** The client sees custom settings in place of these. */
 const SHOWN = [READ_ONLY, HOT_STANDBY];
 
+/** The setting that turns on the guards in function bodies. Runs that repeat those of earlier versions lack it. */
+export const IN_RECOVERY = 'orrery.in_recovery';
+
 export const isStandbyLogin = ({ parameters }: Login): boolean => parameters[customName(HOT_STANDBY)] === 'on';
 
-export const standbyLogin = ({ parameters, password }: Login): Login => ({
+export const standbyLogin = ({ parameters, password }: Login, isLegacy = false): Login => ({
   password,
   parameters: {
     ...parameters,
     [customName(HOT_STANDBY)]: 'on',
     [customName(READ_ONLY)]: parameters[READ_ONLY] ?? 'off',
     [READ_ONLY]: 'on',
+    ...(!isLegacy && { [IN_RECOVERY]: 'on' }),
   },
 });
 
@@ -45,11 +49,19 @@ const SETS_DEFAULT = new RegExp(`(?:${SET}|^reset )${READ_ONLY}`);
 const FORBIDDEN =
   /^(?:listen|notify|vacuum|analyze|reindex|cluster|prepare transaction|(?:commit|rollback) prepared)\b/;
 
-function replacementOf({ words }: Statement): string | undefined {
-  const text = words.join(' ').replace(/['"]/g, '').toLowerCase();
+const textOf = (words: readonly string[]): string => words.join(' ').replace(/['"]/g, '').toLowerCase();
+
+/** Returns the name of a command that recovery forbids, although a read-only transaction allows it. */
+export function forbiddenCommand(words: readonly string[]): string | undefined {
+  const text = textOf(words);
   const isStrongLock = words[0] === 'lock' && !/ in (?:access share|row share|row exclusive) mode/.test(text);
-  const command = isStrongLock ? 'lock table' : FORBIDDEN.exec(text)?.[0];
-  if (command !== undefined) return `select ${duringRecovery(command.toUpperCase())}`;
+  return isStrongLock ? 'LOCK TABLE' : FORBIDDEN.exec(text)?.[0].toUpperCase();
+}
+
+function replacementOf({ words }: Statement): string | undefined {
+  const text = textOf(words);
+  const command = forbiddenCommand(words);
+  if (command !== undefined) return `select ${duringRecovery(command)}`;
   if (SERIALIZABLE.test(text)) return `select ${NO_SERIALIZABLE}`;
   if (READ_WRITE.test(text)) return `select ${NO_READ_WRITE}`;
   if (SETS_DEFAULT.test(text)) return text.replace(READ_ONLY, `"${customName(READ_ONLY)}"`);

@@ -31,7 +31,21 @@ const CASES = [
   ['select txid_current()', 'select pg_current_wal_lsn()'],
   ['select pg_try_advisory_lock(1)', 'select pg_advisory_xact_lock(2, 3)', 'select pg_advisory_unlock(1)'],
   ["select 'begin read write' as text"],
+  [
+    'do $$ begin notify jobs; end $$',
+    "do 'begin if true then lock items; end if; end'",
+    'do $$ begin listen jobs; end $$',
+  ],
+  ["do $$ begin execute 'notify jobs'; end $$", "do $$ begin execute format('lock %I', 'items'); end $$"],
+  ['do $$ begin if false then notify jobs; end if; lock items in access share mode; end $$'],
+  ['do $$ declare n int; lock int; begin lock := 1; n := case when true then lock else lock end; end $$'],
+  ['do $$ begin notify jobs; exception when read_only_sql_transaction then null; end $$'],
+  ['select announce()', 'call freeze_items()'],
 ];
+
+const ROUTINES = `create function announce() returns void language sql as 'notify jobs';
+create procedure freeze_items() language plpgsql as $$ begin lock table items in share mode; end $$;
+select announce(); call freeze_items()`;
 
 async function connect(host, options) {
   const client = new Client({ host, port: 5432, user: 'postgres', database: 'postgres', options });
@@ -50,7 +64,9 @@ const outcomeOf = (client, sql) =>
 async function main() {
   await sleep(Number(delay));
   const primary = await connect(primaryHost);
-  await primary.query(`create table items (id serial); ${WRITE}; select pg_advisory_lock(1), pg_advisory_lock(2, 3)`);
+  await primary.query(
+    `create table items (id serial); ${ROUTINES}; ${WRITE}; select pg_advisory_lock(1), pg_advisory_lock(2, 3)`,
+  );
   console.log(`primary: ${await outcomeOf(primary, STATE)}`);
   const first = await connect(standbyHost, '-c default_transaction_read_only=off');
   while ((await outcomeOf(first, 'table items')).startsWith('42P01')) await sleep(50);
