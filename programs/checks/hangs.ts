@@ -1,9 +1,9 @@
 /** Finds calls that wait on a half-open connection, where neither TCP nor a timer of the program will end the wait. */
-import type { Micros, Operation } from '../../sim/index.ts';
+import { durationText, type Micros, type Operation } from '../../sim/index.ts';
 import type { TimeoutState } from '../os/base/timeout.ts';
 import type { Incarnation } from '../os/machine/incarnation.ts';
 import type { Connection } from '../os/network/connection.ts';
-import { hasSettled, onLink, outgoingOf, programsOf, type EndedRun, type Finding } from './ended-run.ts';
+import { hasSettled, onLink, outgoingOf, programsOf, type EndedRun, type Finding, type Problem } from './ended-run.ts';
 import { trackerOf } from './open-calls.ts';
 
 /** An operation accounts for a write that follows its invocation within this time. */
@@ -66,14 +66,19 @@ export function halfOpen(run: EndedRun): readonly Outgoing[] {
 const lostWaits = (run: EndedRun): readonly (Outgoing & Waiting)[] =>
   halfOpen(run).flatMap((one) => waitsOn(run, one).map((wait) => ({ ...one, ...wait })));
 
-function timeoutOf(run: EndedRun, { life, connection, at }: Outgoing & Waiting): TimeoutState {
-  if (connection.detectsDeadPeer) return 'pending';
+function timersOf({ life, connection, at }: Outgoing & Waiting): readonly TimeoutState[] {
   const { openedAt, usedAt, hasReceived } = connection.usage;
   // A timeout can also start before connecting, and an idle timeout restarts with every byte.
-  const states = [at, hasReceived ? usedAt : openedAt].map(
+  return [at, hasReceived ? usedAt : openedAt].map(
     (since) =>
       life.machine.process?.timeoutOf?.({ age: life.now() - since, connectionAge: life.now() - openedAt }) ?? 'unknown',
   );
+}
+
+function timeoutOf(run: EndedRun, wait: Outgoing & Waiting): TimeoutState {
+  const { life, connection, at } = wait;
+  if (connection.detectsDeadPeer) return 'pending';
+  const states = timersOf(wait);
   if (states.includes('pending') || states.includes('unknown')) return 'pending';
   return states.includes('expired') && pendingOperation(run, life, at) === undefined ? 'expired' : 'none';
 }
@@ -84,22 +89,54 @@ export const awaitsTimeout = (run: EndedRun): boolean =>
     (one) => (one.name !== undefined || one.connection.usage.isWaiting) && timeoutOf(run, one) === 'pending',
   );
 
+/** Says what would end the wait, given the settings that the program has. */
+function adviceFor(wait: Outgoing & Waiting): string {
+  const delay = wait.connection.keepAlive?.delay;
+  const timeout = timersOf(wait).includes('expired')
+    ? 'a timer that started with the call has expired without ending it, so it needs a timeout that aborts the call'
+    : trackerOf(wait.connection)?.hasServerTimeout === true
+      ? 'only the server enforces statement_timeout, so it needs a timeout in the client'
+      : 'it needs a timeout';
+  if (delay === undefined) return `${timeout} or TCP keep-alive`;
+  return `TCP keep-alive is on, but first probes after ${delayText(delay)}; ${timeout}, or a shorter initial delay for keep-alive`;
+}
+
+const delayText = (delay: Micros): string =>
+  delay === 7_200_000_000 ? "two hours, Linux's default" : durationText(delay);
+
+/** Names the setting that would end the wait after the run. Retransmission needs no setting, and Go's timers are unknown. */
+function lateEndOf(wait: Outgoing & Waiting): string | undefined {
+  const { keepAlive, isIdle } = wait.connection;
+  if (!isIdle) return undefined;
+  if (timersOf(wait).includes('pending')) return 'a timer that may be its timeout expires only after the run';
+  return keepAlive?.isPrompt === true
+    ? `TCP keep-alive has a delay of ${durationText(keepAlive.delay ?? 0)}`
+    : undefined;
+}
+
+function problemOf(run: EndedRun, { life, name, peer, connection }: Outgoing & Waiting, advice: string): Problem {
+  return {
+    sentence: `${life.name} still waits for the response to ${name} on a half-open connection to ${peer}; ${advice}`,
+    kind: 'half-open connection',
+    at: run.view.now,
+    nodes: [life.name, peer],
+    ...onLink(run, `${life.name}:${connection.port}`, peer),
+  };
+}
+
 export function findHang(run: EndedRun): Finding {
   if (run.view.firstFaultAt === undefined || !hasSettled(run)) return undefined;
   const isOld = ({ at }: Waiting): boolean => run.view.now - at >= run.within;
   const lost = lostWaits(run);
-  const stuck = lost.find((one) => one.name !== undefined && isOld(one) && timeoutOf(run, one) === 'none');
-  if (stuck === undefined) {
-    // On a live connection, a long poll looks like a request that the server has forgotten.
-    const isUnclear = lost.length > 0 || allOutgoing(run).some((one) => waitsOn(run, one).some(isOld));
-    return isUnclear ? undefined : 'no call waits on a half-open connection';
+  const calls = lost.filter((one) => one.name !== undefined && isOld(one));
+  const stuck = calls.find((one) => timeoutOf(run, one) === 'none');
+  if (stuck !== undefined) return problemOf(run, stuck, adviceFor(stuck));
+  const late = calls.find(lateEndOf);
+  if (late !== undefined) {
+    const advice = `${lateEndOf(late)}, so hangs are not evaluated. Shorten it, or lengthen the run`;
+    return { ...problemOf(run, late, advice), isWarning: true };
   }
-  const { life, name, peer } = stuck;
-  return {
-    sentence: `${life.name} still waits for the response to ${name} on a half-open connection to ${peer}; it needs a timeout or TCP keep-alive`,
-    kind: 'half-open connection',
-    at: run.view.now,
-    nodes: [life.name, peer],
-    ...onLink(run, `${life.name}:${stuck.connection.port}`, peer),
-  };
+  // On a live connection, a long poll looks like a request that the server has forgotten.
+  const isUnclear = lost.length > 0 || allOutgoing(run).some((one) => waitsOn(run, one).some(isOld));
+  return isUnclear ? undefined : 'no call waits on a half-open connection';
 }

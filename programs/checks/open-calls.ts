@@ -18,6 +18,8 @@ interface OpenCall extends Call {
 
 class CallTracker implements Messages {
   hasSubscribed = false;
+  /** Whether the client has set PostgreSQL's statement_timeout. It is known once the calls have been read. */
+  hasServerTimeout = false;
   private answered: OpenCall | undefined;
   private readonly server: ReturnType<World['named']>;
   private readonly buffered: { readonly side: keyof Decoder; readonly bytes: string; readonly at: Micros }[] = [];
@@ -85,6 +87,8 @@ class CallTracker implements Messages {
     try {
       for (const { side, bytes, at } of buffered) {
         this.at = at;
+        this.hasServerTimeout ||=
+          side === 'fromClient' && this.server.role === 'postgres' && bytes.includes('statement_timeout');
         this.decoder[side](bytes);
       }
     } catch {
@@ -96,8 +100,9 @@ class CallTracker implements Messages {
 
 const trackers = new WeakMap<TappedEnd, CallTracker>();
 
-export const trackerOf = (end: TappedEnd): Pick<CallTracker, 'calls' | 'lastAnswered' | 'hasSubscribed'> | undefined =>
-  trackers.get(end);
+export const trackerOf = (
+  end: TappedEnd,
+): Pick<CallTracker, 'calls' | 'lastAnswered' | 'hasSubscribed' | 'hasServerTimeout'> | undefined => trackers.get(end);
 
 /** The server from which a program got data or an error, by the program's machine and the time. */
 const inputs = new WeakMap<World, Map<string, string>>();

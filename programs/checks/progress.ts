@@ -24,7 +24,11 @@ function stoppedProgram(run: EndedRun, firstFaultAt: Micros): Problem | undefine
     const code = machine.process?.exitCode;
     const isStopped = Boolean(code) && machine.process?.hasCrashed !== true && !run.world.named(name).awaitsRestart;
     if (!isStopped || gap !== undefined || exits.lastAt < firstFaultAt) continue;
-    const sentence = `the program on ${name} exited with code ${code}, and has no supervisor to restart it`;
+    const reason =
+      run.world.named(name).supervisor === undefined
+        ? 'has no supervisor to restart it'
+        : 'its restart policy allows no further restart';
+    const sentence = `the program on ${name} exited with code ${code}, and ${reason}`;
     // A Compose file for development rarely has the restart policy of production.
     return {
       sentence,

@@ -1,0 +1,32 @@
+/** The advice about a call on a half-open connection fits the settings that the program has. */
+import { resolve } from 'node:path';
+import { expect, test } from '@jest/globals';
+import { temporaryProjects } from '../programs/project.ts';
+import { simulate } from '../programs/simulate.ts';
+
+const project = temporaryProjects();
+const POP = String.raw`require('net').connect(6379, 'cache', function () { this.write('*3\r\n$5\r\nBLPOP\r\n$1\r\nq\r\n$1\r\n0\r\n'); }).resume()`;
+
+test.each([
+  ['', /needs a timeout or TCP keep-alive/, undefined],
+  ['.on("connect", function () { this.setKeepAlive(true); })', /keep-alive is on.*two hours.*initial delay/, undefined],
+  ['.setKeepAlive(true, 10_800_000)', /keep-alive is on.*after (3 ?h|180 ?m|10800)/, undefined],
+  ['.setKeepAlive(true, 600_000)', undefined, /keep-alive.*(10 ?m|600)/],
+  ['.setTimeout(600_000, () => process.exit())', undefined, /timeout.*after the run/],
+  ['.setKeepAlive(true, 1_000).on("error", () => {})', undefined, undefined],
+])('a long poll with "%s" @slow', async (setting, finding, warning) => {
+  const folder = project({
+    'app.cjs': POP + setting,
+    'all.mjs': `import { redis } from ${JSON.stringify(resolve('programs/index.ts'))};
+      export const all = () => ({ programs: { cache: redis(), app: { main: 'app.cjs' } } });`,
+  });
+  const faults = [{ kind: 'crash', node: 'cache', at: '2s', for: '1s' }];
+  const { verdicts, warnings } = await simulate(folder, 'all.mjs#all', {
+    duration: '25s',
+    faults,
+    settings: { defaultChecks: true },
+  });
+  const matching = (pattern) => (pattern === undefined ? [] : [expect.stringMatching(pattern)]);
+  expect(verdicts.flatMap(({ witness }) => witness?.sentence ?? [])).toEqual(matching(finding));
+  expect(warnings).toEqual(matching(warning));
+});
