@@ -4,25 +4,16 @@ import { integer, sequence } from '../programs/node/crypto/der.ts';
 import { inverse } from '../programs/node/crypto/integers.ts';
 import { randomPrime } from '../programs/node/crypto/primes.ts';
 import { expand } from '../programs/node/crypto/random.ts';
+import { BLANK, CAPTCHA, NEEDS_RANDOM_VALUE, NEEDS_RSA_KEY, USUAL_VALUES } from './guesses/env-files.ts';
 
-const EXAMPLE = /[._-](?:example|sample|template|dist|defaults?)(?=[._-]|$)|^(?:example|sample|template)(?=\.env)/i;
+export { isEnvFile, originalOf } from '../programs/secrets/env-text.ts';
 
-export const isEnvFile = (name: string): boolean =>
-  /(?:^|\.)env(?:[._-]|$)/.test(name) && !/\.(?:[cm]?[jt]s|md|go|sh|json)$/.test(name);
+export const isBlank = (value: string): boolean => BLANK.test(value);
 
-/** Returns the name of the file of which this one is an example, such as `.env` for `env.sample`. */
-export const originalOf = (name: string): string | undefined =>
-  EXAMPLE.test(name) ? name.replace(EXAMPLE, '').replace(/^env(?:-.*)?$/, '.env') : undefined;
-
-export const isBlank = (value: string): boolean => /^(?:<[^<>@]*>|\.{3}|\*{3,})?$/.test(value);
-
-export const isPem = (value: string): boolean => /^\s*(?:-----BEGIN|LS0tLS1CRUdJT)/.test(value);
-
-/** Returns one half of a fixed RSA key pair, in the encoding of `value`, if the variable is for such a key. */
-export function testKeyFor(name: string, value: string): string | undefined {
+/** Returns one half of a fixed RSA key pair, if the variable is for such a key. */
+function testKeyFor(name: string): string | undefined {
   const half = /PRIVATE|PUBLIC(?=_?KEY)/i.exec(name)?.[0].toUpperCase();
-  if (half === undefined || !(isPem(value) || /^(?=.*(?:JWT|TOKEN|RSA)).*KEY(?:_B(?:ASE)?64)?$/i.test(name)))
-    return undefined;
+  if (half === undefined || !NEEDS_RSA_KEY.test(name)) return undefined;
   const e = 65_537n;
   const prime = (seed: number): bigint => randomPrime({ random: () => seed }, { bits: 1024, coprime: e });
   const [p, q] = [prime(0.25), prime(0.5)];
@@ -33,28 +24,11 @@ export function testKeyFor(name: string, value: string): string | undefined {
     half === 'PRIVATE'
       ? key.export({ format: 'pem', type: 'pkcs8' })
       : createPublicKey(key).export({ format: 'pem', type: 'spki' });
-  return Buffer.from(pem).toString(name.endsWith('64') || value.startsWith('LS0t') ? 'base64' : 'utf8');
+  return Buffer.from(pem).toString(name.endsWith('64') ? 'base64' : 'utf8');
 }
-
-const USUAL_VALUES: readonly (readonly [name: RegExp, value: string])[] = [
-  [
-    /^(?:DB|DATABASE|PG|POSTGRES(?:QL)?)_?(?:DB_|DATABASE_)?(?:USER(?:_?NAME)?|PASS(?:WORD)?|NAME|DB|DATABASE)$/,
-    'postgres',
-  ],
-  [/^(?:DB|DATABASE|PG|POSTGRES)\w*PORT$/, '5432'],
-  [/^REDIS\w*PORT$/, '6379'],
-  [/^(?:(?:APP|API|SERVER|HTTP|BACKEND)_)?PORT$/, '3000'],
-  [/^NODE_ENV$/, 'development'],
-  [/ADMIN\w*EMAIL$/, 'admin@example.com'],
-  [/ADMIN\w*PASSWORD$/, 'Test-password-1'],
-  [/(?:SALT|HASH|BCRYPT)_ROUNDS?$/, '10'],
-  // This is long enough in any unit.
-  [/(?:JWT|TOKEN)\w*_(?:EXPIR\w+|TTL)$/, '900000'],
-];
 
 /** Returns a value for a blank variable, unless a blank usually means that a feature is off. */
 export function testValueFor(name: string): string | undefined {
-  const isSecret = /SECRET(?:_KEY)?$|^JWT_SECRET_|(?:APP|JWT|TOKEN|ENCRYPTION|SIGNING)_KEY$|CLIENT_ID$/.test(name);
-  if (isSecret && !/CAPTCHA|TURNSTILE/.test(name)) return expand(name, 16).toString('hex');
-  return testKeyFor(name, '') ?? USUAL_VALUES.find(([pattern]) => pattern.test(name))?.[1];
+  if (NEEDS_RANDOM_VALUE.test(name) && !CAPTCHA.test(name)) return expand(name, 16).toString('hex');
+  return testKeyFor(name) ?? USUAL_VALUES.find(([pattern]) => pattern.test(name))?.[1];
 }

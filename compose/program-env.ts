@@ -1,9 +1,21 @@
-/** Gives a program the configuration files that it loads itself: without secrets, and from examples if they are missing. */
+/** Gives a program the configuration files that it loads itself, from examples if they are missing. */
 import { posix } from 'node:path';
 import { formatList, unique } from '../design/import/base/data.ts';
 import type { Files } from '../design/import/base/sources.ts';
 import { withValues, type EnvFiles } from './secrets.ts';
 import { isBlank, isEnvFile, originalOf, testValueFor } from './env-examples.ts';
+import {
+  CONNECTION,
+  DEFAULT_OF_PORT,
+  EXAMPLE_CONNECTION,
+  MAIL,
+  MAIL_VALUES,
+  OPTIONAL,
+  OWN_URL,
+  POSTGRES,
+  PUBLISHED_PORT,
+  VARIABLES,
+} from './guesses/env-files.ts';
 import type { Container, Entry, Env, Environment } from './model.ts';
 import { portsOf } from './ports.ts';
 import { findInSources } from './project-sources.ts';
@@ -23,7 +35,6 @@ export const PORT_NAMES = ['', 'APP_', 'API_', 'SERVER_', 'HTTP_', 'BACKEND_', '
   (prefix) => `${prefix}PORT`,
 );
 const CONFIG_FOLDERS = ['.', 'config', 'configs', 'env', 'src/config'];
-const POSTGRES = /^(?:DB|DATABASE|PG|POSTGRES(?:QL)?|TYPEORM)_?(?:DB_|DATABASE_)?(\w+)$/;
 
 /** Returns a package's env files for development, and the examples of its configuration files. */
 export const configFilesIn = (folder: string, files: Files): readonly string[] =>
@@ -33,31 +44,6 @@ export const configFilesIn = (folder: string, files: Files): readonly string[] =
       return isConfig && bytes !== undefined && !/test|prod|stag/.test(name) ? posix.join(place, name) : [];
     }),
   );
-
-/**
- * A property of `env`, an argument of a configuration service, and a field of a validation schema or a JSON Schema.
- * Only a schema makes NODE_ENV necessary.
- */
-const VARIABLES = [
-  /\benv(?:\.|\[['"])(?!NODE_ENV)([A-Z][A-Z\d_]*)\b/g,
-  /\.get(?:OrThrow)?(?:<[^<>()]*>)?\(\s*['"](?!NODE_ENV)([A-Z][A-Z\d_]*)['"](?:,?\s*\)|,\s*\{\s*infer\b)/g,
-  /\b([A-Z][A-Z\d_]*): *(?:(?:[Jj]oi|z|yup|v|Type)\s*\.|(?:str|num|port|host|url|email)\()/g,
-  /['"]([A-Z][A-Z\d_]*)['"](?<=\brequired: *\[[^\]]{0,2000})/g,
-];
-/** A fallback after a read, or a schema's field that may be absent. */
-const OPTIONAL =
-  /\b([A-Z][A-Z\d_]*)(?:['"\])\s]*(?:\|\||\?\?)|:(?:[^\n,]|,(?= *['"][\w-]+['"][,\])])|\n(?= *\.)){0,200}\b(?:default|[oO]ptional)\b)/g;
-const CONNECTION =
-  /^(?:DB|DATABASE|PG|POSTGRES(?:QL)?|REDIS)_?(?:HOST(?:NAME)?|UR[LI]|CONNECTION_STRING|PASS(?:WORD)?)$/;
-const OWN_URL = /^(?:APP|API|BASE|CLIENT|FRONTEND|PUBLIC|SITE|WEB)_(?:BASE_)?URL$|_(?:CALLBACK|REDIRECT)_UR[LI]$/;
-const MAIL = /^(?:SMTP|E?MAIL(?:ER)?)_(HOST|PORT|USER|PASS|FROM)(?:NAME|WORD|_ADDRESS|_EMAIL)?$/;
-const MAIL_VALUES: Env = {
-  HOST: 'localhost',
-  PORT: '587',
-  USER: 'app@example.com',
-  PASS: 'password',
-  FROM: 'app@example.com',
-};
 
 /** Returns an example of the well-known variables that a package reads without a default. Blanks are filled later. */
 export function exampleFromSources(folder: string, files: Files, port: string): Env {
@@ -75,8 +61,6 @@ export function exampleFromSources(folder: string, files: Files, port: string): 
   );
 }
 
-const DEFAULT_OF_PORT = /\bPORT\b[^\n;]{0,20}?(?:\|\||\?\?)\s*['"]?(\d{2,5})\b/g;
-
 export const defaultPortsIn = (folder: string, files: Files): readonly string[] =>
   findInSources(folder, files, /[jt]s$/, DEFAULT_OF_PORT);
 
@@ -86,7 +70,7 @@ function missingPortOf(container: Container, { folder, env }: Configured, around
   if (port === undefined || other !== undefined || 'PORT' in env) return {};
   const defaults = defaultPortsIn(folder, around.files);
   if (defaults.length === 0 || defaults.includes(port)) return {};
-  around.note(container.name, `there is no .env, so PORT is set to ${port}, which it publishes.`);
+  around.guess(PUBLISHED_PORT, container.name, `there is no .env, so PORT is set to ${port}, which it publishes.`);
   return { PORT: port };
 }
 
@@ -109,8 +93,6 @@ export function configurationOf(
     if (wanted !== undefined && wanted !== value) changed.add(key);
     return wanted ?? value;
   };
-  // Reading it marks its secrets, which must not reach a report either.
-  envFiles.files.read(`${folder}/.env`);
   const files = unique([`${folder}/.env`, ...named, ...nearby]).flatMap((path) => {
     const text = envFiles.substituteFor(path);
     if (text === undefined) return [];
@@ -121,7 +103,8 @@ export function configurationOf(
   const own = Object.fromEntries(Object.entries(env).map(([key, value]) => [key, connect(key, value)]));
   const shown = [...changed].filter((key) => env[key] === undefined || env[key] !== own[key]);
   if (shown.length > 0)
-    around.note(
+    around.guess(
+      EXAMPLE_CONNECTION,
       container.name,
       `these empty or example values are changed to match the services: ${formatList(shown)}.`,
     );

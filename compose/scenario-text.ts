@@ -1,29 +1,27 @@
 /** Writes the scenario of a Compose project. All text from the project is escaped. */
 import { printable } from '../reports/base/markup.ts';
+import { EnvReferences, stringText } from './env-references.ts';
 import type { Entry, ScenarioPlan } from './model.ts';
 
 const WIDTH = 120;
 
-const stringText = (text: string): string =>
-  `'${JSON.stringify(text)
-    .slice(1, -1)
-    .replaceAll(/\\.|'/g, (part) => (part === '\\"' ? '"' : part === "'" ? "\\'" : part))
-    .replaceAll(
-      /[\u007f-\u009f\u2028-\u202e\u2066-\u2069]/g,
-      (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, '0')}`,
-    )}'`;
-
 const keyText = (key: string): string =>
   key === '__proto__' ? `['${key}']` : /^[A-Za-z_$][\w$]*$/.test(key) ? key : stringText(key);
 
+/** Writes a string that is the value of `key`. */
+type Strings = (text: string, key: string) => string;
+
 /** Returns a value on one line if that fits after `used` columns. */
-function valueText(value: unknown, indent: string, used: number): string {
-  if (typeof value !== 'object' || value === null) return typeof value === 'string' ? stringText(value) : String(value);
+function valueText(value: unknown, indent: string, used: number, strings: Strings = stringText, name = ''): string {
+  if (typeof value !== 'object' || value === null)
+    return typeof value === 'string' ? strings(value, name) : String(value);
   const inner = `${indent}  `;
   const items = Array.isArray(value)
-    ? value.map((item) => valueText(item, inner, inner.length))
+    ? value.map((item) => valueText(item, inner, inner.length, strings, name))
     : Object.entries(value).flatMap(([key, item]) =>
-        item === undefined ? [] : `${keyText(key)}: ${valueText(item, inner, inner.length + key.length + 2)}`,
+        item === undefined
+          ? []
+          : `${keyText(key)}: ${valueText(item, inner, inner.length + key.length + 2, strings, key)}`,
       );
   const [open, close, space] = Array.isArray(value) ? ['[', ']', ''] : ['{', '}', items.length > 0 ? ' ' : ''];
   const line = `${open}${space}${items.join(', ')}${space}${close}`;
@@ -31,25 +29,34 @@ function valueText(value: unknown, indent: string, used: number): string {
   return `${open}\n${items.map((item) => `${inner}${item},\n`).join('')}${indent}${close}`;
 }
 
-function entryText({ name, factory, options }: Entry, indent: string): string {
+function entryText({ name, factory, options }: Entry, indent: string, strings: Strings): string {
   const start = `${indent}${keyText(name)}: ${factory === undefined ? '' : `${factory}(`}`;
-  const value = valueText(options, indent, start.length);
+  const value = valueText(options, indent, start.length, strings);
   return factory === undefined ? `${start}${value},` : `${start}${value === '{}' ? '' : value}),`;
 }
 
 /** Returns a note as one line without control characters. */
 export const noteText = (note: string): string => printable(note.replaceAll(/\s+/g, ' ').replace(/^(.{500}).+/, '$1…'));
 
-function buildText({ entries, names, setup, defaultChecks, options: more }: ScenarioPlan): string {
+function buildText(
+  { entries, names, setup, defaultChecks, options: more }: ScenarioPlan,
+  references: EnvReferences,
+): string {
   const settings = {
     ...more,
     defaultChecks,
     ...(Object.keys(names).length > 0 && { names }),
     ...(setup.length > 0 && { setup: setup.map((step) => step.options) }),
   };
-  const lines = entries.map((one) => entryText(one, ' '.repeat(8)));
-  const options = valueText(settings, ' '.repeat(6), 6);
-  return ['    machines(', '      world,', '      {', ...lines, '      },', `      ${options},`, '    ),'].join('\n');
+  const strings: Strings = (text, key) => references.codeOf(text, key);
+  const lines = entries.map((one) => entryText(one, ' '.repeat(8), strings));
+  const options = valueText(settings, ' '.repeat(6), 6, strings);
+  const call = ['machines(', '      world,', '      {', ...lines, '      },', `      ${options},`, '    )'].join('\n');
+  const { statements } = references;
+  if (statements.length === 0) return `  build: ({ world }) =>\n    ${call},`;
+  return ['  build: ({ world }) => {', ...statements.map((one) => `    ${one}`), `    return ${call};`, '  },'].join(
+    '\n',
+  );
 }
 
 export const unsupportedText = ({ unsupported }: ScenarioPlan): string =>
@@ -60,9 +67,13 @@ const QUIET = { quietBefore: '10s', quietAfter: '30s' };
 /** The profiles of zones, releases and clocks alone have little effect on a Compose project. */
 const PROFILES = ['crashes', 'pauses', 'incidents', 'partitions', 'network', 'disks', 'load', 'mixed', 'shutdowns'];
 
-export function scenarioText(plan: ScenarioPlan): string {
+/** `folder` is that of the scenario file. */
+export function scenarioText(plan: ScenarioPlan, folder = '.'): string {
   const { name, seconds, checks, entries, jobs, notes } = plan;
-  const imports = [...new Set(['machines', ...entries.flatMap(({ factory }) => factory ?? [])])].sort();
+  const references = new EnvReferences(plan.envFiles, folder);
+  const build = buildText(plan, references);
+  const own = references.statements.length === 0 ? ['machines'] : ['envFile', 'machines'];
+  const imports = [...new Set([...own, ...entries.flatMap(({ factory }) => factory ?? [])])].sort();
   const database = entries.find(({ factory }) => factory === 'postgres')?.name;
   return [
     '// Written by `orrery init --from`. Edit it: send the requests of your users, and check your own guarantees.',
@@ -82,8 +93,7 @@ export function scenarioText(plan: ScenarioPlan): string {
     "  question: 'Do the services survive faults?',",
     `  duration: s(${seconds}),`,
     '  recovery: false,',
-    '  build: ({ world }) =>',
-    buildText(plan),
+    build,
     `  checks: (${database === undefined ? '' : 'placed'}) => [`,
     ...checks.map(
       ({ service, title, sql }) =>

@@ -1,48 +1,42 @@
-/** Keeps the secrets of env files, which are usually not committed, out of the scenario, which is. */
+/** Reads the env files of a project, and stands in for those that are missing. Their values are never changed. */
 import { posix } from 'node:path';
 import { formatList } from '../design/import/base/data.ts';
 import type { Files } from '../design/import/base/sources.ts';
-import { ASSIGNMENT } from '../design/import/compose/variables.ts';
-import { isBlank, isEnvFile, isPem, originalOf, testKeyFor, testValueFor } from './env-examples.ts';
+import { literalVariablesIn, startsLikeEnvFile, withChanges } from '../programs/secrets/env-text.ts';
+import { isBlank, isEnvFile, originalOf, testValueFor } from './env-examples.ts';
+import {
+  CAPTCHA,
+  CAPTCHA_OFF,
+  EXAMPLE_FILE,
+  NEAREST_ENV_FILE,
+  NEEDS_RANDOM_VALUE,
+  TEST_VALUES,
+} from './guesses/env-files.ts';
+import type { Rule } from './guesses/rule.ts';
 import { packageAbove } from './project-sources.ts';
+import { watchingSecrets, type SecretFiles } from './secret-files.ts';
 
-const SECRET_NAME =
-  /(?:PASS(?:WORD|WD|PHRASE)?|PWD?|SECRETS?|TOKENS?|KEYS?|CREDENTIALS?|SALT|PEPPER|AUTH|WEBHOOK)(?:_(?:\d+|BASE|ID|B(?:ASE)?64|JSON))?$|SECRET_/i;
-/** A flag, a small number or a duration is a setting, whatever its name. */
-const SETTING = /^(?:true|false|yes|no|on|off|[01]|\d{1,3}(?:ms|[smhd]))?$/i;
-const RANDOM = /^(?=.*\d)(?=.*[a-z])[\w+/=.-]{32,}$/i;
-const ALPHABET_NAME = /(?:ALPHABET|CHARSET|CHARACTERS)$/i;
-const REFERENCE = /^\$(?:\w+|\{[^}]*\})$/;
-/** The parts of a URL or a connection string that are secret. */
-const IN_URL =
-  /(?<=:\/\/[^\s:/@]{0,200}:)[^\s/]+(?=@)|(?<=https?:\/\/)[^\s:/@]+(?=@)|(?<=(?:password|pwd|secret|token|key|sig)=)[^\s&;]+|(?<=https:\/\/\S{1,200}\/)(?=[\w-]*\d)[\w-]{24,}/gi;
-/** A secret URL keeps its origin, so that it stays valid and a stub can serve it. */
-const WEB_URL = /^(https?:\/\/[\w.-]+(?::\d+)?\/)([^@]+)$/;
+/** Returns an env file with changed values. `change` gets them without interpolation. */
+export function withValues(text: string, change: (name: string, value: string) => string): string {
+  const changes = [...literalVariablesIn(text)].flatMap(([name, value]) => {
+    const changed = change(name, value);
+    return changed === value ? [] : [[name, changed] as const];
+  });
+  return withChanges(text, Object.fromEntries(changes));
+}
 
-/** It has the secret's length and is valid hexadecimal and Base64, so that programs which validate it accept it. */
-const placeholderFor = (secret: string): string => 'a'.repeat(secret.length);
-
-const assignmentsIn = (text: string): readonly { line: string; name: string; value: string; isLiteral: boolean }[] =>
-  [...text.replace(/^\ufeff/, '').matchAll(ASSIGNMENT)].map(([line, name = '', literal, quoted, plain = '']) => ({
-    line: (literal ?? quoted) === undefined ? line.replace(/\s#.*/, '').trim() : line,
-    name,
-    value: literal ?? quoted ?? plain.replace(/(?:^|\s)#.*/, '').trim(),
-    isLiteral: literal !== undefined,
-  }));
-
-/** Returns an env file with changed values, and without its comments, which can hold secrets too. */
-export const withValues = (text: string, change: (name: string, value: string, isLiteral: boolean) => string): string =>
-  assignmentsIn(text)
-    .map(({ line, name, value, isLiteral }) => {
-      const changed = change(name, value, isLiteral);
-      const quote = /^[\w@:/.+=-]*$/.test(changed) ? '' : isLiteral ? "'" : '"';
-      return changed === value ? `${line}\n` : `${name}=${quote}${changed}${quote}\n`;
-    })
-    .join('');
+/** An example is copied into the scenario, and most of its text is comments. A value over several lines keeps them. */
+function withoutComments(text: string): string {
+  const lines = text
+    .split(/\r?\n/)
+    .map((line) => line.replace(/^\s*#.*|(?<=^[^"']*)\s#.*|(?<=["'])\s+#[^"']*$/, '').trim());
+  const isMultiline = [...literalVariablesIn(text).values()].some(
+    (value) => value.includes('\n') && text.includes(value),
+  );
+  return isMultiline ? text : lines.map((line) => line && `${line}\n`).join('');
+}
 
 export class EnvFiles {
-  /** The variables whose values were replaced, each with its placeholders. */
-  readonly replaced = new Map<string, readonly string[]>();
   /** The file that was read instead of each missing one. */
   readonly examples = new Map<string, string>();
   /** The blank variables that got test values. */
@@ -50,17 +44,15 @@ export class EnvFiles {
   /** The text that stands in for each missing file that has no example. */
   readonly guessed = new Map<string, string>();
   readonly files: Files;
-  private readonly real: Files;
+  /** The project's files without stand-ins. */
+  readonly real: SecretFiles;
   private readonly composeText: string;
-  private readonly words: Set<string>;
-  private readonly secrets = new Set<string>();
   private readonly exampleValues = new Set<string>();
+  private readonly captchas = new Set<string>();
 
-  /** A value that is also written in `composeText` or in an example is not a secret, and must keep matching it. */
   constructor(files: Files, composeText: string) {
-    this.real = files;
+    this.real = watchingSecrets(files);
     this.composeText = composeText;
-    this.words = new Set(composeText.split(/[\s"'=:@{},[\]]+/).flatMap((word) => [word, word.replace(/^-/, '')]));
     const isData = (path: string): boolean => /\.(?:ya?ml|json)$/i.test(path) && !/env[^/]*$/i.test(path);
     this.files = {
       ...files,
@@ -68,21 +60,35 @@ export class EnvFiles {
     };
   }
 
-  /** Returns the remarks on the env files. `used` is the text of the scenario's values. */
-  notes(used: string): readonly string[] {
-    const secrets = this.replacedIn(used);
+  /** Returns the guesses about the env files. They concern the whole project, and not one service. */
+  notes(_used?: string): readonly string[] {
+    const guess = ({ name }: Rule, text: string): string => `${text} [${name}]`;
+    const listed = (rule: Rule, text: string, names: ReadonlySet<string>): readonly string[] =>
+      names.size === 0 ? [] : [guess(rule, `${text}: ${formatList([...names])}.`)];
     return [
-      ...[...this.examples].map(([path, example]) => `${path} does not exist, so ${example} was read.`),
-      ...(this.filled.size === 0 ? [] : [`These blank variables get test values: ${formatList([...this.filled])}.`]),
-      ...(secrets.length === 0
-        ? []
-        : [`The secrets from env files are replaced by placeholders: ${formatList(secrets)}.`]),
+      ...[...this.examples].map(([path, other]) =>
+        guess(
+          originalOf(posix.basename(other)) === undefined ? NEAREST_ENV_FILE : EXAMPLE_FILE,
+          `${path} does not exist, so ${other} was read.`,
+        ),
+      ),
+      ...listed(TEST_VALUES, 'These blank variables get test values', this.filled),
+      ...listed(CAPTCHA_OFF, 'These variables stay blank, to turn the CAPTCHA off', this.captchas),
     ];
   }
 
-  /** Returns the variables that have a placeholder in `text`. */
-  replacedIn(text: string): readonly string[] {
-    return [...this.replaced].flatMap(([name, all]) => (all.some((one) => text.includes(one)) ? name : []));
+  /** Reads the file of a Compose secret, whose whole text is masked. */
+  readSecret(path: string): string | undefined {
+    const text = this.real.read(path);
+    if (text !== undefined) this.real.found.set(path, text);
+    return text ?? this.read(path);
+  }
+
+  /** Returns the variables that the Compose file interpolates in the values of a key. */
+  interpolatedIn(key: string): readonly string[] {
+    if (!/^\w+$/.test(key)) return [];
+    const values = this.composeText.match(new RegExp(`(?<=\\b${key}["']?[:=]).*`, 'g')) ?? [];
+    return values.flatMap((value) => value.match(/(?<=\$\{?)\w+/g) ?? []);
   }
 
   /** Whether a variable has the value of an example that stands in for a missing file, and not of the Compose file. */
@@ -94,25 +100,24 @@ export class EnvFiles {
     return this.exampleValues.has(`${name}=${value}`) && !written.includes(`${name}=${value}`);
   }
 
-  /** Returns the text that a program must see, if the file is missing or has a secret that was replaced elsewhere. */
+  /** Returns the text that a program must see, if the file is missing or may name a mail server, which is redirected. */
   substituteFor(path: string): string | undefined {
     const text = this.real.read(path);
     if (text === undefined) return this.read(path);
-    const hasSecret = [...this.secrets].some((secret) => text.includes(secret));
-    return hasSecret && isEnvFile(posix.basename(path)) ? this.read(path) : undefined;
+    return isEnvFile(posix.basename(path)) && /^[^#\n]*(?:smtp|mail(?:er)?_*(?:host|server))/im.test(text)
+      ? text
+      : undefined;
   }
 
   private read(path: string): string | undefined {
-    const [folder, name] = [posix.dirname(path), posix.basename(path)];
+    const folder = posix.dirname(path);
+    const name = posix.basename(path);
+    const text = this.real.read(path);
+    if (text !== undefined && originalOf(name) === undefined && startsLikeEnvFile(text))
+      this.real.found.set(path, text);
+    if (text !== undefined) return text;
     const found = this.exampleOf(folder, name);
     const example = found && this.real.read(`${folder}/${found.name}`);
-    const text = this.real.read(path);
-    for (const { value } of assignmentsIn(example ?? ''))
-      for (const word of [value, ...(value.match(IN_URL) ?? [])]) if (!this.secrets.has(word)) this.words.add(word);
-    if (text !== undefined)
-      return isEnvFile(name)
-        ? this.withoutSecrets(text)
-        : text.replaceAll(ASSIGNMENT, (line) => this.withoutSecrets(line).trimEnd());
     const guess = this.guessed.get(path);
     if (guess !== undefined) return this.withoutBlanks(guess);
     if (example === undefined) return isEnvFile(name) ? this.readNearest(path) : undefined;
@@ -124,7 +129,7 @@ export class EnvFiles {
   private exampleOf(folder: string, original: string): { readonly name: string } | undefined {
     const keys = new Set(this.composeText.match(/(?<=^ +|[{,] *)[\w.-]+(?=:)/gm));
     const fitOf = (name: string): number =>
-      assignmentsIn(this.real.read(`${folder}/${name}`) ?? '').filter(({ value }) =>
+      [...literalVariablesIn(this.real.read(`${folder}/${name}`) ?? '').values()].filter((value) =>
         keys.has(value.replace(/^\w+:\/\/(?:.*@)?|[:/].*/g, '')),
       ).length;
     return this.real
@@ -154,29 +159,12 @@ export class EnvFiles {
   }
 
   private withoutBlanks(text: string): string {
-    return withValues(text, (name, value) => {
+    return withValues(withoutComments(text), (name, value) => {
       const filled = isBlank(value) && !this.composeText.includes(`{${name}:-`) ? testValueFor(name) : undefined;
       if (filled !== undefined) this.filled.add(name);
+      else if (isBlank(value) && CAPTCHA.test(name) && NEEDS_RANDOM_VALUE.test(name)) this.captchas.add(name);
       this.exampleValues.add(`${name}=${filled ?? value}`);
       return filled ?? value;
-    });
-  }
-
-  private withoutSecrets(text: string): string {
-    return withValues(text, (name, value, isLiteral) => {
-      const hide = (secret: string, decoded = secret): string => {
-        if (this.words.has(secret) || (!isLiteral && REFERENCE.test(secret))) return secret;
-        const placeholder = (isPem(secret) ? testKeyFor(name, secret) : undefined) ?? placeholderFor(decoded);
-        this.secrets.add(secret);
-        this.replaced.set(name, [...(this.replaced.get(name) ?? []), placeholder]);
-        return placeholder;
-      };
-      const isSecret = SECRET_NAME.test(name)
-        ? !SETTING.test(value)
-        : isPem(value) || (RANDOM.test(value) && !ALPHABET_NAME.test(name) && !/^[./]|\.[a-z]+$/.test(value));
-      const [, origin, path] = WEB_URL.exec(value) ?? [];
-      if (isSecret && path !== undefined) return this.words.has(value) ? value : origin + hide(path);
-      return isSecret ? hide(value) : value.replaceAll(IN_URL, (part) => hide(part, part.replaceAll(/%\w\w/g, '%')));
     });
   }
 }

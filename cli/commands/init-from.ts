@@ -5,8 +5,7 @@ import { ConfigError } from '../../sim/index.ts';
 import { scenarioText, unsupportedText } from '../../compose/scenario-text.ts';
 import { withOverrides } from '../compose/files.ts';
 import { installCommands } from '../compose/needs.ts';
-import { readPlan, type ComposeFlags } from '../compose/read-plan.ts';
-import { mappingLines } from '../compose/summary.ts';
+import { planMask, planText, readPlan, type ComposeFlags } from '../compose/read-plan.ts';
 import { ExitCode } from '../host/exit-codes.ts';
 import { checkWritable, writeAtomically } from '../host/files.ts';
 import type { Terminal } from '../host/terminal.ts';
@@ -31,9 +30,16 @@ export function initFromCompose(given: InitFromArguments, terminal: Terminal): E
   checkWritable(given.folder, 'folder');
   if (lstatSync(shown, { throwIfNoEntry: false }) !== undefined)
     throw new ConfigError('output', shown, 'a file that does not exist yet; rename it, or name another folder');
-  writeAtomically(shown, scenarioText(plan));
+  const text = scenarioText(plan, folder);
+  writeAtomically(shown, text);
   terminal.out(`created  ${shown}`);
-  terminal.out(mappingLines(plan).join('\n'));
+  terminal.out(planText(plan));
+  const mask = planMask(plan);
+  const copies = text
+    .split('\n')
+    .flatMap((line, i) => (mask.text(line) === line || line.startsWith('//') ? [] : i + 1));
+  if (copies.length > 0)
+    terminal.out(`Before you commit ${shown}, check these lines for parts of secrets: ${copies.join(', ')}.`);
   if (plan.unsupported.length > 0) terminal.out(unsupportedText(plan));
   const { install, exec } = installPlan(folder);
   const next = [

@@ -107,7 +107,7 @@ async function runLoaded(
   const seed = `seed ${seedText(args.seed, loaded)}`;
   terminal.err(of === undefined ? `${seed} · ${count}` : `${of}: ${count} · ${seed}`);
   for (const { compose } of loaded)
-    if (compose !== undefined) terminal.err((await import('../compose/summary.ts')).mappingLines(compose).join('\n'));
+    if (compose !== undefined) terminal.err((await import('../compose/read-plan.ts')).planText(compose));
   const { pages } = plan;
   const listed = reporters.every(({ name, path }) => name === 'list' && path === undefined);
   const summary = reporters.some(

@@ -73,7 +73,7 @@ export async function searchScenario(args: Arguments, terminal: Terminal): Promi
   const params = readParams(one.scenario.params, parseParamArguments(args.param ?? []));
   const limit = parseWallTime('--timeout', args.timeout);
   const { compose } = one;
-  if (compose) terminal.err((await import('../compose/summary.ts')).mappingLines(compose).join('\n'));
+  if (compose) terminal.err((await import('../compose/read-plan.ts')).planText(compose));
   const first = poolFor(one, params, one.scenario.seed);
   try {
     // Planning builds the user's world on this thread, which has no watchdog.

@@ -4,6 +4,8 @@ import { readContainers } from '../../compose/containers.ts';
 import type { ScenarioPlan } from '../../compose/model.ts';
 import { planOf } from '../../compose/plan.ts';
 import { scenarioText } from '../../compose/scenario-text.ts';
+import { maskOf, watchingSecrets } from '../../compose/secret-files.ts';
+import type { Mask } from '../../programs/secrets/mask.ts';
 import { withSlashes } from '../../programs/os/base/host-paths.ts';
 import { PROJECT_FILES } from '../host/project-files.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
@@ -22,9 +24,25 @@ const absolute = (path: string): string => withSlashes(resolve(path));
 /** The plan's paths are relative to `folder`. */
 export function readPlan(paths: readonly string[], folder: string, flags: ComposeFlags = {}): ScenarioPlan {
   const sources = paths.map((path) => ({ name: absolute(path), text: readText(path, 'Compose file') }));
-  const options = { files: PROJECT_FILES, profiles: flags.profile, envFiles: flags.envFile?.map(absolute) };
-  return planOf(readContainers(sources, options), PROJECT_FILES, absolute(folder));
+  const files = watchingSecrets(PROJECT_FILES);
+  const options = { files, profiles: flags.profile, envFiles: flags.envFile?.map(absolute) };
+  try {
+    const plan = planOf(readContainers(sources, options), files, absolute(folder));
+    return { ...plan, notes: planMask(plan).data(plan.notes) };
+  } catch (error) {
+    throw maskOf(files).data(error);
+  }
 }
+
+export const planMask = ({ envFiles, entries }: ScenarioPlan): Mask =>
+  maskOf(
+    envFiles.real,
+    entries.map(({ name }) => name),
+  );
+
+/** Says what each service became. A command or URL can contain secrets. */
+export const planText = (plan: ScenarioPlan): string =>
+  mappingLines({ ...plan, ...planMask(plan).data({ entries: plan.entries, setup: plan.setup }) }).join('\n');
 
 export interface ComposeScenario {
   readonly plan: ScenarioPlan;
@@ -39,6 +57,6 @@ export function composeScenario(file: string): ComposeScenario {
   const plan = readPlan(files, dirname(file));
   const blocker = blockerOf(plan, dirname(file));
   if (blocker !== undefined)
-    throw new Exit(ExitCode.usage, ['the project cannot run yet', ...mappingLines(plan), '', blocker].join('\n'));
-  return { plan, text: scenarioText(plan), files };
+    throw new Exit(ExitCode.usage, ['the project cannot run yet', planText(plan), '', blocker].join('\n'));
+  return { plan, text: scenarioText(plan, dirname(file)), files };
 }

@@ -19,6 +19,9 @@ const META = ['url', 'dirname', 'filename'];
 /** esbuild's `define` option. Each file that needs the variable imports its own. */
 export const IMPORT_META = Object.fromEntries(META.map((name) => [`import.meta.${name}`, `orreryMeta.${name}`]));
 
+/** The `define` option for a generated scenario, which has no file to import the variable from. */
+export const OWN_FOLDER = { 'import.meta.dirname': JSON.stringify(`${PATH}.`) };
+
 const USES_META = /\bimport\.meta\.(?:url|dirname|filename)\b/;
 /** A CommonJS file may mention `import.meta` in a comment, and an import would turn it into an ES module. */
 const MODULE_SYNTAX = /^\s*(?:import|export)[\s{*'"]|[;}]export\s*\{/m;

@@ -16,7 +16,7 @@ import { ConfigError, nearest, textDigest, type Scenario } from '../../sim/index
 import type { ScenarioPlan } from '../../compose/model.ts';
 import { isComposeFile } from '../compose/files.ts';
 import { bundler } from './bundler.ts';
-import { DataFiles, dataFilesPlugin, IMPORT_META, withBuiltinAdvice } from './data-files.ts';
+import { DataFiles, dataFilesPlugin, IMPORT_META, OWN_FOLDER, withBuiltinAdvice } from './data-files.ts';
 import { designBundle, designJsonIn, scenarioOfJson } from './design-bundle.ts';
 import { encodingPlugin } from './encoding-plugin.ts';
 import { inPackage, scenarioFile } from '../host/package-paths.ts';
@@ -274,7 +274,7 @@ async function bundleOf(
       sourcesContent: false,
       outfile: join(dirname(file), 'scenario.mjs'),
       sourceRoot: pathToFileURL(`${dirname(file)}/`).href,
-      define: IMPORT_META,
+      define: contents === undefined ? IMPORT_META : OWN_FOLDER,
       plugins: [entryPointPlugin, dataFilesPlugin, yamlDesignPlugin, encodingPlugin],
     });
     const inputs = Object.keys(built.metafile.inputs).map((path) => resolve(dirname(file), path));

@@ -12,8 +12,7 @@ import { installPlan, type Plan } from './init-plan.ts';
 import type { Steps } from './templates/ci-workflows.ts';
 import { withOverrides } from '../compose/files.ts';
 import { inFolder, installCommands, uses, usesGo } from '../compose/needs.ts';
-import { readPlan } from '../compose/read-plan.ts';
-import { mappingLines } from '../compose/summary.ts';
+import { planText, readPlan } from '../compose/read-plan.ts';
 
 export interface ComposeStarter {
   readonly settings: readonly [path: string, text: string];
@@ -70,7 +69,7 @@ export function composeStarter(file: string, { folder, recipe, package: packaged
     lines: [
       '',
       `${basename(file)} runs as a scenario. To start with a YAML design instead, run orrery init designs.`,
-      ...mappingLines(plan),
+      planText(plan),
       '',
       'Next:',
       ...next.map((command) => `  ${command}`),

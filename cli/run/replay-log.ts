@@ -47,8 +47,9 @@ export async function replayLog({ scenario }: LoadedScenario, plan: LogPlan): Pr
       return built;
     },
   };
-  const add = (entry: LogEntry | undefined): void => {
-    if (entry === undefined || entry.at < from || entry.at > to) return;
+  const add = (given: LogEntry | undefined): void => {
+    if (given === undefined || given.at < from || given.at > to) return;
+    const entry = world.mask?.(given) ?? given;
     if (chosen && entry.machine !== undefined && !chosen.has(entry.machine) && !chosen.has(entry.peer)) return;
     if (grep === undefined || grep.test(entry.text) || grep.test(entryText(entry))) entries.push(entry);
   };

@@ -1,0 +1,35 @@
+/** Remembers the env files and Compose `secrets` that planning reads. The scenario refers to them, and masks their values. */
+import { baseName, type Files } from '../design/import/base/sources.ts';
+import { isEnvFile, originalOf } from '../programs/secrets/env-text.ts';
+import { Mask } from '../programs/secrets/mask.ts';
+import { secretsIn } from '../programs/secrets/values.ts';
+
+export interface SecretFiles extends Files {
+  /** The text of each file, by its absolute path. */
+  readonly found: Map<string, string>;
+}
+
+/** This recognises a file of variables under any name, such as one that an entry script sources. */
+const hasOnlyAssignments = (text: string): boolean =>
+  text.includes('=') && !/^[ \t]*(?!(?:export +)?[\w.-]+ *=)[^\s#]/m.test(text);
+
+export function watchingSecrets(files: Files | SecretFiles): SecretFiles {
+  if ('found' in files) return files;
+  const found = new Map<string, string>();
+  const read = (path: string): string | undefined => {
+    const text = files.read(path);
+    const name = baseName(path);
+    // An example is committed, so it has no secrets.
+    if (text !== undefined && originalOf(name) === undefined && (isEnvFile(name) || hasOnlyAssignments(text)))
+      found.set(path, text);
+    return text;
+  };
+  return { ...files, read, found };
+}
+
+export const maskOf = ({ found }: SecretFiles, machines: readonly string[] = []): Mask =>
+  new Mask().add(
+    [...found]
+      .flatMap(([path, text]) => secretsIn(baseName(path), text))
+      .filter(({ value }) => !machines.includes(value)),
+  );
