@@ -53,10 +53,8 @@ export const PUBLISHED_PORT: Rule = {
 };
 export const DEFAULT_OF_PORT = /\bPORT\b[^\n;]{0,20}?(?:\|\||\?\?)\s*['"]?(\d{2,5})\b/g;
 
-export const VARIABLES_FROM_SOURCES: Rule = {
-  name: 'variables-from-sources',
-  description: 'Without an env file or example, a program on the host gets the well-known variables that it reads.',
-};
+// The remaining patterns belong to the rule `usual-variables`.
+
 /**
  * A property of `env`, an argument of a configuration service, and a field of a validation schema or a JSON Schema.
  * Only a schema makes NODE_ENV necessary.

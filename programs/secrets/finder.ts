@@ -29,6 +29,7 @@ interface View {
 const MIN_FRAGMENT = 8;
 /** Ordinary output can share a few words with a secret, but rarely this many characters. */
 const MIN_WORDS = 20;
+const MIN_PREFIX = 12;
 /** A repetitive secret would otherwise make the search quadratic. */
 const MAX_REPEATS = 2;
 /** JSON in a string of JSON in a trace has three levels of escapes. */
@@ -98,6 +99,9 @@ function formsOf(secret: string, label: string): readonly Form[] {
     const latin1 = bytes.toString('latin1');
     const hex = bytes.subarray(0, MAX_HEX).toString('hex');
     const plain = new Set([value, latin1, latin1.replaceAll(' ', '+'), value.replaceAll("'", "''")]);
+    // Decoding a text also decodes what only looks like an escape in the secret itself.
+    plain.add(decoded({ text: value })?.text ?? value);
+    if (!isWords(value)) plain.add(value.toLowerCase()).add(value.toUpperCase());
     const encoded = new Set([...base64Of(bytes), hex, hex.replaceAll(/..(?!$)/g, '$& ')]);
     return [...plain, ...encoded].map((text) => ({ text, label, isEncoded: !plain.has(text) }));
   });
@@ -123,7 +127,7 @@ function reveals(text: string, start: number, end: number, form: Form, offset: n
   if (isCutOff || isTail) return true;
   if (length < MIN_FRAGMENT) return false;
   const fragment = text.slice(start, end);
-  return length >= MIN_WORDS || (/[a-z]/i.test(fragment) && !isWords(fragment));
+  return length >= (offset === 0 ? MIN_PREFIX : MIN_WORDS) || (/[a-z]/i.test(fragment) && !isWords(fragment));
 }
 
 export class Finder {
@@ -171,7 +175,7 @@ export class Finder {
       }
       if (best === undefined) continue;
       // The characters around Base64 hold some bits of the secret.
-      const before = best.isEncoded && isLetterOrDigit(text[at - 1]) ? 1 : 0;
+      const before = best.isEncoded && isLetterOrDigit(text[at - 1]) && text[at - 2] !== '\\' ? 1 : 0;
       const end = bestEnd + (best.isEncoded && isLetterOrDigit(text[bestEnd]) ? 1 : 0);
       found.push({ start: offsets?.[at - before] ?? at - before, end: offsets?.[end] ?? end, label: best.label });
       at = bestEnd - 1;

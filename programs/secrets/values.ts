@@ -34,6 +34,9 @@ const PARTS: readonly (readonly [name: string, pattern: RegExp])[] = [
   ['path', /(?<=:\/\/[^\s?]{1,300}\/)[^\s/?#@]+/g],
   ['credentials', /(?<=^(?:Bearer|Basic|Token) )\S+/gi],
 ];
+/** The whole path of a webhook is its secret, whatever it looks like. */
+const SECRET_URL_NAME = /HOOK|SECRET/i;
+const AFTER_ORIGIN = /(?<=^https?:\/\/[^\s/]{1,300}\/)\S+/g;
 const PARAMETER = /(?:^|[\s?&;,])([\w.-]{1,64})=([^\s&;,=][^\s&;,]*)/g;
 
 /** Whether a text consists of words and small numbers, as names and sentences do and generated secrets do not. */
@@ -72,8 +75,9 @@ function partsOf(name: string, value: string): readonly (readonly [part: string,
   const isList = SECRET_NAME.test(name) && !URL_START.test(value) && /^[^\s,:]+(?:[,:] ?[^\s,:]+)+$/.test(value);
   return [
     ...PARTS.flatMap(([part, pattern]) => (value.match(pattern) ?? []).map((text) => [part, text] as const)),
+    ...(SECRET_URL_NAME.test(name) ? (value.match(AFTER_ORIGIN) ?? []).map((text) => ['secret', text] as const) : []),
     ...[...value.matchAll(PARAMETER)].map(([, key = '', text = '']) => [key, text] as const),
-    ...(isList ? value.split(/[,:] ?/).map((text) => ['item', text] as const) : []),
+    ...(isList ? value.split(/[,:] ?/).map((text) => ['key', text] as const) : []),
   ].filter(([part, text]) => isSecret(part, text));
 }
 

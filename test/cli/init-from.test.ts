@@ -8,6 +8,7 @@ import fc from 'fast-check';
 import { initFromCompose } from '../../cli/commands/init-from.ts';
 import { prismaCommands } from '../../compose/prisma.ts';
 import { scenarioText } from '../../compose/scenario-text.ts';
+import { EnvFiles } from '../../compose/secrets.ts';
 import * as programs from '../../programs/index.ts';
 import { ConfigError } from '../../sim/index.ts';
 
@@ -15,7 +16,7 @@ const scratch = realpathSync(mkdtempSync(join(tmpdir(), 'orrery-init-from-')));
 afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 
 /** Evaluates a scenario, and returns the arguments of its `machines` call. The real factories validate theirs. */
-function argumentsIn(text) {
+function argumentsIn(text, folder = '.') {
   const factory = (name) => (options) => {
     programs[name](options);
     return { [name]: options ?? {} };
@@ -23,10 +24,22 @@ function argumentsIn(text) {
   const machines = (_world, entries, options) => ({ entries, ...options });
   const orrery = { defineScenario: (spec) => spec, holds() {}, s() {} };
   const names = ['postgres', 'redis', 's3', 'sqs', 'aws', 'kafka', 'httpLoad', 'smtp', 'httpStub'];
-  const exports = { ...orrery, machines, ...Object.fromEntries(names.map((name) => [name, factory(name)])) };
+  const exports = {
+    ...orrery,
+    machines,
+    envFile: programs.envFile,
+    ...Object.fromEntries(names.map((name) => [name, factory(name)])),
+  };
   const module = { exports: {} };
-  new Function('require', 'module', transformSync(text, { loader: 'ts', format: 'cjs' }).code)(() => exports, module);
-  return { ...module.exports.default.build({}), spare: module.exports.default.nemesis.limits.spare };
+  const define = { 'import.meta.dirname': JSON.stringify(folder) };
+  new Function('require', 'module', transformSync(text, { loader: 'ts', format: 'cjs', define }).code)(
+    () => exports,
+    module,
+  );
+  return {
+    ...module.exports.default.build({ world: { uses: new Map() } }),
+    spare: module.exports.default.nemesis.limits.spare,
+  };
 }
 
 const APP = {
@@ -45,7 +58,7 @@ function init(compose, files = APP, options = {}) {
   const lines = [];
   initFromCompose({ folder, from: [folder], ...options }, { out: (line) => lines.push(line) });
   const text = readFileSync(join(folder, 'compose.orrery.ts'), 'utf8');
-  return { folder, text, out: lines.join('\n'), ...argumentsIn(text) };
+  return { folder, text, out: lines.join('\n'), ...argumentsIn(text, folder) };
 }
 
 const withApp = (services) => `services:\n  app: { build: . }\n${services}`;
@@ -370,7 +383,11 @@ test('no secret of the shell or of an env file is written or printed, and passwo
   );
   delete process.env.ORRERY_TEST_TOKEN;
   expect(text + out).not.toContain('hunter2');
-  expect(new URL(entries.app.env.DATABASE_URL).password).toBe(entries.db.postgres.password);
+  expect(entries.db.postgres.password).toBe('hunter2@db');
+  expect(entries.app.env).toMatchObject({
+    DATABASE_URL: 'postgres://postgres:hunter2%40db@db/postgres',
+    PRIVATE_KEY: 'line\nhunter2',
+  });
   expect(entries.app.env.TOKEN_TTL).toBe('3600');
 });
 
@@ -401,6 +418,7 @@ test('any text of the project stays data @slow', () => {
       setup: [],
       names: {},
       jobs: [],
+      envFiles: new EnvFiles({}, ''),
       notes: [`${value}\nthrow 1`],
     });
     expect(argumentsIn(written).entries).toEqual({ [key]: { env: { [key]: value } } });
@@ -420,14 +438,41 @@ test('packages count as installed only if they are there', () => {
   expect(outWith('absent')).not.toMatch(/- app: install/);
 });
 
-test('the notes name only the secrets that have a placeholder in the scenario', () => {
-  const alphabet = 'abcdefghkmnpqrstuvwxyzABCDEFGHKLMNPQRSTUVWXYZ23456789';
-  const { entries, out } = init('services: { app: { build: a, environment: ["A=${ID_ALPHABET}", "B=${A_KEY}"] } }', {
-    ...Object.fromEntries(Object.entries(APP).map(([name, text]) => [`a/${name}`, text])),
-    '.env': `ID_ALPHABET=${alphabet}\nA_KEY=abcd\nUNUSED_KEY=abcdefgh`,
+test('the scenario follows its env files, also for values that are interpolated, rewritten or in a command', () => {
+  const dotenv = (word) =>
+    `SIZE=${word.length}\nREGION=${word}\nAPI_KEY=${word}-1\nSMTP_HOST=localhost\n# ${word}-old\n`;
+  const appEnv = (word) => `DATABASE_URL=postgres://app:${word}%2F2@host.docker.internal:5433/shop\n`;
+  const { folder, text, out } = init(
+    `services:
+      db: { image: postgres, ports: ['5433:5432'] }
+      app:
+        build: .
+        command: node server.js --key=\${API_KEY}
+        env_file: app.env
+        environment:
+          POOL: \${SIZE}
+          BUCKET: 'a\`\$\${b}-\${REGION}'`,
+    { ...APP, '.env': dotenv('orchid'), 'app.env': appEnv('orchid') },
+  );
+  expect(text + out).not.toContain('orchid');
+  writeFileSync(join(folder, '.env'), dotenv('tulip'));
+  writeFileSync(join(folder, 'app.env'), appEnv('tulip'));
+  expect(argumentsIn(text, folder).entries.app).toMatchObject({
+    command: expect.stringContaining('--key=tulip-1'),
+    env: { POOL: '5', BUCKET: 'a`${b}-tulip', DATABASE_URL: 'postgres://app:tulip%2F2@db:5432/shop' },
+    files: { '.env': dotenv('tulip').replace('localhost', 'mail') },
   });
-  expect(entries.app.env).toEqual({ A: alphabet, B: 'aaaa' });
-  expect(out).toMatch(/placeholders: A_KEY\./);
+  writeFileSync(join(folder, '.env'), '');
+  expect(() => argumentsIn(text, folder)).toThrow(ConfigError);
+  rmSync(join(folder, '.env'));
+  expect(() => argumentsIn(text, folder)).toThrow(/there is no/);
+});
+
+test('settings that are named like secrets, and secrets of equal length, reach the program as written', () => {
+  const env = { BCRYPT_SALT: '12', TLS_KEY: 'tls/a.pem', A_SECRET: 'first-0001', B_SECRET: 'other-0002' };
+  const lines = Object.entries(env).map(([name, value]) => `${name}=${value}\n`);
+  const { entries } = init('services: { app: { build: ., env_file: app.env } }', { ...APP, 'app.env': lines.join('') });
+  expect(entries.app.env).toEqual(env);
 });
 
 test('an existing scenario is kept', () => {

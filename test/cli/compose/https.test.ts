@@ -2,7 +2,6 @@
 import { spawnSync } from 'node:child_process';
 import { join, resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { composeScenario } from '../../../cli/compose/read-plan.ts';
 import { testAuthority } from '../../../programs/index.ts';
 import { projects } from './project.ts';
 
@@ -17,12 +16,6 @@ x-orrery:
   'server.js': `require('https').createServer(require('./tls.json'), async (_, response) =>
     response.end(await (await fetch(process.env.WEBHOOK)).text())).listen(8443);`,
 };
-
-test('a secret URL keeps only its origin', () => {
-  const { text } = composeScenario(join(project(FILES), 'compose.yaml'));
-  expect(text).toContain('http://hooks.test/aaa');
-  expect(text).not.toContain('hidden');
-});
 
 test.each(['{}', '{ url: https://api:8443 }'])(
   'with the load %s, users accept a certificate for localhost, and the webhook reaches its stub @slow',

@@ -1,0 +1,138 @@
+/** Planted secrets reach the program unchanged, and appear in no output of any command. */
+import { spawnSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { expect, test } from '@jest/globals';
+import { septetBytes } from '../../../reports/packing/septets.ts';
+import { unpackTrace } from '../../../reports/packing/trace-columns.ts';
+import { projects } from './project.ts';
+
+const project = projects();
+const sha = (text) => createHash('sha256').update(text).digest('hex');
+
+/** The names of the secrets, by the file that has them. */
+const PLACES = {
+  '.env': ['INTERPOLATED', 'IN_COMMAND', 'IN_URL', 'PASSED_THROUGH', 'LOADED_BY_DOTENV'],
+  'app.env': ['DB_PASSWORD_PROD', 'PASSWORD_ADMIN', 'API_TOKEN_V2', 'STRIPE_KEY_LIVE', 'GITHUB_PAT', 'lower_case'],
+  '.env.local': ['PAYMENT_API_KEY', 'SESSION'],
+  'config/production.env': ['SIGNING_SALT'],
+  'config/deep/vault.conf': ['UNSEAL'],
+  'node.env': ['FROM_FLAG'],
+};
+const EMBEDDED = ['url', 'query', 'json', 'pem'];
+const NAMES = [...Object.values(PLACES).flat(), ...EMBEDDED];
+const SECRETS = Object.fromEntries(NAMES.map((name) => [name, `${sha(name).slice(0, 10)}+/Z${sha(name).slice(-10)}`]));
+
+const FILES = {
+  ...Object.fromEntries(
+    Object.entries(PLACES).map(([path, names]) => [path, names.map((name) => `${name}=${SECRETS[name]}\n`).join('')]),
+  ),
+  'more.env': `UPSTREAM=amqp://app:${encodeURIComponent(SECRETS.url)}@broker/?sig=${encodeURIComponent(SECRETS.query)}
+ACCOUNT={"private_key":"${SECRETS.json}"}
+CERTIFICATE="-----BEGIN KEY-----\n${SECRETS.pem}\n-----END KEY-----"`,
+  'compose.yaml': `services:
+  api:
+    build: .
+    ports: ['3000:3000']
+    command: node --env-file=node.env server.js \${IN_COMMAND}
+    env_file: [app.env, more.env]
+    environment:
+      RENAMED: \${INTERPOLATED}
+      LINK: http://other/?a=\${IN_URL}
+      PASSED_THROUGH:
+x-orrery:
+  duration: 45s
+  load: { users: 1, think: 3s, steps: [{ request: GET /check }] }`,
+  // It leaks every secret in several forms. It dies if it has the real values, and only after a restart.
+  'server.js': `const fs = require('fs');
+const all = { ...process.env };
+for (const path of ['.env', '.env.local', 'config/production.env', 'config/deep/vault.conf'])
+  for (const [name, value] of Object.entries(require('util').parseEnv(fs.readFileSync(path, 'utf8'))))
+    if (path !== '.env' || name === 'LOADED_BY_DOTENV') all[name] = value;
+const upstream = new URL(all.UPSTREAM);
+Object.assign(all, {
+  INTERPOLATED: all.RENAMED, IN_COMMAND: process.argv[2], IN_URL: all.LINK.split('=')[1],
+  url: decodeURIComponent(upstream.password), query: upstream.searchParams.get('sig'),
+  json: JSON.parse(all.ACCOUNT).private_key, pem: all.CERTIFICATE.split('\\n')[1],
+});
+const values = ${JSON.stringify(NAMES)}.map((name) => all[name]);
+const isReal = require('crypto').createHash('sha256').update(values.join()).digest('hex') === '${sha(Object.values(SECRETS).join())}';
+const leak = values.map((one) => [one, encodeURIComponent(one), btoa('user:' + one)].join(' ')).join(' ');
+console.log(leak, process.env);
+let count = 0;
+require('http').createServer((_, response) => {
+  if (isReal && ++count === 3 && (Date.now() - process.uptime() * 1000 > Date.UTC(2030, 0, 1, 0, 0, 5) || fs.existsSync('always')))
+    throw new Error('rejected ' + leak);
+  response.setHeader('x-key', values[0]).end(JSON.stringify({ leak }));
+}).listen(3000);`,
+};
+
+/** Returns the text of a file, with the data that an HTML report embeds. */
+function contentOf(path) {
+  const text = readFileSync(path, 'utf8');
+  const blocks = Object.fromEntries(
+    [...text.matchAll(/id="([\w-]+)" data-encoding="gzip-septets">([^]*?)<\/script>/g)].map(([, id, packed]) => [
+      id,
+      gunzipSync(septetBytes(packed)),
+    ]),
+  );
+  const columns = blocks['trace-columns'];
+  const details = columns ? unpackTrace({ columns, texts: String(blocks['trace-texts']) }).detail.values() : [];
+  return [text, ...Object.values(blocks), ...details].join('\n');
+}
+
+function commandsIn(cwd) {
+  const printed = [];
+  const orrery = (...args) => {
+    const { status, stdout, stderr } = spawnSync(process.execPath, [resolve('dist/cli/orrery.js'), ...args], {
+      cwd,
+      encoding: 'utf8',
+    });
+    printed.push(stdout, stderr);
+    return { status, stdout };
+  };
+  const leaks = (...more) => {
+    const folder = join(cwd, 'orrery-report');
+    const files = readdirSync(folder, { recursive: true }).filter((name) => name.includes('.'));
+    const all = [...printed, ...more, ...files.map((name) => contentOf(join(folder, name)))].join('\n');
+    return NAMES.filter((name) =>
+      [SECRETS[name].slice(0, 8), SECRETS[name].slice(-8), btoa(`user:${SECRETS[name]}`).slice(8, 24)].some((part) =>
+        all.includes(part),
+      ),
+    );
+  };
+  return { orrery, leaks };
+}
+
+test('a failing run of the written scenario, its replay and its log show no secret @slow', () => {
+  const cwd = project({ ...FILES, always: '' });
+  const { orrery, leaks } = commandsIn(cwd);
+  expect(NAMES).toHaveLength(20);
+  expect(orrery('init', '--from', 'compose.yaml').status).toBe(0);
+  const reporters = ['list', 'html', 'junit=orrery-report/junit.xml'].flatMap((one) => ['-r', one]);
+  expect(orrery('run', 'compose.orrery.ts', ...reporters).status).toBe(1);
+  expect(orrery('replay', 'last', '--json').status).toBe(0);
+  const { stdout } = orrery('logs', 'last');
+  expect(new Set(stdout.match(/\[masked [^\]]+\]/g)).size).toBeGreaterThanOrEqual(NAMES.length);
+  expect(leaks(readFileSync(join(cwd, 'compose.orrery.ts'), 'utf8'))).toEqual([]);
+}, 120_000);
+
+test('a search that finds a failure shows no secret @slow', () => {
+  const { orrery, leaks } = commandsIn(project(FILES));
+  const { status, stdout } = orrery(
+    'search',
+    'compose.yaml',
+    '--seed',
+    '1',
+    '--schedules',
+    '4',
+    '--profile',
+    'crashes',
+    '--jobs',
+    '1',
+  );
+  expect([status, stdout]).toEqual([1, expect.stringContaining('[masked INTERPOLATED]')]);
+  expect(leaks()).toEqual([]);
+}, 120_000);

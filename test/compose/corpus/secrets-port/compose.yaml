@@ -1,0 +1,2 @@
+services:
+  api: { build: ., ports: ['8080:8080'] }

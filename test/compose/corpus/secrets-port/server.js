@@ -1,0 +1,3 @@
+require('node:http')
+  .createServer()
+  .listen(process.env.PORT || 3000);

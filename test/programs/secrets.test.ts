@@ -1,0 +1,98 @@
+/** Which values of env files are masked, and in which forms. */
+import { inspect } from 'node:util';
+import { expect, test } from '@jest/globals';
+import fc from 'fast-check';
+import { Mask } from '../../programs/secrets/mask.ts';
+import { secretsIn } from '../../programs/secrets/values.ts';
+import { ConfigError } from '../../sim/index.ts';
+
+const maskOf = (text, file = '.env') => new Mask().add(secretsIn(file, text));
+
+test.each([
+  ['DB_PASSWORD_PROD=sunflower', 'sunflower'],
+  ['ADMIN_PIN=4821', '4821'],
+  ['GITHUB_PAT=abcdefg', 'abcdefg'],
+  ['ANYTHING=q8Zr2kLp', 'q8Zr2kLp'],
+  ['WALLET=ladder mango orbit velvet', 'ladder mango orbit velvet'],
+  ['DATABASE_URL=postgres://app:p%40ss.w@db/shop', 'p@ss.w'],
+  ['DSN=app:moonlight@tcp(db:3306)/shop', 'moonlight'],
+  ['SENTRY=https://0a1b2c3d4e5f@sentry.test/1', '0a1b2c3d4e5f'],
+  ['FEED=https://feed.test/v1?format=json&apikey=rainbow', 'rainbow'],
+  ['WEBHOOK=https://hooks.test/quiet/door', 'quiet/door'],
+  ['STORE=Server=db;Password=rainbow;Pooling=true', 'rainbow'],
+  ['ACCOUNT={"auth":{"private_key":"a\\"bcdef"}}', 'a"bcdef'],
+  ['API_KEYS=first1,second2', 'second2'],
+  ['API_KEY=ab$cd-efgh', 'ab$cd-efgh'],
+  ['not an assignment\nAPI_KEY=rainbow', 'rainbow'],
+])('%j masks %j', (line, secret) => {
+  expect(maskOf(line).text(`got <${secret}>`)).toMatch(/^got <\[masked [\w ]+\]>$/);
+});
+
+test('ordinary settings stay readable', () => {
+  const settings = {
+    BCRYPT_SALT: '12',
+    MAX_TOKENS: '4096',
+    JWT_SECRET_EXPIRES_IN: '3600s',
+    TLS_KEY: 'certs/key.pem',
+    AUTH_ENABLED: 'true',
+    DB_HOST: 'db',
+    DB_PASSWORD: 'postgres',
+    NODE_ENV: 'production',
+    QUEUE: 'order-events',
+    BROKERS: 'kafka-1:9092,kafka-2:9092',
+    AUTH_URL: 'http://accounts:8080/api/v1/login',
+    REGION: 'eu-central-1',
+  };
+  const lines = Object.entries(settings).map(([name, value]) => `${name}=${value}\n`);
+  const text = `${Object.values(settings).join(' ')} a wrong password in production, sunflowers`;
+  expect(maskOf(`${lines.join('')}JWT_SECRET=password-in-production\nPW=flower`).text(text)).toBe(text);
+});
+
+const base64 = (text, encoding = 'base64') => Buffer.from(text).toString(encoding);
+const FORMS = {
+  'a URL': encodeURIComponent,
+  'a form': (text) => new URLSearchParams({ a: text }).toString(),
+  'Basic credentials': (text) => ['a', 'ab', 'abc'].map((user) => base64(`${user}:${text}`)).join(' '),
+  'a token': (text) => base64(`{"key":"${text}"}`, 'base64url'),
+  hexadecimal: (text) => base64(text, 'hex'),
+  'JSON in JSON': (text) => JSON.stringify(JSON.stringify(text)),
+  'console.log': (text) => inspect([text, Buffer.from(text)]),
+  HTML: (text) => text.replaceAll(/[<>&"']/g, (one) => `&#${one.charCodeAt(0)};`),
+  'a TCP segment': (text) => JSON.stringify(base64(text, 'latin1')),
+  'a truncated message': (text) => `${text.slice(0, 6)}… ...${text.slice(-5)}`,
+  'wrapped lines': (text) => text.replaceAll(/.{5}/g, '$&\n  '),
+};
+
+test.each(Object.entries(FORMS))('the output does not depend on a secret in %s', (_, encode) => {
+  const masked = (value) => new Mask().add([{ name: 'KEY', value }]).text(`sent ${encode(value)} again`);
+  const secret = fc.stringMatching(/^[a-z]\d[A-Z]$/).map((part) => `${part}<ä" ${part}&%/'\\${part}`);
+  const property = fc.property(secret, (value) => masked(value) === masked(`x1Y<ä" x1Y&%/'\\x1Y`));
+  fc.assert(property, { seed: 1, numRuns: 10 });
+});
+
+test('different secrets get different masks, even if they start alike or have the same name', () => {
+  const mask = maskOf('A_KEY=prefix-00001\nB_KEY=prefix-00002').add(secretsIn('.env.local', 'A_KEY=prefix-00003'));
+  expect(mask.text('prefix-00001 prefix-00002 prefix-00003')).toBe('[masked A_KEY] [masked B_KEY] [masked A_KEY 2]');
+});
+
+test('a file that is not an env file is one secret', () => {
+  expect(maskOf('c2VjcmV0MQ==\n', 'token.txt').text('got c2VjcmV0MQ==')).toBe('got [masked token.txt]');
+});
+
+test('a result keeps what replay needs, even if a password is the same word', () => {
+  const resultWith = (text) => ({
+    status: 'violated',
+    schedule: [{ id: 'violated' }],
+    verdicts: [{ id: 'not violated', status: 'violated', message: text }],
+    operations: [{ output: { id: text } }],
+  });
+  const given = resultWith('violated');
+  expect(maskOf('PASSWORD=violated').data(given)).toEqual(resultWith('[masked PASSWORD]'));
+  expect(given).toEqual(resultWith('violated'));
+});
+
+test('an error keeps its class', () => {
+  const error = maskOf('PASSWORD=rainbow').data(new ConfigError('url', 'a:rainbow', 'a URL'));
+  expect(error).toBeInstanceOf(ConfigError);
+  expect(inspect(error)).not.toContain('rainbow');
+});
