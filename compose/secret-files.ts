@@ -1,4 +1,5 @@
 /** Remembers the env files and Compose `secrets` that planning reads. The scenario refers to them, and masks their values. */
+import type { Project } from '../design/import/compose/project.ts';
 import { baseName, type Files } from '../design/import/base/sources.ts';
 import { isEnvFile, originalOf } from '../programs/secrets/env-text.ts';
 import { Mask } from '../programs/secrets/mask.ts';
@@ -25,6 +26,15 @@ export function watchingSecrets(files: Files | SecretFiles): SecretFiles {
     return text;
   };
   return { ...files, read, found };
+}
+
+/** Remembers the files of the top-level `secrets`, whatever their names and formats. */
+export function addSecrets(files: SecretFiles, secrets: Project['secrets']): void {
+  for (const { file } of Object.values(secrets)) {
+    if (file === undefined) continue;
+    const text = files.read(file);
+    if (text !== undefined) files.found.set(file, text);
+  }
 }
 
 export const maskOf = ({ found }: SecretFiles, machines: readonly string[] = []): Mask =>

@@ -77,13 +77,6 @@ export class EnvFiles {
     ];
   }
 
-  /** Reads the file of a Compose secret, whose whole text is masked. */
-  readSecret(path: string): string | undefined {
-    const text = this.real.read(path);
-    if (text !== undefined) this.real.found.set(path, text);
-    return text ?? this.read(path);
-  }
-
   /** Returns the variables that the Compose file interpolates in the values of a key. */
   interpolatedIn(key: string): readonly string[] {
     if (!/^\w+$/.test(key)) return [];

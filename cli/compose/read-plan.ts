@@ -4,7 +4,7 @@ import { readContainers } from '../../compose/containers.ts';
 import type { ScenarioPlan } from '../../compose/model.ts';
 import { planOf } from '../../compose/plan.ts';
 import { scenarioText } from '../../compose/scenario-text.ts';
-import { maskOf, watchingSecrets } from '../../compose/secret-files.ts';
+import { addSecrets, maskOf, watchingSecrets } from '../../compose/secret-files.ts';
 import type { Mask } from '../../programs/secrets/mask.ts';
 import { withSlashes } from '../../programs/os/base/host-paths.ts';
 import { PROJECT_FILES } from '../host/project-files.ts';
@@ -27,7 +27,9 @@ export function readPlan(paths: readonly string[], folder: string, flags: Compos
   const files = watchingSecrets(PROJECT_FILES);
   const options = { files, profiles: flags.profile, envFiles: flags.envFile?.map(absolute) };
   try {
-    const plan = planOf(readContainers(sources, options), files, absolute(folder));
+    const project = readContainers(sources, options);
+    addSecrets(files, project.secrets);
+    const plan = planOf(project, files, absolute(folder));
     return { ...plan, notes: planMask(plan).data(plan.notes) };
   } catch (error) {
     throw maskOf(files).data(error);

@@ -451,7 +451,7 @@ test('the scenario follows its env files, also for values that are interpolated,
         env_file: app.env
         environment:
           POOL: \${SIZE}
-          BUCKET: 'a\`\$\${b}-\${REGION}'`,
+          BUCKET: 'a\`$\${b}-\${REGION}'`,
     { ...APP, '.env': dotenv('orchid'), 'app.env': appEnv('orchid') },
   );
   expect(text + out).not.toContain('orchid');

@@ -1,6 +1,6 @@
 /** A Compose service that terminates TLS itself, and calls a webhook whose URL is a secret. */
 import { spawnSync } from 'node:child_process';
-import { join, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { testAuthority } from '../../../programs/index.ts';
 import { projects } from './project.ts';
