@@ -1,4 +1,5 @@
 /** CI workflow templates. They install dependencies, run the scenarios and any test, and upload the reports. */
+import { quoted as shellQuoted } from '../../host/shell-quote.ts';
 
 export interface Steps {
   /** The commands, in order. */
@@ -23,6 +24,9 @@ const [SHORT, LONG] = ['5m', '40m'];
 const quoted = (text: string): string => JSON.stringify(text);
 
 const within = (folder: string, path: string): string => (folder === '' ? path : `${folder}/${path}`);
+
+/** GitLab expands variables and patterns in the path of an artifact, so `?` stands for each special character. */
+const gitlabPath = (path: string): string => path.replaceAll(/[$*?[\]{}]/g, '?');
 
 const NIGHTLY = `
   pull_request:
@@ -78,10 +82,10 @@ ${commands.map((command) => `      - run: ${quoted(command)}`).join('\n')}${sear
 export const gitlabWorkflow = ({ commands, folder, search }: Steps): string => `scenarios:
   image: node:lts${search ? GITLAB_RULES : ''}
   script:
-${[...(folder === '' ? [] : [`cd ${quoted(folder)}`]), ...commands, ...(search ? gitlabSearch(search) : [])].map((command) => `    - ${quoted(command)}`).join('\n')}
+${[...(folder === '' ? [] : [`cd ${shellQuoted(folder.replace(/^-/, './-'))}`]), ...commands, ...(search ? gitlabSearch(search) : [])].map((command) => `    - ${quoted(command)}`).join('\n')}
   artifacts:
     when: always
     # Open index.html for a report of each run and its failures.
     paths:
-      - ${quoted(within(folder, 'orrery-report'))}
+      - ${quoted(gitlabPath(within(folder, 'orrery-report')))}
 `;
