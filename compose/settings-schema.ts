@@ -1,11 +1,42 @@
 /** The shape of `x-orrery`. The build converts it to the JSON Schema for editors. */
 import * as v from 'valibot';
+import { secondsOf } from '../design/import/compose/read-compose.ts';
 
-const field = <T extends v.GenericSchema>(schema: T, text: string) => v.optional(v.pipe(schema, v.description(text)));
+/** A further way to write a setting. The reader converts it, so it is no part of the setting's type. */
+export interface Alternative {
+  /** `written` is the text of an unquoted scalar. */
+  convert(value: unknown, written: string | undefined): unknown;
+}
+
+const orAs = <T extends v.GenericSchema>(schema: T, other: v.GenericSchema, convert: Alternative['convert']): T =>
+  v.union([{ ...other, convert } as v.GenericSchema, schema]) as unknown as T;
+
+/** An empty value, as in `checks:`, is the same as none. */
+const optional = <T extends v.GenericSchema>(schema: T) => v.optional(orAs(schema, v.null(), () => undefined));
+const field = <T extends v.GenericSchema>(schema: T, text: string) =>
+  v.optional(v.pipe(optional(schema).wrapped, v.description(text)));
 const mapOf = <T extends v.GenericSchema>(schema: T) => v.record(v.string(), schema);
+const matching = (pattern: RegExp) => v.pipe(v.string(), v.regex(pattern));
 
 const text = v.pipe(v.string(), v.nonEmpty());
 const texts = v.array(text);
+const oneOrMore = <T extends v.GenericSchema>(item: T) => orAs(v.array(item), item, (value) => [value]);
+/** A password such as `012345` keeps its digits as they are written. */
+const scalar = orAs(v.string(), v.union([v.number(), v.boolean()]), (value, written) => written ?? String(value));
+/** A variable yields a string. */
+const number = orAs(v.number(), matching(/^\d+(?:\.\d+)?$|\$/), (value) =>
+  String(value).includes('$') ? value : Number(value),
+);
+const orBoolean = <T extends v.GenericSchema>(schema: T) =>
+  orAs(schema, matching(/^(?:true|false)$/), (value) => value === 'true');
+/** Compose's durations can have several units, as in `1m30s`. */
+const withUnits = <T extends v.GenericSchema>(schema: T) =>
+  orAs(
+    schema,
+    matching(/^(?:\d{1,15}(?:\.\d{1,15})?(?:us|ms|s|m|h)){2,}$/),
+    (value) => `${Number(secondsOf(value, 'duration')?.toFixed(6))}s`,
+  );
+const duration = withUnits({ ...text, expects: 'a duration with a unit, such as 90s' } as unknown as typeof text);
 const words = v.union([v.string(), v.array(v.string())]);
 const anyMap = mapOf(v.unknown());
 const listOrMap = v.union([texts, anyMap]);
@@ -15,7 +46,7 @@ const steps = v.array(
     request: field(text, 'A method and a path, such as POST /articles/{{slug}}.'),
     body: field(v.unknown(), 'The JSON body.'),
     form: field(anyMap, 'The fields of a form.'),
-    headers: field(mapOf(v.string()), 'The headers of the request.'),
+    headers: field(mapOf(scalar), 'The headers of the request.'),
     mail: field(text, 'Waits for a message to this address, such as {{email}}.'),
     capture: field(mapOf(text), 'Values for later steps: paths in the response, or patterns in the message.'),
   }),
@@ -24,39 +55,39 @@ const steps = v.array(
 const load = v.strictObject({
   service: field(text, 'The only service that gets load. By default, each one that publishes an HTTP port does.'),
   url: field(words, 'The address of the service in the Compose network, such as http://api:3000.'),
-  openapi: field(v.union([v.boolean(), text]), 'The OpenAPI document: a file, or a path on the service.'),
+  openapi: field(orBoolean(v.union([v.boolean(), text])), 'The OpenAPI document: a file, or a path on the service.'),
   steps: field(steps, 'The requests of one session.'),
-  exclude: field(texts, 'The operations to skip, such as DELETE /users/*.'),
+  exclude: field(oneOrMore(text), 'The operations to skip, such as DELETE /users/*.'),
   values: field(anyMap, 'Fixed values, by field name.'),
-  headers: field(mapOf(v.string()), 'The headers of every request.'),
-  duplicates: field(v.number(), 'The share of writes that are retried or sent twice at once.'),
-  users: field(v.number(), 'The number of concurrent users.'),
-  think: field(text, 'The pause between two requests of a user, such as 200ms.'),
-  timeout: field(text, 'How long a user waits for a response, such as 5s.'),
+  headers: field(mapOf(scalar), 'The headers of every request.'),
+  duplicates: field(number, 'The share of writes that are retried or sent twice at once.'),
+  users: field(number, 'The number of concurrent users.'),
+  think: field(duration, 'The pause between two requests of a user, such as 200ms.'),
+  timeout: field(duration, 'How long a user waits for a response, such as 5s.'),
 });
 
 const response = v.strictObject({
-  status: field(v.number(), 'The HTTP status.'),
-  headers: field(mapOf(v.string()), 'The headers of the response.'),
+  status: field(number, 'The HTTP status.'),
+  headers: field(mapOf(scalar), 'The headers of the response.'),
   body: field(v.unknown(), 'A string, or data to send as JSON.'),
   once: field(text, 'A value that no two calls may share, such as body.order_id.'),
 });
 
 const service = v.strictObject({
-  build: v.optional(v.union([text, anyMap])),
-  image: v.optional(text),
-  command: v.optional(words),
-  entrypoint: v.optional(words),
-  working_dir: v.optional(text),
-  environment: v.optional(listOrMap),
-  env_file: v.optional(words),
-  ports: v.optional(v.array(v.union([text, v.number()]))),
-  volumes: v.optional(texts),
-  depends_on: v.optional(listOrMap),
-  restart: v.optional(text),
-  scale: v.optional(v.number()),
+  build: optional(v.union([text, anyMap])),
+  image: optional(text),
+  command: optional(words),
+  entrypoint: optional(words),
+  working_dir: optional(text),
+  environment: optional(listOrMap),
+  env_file: optional(words),
+  ports: optional(v.array(v.union([text, v.number()]))),
+  volumes: optional(texts),
+  depends_on: optional(listOrMap),
+  restart: optional(text),
+  scale: optional(number),
   alias: field(mapOf(text), 'Node modules to load instead of others.'),
-  files: field(mapOf(v.string()), 'The text of files that are on the disk from the start.'),
+  files: field(mapOf(scalar), 'The text of files that are on the disk from the start.'),
 });
 
 const setupStep = v.strictObject({
@@ -66,27 +97,30 @@ const setupStep = v.strictObject({
 });
 
 export const SETTINGS = v.strictObject({
-  duration: field(text, 'The virtual time of one run, such as 90s.'),
+  duration: field(duration, 'The virtual time of one run, such as 90s.'),
   load: field(load, 'The requests that users send.'),
   login: field(
-    v.union([v.literal(false), steps, mapOf(v.string())]),
+    v.union([v.literal(false), steps, mapOf(scalar)]),
     'The steps that log a user in, or the credentials of an existing account.',
   ),
   checks: field(
     mapOf(v.union([text, v.strictObject({ service: text, sql: text })])),
     'SQL queries that must return no rows at the end of a run, by title.',
   ),
-  defaultChecks: field(mapOf(v.union([v.boolean(), text])), 'Switches for the default checks, such as leaks: false.'),
+  defaultChecks: field(
+    mapOf(withUnits(orBoolean(v.union([v.boolean(), text])))),
+    'Switches for the default checks, such as leaks: false.',
+  ),
   stubs: field(mapOf(mapOf(response)), 'The responses of outside APIs, by host name and then by method and path.'),
   setup: field(
-    v.array(v.union([text, setupStep])),
+    oneOrMore(v.union([text, setupStep])),
     'Commands that migrate or seed the databases, or SQL files and their folders.',
   ),
   services: field(
     mapOf(v.union([v.literal(false), service])),
     'Compose attributes that apply only to the simulation. false leaves a service out, and a new name adds one.',
   ),
-  profiles: field(texts, 'The Compose profiles to enable.'),
+  profiles: field(oneOrMore(text), 'The Compose profiles to enable.'),
   env_file: field(words, 'The files with Compose variables to read instead of .env.'),
 });
 

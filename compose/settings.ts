@@ -1,6 +1,16 @@
 /** Reads `x-orrery` from the files of a Compose project, and reports its errors with their line and column. */
 import * as v from 'valibot';
-import { isMap, isNode, isScalar, isSeq, LineCounter, parseAllDocuments } from 'yaml';
+import {
+  isAlias,
+  isMap,
+  isNode,
+  isScalar,
+  isSeq,
+  LineCounter,
+  parseAllDocuments,
+  type Document,
+  type Pair,
+} from 'yaml';
 import { at, fieldsOf, formatList, isFields } from '../design/import/base/data.ts';
 import type { SourceDocument } from '../design/import/base/sources.ts';
 import type { ConfigFile } from '../design/import/base/system.ts';
@@ -8,7 +18,7 @@ import { keyed } from '../design/import/compose/merge.ts';
 import { interpolateAll, type Variables } from '../design/import/compose/variables.ts';
 import { ConfigError, nearest } from '../sim/index.ts';
 import { pathFrom } from '../programs/os/base/host-paths.ts';
-import { SETTINGS, type SettingsData } from './settings-schema.ts';
+import { SETTINGS, type Alternative, type SettingsData } from './settings-schema.ts';
 
 export type Path = readonly (string | number)[];
 
@@ -17,14 +27,15 @@ const KEY = 'x-orrery';
 export class Settings {
   data: SettingsData;
   private readonly sources: readonly ConfigFile[];
+  private trees: readonly { name: string; document: Document; lineCounter: LineCounter }[] | undefined;
+  private isInterpolated = false;
 
   /** @throws ConfigError if the settings have the wrong shape. */
   constructor(sources: readonly ConfigFile[], documents: readonly SourceDocument[]) {
     this.sources = sources;
     for (const { data } of documents) this.rejectMisplaced(data);
     const data = documents.reduce((all: unknown, one) => merged(all, at(one.data, KEY) ?? {}), {});
-    this.validate(SETTINGS, data, []);
-    this.data = data as SettingsData;
+    this.data = this.parsed(SETTINGS, data, []) as SettingsData;
   }
 
   /** Replaces the variables, as Compose does in the whole file. */
@@ -39,7 +50,8 @@ export class Settings {
       };
       return interpolateAll(value, { get, onUnset }, this.placeOf([KEY, ...path]));
     };
-    this.data = inside(this.data, []) as SettingsData;
+    this.isInterpolated = true;
+    this.data = this.parsed(SETTINGS, inside(this.data, []), []) as SettingsData;
   }
 
   reject(path: Path, value: unknown, expected: string): never {
@@ -79,46 +91,88 @@ export class Settings {
         throw new ConfigError(this.placeOf(['services', name, KEY]), KEY, 'this key at the top level of the file');
   }
 
-  /** Valibot's own traversal accepts a list as a map, and does not say which alternative of a union was meant. */
-  private validate(schema: Schema, value: unknown, path: Path): void {
-    const options = schema.options ?? [schema];
-    const chosen = options.find((one) => hasKind(one, value));
-    if (chosen === undefined) this.reject(path, value, options.map(kindText).join(' or '));
+  /**
+   * Validates a value and converts its alternative forms. Valibot's own traversal accepts a list as a map, and does not
+   * say which option of a union was meant.
+   */
+  private parsed(schema: Schema, value: unknown, path: Path): unknown {
+    const all = optionsOf(schema);
+    const usual = all.filter((one) => one.convert === undefined);
+    const alternative = all.find(
+      (one) => one.convert !== undefined && (one.options ?? [one]).some((kind) => hasKind(kind, value)),
+    );
+    if (alternative !== undefined) {
+      const isWritten = typeof value === 'number' || typeof value === 'boolean';
+      const converted = alternative.convert?.(value, isWritten ? this.find([KEY, ...path]).written : undefined);
+      if (converted !== value) return converted === undefined ? undefined : this.parsed(schema, converted, path);
+      // It has a variable, which is not replaced yet.
+      if (!this.isInterpolated) return value;
+    }
+    // A variable may leave a string empty.
+    if (this.isInterpolated && value === '' && usual.some(({ type }) => type === 'string')) return value;
+    const chosen = usual.find((one) => hasKind(one, value));
+    if (chosen === undefined) this.reject(path, value, usual.map(kindText).join(' or '));
     const { entries, item = chosen.value } = chosen;
-    if (entries === undefined && item === undefined) return;
-    for (const [key, inner] of Object.entries(value as object)) {
+    if (entries === undefined && item === undefined) return value;
+    const inner = Object.entries(value as object).map(([key, one]) => {
       const own = item ?? (entries && Object.hasOwn(entries, key) ? entries[key] : undefined);
       if (own === undefined) this.rejectName([...path, key], key, 'one of the keys', Object.keys(entries ?? {}));
-      this.validate(own.wrapped ?? own, inner, [...path, key]);
-    }
+      return [key, this.parsed(own.wrapped ?? own, one, [...path, key])] as const;
+    });
     for (const [key, own] of Object.entries(entries ?? {}))
       if (own.type !== 'optional' && at(value, key) === undefined) this.reject(path, value, `a map with ${key}`);
+    return Array.isArray(value)
+      ? inner.map(([, one]) => one)
+      : Object.fromEntries(inner.filter(([, one]) => one !== undefined));
   }
 
-  /** Returns the position in the last file that has the longest part of the path. */
   private placeOf(path: Path): string {
-    let best = { depth: 0, place: pathFrom('.', this.sources[0]?.name ?? '') };
-    for (const { name, text } of this.sources) {
+    return `${this.find(path).place}  ${path.join('.')}`;
+  }
+
+  /** Returns the position in the last file that has the longest part of the path, and the text of a scalar there. */
+  private find(path: Path): { readonly place: string; readonly written?: string | undefined } {
+    let best = {
+      depth: 0,
+      place: pathFrom('.', this.sources[0]?.name ?? ''),
+      written: undefined as string | undefined,
+    };
+    this.trees ??= this.sources.flatMap(({ name, text }) => {
       const lineCounter = new LineCounter();
-      for (const { contents } of parseAllDocuments(text.replaceAll(/\r\n?/g, '\n'), { lineCounter })) {
-        let node: unknown = contents;
-        for (const [depth, key] of path.entries()) {
-          const pairs = isMap(node) ? node.items : [];
-          const pair = pairs.find((one) => isScalar(one.key) && String(one.key.value) === String(key));
-          node = isSeq(node) ? node.items[Number(key)] : pair?.value;
-          const marked = pair?.key ?? node;
-          if (!isNode(marked)) break;
-          const { line, col } = lineCounter.linePos(marked.range?.[0] ?? 0);
-          if (depth >= best.depth) best = { depth, place: `${pathFrom('.', name)}:${line}:${col}` };
-        }
+      const documents = parseAllDocuments(text.replaceAll(/\r\n?/g, '\n'), { lineCounter });
+      return documents.map((document) => ({ name, document, lineCounter }));
+    });
+    for (const { name, document, lineCounter } of this.trees) {
+      let node: unknown = document.contents;
+      for (const [depth, key] of path.entries()) {
+        const pair = pairIn(node, String(key), document);
+        const item = isSeq(node) ? node.items[Number(key)] : pair?.value;
+        const marked = pair?.key ?? item;
+        if (!isNode(marked)) break;
+        node = isAlias(item) ? item.resolve(document) : item;
+        const { line, col } = lineCounter.linePos(marked.range?.[0] ?? 0);
+        const written = isScalar(node) ? node.source : undefined;
+        if (depth >= best.depth) best = { depth, place: `${pathFrom('.', name)}:${line}:${col}`, written };
       }
     }
-    return `${best.place}  ${path.join('.')}`;
+    return best;
   }
 }
 
-/** Maps are merged by key, and any other value is replaced. */
+/** Finds a key in a map, or in the maps that it merges with `<<`. */
+function pairIn(node: unknown, key: string, document: Document): Pair | undefined {
+  if (isAlias(node)) return pairIn(node.resolve(document), key, document);
+  if (!isMap(node)) return undefined;
+  const named = (name: string): Pair | undefined =>
+    node.items.find((one) => isScalar(one.key) && one.key.source === name);
+  const base = named('<<')?.value;
+  const bases: readonly unknown[] = isSeq(base) ? base.items : [base];
+  return bases.reduce((found: Pair | undefined, one) => found ?? pairIn(one, key, document), named(key));
+}
+
+/** Maps are merged by key, and any other value is replaced. An empty value leaves a map as it is. */
 function merged(base: unknown, over: unknown, key = ''): unknown {
+  if (over === null && isFields(base) && key !== 'body') return base;
   if (key === 'environment' && base !== undefined && typeof over === 'object')
     return { ...keyed(base), ...keyed(over) };
   if (!isFields(base) || !isFields(over)) return over;
@@ -126,13 +180,17 @@ function merged(base: unknown, over: unknown, key = ''): unknown {
   return { ...base, ...Object.fromEntries(changed) };
 }
 
-type Schema = v.GenericSchema & {
-  readonly options?: readonly Schema[];
-  readonly entries?: Readonly<Record<string, Schema>>;
-  readonly item?: Schema;
-  readonly value?: Schema;
-  readonly wrapped?: Schema;
-};
+type Schema = v.GenericSchema &
+  Partial<Alternative> & {
+    readonly options?: readonly Schema[];
+    readonly entries?: Readonly<Record<string, Schema>>;
+    readonly item?: Schema;
+    readonly value?: Schema;
+    readonly wrapped?: Schema;
+  };
+
+const optionsOf = (schema: Schema): readonly Schema[] =>
+  schema.options === undefined || schema.convert !== undefined ? [schema] : schema.options.flatMap(optionsOf);
 
 const hasKind = (schema: Schema, value: unknown): boolean =>
   schema.expects === 'Object' ? isFields(value) : schema.type === 'array' ? Array.isArray(value) : v.is(schema, value);

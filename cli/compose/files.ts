@@ -1,14 +1,19 @@
 /** Recognises Compose files, and finds the files that make up one project. */
 import { existsSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname, join, relative, resolve } from 'node:path';
+import { fileListIn, fileListWith } from '../../design/import/compose/file-list.ts';
+import { withSlashes } from '../../programs/os/base/host-paths.ts';
 import { readText } from '../host/files.ts';
+import { PROJECT_FILES } from '../host/project-files.ts';
 
 /** In the order in which Compose looks for them. */
 export const COMPOSE_NAMES = ['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'docker-compose.yml'];
 
 const STEMS = ['compose', 'docker-compose'];
 
+/** Returns the first file that Compose would read in a folder. */
 export const composeFileIn = (folder: string): string | undefined =>
+  fileListIn(withSlashes(folder), PROJECT_FILES)?.paths[0] ??
   COMPOSE_NAMES.map((name) => join(folder, name)).find((path) => existsSync(path));
 
 /** A design has components. Any other YAML file counts if it has the name or the keys of a Compose file. */
@@ -20,8 +25,23 @@ export function isComposeFile(path: string): boolean {
   return /\bservices["']?\s*:/.test(text) && /\b(?:image|build|extends)["']?\s*:/.test(text);
 }
 
-/** Returns those of `NAME.yaml`, `NAME.override.yaml` and `NAME.orrery.yaml` that exist, given any one of them. */
+/**
+ * Returns the files of a project, given any one of them: those of `COMPOSE_FILE` if it lists the file, or else
+ * `NAME.yaml` and `NAME.override.yaml`. `NAME.orrery.yaml` comes last.
+ */
 export function withOverrides(path: string): readonly string[] {
+  const named = withSameName(path);
+  const absolute = (one: string): string => withSlashes(resolve(one));
+  const listed = fileListWith(absolute(isSettings(path) ? (named[0] ?? path) : path), PROJECT_FILES)?.paths;
+  if (listed === undefined) return named;
+  const settings = listed.flatMap(withSameName).filter(isSettings).map(absolute);
+  return [...new Set([...listed, ...settings])].map((one) => join(dirname(path), relative(dirname(path), one)));
+}
+
+const isSettings = (path: string): boolean => /\.orrery\.ya?ml$/i.test(path);
+
+/** Returns those of `NAME.yaml`, `NAME.override.yaml` and `NAME.orrery.yaml` that exist, given any one of them. */
+function withSameName(path: string): readonly string[] {
   const [, stem, own = ''] = /^(.+?)(\.override|\.orrery)?\.ya?ml$/i.exec(basename(path)) ?? [];
   if (stem === undefined) return [path];
   const stems = STEMS.includes(stem) ? [stem, ...STEMS] : [stem];

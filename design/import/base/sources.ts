@@ -1,7 +1,9 @@
 /** The input files of an import, and access to the files that they refer to. */
-import { isScalar, parseDocument, visit } from 'yaml';
+import { isAlias, isNode, isScalar, parseDocument, visit } from 'yaml';
 import { ConfigError } from '../../../sim/index.ts';
 import { dataOfYaml } from '../../../models/base/yaml-data.ts';
+import { at, fieldsOf, isFields } from './data.ts';
+import { goScalar } from './go-scalars.ts';
 import type { ConfigFile, Warn } from './system.ts';
 
 /** A regular file or a folder. */
@@ -81,7 +83,8 @@ function parse(text: string, file: string, line: number, warn: Warn): unknown {
   if (template !== null && !/[|>][+-]?[ \t]*$/m.test(text.slice(0, template.index))) reject();
   try {
     const data = dataOfYaml(text, file, { allowsUnknownTags: true });
-    return /!(?:reset|override)\b/.test(text) ? withMergeTags(text) : data;
+    const isManifest = !isFields(data) || data['kind'] !== undefined;
+    return isManifest ? data : composeData(text);
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
     const [, row = '1', column = '1'] = /:(\d+):(\d+)$/.exec(error.field) ?? [];
@@ -106,17 +109,33 @@ function withDuplicateKeys(text: string): unknown {
 /** The suffix of a key whose value replaces the inherited one instead of being merged with it. */
 export const REPLACES = ' !override';
 
-/** Moves the Compose tags `!reset` and `!override` from values to their keys, where plain data can hold them. */
-function withMergeTags(text: string): unknown {
+/** Parses valid YAML as Compose does. The tags `!reset` and `!override` move to the keys, where plain data can hold them. */
+function composeData(text: string): unknown {
   const document = parseDocument(text, { merge: true, uniqueKeys: false, logLevel: 'silent' });
+  const anchored = new Map<string, string | undefined>();
   visit(document, {
-    Pair(_key, pair) {
-      const { tag } = (pair.value ?? {}) as { tag?: string };
-      if (!isScalar(pair.key) || (tag !== '!reset' && tag !== '!override')) return;
-      pair.key.value = `${String(pair.key.value)}${tag === '!reset' ? RESETS : REPLACES}`;
+    Pair(_key, { key, value }) {
+      if (!isScalar(key) || !isNode(value)) return undefined;
+      const tag = isAlias(value) ? anchored.get(value.source) : value.tag;
+      if (value.anchor !== undefined) anchored.set(value.anchor, tag);
+      if (tag !== '!reset' && tag !== '!override') return undefined;
+      key.value = `${String(key.value)}${tag === '!reset' ? RESETS : REPLACES}`;
+      // Compose does not look for tags inside a tagged value.
+      return visit.SKIP;
     },
   });
-  return document.toJS({ maxAliasCount: -1 });
+  const settings = at(document.toJS({ maxAliasCount: -1 }), 'x-orrery');
+  visit(document, {
+    Scalar(key, node) {
+      if (key === 'key' || node.type !== 'PLAIN' || node.tag !== undefined) return;
+      node.value = goScalar(node.source ?? '') ?? node.value;
+    },
+  });
+  const data = fieldsOf(document.toJS({ maxAliasCount: -1 }));
+  if (!isFields(settings)) return data;
+  // Only the services of `x-orrery` are Compose's. A number in a request body must stay a number.
+  const services = at(data, 'x-orrery.services');
+  return { ...data, 'x-orrery': { ...settings, ...(services !== undefined && { services }) } };
 }
 
 /** The suffix of a key whose inherited value is removed. */

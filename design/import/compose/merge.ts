@@ -1,11 +1,6 @@
-/** Merges Compose files and `extends` chains, by the rules of the Compose specification. */
-import { at, fieldsOf, isFields, textOf, type Fields } from '../base/data.ts';
+/** Merges Compose files and `extends` chains, by the rules of the `override` package of compose-go. */
+import { fieldsOf, isFields, listOf, textOf, type Fields } from '../base/data.ts';
 import { REPLACES, RESETS } from '../base/sources.ts';
-
-/** Attributes that can be a list of `key=value` or a map, and are merged by key. */
-const KEYED = new Set(['environment', 'labels', 'depends_on', 'networks', 'args']);
-/** Lists that are replaced instead of extended. */
-const COMMANDS = new Set(['command', 'entrypoint', 'test']);
 
 /** Converts a list of `key=value` to a map. A key without a value gets null. */
 export function keyed(value: unknown): Fields {
@@ -18,29 +13,76 @@ export function keyed(value: unknown): Fields {
   );
 }
 
-/** Returns the path in the container at which a volume is mounted. */
-export const mountTarget = (volume: unknown): string =>
-  isFields(volume) ? textOf(at(volume, 'target')) : (textOf(volume).split(':')[1] ?? textOf(volume));
+/** The short form of `depends_on` states both options, so it replaces those of an earlier long form. */
+export const dependenciesOf = (value: unknown): Fields =>
+  Array.isArray(value)
+    ? Object.fromEntries(value.map((name) => [textOf(name), { condition: 'service_started', required: true }]))
+    : fieldsOf(value);
 
-/** Merges `over` into `base`. `key` is the name of the attribute that both are values of. */
-export function merge(base: unknown, over: unknown, key = ''): unknown {
-  if (over === null || over === undefined) return base ?? over;
-  if (KEYED.has(key) && Array.isArray(over)) return merge(base, keyed(over), key);
-  if (isFields(over)) return mergeMaps(KEYED.has(key) ? keyed(base) : fieldsOf(base), over);
-  if (!Array.isArray(over) || !Array.isArray(base) || COMMANDS.has(key)) return over;
-  const identity = key === 'volumes' ? mountTarget : (item: unknown): string => JSON.stringify(item);
-  return [...new Map([...base, ...over].map((item) => [identity(item), item])).values()];
+/** Converts a map to a list of `key=value`, and a single value to a list of one. */
+const entriesOf = (value: unknown): readonly unknown[] =>
+  isFields(value)
+    ? Object.entries(value).flatMap(([key, item]) =>
+        item === null ? key : listOf(item).map((one) => `${key}=${textOf(one)}`),
+      )
+    : listOf(value);
+
+/** The attributes of a service that have several forms, and are merged as lists. */
+const LISTS = new Set(
+  [
+    'environment',
+    'labels',
+    'annotations',
+    'sysctls',
+    'extra_hosts',
+    'tmpfs',
+    'dns',
+    'dns_opt',
+    'dns_search',
+    'label_file',
+  ].concat(['build.args', 'build.labels', 'build.extra_hosts', 'build.additional_contexts', 'deploy.labels']),
+);
+/** The attributes that a later value replaces, even if it is null. */
+const COMMANDS = new Set(['command', 'entrypoint', 'healthcheck.test']);
+
+/** Merges `over` into `base`. `path` holds the keys that lead to both from the top level. */
+export function merge(base: unknown, over: unknown, path: readonly string[] = []): unknown {
+  const attribute = path[0] === 'services' ? path.slice(2).join('.') : '';
+  if (base === undefined || COMMANDS.has(attribute)) return over;
+  if (LISTS.has(attribute)) return [...entriesOf(base), ...entriesOf(over)];
+  if (over === null || over === undefined) return base;
+  if (attribute === 'depends_on') return mergeMaps(dependenciesOf(base), dependenciesOf(over), path);
+  if (attribute === 'networks' || attribute === 'models') return mergeMaps(keyed(base), keyed(over), path);
+  if (isFields(base) && isFields(over)) return mergeMaps(base, over, path);
+  return Array.isArray(base) && Array.isArray(over) ? [...base, ...over] : over;
 }
 
-function mergeMaps(base: Fields, over: Fields): Fields {
+function mergeMaps(base: Fields, over: Fields, path: readonly string[]): Fields {
   const merged = new Map(Object.entries(base));
-  const isTagged = (key: string): boolean => key.endsWith(RESETS) || key.endsWith(REPLACES);
-  for (const [key, value] of Object.entries(over)) {
-    if (!isTagged(key)) merged.set(key, merge(merged.get(key), value, key));
-  }
-  for (const [key, value] of Object.entries(over)) {
-    if (key.endsWith(RESETS)) merged.delete(key.slice(0, -RESETS.length));
-    if (key.endsWith(REPLACES)) merged.set(key.slice(0, -REPLACES.length), merge(undefined, value));
-  }
+  for (const [key, value] of Object.entries(over)) merged.set(key, merge(merged.get(key), value, [...path, key]));
   return Object.fromEntries(merged);
+}
+
+const tagOf = (key: string): string => [RESETS, REPLACES].find((tag) => key.endsWith(tag)) ?? '';
+
+const nameOf = (key: string): string => key.slice(0, key.length - tagOf(key).length);
+
+/** Removes the keys with `!reset`, and the tag from those with `!override`. */
+export function withoutTags(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(withoutTags);
+  if (!isFields(value)) return value;
+  const kept = Object.entries(value).filter(([key]) => tagOf(key) !== RESETS);
+  return Object.fromEntries(kept.map(([key, item]) => [nameOf(key), withoutTags(item)]));
+}
+
+/**
+ * Removes from `base` each key that has `!reset` or `!override` in `tagged`. As in Compose, a tag on one variable of
+ * `environment` does not reach a base that is a list, which is also the result of an earlier merge.
+ */
+export function withoutTagged(base: unknown, tagged: unknown): unknown {
+  if (!isFields(base) || !isFields(tagged)) return base;
+  const kept = Object.entries(base).filter(
+    ([key]) => !Object.hasOwn(tagged, key + RESETS) && !Object.hasOwn(tagged, key + REPLACES),
+  );
+  return Object.fromEntries(kept.map(([key, item]) => [key, withoutTagged(item, tagged[key])]));
 }

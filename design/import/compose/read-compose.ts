@@ -6,7 +6,6 @@ import {
   fieldsOf,
   formatList,
   groupBy,
-  isFields,
   listAt,
   quantityOf,
   textAt,
@@ -28,7 +27,8 @@ import {
 import { keyed } from './merge.ts';
 import { buildContext, configsOf, dockerfileOf, foldersOf } from './project-files.ts';
 import { loadProject, type ComposeOptions, type Project } from './project.ts';
-import { parseEnvFile } from './variables.ts';
+import { parseEnvFile } from './env-file.ts';
+import { portMapping } from './ports.ts';
 
 export function readCompose(documents: readonly SourceDocument[], options: ComposeOptions, warn: Warn): System {
   const project = loadProject(documents, options, warn);
@@ -130,26 +130,36 @@ export function environmentOf(
   { files }: ComposeOptions,
   warn: Warn,
 ): Map<string, string> {
+  const own = new Map<string, string | undefined>();
+  for (const [key, value] of Object.entries(keyed(at(service, 'environment'))))
+    own.set(key, value === null ? project.variable(key) : textOf(value));
+  const outer = (key: string): string | undefined => project.variable(key) ?? own.get(key);
   const values = new Map<string, string>();
   for (const entry of listAt(service, 'env_file')) {
     const path = textAt(entry, 'path');
+    const format = textAt(entry, 'format');
     const text = files?.read(path);
-    if (text === undefined && textAt(entry, 'required') !== 'false')
+    if (text === undefined && at(entry, 'required') !== false)
       warn(`${name}: the env file ${path} cannot be read, so the addresses in it are missing.`);
-    const raw = textAt(entry, 'format') === 'raw' ? text?.replaceAll('$', '$$$$') : text;
-    for (const [key, value] of parseEnvFile(raw ?? '', project.variable, path)) values.set(key, value);
+    if (format !== '' && format !== 'raw')
+      warn(`${name}: Compose rejects the format "${format}" of ${path}. The only format is raw.`);
+    const unset = new Set<string>();
+    const options = { earlier: values, isRaw: format === 'raw', warn, onUnset: (key: string) => unset.add(key) };
+    for (const [key, value] of parseEnvFile(text ?? '', outer, path, options)) values.set(key, value);
+    if (unset.size > 0)
+      warn(`${path} refers to variables that are not set, so they are empty: ${formatList([...unset])}.`);
   }
-  for (const [key, value] of Object.entries(keyed(at(service, 'environment')))) {
-    const text = value === null ? project.variable(key) : textOf(value);
-    if (text !== undefined) values.set(key, text);
+  // A variable that `environment` only names, and that is not set, also removes the value of an env file.
+  for (const [key, value] of own) {
+    if (value === undefined) values.delete(key);
+    else values.set(key, value);
   }
   return values;
 }
 
 /** A port without a fixed number on the host is not where users arrive. */
 function publishedPort(port: unknown): number[] {
-  const host = isFields(port) ? textAt(port, 'published') : (textOf(port).split(':').at(-2) ?? '');
-  const number = Number.parseInt(host, 10);
+  const number = Number.parseInt(portMapping(port).published, 10);
   return number > 0 ? [number] : [];
 }
 
@@ -210,7 +220,8 @@ function healthcheckOf(check: unknown, where: string): Probe | undefined {
 
 const SECONDS: Readonly<Record<string, number>> = { ns: 1e-9, us: 1e-6, ms: 1e-3, s: 1, m: 60, h: 3_600 };
 
-function secondsOf(value: unknown, where: string): number | undefined {
+/** Parses a duration such as `1m30s`. An empty value is absent. */
+export function secondsOf(value: unknown, where: string): number | undefined {
   const text = textOf(value).trim();
   if (text === '') return undefined;
   const parts = [...text.matchAll(/(\d{1,15}(?:\.\d{1,15})?)(ns|us|ms|s|m|h)/gy)];

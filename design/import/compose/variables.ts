@@ -1,4 +1,4 @@
-/** Variable interpolation and env files, as the Compose specification defines them. */
+/** Variable interpolation, as the `template` package of compose-go does it. */
 import { ConfigError } from '../../../sim/index.ts';
 import { isFields } from '../base/data.ts';
 
@@ -18,7 +18,8 @@ const MAX_LENGTH = 1_000_000;
  */
 export function interpolate(text: string, variables: Variables, where: string, depth = 0): string {
   const pattern = /\$(?:(\$)|([A-Za-z_]\w*)|\{)/g;
-  let [result, from] = ['', 0];
+  let result = '';
+  let from = 0;
   for (let match = pattern.exec(text); match !== null; match = pattern.exec(text)) {
     const [, dollar, name] = match;
     result += text.slice(from, match.index);
@@ -36,12 +37,23 @@ export function interpolate(text: string, variables: Variables, where: string, d
   return result + text.slice(from);
 }
 
+/**
+ * Returns the brace that balances the one before `from`, or else the last one of the line. Like Compose, it overlooks
+ * the character after an opening brace.
+ */
 function closingBrace(text: string, from: number): number {
-  for (let i = from, open = 1; i < text.length; i++) {
-    if (text[i] === '{') open++;
-    else if (text[i] === '}' && --open === 0) return i;
+  let last = -1;
+  let overlooked = from;
+  for (let i = from, open = 1; i < text.length && text[i] !== '\n'; i++) {
+    if (text[i] === '}') last = i;
+    if (i === overlooked) continue;
+    if (text[i] === '}' && --open === 0) break;
+    if (text[i] === '{') {
+      open++;
+      overlooked = i + 1;
+    }
   }
-  return -1;
+  return last;
 }
 
 function substitute(expression: string, variables: Variables, where: string, depth: number): string {
@@ -70,13 +82,4 @@ export function interpolateAll(value: unknown, variables: Variables, where: stri
 /** Matches a line of an env file: the name, and the value in single quotes, double quotes or none. */
 export const ASSIGNMENT = /^[ \t]*(?:export[ \t]+)?([\w.-]+)[ \t]*[=:][ \t]*(?:'([^']*)'|"((?:[^"\\]|\\[^])*)"|(.*))/gm;
 
-/** Parses an env file. Its values can refer to `outer` variables, which take precedence, and to earlier lines. */
-export function parseEnvFile(text: string, outer: Variables['get'], file: string): ReadonlyMap<string, string> {
-  const values = new Map<string, string>();
-  const variables: Variables = { get: (name) => outer(name) ?? values.get(name), onUnset: () => {} };
-  for (const [, name = '', literal, quoted, plain = ''] of text.replace(/^\ufeff/, '').matchAll(ASSIGNMENT)) {
-    const written = quoted?.replaceAll('\\$', '$$$$').replaceAll('\\"', '"') ?? plain.replace(/(?:^|\s)#.*/, '').trim();
-    values.set(name, literal ?? interpolate(written, variables, `${file}: ${name}`));
-  }
-  return values;
-}
+export { parseEnvFile } from './env-file.ts';

@@ -1,6 +1,6 @@
 /** Converts the entries of a service's `volumes` to their long form. */
 import { fieldsOf, isFields, isTrue, textOf, type Fields } from '../base/data.ts';
-import { isAbsolute, joinPath } from '../base/sources.ts';
+import { isAbsolute } from '../base/sources.ts';
 
 /** Returns a path of the host as a path of the project, or undefined if it is outside the project. */
 export type ProjectPath = (written: string) => string | undefined;
@@ -16,9 +16,7 @@ export function longVolume(entry: unknown, projectPath: ProjectPath): Fields {
   const { nocopy, ...volume } = fieldsOf(options['volume']);
   return {
     type,
-    target: textOf(target).startsWith('/')
-      ? joinPath('/', textOf(target).replace(/^\/(?:\.\.\/)+/, '/'))
-      : textOf(target),
+    target: textOf(target),
     ...(isTrue(readOnly) && { read_only: true }),
     ...(inProject !== undefined && { source: inProject }),
     ...(inProject === undefined && written !== '' && { [type === 'bind' ? 'host' : 'name']: written }),
