@@ -1,12 +1,14 @@
 /** Loads the started services of a Compose project. The variables of the shell are never read. */
-import { at, fieldsOf, listAt, textAt, textOf, unique, type Fields } from '../design/import/base/data.ts';
+import { at, fieldsOf, formatList, listAt, textAt, textOf, unique, type Fields } from '../design/import/base/data.ts';
 import { documentsOf, folderOf, joinPath, REPLACES, type Files } from '../design/import/base/sources.ts';
 import type { ConfigFile, System } from '../design/import/base/system.ts';
+import { fileListIn, fileListWith } from '../design/import/compose/file-list.ts';
 import { keyed } from '../design/import/compose/merge.ts';
 import { loadProject, type ComposeOptions, type Project } from '../design/import/compose/project.ts';
 import { environmentOf, linksOf, readCompose } from '../design/import/compose/read-compose.ts';
-import { parseEnvFile } from '../design/import/compose/variables.ts';
+import { parseEnvFile } from '../design/import/compose/env-file.ts';
 import { ConfigError } from '../sim/index.ts';
+import { attributeNotes, type Simulated } from './attributes.ts';
 import type { Container, Env } from './model.ts';
 import { EnvFiles } from './secrets.ts';
 import { Settings } from './settings.ts';
@@ -23,7 +25,7 @@ export interface ComposeProject extends Pick<Project, 'configs' | 'secrets'> {
   /** Returns the variables of the `.env` file in a folder. */
   dotenvIn(folder: string): Env;
   /** Returns the remarks on all files that have been read. `used` is the text of the scenario's values. */
-  notes(used: string): readonly string[];
+  notes(used: string, simulated?: Simulated): readonly string[];
 }
 
 export function readContainers(
@@ -43,8 +45,13 @@ export function readContainers(
   const envFiles = new EnvFiles(options.files, sources.map(({ text }) => text).join('\n'));
   const settings = new Settings(sources, written);
   const { profiles, env_file: variableFiles = [] } = settings.data;
+  const list = fileListWith(file, options.files) ?? fileListIn(folderOf(file), options.files);
+  const unread = list?.paths.filter((path) => !sources.some(({ name }) => name === path)) ?? [];
+  if (unread.length > 0)
+    warn(`COMPOSE_FILE in .env lists files that are not read, because others were named: ${formatList(unread)}.`);
   const safe = {
     files: envFiles.files,
+    startedIn: list?.folder ?? folderOf(file),
     profiles: options.profiles ?? profiles,
     envFiles: options.envFiles ?? [variableFiles].flat().map((path) => joinPath(folderOf(file), path)),
   };
@@ -91,7 +98,10 @@ export function readContainers(
       const env = parseEnvFile(envFiles.files.read(`${folder}/.env`) ?? '', () => undefined, `${folder}/.env`);
       return Object.fromEntries(env);
     },
-    notes: (used) => notesOf({ system, settings, envFiles }, warnings, used),
+    notes: (used, simulated = { programs: [], servers: [] }) => [
+      ...notesOf({ system, settings, envFiles }, warnings, used),
+      ...attributeNotes(project.model, simulated),
+    ],
   };
 }
 
