@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import picomatch from 'picomatch/posix.js';
 import { folderOf, type Files } from '../design/import/base/sources.ts';
-import { wordsOf } from '../programs/node/project/shell.ts';
+import { wordsOf } from '../programs/node/shell/words.ts';
 import { GoModule } from './go-module.ts';
 import { goStepsOf } from './go-steps.ts';
 import { imageOfStage, type Image } from './image.ts';

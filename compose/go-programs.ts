@@ -13,7 +13,16 @@ import { goStepsOf } from './go-steps.ts';
 import type { Image } from './image.ts';
 import type { Container, Entry, Env, Environment } from './model.ts';
 import { runsNode, type NodeProgram, type NodePrograms } from './node-programs.ts';
-import type { Step } from './steps.ts';
+import { checkOrder, checkProgram, located, StepReader, type Step } from './steps.ts';
+import {
+  BUILD_STEP,
+  INSTALLATION,
+  MIGRATION_FILES,
+  MIGRATION_IMAGE,
+  PREBUILT_EXECUTABLE,
+  TIME_ZONES,
+} from './guesses/commands.ts';
+import type { Rule } from './guesses/rule.ts';
 
 interface GoProgram extends NodeProgram {
   readonly build: GoBuild;
@@ -26,19 +35,22 @@ interface GoProgram extends NodeProgram {
 export const isGo = (program: NodeProgram | undefined): program is GoProgram =>
   program !== undefined && 'build' in program;
 
-const PREPARATION = /^(?:go (?:build|install|mod|get|vet|fmt|version|env)|apk|apt-get|rm|golangci-lint)(?: |$)/;
-const GENERATOR = /^(?:go generate|swag|sqlc|templ|wire|buf|protoc|oapi-codegen)(?: |$)/;
 /** These tune the build, or a runtime with several threads and more memory. */
 const OF_NATIVE_GO = /^(?:CGO_ENABLED|GO(?:PATH|OS|ARCH|PROXY|FLAGS|111MODULE|MAXPROCS|GC|MEMLIMIT))$/;
-const USES_TIME_ZONES = /LoadLocation\(|time_?zone["=]|"TZ"/i;
-const MIGRATION_IMAGE = /(?:^|\/)(migrate|goose|atlas)(?:-docker)?(?:[:@]|$)/;
 
 /** Returns undefined if the container runs neither a Go program of the project nor one of Go's migration tools. */
 export function goProgramsOf(container: Container, image: Image, around: Environment): NodePrograms | undefined {
   const { files } = around;
+  const { name } = container;
   const executables = new Executables(image, files);
-  const [started, migrations, notes] = [[] as (readonly [GoBuild, Step])[], [] as string[], [] as string[]];
-  const steps = goStepsOf(image, files, commandOf(image));
+  const started: (readonly [GoBuild, Step, line: string])[] = [];
+  const migrations: string[] = [];
+  // Nothing is reported until it is clear that the container runs Go.
+  const guesses: (readonly [Rule | undefined, string])[] = [];
+  const reader = new StepReader(image, files);
+  const words = commandOf(image);
+  if (words !== image.words) guesses.push([MIGRATION_IMAGE, `its image is taken to run ${words[0]}.`]);
+  const steps = goStepsOf(image, files, words, reader);
   for (const step of steps) {
     executables.apply(step, image);
     const line = lineOf(step.words);
@@ -46,18 +58,41 @@ export function goProgramsOf(container: Container, image: Image, around: Environ
     const known = command?.verb === 'run' ? command.builds[0] : executables.find(step);
     const folder = known === undefined ? migrationsOf(step, image, files) : undefined;
     const build = known ?? (folder === undefined ? prebuilt(container, image, step, around) : undefined);
-    if (build !== undefined) started.push([build, { ...step, words: command?.args ?? step.words.slice(1) }]);
-    else if (folder !== undefined) migrations.push(...sqlFilesIn(folder, files));
-    else if (GENERATOR.test(line)) notes.push(`"${line}" generates code. Run it first if its output is not committed.`);
-    else if (!PREPARATION.test(line)) notes.push(`"${line}" is left out, because it is no Go program of the project.`);
+    // `go run` stays as the parent of its program, and does not pass SIGTERM on.
+    const parent = command === undefined ? step.parent : 'ignores';
+    if (build !== undefined)
+      started.push([build, { ...step, parent, words: command?.args ?? step.words.slice(1) }, line]);
+    else if (folder !== undefined) {
+      migrations.push(...sqlFilesIn(folder, files));
+      guesses.push([
+        MIGRATION_FILES,
+        `${step.words[0]} is replaced by the SQL files in ${pathFrom(around.folder, folder)}.`,
+      ]);
+    } else if (BUILD_STEP.pattern.test(line))
+      guesses.push([BUILD_STEP, `"${line}" is a build step. Run it first if its output is not committed.`]);
+    else if (INSTALLATION.pattern.test(line)) guesses.push([INSTALLATION, `"${line}" is skipped.`]);
+    else if ((command === undefined || command.verb === 'run') && !step.isCaptured && !step.isPolled)
+      guesses.push([
+        undefined,
+        located(step.place, `"${line}" is left out, because it is no Go program of the project.`),
+      ]);
   }
   if (started.length === 0 && (migrations.length === 0 || runsNode({ ...image, base: '' }, steps))) return undefined;
-  const certain = started.filter(([, step]) => !step.isConditional);
-  const kept = certain.length > 0 ? certain : started.slice(-1);
-  for (const [{ main }, { words }] of started.filter((one) => !kept.includes(one)))
-    notes.push(`"${[main, ...words].join(' ')}" is left out, because it is in a loop or a conditional.`);
-  for (const note of notes) around.note(container.name, note);
-  return { programs: kept.map(([build, step]) => programOf(build, step, image, around)), migrations };
+  const note = (text: string): void => around.note(name, text);
+  for (const [rule, text] of guesses)
+    if (rule === undefined) note(text);
+    else around.guess(rule, name, text);
+  const kept = started.filter(([, step, line]) => checkProgram(step, line, note));
+  checkOrder(
+    kept.map(([{ main }, step]) => ({ ...step, words: [main, ...step.words] })),
+    note,
+  );
+  reader.report(name, around, kept.length > 0);
+  const programs = kept.map(([build, step]) => ({
+    ...programOf(name, build, step, image, around),
+    waits: reader.waits,
+  }));
+  return { programs, migrations };
 }
 
 /** Returns the migrations that developers apply by hand, or undefined if the container does not run Go. */
@@ -68,7 +103,7 @@ export function usualGoSetupOf(container: Container, image: Image, around: Envir
 
 /** The image of a migration tool has the tool as its entry point. */
 function commandOf({ base, words }: Image): readonly string[] {
-  const tool = MIGRATION_IMAGE.exec(base)?.[1];
+  const tool = MIGRATION_IMAGE.pattern.exec(base)?.[1];
   if (tool === undefined) return words;
   if (words.length === 0) return [tool, 'up'];
   return /^(?:-|(?:up|postgres)$)/.test(words[0] ?? '') ? [tool, ...words] : words;
@@ -86,20 +121,26 @@ function prebuilt({ name, service }: Container, image: Image, step: Step, around
   if (module?.folder !== buildContext(service)) return undefined;
   const all = module.programs();
   const isOnly = all.length === 1 && word === image.words[0] && listAt(service, 'ports').length > 0;
-  const isPlain = /golang|alpine(?::|$)|scratch|distroless|debian|ubuntu|busybox/.test(image.base.split(':')[0] ?? '');
+  const isPlain = PREBUILT_EXECUTABLE.pattern.test(image.base.split(':')[0] ?? '');
   const main = all.find((one) => module.executableOf(one) === title) ?? (isOnly && isPlain ? all[0] : undefined);
   if (main === undefined) return undefined;
-  around.note(name, `no command builds ${word}, so it is assumed to be the package ${pathFrom(around.folder, main)}.`);
+  around.guess(
+    PREBUILT_EXECUTABLE,
+    name,
+    `no command builds ${word}, so it is assumed to be the package ${pathFrom(around.folder, main)}.`,
+  );
   return { main, module, tags: [] };
 }
 
-function programOf(build: GoBuild, step: Step, image: Image, { files, folder: scenario }: Environment): GoProgram {
+function programOf(service: string, build: GoBuild, step: Step, image: Image, around: Environment): GoProgram {
+  const { files, folder: scenario } = around;
   const { main, module } = build;
   const { words: args, cwd } = step;
   const env = Object.fromEntries(Object.entries(step.env).filter(([name]) => !OF_NATIVE_GO.test(name)));
   const layout = mountsOf(image, module.folder, [module.folder, scenario], files);
   const mounts = [...layout].map(([path, source]) => [path, pathFrom(scenario, source)]);
-  const needsZones = USES_TIME_ZONES.test(JSON.stringify(env) + module.sourceOf(main));
+  const needsZones = TIME_ZONES.pattern.test(JSON.stringify(env) + module.sourceOf(main));
+  if (needsZones) around.guess(TIME_ZONES, service, 'it mentions time zones, so it is built with the tag timetzdata.');
   const tags = unique([...build.tags, ...(needsZones ? ['timetzdata'] : [])]);
   const options = {
     main: pathFrom(scenario, main),
@@ -118,5 +159,14 @@ function programOf(build: GoBuild, step: Step, image: Image, { files, folder: sc
     return { ...given, ...Object.fromEntries(copies) };
   };
   const command = lineOf(['go', 'run', options.main, ...args]);
-  return { command, folder: module.folder, env, isBackground: step.isBackground === true, build, options, placed };
+  return {
+    command,
+    folder: module.folder,
+    env,
+    isBackground: step.isBackground,
+    parent: step.parent,
+    build,
+    options,
+    placed,
+  };
 }

@@ -2,6 +2,7 @@
 import { posix } from 'node:path';
 import type { Files } from '../design/import/base/sources.ts';
 import { lineOf } from '../programs/node/project/launchers.ts';
+import { forwarded } from '../programs/node/shell/model.ts';
 import { recipeOf } from './go-make.ts';
 import type { Image } from './image.ts';
 import { optionIn } from './setup-commands.ts';
@@ -12,8 +13,12 @@ type Read = (path: string) => string | undefined;
 const MAX_DEPTH = 5;
 
 /** Returns the steps of a command, by default the container's own. */
-export function goStepsOf(image: Image, files: Files, words = image.words): readonly Step[] {
-  const reader = new StepReader(image, files);
+export function goStepsOf(
+  image: Image,
+  files: Files,
+  words = image.words,
+  reader = new StepReader(image, files),
+): readonly Step[] {
   const expand = (given: Step, depth: number): readonly Step[] => {
     const step = { ...given, words: withoutLauncher(given.words) };
     const read: Read = (path) =>
@@ -23,7 +28,11 @@ export function goStepsOf(image: Image, files: Files, words = image.words): read
         .find((text) => text !== undefined);
     const scripts = depth < MAX_DEPTH ? scriptsOf(step, read) : [];
     if (scripts.length === 0) return [step];
-    return scripts.flatMap((script) => reader.ofScript(script, step)).flatMap((inner) => expand(inner, depth + 1));
+    // These tools pass SIGTERM on, or end their command in another way.
+    const caller = { ...step, parent: forwarded(step.parent) };
+    return scripts
+      .flatMap((script) => reader.ofScript(`exec ${lineOf(['bash', '-c', script])}`, caller))
+      .flatMap((inner) => expand(inner, depth + 1));
   };
   return reader.all(words).flatMap((step) => expand(step, 0));
 }

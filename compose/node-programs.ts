@@ -5,17 +5,30 @@ import { at, textOf } from '../design/import/base/data.ts';
 import { folderOf, joinPath } from '../design/import/base/sources.ts';
 import { buildContext } from '../design/import/compose/project-files.ts';
 import { currentHostFiles } from '../programs/node/project/file-view.ts';
-import { invocationOf } from '../programs/node/project/command.ts';
+import { invocationOf, parentBelow, type Invocation } from '../programs/node/project/command.ts';
 import { parseNodeOptions } from '../programs/node/project/node-options.ts';
 import { PACKAGE_MANAGERS } from '../programs/node/project/package-scripts.ts';
 import { isEnvFile } from './env-examples.ts';
-import { LAUNCHERS, lineOf } from '../programs/node/project/launchers.ts';
+import { CommandError, LAUNCHERS, lineOf, MissingExecutable } from '../programs/node/project/launchers.ts';
 import { startOf } from '../programs/node/project/program.ts';
 import { sourceOfOutput } from '../programs/node/project/tsconfig.ts';
 import type { Image } from './image.ts';
 import type { Container, Env, Environment } from './model.ts';
 import { prismaMigrations, prismaSetting } from './prisma.ts';
-import { StepReader, type Step } from './steps.ts';
+import { checkOrder, checkProgram, located, StepReader, type Step } from './steps.ts';
+import {
+  BUILD_STEP,
+  DEFAULT_COMMAND,
+  FRONT_END,
+  INSTALLATION,
+  MIGRATION_FILES,
+  NODE_ENTRYPOINT,
+  SOURCE_FOR_OUTPUT,
+  toolOf,
+  usualSourcesOf,
+} from './guesses/commands.ts';
+import type { Rule } from './guesses/rule.ts';
+import type { Dialect } from '../programs/node/shell/model.ts';
 import { pathFrom } from '../programs/os/base/host-paths.ts';
 
 export interface NodeProgram {
@@ -29,6 +42,8 @@ export interface NodeProgram {
    * `ignores` if one does not, as a shell without `exec`.
    */
   readonly parent?: 'none' | 'forwards' | 'ignores';
+  /** Whether the container's scripts sleep or wait for a service, as `until pg_isready; do sleep 1; done` does. */
+  readonly waits?: boolean;
   /** The paths of the env files that the command loads. */
   readonly envFiles?: readonly string[];
 }
@@ -41,37 +56,40 @@ export interface NodePrograms {
 }
 
 const NODE_COMMAND = /^(?:node|nodejs|npm|npx|yarn|pnpm|tsx|ts-node(?:-dev)?|nodemon|nest|pm2[\w-]*)$/;
-/** Installation and housekeeping. */
-const INSTALL =
-  /^(?:npm (?:ci|i|install|rebuild)|yarn(?: install| --[\w-]+|$)|pnpm (?:i|install)|corepack|rimraf|rm|del-cli|eslint|prettier|apk|apt(?:-get)?|docker(?:-compose)?)(?: |$)/;
-const BUILD =
-  /^(?:tsc|tsc-alias|tspc|tsdown|rollup|copyfiles|cpx|cpy|ncp|shx|tsup|swc|babel|webpack|esbuild|cp|mkdir|(?:nest|next|turbo(?: run)?) build|(?:prisma|drizzle-kit) generate|prisma (?:format|validate))(?: |$)/;
-const FRONT_END =
-  /^(?:vite|react-scripts|ng|vue-cli-service|webpack(?:-dev-server| serve)|(?:next|nuxt|astro) dev|serve|prisma studio|storybook)(?: |$)/;
 
-/** A script with a tool that cannot run, or that passes a build's output to one. */
+/** A script with a tool that cannot run, that passes a build's output to one, or that has the `set` of Windows. */
 const NEEDS_MAPPING =
-  /\b(?:prisma|drizzle-kit|dbmate|tsc|tsc-watch|pm2|concurrently|npm-run-all|run-[sp])\b|typeorm.*\b(?:dist|build)\/|^(?:npm|pnpm|yarn) .*typeorm/;
+  /\b(?:prisma|drizzle-kit|dbmate|tsc|tsc-watch|pm2|concurrently|npm-run-all|run-[sp])\b|typeorm.*\b(?:dist|build)\/|^(?:npm|pnpm|yarn) .*typeorm|\bset \w+=/;
 
 export const runsNode = (image: Image, steps: readonly Step[]): boolean =>
-  /(?:^|\/)node(?:js)?[\w-]*(?:[:@]|$)/.test(image.base) ||
-  steps.some(({ words }) => NODE_COMMAND.test(posix.basename(words[0] ?? '')));
+  /(?:^|\/)node(?:js)?[\w-]*(?:[:@]|$)/.test(image.base) || steps.some(({ words }) => NODE_COMMAND.test(toolOf(words)));
 
 export const folderText = (folder: string, path: string): string =>
   pathFrom(folder, path).replace(/^\.$/, "the scenario's folder");
 
 export function nodeProgramsOf(container: Container, image: Image, around: Environment): NodePrograms {
   const reader = new ProgramReader(container, image, around);
-  // Distroless images have Node as their entry point, and the official ones add it to a script.
-  const words = /^-|\.[cm]?js$/.test(image.words[0] ?? '') ? ['node', ...image.words] : image.words;
-  if (words.length === 0) around.note(container.name, 'it has no command, so npm start is assumed.');
-  for (const step of reader.steps.all(words.length === 0 ? ['npm', 'start'] : words)) reader.add(step, 0);
-  return reader;
+  const { name } = container;
+  const isForNode = NODE_ENTRYPOINT.pattern.test(image.words[0] ?? '');
+  const words = isForNode ? ['node', ...image.words] : image.words;
+  if (isForNode) around.guess(NODE_ENTRYPOINT, name, `its command is taken to be "${lineOf(words)}".`);
+  if (words.length === 0) around.guess(DEFAULT_COMMAND, name, 'it has no command, so npm start is assumed.');
+  const { steps, started, programs, migrations } = reader;
+  for (const step of steps.all(words.length === 0 ? ['npm', 'start'] : words)) reader.add(step, 0);
+  checkOrder(started, (text) => around.note(name, text));
+  steps.report(name, around, programs.length > 0);
+  const sourced = [...steps.inputs].filter((path) => isEnvFile(posix.basename(path)));
+  return {
+    programs: programs.map((one) => ({ ...one, waits: steps.waits, envFiles: [...(one.envFiles ?? []), ...sourced] })),
+    migrations,
+  };
 }
 
 class ProgramReader implements NodePrograms {
   readonly programs: NodeProgram[] = [];
   readonly migrations: string[] = [];
+  /** The step of each program. */
+  readonly started: Step[] = [];
   readonly steps: StepReader;
   private readonly container: Container;
   private readonly image: Image;
@@ -86,6 +104,15 @@ class ProgramReader implements NodePrograms {
 
   private note(text: string): void {
     this.around.note(this.container.name, text);
+  }
+
+  private guess(rule: Rule, text: string): void {
+    this.around.guess(rule, this.container.name, text);
+  }
+
+  private addMigrations(line: string, folder: string): void {
+    this.migrations.push(folder);
+    this.guess(MIGRATION_FILES, `"${line}" is replaced by the SQL files in ${folderText(this.around.folder, folder)}.`);
   }
 
   private folderOf(cwd: string): string | undefined {
@@ -104,49 +131,58 @@ class ProgramReader implements NodePrograms {
       '',
     );
     const folder = this.folderOf(step.cwd);
-    if (INSTALL.test(line)) return;
+    // Another tool whose output or status the script reads matters only through that result.
+    if ((step.isCaptured || step.isPolled) && !NODE_COMMAND.test(toolOf(step.words))) return;
+    if (INSTALLATION.pattern.test(line)) return this.guess(INSTALLATION, `"${line}" is skipped.`);
     if (folder === undefined) return this.note(`the project has no folder for ${step.cwd}, where it runs "${line}".`);
     const where = folderText(this.around.folder, folder);
     if (/^prisma (?:migrate (?:deploy|dev|reset)|db push)/.test(tool)) return this.addPrisma(folder, tool);
     if (tool.startsWith('prisma db seed') && !step.isConditional) return this.addPrismaSeed(folder, step, depth);
     if (/^drizzle-kit (?:migrate|push)/.test(tool)) return this.addDrizzle(folder, tool);
     if (/^dbmate .*\b(?:up|migrate)$/.test(tool))
-      return void this.migrations.push(
+      return this.addMigrations(
+        tool,
         joinPath(folder, / (?:-d|--migrations-dir)[ =](\S+)/.exec(tool)?.[1] ?? 'db/migrations'),
       );
-    if (step.isConditional) return this.note(`"${line}" is left out, because it is in a loop or a conditional.`);
-    if (FRONT_END.test(tool)) return this.note(`"${line}" is left out, because it serves a front end.`);
-    if (BUILD.test(tool)) return this.note(`"${line}" is a build step. If the program needs it, run it in ${where}.`);
+    if (FRONT_END.pattern.test(tool))
+      return this.guess(FRONT_END, `"${line}" is left out, because it serves a front end.`);
+    if (BUILD_STEP.pattern.test(tool))
+      return this.guess(BUILD_STEP, `"${line}" is a build step. If the program needs it, run it in ${where}.`);
+    this.addProgram(step, tool, folder, depth);
+  }
+
+  private addProgram(step: Step, tool: string, folder: string, depth: number): void {
+    const line = lineOf(step.words);
     const words = step.words.map((word, i) => this.wordInProject(word, step, folder, i));
     const isUnbuiltOrm = tool.startsWith('typeorm ') && /\.ts\b/.test(lineOf(words));
     if (isUnbuiltOrm) words.splice(0, words[0] === 'npx' ? 2 : 1, 'typeorm-ts-node-commonjs');
-    const program = withEnvFiles({
-      command: lineOf(words),
-      folder,
-      env: step.env,
-      isBackground: step.isBackground === true,
-    });
-    const problem = problemOf(program);
+    const { env, isBackground, parent } = step;
+    const { program, problem, executable, lacksPackages } = tried(
+      { command: lineOf(words), folder, env, isBackground, parent },
+      this.steps.sh,
+    );
     const script = depth < 8 ? scriptOf(step, folder) : undefined;
-    if (
-      script !== undefined &&
-      (problem !== undefined || [FRONT_END, BUILD, INSTALL, NEEDS_MAPPING].some((pattern) => pattern.test(script.text)))
-    ) {
-      for (const inner of this.steps.ofScript(script.text, { ...step, cwd: script.cwd })) this.add(inner, depth + 1);
+    const patterns = [FRONT_END.pattern, BUILD_STEP.pattern, INSTALLATION.pattern, NEEDS_MAPPING];
+    if (script !== undefined && (problem !== undefined || patterns.some((pattern) => pattern.test(script.source)))) {
+      for (const inner of this.steps.ofScript(script.text, script.caller, script.variables)) this.add(inner, depth + 1);
       return;
     }
-    const executable = /^a command that starts one Node program, but "(.+)" is neither/.exec(problem ?? '')?.[1];
-    const needsInstall =
-      executable === undefined ? /there is no \S*\/node_modules\//.test(problem ?? '') : declares(folder, executable);
-    if (problem === undefined || needsInstall) this.programs.push(program);
-    else if (executable !== undefined)
-      this.note(`"${line}" is left out, because ${executable} is not a package of the project.`);
-    else this.note(`"${line}" is left out. Orrery expected ${problem.replaceAll(`${this.around.folder}/`, '')}.`);
+    const note = (text: string): void => this.note(text);
+    const canRun = problem === undefined || (executable === undefined ? lacksPackages : declares(folder, executable));
+    const reason =
+      executable === undefined
+        ? `. Orrery expected ${problem?.replaceAll(`${this.around.folder}/`, '')}`
+        : `, because ${executable} is not a package of the project`;
+    if (!canRun && step.unknownWord === undefined) note(located(step.place, `"${line}" is left out${reason}.`));
+    else if (checkProgram(step, line, note)) {
+      this.programs.push(program);
+      this.started.push(step);
+    }
   }
 
   private addPrisma(folder: string, line: string): void {
     const migrations = prismaMigrations(folder, line);
-    if (migrations !== undefined) this.migrations.push(migrations);
+    if (migrations !== undefined) this.addMigrations(line, migrations);
     else
       this.note(
         `"${line}" cannot run. Write the schema to a file with "prisma migrate diff --script", and give it to postgres().`,
@@ -165,7 +201,7 @@ class ProgramReader implements NodePrograms {
     const paths = given === undefined ? ['ts', 'js', 'json'].map((type) => `drizzle.config.${type}`) : [given];
     const config = paths.map((path) => this.around.files.read(joinPath(folder, path))).find(Boolean) ?? '';
     const migrations = joinPath(folder, /\bout"?\s*:\s*["'`]([^"'`]+)/.exec(config)?.[1] ?? 'drizzle');
-    if (existsSync(migrations)) this.migrations.push(migrations);
+    if (existsSync(migrations)) this.addMigrations(line, migrations);
     else this.note(`"${line}" cannot run. Write migrations with "drizzle-kit generate", and give them to postgres().`);
   }
 
@@ -181,17 +217,16 @@ class ProgramReader implements NodePrograms {
     const own = joinPath(folder, word);
     if (!isFile || (!word.startsWith('/') && (existsSync(own) || existsSync(`${own}.js`)))) return word;
     const paths = [...this.image.sourcesOf(posix.resolve(cwd, word)), ...(word.startsWith('/') ? [] : [own])];
-    const found = paths.find((path) => existsSync(path)) ?? paths.map(sourceOf).find((path) => path !== undefined);
+    const built = paths.find((path) => existsSync(path));
+    const found = built ?? paths.map(sourceOf).find((path) => path !== undefined);
+    if (found !== undefined && built === undefined)
+      this.guess(SOURCE_FOR_OUTPUT, `${word} is not built, so ${pathFrom(folder, found)} runs in its place.`);
     return found === undefined ? word : `${word.startsWith('./') ? './' : ''}${pathFrom(folder, found)}`;
   }
 }
 
 function sourceOf(output: string): string | undefined {
-  // Nest and Nx build all applications of a monorepo into one folder.
-  const usual = [
-    output.replace(/\/dist\/(apps\/[^/]+)\/(?:src\/)?(.*?)(?:\.js)?$/, '/$1/src/$2.ts'),
-    output.replace(/\/(?:dist|build)\/(?:src\/)?(.*?)(?:\.js)?$/, '/src/$1.ts'),
-  ].find((path) => existsSync(path));
+  const usual = usualSourcesOf(output).find((path) => existsSync(path));
   try {
     return sourceOfOutput(output) ?? usual;
   } catch {
@@ -200,29 +235,41 @@ function sourceOf(output: string): string | undefined {
   }
 }
 
-function withEnvFiles(program: NodeProgram): NodeProgram {
+interface Trial {
+  /** The program, with what its command says about its parent and its env files. */
+  readonly program: NodeProgram;
+  /** What `machines()` would expect instead of this program, if it would reject it. */
+  readonly problem?: string;
+  /** The executable that the command names, if it is not installed. */
+  readonly executable?: string;
+  /** Whether the entry file is in a package that is not installed. */
+  readonly lacksPackages?: boolean;
+}
+
+/** Finds out whether `machines()` would accept a program. */
+function tried(given: NodeProgram, sh: Dialect): Trial {
+  const { command, folder, env } = given;
   const files = currentHostFiles();
+  let invocation: Invocation | undefined;
+  let program = given;
   try {
-    const { execArgv, cwd } = invocationOf(program.command, { files, cwd: program.folder, env: program.env });
+    invocation = invocationOf(command, { files, cwd: folder, env, sh }, given.parent);
+    const { execArgv, cwd, parent = 'none' } = invocation;
     const ofNode = parseNodeOptions(execArgv).envFiles.map(({ path }) => joinPath(cwd, path));
     const ofLaunchers = files
       .results()
       .map(([, path]) => joinPath(cwd, path))
       .filter((path) => isEnvFile(posix.basename(path)));
-    return { ...program, envFiles: [...ofNode, ...ofLaunchers, joinPath(cwd, '.env')] };
-  } catch {
-    // `problemOf` reports it.
-    return program;
-  }
-}
-
-/** Returns what `machines()` would expect instead of this program, if it would reject it. */
-function problemOf({ command, folder, env, envFiles = [] }: NodeProgram): string | undefined {
-  try {
-    const files = Object.fromEntries(envFiles.map((path) => [path, '']));
-    return void startOf({ command, cwd: folder, env, files }, '', folder);
+    const envFiles = [...ofNode, ...ofLaunchers, joinPath(cwd, '.env')];
+    program = { ...given, parent, envFiles };
+    startOf({ command, cwd: folder, env, files: Object.fromEntries(envFiles.map((path) => [path, ''])) }, '', folder);
+    return { program };
   } catch (error) {
-    return (error as { expected?: string }).expected ?? `a valid project: ${(error as Error).message}`;
+    const { message, expected = `a valid project: ${message}` } = error as Error & { expected?: string };
+    const problem = error instanceof CommandError ? `a command that starts one Node program, but ${message}` : expected;
+    if (error instanceof MissingExecutable) return { program, problem, executable: error.executable };
+    const main = invocation?.main ?? '';
+    return { program, problem, lacksPackages: main.includes('/node_modules/') && !existsSync(main) };
   }
 }
 
@@ -246,18 +293,39 @@ export const scriptsIn = (folder: string): Env =>
     Object.entries(at(manifestIn(folder), 'scripts') ?? {}).map(([name, text]) => [name, textOf(text)]),
   );
 
-/** Returns what a package manager or nodemon runs, with the `pre` script, and its folder in the container. */
-function scriptOf(
-  { words: [tool = '', ...args], cwd, env }: Step,
-  folder: string,
-): { text: string; cwd: string } | undefined {
+interface PackageScript {
+  /** The script for `sh -c`. */
+  readonly text: string;
+  /** The command lines as the project has them. */
+  readonly source: string;
+  readonly caller: Step;
+  readonly variables: Env;
+}
+
+/** Returns what a package manager or nodemon runs, with the `pre` script, and how it starts that in the container. */
+function scriptOf(step: Step, folder: string): PackageScript | undefined {
+  const [tool = '', ...args] = step.words;
   if (!/^(?:npm|npx|yarn|pnpm|nodemon)$/.test(tool)) return undefined;
-  const shell = { files: currentHostFiles(), cwd: folder, env };
+  const shell = { files: currentHostFiles(), cwd: folder, env: step.env };
   try {
     const next = PACKAGE_MANAGERS[tool]?.(['--ignore-scripts', ...args], shell) ?? LAUNCHERS[tool]?.(args, shell);
-    const [place, name] = [next?.cwd ?? folder, next?.env?.['npm_lifecycle_event']];
+    const { line = '', cwd: place = folder, env: variables = {}, isScript } = next ?? {};
+    const name = variables['npm_lifecycle_event'];
     const before = args.includes('--ignore-scripts') ? undefined : scriptsIn(place)[`pre${name}`];
-    return { text: `${before ?? ''}\n${next?.line}`.trim(), cwd: posix.resolve(cwd, pathFrom(folder, place)) };
+    const own = isScript ? line : `exec ${lineOf(['bash', '-c', line])}`;
+    const caller = {
+      ...step,
+      cwd: posix.resolve(step.cwd, pathFrom(folder, place)),
+      env: name === undefined ? { ...step.env, ...variables } : step.env,
+      parent: parentBelow(tool, step.parent),
+      place: name === undefined ? step.place : `${place}/package.json (script "${name}")`,
+    };
+    return {
+      text: before === undefined ? own : `(${before}\n) || exit\n${own}`,
+      source: `${before ?? ''}\n${line}`.trim(),
+      caller,
+      variables,
+    };
   } catch {
     return undefined;
   }

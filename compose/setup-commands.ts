@@ -2,9 +2,9 @@
 import { posix } from 'node:path';
 import { listAt, textOf, unique } from '../design/import/base/data.ts';
 import type { Files } from '../design/import/base/sources.ts';
-import { wordsOf } from '../programs/node/project/shell.ts';
+import { wordsOf } from '../programs/node/shell/words.ts';
 import { filesIn, type Image } from './image.ts';
-import type { Container } from './model.ts';
+import type { Container, Environment } from './model.ts';
 import { queueOptionsIn, type Queues } from './queues.ts';
 import { StepReader } from './steps.ts';
 
@@ -20,17 +20,27 @@ export interface Resources {
 const HOOKS = ['/etc/localstack/init/ready.d', '/docker-entrypoint-initaws.d'];
 const NAME = /^[\w.-]+$/;
 
-/** Returns the commands that a container runs, also in its hooks, each as its words. */
-export function commandsOf({ service }: Container, image: Image, files: Files): readonly (readonly string[])[] {
+/**
+ * Returns the commands that a container can run, also in its hooks, each as its words. It includes those behind unknown
+ * conditions, because a script usually asks whether a resource exists before it creates it.
+ */
+export function commandsOf(
+  { name, service }: Container,
+  image: Image,
+  files: Files,
+  around?: Pick<Environment, 'note'>,
+): readonly (readonly string[])[] {
   const reader = new StepReader(image, files, arnOf);
-  const shell = { cwd: image.workdir, env: image.env, isConditional: false };
-  const scripts = HOOKS.flatMap((folder) => filesIn(image, folder, files)).map((path) => files.read(path) ?? '');
+  const scripts = HOOKS.flatMap((folder) => filesIn(image, folder, files));
   const hooks = listAt(service, 'post_start').map((hook) => listAt(hook, 'command').map(textOf));
-  return [
+  const steps = [
     ...reader.all(),
-    ...scripts.flatMap((text) => reader.ofScript(text, shell)),
+    ...scripts.flatMap((path) => reader.ofFile(path, files)),
     ...hooks.flatMap((words) => reader.all(words.length === 1 ? wordsOf(words[0] ?? '') : words)),
-  ].map(({ words }) => words);
+  ];
+  if (around !== undefined)
+    reader.report(name, { note: (service, text) => around.note(service, text), guess() {} }, false);
+  return steps.map(({ words }) => words);
 }
 
 /** Returns the value of an option that is written as `--name value` or `--name=value`. */
@@ -44,7 +54,11 @@ const queueOf = (words: readonly string[]): string | undefined =>
   optionIn(words, '--queue-name') ?? optionIn(words, '--queue-url')?.split(/[:/]/).at(-1);
 
 /** Scripts keep the URL or the ARN of a queue in a variable. Only the name at the end of either is needed. */
-const arnOf = (words: readonly string[]): string | undefined => queueOf(words)?.replace(/^/, 'arn:aws:sqs:::');
+function arnOf(words: readonly string[], input: string | undefined): string | undefined {
+  // A filter such as `jq` picks it from the output of the command before.
+  const isFilter = /^(?:jq|grep|sed|awk|cut|tr|python3?)$/.test(words[0] ?? '');
+  return isFilter && input?.startsWith('arn:') ? input : queueOf(words)?.replace(/^/, 'arn:aws:sqs:::');
+}
 
 function bucketsOf(words: readonly string[]): readonly (string | undefined)[] {
   if (words.includes('create-bucket')) return [optionIn(words, '--bucket')];

@@ -1,7 +1,6 @@
 /** Chooses the one-shot programs of a Compose project that become set-up steps. */
+import { SETUP_STEP } from './guesses/commands.ts';
 import type { Entry } from './model.ts';
-
-const MIGRATION = /migrat|seed|schema/i;
 
 /** Returns the words that start a Node or a Go program. */
 export const commandText = ({ command, main, args = [] }: Entry['options']): string =>
@@ -25,7 +24,7 @@ export function takeSetupSteps(entries: Entry[], jobs: string[], usesOnlyService
   if (waits.length === 0 || entries.every(({ factory = 'httpLoad' }) => factory === 'httpLoad')) return [];
   const isNext = (one: Entry): boolean =>
     jobs.includes(one.name) &&
-    MIGRATION.test(`${one.name} ${commandText(one.options)}`) &&
+    SETUP_STEP.pattern.test(`${one.name} ${commandText(one.options)}`) &&
     awaitedBy(one).length === 0 &&
     waits.every((reached) => reached.has(one.name)) &&
     usesOnlyServices(one);

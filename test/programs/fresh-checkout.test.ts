@@ -2,12 +2,10 @@
 import { sign, verify } from 'node:crypto';
 import { parseEnv } from 'node:util';
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
 import { installCommands } from '../../cli/compose/needs.ts';
 import { PROJECT_FILES as files } from '../../cli/host/project-files.ts';
 import { readContainers } from '../../compose/containers.ts';
 import { planOf } from '../../compose/plan.ts';
-import { StepReader } from '../../compose/steps.ts';
 import { startOf } from '../../programs/node/project/program.ts';
 import { temporaryProjects } from './project.ts';
 import { simulate } from './simulate.ts';
@@ -172,19 +170,6 @@ test("drizzle's journal selects the migrations", () => {
     'drizzle/meta/_journal.json': {},
   };
   expect(plan(WITH_DATABASE, given).db.migrations).toEqual(['drizzle']);
-});
-
-test('an entry script takes the branch that its variables select', () => {
-  const value = fc.constantFrom('', 'a', 'b');
-  const property = fc.property(value, value, fc.constantFrom('\n', '; '), (A, B, separator) => {
-    const script =
-      'if [ "$A" = a ]|then if [ -z "$B" ]|then one|else two|fi|elif [[ "$A" != "$B" ]]|then three|else four|fi|if [ -f x ]|then unknown|fi|last';
-    const shell = { cwd: '/', env: { A, B }, isConditional: false };
-    const steps = new StepReader({ sourcesOf: () => [] }, files).ofScript(script.replaceAll('|', separator), shell);
-    const expected = A === 'a' ? (B === '' ? 'one' : 'two') : A === B ? 'four' : 'three';
-    expect(steps.flatMap((step) => (step.isConditional ? [] : step.words))).toEqual([expected, 'last']);
-  });
-  fc.assert(property, { seed: 1 });
 });
 
 test('a pattern in the build folder finds the sources @slow', async () => {

@@ -195,6 +195,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   ioredis: ['cli/fleet/'],
   yargs: ['cli/'],
   esbuild: ['cli/', 'bench/base/bundled.ts'],
+  unbash: ['programs/node/shell/'],
   picomatch: ['cli/project/', 'compose/'],
   ignore: ['cli/project/'],
   expect: ['sim/testing/'],

@@ -1,11 +1,16 @@
 /** Finds the Node program that a shell command, such as `npm start`, would start. */
-import { basename, resolve } from 'node:path';
+import { readdirSync } from 'node:fs';
+import { basename, join, relative, resolve } from 'node:path';
+import { foldersFrom, ifReadable } from '../../os/base/host-paths.ts';
 import { USER } from '../../os/base/system.ts';
+import { evaluate } from '../shell/evaluate.ts';
+import { forwarded, type Host, type Launch, type Parent } from '../shell/model.ts';
+import { originIn, shown } from '../shell/unknown.ts';
+import { lineOf } from '../shell/words.ts';
 import { installedExecutable } from './executable.ts';
-import { CommandError, LAUNCHERS, lineOf, type Shell, type Step } from './launchers.ts';
+import { CommandError, LAUNCHERS, MissingExecutable, type Shell, type Step } from './launchers.ts';
 import { NOT_A_PROGRAM, parseNodeOptions } from './node-options.ts';
 import { PACKAGE_MANAGERS, scriptStep } from './package-scripts.ts';
-import { commandsOf, unsupportedSyntaxIn, wordsOf, type ShellCommand } from './shell.ts';
 
 export interface Invocation {
   /** The absolute path that Node is given. It can lack its extension, or name a folder. */
@@ -14,66 +19,90 @@ export interface Invocation {
   readonly execArgv: readonly string[];
   readonly env: Readonly<Record<string, string>>;
   readonly cwd: string;
+  /** The processes that would be above it. */
+  readonly parent?: Parent;
 }
 
 const KNOWN = new Map(Object.entries({ ...LAUNCHERS, ...PACKAGE_MANAGERS }));
-/** These commands only format or copy the output of the program before them. */
 const FORMATTER = /^(?:(?:npx|pnpm|yarn) +)?(?:\S*\/)?(?:pino(?:-[\w-]+)?|bunyan|roarr|jq|tee|cat)(?:\s|$)/;
-const ASSIGNMENT = /^([A-Za-z_]\w*)=(.*)$/s;
+const VARIABLES = { HOME: USER.homedir, PATH: '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin' };
 const MAX_STEPS = 32;
 
-/** @throws CommandError if the command line does not start exactly one Node program. */
-export function invocationOf(line: string, start: Shell): Invocation {
+/** Whether a command only formats or copies the output of the program before it. */
+export const isFormatter = ({ words, hasInput }: Launch): boolean => hasInput && FORMATTER.test(words.join(' '));
+
+/** Returns the parent of the process that a launcher starts. Yarn exits at SIGTERM, and ts-node starts no process. */
+export function parentBelow(tool: string, parent: Parent): Parent {
+  if (tool === 'yarn') return 'ignores';
+  return tool === 'ts-node' ? parent : forwarded(parent);
+}
+
+/**
+ * `parent` is that of the command's first process.
+ * @throws CommandError if the command line does not start exactly one Node program.
+ */
+export function invocationOf(line: string, start: Shell, parent: Parent = 'none'): Invocation {
   let shell = start;
   let step: Step = { line };
+  let above = parent;
   for (let i = 0; i < MAX_STEPS; i++) {
-    const command = onlyCommandOf(step.line, {
-      ...shell,
-      cwd: step.cwd ?? shell.cwd,
-      env: { ...shell.env, ...step.env },
-    });
-    const next = follow(command.words, command.shell);
-    if ('main' in next) return next;
-    [step, shell] = [next, command.shell];
+    const launch = onlyLaunchOf(step, shell, above);
+    shell = { ...shell, cwd: launch.cwd, env: launch.env };
+    const next = follow(launch.words, shell);
+    if ('main' in next) return { ...next, parent: launch.parent };
+    above = parentBelow(basename(launch.words[0] ?? ''), launch.parent);
+    step = next;
   }
   throw new CommandError('its scripts call each other in a cycle');
 }
 
-/** Applies the steps that only prepare the shell, and returns the words of the remaining command. */
-function onlyCommandOf(line: string, start: Shell): { readonly words: readonly string[]; readonly shell: Shell } {
-  const commands = commandsOf(line);
-  while (commands.at(-2)?.operator === '|' && FORMATTER.test(commands.at(-1)?.text ?? '')) commands.pop();
-  const last = commands.pop();
-  if (last === undefined) throw new CommandError('it is empty');
-  let shell = start;
-  for (const command of commands) {
-    const { words, env } = parse(command, shell);
-    const [name = 'export', folder = '.'] = words;
-    const isSequence = ['&&', ';', '\n'].includes(command.operator);
-    if (isSequence && name === 'cd') shell = { ...shell, cwd: resolve(shell.cwd, folder) };
-    else if (isSequence && (name === 'export' || name === 'set'))
-      shell = { ...shell, env: { ...env, ...assignmentsIn(words.slice(1)) } };
-    else if (!isSequence) throw new CommandError(`"${line}" runs several programs; give each one its own machine`);
-    else if (name !== 'echo') {
-      const advice = `build the project first by running that step yourself, and use the command "${last.text}"`;
-      throw new CommandError(`"${line}" first runs "${command.text}"; ${advice}`);
-    }
-  }
-  const { words, env } = parse(last, shell);
-  return { words, shell: { ...shell, env } };
+/** A script sees the project's files. The host's other files are not on the machine, so they are unknown. */
+function hostOf({ files, given = {}, cwd, sh = 'ash' }: Shell): Host {
+  const root = foldersFrom(cwd).findLast((folder) => files.isFile(join(folder, 'package.json'))) ?? cwd;
+  const isInProject = (path: string): boolean => !relative(root, path).startsWith('..');
+  return {
+    sh,
+    hasWindowsSet: true,
+    kindOf: (path) => (path in given ? 'file' : isInProject(path) ? (files.kind(path) ?? 'missing') : undefined),
+    read(path) {
+      // The shims of installed executables are resolved together with the entry file.
+      const isOwn = isInProject(path) && !path.includes('node_modules/.bin/') && files.isFile(path);
+      const text = given[path] ?? (isOwn ? files.read(path) : undefined);
+      return text === undefined ? undefined : { file: relative(root, path), text: text.replaceAll('\r\n', '\n') };
+    },
+    list: (folder) => (isInProject(folder) ? (ifReadable(() => readdirSync(folder)) ?? []) : undefined),
+    matters: (launch) => !isFormatter(launch),
+  };
 }
 
-const assignmentsIn = (words: readonly string[]): Record<string, string> =>
-  Object.fromEntries(words.flatMap((word) => (ASSIGNMENT.test(word) ? [ASSIGNMENT.exec(word)?.slice(1) ?? []] : [])));
+const at = (place: string): string => (place === '' ? '' : `in ${place}, `);
 
-function parse({ text }: ShellCommand, shell: Shell): Pick<Shell, 'env'> & { readonly words: readonly string[] } {
-  const unsupported = unsupportedSyntaxIn(text);
-  if (unsupported !== undefined)
-    throw new CommandError(`"${text}" has ${unsupported}; use the options main, args and env instead`);
-  const words = wordsOf(text, { HOME: USER.homedir, PWD: shell.cwd, ...shell.env });
-  const first = words.findIndex((word) => !ASSIGNMENT.test(word));
-  const count = first < 0 ? words.length : first;
-  return { words: words.slice(count), env: { ...shell.env, ...assignmentsIn(words.slice(0, count)) } };
+function onlyLaunchOf({ line, isScript, ...changes }: Step, shell: Shell, parent: Parent): Launch {
+  const cwd = changes.cwd ?? shell.cwd;
+  // Only a package script has a shell as its parent. Any other line stands for a command that is started directly.
+  const words = [isScript ? 'sh' : 'ash', '-c', line.replaceAll('\r\n', '\n')];
+  const process = { words, cwd, env: { ...shell.env, ...changes.env }, parent, variables: VARIABLES };
+  const { launches, conditions, problems, status } = evaluate(hostOf({ ...shell, cwd }), process);
+  const [problem] = problems;
+  if (problem !== undefined) throw new CommandError(at(problem.place) + problem.text);
+  const last = launches.at(-1);
+  const advice = 'use the options main, args and env instead';
+  const origin = originIn(...launches.flatMap((one) => [...one.words, ...Object.values(one.env)]));
+  if (origin !== undefined)
+    throw new CommandError(`${at(origin.place)}the value of the substitution ${origin.code} is unknown; ${advice}`);
+  if (last === undefined && conditions.length === 0)
+    throw new CommandError(line.trim() === '' ? 'it is empty' : `"${line}" ends with status ${status} and starts none`);
+  const first = launches.find((one) => one !== last && !one.isCaptured) ?? launches.find((one) => one !== last);
+  if (first?.isBackground || (first !== undefined && last?.hasInput))
+    throw new CommandError(`"${line}" runs several programs; give each one its own machine`);
+  if (first !== undefined) {
+    const build = `build the project first by running that step yourself, and use the command "${lineOf(last?.words ?? [])}"`;
+    throw new CommandError(`"${line}" first runs "${lineOf(first.words.map(shown))}"; ${build}`);
+  }
+  const [condition] = conditions;
+  if (condition !== undefined)
+    throw new CommandError(`${at(condition.place)}the program depends on whether ${condition.code}; ${advice}`);
+  return last as Launch;
 }
 
 function follow([name = '', ...args]: readonly string[], shell: Shell): Step | Invocation {
@@ -83,10 +112,7 @@ function follow([name = '', ...args]: readonly string[], shell: Shell): Step | I
   const launcher = KNOWN.get(tool);
   if (launcher !== undefined) return launcher(args, shell);
   const path = name.includes('/') ? resolve(cwd, name) : installedExecutable(files, cwd, name);
-  if (path === undefined)
-    throw new CommandError(
-      `"${name}" is neither Node nor an executable in node_modules/.bin; install the project's packages, or use the option main`,
-    );
+  if (path === undefined) throw new MissingExecutable(name);
   return { main: path, args, execArgv: [], env, cwd };
 }
 

@@ -1,5 +1,5 @@
 /**
- * Translates the commands that only start another command, such as `cross-env`, `nodemon` and `tsx`. Machines cannot
+ * Translates the commands that only start another command, such as `dotenv`, `nodemon` and `tsx`. Machines cannot
  * start processes, so each of them is replaced by the command that it would start.
  */
 import { join, resolve } from 'node:path';
@@ -8,12 +8,15 @@ import { installedExecutable } from './executable.ts';
 import { withoutBom, type FileView } from './file-view.ts';
 import { parseNodeOptions } from './node-options.ts';
 import { isTypeScript } from './tsconfig.ts';
-import { quoted } from './shell.ts';
+import type { Dialect } from '../shell/model.ts';
+import { lineOf } from '../shell/words.ts';
 
 export interface Shell {
   readonly files: FileView;
   /** The files that hide the project's, by absolute path. */
   readonly given?: Readonly<Record<string, string>>;
+  /** The shell that runs package scripts. */
+  readonly sh?: Dialect;
   readonly cwd: string;
   readonly env: Readonly<Record<string, string>>;
 }
@@ -21,6 +24,8 @@ export interface Shell {
 /** The command line that a launcher runs, and what it changes first. */
 export interface Step {
   readonly line: string;
+  /** Whether the launcher gives the line to `sh -c`. */
+  readonly isScript?: boolean;
   readonly cwd?: string;
   readonly env?: Readonly<Record<string, string>>;
 }
@@ -30,7 +35,18 @@ export type Launcher = (args: readonly string[], shell: Shell) => Step;
 /** A command cannot be translated. The message completes the sentence "expected a command that starts one Node program, but". */
 export class CommandError extends Error {}
 
-export const lineOf = (words: readonly string[]): string => words.map(quoted).join(' ');
+/** A command names an executable that is not installed. */
+export class MissingExecutable extends CommandError {
+  readonly executable: string;
+
+  constructor(executable: string) {
+    const advice = "install the project's packages, or use the option main";
+    super(`"${executable}" is neither Node nor an executable in node_modules/.bin; ${advice}`);
+    this.executable = executable;
+  }
+}
+
+export { lineOf };
 
 export interface Arguments {
   /** Returns the values of an option under any of its names. */
@@ -80,9 +96,6 @@ const envIn = ({ files, given, cwd }: Shell, paths: readonly string[]): Record<s
       .map((file) => parseEnv(given?.[file] ?? (files.isFile(file) ? files.read(file) : ''))),
   ) as Record<string, string>;
 
-/** The caller applies leading `NAME=value` words. */
-const prefix: Launcher = (args) => ({ line: lineOf(argumentsOf(args, '-S').rest) });
-
 const dotenv: Launcher = (args, shell) => {
   const given = argumentsOf(
     args[0] === 'run' ? args.slice(1) : args,
@@ -93,14 +106,14 @@ const dotenv: Launcher = (args, shell) => {
   // The first file wins.
   const loaded = envIn(shell, [...cascade, ...(named.length > 0 ? named : ['.env'])].reverse());
   const env = given.values('-o', '--override', '--overload').length > 0 ? loaded : { ...loaded, ...shell.env };
-  return { line: lineOf([...given.values('-v'), ...given.rest]), env };
+  return { line: lineOf(['env', ...given.values('-v'), ...given.rest]), env };
 };
 
 const envCmd: Launcher = (args, shell) => {
   const given = argumentsOf(args, '-f= --file= --no-override');
   const loaded = envIn(shell, [given.values('-f', '--file')[0] ?? '.env']);
   return {
-    line: lineOf(given.rest),
+    line: lineOf(['env', ...given.rest]),
     env: given.values('--no-override').length > 0 ? { ...loaded, ...shell.env } : loaded,
   };
 };
@@ -192,22 +205,10 @@ const withHook =
     return { line: lineOf(['node', '--require', hook, ...given.others, ...given.rest]) };
   };
 
-const shell: Launcher = ([flag, line]) => {
-  if (flag === '-c' && line !== undefined) return { line };
-  throw new CommandError(`${flag ?? 'it'} is a shell script; give the command with which the script starts Node`);
-};
-
 export const LAUNCHERS: Readonly<Record<string, Launcher>> = {
-  'cross-env': prefix,
-  env: prefix,
-  exec: prefix,
-  'dumb-init': prefix,
-  tini: prefix,
   dotenv,
   dotenvx: dotenv,
   'env-cmd': envCmd,
-  sh: shell,
-  bash: shell,
   tsx,
   nodemon,
   nest,

@@ -1,5 +1,5 @@
 /** Parses Node's own command-line options. Those that only tune or observe the real process have no effect. */
-import { wordsOf } from './shell.ts';
+import { wordsOf } from '../shell/words.ts';
 
 export interface NodeOptions {
   readonly requires: readonly string[];

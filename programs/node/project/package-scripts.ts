@@ -26,7 +26,7 @@ export function scriptStep({ files, cwd }: Shell, name: string, args: readonly s
     ...Object.entries(config).map(([field, value]) => [`npm_package_config_${field}`, value] as const),
   ].flatMap(([variable, value]) => (value === undefined ? [] : [[variable, String(value)] as const]));
   const env = { ...Object.fromEntries(variables), npm_lifecycle_event: name };
-  return { line: `${script} ${lineOf(args)}`.trim(), cwd: folder, env };
+  return { line: `${script} ${lineOf(args)}`.trim(), isScript: true, cwd: folder, env };
 }
 
 function inPackage(shell: Shell, folder: string | undefined, name: string | undefined): Shell {
@@ -37,7 +37,7 @@ function inPackage(shell: Shell, folder: string | undefined, name: string | unde
   return { ...shell, cwd: found };
 }
 
-const npx: Launcher = (args) => ({ line: lineOf(argumentsOf(args, '-p= --package=').rest) });
+const npx: Launcher = (args) => ({ line: lineOf(argumentsOf(args, '-p= --package=').rest), isScript: true });
 
 const npm: Launcher = (args, outer) => {
   // npm takes all options before `--` for itself.
@@ -46,7 +46,7 @@ const npm: Launcher = (args, outer) => {
   const [command = '', ...words] = [...given.rest.filter((word) => !word.startsWith('-')), ...args.slice(end + 1)];
   const shell = inPackage(outer, given.values('--prefix', '-C')[0], given.values('-w', '--workspace')[0]);
   const runsHooks = given.values('--ignore-scripts').length === 0;
-  if (command === 'exec' || command === 'x') return { line: lineOf(words), cwd: shell.cwd };
+  if (command === 'exec' || command === 'x') return { line: lineOf(words), isScript: true, cwd: shell.cwd };
   if (command === 'start' || command === 'test') return scriptStep(shell, command, words, runsHooks);
   if (command === 'run' || command === 'run-script')
     return scriptStep(shell, words[0] ?? '', words.slice(1), runsHooks);
