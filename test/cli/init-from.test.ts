@@ -263,7 +263,7 @@ test('setup scripts can have loops, functions and variables, and what cannot be 
     for name in "@{NAMES[@]}"; do awslocal s3 mb "s3://$name"; done
     cat <<EOF
       it's text
-    EOF
+EOF
     add() {
       local name=$1
       URL=$(awslocal sqs create-queue --queue-name $name-dead.fifo)
