@@ -23,6 +23,8 @@ function stepOf(plan: ScenarioPlan, run: FirstRun, folder: string): string | und
   if (gap !== undefined) return gap;
   if (problems.some(({ message }) => /relation .* does not exist/.test(message)))
     return 'create the tables, for example with x-orrery: { setup: [npm run migrate] }';
+  const tooEarly = warnings.find((one) => one.includes('condition: service_healthy'));
+  if (tooEarly !== undefined && problems.length > 0) return tooEarly.replace(/^.*\. Give /, 'give ');
   const stuck = problems.find(
     ({ check, message }) => check.endsWith(' starts') || /accepted no connection/.test(message),
   );

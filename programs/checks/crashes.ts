@@ -3,7 +3,7 @@ import { hasSessions, linkName, programsOf, type EndedRun, type Finding, type Pr
 import type { CheckSettings } from './options.ts';
 import { serverHeardAt } from './open-calls.ts';
 
-const LOST_CONNECTION = /ECONN|EPIPE|ETIMEDOUT|UNREACH|connection|socket|database system is/i;
+const LOST_CONNECTION = /ECONN|EPIPE|ETIMEDOUT|ENOTFOUND|UNREACH|connection|socket|database system is/i;
 
 /** One missing error handler shows as a different error for each way in which a connection can fail. */
 function identityOf(run: EndedRun, name: string, at: number, error = ''): Pick<Problem, 'subject'> {

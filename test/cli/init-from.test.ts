@@ -100,6 +100,7 @@ test('a built service gets the command, folder and variables of its stage, and i
     api: {
       command: 'node src/main.ts',
       cwd: 'apps/api',
+      workdir: '/srv',
       instances: 3,
       node: { supervisor: expect.any(Object) },
       env: { PORT: '8080', GREETING: 'hello world', MODE: 'compose' },
@@ -128,11 +129,11 @@ services:
   );
   expect(entries).toEqual({
     db: { postgres: { migrations: ['prisma/migrations/1_init/migration.sql'] } },
-    api: { command: 'npm start', cwd: '.', env: { A: 'b' }, node: expect.any(Object) },
+    api: { command: 'npm start', cwd: '.', workdir: '/code', env: { A: 'b' }, node: expect.any(Object) },
   });
   expect(setup).toEqual([
-    { command: 'npm run migrate', cwd: '.' },
-    { command: 'node migrate.js', cwd: '.', env: { A: 'b' } },
+    { command: 'npm run migrate', cwd: '.', workdir: '/code' },
+    { command: 'node migrate.js', cwd: '.', workdir: '/code', env: { A: 'b' } },
   ]);
   expect(spare).toBeUndefined();
 });
