@@ -39,6 +39,8 @@ export interface Entry {
 export interface SqlCheck {
   readonly title: string;
   readonly service: string;
+  /** Absent for the server's main database. */
+  readonly database?: string;
   readonly sql: string;
 }
 

@@ -96,8 +96,8 @@ export function scenarioText(plan: ScenarioPlan, folder = '.'): string {
     build,
     `  checks: (${database === undefined ? '' : 'placed'}) => [`,
     ...checks.map(
-      ({ service, title, sql }) =>
-        `    placed[${stringText(service)}].noRows(${stringText(title)}, ${stringText(sql)}),`,
+      ({ service, database: own, title, sql }) =>
+        `    placed[${stringText(service)}]${own === undefined ? '' : `.database(${stringText(own)})`}.noRows(${stringText(title)}, ${stringText(sql)}),`,
     ),
     ...(database === undefined || checks.length > 0
       ? []

@@ -104,7 +104,7 @@ export const SETTINGS = v.strictObject({
     'The steps that log a user in, or the credentials of an existing account.',
   ),
   checks: field(
-    mapOf(v.union([text, v.strictObject({ service: text, sql: text })])),
+    mapOf(v.union([text, v.strictObject({ service: v.optional(text), database: v.optional(text), sql: text })])),
     'SQL queries that must return no rows at the end of a run, by title.',
   ),
   defaultChecks: field(

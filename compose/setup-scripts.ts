@@ -1,5 +1,4 @@
 /** Finds the migration and seed commands that a developer runs by hand before the first start. */
-import { listAt, textOf } from '../design/import/base/data.ts';
 import { joinPath, type Files } from '../design/import/base/sources.ts';
 import { quoted } from '../programs/node/project/shell.ts';
 import type { Rule } from './guesses/rule.ts';
@@ -9,6 +8,7 @@ import type { Container, Entry, Env, Environment } from './model.ts';
 import { nodeProgramsOf, scriptsIn, type NodeProgram, type NodePrograms } from './node-programs.ts';
 import { prismaSetting } from './prisma.ts';
 import { findInSources, sourcesIn } from './project-sources.ts';
+import { migrationsOf } from './servers/postgres-init.ts';
 
 export const USUAL_SETUP: Rule = {
   name: 'usual-setup',
@@ -87,9 +87,10 @@ function setupCommandsOf(folder: string, scripts: Env, files: Files): readonly s
 }
 
 export const createsTables = (database: Entry['options'], { files, folder }: Environment): boolean =>
-  listAt(database, 'migrations').some(
-    (path) =>
-      /create\s+table/i.test(files.read(joinPath(folder, textOf(path))) ?? '') || !textOf(path).endsWith('.sql'),
+  migrationsOf({ options: database }).some(({ path, sql = '' }) =>
+    path === undefined
+      ? /create\s+table/i.test(sql)
+      : /create\s+table/i.test(files.read(joinPath(folder, path)) ?? '') || !path.endsWith('.sql'),
   );
 
 export function usualSetupOf(

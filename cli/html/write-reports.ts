@@ -223,6 +223,7 @@ export function writeRunReport(folder: string, one: LoadedScenario, entry: RunEn
     repro,
     ...known,
     ...(regression && { regression }),
+    ...(entry.docker && { docker: entry.docker }),
     ...(found?.inevitability === undefined ? {} : { inevitability: found.inevitability }),
     ...(script === undefined ? {} : { engine: { shared: sharedEngine(), script, record } }),
   });

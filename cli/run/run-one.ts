@@ -1,4 +1,6 @@
 /** Runs or replays one scenario, and writes its repro and HTML report. */
+import { dockerTexts } from '../../reports/analysis/docker-terms.ts';
+import { isComposeFile } from '../compose/files.ts';
 import { join } from 'node:path';
 // The global would load this module after V8's flags have changed, and so without its precompiled code.
 import { performance } from 'node:perf_hooks';
@@ -99,6 +101,7 @@ function runOne(
     result,
     replayCommand,
     ...summary,
+    ...inDocker(one, result),
     warnings: runWarnings({ ...counted, routeWarnings: result.routeWarnings ?? [] }),
   };
   return pages === undefined
@@ -169,8 +172,12 @@ export async function replayForEntry(
     const bare = {
       result: withSteps(explain(result, one, recorded), one.scenario, recorded),
       replayCommand: replayCommandFor(path),
+      ...inDocker(one, result),
     };
     const page = recorded && html?.writeRunReport(pages as string, one, bare, { kind, recorded, write });
     return { ...bare, outcome, ...(page !== undefined && { page }) };
   });
 }
+
+const inDocker = ({ file = '' }: LoadedScenario, { schedule }: RunEntry['result']): Pick<RunEntry, 'docker'> =>
+  schedule.length > 0 && isComposeFile(file) ? { docker: dockerTexts(schedule) } : {};

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { parseSchedule, replay, replayOptionsOf, type Repro, type RunResult } from '../../sim/index.ts';
 import { withCallLog } from '../../programs/os/base/explained.ts';
 import type { FindingEntry } from '../../reports/index.ts';
+import { dockerTexts } from '../../reports/analysis/docker-terms.ts';
 import { violationTime } from '../../reports/analysis/violation-time.ts';
 import { regressionOf, type ScenarioFormat } from '../../reports/search/regression-text.ts';
 import { evidenceLines } from '../../reports/evidence/text.ts';
@@ -51,6 +52,7 @@ export function withPage(
     result: withSteps(explained, one.scenario, recorded),
     replayCommand,
     ...(regression && { regression }),
+    ...(formatOf(one).isCompose && { docker: dockerTexts(result.schedule) }),
   };
   const page = writeRunReport(folder, one, entry, { name: base, index, kind, found: finding, recorded });
   const verdict = result.verdicts.find(({ check }) => check === finding.property);

@@ -38,6 +38,8 @@ export interface RunEntry extends ScenarioLabels {
   readonly regression?: RegressionText;
   /** The repro. The Markdown report includes it, so that a reader needs no attachment. */
   readonly repro?: Repro;
+  /** What the faults of a Compose project stand for under Docker. */
+  readonly docker?: readonly string[];
   /** The path of the run's HTML report, relative to the index. */
   readonly page?: string;
   /**

@@ -37,13 +37,14 @@ const MAX_EXCERPTS = 6;
 const MAX_LINE = 300;
 
 /** Returns the Markdown report of one run. */
-export function markdownReport({ result, replayCommand, necessity, regression, repro }: RunEntry): string {
+export function markdownReport({ result, replayCommand, necessity, regression, repro, docker = [] }: RunEntry): string {
   const parts = [
     verdictPart(result, replayCommand),
     stepsPart(result),
     evidencePart(result),
     codePart(result),
     faultsPart(result, necessity),
+    docker.map((text) => `- In Docker, ${md(text)}`).join('\n'),
     regression === undefined ? '' : `## Regression test\n\n${regressionMarkdown(regression)}`,
     operationsPart(result),
     (hasPrograms(result) && logPart(result)) || eventsPart(result),

@@ -175,7 +175,7 @@ function runRows(entry: RunEntry, paint: Paint): Row[] {
       `${printable(fault.id)}  ${printable(withTiming(fault))}  ${paint.dim(faultWindow(fault, result))}  ${effect}${fault.unneeded ? '; fails without it too' : ''}`,
     ]);
   }
-  rows.push(...otherExitRows(result));
+  rows.push(...(entry.docker ?? []).map((text): Row => ['docker', printable(text)]), ...otherExitRows(result));
   if (!result.evidence?.events.some(({ kind }) => kind === 'output' || kind === 'exit'))
     rows.push(...stderrRows(result, paint));
   if (result.nodes.some(({ service }) => service !== undefined) || usesGo(result))

@@ -10,7 +10,11 @@ import { faultWindow, withEnd, withTiming } from '../analysis/fault-window.ts';
 import { grouped } from '../base/quantity.ts';
 
 /** Renders the fault table. `necessity` gives the outcome of the run without each fault, if it is known. */
-export function faultsSection(result: RunResult, necessity: readonly NecessityRow[] = []): Markup {
+export function faultsSection(
+  result: RunResult,
+  necessity: readonly NecessityRow[] = [],
+  docker: readonly string[] = [],
+): Markup {
   const { faults } = result;
   const summary = headline(result);
   if (faults.length === 0) {
@@ -29,7 +33,7 @@ export function faultsSection(result: RunResult, necessity: readonly NecessityRo
   );
   return html`<section id="faults" aria-labelledby="faults-title">
     <h2 id="faults-title">${title(result, summary, necessity)}</h2>
-    ${framedTable(heads, rows)}
+    ${framedTable(heads, rows)}${docker.map((text) => html`<p>In Docker, ${isolated(text)}</p>`)}
   </section>`;
 }
 

@@ -79,6 +79,11 @@ export interface HtmlOptions {
   readonly engine?: PageEngine;
   /** The outcome of the run without each fault, if it has been computed. */
   readonly necessity?: readonly NecessityRow[];
+  /**
+   * What the faults of a Compose project stand for under Docker.
+   * @internal
+   */
+  readonly docker?: readonly string[];
   /** The probability of the violation over time, if it has been computed. */
   readonly inevitability?: Inevitability;
   /** The regression test, if a search found the run. */
@@ -91,7 +96,7 @@ export interface HtmlOptions {
  * @throws RangeError if the script or style sheet contains text that would close its HTML element.
  */
 export function htmlReport(result: RunResult, options: HtmlOptions): string {
-  const parts = renderSections(result, options.necessity);
+  const parts = renderSections(result, options.necessity, options.docker);
   const worker = options.engine !== undefined && options.repro !== undefined;
   const body = html`${bodyOf(result, options, { worker, parts, trace: result.trace !== undefined })}
   ${blockOfPage(withServices(pageData(result), result), options)}${requestsBlock(result, options)}${carried(options)}${traceBlocks(result, options)}${worker ? engineBlocks(options) : ''}`;
@@ -125,7 +130,7 @@ function replayingReport(result: RunResult, options: HtmlOptions, small: boolean
   if (engine === undefined || repro === undefined)
     throw new RangeError('a report without a trace replays its run, so it needs the options "engine" and "repro"');
   const { trace: _trace, ...bare } = result;
-  const parts = renderStaticSections(result, options.necessity);
+  const parts = renderStaticSections(result, options.necessity, options.docker);
   const unmeasured = { ...bare, operations: [], metrics: { counters: [], gauges: [], histograms: [] } };
   const written = unmeasuredData(result);
   // Rows do not exist until the run has been replayed.

@@ -29,19 +29,27 @@ export type SectionName =
 export type Sections = Readonly<Record<SectionName, string>>;
 
 /** Renders all sections. `necessity` gives the outcome of the run without each fault, if it is known. */
-export function renderSections(result: RunResult, necessity: readonly NecessityRow[] = []): Sections {
+export function renderSections(
+  result: RunResult,
+  necessity: readonly NecessityRow[] = [],
+  docker: readonly string[] = [],
+): Sections {
   const measured = {
     summary: summarySection(result).text,
     measures: metricsSection(result).text,
     operations: html`${operationsSection(result)}`.text,
   };
-  return { ...renderStaticSections(result, necessity), ...measured };
+  return { ...renderStaticSections(result, necessity, docker), ...measured };
 }
 
 /** Renders the sections, but leaves empty those that require a pass over all operations. */
-export const renderStaticSections = (result: RunResult, necessity: readonly NecessityRow[] = []): Sections => ({
+export const renderStaticSections = (
+  result: RunResult,
+  necessity: readonly NecessityRow[] = [],
+  docker: readonly string[] = [],
+): Sections => ({
   steps: html`${stepsSection(stepsOf(result))}`.text,
-  faults: html`${faultsSection(result, necessity)}`.text,
+  faults: html`${faultsSection(result, necessity, docker)}`.text,
   missing: html`${missingRows(result)}`.text,
   summary: '',
   measures: '',

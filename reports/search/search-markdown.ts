@@ -1,4 +1,5 @@
 /** Writes the Markdown report of a fault search: its failures, their faults and the coverage gaps. */
+import { dockerTexts } from '../analysis/docker-terms.ts';
 import { gapTexts } from './gap-texts.ts';
 import { withoutLabel } from '../analysis/fault-role.ts';
 import type { Finding } from '../../sim/search/summary.ts';
@@ -71,6 +72,7 @@ function findingPart({ finding, replayCommand, page, evidence = [], ...format }:
     `- ${momentText(finding)}, in ${counted(finding.count, 'schedule')}; faults ${shrinkText(finding)}`,
     ...(recovery === undefined ? [] : [`- recovery: ${md(recovery)}`]),
     ...otherTriggerTexts(finding).map((text) => `- also: ${md(text)}`),
+    ...(format.isCompose ? dockerTexts(finding.schedule) : []).map((text) => `- in Docker, ${md(text)}`),
     ...(note === undefined ? [] : [`- ${note}`]),
     `- replay: ${code(replayCommand)}`,
     ...(page === undefined ? [] : [`- report: ${code(page)}`]),

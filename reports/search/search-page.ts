@@ -2,6 +2,7 @@
  * The HTML report of a fault search: its distinct failures, and its coverage with the gaps listed. It contains no
  * scripts.
  */
+import { dockerTexts } from '../analysis/docker-terms.ts';
 import { gapTexts } from './gap-texts.ts';
 import { withoutLabel } from '../analysis/fault-role.ts';
 import type { CallResult } from '../../sim/search/call-coverage.ts';
@@ -110,6 +111,7 @@ function findingSection({ finding, replayCommand, page, evidence = [], ...format
         withoutLabel(fault.without),
       ]),
     )}
+    ${(format.isCompose ? dockerTexts(finding.schedule) : []).map((text) => html`<p>In Docker, ${isolated(text)}</p>`)}
     ${table(
       ['other triggers, mildest first'],
       others.map((text) => [isolated(text)]),

@@ -2,6 +2,7 @@
  * Formats a fault search for the terminal: each distinct failure with its faults and replay command, followed by the
  * coverage.
  */
+import { dockerTexts } from '../analysis/docker-terms.ts';
 import { gapLine } from './gap-texts.ts';
 import { brief } from '../analysis/headline.ts';
 import { printable } from '../base/markup.ts';
@@ -105,6 +106,8 @@ function findingLines(
       finding.schedule.length === 0 ? 'fails without any fault' : 'the search did not test which of them are needed';
     lines.push(row('faults', `${shrink}   ${words}`, paint));
   }
+  if (format.isCompose)
+    lines.push(...dockerTexts(finding.schedule).map((text) => row('docker', printable(text), paint)));
   lines.push(...evidence.map(([label, text]) => row(label, text, paint)), ...impactLines(finding, paint));
   if (inevitability !== undefined) {
     lines.push(row('resample', `${barsOf(inevitability)}  ${noReturnText(inevitability)}`, paint));
