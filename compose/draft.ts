@@ -7,6 +7,11 @@ export interface Draft extends Environment {
   readonly project: ComposeProject;
   readonly entries: Entry[];
   readonly setup: Entry[];
+  /** The entries that run once. */
+  readonly jobs: readonly string[];
+  readonly notes: readonly string[];
+  /** The services that have no image, and run on the developer's host. */
+  readonly onHost: ReadonlySet<string>;
   readonly programs: ReadonlyMap<Container, readonly Entry[]>;
   readonly aliases: (readonly [alias: string, machine: string])[];
   /** The port of each service, if it can differ from the one that programs are given. */

@@ -32,6 +32,7 @@ export {
   type ProgramOptions,
 } from './machines.ts';
 export type { DefaultChecksOptions } from './checks/options.ts';
+export type { ContainerOptions, HealthCheckOptions, VolumeOptions } from './containers/options.ts';
 export type { MachinesOptions } from './machines-options.ts';
 export type { SetupOptions, SqlSetupOptions } from './setup/options.ts';
 export type { MaelstromOptions } from './maelstrom/options.ts';

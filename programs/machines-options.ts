@@ -2,6 +2,7 @@
 import { checkOptions, ConfigError, type Duration, type OptionFields } from '../sim/index.ts';
 import { idleTimeoutsFrom, namesFrom, type DnsNameOptions, type KnownMachines } from './os/network/options.ts';
 import type { DefaultChecksOptions } from './checks/options.ts';
+import type { ContainerOptions } from './containers/options.ts';
 import { parseIsoDate } from './os/base/iso-date.ts';
 import type { Settings } from './os/base/settings.ts';
 import type { SetupOptions, SqlSetupOptions } from './setup/options.ts';
@@ -28,6 +29,12 @@ export interface MachinesOptions {
    */
   readonly idleTimeout?: Duration | Readonly<Record<string, Duration>>;
   /**
+   * The programs and services that are Docker containers, with their settings: `{ api: { restart: 'on-failure' }, db: {} }`.
+   * While a container has no process, other containers cannot resolve its name.
+   * @defaultValue `{}`
+   */
+  readonly containers?: Readonly<Record<string, ContainerOptions>>;
+  /**
    * Programs that prepare the services, such as `{ command: 'npm run migrate', env }`. They run once, in order and without
    * faults. Every run starts with the state that they leave in the services, which is cached until their inputs change.
    * @defaultValue `[]`
@@ -45,6 +52,7 @@ const OPTIONS: OptionFields<MachinesOptions> = {
   startDate: true,
   names: true,
   idleTimeout: true,
+  containers: true,
   setup: true,
   defaultChecks: true,
 };

@@ -15,6 +15,9 @@ import { defaultChecks } from './checks/default-checks.ts';
 import { trackingCalls } from './checks/open-calls.ts';
 import { checkSettingsFrom } from './checks/options.ts';
 import { withServiceChecks } from './checks/service-checks.ts';
+import { inContainer } from './containers/actor.ts';
+import { Containers } from './containers/containers.ts';
+import { containersFrom } from './containers/options.ts';
 import { layoutOf, type Entry, type Layout } from './layout.ts';
 import type { LoadGenerator } from './clients/load/options.ts';
 import {
@@ -143,7 +146,12 @@ function addMachines(
   const names = [...layout.machines.keys()];
   const nodes = Object.fromEntries(names.map((name) => [name, world.ref<ProgramProtocol>(name)]));
   const addresses = Object.fromEntries(names.map((name, i) => [name, addressOf(i)]));
-  const programs = Object.fromEntries(placed.map(({ name, program }) => [name, secretsOf(world).watching(program)]));
+  // Orrery 0.4.0 ran containers as plain machines, and its repros keep their verdicts.
+  const isPlain = layout.origin.isSetup === true || world.legacyRetries;
+  const containers = new Containers(world, containersFrom(isPlain ? {} : (options.containers ?? {}), layout));
+  const programs = Object.fromEntries(
+    placed.map(({ name, program }) => [name, containers.programOf(name, secretsOf(world).watching(program))]),
+  );
   const watcherOf = callLogWatchers(world as World, addresses) ?? trafficWatchers(world, addresses);
   const cluster: ProgramWorld = {
     world,
@@ -154,7 +162,9 @@ function addMachines(
       ...settingsFrom(options, layout.known, layout.names, layout.origin.epoch),
       successorOf: successorsIn(layout),
       legacyTiming: world.legacyTiming,
+      containers: containers.network,
     },
+    volumes: new Map(),
     runtime,
     running: new Map(),
     watcherOf: trackingCalls(world, { programs, addresses, watcherOf }),
@@ -172,8 +182,14 @@ function addMachines(
       ...adapt(programActor(cluster, name)),
       ...(name === names[0] && withServiceChecks(checks, servers)),
     };
-    const own = layout.origin.isSetup === true ? actor : inStartOrder(actor, name, layout, world);
-    world.node(refOf(name), { ...componentOf(name, layout), ...node, actor: { ...own, ...groupOf(name) } });
+    const contained = inContainer(actor, name, containers, cluster);
+    const own = layout.origin.isSetup === true ? actor : inStartOrder(contained, name, layout, world, containers);
+    world.node(refOf(name), {
+      ...componentOf(name, layout),
+      ...node,
+      ...containers.nodeOf(name, node),
+      actor: { ...own, ...groupOf(name) },
+    });
     world.named(name).nameOfFile = (log, isExact) => {
       const path = cluster.running.get(name)?.storage.paths?.get(log);
       return isExact === true && path !== undefined ? path : maskedPath(path ?? log);

@@ -91,7 +91,11 @@ function canRunPrograms(): boolean {
 }
 
 /** Describes everything but the steps that determines their results. */
-function surroundingsOf({ programs, options: { setup, ...options }, folder }: MachinesCall): string {
+function surroundingsOf({
+  programs,
+  options: { setup, containers: _containers, ...options },
+  folder,
+}: MachinesCall): string {
   if (!Object.values(programs).some((one) => isService(one) && one.inputs !== undefined))
     throw new ConfigError(
       'machines.options.setup',

@@ -7,6 +7,7 @@ import {
   type ReportsStartUp,
   type World,
 } from '../sim/index.ts';
+import type { Containers } from './containers/containers.ts';
 import type { Layout } from './layout.ts';
 import type { ProgramProtocol, ProgramState } from './os/machine/state.ts';
 
@@ -42,10 +43,16 @@ function awaitedBy(layout: Layout<object>, machine: string): readonly string[] {
 }
 
 /** Returns the actor of one machine. Until its program starts, the machine does not respond. */
-export function inStartOrder(actor: ProgramActor, machine: string, layout: Layout<object>, world: World): ProgramActor {
+export function inStartOrder(
+  actor: ProgramActor,
+  machine: string,
+  layout: Layout<object>,
+  world: World,
+  containers: Containers,
+): ProgramActor {
   let awaited = awaitedBy(layout, machine);
   const { process } = actor;
-  if (awaited.length === 0 || process === undefined) return actor;
+  if ((awaited.length === 0 && !containers.hasDependencies(machine)) || process === undefined) return actor;
   const isReady = (name: string): boolean => {
     const state = world.named(name).state as ProgramState | undefined;
     return state !== undefined && (state.exitCode === 0 || state.ports.length > 0);
@@ -53,7 +60,7 @@ export function inStartOrder(actor: ProgramActor, machine: string, layout: Layou
   let hasStarted = false;
   const start = (state: ProgramState, ctx: Context<ProgramState>): void => {
     awaited = awaited.filter((name) => !isReady(name));
-    hasStarted = awaited.length === 0;
+    hasStarted = containers.obstacleOf(machine) === undefined && awaited.length === 0;
     if (hasStarted) actor.start?.(state, ctx);
     else ctx.setTimer(TIMER, POLL);
   };
@@ -63,8 +70,10 @@ export function inStartOrder(actor: ProgramActor, machine: string, layout: Layou
     [START_UP_FAILURE](node, now) {
       // If all are ready and the program has not started, a fault is keeping its own machine down.
       const missing = awaited.filter((name) => !isReady(name));
-      if (missing.length === 0) return actor[START_UP_FAILURE]?.(node, now);
-      const reason = `${missing.join(', ')}, named in its startAfter, neither listened on a port nor exited with code 0`;
+      const obstacle = containers.obstacleOf(machine);
+      if (missing.length === 0 && obstacle === undefined) return actor[START_UP_FAILURE]?.(node, now);
+      const reason =
+        obstacle ?? `${missing.join(', ')}, named in its startAfter, neither listened on a port nor exited with code 0`;
       return { at: now, isAtBoot: true, isWaiting: true, reason };
     },
     start,
@@ -73,6 +82,7 @@ export function inStartOrder(actor: ProgramActor, machine: string, layout: Layou
       handlers.map(([kind, take]) => [kind, (...args: unknown[]) => (hasStarted ? take(...args) : undefined)]),
     ),
     process: {
+      ...process,
       start: (state, ctx) => (hasStarted ? process.start(state, ctx) : start(state, ctx)),
       resetConnections: (...args) => (hasStarted ? (process.resetConnections?.(...args) ?? 0) : 0),
       signal(state, name, ctx) {

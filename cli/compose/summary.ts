@@ -1,6 +1,8 @@
 /** Says what each service of a Compose project became, and what keeps the project from running. */
 import type { Entry, ScenarioPlan } from '../../compose/model.ts';
 import { noteText } from '../../compose/scenario-text.ts';
+import { formatList } from '../../design/import/base/data.ts';
+import type { ContainerOptions } from '../../programs/containers/options.ts';
 
 function entryText({ factory, options }: Entry): string {
   const { instances, command, main, sql, url, hosts, openapi } = options;
@@ -10,12 +12,50 @@ function entryText({ factory, options }: Entry): string {
   return factory === 'httpStub' ? `httpStub() for ${hosts}` : `${factory}()`;
 }
 
-export function mappingLines({ setup, entries, notes }: ScenarioPlan): readonly string[] {
+const PROCESS_1: Readonly<Record<string, string>> = {
+  program: 'process 1',
+  shell: 'gets no stop signal, because a shell or npm is process 1',
+};
+
+/** Returns the settings of a container that differ from Docker's defaults. */
+function containerText(given: ContainerOptions): string {
+  const { restart = 'no', dependsOn = {}, healthcheck, startsIn, volumes = {}, stopSignal, stopGrace, pid1 } = given;
+  const test = healthcheck?.file ?? (healthcheck?.port && `:${healthcheck.port}${healthcheck.path ?? ''}`);
+  const parts = [
+    startsIn !== undefined && `refuses connections for its first ${startsIn}`,
+    restart !== 'no' && `restart ${restart}`,
+    ...Object.entries(dependsOn).map(([name, condition]) => `after ${name} is ${condition}`),
+    test !== undefined && `health check ${test}`,
+    ...Object.entries(volumes).map(([path, { shared, readOnly, tmpfs }]) =>
+      [tmpfs ? 'tmpfs' : 'volume', path, shared && `shared as ${shared}`, readOnly && 'read-only']
+        .filter(Boolean)
+        .join(' '),
+    ),
+    PROCESS_1[pid1 ?? ''],
+    stopSignal !== undefined && `stops with ${stopSignal}`,
+    stopGrace !== undefined && `grace period ${stopGrace}`,
+  ];
+  return parts.filter(Boolean).join('; ');
+}
+
+function filesText({ workdir, mounts = {} }: Entry['options']): string {
+  const placed = Object.entries(mounts as object).map(([path, source]) => `${path} from ${source}`);
+  return [workdir === undefined ? '' : `in ${workdir}`, formatList(placed, 4)].filter(Boolean).join('; ');
+}
+
+export function mappingLines({ setup, entries, notes, options }: ScenarioPlan): readonly string[] {
   const width = Math.max(...[...setup, ...entries].map(({ name }) => name.length));
   const line = (entry: Entry): string => `  ${entry.name.padEnd(width)}  ${noteText(entryText(entry))}`;
+  const containers = (options?.['containers'] ?? {}) as Readonly<Record<string, ContainerOptions>>;
   return [
     ...setup.map((step) => `${line(step)}, as a set-up step`),
-    ...entries.map(line),
+    ...entries.flatMap((entry) => {
+      const settings = [filesText(entry.options), containerText(containers[entry.name] ?? {})].filter(Boolean);
+      return [
+        line(entry),
+        ...(settings.length > 0 ? [`  ${' '.repeat(width)}    ${noteText(settings.join('; '))}`] : []),
+      ];
+    }),
     ...(notes.length === 0 ? [] : ['Left out or guessed:', ...notes.map((note) => `  - ${noteText(note)}`)]),
   ];
 }

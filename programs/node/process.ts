@@ -92,7 +92,7 @@ export class ProgramProcess implements MachineProcess, ProcessServices {
     const number = SIGNALS[name] as number;
     if (name !== 'SIGKILL' && main.process.listenerCount(name) > 0)
       main.loop.after(0, () => main.process.emit(name, name, number));
-    else if (!IGNORED.has(name)) main.terminate(128 + number);
+    else if (this.program.isInit === true ? name === 'SIGKILL' : !IGNORED.has(name)) main.terminate(128 + number);
   }
 
   write(fd: 1 | 2, text: string): void {

@@ -61,6 +61,7 @@ export const START: OptionFields<StartOptions> = {
   execArgv: true,
   env: true,
   cwd: true,
+  workdir: true,
   files: true,
   alias: true,
   tags: true,

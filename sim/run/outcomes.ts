@@ -1,6 +1,7 @@
 /** Describes the nodes, the faults and the output of a finished run for its result. */
 import type { Fault } from '../faults/core/fault.ts';
 import { faultText, targetsOf, wholeFaultText } from '../faults/core/schedule.ts';
+import { asInjected } from '../faults/inject/grace.ts';
 import type { Injector } from '../faults/inject/injector.ts';
 import { SERVICE_NAME } from '../trace/service-requests.ts';
 import type { Node } from '../world/node.ts';
@@ -39,8 +40,9 @@ export function nodeOutcome(node: Node): RunResult['nodes'][number] {
 
 export function faultOutcome(fault: Fault, injector: Injector, world: World, timing: string | undefined): FaultOutcome {
   const { count: effects = 0, lostWritesOn } = injector.effects.find((effect) => effect.id === fault.id) ?? {};
-  const text = faultText(fault);
-  const whole = wholeFaultText(fault);
+  const injected = asInjected(fault, world);
+  const text = faultText(injected);
+  const whole = wholeFaultText(injected);
   return {
     id: fault.id,
     text,

@@ -80,6 +80,16 @@ export interface ProcessHandlers<S> {
    * and returns their number. The node may be paused, so notify the process from a timer.
    */
   resetConnections?(state: S, isAffected: (peer: string) => boolean, ctx: Context<S>): number;
+  /**
+   * Called when the process has exited by itself. Returns whether the node's supervisor, if any, may restart it.
+   * @internal
+   */
+  mayRestart?(state: S): boolean;
+  /**
+   * The grace period of the faults that have the default one.
+   * @internal
+   */
+  readonly grace?: Micros;
 }
 
 /** The behaviour of a node. `S` is its state, and `P` is the protocol that it implements. */

@@ -92,8 +92,10 @@ function act(world: World, node: Node, step: (state: unknown) => void): void {
  */
 export function exit(world: World, node: Node, why: string): void {
   const { isStopping, processes } = node;
-  if (node.actor.spec.process === undefined) abandonProcess(world, node, why);
+  const { process } = node.actor.spec;
+  if (process === undefined) abandonProcess(world, node, why);
   node.hasExited = true;
+  if (!isStopping && process?.mayRestart?.(node.state) === false) return;
   const wait = isStopping ? 0 : node.supervisor?.exited(world.now);
   if (wait === undefined) return;
   node.awaitsRestart = true;

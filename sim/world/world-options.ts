@@ -45,7 +45,8 @@ export interface WorldOptions {
   readonly legacyTiming?: boolean | undefined;
   /**
    * Whether retries behave as up to Orrery 0.4.0, for its repros: each samples its cache hits and shares again, and the
-   * load balancer of a design retries the errors of writes. The services of programs also respond as they did then.
+   * load balancer of a design retries the errors of writes. The services of programs also respond as they did then,
+   * and their containers are plain machines.
    * @defaultValue `false`
    */
   readonly legacyRetries?: boolean | undefined;

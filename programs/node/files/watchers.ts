@@ -87,6 +87,7 @@ export function eventBinding(thread: Thread, calls: SystemCalls): object {
           this.report(0, event, encode(name, encoding));
         };
         thread.loop.after(LATENCY, deliver, false);
+        if (node.store !== undefined) calls.volume.storage.wake?.();
       };
       (node.watchers ??= new Set()).add(watcher);
       this.begin(() => node.watchers?.delete(watcher));

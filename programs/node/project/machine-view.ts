@@ -11,7 +11,7 @@ const hostReader = (mounts: Mounts): Reader => ({
   },
   real(path) {
     const real = hostFiles.real(mounts.toHost(path));
-    return real === path ? mounts.redirect(path) : mounts.toMachine(real);
+    return real === path ? mounts.redirect(path) : mounts.realPathOf(path, real);
   },
   read: (file) => hostFiles.read(mounts.toHost(file)),
 });

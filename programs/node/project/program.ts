@@ -11,7 +11,9 @@ import { nodeArgumentsOf, NOT_A_PROGRAM, parseNodeOptions } from './node-options
 import { buildAdvice, isRelative } from './resolver.ts';
 import { sourceOfOutput } from './tsconfig.ts';
 import { isWasiProgram, wasiStartOf } from './wasi-program.ts';
-import { mounted, type Start } from './mounted.ts';
+import { pathFrom } from '../../os/base/host-paths.ts';
+import { APP } from '../../os/base/system.ts';
+import { copiesFrom, mounted, type Placing, type Start } from './mounted.ts';
 
 export interface StartOptions {
   /**
@@ -47,6 +49,12 @@ export interface StartOptions {
    */
   readonly cwd?: string;
   /**
+   * The path that `cwd` has on the machine of a Node program, like `WORKDIR` in a Dockerfile. The rest of its project
+   * lies around it.
+   * @defaultValue The project is at `/app`.
+   */
+  readonly workdir?: string;
+  /**
    * Files that exist on the machine's disk from the start, such as a configuration or a certificate. The keys are paths,
    * absolute or relative to `cwd`, and the values are their text.
    * @defaultValue `{}`
@@ -61,7 +69,7 @@ export interface StartOptions {
   /** The build tags of a Go package. They replace those of `GOFLAGS`. */
   readonly tags?: readonly string[];
   /**
-   * Further files and folders that a Go or WebAssembly program sees, such as `{ '/etc/api': './config' }`. Each value is
+   * Further files and folders that the program sees, such as `{ '/etc/api': './config' }`. They hide the project's. Each value is
    * relative to the scenario file. Writes never reach the host.
    */
   readonly mounts?: Readonly<Record<string, string>>;
@@ -89,15 +97,17 @@ function locate(given: StartOptions, where: string, folder: string): Start {
   const path = given.main === undefined ? undefined : pathOf(given.main, seenFrom);
   if (path !== undefined && isWasiProgram(path, view))
     return startOfWasi(view.real(path), given, where, seenFrom, view);
-  for (const name of ['tags', 'mounts'] as const)
-    if (given[name] !== undefined)
-      throw new ConfigError(`${where}.${name}`, given[name], 'no value, because the option is not for Node programs');
+  if (given.tags !== undefined)
+    throw new ConfigError(`${where}.tags`, given.tags, 'no value, because the option is not for Node programs');
+  const { workdir } = given;
+  const copies = copiesFrom(given.mounts ?? {}, where, seenFrom, view);
+  const early = { ...mountedEnvFiles(copies, workdir ?? APP, view), ...given.files };
   const invoked =
     given.command === undefined
       ? invocationOfMain(given, seenFrom, view)
-      : invocationOfCommand(given, where, seenFrom, view);
+      : invocationOfCommand({ ...given, files: early }, where, seenFrom, view);
   const cwd = view.real(invoked.cwd);
-  const files = Object.fromEntries(Object.entries(given.files ?? {}).map(([path, text]) => [resolve(cwd, path), text]));
+  const files = Object.fromEntries(Object.entries(early).map(([path, text]) => [resolve(cwd, path), text]));
   const entry = Object.hasOwn(files, invoked.main)
     ? { main: invoked.main, env: {} }
     : entryOf(invoked.main, given, where, view);
@@ -110,11 +120,24 @@ function locate(given: StartOptions, where: string, folder: string): Start {
   const args = [...invoked.args, ...(given.args ?? [])];
   const alias = aliasesOf(given, where, seenFrom, view);
   const start = { main: entry.main, args, execArgv, env, cwd, root, files: given.files ?? {}, alias, seenFrom };
-  return mounted(start, given.cwd, folder);
+  // A command can change its folder.
+  const below = given.command === undefined ? '.' : pathFrom(view.real(firstFolderOf(given, seenFrom, view)), cwd);
+  return mounted(start, given.cwd, folder, { where, workdir: workdir && posix.join(workdir, below), copies });
 }
 
+/** Returns the mounted files that a command may read before the machine exists, by their relative and absolute paths. */
+const mountedEnvFiles = (copies: Placing['copies'], workdir: string, view: FileView): Record<string, string> =>
+  Object.fromEntries(
+    copies
+      .filter(([at, source]) => posix.basename(at).includes('env') && view.isFile(source))
+      .flatMap(([at, source]) => [at, posix.relative(workdir, at)].map((path) => [path, view.read(source)])),
+  );
+
+const firstFolderOf = ({ cwd }: StartOptions, folder: string, view: FileView): string =>
+  resolve(folder, cwd ?? view.scope(folder)?.folder ?? '.');
+
 function startOfWasi(path: string, given: StartOptions, where: string, seenFrom: string, view: FileView): Start {
-  for (const name of ['execArgv', 'alias'] as const)
+  for (const name of ['execArgv', 'alias', 'workdir'] as const)
     if (Object.keys(given[name] ?? {}).length > 0)
       throw new ConfigError(`${where}.${name}`, given[name], 'no value, because the option is only for Node programs');
   const start = wasiStartOf(path, given, where, { seenFrom, view });
@@ -133,13 +156,15 @@ const BIN = /[/\\]node_modules[/\\]\.bin[/\\][^/\\]+$/;
 const rootOf = (main: string, view: FileView): string => view.scope(dirname(main))?.folder ?? dirname(main);
 
 function checkTypes(given: StartOptions, where: string): void {
-  const { main, command, cwd } = given;
+  const { main, command, cwd, workdir } = given;
   if (main !== undefined && command !== undefined)
     throw new ConfigError(`${where}.command`, command, 'either main or command, not both');
   if (command === undefined && typeof main !== 'string' && !(main instanceof URL))
     throw new ConfigError(`${where}.main`, main, "the path of the entry file, or a command such as 'npm start'");
   for (const [name, value] of Object.entries({ command, cwd }))
     if (value !== undefined && typeof value !== 'string') throw new ConfigError(`${where}.${name}`, value, 'a string');
+  if (workdir !== undefined && (typeof workdir !== 'string' || !workdir.startsWith('/')))
+    throw new ConfigError(`${where}.workdir`, workdir, "an absolute path, such as '/usr/src/app'");
   for (const name of ['args', 'execArgv', 'env', 'files', 'alias', 'tags', 'mounts', 'hostPorts'] as const) {
     const values = given[name];
     if (values === undefined) continue;
@@ -183,13 +208,9 @@ function invocationOfMain({ main = '', cwd, env = {} }: StartOptions, folder: st
   return { main: path, args: [], execArgv: [], env, cwd: resolve(folder, cwd ?? project) };
 }
 
-function invocationOfCommand(
-  { command = '', cwd, env = {}, files = {} }: StartOptions,
-  where: string,
-  folder: string,
-  view: FileView,
-): Invocation {
-  const start = resolve(folder, cwd ?? view.scope(folder)?.folder ?? '.');
+function invocationOfCommand(options: StartOptions, where: string, folder: string, view: FileView): Invocation {
+  const { command = '', cwd, env = {}, files = {} } = options;
+  const start = firstFolderOf(options, folder, view);
   if (view.kind(start) !== 'folder')
     throw new ConfigError(`${where}.cwd`, cwd, `an existing folder; there is no ${start}`);
   try {

@@ -8,6 +8,7 @@ import { BinaryError } from '../../wasi/binary/reader.ts';
 import { foldersFrom, isInside } from '../../os/base/host-paths.ts';
 import { APP } from '../../os/base/system.ts';
 import type { FileView } from './file-view.ts';
+import { copiesFrom } from './mounted.ts';
 import { Mounts } from '../../os/base/mounts.ts';
 
 interface WasiOptions {
@@ -39,13 +40,7 @@ export function wasiStartOf(
   const shown = relative(seenFrom, origin);
   if (tags !== undefined && !isGoPackage(origin))
     throw new ConfigError(`${where}.tags`, tags, 'no value, because a .wasm file is already built');
-  const copies = Object.entries(given).map(([path, source]) => {
-    const [place, real] = [`${where}.mounts.${path}`, view.real(resolve(seenFrom, source))];
-    if (!path.startsWith('/') || posix.resolve(path) === '/')
-      throw new ConfigError(place, path, "an absolute path below the root directory, such as '/etc/api'");
-    if (view.kind(real) === undefined) throw new ConfigError(place, source, `a file or a folder; there is no ${real}`);
-    return [posix.resolve(path), real] as const;
-  });
+  const copies = copiesFrom(given, where, seenFrom, view);
   const main = isGoPackage(origin) ? goBinaryFor(origin, `${where}.main`, tags?.join()) : origin;
   if (!view.isFile(main)) throw new ConfigError(`${where}.main`, shown, `an existing file; there is no ${main}`);
   const own = view.isFile(origin) ? dirname(origin) : origin;

@@ -1,5 +1,5 @@
 /**
- * The locks and the WAL index of a database file, which all connections of a process share. They are kept in memory, so
+ * The locks and the WAL index of a database file, which all connections to it share. They are kept in memory, so
  * they end with the process, as POSIX locks do.
  */
 import type { Wasm } from './webassembly.ts';
@@ -14,6 +14,8 @@ export interface Holder {
   reading: number;
   writing: number;
   usesIndex: boolean;
+  /** Whether its machine has crashed, which releases its locks on a shared volume. */
+  readonly isGone: () => boolean;
 }
 
 export class FileLocks {
@@ -21,8 +23,9 @@ export class FileLocks {
   latestIndex: WalIndex | undefined;
   private readonly holders = new Set<Holder>();
 
-  open(): Holder {
-    const holder = { level: NONE, reading: 0, writing: 0, usesIndex: false };
+  open(isGone: Holder['isGone']): Holder {
+    for (const other of this.holders) if (other.isGone()) this.close(other);
+    const holder = { level: NONE, reading: 0, writing: 0, usesIndex: false, isGone };
     this.holders.add(holder);
     return holder;
   }
@@ -33,7 +36,7 @@ export class FileLocks {
   }
 
   get isReserved(): boolean {
-    return [...this.holders].some(({ level }) => level >= RESERVED);
+    return [...this.holders].some(({ level, isGone }) => level >= RESERVED && !isGone());
   }
 
   /** Raises the lock on the file, and returns false if another connection is in the way. */
@@ -68,7 +71,7 @@ export class FileLocks {
   }
 
   private others(holder: Holder): Holder[] {
-    return [...this.holders].filter((other) => other !== holder);
+    return [...this.holders].filter((other) => other !== holder && !other.isGone());
   }
 }
 

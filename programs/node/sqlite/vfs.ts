@@ -36,6 +36,9 @@ interface OpenFile {
 /** The locks of each process, by inode: a file can have several paths, and a path can get a new file. */
 const locksOf = new WeakMap<object, WeakMap<Inode, FileLocks>>();
 
+/** The locks of the files in volumes, which the processes of several machines share. */
+const sharedLocks = new WeakMap<Inode, FileLocks>();
+
 /** Turns an error of the file system into a result code. */
 function attempt(failure: number, work: () => number | void): number {
   try {
@@ -196,13 +199,17 @@ export class Vfs {
     try {
       fd = fs.openSync(path, mode, 0o644);
     } catch (error) {
-      if (mode === O_RDONLY || (Object(error) as NodeJS.ErrnoException).code !== 'EACCES') throw error;
+      const { code } = Object(error) as NodeJS.ErrnoException;
+      if (mode === O_RDONLY || (code !== 'EACCES' && code !== 'EROFS')) throw error;
       return this.open(path, file, (flags & ~(OPEN.readWrite | OPEN.create)) | OPEN.readOnly, granted);
     }
-    const { node } = systemCallsOf(this.thread).descriptors.get(fd);
-    const locks = this.locks.get(node) ?? new FileLocks();
-    this.locks.set(node, locks);
-    this.files.set(file, { path, fd, locks, holder: locks.open(), isNew: when(OPEN.create, flags & JOURNAL) !== 0 });
+    const { descriptors, volume } = systemCallsOf(this.thread);
+    const { node } = descriptors.get(fd);
+    const known = node.store === undefined ? this.locks : sharedLocks;
+    const locks = known.get(node) ?? new FileLocks();
+    known.set(node, locks);
+    const holder = locks.open(() => volume.storage.hasCrashed?.() === true);
+    this.files.set(file, { path, fd, locks, holder, isNew: when(OPEN.create, flags & JOURNAL) !== 0 });
     wasm.setInt(file, this.methods);
     if (granted !== 0) wasm.setInt(granted, flags);
   }

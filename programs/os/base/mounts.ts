@@ -1,7 +1,7 @@
 /**
  * Translates between the host's paths and a machine's, which do not depend on the project's location.
  *
- * - The project is at /app.
+ * - The project is at /app, unless the program has a `workdir`.
  * - The folders above it are merged into the root directory, nearest first. So `../common` is /common, and the nearest
  *   `node_modules` above the project is /node_modules. If a name is taken, the nth folder above is /mnt/parent-n.
  * - A `node_modules` that is a symbolic link replaces the link. Other distant packages are in /mnt/packages-n.
@@ -27,6 +27,8 @@ export class Mounts {
   private copies: readonly (readonly [string, string])[] = [];
   /** The project's folder and those above it. */
   private readonly parents: readonly string[];
+  /** The project's path on the machine. */
+  private readonly home: string;
   private readonly host: HostPaths;
   private readonly ignoresCase: boolean;
   private readonly owners = new Map<string, string | undefined>();
@@ -35,6 +37,7 @@ export class Mounts {
   /** Mounts the real path `project` at `at`. */
   constructor(project: string, { at = APP, visible = [project], host = hostPaths } = {}) {
     this.host = host;
+    this.home = at === '/' ? APP : at;
     this.table = [[at, project]];
     this.parents = host.foldersFrom(project);
     this.ignoresCase = host.ignoresCase(project);
@@ -50,6 +53,24 @@ export class Mounts {
   withCopies(copies: readonly (readonly [at: string, onHost: string])[]): this {
     this.copies = copies.toSorted(([a], [b]) => b.length - a.length);
     return this;
+  }
+
+  /** The machine's paths at which `withCopies` shows something. */
+  get copied(): readonly string[] {
+    return this.copies.map(([at]) => at);
+  }
+
+  /** Returns the same mounts without the copies below a folder. */
+  withoutCopiesIn(folder: string): Mounts {
+    const copies = this.copies.filter(([at]) => at === folder || !isBelow(at, folder));
+    return Object.assign(Object.create(Mounts.prototype) as Mounts, this, { copies });
+  }
+
+  /** Returns the machine's path without symbolic links, given the host's. A file that is mounted keeps its place. */
+  realPathOf(path: string, onHost: string): string {
+    const copy = this.copies.find(([at]) => isBelow(path, at));
+    if (copy === undefined || !this.host.isInside(onHost, copy[1])) return this.toMachine(onHost);
+    return posix.join(copy[0], this.host.pathFrom(copy[1], onHost));
   }
 
   /**
@@ -93,14 +114,16 @@ export class Mounts {
     if (parent === undefined) return posix.join('/', host.withSlashes(path));
     const rest = host.pathFrom(parent, path);
     const [name = ''] = rest.split('/');
-    const isFree = name !== '.' && !isTaken(`/${name}`) && (this.ownerOf(name) ?? parent) === parent;
+    const isFree = name !== '.' && !this.isReserved(name) && (this.ownerOf(name) ?? parent) === parent;
     return posix.join(isFree ? '/' : `/mnt/parent-${level}`, rest);
   }
 
   /** A path that no mount covers is the host's own. */
   toHost(path: string): string {
     const { join } = this.host.path;
-    const mount = this.copies.find(([at]) => isBelow(path, at)) ?? this.table.find(([at]) => isBelow(path, at));
+    const copy = this.copies.find(([at]) => isBelow(path, at));
+    const own = this.table.find(([at]) => isBelow(path, at));
+    const mount = copy !== undefined && copy[0].length >= (own?.[0].length ?? 0) ? copy : own;
     if (mount !== undefined) return join(mount[1], path.slice(mount[0].length));
     const [, level, rest = path] = PARENT.exec(path) ?? [];
     const parent = level === undefined ? this.ownerOf(path.split('/')[1] ?? '') : this.parents[Number(level)];
@@ -110,7 +133,7 @@ export class Mounts {
   /** Whether Linux would find a machine's path that the host finds. */
   hasExactCase(path: string): boolean {
     if (!this.ignoresCase || path === posix.dirname(path) || PARENT.exec(path)?.[2] === '') return true;
-    if (this.table.some(([at]) => at === path)) return true;
+    if ([...this.table, ...this.copies].some(([at]) => at === path)) return true;
     const { dir, base } = this.host.path.parse(this.toHost(path));
     if (!this.listings.has(dir))
       this.listings.set(dir, new Set(this.host.list(dir).map(({ name }) => name.normalize())));
@@ -136,7 +159,7 @@ export class Mounts {
     const [project = ''] = this.parents;
     if (!path.startsWith(project) || !isBelow(path, project)) return path;
     const isAmbiguous = isTaken(project) || this.table.some(([at]) => isBelow(project, at));
-    return isAmbiguous ? path : APP + path.slice(project.length);
+    return isAmbiguous ? path : this.home + path.slice(project.length);
   }
 
   /** Translates the paths and URLs in an argument or a variable that are in a visible folder or in one of `more`. */
@@ -168,11 +191,15 @@ export class Mounts {
     });
   }
 
+  private isReserved(name: string): boolean {
+    return isTaken(`/${name}`) || isBelow(this.home, `/${name}`);
+  }
+
   /** Returns the folder above the project that provides an entry of the root directory. */
   private ownerOf(name: string): string | undefined {
     const { host, owners } = this;
     const has = (folder: string): boolean => host.real(host.path.join(folder, name)) !== undefined;
-    if (!owners.has(name)) owners.set(name, isTaken(`/${name}`) ? undefined : this.parents.slice(1).find(has));
+    if (!owners.has(name)) owners.set(name, this.isReserved(name) ? undefined : this.parents.slice(1).find(has));
     return owners.get(name);
   }
 

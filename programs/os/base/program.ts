@@ -26,6 +26,16 @@ export interface WasiProgram {
 /** A lookup of a name, a listing of a folder, or a read of a file. */
 export type HostRead = 'entry' | 'listing' | 'content';
 
+/** A folder of a container that is mounted. Without a `name`, only this machine has it. */
+export interface VolumeMount {
+  readonly path: string;
+  /** The machines that mount the same name see the same files. */
+  readonly name?: string | undefined;
+  readonly isReadOnly?: boolean | undefined;
+  /** Whether it is a tmpfs, which is empty whenever a process starts. */
+  readonly isTemporary?: boolean | undefined;
+}
+
 /** Paths are the machine's, except for `seenFrom` and the `main` of a WASI program. */
 export interface Program {
   /** The absolute path of the entry file. A worker's can also be a `data:` URL. */
@@ -40,6 +50,9 @@ export interface Program {
   /** The folder of the program's package. */
   readonly root: string;
   readonly mounts: Mounts;
+  readonly volumes?: readonly VolumeMount[];
+  /** Whether it is process 1 of a container, which gets only the signals that it handles, and SIGKILL. */
+  readonly isInit?: boolean;
   /** The text of the files that exist on the machine's disk from the start, by absolute path. */
   readonly files: Readonly<Record<string, string>>;
   /** The package name or absolute path of the module to load instead of another, by the name of that module. */

@@ -8,8 +8,20 @@ export interface Settings {
   readonly names: ReadonlyMap<string, DnsName>;
   /** Returns the machine whose address DNS gives in place of a machine's, if a service has moved its name. */
   readonly successorOf?: (machine: string) => Successor | undefined;
+  /** Present if some machines are containers. */
+  readonly containers?: ContainerNetwork | undefined;
   /** The time after which a middlebox drops an idle connection of a machine, in microseconds, by machine. */
   readonly idleTimeouts: ReadonlyMap<string, number>;
+}
+
+/** What Docker changes between containers. The arguments are the names of machines. */
+export interface ContainerNetwork {
+  /** Whether DNS gives a client the address of a machine. */
+  resolves(client: string, machine: string): boolean;
+  /** Called for each connection attempt. Returns false if the server refuses it because it is still starting. */
+  admits(client: string, server: string): boolean;
+  /** Whether a server that was starting has just refused the client. */
+  wasRefused(client: string): boolean;
 }
 
 /** A DNS name that stands for machines. Times are in microseconds. */

@@ -27,11 +27,17 @@ export class Files {
    */
   isOwn(path: string): boolean {
     if (Object.hasOwn(this.mount.project.files, path)) return true;
+    if (this.mount.project.volumes !== undefined && this.volume.table?.isOwn(bytesOf(path)) === true) return true;
     const touched = this.mounted?.touched;
     if (touched === undefined || touched.size === 0) return false;
     for (let at = bytesOf(path); at !== ''; at = at.slice(0, Math.max(0, at.lastIndexOf('/'))))
       if (touched.has(at)) return true;
     return false;
+  }
+
+  /** Empties each tmpfs. */
+  remount(): void {
+    this.mounted?.table?.mountAll();
   }
 
   /** The size of each file that the program has written, by path. */

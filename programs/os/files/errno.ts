@@ -19,7 +19,9 @@ export type ErrorCode =
   | 'ENOTSUP'
   | 'ENXIO'
   | 'EPERM'
-  | 'ESPIPE';
+  | 'EROFS'
+  | 'ESPIPE'
+  | 'EXDEV';
 
 /** A failed system call. It is not an Error, because programs probe for files often and a stack trace is slow. */
 export class Errno {

@@ -6,17 +6,17 @@ import { lstatSync, readdirSync, readFileSync, readlinkSync, type Dirent, type S
 import { posix } from 'node:path';
 import { Content } from './content.ts';
 import { fail } from './errno.ts';
-import { Directory, newInode, Type, type Inode, type Unread } from './inode.ts';
+import { Directory, newInode, Type, type Inode, type Store, type Unread } from './inode.ts';
 import { bytesOf, childPath, hashOf, isWithin, textOf } from './names.ts';
 import { ifReadable } from '../base/host-paths.ts';
 import type { Program } from '../base/program.ts';
 import { SYSTEM_FOLDERS, TEMPORARY_FOLDERS } from '../base/system.ts';
 import { asHost } from '../base/as-host.ts';
 
-export type Project = Pick<Program, 'root' | 'cwd' | 'files' | 'mounts' | 'onHostRead'>;
+export type Project = Pick<Program, 'root' | 'cwd' | 'files' | 'mounts' | 'onHostRead' | 'volumes'>;
 
 /** The time of every file: 1 January 2000, in microseconds. */
-const BUILT = 946_684_800_000_000;
+export const BUILT = 946_684_800_000_000;
 
 const DEVICES = '/dev/full /dev/null /dev/random /dev/stderr /dev/stdin /dev/stdout /dev/urandom /dev/zero';
 
@@ -67,15 +67,18 @@ export class Image {
   /** The contents of the files that the scenario provides, by path. They hide the host's files. */
   private readonly given: ReadonlyMap<string, string>;
   private readonly inodes = new Map<string, Inode | undefined>();
+  private readonly store: Store | undefined;
 
-  constructor(project: Project) {
+  constructor(project: Project, store?: Store) {
+    this.store = store;
     this.home = bytesOf(project.root);
     this.mounts = project.mounts;
     this.onHostRead = project.onHostRead;
     this.folders = project.mounts.folders.map(bytesOf);
     const files = { ...CONFIGURATION, ...project.files };
     this.given = new Map(Object.entries(files).map(([path, text]) => [bytesOf(path), text]));
-    this.fixed = [...SYSTEM.keys(), ...this.given.keys(), ...this.folders, bytesOf(project.cwd)];
+    const points = [project.cwd, ...(project.volumes ?? []).map(({ path }) => path)].map(bytesOf);
+    this.fixed = [...SYSTEM.keys(), ...this.given.keys(), ...this.folders, ...points];
     this.root = this.at('/') as Directory;
   }
 
@@ -123,6 +126,7 @@ export class Image {
     if (mode === undefined) return undefined;
     const key = SYSTEM.has(path) ? path : this.portable(path).replace(/^(?!\/)/, './');
     const node = newInode(key, (hashOf(`${key}/`) % 0xffff) * 2 ** 32 + 2 ** 32 + hashOf(key), mode, BUILT);
+    node.store = this.store;
     if (path !== '/') node.links = [{ parent: this.at(posix.dirname(path)) as Directory, name: posix.basename(path) }];
     if (path === '/dev' || node.type === Type.device) node.uid = node.gid = 0;
     const { onHostRead } = this;

@@ -24,6 +24,15 @@ export interface Entry {
   readonly name: string;
 }
 
+/** A file system that is on no machine's disk, such as a shared volume. A crash loses nothing of it. */
+export interface Store {
+  /** The paths below its root at which a program has written, created or removed something. */
+  readonly touched: Set<string>;
+  nextId: number;
+  /** Whether the mount through which a program has last entered it is read-only. */
+  isReadOnly: boolean;
+}
+
 /** Receives the events of `fs.watch`. `name` is absent if the event concerns the watched inode itself. */
 export type Watcher = (event: 'rename' | 'change', name?: string) => void;
 
@@ -47,6 +56,8 @@ export class Inode {
   /** The number of failed fsyncs since the mount. */
   syncErrors = 0;
   watchers: Set<Watcher> | undefined;
+  /** Absent if the inode is on the machine's own disk. */
+  store: Store | undefined;
 
   constructor(key: string, number: number, mode: number, time: number) {
     this.key = key;

@@ -1,6 +1,7 @@
 /** Resolves paths and checks permissions as Linux does; see path_resolution(7). */
 import { fail, type Path } from './errno.ts';
 import type { Image } from './image.ts';
+import type { MountTable } from './mount-table.ts';
 import { Directory, Type, USER, type Entry, type Inode } from './inode.ts';
 import { bytesOf } from './names.ts';
 
@@ -19,7 +20,8 @@ export interface Location extends Entry {
 
 export const isSpecial = ({ name }: Entry): boolean => name === '' || name === '.' || name === '..';
 
-export function checkAccess({ mode, uid, gid }: Inode, wanted: number): void {
+export function checkAccess({ mode, uid, gid, store }: Inode, wanted: number): void {
+  if ((wanted & Access.write) !== 0 && store?.isReadOnly === true) fail('EROFS');
   const shift = uid === USER ? 6 : gid === USER ? 3 : 0;
   if (((mode >> shift) & wanted) !== wanted) fail('EACCES');
 }
@@ -30,14 +32,20 @@ export function existing({ node, hasSlash }: Location): Inode {
   return hasSlash && !(node instanceof Directory) ? fail('ENOTDIR') : node;
 }
 
+interface Tree extends Pick<Image, 'root' | 'redirect'> {
+  readonly table: MountTable | undefined;
+}
+
 export class Paths {
+  private readonly table: MountTable | undefined;
   private readonly root: Directory;
   private readonly redirect: Image['redirect'];
   private readonly cwd: () => string;
   /** The number of symbolic links that the current call has followed. */
   private links = 0;
 
-  constructor({ root, redirect }: Pick<Image, 'root' | 'redirect'>, cwd: () => string) {
+  constructor({ root, redirect, table }: Tree, cwd: () => string) {
+    this.table = table;
     this.root = root;
     this.redirect = redirect;
     this.cwd = cwd;
@@ -76,7 +84,7 @@ export class Paths {
     let node: Inode | undefined = this.root;
     for (const name of this.redirect(bytes).split('/')) {
       if (!(node instanceof Directory)) break;
-      if (name !== '') node = lookUp(node, name);
+      if (name !== '') node = this.lookUp(node, name);
     }
     return node === undefined;
   }
@@ -85,19 +93,20 @@ export class Paths {
     const names = path.split('/').filter((name) => name !== '');
     const last = names.pop() ?? '';
     let parent = path[0] === '/' ? this.root : start;
-    for (const name of names) parent = this.enter({ parent, name, node: lookUp(parent, name), hasSlash: false });
-    return { parent, name: last, node: last === '' ? parent : lookUp(parent, last), hasSlash: path.endsWith('/') };
+    for (const name of names) parent = this.enter({ parent, name, node: this.lookUp(parent, name), hasSlash: false });
+    return { parent, name: last, node: last === '' ? parent : this.lookUp(parent, last), hasSlash: path.endsWith('/') };
   }
 
   private enter(location: Location): Directory {
     const node = existing(this.follow(location));
     return node instanceof Directory ? node : fail('ENOTDIR');
   }
-}
 
-function lookUp(parent: Directory, name: string): Inode | undefined {
-  checkAccess(parent, Access.execute);
-  if (name.length > MAX_NAME) fail('ENAMETOOLONG');
-  if (name === '.') return parent;
-  return name === '..' ? parent.parent : parent.get(name);
+  private lookUp(parent: Directory, name: string): Inode | undefined {
+    checkAccess(parent, Access.execute);
+    if (name.length > MAX_NAME) fail('ENAMETOOLONG');
+    if (name === '.') return parent;
+    if (name === '..') return parent.parent;
+    return this.table?.enter(parent, name) ?? parent.get(name);
+  }
 }

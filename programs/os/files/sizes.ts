@@ -15,7 +15,7 @@ export class Sizes {
   }
 
   touch(node: Inode): void {
-    if (node.type !== Type.file) return;
+    if (node.type !== Type.file || node.store !== undefined) return;
     this.stale.add(node);
     this.hasChanged = true;
   }

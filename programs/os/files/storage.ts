@@ -1,5 +1,6 @@
 /** What a file system can use of its node. */
 import type { Context, Op } from '../../../sim/index.ts';
+import type { SharedVolumes } from './mount-table.ts';
 
 export interface Storage {
   readonly disk: Context['disk'];
@@ -11,6 +12,12 @@ export interface Storage {
   readonly writesBack: boolean;
   /** For repros of 0.3.0: a full disk rejects every write and new entry, and only its caller sees a failed fsync. */
   readonly legacyErrors?: boolean | undefined;
+  /** The volumes that the machines of the run share, by name. */
+  readonly shared?: SharedVolumes | undefined;
+  /** Lets the machine run the tasks that a change by another machine has caused. */
+  wake?(): void;
+  /** Whether the machine has crashed since it mounted this storage. */
+  hasCrashed?(): boolean;
   /** Calls `done`, outside any turn, when `op` has settled. */
   wait(op: Op<unknown>, done: (succeeded: boolean) => void): void;
   /**

@@ -95,6 +95,7 @@ export class SystemCalls {
     const node = this.find(from, false);
     const location = this.paths.locate(to);
     checkCreation(location, false);
+    if (node.store !== location.parent.store) fail('EXDEV');
     if (node instanceof Directory || node.uid !== USER) fail('EPERM');
     this.volume.move(node, undefined, location);
   }
@@ -112,6 +113,7 @@ export class SystemCalls {
     if (isSpecial(location)) fail(location.name === '' ? 'EBUSY' : location.name === '.' ? 'EINVAL' : 'ENOTEMPTY');
     const node = location.node ?? fail('ENOENT');
     checkRemoval(location, true);
+    this.volume.table?.checkUnmounted(location);
     checkEmpty(node);
     this.volume.move(node, location, undefined);
   }
@@ -119,6 +121,7 @@ export class SystemCalls {
   rename(oldPath: Path, newPath: Path): void {
     const from = this.paths.locate(oldPath);
     const to = this.paths.locate(newPath);
+    if (from.parent.store !== to.parent.store) fail('EXDEV');
     if (isSpecial(from) || isSpecial(to)) fail('EBUSY');
     const node = existing(from);
     const isDirectory = node instanceof Directory;
@@ -196,6 +199,7 @@ function checkEmpty(node: Inode | undefined): void {
   if (node instanceof Directory && node.entries.size > 0) fail('ENOTEMPTY');
 }
 
-function checkOwner({ uid, type }: Inode): void {
+function checkOwner({ uid, type, store }: Inode): void {
+  if (store?.isReadOnly === true) fail('EROFS');
   if (uid !== USER || type === Type.pipe) fail('EPERM');
 }

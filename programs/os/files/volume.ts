@@ -11,6 +11,7 @@ import { Dependencies } from './dependencies.ts';
 import { fail } from './errno.ts';
 import { Image, type Project } from './image.ts';
 import { Directory, newInode, pathOf, relink, type Entry, type Inode } from './inode.ts';
+import { MountTable, pathInStore } from './mount-table.ts';
 import { isWithin, textOf } from './names.ts';
 import {
   applyRecord,
@@ -52,6 +53,8 @@ const placeOf = (entry: Entry | undefined): Place | null =>
 export class Volume {
   readonly root: Directory;
   readonly redirect: Image['redirect'];
+  /** Absent if the machine has no volumes. */
+  readonly table: MountTable | undefined;
   readonly sizes: Sizes;
   readonly now: () => number;
   /** The paths at which a program has written, created or removed something. */
@@ -80,6 +83,7 @@ export class Volume {
     for (const node of changed) this.sizes.touch(node);
     // If the node restarted without losing its page cache, any of these changes may still need a sync.
     if (this.device.unsynced > 0) for (const change of changes) this.dependencies.add(change);
+    this.table = project.volumes && new MountTable(image, project, storage.shared ?? new Map());
   }
 
   isFull(): boolean {
@@ -87,7 +91,10 @@ export class Volume {
   }
 
   create(entry: Entry, mode: number, target = ''): Inode {
-    const node = newInode(keyOfNumber(this.nextId), this.nextId, mode, this.now());
+    const { store } = entry.parent;
+    const id = store === undefined ? this.nextId : store.nextId++;
+    const node = newInode(keyOfNumber(id), id, mode, this.now());
+    node.store = store;
     node.target = target;
     this.move(node, undefined, entry);
     return node;
@@ -97,20 +104,32 @@ export class Volume {
   move(node: Inode, from: Entry | undefined, to: Entry | undefined): void {
     const needsPage = node instanceof Directory || node.target.length >= INLINE_TARGET || this.storage.legacyErrors;
     if (from === undefined && needsPage && this.isFull()) fail('ENOSPC');
-    const { key, mode } = node;
+    const entries = [from, to].filter((entry) => entry !== undefined);
+    for (const entry of entries) this.table?.checkUnmounted(entry);
     const removed = to === undefined ? node : to.parent.get(to.name);
+    if (node.store === undefined) this.journalMove(node, from, to, removed);
+    for (const entry of entries) this.touch(entry);
+    relink(node, from, to, this.now());
+    if (node instanceof Directory && from !== undefined && to !== undefined) this.sizes.touchAll();
+    this.sizes.touch(node);
+    if (removed !== undefined) this.sizes.touch(removed);
+    notifyOfMove(node, from, to, removed);
+  }
+
+  private journalMove(node: Inode, from: Entry | undefined, to: Entry | undefined, removed: Inode | undefined): void {
+    const { key, mode } = node;
     const target = isWithin(node.target, this.home) ? `\0${node.target.slice(this.home.length)}` : node.target;
     const change = { id: this.nextId++, time: this.now(), key, mode, target, from: placeOf(from), to: placeOf(to) };
     const record = { ...change, after: this.dependencies.of(change, removed?.key) };
     this.label(ENTRY_LOG + record.id, to ?? from);
     this.device.journal(ENTRY_LOG + record.id, record);
     this.dependencies.add(record);
-    for (const entry of [from, to]) if (entry !== undefined) this.touched.add(pathOf(entry));
-    relink(node, from, to, record.time);
-    if (node instanceof Directory && from !== undefined && to !== undefined) this.sizes.touchAll();
-    this.sizes.touch(node);
-    if (removed !== undefined) this.sizes.touch(removed);
-    notifyOfMove(node, from, to, removed);
+  }
+
+  private touch(entry: Entry): void {
+    const { store } = entry.parent;
+    if (store === undefined) this.touched.add(pathOf(entry));
+    else store.touched.add(pathInStore(entry));
   }
 
   /** Returns the number of bytes written. On a full disk, the write ends at the first page that the file does not have. */
@@ -123,9 +142,9 @@ export class Volume {
     const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
     node.content.write(bytes, at);
     node.mtime = node.ctime = time;
-    this.label(INODE_LOG + node.key, node.links[0]);
+    if (node.store === undefined) this.label(INODE_LOG + node.key, node.links[0]);
     // Pages reach the disk independently of each other.
-    forEachPage(at, bytes.length, (_index, _offset, done, count) => {
+    forEachPage(at, node.store === undefined ? bytes.length : 0, (_index, _offset, done, count) => {
       const record: InodeRecord = { time, at: at + done, data: buffer.toString('latin1', done, done + count) };
       this.device.appendAllocated(INODE_LOG + node.key, record);
     });
@@ -153,7 +172,7 @@ export class Volume {
   /** Calls `done`, outside any turn, when the flush has ended. */
   sync(file: Syncable, done: (succeeded: boolean) => void): void {
     const { node } = file;
-    const ids = this.dependencies.coveredBy(node.key);
+    const ids = node.store === undefined ? this.dependencies.coveredBy(node.key) : [];
     this.storage.wait(this.device.fsyncFiles(logsOf(node, ids), false).op, (succeeded) => {
       if (succeeded) this.dependencies.markDurable(ids);
       done(this.settleSync(file, succeeded));
@@ -163,7 +182,7 @@ export class Volume {
   /** Blocks the process for the flush. It fails if the fault `fsync-fail` is active at the call. */
   syncNow(file: Syncable): void {
     const { node } = file;
-    const ids = this.dependencies.coveredBy(node.key);
+    const ids = node.store === undefined ? this.dependencies.coveredBy(node.key) : [];
     const { op, fails } = this.device.fsyncFiles(logsOf(node, ids), true);
     this.storage.block(op);
     if (!fails) this.dependencies.markDurable(ids);
@@ -180,8 +199,10 @@ export class Volume {
 
   private update(node: Inode, record: InodeRecord): void {
     applyRecord(node, record);
-    this.label(INODE_LOG + node.key, node.links[0]);
-    this.device.journal(INODE_LOG + node.key, record);
+    if (node.store === undefined) {
+      this.label(INODE_LOG + node.key, node.links[0]);
+      this.device.journal(INODE_LOG + node.key, record);
+    }
     this.changed(node);
   }
 
@@ -192,16 +213,14 @@ export class Volume {
   private changed(node: Inode): void {
     this.sizes.touch(node);
     const isOfImage = numberOfKey(node.key) === undefined && !(node instanceof Directory);
-    if (isOfImage) for (const entry of node.links) this.touched.add(pathOf(entry));
+    if (isOfImage) for (const entry of node.links) this.touch(entry);
     for (const { parent, name } of node.links) parent.notify('change', name);
     node.notify('change');
   }
 }
 
-const logsOf = (node: Inode, ids: readonly number[]): readonly string[] => [
-  INODE_LOG + node.key,
-  ...ids.map((id) => ENTRY_LOG + id),
-];
+const logsOf = (node: Inode, ids: readonly number[]): readonly string[] =>
+  node.store === undefined ? [INODE_LOG + node.key, ...ids.map((id) => ENTRY_LOG + id)] : [];
 
 /** Reports what inotify reports. A change of the link count is a change of attributes. */
 function notifyOfMove(node: Inode, from: Entry | undefined, to: Entry | undefined, removed: Inode | undefined): void {

@@ -11,7 +11,13 @@ const UNREACHABLE =
 
 const DISCONNECTED = /ECONNRESET|EPIPE|connection.(?:was )?(?:terminated|closed|reset)|terminating connection/i;
 
-type Circumstances = Readonly<Record<'hasCrashed' | 'hasListened' | 'hasStarted', boolean>>;
+interface Circumstances {
+  readonly hasCrashed: boolean;
+  readonly hasListened: boolean;
+  readonly hasStarted: boolean;
+  /** Whether a server was still starting. Such an exit is left to the check of the start-up, because a restart can fix it. */
+  readonly isTooEarly?: boolean;
+}
 
 export class ExitLog {
   /** The first exit that an uncaught error or a panic caused. */
@@ -36,15 +42,15 @@ export class ExitLog {
     at: Micros,
     code: number,
     error: string | undefined,
-    { hasCrashed, hasListened, hasStarted }: Circumstances,
+    { hasCrashed, hasListened, hasStarted, isTooEarly = false }: Circumstances,
   ): void {
     this.lastAt = at;
-    if (hasCrashed) this.crash ??= { at, error };
+    if (hasCrashed && !isTooEarly) this.crash ??= { at, error };
     // A worker never listens, and a server may listen before it has connected.
     const isFailFast = UNREACHABLE.test(error ?? '')
       ? !(hasListened && hasStarted)
       : DISCONNECTED.test(error ?? '') && !hasStarted;
-    if (!isFailFast) {
+    if (!isFailFast && !isTooEarly) {
       if (hasCrashed) this.crashInService ??= { at, error, hasListened };
       else if (code !== 0 && hasStarted) this.failure ??= { at, code, error };
     }

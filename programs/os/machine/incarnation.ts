@@ -23,12 +23,13 @@ import { UnknownHosts } from './unknown-hosts.ts';
 /** All programs of one `machines()` call. */
 export interface ProgramWorld {
   /** Identifies the run. Its time is true time, which can differ from a machine's clock. */
-  readonly world: Pick<World, 'now' | 'legacyPrograms' | 'cleanUps'>;
+  readonly world: Pick<World, 'now' | 'legacyPrograms' | 'cleanUps' | 'named'>;
   readonly programs: Readonly<Record<string, Program>>;
   readonly runtime: Runtime;
   readonly addresses: Addresses;
   readonly nodes: Readonly<Record<string, NodeRef<ProgramProtocol>>>;
   readonly settings: Settings;
+  readonly volumes?: Storage['shared'];
   /** The current incarnation of each node. */
   readonly running: Map<string, Incarnation>;
   /** Returns a watcher if the steps of the run are watched. `out` runs an action once the process is not blocked. */
@@ -113,7 +114,12 @@ export class Incarnation implements Host {
     );
     this.watcher = cluster.watcherOf(this.name, (act) => this.out(act));
     this.observer = this.sessions.observer = this.watcher?.observer;
+    const node = cluster.world.named(this.name);
+    const { life } = node;
     this.storage = {
+      shared: cluster.volumes,
+      hasCrashed: () => node.life !== life,
+      wake: () => node.life === life && this.wakeSoon(),
       disk: ctx.disk,
       paths: new Map(),
       foundDamage: (path, isTorn) => this.observer?.foundDamage(path, isTorn),
@@ -195,6 +201,11 @@ export class Incarnation implements Host {
   wake(state: ProgramState): void {
     this.armed = undefined;
     this.step(state, (machine) => machine.wake());
+  }
+
+  private wakeSoon(): void {
+    this.armed = this.monotonic();
+    this.ctx.setTimer(WAKE, 0);
   }
 
   sourceStack(stack: string): string {
@@ -341,6 +352,7 @@ export class Incarnation implements Host {
           hasCrashed: process?.hasCrashed === true,
           hasListened: this.hasListened,
           hasStarted: this.startUps.hasExitedLate,
+          isTooEarly: this.settings.containers?.wasRefused(this.name) === true,
         });
       const state = this.state as ProgramState;
       if (signal === undefined) state.exitCode = code;

@@ -58,6 +58,7 @@ export class Machine implements Platform {
 
   /** Starts a new process. */
   start(): void {
+    if (this.process !== undefined) this.files.remount();
     this.process = this.host.runtime.createProcess(this, this.program, this.nextPid());
     this.process.start();
     this.wake();

@@ -33,6 +33,8 @@ const NO_HOST = /^_|^$|\.arpa$/;
 export class Names {
   /** Called when `resolve` gets a host name that the scenario does not define. */
   onUnknown: ((name: string) => void) | undefined;
+  /** Whether a machine's address is in responses now. */
+  isListed: ((machine: string) => boolean) | undefined;
   private readonly addresses: Readonly<Record<string, string>>;
   private readonly configured: ReadonlyMap<string, DnsName>;
   private readonly now: () => number;
@@ -71,15 +73,23 @@ export class Names {
 
   /** Returns undefined if the name does not exist. A configured name takes precedence over a machine's, and both over wildcards. */
   resolve(text: string): Resolution | undefined {
-    const found = this.inFixedOrder(text);
+    const known = this.inFixedOrder(text);
     const key = normalizeName(text);
     // A configured name has been fetched even if it has no machines at this time.
-    if (found === undefined && !this.fetched.has(key) && !NO_HOST.test(key)) this.onUnknown?.(key);
+    if (known === undefined && !this.fetched.has(key) && !NO_HOST.test(key)) this.onUnknown?.(key);
+    const found = known && this.listed(known);
     if (found?.rotates !== true) return found;
     const count = this.lookups.get(key) ?? 0;
     this.lookups.set(key, count + 1);
     const first = (this.rotation + count) % found.machines.length;
     return { ...found, machines: [...found.machines.slice(first), ...found.machines.slice(0, first)] };
+  }
+
+  private listed(resolution: Resolution): Resolution | undefined {
+    const { isListed } = this;
+    if (isListed === undefined) return resolution;
+    const machines = resolution.machines.filter(({ address }) => isListed(this.machineAt(address) as string));
+    return machines.length === 0 ? undefined : { ...resolution, machines };
   }
 
   /** Resolves a name without rotating its addresses. */

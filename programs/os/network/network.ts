@@ -61,6 +61,8 @@ export interface Network {
   now(): number;
   /** Whether the address belongs to this machine. */
   isOwn(address: string): boolean;
+  /** Called for each connection attempt. Returns false if the machine refuses it although a port may be open. */
+  admits(peer: string): boolean;
   /** Returns the route from a socket that is bound to `bound`, or a libuv error number. */
   route(bound: string, target: string): Route | number;
   /** Sends a segment. A segment for this machine waits for `flush`. */

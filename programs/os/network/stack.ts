@@ -64,11 +64,22 @@ export class NetworkStack implements Network {
     const position = Object.values(card.addresses).indexOf(card.address);
     this.names = new Names(card.addresses, card.settings.names, () => card.now(), position, card.settings.successorOf);
     this.names.onUnknown = (name) => card.lookupFailed(name);
+    const { containers } = card.settings;
+    this.names.isListed = containers && ((machine) => containers.resolves(this.name, machine));
     this.poller = new Poller(card.loop);
+  }
+
+  private get name(): string {
+    return this.nameOf(this.address) as string;
   }
 
   now(): number {
     return this.card.now();
+  }
+
+  admits(peer: string): boolean {
+    const { containers } = this.card.settings;
+    return containers === undefined || this.isOwn(peer) || containers.admits(this.nameOf(peer) as string, this.name);
   }
 
   receive(segment: Segment): void {

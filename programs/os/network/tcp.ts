@@ -148,6 +148,7 @@ export class Tcp implements ConnectionTable {
       // The peer has forgotten the old connection.
       known.fail(uv('ECONNRESET'));
     }
+    if (!this.network.admits(peer)) return this.reject(segment);
     if (this.listenerFor(ends) === undefined) {
       this.warnOfLoopback(ends);
       return this.reject(segment);

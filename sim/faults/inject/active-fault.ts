@@ -9,6 +9,7 @@ import type { Node } from '../../world/node.ts';
 import type { World } from '../../world/world.ts';
 import type { Fault } from '../core/fault.ts';
 import { faultText } from '../core/fault-text.ts';
+import { asInjected } from './grace.ts';
 
 export class ActiveFault {
   readonly world: World;
@@ -25,7 +26,7 @@ export class ActiveFault {
     this.effect = effect;
     this.node = 'node' in fault ? world.named(fault.node) : undefined;
     // Make this trace row the cause of the events that the fault triggers.
-    this.row = world.trace?.at('fault-begin', this.node, fault.id, 0, faultText(fault)) ?? 0;
+    this.row = world.trace?.at('fault-begin', this.node, fault.id, 0, faultText(asInjected(fault, world))) ?? 0;
     world.queue.currentCause = this.row;
   }
 

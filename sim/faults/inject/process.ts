@@ -6,6 +6,7 @@ import { replicatedOf, type Replicated } from '../core/replicated.ts';
 import type { ProcessFault } from '../kinds/process.ts';
 import { USUAL_GRACE } from '../schemas/process.ts';
 import type { ActiveFault } from './active-fault.ts';
+import { graceOf } from './grace.ts';
 import { holdDown, pauseNode } from './node.ts';
 import type { Outages } from './outages.ts';
 
@@ -47,5 +48,5 @@ function stop(node: Node, { world, effect }: ActiveFault, grace: Micros | undefi
   const { processes } = node;
   if (signal(world, node, grace === undefined ? 'SIGKILL' : 'SIGTERM')) effect.count++;
   if (grace !== undefined)
-    world.after(grace, { fire: () => node.processes === processes && signal(world, node, 'SIGKILL') });
+    world.after(graceOf(node, grace), { fire: () => node.processes === processes && signal(world, node, 'SIGKILL') });
 }

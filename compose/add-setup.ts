@@ -1,0 +1,84 @@
+/** Adds the steps of `x-orrery.setup` to a plan, or else the usual ones of its packages. */
+import { existsSync } from 'node:fs';
+import { groupBy, textOf, unique } from '../design/import/base/data.ts';
+import { joinPath } from '../design/import/base/sources.ts';
+import type { Draft } from './draft.ts';
+import { goProgramsOf, usualGoSetupOf } from './go-programs.ts';
+import { CREATES_TABLES, EMPTY_DATABASE } from './guesses/programs.ts';
+import type { Container, Entry } from './model.ts';
+import { nodeProgramsOf } from './node-programs.ts';
+import { portsOf } from './ports.ts';
+import { programOptionsOf } from './program-options.ts';
+import { addSetup, addSqlStep } from './services.ts';
+import { createsTables, usualSetupOf } from './setup-scripts.ts';
+import { commandText } from './setup-steps.ts';
+
+export function addSetupSteps(plan: Draft): void {
+  const { settings, folder } = plan.project;
+  const all = [...plan.programs.keys()];
+  const main = all.find((one) => portsOf(one).length > 0) ?? all[0];
+  if (main === undefined) return;
+  if (settings.data.setup === undefined) return addUsualSetup(plan);
+  for (const [i, step] of (settings.data.setup ?? []).entries()) {
+    const { command, service = main.name, until } = typeof step === 'string' ? { command: step } : step;
+    const owner =
+      all.find(({ name }) => name === service) ??
+      settings.rejectName(
+        ['setup', i, 'service'],
+        service,
+        'a program',
+        all.map(({ name }) => name),
+      );
+    const container = { ...owner, service: { ...owner.service, entrypoint: ['sh', '-c'], command: [command] } };
+    const path = joinPath(folder, command);
+    const known = plan.notes.length;
+    const isSql = existsSync(path) && [path, ...plan.files.list(path)].some((one) => one.endsWith('.sql'));
+    const { programs, migrations } = isSql
+      ? { programs: [], migrations: [path] }
+      : (goProgramsOf(container, plan.imageOf(container), plan) ??
+        nodeProgramsOf(container, plan.imageOf(container), plan));
+    const addSql = plan.setup.length === 0 ? addSetup : addSqlStep;
+    if (!addSql(container, { migrations }, servicesFor(plan, owner), plan) && programs.length === 0) {
+      const expected = ['a command that runs a program, or SQL files for PostgreSQL', ...plan.notes.slice(known)];
+      settings.reject(['setup', i], command, expected.join('\n  '));
+    }
+    for (const one of programs)
+      plan.setup.push({
+        name: service,
+        options: { ...programOptionsOf(plan, container, one), until: one === programs.at(-1) ? until : undefined },
+      });
+  }
+}
+
+/** Runs the migration and seed scripts of each package whose containers do not. */
+function addUsualSetup(plan: Draft): void {
+  const isEmpty = ({ factory, options }: Entry): boolean => factory === 'postgres' && !createsTables(options, plan);
+  if (!plan.entries.some(isEmpty)) return;
+  const steps = plan.entries.filter(({ name }) => plan.jobs.includes(name));
+  if (steps.some(({ name, options }) => CREATES_TABLES.test(`${name} ${commandText(options)}`))) return;
+  const folders = groupBy([...plan.programs], ([, entries]) => [textOf(entries.at(-1)?.options['cwd'])]);
+  for (const [cwd, users] of folders) {
+    const [owner] = users[0] as [Container, unknown];
+    const folder = joinPath(plan.folder, cwd);
+    const { programs, migrations } =
+      usualGoSetupOf(owner, plan.imageOf(owner), plan) ??
+      usualSetupOf(owner, { folder, env: plan.imageOf(owner).env }, plan);
+    if (programs.length + migrations.length > 0)
+      plan.guess(
+        EMPTY_DATABASE,
+        owner.name,
+        'nothing creates the tables, so the migrations of its package are applied.',
+      );
+    addSetup(owner, { migrations }, servicesFor(plan, owner), plan);
+    plan.setup.push(...programs.map((one) => ({ name: owner.name, options: programOptionsOf(plan, owner, one) })));
+  }
+}
+
+/** Returns the simulated services, starting with those that a container uses. */
+export function servicesFor(plan: Draft, container: Container): readonly Entry[] {
+  const services = plan.entries.filter(({ factory }) => factory !== undefined);
+  return unique([
+    ...plan.usedBy(container).flatMap((name) => services.filter((one) => one.name === name)),
+    ...services,
+  ]);
+}

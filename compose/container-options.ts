@@ -1,0 +1,73 @@
+/** Builds the option `containers` of `machines()`, which has the settings that Docker applies at run time. */
+import type { Fields } from '../design/import/base/data.ts';
+import { dependenciesOf, startsSlowly } from './dependencies.ts';
+import type { Draft } from './draft.ts';
+import { healthCheckOf } from './health-checks.ts';
+import { restartOf, signalsOf, stopGraceOf } from './lifecycle.ts';
+import type { Container, Entry } from './model.ts';
+import type { NodeProgram } from './node-programs.ts';
+import { layoutOf, unlessEmpty } from './program-options.ts';
+import { volumeOptionsOf } from './volumes.ts';
+
+/**
+ * A real server needs several seconds, but so do a few starts of a real program, which take no time here. This is
+ * long enough to refuse the first attempts, and ends before the load begins.
+ */
+const SLOW_START = '800ms';
+
+/** `sources` has the program that each entry runs. */
+export function containerOptionsOf(
+  plan: Draft,
+  sources: ReadonlyMap<Entry, NodeProgram>,
+): Readonly<Record<string, Fields>> {
+  const options: Record<string, Record<string, unknown>> = {};
+  const running = new Map<Container, readonly Entry[]>();
+  for (const [container, entries] of plan.programs)
+    if (!plan.onHost.has(container.name) || restartOf(container, plan) !== undefined)
+      running.set(
+        container,
+        entries.filter((entry) => plan.entries.includes(entry)),
+      );
+  const place = (container: Container, path: string): string => {
+    const program = sources.get(plan.programs.get(container)?.at(-1) as Entry) as NodeProgram;
+    return layoutOf(plan, container, program)?.place(path) ?? path;
+  };
+  const countOf = (entries: readonly Entry[]): number =>
+    entries.reduce((sum, entry) => sum + Number(entry.options['instances'] ?? 1), 0);
+  const volumes = volumeOptionsOf(plan, new Map([...running].map(([one, entries]) => [one, countOf(entries)])), place);
+  const dependencies = new Map([...running.keys()].map((one) => [one, dependenciesOf(plan, one)]));
+
+  for (const entry of plan.entries.filter(({ factory }) => factory !== undefined)) {
+    const container = plan.project.containers.find(({ name }) => name === entry.name);
+    if (container === undefined || plan.leftOut.has(entry.name)) continue;
+    options[entry.name] = {
+      startsIn: startsSlowly(entry) ? SLOW_START : undefined,
+      stopGrace: stopGraceOf(container),
+    };
+  }
+  for (const [container, entries] of running) {
+    const image = plan.imageOf(container);
+    const isAwaited = [...dependencies].some(
+      ([other, all]) => all[container.name] === 'healthy' && running.get(other)?.length !== 0,
+    );
+    for (const entry of entries)
+      options[entry.name] = {
+        restart: restartFor(plan, container, entry),
+        dependsOn: unlessEmpty(dependencies.get(container) ?? {}),
+        healthcheck: isAwaited && entry.name === container.name ? healthCheckOf(container, image, plan) : undefined,
+        volumes: unlessEmpty(volumes.get(container) ?? {}),
+        stopGrace: stopGraceOf(container),
+        ...(!plan.jobs.includes(entry.name) && signalsOf(container, image, sources.get(entry) as NodeProgram, plan)),
+      };
+  }
+  return options;
+}
+
+/** Docker would repeat a job or a step after a success too, with its whole container. Here only a failure repeats it. */
+function restartFor(plan: Draft, container: Container, entry: Entry): string | undefined {
+  const policy = restartOf(container, plan);
+  if (!plan.jobs.includes(entry.name) || policy !== 'always') return policy;
+  if (entry.name === container.name)
+    plan.note(entry.name, 'it is a job, so it is restarted only after a failure. Docker would run it again and again.');
+  return 'on-failure';
+}

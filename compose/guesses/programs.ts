@@ -1,0 +1,50 @@
+/** The guesses about which programs a project has, and what they need. */
+import { baseName, type Files } from '../../design/import/base/sources.ts';
+import type { Container } from '../model.ts';
+import type { Rule } from './rule.ts';
+
+export const OWN_PACKAGE: Rule = {
+  name: 'own-package',
+  description: 'If no container runs Node or Go, the package next to the Compose file is the application.',
+};
+
+export const OWN_IMAGE: Rule = {
+  name: 'own-image',
+  description: 'A pulled image that has the name of the package next to the Compose file runs from its sources.',
+};
+
+/** Whether a container pulls the published image of the package in a folder. */
+export function pullsPackage({ workload }: Container, folder: string, files: Files): boolean {
+  const title = /"name"\s*:\s*"(?:@[^/"]*\/)?([^"]*)"/.exec(files.read(`${folder}/package.json`) ?? '')?.[1];
+  return baseName(workload.image).split(/[:@]/)[0] === title;
+}
+
+export const AWS_CREDENTIALS: Rule = {
+  name: 'aws-credentials',
+  description: 'A program that expects its AWS region or keys from the shell or from ~/.aws gets test values.',
+};
+
+/** The SDK sends no request without these. */
+export const AWS_VARIABLES: Readonly<Record<string, string>> = {
+  AWS_REGION: 'us-east-1',
+  AWS_ACCESS_KEY_ID: 'test',
+  AWS_SECRET_ACCESS_KEY: 'test',
+};
+
+export const SERVICE_PORT: Rule = {
+  name: 'service-port',
+  description: 'A variable with the address of a service gets the port on which the simulated service listens.',
+};
+
+export const MISSING_SECRET: Rule = {
+  name: 'missing-secret',
+  description: 'A Compose secret that is external, or whose file or variable is missing, has the text `secret`.',
+};
+
+export const EMPTY_DATABASE: Rule = {
+  name: 'empty-database',
+  description: "If nothing creates PostgreSQL's tables, the package's migration and seed scripts run before the start.",
+};
+
+/** The name or the command of a job that creates tables. */
+export const CREATES_TABLES: RegExp = /migrat|schema|db/i;

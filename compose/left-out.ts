@@ -1,0 +1,30 @@
+/** Handles a container that is neither a program nor a simulated service. */
+import { at } from '../design/import/base/data.ts';
+import { isAuxiliary, productOfImage } from '../design/import/base/products.ts';
+import { servicesFor } from './add-setup.ts';
+import type { Draft } from './draft.ts';
+import type { Container } from './model.ts';
+import { addSetup } from './services.ts';
+import { commandsOf } from './setup-commands.ts';
+import { unsupportedImage } from './unsupported.ts';
+
+/** A container that only prepares a service becomes options of that service. Any other gets a note. */
+export function leaveOut(plan: Draft, container: Container): void {
+  const image = plan.imageOf(container);
+  const commands = commandsOf(container, image, plan.files);
+  if (addSetup(container, { image, commands }, servicesFor(plan, container), plan)) return;
+  const role = productOfImage(image.base);
+  const isBuilt = at(container.service, 'build') !== undefined;
+  plan.leftOut.add(container.name);
+  const database = unsupportedImage(image.base);
+  if (database !== undefined) plan.note(container.name, `left out, because ${database} is unsupported.`);
+  else if (role !== undefined && isAuxiliary(role)) plan.note(container.name, `left out (${role}).`);
+  else if (image.base === '')
+    plan.note(container.name, `left out, because it has no ${isBuilt ? 'readable Dockerfile' : 'image'}.`);
+  else if (isBuilt)
+    plan.note(
+      container.name,
+      `left out, because it runs neither Node nor a Go package of the project (its base image is ${image.base}).`,
+    );
+  else plan.note(container.name, `left out, because Orrery has no service for the image ${image.base}.`);
+}
