@@ -24,6 +24,12 @@ const NOT_NEEDED =
   /\/(?:node_modules|\.git)(?:\/|$)|(?:\.sh|[.-]lock(?:\.json|\.yaml)?)$|^\/(?:usr\/(?:local\/)?)?s?bin\//;
 const MAX_MOUNTS = 100;
 
+/** Returns the project's path for a path that is in one of the mounts. The innermost applies. */
+function lookUp(mounts: ReadonlyMap<string, string>, path: string): string | undefined {
+  const [at] = [...mounts.keys()].filter((one) => isInside(path, one)).sort((a, b) => b.length - a.length);
+  return at === undefined ? undefined : posix.join(mounts.get(at) as string, posix.relative(at, path));
+}
+
 /** Returns the container's path of a folder of the project. */
 function containerPathOf(folder: string, image: Image): string {
   const inCopies = image.copies.flatMap(({ source, target, from }) =>
@@ -38,12 +44,15 @@ function containerPathOf(folder: string, image: Image): string {
  * Returns the file or folder of the project that a container has at a path. `COPY a b` can mean that `a` becomes `b` or
  * `b/a`, so `sourcesOf` lists both. A file goes into `b` only if that is a folder, and a folder never does.
  */
-function sourceAt(path: string, image: Image, binds: ReadonlySet<string>, view: FileView): string | undefined {
+function sourceAt(path: string, image: Image, binds: ReadonlyMap<string, string>, view: FileView): string | undefined {
+  // A bind mount hides all that the image has below it.
+  const bound = lookUp(binds, path);
+  if (bound !== undefined) return view.kind(bound) && bound;
   const isFolder = (at: string): boolean =>
     at === image.workdir ||
     SYSTEM_FOLDERS.includes(at) ||
     image.copies.some(({ target, isIntoFolder }) => target === at && isIntoFolder === true) ||
-    (!binds.has(at) && image.sourcesOf(at).some((one) => view.kind(one) === 'folder'));
+    image.sourcesOf(at).some((one) => view.kind(one) === 'folder');
   const above = image.sourcesOf(posix.dirname(path));
   return image.sourcesOf(path).find((one) => {
     if (view.kind(one) === 'folder') return !above.includes(one);
@@ -74,16 +83,16 @@ export function fileLayoutOf(
   const place = (path: string): string => (isMoved(path) ? posix.join(cwd, posix.relative(wanted, path)) : path);
 
   const mounts = new Map([[home, project]]);
-  const shownAt = (path: string): string | undefined => {
-    const [at] = [...mounts.keys()].filter((one) => isInside(path, one)).sort((a, b) => b.length - a.length);
-    return at === undefined ? undefined : posix.join(mounts.get(at) as string, posix.relative(at, path));
-  };
-  const binds = new Set(listAt(service, 'volumes').map((one) => textAt(one, 'target')));
+  const binds = new Map(
+    listAt(service, 'volumes').flatMap((one) =>
+      textAt(one, 'source') === '' ? [] : [[textAt(one, 'target'), textAt(one, 'source')] as const],
+    ),
+  );
   const add = (path: string, depth: number): void => {
     const source = sourceAt(path, image, binds, view);
     const at = place(path);
     if (source === undefined || NOT_NEEDED.test(path) || mounts.size > MAX_MOUNTS) return;
-    const shown = shownAt(at);
+    const shown = lookUp(mounts, at);
     if (shown === source) return;
     const isOccupied = at === '/' || SYSTEM_FOLDERS.includes(at) || view.kind(shown ?? '') === 'folder';
     // A bind mount hides a folder, but COPY merges into it. Nothing may hide the program itself.
