@@ -12,17 +12,17 @@ export interface PostgresMigration {
    * The database in which it runs. It is created unless an earlier migration has done so.
    * @defaultValue The option `database`.
    */
-  readonly database?: string;
+  readonly database?: string | undefined;
   /**
    * An SQL file or a folder.
    * @defaultValue No file.
    */
-  readonly path?: string;
+  readonly path?: string | undefined;
   /**
    * Statements, in place of `path`.
    * @defaultValue No statements.
    */
-  readonly sql?: string;
+  readonly sql?: string | undefined;
 }
 
 export interface PostgresOptions {

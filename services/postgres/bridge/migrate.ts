@@ -1,6 +1,7 @@
 /** Runs migration files on a new engine, statement by statement as psql does. */
+import { isReservedChange } from '../cluster/configuration.ts';
 import type { Clock, Engine, EngineConfig, Step } from '../engine/engine.ts';
-import { errorIn, message, messagesOf, typeOf, type Fields } from '../engine/wire.ts';
+import { errorIn, message, messagesOf, textRows, typeOf, type Fields } from '../engine/wire.ts';
 import { rewrite } from '../sql/rewrite.ts';
 import { statementsOf } from '../sql/statements.ts';
 import { seedSql } from '../virtual/install.ts';
@@ -25,6 +26,8 @@ interface Command {
   readonly start: number;
   readonly sql: string;
   readonly data?: string;
+  /** Set for psql's `\gexec`, which runs each value of the result as a statement. */
+  readonly runsResult?: boolean;
   readonly database?: string;
 }
 
@@ -33,10 +36,11 @@ const DUPLICATE_DATABASE = '42P04';
 const GOLDEN_RATIO = 0.618033988749895;
 const COPY = /^[ \t]*(COPY\b.*\bFROM stdin\b.*);[ \t]*\r?\n([^]*?)^\\\.\r?$/;
 /** pg_dump uses the form with `dbname` for a name with special characters. */
-const CONNECT = /^\\(?:c|connect) +(?:.*dbname='(.+)'"|"(.+?)"|([^\s;]+)).*$/;
+const CONNECT = /^[ \t]*\\(?:c|connect) +(?:.*dbname='(.+)'"|"(.+?)"|([^\s;]+)).*$/;
 const IGNORED = /^\\(?:(?:un)?restrict|encoding|echo|timing|set ON_ERROR_STOP)\b.*$/;
-/** The parts of a dump that are not SQL. */
-const PSQL = [COPY, CONNECT, IGNORED].map(({ source }) => source).join('|');
+const GEXEC = /\\gexec\b/;
+/** The parts of a dump or a script that are not SQL. */
+const PSQL = [COPY, CONNECT, IGNORED, GEXEC].map(({ source }) => source).join('|');
 const NEEDS_TRANSACTION = /^(lock|set\s+local)\b|^create\s+(\w+\s+)?temp[^]*\bon\s+commit\s+d/i;
 
 /** Whether the text ends inside a string, a quoted name or a comment. */
@@ -47,8 +51,8 @@ function commandsOf(text: string): Command[] {
   let from = 0;
   const addStatements = (to: number): void => {
     const part = text.slice(from, to);
-    for (const { start, end } of statementsOf(part))
-      commands.push({ start: from + start, sql: part.slice(start, end) });
+    for (const { start, end, words } of statementsOf(part))
+      if (!isReservedChange(words)) commands.push({ start: from + start, sql: part.slice(start, end) });
   };
   const pattern = new RegExp(PSQL, 'gim');
   for (let match; (match = pattern.exec(text)) !== null;) {
@@ -59,6 +63,8 @@ function commandsOf(text: string): Command[] {
       continue;
     }
     addStatements(start);
+    const query = /^\\gexec/i.test(all) ? commands.pop() : undefined;
+    if (query !== undefined) commands.push({ ...query, runsResult: true });
     if (copy !== undefined) commands.push({ start, sql: copy, data });
     if (database !== undefined) commands.push({ start, sql: '', database });
     from = start + all.length;
@@ -85,13 +91,18 @@ class MigrationSession {
   }
 
   /** Returns the error, whose `P` is a position in the command. */
-  async run({ sql, data, database }: Command): Promise<Fields | undefined> {
+  async run({ sql, data, database, runsResult }: Command): Promise<Fields | undefined> {
     if (database !== undefined) return this.#connect(database);
     const rewritten = rewrite(sql, 'never');
     let step = await this.#send(message('Q', rewritten.sql));
     if (messagesOf(step.output).some((one) => typeOf(one) === 'G'))
       step = await this.#send(Buffer.concat([message('d', Buffer.from(data ?? '')), message('c')]));
     const error = this.#errorOf(step);
+    const generated = runsResult && error === undefined ? textRows(messagesOf(step.output)).flat() : [];
+    for (const statement of generated) {
+      const failure = statement === null ? undefined : await this.run({ start: 0, sql: statement });
+      if (failure !== undefined) return { ...failure, P: '0' };
+    }
     return error && { ...error, P: String(rewritten.positionOf(Number(error['P'] ?? 1) - 1)) };
   }
 

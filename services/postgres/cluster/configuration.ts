@@ -43,6 +43,10 @@ export const RESERVED_SETTINGS: readonly string[] = [
   ...wordList('unix_socket_directories data_directory hba_file ident_file external_pid_file io_method'),
 ];
 
+/** Whether the words are those of an ALTER SYSTEM that would override one of these settings at the next start. */
+export const isReservedChange = (words: readonly string[]): boolean =>
+  words.slice(0, 3).join(' ') === 'alter system set' && RESERVED_SETTINGS.includes(words[3]?.replaceAll('"', '') ?? '');
+
 /** The control connection and the session of the handle, and one backend that is being rejected. */
 const OWN_CONNECTIONS = 3;
 

@@ -1,0 +1,91 @@
+/** The container of a simulated server. It records which settings were read, so that the others get a note. */
+import { posix } from 'node:path';
+import { formatList } from '../../design/import/base/data.ts';
+import { pathFrom } from '../../programs/os/base/host-paths.ts';
+import type { Draft } from '../draft.ts';
+import type { Rule } from '../guesses/rule.ts';
+import type { Image } from '../image.ts';
+import type { Container, Entry } from '../model.ts';
+import { commandsOf } from '../setup-commands.ts';
+
+/** The content of every file under /run/secrets. The real files are never read. */
+export const SECRET_FILE_TEXT = 'secret';
+
+export type Options = Entry['options'];
+export type Commands = readonly (readonly string[])[];
+
+export const toolOf = (words: readonly string[]): string => posix.basename(words[0] ?? '');
+export const nonEmpty = <T>(list: readonly T[]): readonly T[] | undefined => (list.length > 0 ? list : undefined);
+export const hostsOf = ({ name, aliases }: Container): readonly string[] => [name, ...aliases];
+
+const CONFIGURATION = /\.(?:conf|cnf|properties|ya?ml|json|toml|acl|ini|env|py)$/;
+
+export class Server {
+  readonly container: Container;
+  readonly plan: Draft;
+  readonly image: Image;
+  readonly commands: Commands;
+  private readonly readVariables = new Set<string>();
+  private readonly readFiles = new Set<string>();
+
+  constructor(container: Container, plan: Draft) {
+    this.container = container;
+    this.plan = plan;
+    this.image = plan.imageOf(container);
+    this.commands = commandsOf(container, this.image, plan.files);
+  }
+
+  /** Returns the first of these variables that is set, directly or as a file. */
+  variable(...names: readonly string[]): string | undefined {
+    const { env } = this.image;
+    for (const name of names) this.readVariables.add(name).add(`${name}_FILE`);
+    return names.map((name) => env[name] || (env[`${name}_FILE`] ? SECRET_FILE_TEXT : '')).find(Boolean);
+  }
+
+  /** Returns the values of the variables whose names match. */
+  variablesLike(pattern: RegExp): readonly string[] {
+    return Object.keys(this.image.env).flatMap((name) => (pattern.test(name) ? (this.variable(name) ?? []) : []));
+  }
+
+  /** Returns the text of a file in the container, if it comes from the project. */
+  file(path: string): string | undefined {
+    const sources = this.image.sourcesOf(posix.resolve(this.image.workdir, path));
+    return sources.map((source) => this.source(source)).find((text) => text !== undefined);
+  }
+
+  /** Returns the text of a file of the project. */
+  source(path: string): string | undefined {
+    this.readFiles.add(path);
+    return this.plan.files.read(path);
+  }
+
+  note(text: string): void {
+    this.plan.note(this.container.name, text);
+  }
+
+  guess(rule: Rule, text: string): void {
+    this.plan.guess(rule, this.container.name, text);
+  }
+
+  noteSettings(names: readonly string[]): void {
+    if (names.length > 0) this.note(`these settings are not applied: ${formatList(names)}.`);
+  }
+
+  /** Reports the variables that match `relevant`, and the configuration files, that nothing has read. */
+  noteUnread(relevant: (name: string) => boolean): void {
+    const { env, copies } = this.image;
+    const names = Object.keys(env).filter((name) => env[name] && relevant(name) && !this.readVariables.has(name));
+    if (names.length > 0) this.note(`these variables are not applied: ${formatList(names)}.`);
+    const { files, folder } = this.plan;
+    const paths = copies.flatMap(({ from, source, target }) => {
+      if (from !== undefined) return [];
+      if (files.read(source) !== undefined)
+        return [source, target].some((one) => CONFIGURATION.test(one)) ? source : [];
+      // The files in a data folder are written by the server.
+      const inside = /data|\/var\/lib\//.test(target) ? [] : files.entries(source);
+      return inside.flatMap(({ name }) => (CONFIGURATION.test(name) ? `${source}/${name}` : []));
+    });
+    const unread = paths.filter((path) => !this.readFiles.has(path)).map((path) => pathFrom(folder, path));
+    if (unread.length > 0) this.note(`these configuration files are not applied: ${formatList(unread)}.`);
+  }
+}

@@ -1,0 +1,2 @@
+#!/bin/sh
+python3 /opt/create.py "$POSTGRES_MULTIPLE_DATABASES"
