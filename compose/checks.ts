@@ -1,7 +1,10 @@
 /** Reads the duration and the checks of `x-orrery`. */
+import { unique } from '../design/import/base/data.ts';
 import { parseDuration, s, type Duration } from '../sim/index.ts';
 import { checkSettingsFrom } from '../programs/checks/options.ts';
-import type { Entry, SqlCheck } from './model.ts';
+import type { Entry, Env, SqlCheck } from './model.ts';
+import { connectionsOf } from './servers/connections.ts';
+import { mainDatabaseOf } from './servers/postgres-init.ts';
 import type { Settings } from './settings.ts';
 
 const DEFAULT_SECONDS = 60;
@@ -29,15 +32,33 @@ export function defaultChecksOf(settings: Settings): boolean | object {
   return { ...checkSettingsFrom(true), within: undefined, ...defaultChecks };
 }
 
+/** Returns the databases on a server that the programs' variables name. */
+function usedDatabases(server: Entry, entries: readonly Entry[]): readonly string[] {
+  const connections = entries.flatMap(({ options }) => connectionsOf((options['env'] ?? {}) as Env));
+  const own = connections.filter(({ host }) => host === server.name);
+  return unique(own.flatMap(({ database }) => database ?? []));
+}
+
 export function checksOf(settings: Settings, entries: readonly Entry[]): readonly SqlCheck[] {
-  const databases = entries.filter(({ factory }) => factory === 'postgres').map(({ name }) => name);
+  const servers = entries.filter(({ factory }) => factory === 'postgres');
+  const known = servers.map(({ name }) => name);
   return Object.entries(settings.data.checks ?? {}).map(([title, check]) => {
     const path = ['checks', title];
-    if (databases.length === 0) settings.reject(path, check, 'no SQL check, because no service is PostgreSQL');
-    if (typeof check === 'string' && databases.length > 1)
-      settings.reject(path, check, `{ service, sql }, with one of the databases ${databases.join(', ')}`);
-    const { service, sql } = typeof check === 'string' ? { service: databases[0] as string, sql: check } : check;
-    if (!databases.includes(service)) settings.rejectName([...path, 'service'], service, 'a database', databases);
-    return { title, service, sql };
+    if (known.length === 0) settings.reject(path, check, 'no SQL check, because no service is PostgreSQL');
+    const given: { service?: string | undefined; database?: string | undefined; sql: string } =
+      typeof check === 'string' ? { sql: check } : check;
+    if (given.service === undefined && known.length > 1)
+      settings.reject(path, check, `{ service, sql }, with one of the databases ${known.join(', ')}`);
+    const { service = known[0] as string, sql } = given;
+    const server =
+      servers.find(({ name }) => name === service) ??
+      settings.rejectName([...path, 'service'], service, 'a database', known);
+    const main = mainDatabaseOf(server);
+    const used = usedDatabases(server, entries);
+    const isMain = used.length === 0 || used.includes(main);
+    if (given.database === undefined && !isMain && used.length > 1)
+      settings.reject(path, check, `{ database, sql }, with one of the databases ${used.join(', ')}`);
+    const database = given.database ?? (isMain ? main : (used[0] as string));
+    return { title, service, sql, ...(database !== main && { database }) };
   });
 }

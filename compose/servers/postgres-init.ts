@@ -128,7 +128,7 @@ function listedDatabases(server: Server): PostgresMigration[] {
 export function initMigrations(server: Server, account: Account): readonly PostgresMigration[] {
   const { image, plan } = server;
   const read = filesIn(image, INIT_FOLDER, plan.files).flatMap((path) => readScript(server, path, account));
-  const known = read.flatMap((one) =>
+  const known: PostgresMigration[] = read.flatMap((one) =>
     one === undefined ? [] : { ...one, database: one.database ?? account.database },
   );
   const reserved = known.flatMap((one) =>

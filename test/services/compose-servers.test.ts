@@ -75,6 +75,18 @@ describe('databases', () => {
   });
 });
 
+test('a check reads the database that it names, or the only one that the programs use', () => {
+  const checksOf = (databases, check) => {
+    const environment = JSON.stringify(Object.fromEntries(databases.map((name) => [name, `postgres://db/${name}`])));
+    const settings = `x-orrery: { services: { api: { environment: ${environment} } }, checks: { one: ${check} } }`;
+    return planOf(`  db: { image: postgres }\n${settings}`).checks;
+  };
+  expect(checksOf(['a'], 'select')).toMatchObject([{ database: 'a' }]);
+  expect(checksOf(['a', 'postgres'], 'select')[0].database).toBeUndefined();
+  expect(checksOf(['a', 'b'], '{ database: b, sql: select }')).toMatchObject([{ service: 'db', database: 'b' }]);
+  expect(() => checksOf(['a', 'b'], 'select')).toThrow('a, b');
+});
+
 describe('a PostgreSQL container', () => {
   const BITNAMI = '{ POSTGRESQL_REPLICATION_MODE: slave, POSTGRESQL_MASTER_HOST: db }';
 
