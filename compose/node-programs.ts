@@ -162,6 +162,7 @@ class ProgramReader implements NodePrograms {
       this.steps.sh,
     );
     const script = depth < 8 ? scriptOf(step, folder) : undefined;
+    if (script?.after !== undefined) this.note(`the script "${script.after}" is left out.`);
     const patterns = [FRONT_END.pattern, BUILD_STEP.pattern, INSTALLATION.pattern, NEEDS_MAPPING];
     if (script !== undefined && (problem !== undefined || patterns.some((pattern) => pattern.test(script.source)))) {
       for (const inner of this.steps.ofScript(script.text, script.caller, script.variables)) this.add(inner, depth + 1);
@@ -298,6 +299,8 @@ interface PackageScript {
   readonly text: string;
   /** The command lines as the project has them. */
   readonly source: string;
+  /** The name of its `post` script, if it has one. */
+  readonly after: string | undefined;
   readonly caller: Step;
   readonly variables: Env;
 }
@@ -311,7 +314,8 @@ function scriptOf(step: Step, folder: string): PackageScript | undefined {
     const next = PACKAGE_MANAGERS[tool]?.(['--ignore-scripts', ...args], shell) ?? LAUNCHERS[tool]?.(args, shell);
     const { line = '', cwd: place = folder, env: variables = {}, isScript } = next ?? {};
     const name = variables['npm_lifecycle_event'];
-    const before = args.includes('--ignore-scripts') ? undefined : scriptsIn(place)[`pre${name}`];
+    const hooks = args.includes('--ignore-scripts') ? {} : scriptsIn(place);
+    const before = hooks[`pre${name}`];
     const own = isScript ? line : `exec ${lineOf(['bash', '-c', line])}`;
     const caller = {
       ...step,
@@ -323,6 +327,7 @@ function scriptOf(step: Step, folder: string): PackageScript | undefined {
     return {
       text: before === undefined ? own : `(${before}\n) || exit\n${own}`,
       source: `${before ?? ''}\n${line}`.trim(),
+      after: `post${name}` in hooks ? `post${name}` : undefined,
       caller,
       variables,
     };

@@ -243,6 +243,7 @@ function redirected(shell: Shell, redirections: readonly Syntax.Redirection[], b
       continue;
     }
     const target = one.target === undefined ? '' : textOf(shell, one.target);
+    if (one.operator === '<<<' || one.operator.startsWith('&')) shell.lacks(one.operator);
     if (!isStandard) continue;
     if (one.type === 'HereString') input = { text: `${target}\n` };
     else if (one.operator.startsWith('<'))

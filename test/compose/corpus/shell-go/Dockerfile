@@ -1,0 +1,3 @@
+FROM alpine
+COPY bin/ /
+CMD ["/shop"]

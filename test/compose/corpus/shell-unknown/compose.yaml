@@ -1,0 +1,3 @@
+services:
+  db: { image: postgres }
+  api: { build: ., ports: ['3000:3000'] }
