@@ -41,12 +41,13 @@ const SERVICE: Entries = [
     container_name hostname links networks networks.* networks.*.aliases expose ports ports.{target,published,protocol}
     scale deploy deploy.{mode,replicas}
     restart deploy.restart_policy deploy.restart_policy.{condition,max_attempts} init stop_signal stop_grace_period
-    depends_on depends_on.* depends_on.*.{condition,required}
-    healthcheck healthcheck.{test,disable,interval,timeout,retries,start_period,start_interval}
-    volumes volumes.{source,target,read_only,volume,bind} volumes.volume.{nocopy,subpath} volumes_from tmpfs
+    depends_on depends_on.* depends_on.*.condition
+    healthcheck healthcheck.{test,disable,interval,timeout,retries,start_period}
+    volumes volumes.{source,target,read_only,volume,bind} volumes.volume.subpath volumes_from tmpfs
     configs configs.{source,target} secrets secrets.{source,target}`),
   ...effect('build.context', (path) => isRemote(textOf(path))),
-  ...effect('network_mode', noneOf('host')),
+  ...effect('network_mode', noneOf('host', '')),
+  ...effect('depends_on.*.required', (isRequired) => isRequired === false),
   ...effect('volumes.type', noneOf('bind', 'volume', 'tmpfs')),
   // Proxies take their routes from labels.
   ...effect('labels deploy.labels'),
@@ -57,7 +58,7 @@ const SERVICE: Entries = [
     user group_add read_only storage_opt devices gpus models use_api_socket label_file pre_start post_start pre_stop
     cpus cpu_count cpu_percent cpu_period cpu_quota cpuset mem_limit memswap_limit blkio_config
     deploy.resources.limits deploy.resources.reservations.{devices,generic_resources} deploy.restart_policy.{delay,window}
-    volumes.{tmpfs,image} build.additional_contexts`),
+    volumes.{tmpfs,image} volumes.volume.nocopy build.additional_contexts`),
   ...effect('deploy.resources deploy.resources.reservations'),
 
   ...irrelevant(
@@ -79,6 +80,7 @@ const SERVICE: Entries = [
     cpu_shares cpu_rt_period cpu_rt_runtime mem_reservation mem_swappiness oom_kill_disable oom_score_adj
     deploy.resources.reservations.{cpus,memory}`,
   ),
+  ...irrelevant('A health check that a service waits for runs at least once a second.', 'healthcheck.start_interval'),
   ...irrelevant('Only Swarm uses it.', 'deploy.{endpoint_mode,placement,update_config,rollback_config} ports.mode'),
   ...irrelevant(
     'It concerns the terminal or the log of Docker, and Orrery records all output.',
@@ -108,7 +110,7 @@ export const ATTRIBUTES: ReadonlyMap<string, Treatment> = new Map([
   ...note(`
     models networks.*.internal volumes.*.{external,driver_opts}
     configs.*.{external,template_driver} secrets.*.{external,driver,driver_opts,template_driver}`),
-  ...effect('volumes.*.driver', noneOf('local')),
+  ...effect('volumes.*.driver', noneOf('local', '')),
   ...irrelevant('Compose ignores it.', 'version'),
   ...irrelevant(
     'It is a description.',
@@ -151,7 +153,7 @@ export function attributeNotes(model: Fields, { programs, servers }: Simulated):
         const treatment = key.includes('.') && !known.includes('*') ? undefined : ATTRIBUTES.get(path);
         if (treatment === undefined) {
           if (!key.startsWith('x-') && !INTERNAL.has(path)) notes.push(`${owner}: ${unknownText(prefix, key, known)}`);
-        } else if (isSet(item) && hasNote(treatment, item, role)) ignored.add(prefix + key);
+        } else if (hasNote(treatment, item, role)) ignored.add(prefix + key);
         else visit(item, path, `${prefix}${key}.`);
       }
     };
@@ -174,7 +176,8 @@ const isSet = (value: unknown): boolean =>
   isFields(value) ? Object.keys(value).length > 0 : listOf(value).some((one) => one !== false && one !== '');
 
 function hasNote(treatment: Treatment, value: unknown, role: 'program' | 'server' | undefined): boolean {
-  if (treatment.kind === 'note') return role === 'program' || (role === 'server' && treatment.isForServers);
+  if (treatment.kind === 'note')
+    return isSet(value) && (role === 'program' || (role === 'server' && treatment.isForServers));
   return treatment.kind === 'effect' && role === 'program' && treatment.except?.(value) === true;
 }
 

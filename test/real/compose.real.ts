@@ -12,10 +12,12 @@ import { composeFileIn, withOverrides } from '../../cli/compose/files.ts';
 import { PROJECT_FILES } from '../../cli/host/project-files.ts';
 import { ATTRIBUTES } from '../../compose/attributes.ts';
 import { documentsOf } from '../../design/import/base/sources.ts';
+import { parseEnvFile } from '../../design/import/compose/env-file.ts';
 import { keyed } from '../../design/import/compose/merge.ts';
 import { portMapping } from '../../design/import/compose/ports.ts';
 import { loadProject } from '../../design/import/compose/project.ts';
 import { environmentOf, readCompose } from '../../design/import/compose/read-compose.ts';
+import { isAccepted } from '../../sim/base/errors.ts';
 import { ConfigError } from '../../sim/index.ts';
 import { composeCase } from './compose-cases.ts';
 import { realTest } from './recording.ts';
@@ -134,6 +136,13 @@ function byOrrery(folder) {
   }
 }
 
+/** Compose parses `.env` again with its own values set, which can expose a syntax error in an operand that was not used. */
+function errorOnRereading(folder) {
+  const text = readFileSync(join(folder, '.env'), 'utf8');
+  const values = parseEnvFile(text, () => undefined, '.env');
+  return isAccepted(() => parseEnvFile(text, (name) => values.get(name), '.env')) ? undefined : 'invalid';
+}
+
 /** Returns whether Compose accepts the project. */
 function compare(files, index) {
   const folder = join(scratch, `Case.${index}`);
@@ -153,7 +162,7 @@ function compare(files, index) {
     } else {
       // A required variable that is unset is only a note.
       const pattern = real.error.includes('required variable') ? /not set/ : /Compose rejects/;
-      expect(ours.error ?? notes.find((note) => pattern.test(note))).toBeDefined();
+      expect(ours.error ?? errorOnRereading(folder) ?? notes.find((note) => pattern.test(note))).toBeDefined();
     }
   } catch (error) {
     error.message = `Case ${index}: ${real.error ?? ''}\n${error.message}\n${JSON.stringify(files, null, 2)}`;

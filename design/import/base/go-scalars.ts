@@ -11,7 +11,7 @@ const TIMESTAMP = /^(\d{4})-(\d\d?)-(\d\d?)(?:([Tt]| +)(\d\d?):(\d\d?):(\d\d?)(\
 /** Returns a number if JavaScript prints it as Go does, a string otherwise, and undefined for other kinds of scalar. */
 export function goScalar(source: string): number | string | undefined {
   if (!/^[-+.\d]/.test(source) || source.length > 400) return undefined;
-  const plain = source.startsWith('.') ? source : source.replaceAll('_', '');
+  const plain = source.startsWith('._') ? source : source.replaceAll('_', '');
   const number = integerText(plain) ?? floatText(plain);
   if (number === undefined) return INFINITE.test(source) ? undefined : (timestampText(source) ?? source);
   return String(Number(number)) === number ? Number(number) : number;

@@ -19,7 +19,10 @@ const rewritten = (value: unknown, rewrites: Rewrites): Fields =>
     ]),
   );
 
-/** Resolves the paths of a service against the folder of its file, before it is merged with those of other files. */
+/**
+ * Resolves the paths of a service against the folder of its file, before it is merged with those of other files.
+ * Merging compares entries as they are written, so `spelling` keeps that form.
+ */
 export function withPaths(service: unknown, folder: string, projectPath: ProjectPath): Fields {
   const context = (path: unknown): string => (isRemote(textOf(path)) ? textOf(path) : joinPath(folder, textOf(path)));
   return rewritten(service, {
@@ -31,7 +34,7 @@ export function withPaths(service: unknown, folder: string, projectPath: Project
         const spelling = written === joinPath('.', written) ? {} : { spelling: written };
         return { ...rewritten(one, { required: isTrue }), path: joinPath(folder, written), ...spelling };
       }),
-    volumes: (value) => listOf(value).map((one) => longVolume(one, projectPath)),
+    volumes: (value) => listOf(value).map((one) => ({ ...longVolume(one, projectPath), spelling: one })),
   });
 }
 
@@ -46,14 +49,64 @@ const distinctKeys = (value: unknown): unknown =>
 const distinctFiles = (folder: string): ((value: unknown) => unknown) =>
   distinct((entry) => at(entry, 'target') ?? `${folder}/${textOf(at(entry, 'source') ?? entry)}`);
 
+const distinctPorts = distinct((entry) => {
+  const mapping = portMapping(entry);
+  return JSON.stringify({ ...mapping, hostIp: mapping.hostIp || '0.0.0.0' });
+});
+
 /** Compose compares the targets twice: as they are written, and without `..` and trailing slashes. */
 const distinctMounts = distinct((entry) => at(entry, 'target'));
 
-const cleaned = (path: unknown): unknown =>
-  textOf(path).startsWith('/') ? joinPath('/', textOf(path)).replace(/^(?:\/\.\.(?=\/))+/, '') : path;
+function withCleanTarget(entry: unknown): Fields {
+  const { spelling: _, ...volume } = fieldsOf(entry);
+  const target = textAt(volume, 'target');
+  return target.startsWith('/')
+    ? { ...volume, target: joinPath('/', target).replace(/^(?:\/\.\.(?=\/))+/, '') }
+    : volume;
+}
+
+const isScalar = (value: unknown): boolean => value === null || typeof value !== 'object';
+const isListOf = (value: unknown, test: (item: unknown) => boolean): boolean =>
+  Array.isArray(value) && value.every(test);
+const isMapOf = (value: unknown, test: (item: unknown) => boolean): boolean =>
+  isFields(value) && Object.values(value).every(test);
+
+/** The shapes of the attributes that are read. A value of another shape would count as absent. */
+const SHAPES: readonly (readonly [attributes: string, expected: string, test: (value: unknown) => boolean])[] = [
+  [
+    'environment build.args',
+    'a list of NAME=value, or a map of single values',
+    (value) => isListOf(value, isScalar) || isMapOf(value, isScalar),
+  ],
+  [
+    'depends_on networks',
+    'a list of names, or a map of maps',
+    (value) => isListOf(value, isScalar) || isMapOf(value, (one) => one === null || isFields(one)),
+  ],
+  [
+    'command entrypoint healthcheck.test tmpfs',
+    'a string or a list of strings',
+    (value) => isScalar(value) || isListOf(value, isScalar),
+  ],
+  ['healthcheck deploy deploy.restart_policy', 'a map', isFields],
+  [
+    'image working_dir restart stop_signal stop_grace_period container_name hostname healthcheck.retries healthcheck.interval',
+    'a single value',
+    isScalar,
+  ],
+];
+
+function checkShapes(name: string, service: unknown, warn: Warn): void {
+  for (const [attributes, expected, test] of SHAPES)
+    for (const attribute of attributes.split(' ')) {
+      const value = at(service, attribute);
+      if (value !== undefined && !test(value)) warn(`${name}: Compose rejects its ${attribute}. Expected ${expected}.`);
+    }
+}
 
 /** Returns a merged service with commands as lists, one entry for each port, real booleans and no repeated entries. */
 export function canonical(name: string, service: unknown, warn: Warn): Fields {
+  checkShapes(name, service, warn);
   const words = (value: unknown, key: string): unknown => {
     if (Array.isArray(value)) return value.map(textOf);
     const split = commandWords(textOf(value));
@@ -78,7 +131,7 @@ export function canonical(name: string, service: unknown, warn: Warn): Fields {
   return rewritten(service, {
     command: words,
     entrypoint: words,
-    ports: (value) => distinct((entry) => JSON.stringify(portMapping(entry)))(listOf(value).flatMap(ports)),
+    ports: (value) => distinctPorts(listOf(value).flatMap(ports)),
     depends_on: (value) => Object.fromEntries(Object.entries(dependenciesOf(value)).map(dependency)),
     networks: keyed,
     build: (value) => rewritten(value, { args: distinctKeys }),
@@ -88,7 +141,7 @@ export function canonical(name: string, service: unknown, warn: Warn): Fields {
     environment: distinctKeys,
     labels: distinctKeys,
     env_file: distinct((entry) => `${textAt(entry, 'path')} ${textAt(entry, 'spelling')}`),
-    volumes: (value) => distinctMounts(distinctMounts(value).map((entry) => rewritten(entry, { target: cleaned }))),
+    volumes: (value) => distinctMounts(distinctMounts(value).map(withCleanTarget)),
     secrets: distinctFiles('/run/secrets'),
     configs: distinctFiles(''),
     ...Object.fromEntries(

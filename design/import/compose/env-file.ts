@@ -1,5 +1,6 @@
 /** Reads env files as Compose does. The grammar is that of the `dotenv` package of compose-go. */
 import { ConfigError } from '../../../sim/index.ts';
+import { formatList } from '../base/data.ts';
 import type { Warn } from '../base/system.ts';
 import { interpolate, type Variables } from './variables.ts';
 
@@ -21,9 +22,8 @@ export interface EnvFileOptions {
   readonly earlier?: ReadonlyMap<string, string>;
   /** Reads the format of `docker run --env-file`, which has no quotes, escapes or variables. */
   readonly isRaw?: boolean;
-  /** Receives the lines that are skipped. Omit it for a file that the program reads itself, as dotenv skips them too. */
+  /** Receives the skipped lines and unset variables. Omit it for a file that the program reads itself, with a lenient loader. */
   readonly warn?: Warn;
-  readonly onUnset?: Variables['onUnset'];
 }
 
 /**
@@ -35,16 +35,19 @@ export function parseEnvFile(
   text: string,
   outer: Variables['get'],
   file: string,
-  { earlier, isRaw = false, warn, onUnset = () => {} }: EnvFileOptions = {},
+  { earlier, isRaw = false, warn }: EnvFileOptions = {},
 ): ReadonlyMap<string, string> {
   const values = new Map<string, string>();
-  const variables: Variables = { get: (name) => outer(name) ?? values.get(name) ?? earlier?.get(name), onUnset };
+  const get: Variables['get'] = (name) => outer(name) ?? values.get(name) ?? earlier?.get(name);
+  // These are the variables that are assigned. The name after a `$` may be a part of a password.
+  const incomplete = new Set<string>();
   const invalid: number[] = [];
   let firstProblem = '';
   const onInvalid: OnInvalid = (line, problem) => {
     if (invalid.push(line) === 1) firstProblem = problem;
   };
   for (const { line, name, value, isLiteral } of (isRaw ? rawStatementsIn : statementsIn)(text, onInvalid)) {
+    const variables: Variables = { get, onUnset: () => incomplete.add(name) };
     try {
       const found = value === undefined ? outer(name) : isLiteral ? value : interpolate(value, variables, file);
       if (name === '') warn?.(`${file}:${line}: this line is skipped, because its variable has no name.`);
@@ -57,6 +60,10 @@ export function parseEnvFile(
   const others = invalid.length > 1 ? `, with ${invalid.length - 1} more` : '';
   if (invalid.length > 0)
     warn?.(`${file}:${invalid[0]}: ${firstProblem}. Compose rejects the file. This line is skipped${others}.`);
+  if (incomplete.size > 0)
+    warn?.(
+      `${file}: a variable that is not set is empty in ${formatList([...incomplete])}. For a literal $, use single quotes.`,
+    );
   return values;
 }
 

@@ -49,12 +49,18 @@ const COMMANDS = new Set(['command', 'entrypoint', 'healthcheck.test']);
 export function merge(base: unknown, over: unknown, path: readonly string[] = []): unknown {
   const attribute = path[0] === 'services' ? path.slice(2).join('.') : '';
   if (base === undefined || COMMANDS.has(attribute)) return over;
-  if (LISTS.has(attribute)) return [...entriesOf(base), ...entriesOf(over)];
+  if (LISTS.has(attribute)) return appended(entriesOf(base), entriesOf(over));
   if (over === null || over === undefined) return base;
   if (attribute === 'depends_on') return mergeMaps(dependenciesOf(base), dependenciesOf(over), path);
   if (attribute === 'networks' || attribute === 'models') return mergeMaps(keyed(base), keyed(over), path);
   if (isFields(base) && isFields(over)) return mergeMaps(base, over, path);
-  return Array.isArray(base) && Array.isArray(over) ? [...base, ...over] : over;
+  return Array.isArray(base) && Array.isArray(over) ? appended(base, over) : over;
+}
+
+/** Compose 5.5 skips an entry that the list already has. So `A=1`, `A=2` and `A=1` in a chain of `extends` give `A=2`. */
+function appended(base: readonly unknown[], over: readonly unknown[]): readonly unknown[] {
+  const seen = new Set(base.map((entry) => JSON.stringify(entry)));
+  return [...base, ...over.filter((entry) => seen.size < seen.add(JSON.stringify(entry)).size)];
 }
 
 function mergeMaps(base: Fields, over: Fields, path: readonly string[]): Fields {

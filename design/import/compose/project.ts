@@ -148,11 +148,10 @@ class Loader {
   variables(folder: string, envFiles: readonly string[], outer: Variables['get']): Variables['get'] {
     const values = new Map<string, string>();
     const variable: Variables['get'] = (name) => outer(name) ?? values.get(name);
-    const options = { warn: this.warn, onUnset: (name: string) => this.unset.add(name) };
     for (const path of envFiles.length > 0 ? envFiles : [joinPath(folder, '.env')]) {
       const text = path === '/dev/null' ? '' : this.files?.read(path);
       if (text === undefined && envFiles.length > 0) throw new ConfigError('env file', path, 'a readable text file');
-      for (const [name, value] of parseEnvFile(text ?? '', outer, path, { ...options, earlier: values }))
+      for (const [name, value] of parseEnvFile(text ?? '', outer, path, { warn: this.warn, earlier: values }))
         values.set(name, value);
     }
     return variable;

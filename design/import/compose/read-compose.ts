@@ -143,11 +143,8 @@ export function environmentOf(
       warn(`${name}: the env file ${path} cannot be read, so the addresses in it are missing.`);
     if (format !== '' && format !== 'raw')
       warn(`${name}: Compose rejects the format "${format}" of ${path}. The only format is raw.`);
-    const unset = new Set<string>();
-    const options = { earlier: values, isRaw: format === 'raw', warn, onUnset: (key: string) => unset.add(key) };
+    const options = { earlier: values, isRaw: format === 'raw', warn };
     for (const [key, value] of parseEnvFile(text ?? '', outer, path, options)) values.set(key, value);
-    if (unset.size > 0)
-      warn(`${path} refers to variables that are not set, so they are empty: ${formatList([...unset])}.`);
   }
   // A variable that `environment` only names, and that is not set, also removes the value of an env file.
   for (const [key, value] of own) {

@@ -79,7 +79,4 @@ export function interpolateAll(value: unknown, variables: Variables, where: stri
   );
 }
 
-/** Matches a line of an env file: the name, and the value in single quotes, double quotes or none. */
-export const ASSIGNMENT = /^[ \t]*(?:export[ \t]+)?([\w.-]+)[ \t]*[=:][ \t]*(?:'([^']*)'|"((?:[^"\\]|\\[^])*)"|(.*))/gm;
-
 export { parseEnvFile } from './env-file.ts';

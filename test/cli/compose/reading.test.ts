@@ -27,10 +27,11 @@ const api = (attributes, rest = '') => `services:\n  api: { image: node, ${attri
 test('an env file can refer to earlier files and to `environment`', () => {
   const { env } = read(api('env_file: [a.env, b.env, { path: c.env, format: raw }], environment: { NAME: shop }'), {
     'a.env': 'HOST=db',
-    'b.env': 'URL=$HOST/$NAME\n',
+    'b.env': 'URL=$HOST/$NAME\nZONE\n',
+    '.env': 'ZONE=north',
     'c.env': 'RAW="$HOST"',
   });
-  expect(env).toEqual({ HOST: 'db', NAME: 'shop', URL: 'db/shop', RAW: '"$HOST"' });
+  expect(env).toEqual({ HOST: 'db', NAME: 'shop', URL: 'db/shop', ZONE: 'north', RAW: '"$HOST"' });
 });
 
 test('null and the short form of depends_on replace earlier values', () => {
@@ -122,6 +123,8 @@ test.each([
     api('read_only: true, deploy: { resources: { limits: { memory: 1g } } }'),
     /^api: .*read_only, deploy\.resources\.limits/,
   ],
+  [api('environment: [{ A: 1 }]'), /environment/],
+  [api('depends_on: { a: { required: false } }', '  a: { image: node }'), /required/],
   [api('network_mode: none'), /network_mode/],
   [api('', 'volumes: { a: { external: true } }'), /volumes\.a\.external/],
   [api('networks: [front]', '  db: { image: postgres }'), /^api: .*db/],

@@ -32,6 +32,8 @@ test('invalid lines are reported by number, and their values stay private', () =
     D: '4',
   });
   expect(notes).toEqual([expect.stringMatching(/^\.env:3: (?!.*hunter2)/)]);
+  expect(read('E=a$hunter2', { warn: (note) => notes.push(note) })).toEqual({ E: 'a' });
+  expect(notes[1]).toMatch(/^(?!.*hunter2).*\bE\b/);
   expect(() => read('\nA=${hunter2')).toThrow(/^\.env:2(?!.*hunter2)/);
 });
 
