@@ -17,24 +17,25 @@ export const originalOf = (name: string): string | undefined =>
 export const startsLikeEnvFile = (text: string): boolean =>
   /^(?:export +)?[A-Z][A-Z\d_]* *=(?!=)/.test(/^[ \t]*([^\s#].*)/m.exec(text)?.[1] ?? '') && !/^\w+=\s*$/.test(text);
 
-/**
- * Returns the variables of an env file. Other loaders accept files that Compose rejects, so an invalid file is read line
- * by line, and an invalid line has everything after its `=` as its value.
- */
+const parsed = (text: string, isRaw = false): ReadonlyMap<string, string> =>
+  parseEnvFile(text, () => undefined, 'env file', { isRaw });
+
+/** Returns the variables of an env file. Other loaders accept a `$` that Compose rejects, and then keep it. */
 export function variablesIn(text: string): ReadonlyMap<string, string> {
   try {
-    return parseEnvFile(text, () => undefined, 'env file');
+    return parsed(text);
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
-    if (text.includes('\n')) return new Map(text.split('\n').flatMap((line) => [...variablesIn(line)]));
-    const at = text.indexOf('=');
-    return new Map(at < 1 ? [] : [[text.slice(0, at).trim(), text.slice(at + 1).replaceAll(/^[\s"']+|\r/g, '')]]);
+    return literalVariablesIn(text);
   }
 }
 
+/** Returns everything after each `=`, as `format: raw` and the simplest loaders do. */
+export const rawVariablesIn = (text: string): ReadonlyMap<string, string> => parsed(text, true);
+
 /** Returns the variables without interpolation, as Node and dotenv give them to a program. */
 export const literalVariablesIn = (text: string): ReadonlyMap<string, string> =>
-  new Map([...variablesIn(text.replaceAll('$', DOLLAR))].map(([name, value]) => [name, value.replaceAll(DOLLAR, '$')]));
+  new Map([...parsed(text.replaceAll('$', DOLLAR))].map(([name, value]) => [name, value.replaceAll(DOLLAR, '$')]));
 
 /** Returns an env file in which the lines of some variables are replaced. All other lines stay as they are. */
 export function withChanges(text: string, changes: Readonly<Record<string, string>>): string {

@@ -23,7 +23,7 @@ export const textOfFile = (path: string): string | undefined =>
     return stats?.isFile() === true && stats.size <= MAX_BYTES ? decodedLeniently(readFileSync(path)) : undefined;
   });
 
-export class RunSecrets {
+class RunSecrets {
   /** The folder of the scenario file, at which the paths in `world.uses` start. */
   folder = '.';
   readonly #world: World;
@@ -56,6 +56,7 @@ export class RunSecrets {
     if (uses.size !== this.#usesSeen) asHost(() => uses.forEach((_, path) => this.#notice(resolve(this.folder, path))));
     this.#usesSeen = uses.size;
     if (this.#pending.length > 0) asHost(() => this.#examine());
+    if (this.#mask.isEmpty) return data;
     const names = nodes.flatMap(({ id, component }) => [id, component?.name ?? id]);
     return this.#mask.data(data, names);
   }

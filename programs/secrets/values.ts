@@ -2,7 +2,7 @@
  * Decides which values of an env file are masked. A program always gets the real values, so a wrong guess costs only
  * readability, and the rule is generous: everything that does not look like an ordinary setting is a secret.
  */
-import { isEnvFile, literalVariablesIn, startsLikeEnvFile, variablesIn } from './env-text.ts';
+import { isEnvFile, literalVariablesIn, rawVariablesIn, startsLikeEnvFile, variablesIn } from './env-text.ts';
 
 export interface Secret {
   /** The variable, or the name of a file that is one secret. */
@@ -97,11 +97,17 @@ export function secretsIn(file: string, text: string): readonly Secret[] {
   const expanded = variablesIn(text);
   const isAssignments = isEnvFile(file) || startsLikeEnvFile(text) || /^[\w.-]+ *=.*\n+[\w.-]+ *=/m.test(text);
   if (!isAssignments) return secretsOf(file, text.trim(), isSecret('secret', text.trim()) && !URL_START.test(text));
-  const literal = [...literalVariablesIn(text)].filter(([name, value]) => expanded.get(name) !== value);
+  // Loaders disagree about `$`, about comments and about a missing quote. The quotes around a value hide nothing.
+  const literal = literalVariablesIn(text);
+  const raw = [...rawVariablesIn(text)].filter(([name, value]) => literal.has(name) !== /^["']/.test(value));
+  const others = (reading: string, variables: Iterable<readonly [string, string]>): readonly Secret[] =>
+    [...variables]
+      .filter(([name, value]) => expanded.get(name) !== value)
+      .flatMap(([name, value]) => secretsOf(name, value))
+      .map((one) => ({ ...one, part: `${reading} ${one.part ?? 'value'}` }));
   return [
     ...[...expanded].flatMap(([name, value]) => secretsOf(name, value)),
-    ...literal.flatMap(([name, value]) =>
-      secretsOf(name, value).map((one) => ({ ...one, part: `literal ${one.part ?? 'value'}` })),
-    ),
+    ...others('literal', literal),
+    ...others('raw', raw),
   ];
 }

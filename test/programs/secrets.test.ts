@@ -23,6 +23,9 @@ test.each([
   ['ACCOUNT={"auth":{"private_key":"a\\"bcdef"}}', 'a"bcdef'],
   ['API_KEYS=first1,second2', 'second2'],
   ['API_KEY=ab$cd-efgh', 'ab$cd-efgh'],
+  ['API_KEY=abc #def', 'abc #def'],
+  ['API_KEY="rainbow', '"rainbow'],
+  ['API_KEY=rain${bow', 'rain${bow'],
   ['not an assignment\nAPI_KEY=rainbow', 'rainbow'],
 ])('%j masks %j', (line, secret) => {
   expect(maskOf(line).text(`got <${secret}>`)).toMatch(/^got <\[masked [\w ]+\]>$/);
