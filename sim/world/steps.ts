@@ -48,6 +48,8 @@ export interface StepCall {
 export interface Action {
   readonly verb: StepVerb;
   readonly name: string;
+  /** The real name, if `name` has a masked secret. A fault can wait for either. */
+  readonly unmasked?: string;
   /** The node at the other end of a message. */
   readonly peer: Node | undefined;
   /** Absent for a one-way message. */
@@ -84,6 +86,7 @@ export class StepWatcher {
   private readonly world: World;
   private readonly listener: (step: NodeStep) => void;
   private readonly phases: string[] = [];
+  private readonly maskedNames = new Map<string, string>();
   private open: OpenStep | undefined = undefined;
   private last!: OpenStep;
 
@@ -141,8 +144,16 @@ export class StepWatcher {
       step.from = phases[index] ?? '';
       if (phase !== step.from) actions.push({ verb: 'becomes', name: phase, peer: undefined });
       phases[index] = phase;
+      if (this.world.mask !== undefined) step.actions = actions.map((action) => this.masked(action));
       if (actions.length > 0) this.listener(step);
     }
+  }
+
+  /** Findings and regression tests name steps, and a route or key can contain a secret. */
+  private masked(action: Action): Action {
+    const name = this.maskedNames.get(action.name) ?? this.world.mask?.(action.name) ?? action.name;
+    this.maskedNames.set(action.name, name);
+    return name === action.name ? action : { ...action, name, unmasked: action.name };
   }
 
   /** The messages and timers of a program are TCP segments and ticks of its event loop, so they are left out. */

@@ -4,7 +4,9 @@ import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { Mask } from '../../programs/secrets/mask.ts';
 import { secretsIn } from '../../programs/secrets/values.ts';
+import { matcherOf } from '../../sim/faults/inject/step-match.ts';
 import { ConfigError } from '../../sim/index.ts';
+import { StepWatcher } from '../../sim/world/steps.ts';
 
 const maskOf = (text, file = '.env') => new Mask().add(secretsIn(file, text));
 
@@ -98,4 +100,15 @@ test('an error keeps its class', () => {
   const error = maskOf('PASSWORD=rainbow').data(new ConfigError('url', 'a:rainbow', 'a URL'));
   expect(error).toBeInstanceOf(ConfigError);
   expect(inspect(error)).not.toContain('rainbow');
+});
+
+test('a step is named with its mask, and a fault can wait for either name', () => {
+  const node = { id: 'api', index: 0, status: 'up', phase: '' };
+  const mask = maskOf('HOOK=http://hooks.test/quiet-door');
+  const steps = [];
+  const watcher = new StepWatcher({ now: 0, mask: (data) => mask.data(data) }, (step) => steps.push(step));
+  watcher.report(node, { verb: 'sends', name: 'POST /quiet-door' });
+  watcher.flush();
+  const names = ['POST /quiet-door', 'POST /[masked HOOK secret]', 'POST /other'];
+  expect(names.map((sends) => matcherOf({ sends })(steps[0])?.name)).toEqual([names[1], names[1], undefined]);
 });

@@ -30,7 +30,9 @@ export function matcherOf(wanted: FaultStep): (step: NodeStep) => Action | undef
   const verb = verbOf(wanted);
   const name = wanted[verb] as string;
   const matches = (action: Action): boolean =>
-    action.verb === verb && isNamed(action.name, name) && isAmong(action.peer?.id, wanted.peer);
+    action.verb === verb &&
+    (isNamed(action.name, name) || (action.unmasked !== undefined && isNamed(action.unmasked, name))) &&
+    isAmong(action.peer?.id, wanted.peer);
   return (step) => (isByNode(wanted, step) ? step.actions.find(matches) : undefined);
 }
 
