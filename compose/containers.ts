@@ -24,8 +24,8 @@ export interface ComposeProject extends Pick<Project, 'configs' | 'secrets'> {
   readonly envFiles: EnvFiles;
   /** Returns the variables of the `.env` file in a folder. */
   dotenvIn(folder: string): Env;
-  /** Returns the remarks on all files that have been read. `used` is the text of the scenario's values. */
-  notes(used: string, simulated?: Simulated): readonly string[];
+  /** Returns the remarks on all files that have been read. */
+  notes(simulated?: Simulated): readonly string[];
 }
 
 export function readContainers(
@@ -98,8 +98,8 @@ export function readContainers(
       const env = parseEnvFile(envFiles.files.read(`${folder}/.env`) ?? '', () => undefined, `${folder}/.env`);
       return Object.fromEntries(env);
     },
-    notes: (used, simulated = { programs: [], servers: [] }) => [
-      ...notesOf({ system, settings, envFiles }, warnings, used),
+    notes: (simulated = { programs: [], servers: [] }) => [
+      ...notesOf({ system, settings, envFiles }, warnings),
       ...attributeNotes(project.model, simulated),
     ],
   };
@@ -117,7 +117,6 @@ function checkName(name: string, file: string): void {
 function notesOf(
   { system, settings, envFiles }: Pick<ComposeProject, 'system' | 'settings' | 'envFiles'>,
   warnings: ReadonlySet<string>,
-  used: string,
 ): readonly string[] {
   return [
     ...[...system.inactive].map(([name, reason]) =>
@@ -126,7 +125,7 @@ function notesOf(
         : `${name}: not started (${reason.replace(/--profile (.*)/, 'profiles: [$1] in x-orrery')}).`,
     ),
     ...warnings,
-    ...envFiles.notes(used),
+    ...envFiles.notes(),
   ];
 }
 

@@ -45,11 +45,10 @@ const MAX_INSTANCES = 250;
 export function planOf(project: ComposeProject, files: Files, folder: string): ScenarioPlan {
   const planner = new Planner(project, files, folder);
   planner.addAll();
-  const used = JSON.stringify(planner.entries);
   const { entries, jobs } = planner;
   const taken = takeSetupSteps(entries, jobs, (job) => planner.usesOnlyServices(job));
   const containers = containerOptionsOf(planner, planner.sources);
-  const notes = unique([...planner.notes, ...project.notes(used)]).map((note) => note.replaceAll(`${folder}/`, ''));
+  const notes = unique([...planner.notes, ...project.notes()]).map((note) => note.replaceAll(`${folder}/`, ''));
   if (planner.programs.size === 0) {
     const expected =
       'a project with a Go or Node service, which has `build`, or a golang or node image with a mounted folder';

@@ -61,7 +61,7 @@ export class EnvFiles {
   }
 
   /** Returns the guesses about the env files. They concern the whole project, and not one service. */
-  notes(_used?: string): readonly string[] {
+  notes(): readonly string[] {
     const guess = ({ name }: Rule, text: string): string => `${text} [${name}]`;
     const listed = (rule: Rule, text: string, names: ReadonlySet<string>): readonly string[] =>
       names.size === 0 ? [] : [guess(rule, `${text}: ${formatList([...names])}.`)];

@@ -18,7 +18,7 @@ function read(compose, files = {}, named?) {
     paths.map((name) => ({ name, text: readText(name, 'file') })),
     { files: PROJECT_FILES },
   );
-  const notes = loaded.notes('', { programs: ['api'], servers: ['db'] });
+  const notes = loaded.notes({ programs: ['api'], servers: ['db'] });
   return { ...loaded, folder, notes, ...loaded.containers.find(({ name }) => name === 'api') };
 }
 
