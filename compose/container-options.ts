@@ -1,5 +1,7 @@
 /** Builds the option `containers` of `machines()`, which has the settings that Docker applies at run time. */
 import type { Fields } from '../design/import/base/data.ts';
+import { isInside } from '../programs/os/base/host-paths.ts';
+import type { FileLayout } from './container-files.ts';
 import { dependenciesOf, startsSlowly } from './dependencies.ts';
 import type { Draft } from './draft.ts';
 import { healthCheckOf } from './health-checks.ts';
@@ -28,10 +30,9 @@ export function containerOptionsOf(
         container,
         entries.filter((entry) => plan.entries.includes(entry)),
       );
-  const place = (container: Container, path: string): string => {
-    const program = sources.get(plan.programs.get(container)?.at(-1) as Entry) as NodeProgram;
-    return layoutOf(plan, container, program)?.place(path) ?? path;
-  };
+  const layoutIn = (container: Container): FileLayout | undefined =>
+    layoutOf(plan, container, sources.get(plan.programs.get(container)?.at(-1) as Entry) as NodeProgram);
+  const place = (container: Container, path: string): string => layoutIn(container)?.place(path) ?? path;
   const countOf = (entries: readonly Entry[]): number =>
     entries.reduce((sum, entry) => sum + Number(entry.options['instances'] ?? 1), 0);
   const volumes = volumeOptionsOf(plan, new Map([...running].map(([one, entries]) => [one, countOf(entries)])), place);
@@ -50,17 +51,35 @@ export function containerOptionsOf(
     const isAwaited = [...dependencies].some(
       ([other, all]) => all[container.name] === 'healthy' && running.get(other)?.length !== 0,
     );
+    const mounted = withOwnFolders(plan, container, entries, volumes.get(container) ?? {}, layoutIn(container)?.cwd);
     for (const entry of entries)
       options[entry.name] = {
         restart: restartFor(plan, container, entry),
         dependsOn: unlessEmpty(dependencies.get(container) ?? {}),
         healthcheck: isAwaited && entry.name === container.name ? healthCheckOf(container, image, plan) : undefined,
-        volumes: unlessEmpty(volumes.get(container) ?? {}),
+        volumes: unlessEmpty(mounted),
         stopGrace: stopGraceOf(container),
         ...(!plan.jobs.includes(entry.name) && signalsOf(container, image, sources.get(entry) as NodeProgram, plan)),
       };
   }
   return options;
+}
+
+/** The programs of one container have machines of their own, so they share the folders that they usually write to. */
+function withOwnFolders(
+  plan: Draft,
+  { name }: Container,
+  entries: readonly Entry[],
+  volumes: Fields,
+  cwd: string | undefined,
+): Fields {
+  if (entries.length < 2) return volumes;
+  const isMounted = (path: string): boolean => Object.keys(volumes).some((mount) => isInside(path, mount));
+  const own = [cwd ?? [], '/tmp'].flat().filter((path) => !isMounted(path));
+  if (entries.every(({ options }) => options['instances'] === undefined))
+    return { ...Object.fromEntries(own.map((path) => [path, { shared: `${name}:${path}` }])), ...volumes };
+  plan.note(name, 'its earlier steps run once for all replicas, which see their files only in volumes.');
+  return volumes;
 }
 
 /** Docker would repeat a job or a step after a success too, with its whole container. Here only a failure repeats it. */

@@ -151,6 +151,12 @@ test('a program is at its WORKDIR, with the files that are copied, mounted or gr
   expect(lines('plain')).toEqual(['/usr/src/app laptop usual undefined']);
 }, 30_000);
 
+test("the steps of an entry script see each other's files", async () => {
+  const files = { 'first.js': "require('fs').writeFileSync('made', 'yes')" };
+  const api = { run: "console.log(fs.readFileSync('made', 'utf8'))", command: 'sh -c "node first.js && node api.js"' };
+  expect((await run(plan({ api }, { files }))).lines('api')).toEqual(['yes']);
+}, 30_000);
+
 test('a package keeps its place in a mounted repository', async () => {
   const api = { image: 'node', working_dir: '/repo/api', volumes: ['.:/repo'], command: 'node main.js' };
   const main =

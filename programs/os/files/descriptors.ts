@@ -19,6 +19,8 @@ export interface OpenFile extends Syncable {
   /** Whether each write includes an fsync, as with O_SYNC. */
   readonly syncs: boolean;
   position: number;
+  /** Whether it was opened through a read-only mount. */
+  readonly isOnReadOnly?: boolean;
 }
 
 /** Node itself uses the descriptors from 3 up to this one. */
@@ -49,12 +51,19 @@ export class Descriptors {
 
   add(file: Omit<OpenFile, 'seenErrors'>): number {
     while (this.open.has(this.lowest)) this.lowest++;
-    this.open.set(this.lowest, { ...file, seenErrors: file.node.syncErrors });
+    this.open.set(this.lowest, {
+      ...file,
+      seenErrors: file.node.syncErrors,
+      isOnReadOnly: file.node.store?.isReadOnly === true,
+    });
     return this.lowest;
   }
 
   get(fd: number): OpenFile {
-    return this.open.get(fd) ?? fail('EBADF');
+    const file = this.open.get(fd) ?? fail('EBADF');
+    // Another machine may have entered the store since, through a mount of the other kind.
+    if (file.node.store !== undefined) file.node.store.isReadOnly = file.isOnReadOnly === true;
+    return file;
   }
 
   close(fd: number): void {

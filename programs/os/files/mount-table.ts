@@ -110,7 +110,8 @@ export class MountTable {
     }
     const origin = project.mounts.toHost(path);
     const rootIn = (image: Image): SharedVolume => ({ root: image.find(bytesOf(path)) as Inode, origin });
-    if (name === undefined) return rootIn(isReadOnly === true ? new Image(project, newStore()) : this.image);
+    if (name === undefined || Object.hasOwn(project.files, path))
+      return rootIn(isReadOnly === true ? new Image(project, newStore()) : this.image);
     if (!shared.has(name)) {
       const plain = { ...project, files: {}, mounts: project.mounts.withoutCopiesIn(path) };
       shared.set(name, rootIn(new Image(plain, newStore())));

@@ -1,0 +1,2 @@
+sleep 5
+exec node server.js
