@@ -4,7 +4,7 @@ import { groupBy, textOf, unique } from '../design/import/base/data.ts';
 import { joinPath } from '../design/import/base/sources.ts';
 import type { Draft } from './draft.ts';
 import { goProgramsOf, usualGoSetupOf } from './go-programs.ts';
-import { CREATES_TABLES, EMPTY_DATABASE } from './guesses/programs.ts';
+import { CREATES_TABLES } from './guesses/programs.ts';
 import type { Container, Entry } from './model.ts';
 import { nodeProgramsOf } from './node-programs.ts';
 import { portsOf } from './ports.ts';
@@ -63,12 +63,6 @@ function addUsualSetup(plan: Draft): void {
     const { programs, migrations } =
       usualGoSetupOf(owner, plan.imageOf(owner), plan) ??
       usualSetupOf(owner, { folder, env: plan.imageOf(owner).env }, plan);
-    if (programs.length + migrations.length > 0)
-      plan.guess(
-        EMPTY_DATABASE,
-        owner.name,
-        'nothing creates the tables, so the migrations of its package are applied.',
-      );
     addSetup(owner, { migrations }, servicesFor(plan, owner), plan);
     plan.setup.push(...programs.map((one) => ({ name: owner.name, options: programOptionsOf(plan, owner, one) })));
   }

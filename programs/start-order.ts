@@ -50,7 +50,8 @@ export function inStartOrder(
   world: World,
   containers: Containers,
 ): ProgramActor {
-  let awaited = awaitedBy(layout, machine);
+  // A container's own condition for a machine is more exact.
+  let awaited = awaitedBy(layout, machine).filter((name) => !containers.awaitsHealth(machine, name));
   const { process } = actor;
   if ((awaited.length === 0 && !containers.hasDependencies(machine)) || process === undefined) return actor;
   const isReady = (name: string): boolean => {

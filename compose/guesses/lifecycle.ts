@@ -32,3 +32,15 @@ export const HEALTH_BY_PORT: Rule = {
   description:
     'A health check that is no HTTP request, port probe or file test succeeds once the program listens on its port, if it has one.',
 };
+
+export const HEALTH_BY_REQUEST: Rule = {
+  name: 'health-by-request',
+  description:
+    'A health check that runs a Node script or searches a response succeeds when the request in it gets a status below 400.',
+};
+
+/** The port and the path in the options of `http.request`. */
+export const REQUEST_OPTIONS: { readonly port: RegExp; readonly path: RegExp } = {
+  port: /\bport['"]?\s*:\s*['"]?(\d+)/,
+  path: /\bpath['"]?\s*:\s*['"`](\/[^\s'"`]*)/,
+};

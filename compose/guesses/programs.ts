@@ -41,10 +41,5 @@ export const MISSING_SECRET: Rule = {
   description: 'A Compose secret that is external, or whose file or variable is missing, has the text `secret`.',
 };
 
-export const EMPTY_DATABASE: Rule = {
-  name: 'empty-database',
-  description: "If nothing creates PostgreSQL's tables, the package's migration and seed scripts run before the start.",
-};
-
-/** The name or the command of a job that creates tables. */
+/** The name or the command of a job that creates tables, so that the rule `usual-setup` does not apply. */
 export const CREATES_TABLES: RegExp = /migrat|schema|db/i;

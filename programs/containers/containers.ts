@@ -67,6 +67,11 @@ export class Containers {
     return (this.byMachine.get(machine)?.dependsOn.length ?? 0) > 0;
   }
 
+  awaitsHealth(machine: string, other: string): boolean {
+    const { dependsOn = [] } = this.byMachine.get(machine) ?? {};
+    return dependsOn.some(([name, condition]) => name === other && condition === 'healthy');
+  }
+
   /** Returns the reason why a machine cannot have its first start yet, if there is one. */
   obstacleOf(machine: string): string | undefined {
     const unmet = this.unmet.get(machine)?.filter(([other, condition]) => !this.hasReached(other, condition)) ?? [];

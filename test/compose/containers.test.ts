@@ -193,6 +193,23 @@ test('a dependent starts when the health check first succeeds, and never after i
   expect(undecided(result)).toEqual(['b starts']);
 }, 30_000);
 
+test.each([
+  ['curl -fsS localhost:$$PORT/up || exit 1', { port: 81, path: '/up' }],
+  ['curl http://127.0.0.1:$${OTHER:-82}/up', { port: 82 }],
+  ['nc -z localhost 83', { port: 83 }],
+  ['node probe.js', { port: 81, path: '/ready' }],
+  [`node -e "fetch('http://localhost:84/a').then((r) => process.exit(r.ok ? 0 : 1))"`, { port: 84, path: '/a' }],
+  ['./unknown', { port: 81 }],
+])('the health check %j is %j', (command, expected) => {
+  const files = { 'probe.js': "require('http').get({ port: process.env.PORT || 1, path: '/ready' })" };
+  const api = { run: '', environment: { PORT: 81 }, healthcheck: { test: command } };
+  const { containers } = plan(
+    { api, web: { run: '', depends_on: { api: { condition: 'service_healthy' } } } },
+    { files },
+  );
+  expect(containers.api.healthcheck).toEqual({ ...expected, within: '90s' });
+});
+
 test('a server refuses connections while it starts, which only a program without a way to recover fails', async () => {
   const connect = "require('net').connect(80, 'db', () => console.log('connected'))";
   const planned = plan({

@@ -12,6 +12,10 @@ services:
     expose: [4000]
     stop_signal: SIGINT
     stop_grace_period: 1m30s
+  search:
+    build: .
+    environment: { PORT: 5000 }
+    healthcheck: { test: node ready.js }
   web:
     build: .
     command: sh start.sh
@@ -19,3 +23,4 @@ services:
     depends_on:
       bootstrap: { condition: service_started }
       catalog: { condition: service_healthy }
+      search: { condition: service_healthy }

@@ -1,0 +1,1 @@
+fetch(`http://localhost:${process.env.PORT}/ready`).then(({ ok, status }) => process.exit(ok ? 0 : status));
