@@ -37,6 +37,9 @@ beforeAll(() => {
   }
 });
 
+/** The output of the excerpts' commands, because two pages can show the same long search. */
+const excerpted = new Map<string, string>();
+
 /** Returns stdout and stderr, interleaved as in a terminal. */
 function shownBy(command: string, cwd: string): string {
   const { GITHUB_ACTIONS: _, ...env } = process.env;
@@ -55,8 +58,14 @@ function checkConsoles(page: string): void {
   const executed = text.replace(CONSOLE, (block, marker: string, example: string | undefined, shown: string) => {
     const commands = shown.split('\n').filter((line) => COMMAND.test(line));
     expect(commands).not.toEqual([]);
-    const lines = commands.flatMap((command) => [command, shownBy(command, join(folder, example ?? ''))]);
-    if (marker.includes('excerpt')) {
+    const isExcerpt = marker.includes('excerpt');
+    const lines = commands.flatMap((command) => {
+      const key = `${example} ${command}`;
+      const output = (isExcerpt ? excerpted.get(key) : undefined) ?? shownBy(command, join(folder, example ?? ''));
+      excerpted.set(key, output);
+      return [command, output];
+    });
+    if (isExcerpt) {
       const parts = shown
         .trimEnd()
         .replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&')

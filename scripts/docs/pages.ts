@@ -3,6 +3,7 @@ import { apiPages } from './api.ts';
 import { cataloguePages } from './catalogue.ts';
 import { commandPages } from './commands.ts';
 import { compatibilityPages } from './compatibility.ts';
+import { composeRulePages } from './compose-rules.ts';
 import { yamlPages } from './yaml.ts';
 
 const NOTICE = '<!-- Generated from the source. To update it, run `npm run docs`. -->';
@@ -15,6 +16,7 @@ export async function generatedPages(): Promise<Record<string, string>> {
     ...(await commandPages()),
     ...yamlPages(),
     ...compatibilityPages(),
+    ...(await composeRulePages()),
   };
   return Object.fromEntries(Object.entries(pages).map(([path, text]) => [path, `${NOTICE}\n${text.trimEnd()}\n`]));
 }

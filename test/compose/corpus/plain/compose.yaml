@@ -1,0 +1,5 @@
+services:
+  api:
+    build: .
+    restart: always
+    ports: ['3000:3000']
