@@ -67,6 +67,11 @@ describe('ARG', () => {
     expect(stage).toMatchObject({ base: 'node:22', env: { A: 'none', B: '1' }, problems: [] });
   });
 
+  test('replaces an earlier ENV in its own stage, and not in a child', () => {
+    expect(envOf('ENV A=env', 'ARG A=arg', 'ENV B=$A').B).toBe('arg');
+    expect(built(['FROM node:22 AS one', 'ENV A=env', 'ARG A=arg', 'FROM one', 'ENV B=$A']).env.B).toBe('env');
+  });
+
   test('reaches RUN, and not the container', () => {
     const stage = built(['FROM golang:1.26', 'ARG TAGS=a', 'RUN go build'], { args: { TAGS: 'b' } });
     expect([stage.runs[0].env.TAGS, stage.env.TAGS]).toEqual(['b', undefined]);

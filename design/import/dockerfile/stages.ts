@@ -46,7 +46,7 @@ export interface Build {
 /** A stage while it is built. A child stage inherits all of it but `hasOwnCommand`. */
 interface State {
   readonly stage: Stage;
-  /** The values of ARG and ENV, of which the later counts. An ARG can lack a value. */
+  /** The values of ARG and ENV, of which the later counts within a stage. An ARG can lack a value. */
   readonly variables: ReadonlyMap<string, string | undefined>;
   readonly shell: readonly string[];
   readonly triggers: readonly Instruction[];
@@ -180,7 +180,8 @@ class Builder {
       const base = expand(written, { ...this.scopeOf(this.globals), onUnset() {} });
       if (base === '') throw new InstructionError(`the name of its image, ${written}, is empty`);
       const parent = this.named(base) ?? fresh(base);
-      this.states[index] = { ...parent, triggers: [], hasOwnCommand: false };
+      const variables = new Map([...parent.variables, ...Object.entries(parent.stage.env)]);
+      this.states[index] = { ...parent, variables, triggers: [], hasOwnCommand: false };
       return parent.triggers;
     } finally {
       if (alias !== undefined) this.indices.set(alias.toLowerCase(), index);
