@@ -21,7 +21,7 @@ const PLACES = {
   'config/deep/vault.conf': ['UNSEAL'],
   'node.env': ['FROM_FLAG'],
 };
-const EMBEDDED = ['url', 'query', 'json', 'pem'];
+const EMBEDDED = ['url', 'query', 'json', 'pem', 'file'];
 const NAMES = [...Object.values(PLACES).flat(), ...EMBEDDED];
 const SECRETS = Object.fromEntries(NAMES.map((name) => [name, `${sha(name).slice(0, 10)}+/Z${sha(name).slice(-10)}`]));
 
@@ -32,11 +32,14 @@ const FILES = {
   'more.env': `UPSTREAM=amqp://app:${encodeURIComponent(SECRETS.url)}@broker/?sig=${encodeURIComponent(SECRETS.query)}
 ACCOUNT={"private_key":"${SECRETS.json}"}
 CERTIFICATE="-----BEGIN KEY-----\n${SECRETS.pem}\n-----END KEY-----"`,
-  'compose.yaml': `services:
+  'keys/token.txt': `${SECRETS.file}\n`,
+  'compose.yaml': `secrets: { token: { file: keys/token.txt } }
+services:
   api:
     build: .
     ports: ['3000:3000']
     command: node --env-file=node.env server.js \${IN_COMMAND}
+    secrets: [token]
     env_file: [app.env, more.env]
     environment:
       RENAMED: \${INTERPOLATED}
@@ -55,6 +58,7 @@ const upstream = new URL(all.UPSTREAM);
 Object.assign(all, {
   INTERPOLATED: all.RENAMED, IN_COMMAND: process.argv[2], IN_URL: all.LINK.split('=')[1],
   url: decodeURIComponent(upstream.password), query: upstream.searchParams.get('sig'),
+  file: fs.readFileSync('/run/secrets/token', 'utf8').trim(),
   json: JSON.parse(all.ACCOUNT).private_key, pem: all.CERTIFICATE.split('\\n')[1],
 });
 const values = ${JSON.stringify(NAMES)}.map((name) => all[name]);
@@ -109,7 +113,7 @@ function commandsIn(cwd) {
 test('a failing run of the written scenario, its replay and its log show no secret @slow', () => {
   const cwd = project({ ...FILES, always: '' });
   const { orrery, leaks } = commandsIn(cwd);
-  expect(NAMES).toHaveLength(20);
+  expect(NAMES).toHaveLength(21);
   expect(orrery('init', '--from', 'compose.yaml').status).toBe(0);
   const reporters = ['list', 'html', 'junit=orrery-report/junit.xml'].flatMap((one) => ['-r', one]);
   expect(orrery('run', 'compose.orrery.ts', ...reporters).status).toBe(1);
