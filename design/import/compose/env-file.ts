@@ -57,6 +57,8 @@ export function parseEnvFile(
       throw new ConfigError(`${file}:${line}`, name, `a value with ${error.expected}`);
     }
   }
+  if (!text.includes('\n') && /\r./.test(text))
+    warn?.(`${file}: its lines end with CR, so Compose reads it as one line. Save it with LF or CRLF.`);
   const others = invalid.length > 1 ? `, with ${invalid.length - 1} more` : '';
   if (invalid.length > 0)
     warn?.(`${file}:${invalid[0]}: ${firstProblem}. Compose rejects the file. This line is skipped${others}.`);

@@ -37,6 +37,12 @@ test('invalid lines are reported by number, and their values stay private', () =
   expect(() => read('\nA=${hunter2')).toThrow(/^\.env:2(?!.*hunter2)/);
 });
 
+test('a file whose lines end with CR is one line, with a note', () => {
+  const notes = [];
+  expect(read('A=1\rB=2\r', { warn: (note) => notes.push(note) })).toEqual({ A: '1\rB=2' });
+  expect(notes).toHaveLength(1);
+});
+
 const name = fc.stringMatching(/^[A-Z_][A-Z\d_]{0,3}$/);
 const text = fc.string({ unit: fc.constantFrom(...'aA0 \t\n\r#=:-+?"\'\\${}é😀') });
 const escaped = (value) => value.replaceAll(/["\\$]/g, '\\$&');
