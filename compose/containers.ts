@@ -1,7 +1,7 @@
 /** Loads the started services of a Compose project. The variables of the shell are never read. */
 import { at, fieldsOf, formatList, listAt, textAt, textOf, unique, type Fields } from '../design/import/base/data.ts';
 import { documentsOf, folderOf, joinPath, REPLACES, type Files } from '../design/import/base/sources.ts';
-import type { ConfigFile, System } from '../design/import/base/system.ts';
+import type { ConfigFile, System, Warn } from '../design/import/base/system.ts';
 import { fileListIn, fileListWith } from '../design/import/compose/file-list.ts';
 import { keyed } from '../design/import/compose/merge.ts';
 import { loadProject, type ComposeOptions, type Project } from '../design/import/compose/project.ts';
@@ -45,13 +45,9 @@ export function readContainers(
   const envFiles = new EnvFiles(options.files, sources.map(({ text }) => text).join('\n'));
   const settings = new Settings(sources, written);
   const { profiles, env_file: variableFiles = [] } = settings.data;
-  const list = fileListWith(file, options.files) ?? fileListIn(folderOf(file), options.files);
-  const unread = list?.paths.filter((path) => !sources.some(({ name }) => name === path)) ?? [];
-  if (unread.length > 0)
-    warn(`COMPOSE_FILE in .env lists files that are not read, because others were named: ${formatList(unread)}.`);
   const safe = {
     files: envFiles.files,
-    startedIn: list?.folder ?? folderOf(file),
+    startedIn: startFolderOf(sources, options.files, warn),
     profiles: options.profiles ?? profiles,
     envFiles: options.envFiles ?? [variableFiles].flat().map((path) => joinPath(folderOf(file), path)),
   };
@@ -69,20 +65,8 @@ export function readContainers(
     const { name } = workload;
     checkName(name, file);
     const service = fieldsOf(project.services[name]);
-    const aliases = [
-      service['container_name'],
-      service['hostname'],
-      ...Object.values(keyed(service['networks'])).flatMap((network) => listAt(network, 'aliases')),
-      ...links.flatMap(([alias, target]) => (target === name ? alias : [])),
-    ].map((alias) => textOf(alias).toLowerCase());
     const env = Object.fromEntries(environmentOf(name, service, project, safe, warn));
-    return {
-      name,
-      service,
-      workload,
-      env,
-      aliases: unique(aliases).filter((one) => one !== '' && one !== name.toLowerCase()),
-    };
+    return { name, service, workload, env, aliases: aliasesOf(name, service, links) };
   });
   return {
     file,
@@ -103,6 +87,26 @@ export function readContainers(
       ...attributeNotes(project.model, simulated),
     ],
   };
+}
+
+/** Returns the folder in which Compose is started: that of the `.env` with `COMPOSE_FILE`, or else of the first file. */
+function startFolderOf(sources: readonly ConfigFile[], files: Files, warn: Warn): string {
+  const file = sources[0]?.name ?? '';
+  const list = fileListWith(file, files) ?? fileListIn(folderOf(file), files);
+  const unread = list?.paths.filter((path) => !sources.some(({ name }) => name === path)) ?? [];
+  if (unread.length > 0)
+    warn(`COMPOSE_FILE in .env lists files that are not read, because others were named: ${formatList(unread)}.`);
+  return list?.folder ?? folderOf(file);
+}
+
+function aliasesOf(name: string, service: Fields, links: readonly (readonly [string, string])[]): readonly string[] {
+  const aliases = [
+    service['container_name'],
+    service['hostname'],
+    ...Object.values(keyed(service['networks'])).flatMap((network) => listAt(network, 'aliases')),
+    ...links.flatMap(([alias, target]) => (target === name ? alias : [])),
+  ].map((alias) => textOf(alias).toLowerCase());
+  return unique(aliases).filter((one) => one !== '' && one !== name.toLowerCase());
 }
 
 function checkName(name: string, file: string): void {

@@ -21,7 +21,7 @@ function integerText(text: string): string | undefined {
   const [, sign, digits, octal] = INTEGER.exec(text) ?? [];
   if (sign === undefined || text === '-0') return undefined;
   const size = BigInt(digits ?? `0o0${octal}`);
-  const limit = sign === '' ? 2n ** 64n : 2n ** 63n + (sign === '-' ? 1n : 0n);
+  const limit = sign === '' ? 1n << 64n : (1n << 63n) + (sign === '-' ? 1n : 0n);
   return size < limit ? String(sign === '-' ? -size : size) : undefined;
 }
 

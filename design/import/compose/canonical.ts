@@ -104,20 +104,9 @@ function checkShapes(name: string, service: unknown, warn: Warn): void {
     }
 }
 
-/** Returns a merged service with commands as lists, one entry for each port, real booleans and no repeated entries. */
+/** Returns a merged service with one entry for each port, real booleans and no repeated entries. */
 export function canonical(name: string, service: unknown, warn: Warn): Fields {
   checkShapes(name, service, warn);
-  const words = (value: unknown, key: string): unknown => {
-    if (Array.isArray(value)) return value.map(textOf);
-    const split = commandWords(textOf(value));
-    if (split === undefined)
-      warn(`${name}: Compose rejects its ${key}, which has an open quote or an unquoted parenthesis.`);
-    else if (split.operator !== undefined)
-      warn(
-        `${name}: its ${key} ends at the first ${split.operator}, because Compose runs no shell. To run all of it, use sh -c "…".`,
-      );
-    return split?.words ?? value;
-  };
   const ports = (entry: unknown): readonly unknown[] => {
     const single = singlePorts(entry);
     if (single === undefined)
@@ -129,8 +118,6 @@ export function canonical(name: string, service: unknown, warn: Warn): Fields {
     { condition: 'service_started', required: true, ...rewritten(how, { required: isTrue, restart: isTrue }) },
   ];
   return rewritten(service, {
-    command: words,
-    entrypoint: words,
     ports: (value) => distinctPorts(listOf(value).flatMap(ports)),
     depends_on: (value) => Object.fromEntries(Object.entries(dependenciesOf(value)).map(dependency)),
     networks: keyed,
@@ -148,4 +135,20 @@ export function canonical(name: string, service: unknown, warn: Warn): Fields {
       ['tmpfs', 'expose', 'links', 'profiles', 'volumes_from'].map((key) => [key, distinct(textOf)]),
     ),
   });
+}
+
+/** Splits the commands that remain after all files are merged. */
+export function withCommandLists(name: string, service: unknown, warn: Warn): Fields {
+  const words = (value: unknown, key: string): unknown => {
+    if (Array.isArray(value)) return value.map(textOf);
+    const split = commandWords(textOf(value));
+    if (split === undefined)
+      warn(`${name}: Compose rejects its ${key}, which has an open quote or an unquoted parenthesis.`);
+    else if (split.operator !== undefined)
+      warn(
+        `${name}: its ${key} ends at the first ${split.operator}, because Compose runs no shell. To run all of it, use sh -c "…".`,
+      );
+    return split?.words ?? value;
+  };
+  return rewritten(service, { command: words, entrypoint: words });
 }

@@ -5,7 +5,7 @@ import type { Warn } from '../base/system.ts';
 import { interpolate, type Variables } from './variables.ts';
 
 /** One statement of an env file. */
-export interface Statement {
+interface Statement {
   readonly line: number;
   readonly name: string;
   /** The value without its quotes and escapes. A bare name, which inherits its value, has none. */
@@ -70,7 +70,7 @@ export function parseEnvFile(
 }
 
 /** Returns the statements of a file in Compose's default format. */
-export function statementsIn(text: string, onInvalid: OnInvalid = () => {}): readonly Statement[] {
+function statementsIn(text: string, onInvalid: OnInvalid): readonly Statement[] {
   const gap = /(?:\p{White_Space}+|#[^\n]*)/uy;
   const head = /(?:export[ \t\f\r]+)?([\p{L}\p{N}_.[\]\t\v\f\r \x85\xa0-]*)(?:([=:])[\t\v\f\r \x85\xa0]*|(?=\n|$))/uy;
   const statements: Statement[] = [];

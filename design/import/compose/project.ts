@@ -11,7 +11,7 @@ import {
   type SourceDocument,
 } from '../base/sources.ts';
 import type { Warn } from '../base/system.ts';
-import { canonical, isRemote, withPaths } from './canonical.ts';
+import { canonical, isRemote, withCommandLists, withPaths } from './canonical.ts';
 import { parseEnvFile } from './env-file.ts';
 import { fileListWith } from './file-list.ts';
 import { merge, withoutTagged, withoutTags } from './merge.ts';
@@ -83,7 +83,9 @@ export function loadProject(documents: readonly SourceDocument[], options: Compo
       `These variables are not set, so they are empty: ${formatList([...loader.unset])}. Set them in .env if they hold addresses.`,
     );
   return {
-    services: mapValues(model['services'], (service) => withVolumeNames(fieldsOf(service), fieldsOf(model['volumes']))),
+    services: mapValues(model['services'], (service, name) =>
+      withVolumeNames(withCommandLists(name, service, warn), fieldsOf(model['volumes'])),
+    ),
     configs: fieldsOf(model['configs']) as Project['configs'],
     secrets: fieldsOf(model['secrets']) as Project['secrets'],
     model,

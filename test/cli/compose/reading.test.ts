@@ -114,6 +114,10 @@ test('a command ends at an operator of the shell, with a note', () => {
   });
 });
 
+test('a command that a later file replaces gets no note', () => {
+  expect(read(api('command: a && b'), { 'compose.override.yaml': api('command: c') }).notes).toEqual([]);
+});
+
 test.each([
   [api('enviroment: [A=1]'), /^api: enviroment .*environment\?/],
   [api('healthcheck: { intervall: 1s }'), /healthcheck\.interval\?/],
