@@ -12,6 +12,7 @@ import { factoryOf, isClient, titleOf } from './servers/products.ts';
 import { isRedisReplica, REDIS_VARIABLES, redisOptions } from './servers/redis.ts';
 import { hostsOf, Server, type Options } from './servers/server.ts';
 import { noteOtherCommands } from './services.ts';
+import { commandsOf } from './setup-commands.ts';
 
 interface Product {
   readonly options: (server: Server) => Options;
@@ -42,10 +43,10 @@ function isLeftOut(server: Server, factory: string): boolean {
 }
 
 function entryOf(server: Server, factory: string): Entry {
-  const { container, commands, plan } = server;
+  const { container, image, files, plan } = server;
+  const commands = commandsOf(container, image, files, plan);
   const { options, variables } = PRODUCTS[factory] as Product;
   const entry = { name: container.name, factory, options: options(server) };
-  // The SQL of a server's own command usually serves its replication or its health.
   noteOtherCommands(commands, (text) => server.note(text), factory === 'postgres');
   server.noteUnread((name) => variables?.test(name) === true);
   const supervisor = supervisorOf(container, plan);

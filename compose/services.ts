@@ -21,7 +21,7 @@ import { topicsOf } from './servers/kafka.ts';
 import { createdBy, mainDatabaseOf, migrationsOf, migrationsOption } from './servers/postgres-init.ts';
 import { clientSqlOf, hostOfClient, isSqlClient } from './servers/psql.ts';
 import { hostsOf, toolOf, type Commands } from './servers/server.ts';
-import { resourcesOf } from './setup-commands.ts';
+import { commandsOf, resourcesOf } from './setup-commands.ts';
 import { StepReader } from './steps.ts';
 
 export { SECRET_FILE_TEXT } from './servers/server.ts';
@@ -78,8 +78,9 @@ function sqlOf({ name }: Container, setup: Setup, plan: Draft): Sql {
     if (sql.migrations.length > 0) plan.guess(MIGRATION_IMAGE, name, 'it is assumed to apply all of its SQL files.');
     return sql;
   }
-  const steps = new StepReader(image, files).all().filter(isSqlClient);
-  const { migrations, unread } = clientSqlOf(steps, image, plan);
+  const reader = new StepReader(image, files);
+  const steps = reader.all().filter(isSqlClient);
+  const { migrations, unread } = clientSqlOf(steps, reader, image, plan);
   if (unread.length > 0)
     plan.note(name, `the SQL of ${unread.length} of its commands could not be read, and is not run.`);
   return { migrations, host: steps.map(hostOfClient).find(Boolean) };
@@ -204,5 +205,7 @@ export function addSetup(container: Container, setup: Setup, services: readonly 
     add('topics', /^kafka$/, topics.length, withTopics),
   ].includes(true);
   noteOtherCommands(commands, note);
+  // This reports what its scripts could not evaluate.
+  if (isApplied && 'image' in setup) commandsOf(container, setup.image, plan.files, plan);
   return isApplied;
 }

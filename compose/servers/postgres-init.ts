@@ -8,12 +8,10 @@ import { statementsOf } from '../../services/postgres/sql/statements.ts';
 import { DATABASE_FROM_URL, DATABASE_LIST, MULTIPLE_DATABASES, TEST_NAME } from '../guesses/services.ts';
 import { filesIn } from '../image.ts';
 import type { Entry, Environment } from '../model.ts';
-import { StepReader, type Step } from '../steps.ts';
+import { StepReader } from '../steps.ts';
 import { connectionsOf } from './connections.ts';
 import { clientSqlOf, identifier, isCreation, isSqlClient } from './psql.ts';
-import { hostsOf, toolOf, type Server } from './server.ts';
-
-export const INIT_FOLDER = '/docker-entrypoint-initdb.d';
+import { hostsOf, INIT_FOLDER, toolOf, type Server } from './server.ts';
 
 export interface Account {
   readonly user: string;
@@ -21,12 +19,9 @@ export interface Account {
   readonly database: string;
 }
 
-/** Returns the commands of a shell script, with the variables that the image's entry script exports. */
-export function stepsOfInitScript({ image, plan }: Server, path: string, { user, database }: Account): readonly Step[] {
-  const env = { ...image.env, POSTGRES_USER: user, POSTGRES_DB: database };
-  const shell = { cwd: image.workdir, env, isConditional: false };
-  return new StepReader(image, plan.files).ofScript(plan.files.read(path) ?? '', shell);
-}
+/** Returns a reader for init scripts, with the variables that the image's entry script exports. */
+export const initReader = ({ image, files }: Server, { user, database }: Account): StepReader =>
+  new StepReader({ ...image, env: { ...image.env, POSTGRES_USER: user, POSTGRES_DB: database } }, files);
 
 export const migrationsOf = ({ options }: Pick<Entry, 'options'>): PostgresMigration[] =>
   listAt(options, 'migrations').map((one) => (typeof one === 'string' ? { path: one } : (one as PostgresMigration)));
@@ -74,21 +69,25 @@ export function createdBy(
 
 /** Returns undefined for what could not be read. */
 function readScript(server: Server, path: string, account: Account): readonly (PostgresMigration | undefined)[] {
-  const { image, plan } = server;
+  const { container, image, files, inline, plan } = server;
   const shown = pathFrom(plan.folder, path);
-  if (path.endsWith('.sql')) return [{ path: shown }];
+  if (path.endsWith('.sql')) return [inline.has(path) ? { sql: inline.get(path) } : { path: shown }];
   if (/\.sql\.\w+$/.test(path)) server.note(`the compressed init script ${shown} is not run. Unpack it.`);
   if (!path.endsWith('.sh')) return /\.sql\.\w+$/.test(path) ? [undefined] : [];
-  const steps = stepsOfInitScript(server, path, account);
-  const { migrations, unread } = clientSqlOf(steps, image, plan);
+  const reader = initReader(server, account);
+  const steps = reader.ofFile(path, files);
+  const { migrations, unread } = clientSqlOf(steps, reader, image, plan);
+  const notesBefore = plan.notes.length;
+  reader.report(container.name, { note: (service, text) => plan.note(service, text), guess() {} }, false);
+  const isComplete = plan.notes.length === notesBefore;
   const others = [...unread, ...steps.filter((step) => !isSqlClient(step))].map(({ words }) => toolOf(words));
   if (others.length > 0) server.note(`these commands of ${shown} are not run: ${formatList(unique(others))}.`);
-  else if (migrations.length === 0) server.note(`no SQL was found in the init script ${shown}.`);
-  const changed = /postgresql\.(?:auto\.)?conf|pg_hba\.conf/.exec(plan.files.read(path) ?? '')?.[0];
+  else if (migrations.length === 0) server.note(`the init script ${shown} runs no SQL.`);
+  const changed = /postgresql\.(?:auto\.)?conf|pg_hba\.conf/.exec(files.read(path) ?? '')?.[0];
   if (changed !== undefined) server.note(`the changes of ${shown} to ${changed} are not applied.`);
   // Without a database, psql connects to the one that is named like its user.
   const placed = migrations.map((one) => ({ ...one, database: one.database ?? account.user }));
-  return others.length > 0 || migrations.length === 0 ? [...placed, undefined] : placed;
+  return isComplete && others.length === 0 ? placed : [...placed, undefined];
 }
 
 /** Stands in for a script that could not be evaluated: it must have created what the other containers connect to. */
@@ -127,7 +126,7 @@ function listedDatabases(server: Server): PostgresMigration[] {
 /** Returns the init scripts as migrations, each with its database. */
 export function initMigrations(server: Server, account: Account): readonly PostgresMigration[] {
   const { image, plan } = server;
-  const read = filesIn(image, INIT_FOLDER, plan.files).flatMap((path) => readScript(server, path, account));
+  const read = filesIn(image, INIT_FOLDER, server.files).flatMap((path) => readScript(server, path, account));
   const known: PostgresMigration[] = read.flatMap((one) =>
     one === undefined ? [] : { ...one, database: one.database ?? account.database },
   );

@@ -4,26 +4,26 @@ import { POSTGRES_REPLICA, PRIMARY_HOST, REPLICA_MODE, REPLICA_NAME } from '../g
 import { filesIn } from '../image.ts';
 import { StepReader, type Step } from '../steps.ts';
 import { connectionIn } from './connections.ts';
-import { INIT_FOLDER, stepsOfInitScript } from './postgres-init.ts';
+import { initReader } from './postgres-init.ts';
 import { containersOf, isClient } from './products.ts';
 import { hostOfClient } from './psql.ts';
-import { hostsOf, toolOf, type Server } from './server.ts';
+import { hostsOf, INIT_FOLDER, toolOf, type Server } from './server.ts';
 
 const ACCOUNT = { user: 'postgres', database: 'postgres' };
 
 /** Returns the steps of the container's command and of its init scripts. */
 function stepsOf(server: Server): readonly Step[] {
-  const { image, plan } = server;
-  const scripts = filesIn(image, INIT_FOLDER, plan.files).filter((path) => path.endsWith('.sh'));
-  const own = new StepReader(image, plan.files).all();
-  return [...own, ...scripts.flatMap((path) => stepsOfInitScript(server, path, ACCOUNT))];
+  const { image, files } = server;
+  const scripts = filesIn(image, INIT_FOLDER, files).filter((path) => path.endsWith('.sh'));
+  const own = new StepReader(image, files).all();
+  return [...own, ...scripts.flatMap((path) => initReader(server, ACCOUNT).ofFile(path, files))];
 }
 
 /** Returns the texts that may say how a container replicates: its command, and its scripts and configuration files. */
-function textsOf({ image, plan }: Server): readonly string[] {
+function textsOf({ image, files }: Server): readonly string[] {
   const copied = image.copies.map(({ source }) => source);
-  const paths = [...copied, ...filesIn(image, INIT_FOLDER, plan.files)].filter((path) => /\.(?:sh|conf)$/.test(path));
-  const texts = [image.words.join(' '), ...paths.map((path) => plan.files.read(path) ?? '')];
+  const paths = [...copied, ...filesIn(image, INIT_FOLDER, files)].filter((path) => /\.(?:sh|conf)$/.test(path));
+  const texts = [image.words.join(' '), ...paths.map((path) => files.read(path) ?? '')];
   return texts.flatMap((text) => text.split('\n')).filter((line) => !/^\s*#/.test(line));
 }
 
@@ -63,7 +63,7 @@ function replicationOf(server: Server, all: readonly Server[], seen: readonly st
 /** Returns the containers that replicate `primary`. The first is the simulated standby. */
 export function replicasOf({ container, plan }: Server): readonly Server[] {
   const all = containersOf('postgres', plan);
-  return all.filter((one) => !isClient(one) && replicationOf(one, all).primary?.container === container);
+  return all.filter((one) => !isClient(one) && replicationOf(one, all).primary?.container.name === container.name);
 }
 
 /** repmgr promotes a standby. A replica of the other images stays read-only until an operator promotes it. */

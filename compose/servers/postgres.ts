@@ -41,7 +41,7 @@ const settingsInFile = (text: string): Setting[] =>
 
 /** Returns the settings of variables, configuration files and arguments. The later ones take precedence. */
 function settingsOf(server: Server): ReadonlyMap<string, string> {
-  const { image, commands, plan } = server;
+  const { image, commands, files } = server;
   const own = commands.findLast((words) => /^(?:postgres$|-)/.test(toolOf(words)) || words[0]?.startsWith('-'));
   const words = [...(own ?? image.words), ...wordsOf(server.variable('POSTGRESQL_EXTRA_FLAGS') ?? '')];
   const flags = words.flatMap((word, i): Setting[] => {
@@ -60,7 +60,7 @@ function settingsOf(server: Server): ReadonlyMap<string, string> {
   const file = flags.findLast(([name]) => name === 'config_file')?.[1];
   const texts = [
     ...BITNAMI_FOLDERS.map((folder) => server.file(`${folder}/postgresql.conf`)),
-    ...BITNAMI_FOLDERS.flatMap((folder) => filesIn(image, `${folder}/conf.d`, plan.files)).map((path) =>
+    ...BITNAMI_FOLDERS.flatMap((folder) => filesIn(image, `${folder}/conf.d`, files)).map((path) =>
       server.source(path),
     ),
     file && server.file(file),

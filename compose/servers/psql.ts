@@ -5,7 +5,7 @@ import type { PostgresMigration } from '../../services/postgres/options.ts';
 import { statementsOf, type Statement } from '../../services/postgres/sql/statements.ts';
 import type { Image } from '../image.ts';
 import type { Environment } from '../model.ts';
-import type { Step } from '../steps.ts';
+import type { Step, StepReader } from '../steps.ts';
 import { connectionIn } from './connections.ts';
 import { toolOf } from './server.ts';
 
@@ -98,15 +98,23 @@ function migrationsIn(sql: string, database: string | undefined): PostgresMigrat
 
 export const isCreation = ({ path, sql }: PostgresMigration): boolean => path === undefined && sql === undefined;
 
-/** Variables and substitutions that the shell reader has left, and psql's own variables. */
-const UNEVALUATED = /\$[({]|`|(?<![:\w]):['"][a-z_]\w*['"]/i;
+/** psql's own variables and included files. */
+const UNEVALUATED = /(?<![:\w]):['"][a-z_]\w*['"]|^\s*\\(?:i|ir|include|set(?! ON_ERROR_STOP)|gset|if|copy)\b/im;
 
 /** Returns undefined if a file or the input is unknown. */
-function migrationsOfStep(step: Step, image: Image, around: Environment): PostgresMigration[] | undefined {
+function migrationsOfStep(
+  step: Step,
+  reader: StepReader,
+  image: Image,
+  around: Environment,
+): PostgresMigration[] | undefined {
+  // Such a command only waits for the server, or asks whether something exists.
+  if (step.isCaptured || step.isPolled || step.words.some((word) => /^-[Aqt]*l[Aqt]*$|^--list$/.test(word))) return [];
   const { options, operands } = argumentsOf(step.words);
   const option = (letter: string): string | undefined => options.findLast(([one]) => one === letter)?.[1];
   const named = (option('d') ?? operands[0]) || step.env['PGDATABASE'];
-  if (named?.includes('$') && !named.includes('://')) return undefined;
+  const texts = [named ?? '', ...options.flatMap(([letter, value]) => ('cfO'.includes(letter) ? value : []))];
+  if (step.unknownWord !== undefined && texts.some((text) => /[$`]/.test(text))) return undefined;
   if (toolOf(step.words) === 'createdb') {
     const owner = option('O');
     return named === undefined || option('T') ? undefined : creation(named, owner && identifier(owner));
@@ -120,21 +128,23 @@ function migrationsOfStep(step: Step, image: Image, around: Environment): Postgr
       return path === undefined ? undefined : [{ database, path: pathFrom(around.folder, path) }];
     }
     const sql = letter === 'c' ? value : step.input;
+    const input = letter === 'f' && [...reader.inputs].find((path) => around.files.read(path) === sql);
+    if (input) return [{ database, path: pathFrom(around.folder, input) }];
     if (sql === undefined || UNEVALUATED.test(sql)) return undefined;
-    // Such a command only waits for the server, or asks whether something exists.
     return /^\s*(?:\\[lq]\w*|select\s+(?:1|count\(\*\))(?:\s+from\b[^;\\]*)?);?\s*$/i.test(sql)
       ? []
       : migrationsIn(sql, database);
   });
-  if (parts.includes(undefined))
-    return options.length > 0 && step.words.some((word) => /^-\w*l|^--list/.test(word)) ? [] : undefined;
+  if (parts.includes(undefined)) return undefined;
   const migrations = parts.flat() as PostgresMigration[];
   // A condition usually asks whether the object exists. Only files, and the creation of a database, are safe without it.
   return step.isConditional && migrations.some(({ sql }) => sql !== undefined) ? undefined : migrations;
 }
 
-export function clientSqlOf(steps: readonly Step[], image: Image, around: Environment): ClientSql {
-  const read = steps.filter(isSqlClient).map((step) => ({ step, found: migrationsOfStep(step, image, around) }));
+export function clientSqlOf(steps: readonly Step[], reader: StepReader, image: Image, around: Environment): ClientSql {
+  const read = steps
+    .filter(isSqlClient)
+    .map((step) => ({ step, found: migrationsOfStep(step, reader, image, around) }));
   return {
     migrations: read.flatMap(({ found }) => found ?? []),
     unread: read.flatMap(({ step, found }) => (found === undefined ? step : [])),

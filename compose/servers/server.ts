@@ -1,15 +1,18 @@
 /** The container of a simulated server. It records which settings were read, so that the others get a note. */
 import { posix } from 'node:path';
-import { formatList } from '../../design/import/base/data.ts';
+import { formatList, isFields, listAt, textAt, textOf } from '../../design/import/base/data.ts';
+import type { Files } from '../../design/import/base/sources.ts';
 import { pathFrom } from '../../programs/os/base/host-paths.ts';
 import type { Draft } from '../draft.ts';
 import type { Rule } from '../guesses/rule.ts';
-import type { Image } from '../image.ts';
+import { imageOf, type Image } from '../image.ts';
 import type { Container, Entry } from '../model.ts';
 import { commandsOf } from '../setup-commands.ts';
 
 /** The content of every file under /run/secrets. The real files are never read. */
 export const SECRET_FILE_TEXT = 'secret';
+
+export const INIT_FOLDER = '/docker-entrypoint-initdb.d';
 
 export type Options = Entry['options'];
 export type Commands = readonly (readonly string[])[];
@@ -23,7 +26,12 @@ const CONFIGURATION = /\.(?:conf|cnf|properties|ya?ml|json|toml|acl|ini|env|py)$
 export class Server {
   readonly container: Container;
   readonly plan: Draft;
+  /** Its `configs` count as mounted files. */
   readonly image: Image;
+  /** The project's files, and the texts in `inline`. */
+  readonly files: Files;
+  /** The `configs` that have no file, by a path that stands for them. */
+  readonly inline: Map<string, string> = new Map();
   readonly commands: Commands;
   private readonly readVariables = new Set<string>();
   private readonly readFiles = new Set<string>();
@@ -31,8 +39,23 @@ export class Server {
   constructor(container: Container, plan: Draft) {
     this.container = container;
     this.plan = plan;
-    this.image = plan.imageOf(container);
-    this.commands = commandsOf(container, this.image, plan.files);
+    this.files = { ...plan.files, read: (path) => this.inline.get(path) ?? plan.files.read(path) };
+    const { service } = container;
+    const configs = listAt(service, 'configs').flatMap((one) => this.mountOf(one));
+    const mounted = { ...container, service: { ...service, volumes: [...listAt(service, 'volumes'), ...configs] } };
+    this.image = configs.length === 0 ? plan.imageOf(container) : imageOf(mounted, plan.files);
+    this.commands = commandsOf(container, this.image, this.files);
+  }
+
+  private mountOf(config: unknown): readonly object[] {
+    const { project, folder } = this.plan;
+    const key = isFields(config) ? textAt(config, 'source') : textOf(config);
+    const target = posix.resolve('/', textAt(config, 'target') || key);
+    const { file, content } = project.configs[key] ?? {};
+    const source = file ?? `${folder}/configs.${key}/${posix.basename(target)}`;
+    if (content !== undefined) this.inline.set(source, content);
+    else if (file === undefined) this.note(`the config ${key} is not in the project, so ${target} is missing.`);
+    return (file ?? content) === undefined ? [] : [{ type: 'bind', source, target }];
   }
 
   /** Returns the first of these variables that is set, directly or as a file. */
@@ -56,7 +79,7 @@ export class Server {
   /** Returns the text of a file of the project. */
   source(path: string): string | undefined {
     this.readFiles.add(path);
-    return this.plan.files.read(path);
+    return this.files.read(path);
   }
 
   note(text: string): void {
@@ -76,16 +99,16 @@ export class Server {
     const { env, copies } = this.image;
     const names = Object.keys(env).filter((name) => env[name] && relevant(name) && !this.readVariables.has(name));
     if (names.length > 0) this.note(`these variables are not applied: ${formatList(names)}.`);
-    const { files, folder } = this.plan;
+    const { files, plan } = this;
     const paths = copies.flatMap(({ from, source, target }) => {
-      if (from !== undefined) return [];
+      if (from !== undefined || target.startsWith(`${INIT_FOLDER}/`)) return [];
       if (files.read(source) !== undefined)
         return [source, target].some((one) => CONFIGURATION.test(one)) ? source : [];
       // The files in a data folder are written by the server.
       const inside = /data|\/var\/lib\//.test(target) ? [] : files.entries(source);
       return inside.flatMap(({ name }) => (CONFIGURATION.test(name) ? `${source}/${name}` : []));
     });
-    const unread = paths.filter((path) => !this.readFiles.has(path)).map((path) => pathFrom(folder, path));
+    const unread = paths.filter((path) => !this.readFiles.has(path)).map((path) => pathFrom(plan.folder, path));
     if (unread.length > 0) this.note(`these configuration files are not applied: ${formatList(unread)}.`);
   }
 }

@@ -53,6 +53,42 @@ describe('databases', () => {
     expect(text).not.toContain('1.sh');
   });
 
+  test('come from here-documents in a loop, without a guess', () => {
+    const script = `#!/bin/bash
+set -eu
+add() {
+  psql -v ON_ERROR_STOP=1 --username "$POSTGRES_USER" <<-END
+	CREATE ROLE $1 LOGIN;
+	CREATE DATABASE $1;
+END
+}
+for name in $(echo $POSTGRES_MULTIPLE_DATABASES | tr ',' ' '); do add $name; done
+psql -d b < /docker-entrypoint-initdb.d/b.txt`;
+    const service = WITH_INIT.replace('image', "environment: { POSTGRES_MULTIPLE_DATABASES: 'a,b' }, image");
+    const { db, text } = planOf(service, { 'init/1.sh': script, 'init/b.txt': 'create table t ()' });
+    expect(db).toMatchObject({
+      database: 'a',
+      migrations: [
+        { sql: 'CREATE ROLE a LOGIN;' },
+        { sql: 'CREATE ROLE b LOGIN;' },
+        { database: 'b' },
+        { database: 'b', path: 'init/b.txt' },
+      ],
+    });
+    expect(text).not.toMatch(/assumed|not applied|not run/);
+  });
+
+  test('come from a one-shot container that asks first, and from configs', () => {
+    const { db } =
+      planOf(`  db: { image: postgres, configs: [{ source: roles, target: /docker-entrypoint-initdb.d/a.sql }] }
+  prepare:
+    image: postgres
+    environment: { PGHOST: db }
+    command: [sh, -c, 'until psql -c "select 1"; do sleep 1; done; psql -lqt | grep -q shop || createdb shop']
+configs: { roles: { content: create role app } }`);
+    expect(db.migrations).toEqual([{ sql: 'create role app' }, { database: 'shop' }]);
+  });
+
   test('that an SQL file creates are not created before it', () => {
     const tool =
       "  tool: { image: amacneil/dbmate, volumes: ['./sql:/db'], environment: { DATABASE_URL: 'postgres://db/shop' } }";
