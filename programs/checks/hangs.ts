@@ -3,6 +3,7 @@ import { durationText, type Micros, type Operation } from '../../sim/index.ts';
 import type { TimeoutState } from '../os/base/timeout.ts';
 import type { Incarnation } from '../os/machine/incarnation.ts';
 import type { Connection } from '../os/network/connection.ts';
+import { LINUX_KEEP_ALIVE } from '../os/network/keep-alive.ts';
 import { hasSettled, onLink, outgoingOf, programsOf, type EndedRun, type Finding, type Problem } from './ended-run.ts';
 import { trackerOf } from './open-calls.ts';
 
@@ -89,20 +90,18 @@ export const awaitsTimeout = (run: EndedRun): boolean =>
     (one) => (one.name !== undefined || one.connection.usage.isWaiting) && timeoutOf(run, one) === 'pending',
   );
 
-/** Says what would end the wait, given the settings that the program has. */
+/** Says what would end the wait, given the settings that the program has. The terminal shortens long sentences. */
 function adviceFor(wait: Outgoing & Waiting): string {
   const delay = wait.connection.keepAlive?.delay;
-  const timeout = timersOf(wait).includes('expired')
-    ? 'a timer that started with the call has expired without ending it, so it needs a timeout that aborts the call'
-    : trackerOf(wait.connection)?.hasServerTimeout === true
-      ? 'only the server enforces statement_timeout, so it needs a timeout in the client'
-      : 'it needs a timeout';
-  if (delay === undefined) return `${timeout} or TCP keep-alive`;
-  return `TCP keep-alive is on, but first probes after ${delayText(delay)}; ${timeout}, or a shorter initial delay for keep-alive`;
+  if (delay !== undefined) {
+    const time = delay === LINUX_KEEP_ALIVE.idle ? 'two hours' : durationText(delay);
+    return `keep-alive is on, but first probes after ${time}: shorten its initial delay`;
+  }
+  if (timersOf(wait).includes('expired')) return 'a timer expired without ending it: its timeout must abort the call';
+  return trackerOf(wait.connection)?.hasServerTimeout === true
+    ? 'statement_timeout needs the server: add a client timeout or TCP keep-alive'
+    : 'it needs a timeout or TCP keep-alive';
 }
-
-const delayText = (delay: Micros): string =>
-  delay === 7_200_000_000 ? "two hours, Linux's default" : durationText(delay);
 
 /** Names the setting that would end the wait after the run. Retransmission needs no setting, and Go's timers are unknown. */
 function lateEndOf(wait: Outgoing & Waiting): string | undefined {

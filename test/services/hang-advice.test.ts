@@ -3,6 +3,7 @@ import { resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { temporaryProjects } from '../programs/project.ts';
 import { simulate } from '../programs/simulate.ts';
+import { withServer } from '../support/postgres-server.ts';
 
 const project = temporaryProjects();
 const POP = String.raw`require('net').connect(6379, 'cache', function () { this.write('*3\r\n$5\r\nBLPOP\r\n$1\r\nq\r\n$1\r\n0\r\n'); }).resume()`;
@@ -30,3 +31,22 @@ test.each([
   expect(verdicts.flatMap(({ witness }) => witness?.sentence ?? [])).toEqual(matching(finding));
   expect(warnings).toEqual(matching(warning));
 });
+
+withServer(
+  'statement_timeout is not taken for a timeout of the client @slow',
+  async () => {
+    const folder = project({
+      'app.cjs': `const { Pool } = require(${JSON.stringify(resolve('node_modules/pg'))});
+        new Pool({ host: 'db', user: 'postgres', statement_timeout: 9000 }).query('select pg_sleep(5)');`,
+      'all.mjs': `import { postgres } from ${JSON.stringify(resolve('programs/index.ts'))};
+        export const all = () => ({ programs: { db: postgres(), app: { main: 'app.cjs' } } });`,
+    });
+    const faults = [{ kind: 'crash', node: 'db', at: '2s', for: '1s' }];
+    const options = { duration: '25s', faults, settings: { defaultChecks: true } };
+    const { verdicts } = await simulate(folder, 'all.mjs#all', options);
+    expect(verdicts.flatMap(({ witness }) => witness?.sentence ?? [])).toEqual([
+      expect.stringContaining('statement_timeout'),
+    ]);
+  },
+  300_000,
+);
