@@ -1,1 +1,1 @@
-// The plan needs only the name of this file.
+console.log('bootstrap');
