@@ -25,7 +25,7 @@ export interface ComposeProject extends Pick<Project, 'configs' | 'secrets'> {
   /** Returns the variables of the `.env` file in a folder. */
   dotenvIn(folder: string): Env;
   /** Returns the remarks on all files that have been read. */
-  notes(simulated?: Simulated): readonly string[];
+  notes(simulated: Simulated): readonly string[];
 }
 
 export function readContainers(
@@ -82,7 +82,7 @@ export function readContainers(
       const env = parseEnvFile(envFiles.files.read(`${folder}/.env`) ?? '', () => undefined, `${folder}/.env`);
       return Object.fromEntries(env);
     },
-    notes: (simulated = { programs: [], servers: [] }) => [
+    notes: (simulated) => [
       ...notesOf({ system, settings, envFiles }, warnings),
       ...attributeNotes(project.model, simulated),
     ],

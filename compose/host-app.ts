@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import { formatList, listAt, textAt, textOf } from '../design/import/base/data.ts';
 import { joinPath, type Files } from '../design/import/base/sources.ts';
-import { parseEnvFile } from '../design/import/compose/variables.ts';
+import { parseEnvFile } from '../design/import/compose/env-file.ts';
 import type { ComposeProject } from './containers.ts';
 import { goStartIn, ownModuleOf } from './go-guesses.ts';
 import type { Rule } from './guesses/rule.ts';

@@ -11,6 +11,7 @@ import { addService } from './add-service.ts';
 import { addSetupSteps, servicesFor } from './add-setup.ts';
 import { checksOf, defaultChecksOf, secondsOf } from './checks.ts';
 import { containerOptionsOf } from './container-options.ts';
+import type { Simulated } from './attributes.ts';
 import type { ComposeProject } from './containers.ts';
 import { orderPrograms } from './dependencies.ts';
 import type { Draft } from './draft.ts';
@@ -37,7 +38,6 @@ import { StepReader } from './steps.ts';
 import { unsupportedIn } from './unsupported.ts';
 import { withInheritedVolumes, writesSharedVolume } from './volumes.ts';
 
-const NOT_SIMULATED = ['network_mode', 'extra_hosts', 'dns'];
 const HOST_NAME = /^(?!(?:.*\.)?localhost$|[\d.]+$)[\w-]{1,63}(?:\.[\w-]{1,63})*$/;
 const MAX_INSTANCES = 250;
 
@@ -48,7 +48,9 @@ export function planOf(project: ComposeProject, files: Files, folder: string): S
   const { entries, jobs } = planner;
   const taken = takeSetupSteps(entries, jobs, (job) => planner.usesOnlyServices(job));
   const containers = containerOptionsOf(planner, planner.sources);
-  const notes = unique([...planner.notes, ...project.notes()]).map((note) => note.replaceAll(`${folder}/`, ''));
+  const notes = unique([...planner.notes, ...project.notes(simulatedBy(planner))]).map((note) =>
+    note.replaceAll(`${folder}/`, ''),
+  );
   if (planner.programs.size === 0) {
     const expected =
       'a project with a Go or Node service, which has `build`, or a golang or node image with a mounted folder';
@@ -69,6 +71,12 @@ export function planOf(project: ComposeProject, files: Files, folder: string): S
     unsupported: unsupportedIn(planner),
     uninstalled: [...planner.uninstalled],
   };
+}
+
+function simulatedBy({ programs, project, leftOut }: Planner): Simulated {
+  const names = [...programs.keys()].map(({ name }) => name);
+  const others = project.containers.map(({ name }) => name).filter((name) => !names.includes(name));
+  return { programs: names, servers: others.filter((name) => !leftOut.has(name)) };
 }
 
 /** The name is the default seed and is stored in repros, so it must not depend on the folder of a checkout. */
@@ -184,8 +192,6 @@ class Planner implements Draft {
     this.entries.push(...entries);
     this.programs.set(container, entries);
     this.aliases.push(...container.aliases.map((alias) => [alias, name] as const));
-    const ignored = NOT_SIMULATED.filter((key) => (at(service, key) ?? 'host') !== 'host');
-    if (ignored.length > 0) this.note(name, `these attributes are not applied: ${formatList(ignored)}.`);
     const folder = programs.at(-1)?.folder ?? '.';
     if (go === undefined && !isInstalled(folder)) {
       this.uninstalled.add(folder);

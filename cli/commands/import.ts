@@ -6,6 +6,8 @@ import type { importOptions } from '../args/import-options.ts';
 import type { ArgumentsOf } from '../args/shared-options.ts';
 import { importDesign } from '../../design/import/index.ts';
 import { ConfigError } from '../../sim/index.ts';
+import { fileListIn } from '../../design/import/compose/file-list.ts';
+import { withSlashes } from '../../programs/os/base/host-paths.ts';
 import { COMPOSE_NAMES } from '../compose/files.ts';
 import { decoded } from '../host/decode.ts';
 import { ExitCode } from '../host/exit-codes.ts';
@@ -41,7 +43,10 @@ export async function importFiles(
 
 const MAX_DEPTH = 8;
 
-/** Returns a file itself. For a folder, returns its Compose file with its override, or else all manifests in it. */
+/**
+ * Returns a file itself. For a folder, returns the files of `COMPOSE_FILE`, its Compose file with its override,
+ * or else all manifests in it.
+ */
 export function inputFiles(path: string): readonly string[] {
   if (path === '-' || statOf(path)?.isDirectory() !== true) return [path];
   const existing = (names: readonly string[]): string[] =>
@@ -49,6 +54,8 @@ export function inputFiles(path: string): readonly string[] {
       .map((name) => join(path, name))
       .filter((one) => statOf(one)?.isFile())
       .slice(0, 1);
+  const listed = fileListIn(withSlashes(path), PROJECT_FILES);
+  if (listed !== undefined) return listed.paths;
   const compose = existing(COMPOSE_NAMES);
   if (compose.length > 0)
     return [...compose, ...existing(COMPOSE_NAMES.map((name) => name.replace('.', '.override.')))];

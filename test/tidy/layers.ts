@@ -79,7 +79,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   'programs/index.ts': ['programs/', 'services/'],
   'programs/os': ['sim/index.ts', 'sim/check/core/assertions.ts'],
   'programs/assert': [],
-  'programs/secrets': ['sim/index.ts', 'programs/os/', 'design/import/compose/variables.ts'],
+  'programs/secrets': ['sim/index.ts', 'programs/os/', 'design/import/compose/env-file.ts'],
   'programs/wasi': ['sim/index.ts', 'programs/os/'],
   'programs/node': ['sim/index.ts', 'programs/assert/', 'sim/base/word-list.ts', 'programs/os/', 'programs/wasi/'],
   'programs/clients': [

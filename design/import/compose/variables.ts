@@ -78,5 +78,3 @@ export function interpolateAll(value: unknown, variables: Variables, where: stri
     Object.entries(value).map(([key, item]) => [key, interpolateAll(item, variables, `${where}.${key}`)]),
   );
 }
-
-export { parseEnvFile } from './env-file.ts';

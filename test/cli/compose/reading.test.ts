@@ -2,7 +2,9 @@
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { parse } from 'yaml';
+import { inputFiles } from '../../../cli/commands/import.ts';
 import { composeFileIn, withOverrides } from '../../../cli/compose/files.ts';
+import { readPlan } from '../../../cli/compose/read-plan.ts';
 import { readText } from '../../../cli/host/files.ts';
 import { PROJECT_FILES } from '../../../cli/host/project-files.ts';
 import { gitlabWorkflow } from '../../../cli/project/templates/ci-workflows.ts';
@@ -175,4 +177,17 @@ test("GitLab's workflow expands nothing in the name of the folder", () => {
   const { script, artifacts } = parse(gitlabWorkflow({ commands: [], folder: '$shop' })).scenarios;
   expect(script).toEqual(["cd '$shop'"]);
   expect(artifacts.paths).toEqual(['?shop/orrery-report']);
+});
+
+test('a plan has the notes on its programs, and none on a service that is left out', () => {
+  const folder = project({
+    'compose.yaml': 'services: { api: { build: ., user: node }, ui: { image: adminer, domainname: a } }',
+  });
+  const { notes } = readPlan([join(folder, 'compose.yaml')], folder);
+  expect(notes.filter((note) => /user|domainname/.test(note))).toEqual([expect.stringMatching(/^api: .*user/)]);
+});
+
+test('the import of a folder follows COMPOSE_FILE', () => {
+  const folder = project({ '.env': 'COMPOSE_FILE=a.yaml:b.yaml' });
+  expect(inputFiles(folder)).toEqual([join(folder, 'a.yaml'), join(folder, 'b.yaml')]);
 });
