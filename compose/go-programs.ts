@@ -90,7 +90,7 @@ export function goProgramsOf(container: Container, image: Image, around: Environ
   reader.report(name, around, kept.length > 0);
   const programs = kept.map(([build, step]) => ({
     ...programOf(name, build, step, image, around),
-    waits: reader.waits,
+    waits: reader.waits || migrations.length > 0,
   }));
   return { programs, migrations };
 }

@@ -42,7 +42,7 @@ export interface NodeProgram {
    * `ignores` if one does not, as a shell without `exec`.
    */
   readonly parent?: 'none' | 'forwards' | 'ignores';
-  /** Whether the container's scripts sleep or wait for a service, as `until pg_isready; do sleep 1; done` does. */
+  /** Whether the container's scripts sleep, wait for a service or run a migration tool. The scenario leaves that out. */
   readonly waits?: boolean;
   /** The paths of the env files that the command loads. */
   readonly envFiles?: readonly string[];
@@ -78,9 +78,10 @@ export function nodeProgramsOf(container: Container, image: Image, around: Envir
   for (const step of steps.all(words.length === 0 ? ['npm', 'start'] : words)) reader.add(step, 0);
   checkOrder(started, (text) => around.note(name, text));
   steps.report(name, around, programs.length > 0);
+  const waits = steps.waits || migrations.length > 0;
   const sourced = [...steps.inputs].filter((path) => isEnvFile(posix.basename(path)));
   return {
-    programs: programs.map((one) => ({ ...one, waits: steps.waits, envFiles: [...(one.envFiles ?? []), ...sourced] })),
+    programs: programs.map((one) => ({ ...one, waits, envFiles: [...(one.envFiles ?? []), ...sourced] })),
     migrations,
   };
 }

@@ -113,7 +113,7 @@ export class StepReader {
 
   private matters(launch: Launch): boolean {
     const tool = toolOf(launch.words);
-    this.waits ||= tool === 'sleep' || launch.isPolled;
+    this.waits ||= ['sleep', 'nc', 'pg_isready'].includes(tool) || launch.isPolled;
     return !NO_EFFECT.test(tool) && !isFormatter(launch);
   }
 
