@@ -127,7 +127,7 @@ function prebuilt({ name, service }: Container, image: Image, step: Step, around
   around.guess(
     PREBUILT_EXECUTABLE,
     name,
-    `no command builds ${word}, so it is assumed to be the package ${pathFrom(around.folder, main)}.`,
+    `no command builds ${word}, so it is assumed to be the package "${pathFrom(around.folder, main)}".`,
   );
   return { main, module, tags: [] };
 }

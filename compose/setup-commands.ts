@@ -3,6 +3,7 @@ import { posix } from 'node:path';
 import { listAt, textOf, unique } from '../design/import/base/data.ts';
 import type { Files } from '../design/import/base/sources.ts';
 import { wordsOf } from '../programs/node/shell/words.ts';
+import { UNKNOWN_CONDITION } from './guesses/commands.ts';
 import { filesIn, type Image } from './image.ts';
 import type { Container, Environment } from './model.ts';
 import { queueOptionsIn, type Queues } from './queues.ts';
@@ -28,7 +29,7 @@ export function commandsOf(
   { name, service }: Container,
   image: Image,
   files: Files,
-  around?: Pick<Environment, 'note'>,
+  around?: Pick<Environment, 'note' | 'guess'>,
 ): readonly (readonly string[])[] {
   const reader = new StepReader(image, files, arnOf);
   const scripts = HOOKS.flatMap((folder) => filesIn(image, folder, files));
@@ -38,8 +39,10 @@ export function commandsOf(
     ...scripts.flatMap((path) => reader.ofFile(path, files)),
     ...hooks.flatMap((words) => reader.all(words.length === 1 ? wordsOf(words[0] ?? '') : words)),
   ];
-  if (around !== undefined)
-    reader.report(name, { note: (service, text) => around.note(service, text), guess() {} }, false);
+  const note: Environment['note'] = (...given) => around?.note(...given);
+  const guess: Environment['guess'] = (rule, _, text) =>
+    around?.guess(rule, name, rule === UNKNOWN_CONDITION ? `${text} The resources of both results are created.` : text);
+  reader.report(name, { note, guess }, false);
   return steps.map(({ words }) => words);
 }
 

@@ -66,6 +66,7 @@ test.each([
   ['node web.js & node seed.js; wait', ['node web.js', 'node seed.js']],
   ['if [[ $ROLE = web ]]; then exec node web.js; fi; node worker.js', ['node worker.js']],
   [': "${TOKEN:?}"; node web.js', []],
+  ['node seed.js && exit 1; node web.js', ['node seed.js', 'node web.js']],
   ['set -e; false; node web.js', []],
   ['node web.js; fi', []],
 ])('a note names the line: %s', (script, commands) => {
@@ -101,6 +102,7 @@ test.each([
   ['node:22', 'CMD ["bash", "-c", "cd . && node web.js"]', 'none'],
   ['node:22-alpine', 'CMD node web.js', 'none'],
   ['node:22-alpine', 'CMD node web.js; echo done', 'ignores'],
+  ['node:22-alpine', 'CMD ["sh", "-c", "node web.js\\n"]', 'ignores'],
   ['node:22', 'CMD ["tini", "--", "node", "web.js"]', 'forwards'],
   ['node:22', 'CMD ["dumb-init", "sh", "-c", "node web.js"]', 'ignores'],
   ['node:22', 'CMD ["npm", "start"]', 'ignores'],

@@ -99,10 +99,9 @@ class Explorer {
     for (const question of [...conditions.keys()].toReversed()) {
       if (inverted.has(question) || this.isExhausted) continue;
       const other = this.follow(toggled(inverted, question));
-      const getsFurther = other.run.place !== place && other.run.conditions.size > conditions.size;
-      const keepsCommands = other.commands.size >= path.commands.size;
-      if (keepsCommands && (other.status === 0 || getsFurther || other.commands.size > path.commands.size))
-        return this.likelyPath(other);
+      const added = other.commands.size - path.commands.size;
+      const getsFurther = other.run.place !== place && (added > 0 || other.run.conditions.size > conditions.size);
+      if (added >= 0 && (other.status === 0 || getsFurther)) return this.likelyPath(other);
     }
     return path;
   }
@@ -132,7 +131,7 @@ export function evaluate(host: Host, process: Start): Evaluation {
   const explorer = new Explorer(host, process);
   const main = explorer.likelyPath();
   const others = explorer.otherPaths(main);
-  const { launches, conditions, problems, place, written, inputs } = main.run;
+  const { launches, conditions, failures, problems, place, written, inputs } = main.run;
   const possible = [...launches];
   for (const path of others.values()) {
     let at = 0;
@@ -145,7 +144,9 @@ export function evaluate(host: Host, process: Start): Evaluation {
   return {
     launches,
     possible,
-    conditions: [...others.keys()].map((question) => conditions.get(question) as Condition),
+    conditions: [...conditions].flatMap(([question, one]) =>
+      others.has(question) || failures.has(question) ? one : [],
+    ),
     problems: [...new Map(problems.map((problem) => [problem.place + problem.text, problem])).values()],
     status: main.status,
     place,

@@ -94,15 +94,17 @@ const succeeds = (shell: Shell, node: Node, more: Partial<Context> = {}): boolea
   shell.within({ ...CONDITION, ...more }, () => run(shell, node)) === 0;
 
 function statusOf(shell: Shell, node: Node, isLast: boolean): number {
+  // Only BusyBox lets a command inside a compound command replace the shell.
+  const isLastInside = isLast && (shell.dialect === 'ash' || shell.context.isBackground === true);
   switch (node.type) {
     case 'Command':
       return runCommand(shell, node, isLast);
     case 'CompoundList':
       return runList(shell, node.commands, isLast);
     case 'BraceGroup':
-      return run(shell, node.body, isLast);
+      return run(shell, node.body, isLastInside);
     case 'Subshell': {
-      const child = shell.fork({ loops: 0 }, isLast ? shell.parent : 'ignores');
+      const child = shell.fork({ loops: 0 }, isLastInside ? shell.parent : 'ignores');
       return INTERPRETER.process(child, () => run(child, node.body, true));
     }
     case 'Redirected':
@@ -118,10 +120,10 @@ function statusOf(shell: Shell, node: Node, isLast: boolean): number {
       return shell.status;
     case 'If': {
       const branch = [node, ...node.elif].find(({ clause }) => succeeds(shell, clause))?.then ?? node.else;
-      return branch === undefined ? 0 : run(shell, branch, isLast && shell.dialect === 'ash');
+      return branch === undefined ? 0 : run(shell, branch, isLastInside);
     }
     case 'Case':
-      return runCase(shell, node);
+      return runCase(shell, node, isLastInside);
     case 'For':
     case 'While':
     case 'ArithmeticFor':
@@ -161,13 +163,13 @@ function runPipeline(shell: Shell, { commands, prefixes }: Syntax.Pipeline): num
   return isNegated ? Number(shell.within(CONDITION, runAll) === 0) : runAll();
 }
 
-function runCase(shell: Shell, { word, items }: Syntax.Case): number {
+function runCase(shell: Shell, { word, items }: Syntax.Case, isLast: boolean): number {
   const value = textOf(shell, word);
   let status = 0;
   let fallsThrough = false;
   for (const { pattern, body, terminator = ';;' } of items) {
     if (!fallsThrough && !pattern.some((one) => isMatch(shell, value, patternOf(shell, one)))) continue;
-    status = run(shell, body);
+    status = run(shell, body, isLast && terminator === ';;');
     if (terminator === ';;') break;
     fallsThrough = terminator === ';&';
   }

@@ -143,8 +143,9 @@ function startShell(outer: Shell, launch: Launch): number {
   shell.args = args;
   if (isFile) shell.context = { ...fresh, place: undefined };
   if (isFile && shell.dialect === 'bash') shell.set('BASH_SOURCE', operand);
-  // Bash and BusyBox replace themselves with the last command after `-c`. Debian's dash does not.
-  const replaces = isInline && shell.dialect !== 'dash';
+  // Bash and BusyBox replace themselves with the last command after `-c`. Debian's dash does not, and neither does
+  // BusyBox if a line break follows.
+  const replaces = isInline && (shell.dialect === 'bash' || (shell.dialect === 'ash' && !script.text.endsWith('\n')));
   return run.interpreter.process(shell, () => run.interpreter.script(shell, script, replaces));
 }
 
@@ -174,10 +175,11 @@ function startProgram(shell: Shell, launch: Launch, name: string): number {
   if (result !== undefined) return 0;
   applyToFiles(shell, name, launch);
   if (name === 'pkill' || name === 'killall') run.kills++;
+  const question = `${code} < ${context.input?.text.slice(0, 200)}`;
   if (run.host.matters?.(launch) ?? true) {
     run.spend(20);
     run.launches.push(launch);
+    if (run.inverted.has(question)) run.failures.add(question);
   }
-  const question = `${code} < ${context.input?.text.slice(0, 200)}`;
   return !context.isTested || shell.decide(question, `"${code}" succeeds`, true) ? 0 : 1;
 }

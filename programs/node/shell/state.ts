@@ -45,6 +45,8 @@ export class Run {
   readonly variables: Env;
   readonly conditions = new Map<string, Condition>();
   readonly launches: Launch[] = [];
+  /** The questions about the launches that are assumed to fail. */
+  readonly failures = new Set<string>();
   readonly problems: Problem[] = [];
   /** The files that the script has written, and where. */
   readonly written = new Map<string, { readonly text: string; readonly place: string }>();

@@ -224,12 +224,12 @@ export function hostIn(folder, sh = 'dash') {
 
 export function withEvaluator(dialect, folder, { env, args }) {
   const start = { words: [dialect, 'entry.sh', ...args], cwd: folder, env: { ...env, ROOT: folder }, parent: 'none' };
-  const { launches, status } = evaluate(hostIn(folder), start);
+  const { launches, status, conditions } = evaluate(hostIn(folder), start);
   const commands = launches.map(({ words: [tool, ...rest], cwd, env: own }) => [
     tool,
     cwd,
     ...NAMES.map((name) => own[name] ?? 'unset'),
     ...rest,
   ]);
-  return { commands, succeeds: status === 0 };
+  return { commands, succeeds: status === 0, assumesFailure: conditions.some(({ isTrue }) => !isTrue) };
 }

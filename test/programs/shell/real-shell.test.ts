@@ -15,8 +15,10 @@ for (const dialect of installed)
     for (let seed = 0; seed < COUNT; seed++) {
       const given = generatedCase(seed, dialect);
       writeFileSync(`${folder}/entry.sh`, given.script);
-      const result = withEvaluator(dialect, folder, given);
+      const { assumesFailure, ...result } = withEvaluator(dialect, folder, given);
       const real = withRealShell(dialect, folder, given);
+      // Every stub succeeds. If the script then fails, the evaluator may assume that a stub fails, and reports that.
+      if (assumesFailure && !real.succeeds) continue;
       expect({ seed, ...given, ...result }).toEqual({ seed, ...given, ...real });
     }
   }, 600_000);
