@@ -105,7 +105,7 @@ export const SETUP_STEP: CommandRule = {
 };
 
 export const MIGRATION_IMAGE: CommandRule = {
-  name: 'migration-image',
+  name: 'migration-entrypoint',
   description: 'An image named `migrate`, `goose` or `atlas` has that tool as its entry point.',
   pattern: /(?:^|\/)(migrate|goose|atlas)(?:-docker)?(?:[:@]|$)/,
 };

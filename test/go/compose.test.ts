@@ -118,7 +118,7 @@ test.each([
   [{ main: '.', mounts: { '/etc/a': 'none' } }, 'a.mounts./etc/a'],
   [{ main: '.', tags: 'x' }, 'a.tags'],
   [{ main: 'a.wasm', tags: ['x'] }, 'a.tags'],
-  [{ main: 'a.js', mounts: {} }, 'a.mounts'],
+  [{ main: 'a.js', tags: [] }, 'a.tags'],
 ])('%j is rejected', (options, field) => {
   expect(() => startOf(options, 'a', project(MODULE))).toThrow(expect.objectContaining({ field }));
 });
