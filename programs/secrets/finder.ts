@@ -19,12 +19,6 @@ interface Form {
   readonly isEncoded: boolean;
 }
 
-/** A text with some escapes decoded. `offsets` has the position in the original of each character, and of the end. */
-interface View {
-  readonly text: string;
-  readonly offsets?: readonly number[];
-}
-
 /** A shorter secret is masked only as a whole word, and a shorter fragment only before an ellipsis. */
 const MIN_FRAGMENT = 8;
 /** Ordinary output can share a few words with a secret, but rarely this many characters. */
@@ -35,6 +29,7 @@ const MAX_REPEATS = 2;
 /** JSON in a string of JSON in a trace has three levels of escapes. */
 const MAX_LEVELS = 3;
 const MAX_HEX = 256;
+const FILTER_SIZE = 65_521;
 
 const ESCAPE =
   /%([\da-f]{2})|\\(?:u([\da-f]{4})|x([\da-f]{2})|([^]))|&(?:#(\d{1,5})|#x([\da-f]{1,4})|(amp|lt|gt|quot|apos));|\r?\n[ \t]*/gi;
@@ -50,30 +45,29 @@ const NAMED: Readonly<Record<string, string>> = {
 };
 
 /** A line break is removed, so that a wrapped secret is joined. */
-function characterOf([, percent, unicode, byte, escaped, decimal, hex, entity]: RegExpMatchArray): string {
+function characterOf([, percent, unicode, byte, escaped, decimal, hex, entity]: readonly (
+  | string
+  | undefined
+)[]): string {
   const code = percent ?? unicode ?? byte ?? hex;
   if (code !== undefined) return String.fromCharCode(Number.parseInt(code, 16));
   if (decimal !== undefined) return String.fromCharCode(Number(decimal));
   return NAMED[entity?.toLowerCase() ?? escaped ?? ''] ?? escaped ?? '';
 }
 
-/** Returns undefined if the text has no escapes. */
-function decoded({ text, offsets }: View): View | undefined {
-  const kept: number[] = [];
-  const keep = (from: number, to: number): void => {
-    for (let i = from; i < to; i++) kept.push(offsets?.[i] ?? i);
-  };
-  let result = '';
+const decoded = (text: string): string => text.replace(ESCAPE, (...match: string[]) => characterOf(match));
+
+/** Returns the position in a text of each character of its decoded form, and of its end. */
+function offsetsIn(text: string): readonly number[] {
+  const offsets: number[] = [];
   let from = 0;
   for (const match of text.matchAll(ESCAPE)) {
-    const character = characterOf(match);
-    result += text.slice(from, match.index) + character;
-    keep(from, match.index + character.length);
+    const end = match.index + characterOf(match).length;
+    while (from < end) offsets.push(from++);
     from = match.index + match[0].length;
   }
-  if (from === 0) return undefined;
-  keep(from, text.length + 1);
-  return { text: result + text.slice(from), offsets: kept };
+  while (from <= text.length) offsets.push(from++);
+  return offsets;
 }
 
 /**
@@ -100,7 +94,7 @@ function formsOf(secret: string, label: string): readonly Form[] {
     const hex = bytes.subarray(0, MAX_HEX).toString('hex');
     const plain = new Set([value, latin1, latin1.replaceAll(' ', '+'), value.replaceAll("'", "''")]);
     // Decoding a text also decodes what only looks like an escape in the secret itself.
-    plain.add(decoded({ text: value })?.text ?? value);
+    plain.add(decoded(value));
     if (!isWords(value)) plain.add(value.toLowerCase()).add(value.toUpperCase());
     const encoded = new Set([...base64Of(bytes), hex, hex.replaceAll(/..(?!$)/g, '$& ')]);
     return [...plain, ...encoded].map((text) => ({ text, label, isEncoded: !plain.has(text) }));
@@ -132,6 +126,8 @@ function reveals(text: string, start: number, end: number, form: Form, offset: n
 
 export class Finder {
   readonly #index = new Map<number, (readonly [form: Form, offset: number])[]>();
+  /** A zero shows that a key is not in the index, which is faster than a lookup. */
+  readonly #filter = new Uint8Array(FILTER_SIZE);
 
   add(secret: string, label: string): void {
     for (const form of formsOf(secret, label))
@@ -140,17 +136,15 @@ export class Finder {
         const places = this.#index.get(key) ?? [];
         if (places.at(-MAX_REPEATS)?.[0] !== form) places.push([form, offset]);
         this.#index.set(key, places);
+        this.#filter[key % FILTER_SIZE] = 1;
       }
   }
 
   /** Returns the places of secrets in order. They do not overlap. */
   find(text: string): readonly Found[] {
-    const found: Found[] = [];
-    let view: View | undefined = { text };
-    for (let level = 0; view !== undefined; view = level++ < MAX_LEVELS ? decoded(view) : undefined)
-      this.#search(view, found);
+    const found = this.#searchLevels(text, 0);
     const merged: Found[] = [];
-    for (const one of found.sort((a, b) => a.start - b.start || b.end - a.end)) {
+    for (const one of found.toSorted((a, b) => a.start - b.start || b.end - a.end)) {
       const last = merged.at(-1);
       if (last === undefined || one.start >= last.end) merged.push(one);
       else if (one.end > last.end) merged[merged.length - 1] = { ...last, end: one.end };
@@ -158,9 +152,24 @@ export class Finder {
     return merged;
   }
 
-  #search({ text, offsets }: View, found: Found[]): void {
+  #searchLevels(text: string, level: number): readonly Found[] {
+    const plain = level < MAX_LEVELS ? decoded(text) : text;
+    const inner = plain === text ? [] : this.#searchLevels(plain, level + 1);
+    // Most texts have no secret, and need no offsets.
+    const offsets = inner.length === 0 ? [] : offsetsIn(text);
+    const moved = inner.map(({ start, end, label }) => ({
+      start: offsets[start] as number,
+      end: offsets[end] as number,
+      label,
+    }));
+    return [...this.#search(text), ...moved];
+  }
+
+  #search(text: string): readonly Found[] {
+    const found: Found[] = [];
     for (let at = 0; at + MIN_LENGTH <= text.length; at++) {
-      const places = this.#index.get(keyAt(text, at));
+      const key = keyAt(text, at);
+      const places = this.#filter[key % FILTER_SIZE] === 0 ? undefined : this.#index.get(key);
       if (places === undefined) continue;
       let best: Form | undefined;
       let bestEnd = at;
@@ -177,8 +186,9 @@ export class Finder {
       // The characters around Base64 hold some bits of the secret.
       const before = best.isEncoded && isLetterOrDigit(text[at - 1]) && text[at - 2] !== '\\' ? 1 : 0;
       const end = bestEnd + (best.isEncoded && isLetterOrDigit(text[bestEnd]) ? 1 : 0);
-      found.push({ start: offsets?.[at - before] ?? at - before, end: offsets?.[end] ?? end, label: best.label });
+      found.push({ start: at - before, end, label: best.label });
       at = bestEnd - 1;
     }
+    return found;
   }
 }
