@@ -86,7 +86,7 @@ export function standbyFor(server: Server): string | undefined {
   const role = standby === name ? 'a standby' : `the same machine as ${standby}, the only standby`;
   server.guess(
     POSTGRES_REPLICA,
-    `it is ${role} of ${primary.container.name}, with its settings and without replication lag.`,
+    `it is ${role} of ${primary.container.name}, with its settings. It has no replication lag, and loses its connections when the primary restarts.`,
   );
   return standby;
 }
