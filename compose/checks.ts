@@ -3,8 +3,8 @@ import { unique } from '../design/import/base/data.ts';
 import { parseDuration, s, type Duration } from '../sim/index.ts';
 import { checkSettingsFrom } from '../programs/checks/options.ts';
 import type { Entry, Env, SqlCheck } from './model.ts';
-import { connectionsOf } from './servers/connections.ts';
-import { mainDatabaseOf } from './servers/postgres-init.ts';
+import { connectionsOf } from './postgres-connections.ts';
+import { mainDatabaseOf } from './postgres-init.ts';
 import type { Settings } from './settings.ts';
 
 const DEFAULT_SECONDS = 60;

@@ -16,15 +16,15 @@ import {
 import type { Image } from './image.ts';
 import type { Container, Entry } from './model.ts';
 import { withQueues } from './queues.ts';
-import { connectionsOf } from './servers/connections.ts';
-import { topicsOf } from './servers/kafka.ts';
-import { createdBy, mainDatabaseOf, migrationsOf, migrationsOption } from './servers/postgres-init.ts';
-import { clientSqlOf, hostOfClient, isSqlClient } from './servers/psql.ts';
-import { hostsOf, toolOf, type Commands } from './servers/server.ts';
+import { connectionsOf } from './postgres-connections.ts';
+import { topicsOf } from './kafka-server.ts';
+import { createdBy, mainDatabaseOf, migrationsOf, migrationsOption } from './postgres-init.ts';
+import { clientSqlOf, hostOfClient, isSqlClient } from './psql.ts';
+import { hostsOf, toolOf, type Commands } from './server.ts';
 import { commandsOf, resourcesOf } from './setup-commands.ts';
 import { StepReader } from './steps.ts';
 
-export { SECRET_FILE_TEXT } from './servers/server.ts';
+export { SECRET_FILE_TEXT } from './server.ts';
 
 export type Setup = { readonly migrations: readonly string[] } | { readonly image: Image; readonly commands: Commands };
 

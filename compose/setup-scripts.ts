@@ -8,7 +8,7 @@ import type { Container, Entry, Env, Environment } from './model.ts';
 import { nodeProgramsOf, scriptsIn, type NodeProgram, type NodePrograms } from './node-programs.ts';
 import { prismaSetting } from './prisma.ts';
 import { findInSources, sourcesIn } from './project-sources.ts';
-import { migrationsOf } from './servers/postgres-init.ts';
+import { migrationsOf } from './postgres-init.ts';
 
 export const USUAL_SETUP: Rule = {
   name: 'usual-setup',

@@ -4,6 +4,7 @@ import type { ServiceNodeOptions } from '../../programs/hosting/service.ts';
 import { ADMIN, RESERVED_SETTINGS } from './cluster/configuration.ts';
 import type { EngineConfig } from './engine/engine.ts';
 import type { StandbySettings } from './server/failover.ts';
+import { checkDatabase, isName, isText } from './sql/names.ts';
 import { exceedsKernelLimit, isTimeout, normalTimeout, serverSettings } from './sql/settings.ts';
 
 /** A migration for another database than the option `database`, or one that is not in a file. */
@@ -121,9 +122,6 @@ export interface CheckedOptions {
   readonly standby: StandbySettings | undefined;
 }
 
-const isText = (value: unknown): value is string => typeof value === 'string' && value !== '' && !value.includes('\0');
-const isName = (value: unknown): boolean => isText(value) && Buffer.byteLength(value) <= 63;
-
 function expect(field: string, value: unknown, isValid: boolean, expected: string): void {
   if (!isValid) throw new ConfigError(`postgres.${field}`, value, expected);
 }
@@ -170,12 +168,6 @@ export function checkPostgresOptions(options: PostgresOptions): CheckedOptions {
     migrations: checkMigrations(migrations),
     standby: checkStandby(options),
   };
-}
-
-/** @throws ConfigError for `where` unless a user's database can have this name. */
-export function checkDatabase(name: string, where: string): void {
-  if (!isName(name) || /^(template[01]|orrery_control)$/.test(name))
-    throw new ConfigError(where, name, "a database name of at most 63 bytes that is not reserved, such as 'shop'");
 }
 
 function checkMigrations(given: NonNullable<PostgresOptions['migrations']>): PostgresMigration[] {

@@ -13,10 +13,11 @@ import { findBinaries, isSupported, OLDEST_VERSION, versionIn } from './cluster/
 import type { EngineConfig } from './engine/engine.ts';
 import { handleOf, type PostgresHandle } from './handle/handle.ts';
 import { migrationFiles, migrationsOf, type MigrationFile } from './migration-files.ts';
-import { checkDatabase, checkPostgresOptions, type PostgresOptions } from './options.ts';
+import { checkPostgresOptions, type PostgresOptions } from './options.ts';
 import { Database, definesListener } from './server/database.ts';
 import { Failover } from './server/failover.ts';
 import { Server } from './server/server.ts';
+import { checkDatabase } from './sql/names.ts';
 import { withRecoveryGuards } from './sql/standby-bodies.ts';
 import { STANDBY_SQL } from './sql/standby.ts';
 

@@ -4,8 +4,8 @@ import { finalState, reportRead, StateUnavailable } from '../../base/final-state
 import type { ServicePlace } from '../../../programs/hosting/service.ts';
 import { EngineFailure } from '../bridge/bridge.ts';
 import { Cursor, errorIn, messagesOf, statementMessages, SYNC, textRows, typeOf, type Fields } from '../engine/wire.ts';
-import { checkDatabase } from '../options.ts';
 import type { Database } from '../server/database.ts';
+import { checkDatabase } from '../sql/names.ts';
 import { rewrite } from '../sql/rewrite.ts';
 import { seedSql } from '../virtual/install.ts';
 import { decodeValue, encodeValue } from './values.ts';

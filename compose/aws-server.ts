@@ -1,6 +1,6 @@
 /** Maps the containers of MinIO, ElasticMQ and LocalStack to the options of `s3()`, `sqs()` and `aws()`. */
-import { configuredQueues, withQueues } from '../queues.ts';
-import { optionIn, resourcesOf, validNames } from '../setup-commands.ts';
+import { configuredQueues, withQueues } from './queues.ts';
+import { optionIn, resourcesOf, validNames } from './setup-commands.ts';
 import { nonEmpty, toolOf, type Options, type Server } from './server.ts';
 
 /** LocalStack's documentation and its queue URLs use these names and their subdomains. */

@@ -1,11 +1,11 @@
 /** Finds the PostgreSQL containers that replicate another one. */
-import { dashed } from '../../design/import/base/products.ts';
-import { POSTGRES_REPLICA, PRIMARY_HOST, REPLICA_MODE, REPLICA_NAME } from '../guesses/services.ts';
-import { filesIn } from '../image.ts';
-import { StepReader, type Step } from '../steps.ts';
-import { connectionIn } from './connections.ts';
+import { dashed } from '../design/import/base/products.ts';
+import { POSTGRES_REPLICA, PRIMARY_HOST, REPLICA_MODE, REPLICA_NAME } from './guesses/services.ts';
+import { filesIn } from './image.ts';
+import { StepReader, type Step } from './steps.ts';
+import { connectionIn } from './postgres-connections.ts';
 import { initReader } from './postgres-init.ts';
-import { containersOf, isClient } from './products.ts';
+import { containersOf, isClient } from './server-products.ts';
 import { hostOfClient } from './psql.ts';
 import { hostsOf, INIT_FOLDER, toolOf, type Server } from './server.ts';
 

@@ -1,7 +1,7 @@
 /** Maps the container of a mail catcher to the options of `smtp()`. */
-import { unique } from '../../design/import/base/data.ts';
-import { portsOf } from '../ports.ts';
-import { optionIn } from '../setup-commands.ts';
+import { unique } from '../design/import/base/data.ts';
+import { portsOf } from './ports.ts';
+import { optionIn } from './setup-commands.ts';
 import { nonEmpty, type Options, type Server } from './server.ts';
 
 /** The SMTP ports of Inbucket and GreenMail. */

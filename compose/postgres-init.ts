@@ -1,15 +1,15 @@
 /** Reads what the init scripts of a PostgreSQL container create: databases, roles and tables. */
-import { formatList, listAt, textAt, unique } from '../../design/import/base/data.ts';
-import { joinPath } from '../../design/import/base/sources.ts';
-import { pathFrom } from '../../programs/os/base/host-paths.ts';
-import { isReservedChange } from '../../services/postgres/cluster/configuration.ts';
-import type { PostgresMigration } from '../../services/postgres/options.ts';
-import { statementsOf } from '../../services/postgres/sql/statements.ts';
-import { DATABASE_FROM_URL, DATABASE_LIST, MULTIPLE_DATABASES, TEST_NAME } from '../guesses/services.ts';
-import { filesIn } from '../image.ts';
-import type { Entry, Environment } from '../model.ts';
-import { StepReader } from '../steps.ts';
-import { connectionsOf } from './connections.ts';
+import { formatList, listAt, textAt, unique } from '../design/import/base/data.ts';
+import { joinPath } from '../design/import/base/sources.ts';
+import { pathFrom } from '../programs/os/base/host-paths.ts';
+import { isReservedChange } from '../services/postgres/cluster/configuration.ts';
+import type { PostgresMigration } from '../services/postgres/options.ts';
+import { statementsOf } from '../services/postgres/sql/statements.ts';
+import { DATABASE_FROM_URL, DATABASE_LIST, MULTIPLE_DATABASES, TEST_NAME } from './guesses/services.ts';
+import { filesIn } from './image.ts';
+import type { Entry, Environment } from './model.ts';
+import { StepReader } from './steps.ts';
+import { connectionsOf } from './postgres-connections.ts';
 import { clientSqlOf, identifier, isCreation, isSqlClient } from './psql.ts';
 import { hostsOf, INIT_FOLDER, toolOf, type Server } from './server.ts';
 

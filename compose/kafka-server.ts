@@ -1,7 +1,7 @@
 /** Maps Kafka containers, and the commands that create topics, to the options of `kafka()`. */
-import { configProblem } from '../../services/kafka/cluster/topic-config.ts';
-import { optionIn, resourcesOf } from '../setup-commands.ts';
-import { containersOf, isClient } from './products.ts';
+import { configProblem } from '../services/kafka/cluster/topic-config.ts';
+import { optionIn, resourcesOf } from './setup-commands.ts';
+import { containersOf, isClient } from './server-products.ts';
 import { hostsOf, nonEmpty, type Commands, type Options, type Server } from './server.ts';
 
 type Settings = Map<string, string>;

@@ -1,6 +1,6 @@
 /** Finds the PostgreSQL servers, databases and roles that variables and arguments name. */
-import { TEST_NAME } from '../guesses/services.ts';
-import type { Env } from '../model.ts';
+import { TEST_NAME } from './guesses/services.ts';
+import type { Env } from './model.ts';
 
 export interface Connection {
   readonly host: string;

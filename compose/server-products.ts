@@ -1,10 +1,10 @@
 /** Recognises the containers that are simulated servers. */
-import { dashed, productOfImage } from '../../design/import/base/products.ts';
-import type { Draft } from '../draft.ts';
-import { CLIENT, MAIL_COMMAND, MAIL_IMAGE, PRODUCT_WORDS, SERVER } from '../guesses/services.ts';
-import type { Image } from '../image.ts';
-import type { Container } from '../model.ts';
-import { portsOf } from '../ports.ts';
+import { dashed, productOfImage } from '../design/import/base/products.ts';
+import type { Draft } from './draft.ts';
+import { CLIENT, MAIL_COMMAND, MAIL_IMAGE, PRODUCT_WORDS, SERVER } from './guesses/services.ts';
+import type { Image } from './image.ts';
+import type { Container } from './model.ts';
+import { portsOf } from './ports.ts';
 import { Server, toolOf } from './server.ts';
 
 /** Returns the name of an image without its registry and version. */

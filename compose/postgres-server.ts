@@ -1,8 +1,8 @@
 /** Maps a PostgreSQL container to the options of `postgres()`. */
-import { wordsOf } from '../../programs/node/project/shell.ts';
-import { MAIN_DATABASE, PRIMARY_HOST, REPLICA_MODE } from '../guesses/services.ts';
-import { filesIn } from '../image.ts';
-import { optionIn } from '../setup-commands.ts';
+import { wordsOf } from '../programs/node/project/shell.ts';
+import { MAIN_DATABASE, PRIMARY_HOST, REPLICA_MODE } from './guesses/services.ts';
+import { filesIn } from './image.ts';
+import { optionIn } from './setup-commands.ts';
 import { createdBy, firstCreated, initMigrations, migrationsOption } from './postgres-init.ts';
 import { failsOver, replicasOf } from './postgres-replicas.ts';
 import { isCreation } from './psql.ts';

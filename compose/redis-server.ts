@@ -1,6 +1,6 @@
 /** Maps a Redis container to the options of `redis()`. */
-import { wordsOf } from '../../programs/node/project/shell.ts';
-import { configProblem } from '../../services/redis/core/config.ts';
+import { wordsOf } from '../programs/node/project/shell.ts';
+import { configProblem } from '../services/redis/core/config.ts';
 import { nonEmpty, type Options, type Server } from './server.ts';
 
 /** The official image reads no variables. These are Bitnami's, apart from those for folders and replicas. */

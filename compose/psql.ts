@@ -1,12 +1,12 @@
 /** Turns the commands of PostgreSQL's clients into entries of the option `migrations`. */
 import { posix } from 'node:path';
-import { pathFrom } from '../../programs/os/base/host-paths.ts';
-import type { PostgresMigration } from '../../services/postgres/options.ts';
-import { statementsOf, type Statement } from '../../services/postgres/sql/statements.ts';
-import type { Image } from '../image.ts';
-import type { Environment } from '../model.ts';
-import type { Step, StepReader } from '../steps.ts';
-import { connectionIn } from './connections.ts';
+import { pathFrom } from '../programs/os/base/host-paths.ts';
+import type { PostgresMigration } from '../services/postgres/options.ts';
+import { statementsOf, type Statement } from '../services/postgres/sql/statements.ts';
+import type { Image } from './image.ts';
+import type { Environment } from './model.ts';
+import type { Step, StepReader } from './steps.ts';
+import { connectionIn } from './postgres-connections.ts';
 import { toolOf } from './server.ts';
 
 export interface ClientSql {

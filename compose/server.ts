@@ -1,13 +1,13 @@
 /** The container of a simulated server. It records which settings were read, so that the others get a note. */
 import { posix } from 'node:path';
-import { formatList, isFields, listAt, textAt, textOf } from '../../design/import/base/data.ts';
-import type { Files } from '../../design/import/base/sources.ts';
-import { pathFrom } from '../../programs/os/base/host-paths.ts';
-import type { Draft } from '../draft.ts';
-import type { Rule } from '../guesses/rule.ts';
-import { imageOf, type Image } from '../image.ts';
-import type { Container, Entry } from '../model.ts';
-import { commandsOf } from '../setup-commands.ts';
+import { formatList, isFields, listAt, textAt, textOf } from '../design/import/base/data.ts';
+import type { Files } from '../design/import/base/sources.ts';
+import { pathFrom } from '../programs/os/base/host-paths.ts';
+import type { Draft } from './draft.ts';
+import type { Rule } from './guesses/rule.ts';
+import { imageOf, type Image } from './image.ts';
+import type { Container, Entry } from './model.ts';
+import { commandsOf } from './setup-commands.ts';
 
 /** The content of every file under /run/secrets. The real files are never read. */
 export const SECRET_FILE_TEXT = 'secret';
