@@ -18,9 +18,9 @@ export function hostOf(image: Image, files: Files): Host {
   const sources = new Map<string, readonly string[]>();
   const scripts = new Map<string, Script | undefined>();
   const sourcesOf = (path: string): readonly string[] => cached(sources, path, () => image.sourcesOf(path));
-  // The source of a named volume is no path.
+  // The source of a named volume is no path, and the text of an inline config is on no disk.
   const kindOnHost = (path: string): 'file' | 'folder' | undefined =>
-    path.startsWith('/') ? view.kind(path) : undefined;
+    path.startsWith('/') ? (view.kind(path) ?? (files.read(path) === undefined ? undefined : 'file')) : undefined;
 
   /** Whether nothing but the project's files can be at a path: not the base image, a RUN instruction or a volume. */
   const isComplete = (path: string): boolean => {
