@@ -36,7 +36,8 @@ export function containerOptionsOf(
   const countOf = (entries: readonly Entry[]): number =>
     entries.reduce((sum, entry) => sum + Number(entry.options['instances'] ?? 1), 0);
   const volumes = volumeOptionsOf(plan, new Map([...running].map(([one, entries]) => [one, countOf(entries)])), place);
-  const dependencies = new Map([...running.keys()].map((one) => [one, dependenciesOf(plan, one)]));
+  const waits = (one: Container): boolean => (plan.programs.get(one) ?? []).some((entry) => sources.get(entry)?.waits);
+  const dependencies = new Map([...running.keys()].map((one) => [one, dependenciesOf(plan, one, waits(one))]));
 
   for (const entry of plan.entries.filter(({ factory }) => factory !== undefined)) {
     const container = plan.project.containers.find(({ name }) => name === entry.name);

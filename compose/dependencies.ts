@@ -1,12 +1,10 @@
 /** Orders the start of containers by their `depends_on`. */
-import { posix } from 'node:path';
 import { at, formatList, textAt } from '../design/import/base/data.ts';
 import { keyed } from '../design/import/compose/merge.ts';
 import type { Draft } from './draft.ts';
-import { AWAITED_JOB, SCRIPT_WAITS, WAITING_COMMAND } from './guesses/lifecycle.ts';
+import { AWAITED_JOB, SCRIPT_WAITS } from './guesses/lifecycle.ts';
 import { restartOf } from './lifecycle.ts';
 import type { Container, Entry } from './model.ts';
-import { scriptsIn } from './node-programs.ts';
 import { httpPortOf } from './ports.ts';
 
 type Condition = 'started' | 'healthy' | 'completed';
@@ -43,31 +41,11 @@ export function orderPrograms(plan: Draft, container: Container, entries: readon
   }
 }
 
-/** Whether the command, or a script that it names, has a step that waits and that the simulation leaves out. */
-function waitsInScript(plan: Draft, container: Container): boolean {
-  const image = plan.imageOf(container);
-  const texts = [image.words.join(' ')];
-  const folder = posix.dirname(image.sourcesOf(`${image.workdir}/package.json`)[0] ?? '/');
-  const scripts = new Map(Object.entries(scriptsIn(folder)));
-  const words = new Set<string>();
-  // The loop also visits the scripts that it adds.
-  for (const text of texts)
-    for (const word of text.split(/[\s;&|'"]+/).filter((one) => one !== '' && !words.has(one))) {
-      words.add(word);
-      const paths = [image.workdir, '/usr/local/bin'].flatMap((from) => image.sourcesOf(posix.resolve(from, word)));
-      const file = /\.[cm]?[jt]s$/.test(word) ? '' : (paths.map((path) => plan.files.read(path)).find(Boolean) ?? '');
-      const isScript = word.endsWith('.sh') || /^#!.*sh\b/.test(file);
-      const found = [isScript ? file.replaceAll(/^\s*#.*/gm, '') : '', scripts.get(word), scripts.get(`pre${word}`)];
-      if (texts.length < 50) texts.push(...found.flatMap((one) => one || []));
-    }
-  return texts.some((text) => WAITING_COMMAND.test(text));
-}
-
 /**
  * Returns the option `dependsOn` of a container's first machine. A dependency that is no machine passes on its own
  * dependencies. If it is a job that has prepared a server, that server is ready once the job has ended.
  */
-export function dependenciesOf(plan: Draft, container: Container): Dependencies {
+export function dependenciesOf(plan: Draft, container: Container, waitsInScript: boolean): Dependencies {
   const found = new Map<string, Condition>();
   const machineOf = (name: string): Entry | undefined =>
     plan.entries.find((entry) => entry.name === name) ??
@@ -100,7 +78,7 @@ export function dependenciesOf(plan: Draft, container: Container): Dependencies 
   const early = slow.filter((name) => found.get(name) !== 'healthy');
   const hasSetUp = plan.programs.get(container)?.some((entry) => !plan.entries.includes(entry));
   if (plan.onHost.has(container.name)) awaitServers();
-  else if (early.length > 0 && waitsInScript(plan, container)) {
+  else if (early.length > 0 && waitsInScript) {
     plan.guess(SCRIPT_WAITS, container.name, `its command is taken to wait for ${formatList(early)}.`);
     awaitServers();
   } else if (hasSetUp === true) {

@@ -12,7 +12,9 @@ import { unsupportedImage } from './unsupported.ts';
 export function leaveOut(plan: Draft, container: Container): void {
   const image = plan.imageOf(container);
   const commands = commandsOf(container, image, plan.files);
-  if (addSetup(container, { image, commands }, servicesFor(plan, container), plan)) return;
+  // What its scripts leave open matters only if it prepares a service.
+  if (addSetup(container, { image, commands }, servicesFor(plan, container), plan))
+    return void commandsOf(container, image, plan.files, plan);
   const role = productOfImage(image.base);
   const isBuilt = at(container.service, 'build') !== undefined;
   plan.leftOut.add(container.name);

@@ -34,6 +34,7 @@ import { programOptionsOf } from './program-options.ts';
 import { addProxy } from './proxies.ts';
 import { addSetup } from './services.ts';
 import { takeSetupSteps } from './setup-steps.ts';
+import { SETUP_STEP } from './guesses/commands.ts';
 import { StepReader } from './steps.ts';
 import { unsupportedIn } from './unsupported.ts';
 import { withInheritedVolumes, writesSharedVolume } from './volumes.ts';
@@ -47,6 +48,7 @@ export function planOf(project: ComposeProject, files: Files, folder: string): S
   planner.addAll();
   const { entries, jobs } = planner;
   const taken = takeSetupSteps(entries, jobs, (job) => planner.usesOnlyServices(job));
+  for (const { name } of taken) planner.guess(SETUP_STEP, name, 'it runs once before the scenario, as a set-up step.');
   const containers = containerOptionsOf(planner, planner.sources);
   const notes = unique([...planner.notes, ...project.notes(simulatedBy(planner))]).map((note) =>
     note.replaceAll(`${folder}/`, ''),

@@ -44,7 +44,7 @@ export class Server {
     const configs = listAt(service, 'configs').flatMap((one) => this.mountOf(one));
     const mounted = { ...container, service: { ...service, volumes: [...listAt(service, 'volumes'), ...configs] } };
     this.image = configs.length === 0 ? plan.imageOf(container) : imageOf(mounted, plan.files);
-    this.commands = commandsOf(container, this.image, this.files);
+    this.commands = commandsOf(container, this.image, this.files, plan);
   }
 
   private mountOf(config: unknown): readonly object[] {

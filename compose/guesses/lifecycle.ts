@@ -24,9 +24,6 @@ export const SCRIPT_WAITS: Rule = {
     'If an entry script waits, sleeps or runs a migration tool, its program starts once the servers accept connections.',
 };
 
-export const WAITING_COMMAND: RegExp =
-  /\b(?:wait[-_]?(?:for|on|it)\w*|dockerize|pg_isready|sleep|until|nc +-\w*z|prisma +(?:migrate|db)|drizzle-kit|dbmate)\b|\/wait\b/;
-
 export const HEALTH_BY_PORT: Rule = {
   name: 'health-by-port',
   description:
