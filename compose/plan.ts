@@ -171,7 +171,7 @@ class Planner implements Draft {
   }
 
   private addPrograms(container: Container): boolean {
-    const { name, service } = container;
+    const { name } = container;
     const image = this.imageOf(container);
     const go = goProgramsOf(container, image, this);
     if (go === undefined && !runsNode(image, new StepReader(image, this.files).all())) return false;
