@@ -28,42 +28,23 @@ export function inContainer(
   const container = containers.byMachine.get(machine);
   const { process } = actor;
   if (container === undefined || process === undefined) return actor;
-  const { restart, healthcheck, stopSignal, stopGrace, pid1 } = container;
+  const { restart, stopSignal, stopGrace, pid1 } = container;
   const { world } = cluster;
+  const health = watchHealth(machine, containers, cluster);
   let restarts = 0;
-  let startedAt: Micros = 0;
   /** A program that has done its work does not run again, even if a fault restarts its machine. */
   let hasFinished = false;
   /** Whether the machine has booted since then, so that it has no kernel that could answer. */
   let isOff = false;
 
-  // Docker takes no action when a running container turns unhealthy, so only the first result matters.
-  const scheduleTest = (ctx: Ctx): void => {
-    const { status = 'starting' } = containers.health.get(machine) ?? {};
-    if (healthcheck !== undefined && status === 'starting') ctx.setTimer(HEALTH_CHECK, healthcheck.interval);
-  };
-  const test = (state: ProgramState, ctx: Ctx): void => {
-    const check = healthcheck as HealthCheck;
-    cluster.running.get(machine)?.step(state, (own) => {
-      testHealth(own, check, (failure) => {
-        if (containers.health.get(machine)?.status === 'healthy') return;
-        const status = world.now - startedAt >= check.within ? 'unhealthy' : 'starting';
-        containers.health.set(machine, failure === undefined ? { status: 'healthy' } : { status, failure });
-        if (failure === undefined) ctx.note('the health check has succeeded');
-        scheduleTest(ctx);
-      });
-      own.wake();
-    });
-  };
   const start = (state: ProgramState, ctx: Ctx, startProgram: () => void): void => {
     if (hasFinished) {
       state.exitCode = 0;
       return ctx.exit('exit code 0');
     }
-    startedAt = world.now;
-    if (!containers.startedAt.has(machine)) containers.startedAt.set(machine, startedAt);
+    if (!containers.startedAt.has(machine)) containers.startedAt.set(machine, world.now);
     startProgram();
-    scheduleTest(ctx);
+    health.started(ctx);
   };
   const handlers = Object.entries(actor.on ?? {}) as [string, (...args: unknown[]) => void][];
   return {
@@ -77,7 +58,7 @@ export function inContainer(
       restarts = 0;
       start(state, ctx, () => actor.start?.(state, ctx));
     },
-    timers: { ...actor.timers, [HEALTH_CHECK]: test },
+    timers: { ...actor.timers, [HEALTH_CHECK]: health.test },
     on: Object.fromEntries(
       handlers.map(([kind, take]) => [kind, (...args: unknown[]) => (isOff ? undefined : take(...args))]),
     ),
@@ -100,6 +81,42 @@ export function inContainer(
         hasFinished = exitCode === 0 && !isAlways;
         return isAlways || (!hasFinished && restarts++ < (restart?.attempts ?? 0));
       },
+    },
+  };
+}
+
+interface HealthWatch {
+  /** Called at each start of the program. */
+  started(ctx: Ctx): void;
+  test(state: ProgramState, ctx: Ctx): void;
+}
+
+/** Docker takes no action when a running container turns unhealthy, so the tests end with the first result. */
+function watchHealth(machine: string, containers: Containers, cluster: ProgramWorld): HealthWatch {
+  const { healthcheck } = containers.byMachine.get(machine) ?? {};
+  let startedAt: Micros = 0;
+  const scheduleTest = (ctx: Ctx): void => {
+    const { status = 'starting' } = containers.health.get(machine) ?? {};
+    if (healthcheck !== undefined && status === 'starting') ctx.setTimer(HEALTH_CHECK, healthcheck.interval);
+  };
+  const test = (state: ProgramState, ctx: Ctx): void => {
+    const check = healthcheck as HealthCheck;
+    cluster.running.get(machine)?.step(state, (own) => {
+      testHealth(own, check, (failure) => {
+        if (containers.health.get(machine)?.status === 'healthy') return;
+        const status = cluster.world.now - startedAt >= check.within ? 'unhealthy' : 'starting';
+        containers.health.set(machine, failure === undefined ? { status: 'healthy' } : { status, failure });
+        if (failure === undefined) ctx.note('the health check has succeeded');
+        scheduleTest(ctx);
+      });
+      own.wake();
+    });
+  };
+  return {
+    test,
+    started(ctx) {
+      startedAt = cluster.world.now;
+      scheduleTest(ctx);
     },
   };
 }
