@@ -232,7 +232,7 @@ class Planner implements Draft {
   private addOwnPackage(others: readonly Container[]): Container[] {
     const folder = ownModuleOf(this.project.folder, this.files) ?? ownPackageOf(this.project.folder, this.files);
     if (this.entries.length === 0 || folder === undefined) return [...others];
-    const pulled = others.filter((one) => pullsPackage(one, folder, this.files));
+    const pulled = others.filter((one) => pullsPackage(one.workload.image, folder, this.files));
     for (const one of pulled) {
       this.guess(OWN_IMAGE, one.name, 'its image has the name of this package, so it runs from the sources.');
       this.addPrograms({ ...one, service: { ...one.service, ...fromSources(folder) } });

@@ -148,7 +148,7 @@ function addMachines(
   const addresses = Object.fromEntries(names.map((name, i) => [name, addressOf(i)]));
   // Orrery 0.4.0 ran containers as plain machines, and its repros keep their verdicts.
   const isPlain = layout.origin.isSetup === true || world.legacyRetries;
-  const containers = new Containers(world, containersFrom(isPlain ? {} : (options.containers ?? {}), layout));
+  const containers = new Containers(world, containersFrom(isPlain ? {} : (options.containers ?? {}), layout.machines));
   const programs = Object.fromEntries(
     placed.map(({ name, program }) => [name, containers.programOf(name, secretsOf(world).watching(program))]),
   );

@@ -1,6 +1,5 @@
 /** The guesses about which programs a project has, and what they need. */
 import { baseName, type Files } from '../../design/import/base/sources.ts';
-import type { Container } from '../model.ts';
 import type { Rule } from './rule.ts';
 
 export const OWN_PACKAGE: Rule = {
@@ -13,10 +12,10 @@ export const OWN_IMAGE: Rule = {
   description: 'A pulled image that has the name of the package next to the Compose file runs from its sources.',
 };
 
-/** Whether a container pulls the published image of the package in a folder. */
-export function pullsPackage({ workload }: Container, folder: string, files: Files): boolean {
+/** Whether an image is the published one of the package in a folder. */
+export function pullsPackage(image: string, folder: string, files: Files): boolean {
   const title = /"name"\s*:\s*"(?:@[^/"]*\/)?([^"]*)"/.exec(files.read(`${folder}/package.json`) ?? '')?.[1];
-  return baseName(workload.image).split(/[:@]/)[0] === title;
+  return baseName(image).split(/[:@]/)[0] === title;
 }
 
 export const AWS_CREDENTIALS: Rule = {

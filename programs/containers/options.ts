@@ -9,7 +9,6 @@ import {
   type Micros,
   type OptionFields,
 } from '../../sim/index.ts';
-import type { Layout } from '../layout.ts';
 import { SIGNALS } from '../os/base/linux.ts';
 import type { VolumeMount } from '../os/base/program.ts';
 
@@ -158,7 +157,7 @@ const isPath = (path: unknown): boolean => typeof path === 'string' && path.star
  */
 export function containersFrom(
   given: Readonly<Record<string, ContainerOptions>>,
-  { machines }: Layout<object>,
+  machines: ReadonlyMap<string, { readonly key: string }>,
 ): ReadonlyMap<string, Container> {
   const machinesOf = (key: string, where: string): string[] => {
     const found = [...machines].flatMap(([name, entry]) => (entry.key === key ? name : []));
