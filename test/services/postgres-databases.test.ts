@@ -19,7 +19,7 @@ setTimeout(async () => {
   await ask('copy', 'billing', 'table items');
   await ask('copy', 'postgres', 'table items');
   await ask('copy', 'billing', 'select announce()');
-  await ask('db', 'audit', 'select current_database()');
+  await ask('db', 'audit', 'select current_database() from seeded');
 }, 3000);
 setTimeout(() => ask('copy', 'billing', 'select count(*), pg_is_in_recovery() as standby from items'), 8000);`;
 
@@ -41,6 +41,7 @@ withServer(
     const folder = project({
       'app.cjs': APP,
       'all.mjs': SCENARIO,
+      'seed.sql': 'create table seeded as select 1',
       'init.sql': String.raw`alter system set synchronous_standby_names = '*';
         select 'create database billing' where not exists (select from pg_database where datname = 'billing')\gexec
         \c billing
@@ -49,7 +50,8 @@ withServer(
         "alter table items add check (cents > 0); create function announce() returns void language sql as 'notify a'",
     });
     const faults = [{ kind: 'kill', node: 'db', at: '5s', for: '4s' }];
-    const { lines, verdicts } = await simulate(folder, 'all.mjs#all', { duration: '12s', faults });
+    const settings = { setup: [{ service: 'db', database: 'audit', sql: 'seed.sql' }] };
+    const { lines, verdicts } = await simulate(folder, 'all.mjs#all', { duration: '12s', faults, settings });
     expect(lines('app')).toEqual([
       '[]',
       '[{"cents":7}]',
