@@ -35,7 +35,7 @@ export function singlePorts(entry: unknown): readonly unknown[] | undefined {
   const { hostIp, published, target, protocol } = portMapping(entry);
   const targets = rangeOf(target);
   const hosts = published === '' ? [] : rangeOf(published);
-  if (targets === undefined || hosts === undefined) return undefined;
+  if (targets === undefined || hosts === undefined || !['tcp', 'udp', 'sctp'].includes(protocol)) return undefined;
   if (targets.length === 1) return [entry];
   if (hosts.length > 0 && hosts.length !== targets.length) return undefined;
   return targets.map((port, i) =>

@@ -70,7 +70,10 @@ export function loadProject(documents: readonly SourceDocument[], options: Compo
   let variable: Variables['get'] = (name) => shell.get(name);
   // The `.env` that selects the Compose file takes precedence over the one beside it.
   if (started !== folder && envFiles.length === 0) variable = loader.variables(started, [], variable);
-  const given = loader.variables(folder, envFiles, variable);
+  // Compose first exports its own settings from the env files, so a line can refer to one that comes later.
+  const outer = variable;
+  const first = new Loader(options.files, () => {}, pwd).variables(folder, envFiles, outer);
+  const given = loader.variables(folder, envFiles, (name) => (name.startsWith('COMPOSE_') ? first : outer)(name));
   const projectName = projectNameOf(
     documents,
     given,
@@ -278,14 +281,16 @@ class Loader {
     const scope = { folder: folderOf(file), variable };
     const tagged = fieldsOf(topLevelOf(document)['services']);
     const all = fieldsOf(withoutTags(tagged));
-    const get = (name: string): Fields => {
-      const service = canonical(name, this.service(all[name], `${file}: services.${name}`, scope), this.warn);
-      // Compose has resolved these paths before it merges them, so their spelling no longer counts.
-      const envFiles = listAt(service, 'env_file').map((one) => ({ ...fieldsOf(one), spelling: undefined }));
-      return envFiles.length === 0 ? service : { ...service, env_file: envFiles };
-    };
+    const get = (name: string): Fields =>
+      withoutSpellings(canonical(name, this.service(all[name], `${file}: services.${name}`, scope), this.warn));
     return { file, scope, tagged, names: Object.keys(all), get };
   }
+}
+
+/** Compose resolves the paths of an extended or included service before it merges them, so their spelling is lost. */
+function withoutSpellings(service: Fields): Fields {
+  const envFiles = listAt(service, 'env_file').map((one) => ({ ...fieldsOf(one), spelling: undefined }));
+  return envFiles.length === 0 ? service : { ...service, env_file: envFiles };
 }
 
 /** Adds what an included service takes from its own project: the build context, and the variables that it only names. */
@@ -296,7 +301,7 @@ function withDefaults(service: Fields, { folder, variable }: Scope): Fields {
     return value === undefined ? entry : `${textOf(entry)}=${value}`;
   };
   return {
-    ...service,
+    ...withoutSpellings(service),
     ...(isFields(build) && { build: { ...build, context: build['context'] ?? folder } }),
     ...(Array.isArray(environment) && { environment: environment.map(assigned) }),
   };

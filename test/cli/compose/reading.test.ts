@@ -66,6 +66,8 @@ test('COMPOSE_PROJECT_NAME is the name of the project', () => {
   const compose = api('environment: [A=$COMPOSE_PROJECT_NAME]', 'name: shop');
   expect(read(compose).env.A).toBe('shop');
   expect(read(compose, { '.env': 'COMPOSE_PROJECT_NAME=other' }).env.A).toBe('other');
+  const early = { '.env': 'A=$COMPOSE_PROJECT_NAME\nCOMPOSE_PROJECT_NAME=other' };
+  expect(read(api('environment: [A]'), early).env.A).toBe('other');
 });
 
 test('COMPOSE_FILE selects the files, unless another is named', () => {
