@@ -6,20 +6,8 @@ import type { Files } from '../design/import/base/sources.ts';
 import { lineOf } from '../programs/node/project/launchers.ts';
 import type { ComposeProject } from './containers.ts';
 import { GoModule } from './go-module.ts';
-import type { Rule } from './guesses/rule.ts';
+import { LISTENS, SERVER_NAME, TOOL_NAME, OWN_PORT, PORT_IN_SOURCE, GO_IMAGE } from './guesses/project.ts';
 import type { Container, Env, Environment } from './model.ts';
-
-export const GO_IMAGE: Rule = {
-  name: 'go-image',
-  description:
-    'An image that has the name of the Go module, or of a folder with a Go Dockerfile, is built from that Dockerfile.',
-};
-
-const LISTENS = /ListenAndServe|\.(?:Listen|Serve)\(|gin-gonic\/gin"|labstack\/echo/;
-const SERVER_NAME = /api|serve|app|web|http|rest/;
-const TOOL_NAME = /migrat|seed|tool|script|gen|cli|worker|mock|test/;
-const OWN_PORT = /^(?:(?:APP|API|HTTP|SERVER|WEB|LISTEN|BIND)_)*(?:PORT|ADDR(?:ESS)?)$/;
-const PORT_IN_SOURCE = /"(?:0\.0\.0\.0)?:(\d{2,5})"|port\b.{0,30}?\b([3489]\d{3})\b/i;
 
 /** Returns the folder of the Go module that uses the services of a Compose file in `folder`. */
 export function ownModuleOf(folder: string, files: Files): string | undefined {

@@ -5,32 +5,13 @@ import { joinPath, type Files } from '../design/import/base/sources.ts';
 import { parseEnvFile } from '../design/import/compose/env-file.ts';
 import type { ComposeProject } from './containers.ts';
 import { goStartIn, ownModuleOf } from './go-guesses.ts';
-import type { Rule } from './guesses/rule.ts';
+import { HOST_PROGRAM, START_SCRIPTS, BACKENDS, PORT_IN_CODE, USUAL_VARIABLES } from './guesses/project.ts';
 import { imageOf } from './image.ts';
 import type { Container, Entry, Env, Environment } from './model.ts';
 import { nodeProgramsOf, scriptsIn } from './node-programs.ts';
 import { portsOf, withServiceAddresses } from './ports.ts';
 import { configFilesIn, defaultPortsIn, exampleFromSources, PORT_NAMES } from './program-env.ts';
-import { findInSources, packageAbove } from './project-sources.ts';
-
-export const HOST_PROGRAM: Rule = {
-  name: 'host-program',
-  description:
-    "A service without an image runs the project's own development or start script, or its Go server, with the variables of `.env`. Its port comes from its variables or sources.",
-};
-export const USUAL_VARIABLES: Rule = {
-  name: 'usual-variables',
-  description:
-    'A Node program on the host that has neither `.env` nor an example of it gets working values for the usual variables that its sources read, such as `DATABASE_URL`.',
-};
-
-/** The scripts for development come first, because they load the local settings and need no build. */
-const START_SCRIPTS = ['start:dev', 'dev', 'start:local', 'start', 'serve', 'server', 'start:prod'];
-const BACKENDS = ['', 'apps/', 'packages/'].flatMap((group) =>
-  ['api', 'backend', 'server'].map((name) => group + name),
-);
-const PORT_IN_CODE =
-  /(?:\blisten\((?:\s*\{\s*port:)?\s*|\b(?:APP_|SERVER_|HTTP_)?port\b[^\n;]{0,60}?\b)(?!543\d|6379|1025)(\d{4})\b/gi;
+import { findInSources, packageAbove } from './guesses/project-sources.ts';
 
 export const fromSources = (folder: string): Container['service'] => ({
   image: 'node',

@@ -7,9 +7,10 @@ import { httpLoad, type HttpLoadOptions } from '../programs/clients/http-load.ts
 import { pathFrom } from '../programs/os/base/host-paths.ts';
 import type { ComposeProject } from './containers.ts';
 import { GoModule } from './go-module.ts';
+import { HTTP_PORT } from './guesses/project.ts';
 import type { Container, Entry, Env, Environment } from './model.ts';
-import { OPENAPI_FILE, openApiFilesIn } from './openapi-files.ts';
-import { healthcheckUrl, HTTP_PORT, portsOf } from './ports.ts';
+import { OPENAPI_FILE, openApiFilesIn } from './guesses/openapi-files.ts';
+import { healthcheckUrl, portsOf } from './ports.ts';
 
 /** A program that may serve HTTP. */
 export interface Target {

@@ -5,18 +5,10 @@ import { httpStub, type HttpStubOptions } from '../services/http-stub/index.ts';
 import type { Draft } from './draft.ts';
 import { isEnvFile } from './env-examples.ts';
 import { withValues } from './secrets.ts';
-import type { Rule } from './guesses/rule.ts';
+import { MAIL_SERVER, MAIL_HOST, MAIL_URL } from './guesses/project.ts';
 import type { Entry } from './model.ts';
 import type { Settings } from './settings.ts';
 
-export const MAIL_SERVER: Rule = {
-  name: 'mail-server',
-  description:
-    'An SMTP host in a variable, such as `SMTP_HOST`, leads to a simulated mail server. `localhost` or an IP address is replaced by its name.',
-};
-
-const MAIL_HOST = /^(?!.*(?:IMAP|POP3|API|MAILGUN))(\w*(?:SMTP|MAIL(?:ER)?)(?:_SERVER)?_*)(?:HOST(?:NAME)?|SERVER)$/i;
-const MAIL_URL = /^(smtps?:\/\/(?:.*@)?)([\w.-]+)(?::(\d+))?/;
 const ADDRESS = /^()([\w-]+(?:\.[\w-]+)*)(?::(\d+))?$/;
 
 interface MailVariable {

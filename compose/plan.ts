@@ -175,6 +175,7 @@ class Planner implements Draft {
     const image = this.imageOf(container);
     const go = goProgramsOf(container, image, this);
     if (go === undefined && !runsNode(image, new StepReader(image, this.files).all())) return false;
+    for (const problem of image.problems) this.note(name, problem);
     const { programs, migrations } = go ?? nodeProgramsOf(container, image, this);
     if (migrations.length > 0) addSetup(container, { migrations }, servicesFor(this, container), this);
     if (programs.length === 0 && migrations.length === 0) this.leftOut.add(name);

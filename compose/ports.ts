@@ -1,14 +1,8 @@
 /** Finds the ports of containers. */
 import { at, isFields, listAt, textAt, textOf } from '../design/import/base/data.ts';
-import type { Rule } from './guesses/rule.ts';
+import { isHttp } from './guesses/project.ts';
 import type { Image } from './image.ts';
 import type { Container, Env } from './model.ts';
-
-export const HTTP_PORT: Rule = {
-  name: 'http-port',
-  description:
-    "Unless a service publishes exactly one port, its HTTP port comes from a proxy's label, `PORT`, its health check or its first port that is not a debugger's. `load.url` replaces it.",
-};
 
 export interface Port {
   readonly published: number | undefined;
@@ -30,12 +24,6 @@ export const portsOf = ({ service }: Container): readonly Port[] =>
   });
 
 const isTlsPort = (port: number | undefined): boolean => port === 443 || port === 8443;
-
-/** The usual ports of debuggers, metrics, live reloading, mail and gRPC. */
-const isHttp = (port: number): boolean =>
-  ![25, 587, 1025, 5555, 5858, 9464, 24_678, 35_729].includes(port) &&
-  !(port >= 9229 && port < 9240) &&
-  !(port >= 50_050 && port < 50_100);
 
 export const healthcheckUrl = ({ service }: Container): readonly (string | undefined)[] =>
   /(?:localhost|127\.0\.0\.1|0\.0\.0\.0):(\d+|\$\{?\w+\}?)(\/[\w./-]*)?/

@@ -18,7 +18,7 @@ import {
 } from './guesses/env-files.ts';
 import type { Container, Entry, Env, Environment } from './model.ts';
 import { portsOf } from './ports.ts';
-import { findInSources } from './project-sources.ts';
+import { findInSources } from './guesses/project-sources.ts';
 
 interface Configured {
   readonly folder: string;

@@ -9,12 +9,14 @@ import { isEnvFile } from './env-examples.ts';
 import { isGo } from './go-programs.ts';
 import { grantedFilesOf } from './granted-files.ts';
 import { AWS_CREDENTIALS, AWS_VARIABLES, SERVICE_PORT } from './guesses/programs.ts';
+import { HOST_GATEWAY } from './guesses/project.ts';
 import { hostPortsOf } from './host-app.ts';
+import { noteUnbuiltDotenv } from './ignored-files.ts';
 import type { Container, Entry, Env } from './model.ts';
 import type { NodeProgram } from './node-programs.ts';
 import { withPort, withServiceAddresses } from './ports.ts';
 import { configurationOf } from './program-env.ts';
-import { outputStandIns } from './unbuilt.ts';
+import { OUTPUT_PATTERN, outputStandIns } from './guesses/unbuilt.ts';
 
 export const unlessEmpty = <T extends object>(value: T): T | undefined =>
   Object.keys(value).length > 0 ? value : undefined;
@@ -38,9 +40,12 @@ export function programOptionsOf(plan: Draft, container: Container, program: Nod
   for (const { target, source } of granted) if (source !== undefined) mounts.set(target, source);
   // Reading an env file marks its secrets, which must not reach a report.
   for (const [path, source] of mounts) if (isEnvFile(posix.basename(path))) envFiles.files.read(source);
-  const standIns = isGo(program)
-    ? program.placed(configured.files)
-    : { ...configured.files, ...outputStandIns(folder, plan.files) };
+  const outputs = isGo(program) ? {} : outputStandIns(folder, plan.files);
+  const unbuilt = Object.keys(outputs);
+  if (unbuilt.length > 0)
+    plan.guess(OUTPUT_PATTERN, container.name, `these load their sources: ${formatList(unbuilt, 3)}.`);
+  if (!isGo(program)) noteUnbuiltDotenv(plan, container, folder);
+  const standIns = isGo(program) ? program.placed(configured.files) : { ...configured.files, ...outputs };
   const isHidden = (path: string): boolean =>
     layout !== undefined &&
     [...mounts.keys()].some(
@@ -75,6 +80,9 @@ function variablesOf(plan: Draft, { name, service }: Container, env: Env): Env {
     plan.project.containers,
     String.raw`host\.docker\.internal`,
   );
+  const routed = Object.keys(own).filter((key) => own[key] !== env[key]);
+  if (routed.length > 0)
+    plan.guess(HOST_GATEWAY, name, `these name their service instead of the host: ${formatList(routed)}.`);
   const all = plan.ports.reduce<Env>((known, [hosts, port]) => withPort(known, hosts, port), own);
   const changed = Object.keys(own).filter((key) => own[key] !== all[key]);
   if (changed.length > 0)

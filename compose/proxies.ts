@@ -3,15 +3,9 @@ import { addressesOf } from '../design/import/base/addresses.ts';
 import { unique } from '../design/import/base/data.ts';
 import { routesOf } from '../design/import/infer/proxy-routes.ts';
 import type { Draft } from './draft.ts';
-import type { Rule } from './guesses/rule.ts';
+import { PROXY_NAME } from './guesses/project.ts';
 import type { Container } from './model.ts';
 import { httpPortOf, portsOf } from './ports.ts';
-
-export const PROXY_NAME: Rule = {
-  name: 'proxy-name',
-  description:
-    'A reverse proxy with one route becomes a DNS name of its backends, and URLs that lead to it get their port.',
-};
 
 /** A proxy with one route becomes a DNS name. Returns the containers that get their load in its place. */
 export function addProxy(plan: Draft, proxy: Container): readonly Container[] {

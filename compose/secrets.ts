@@ -13,7 +13,7 @@ import {
   TEST_VALUES,
 } from './guesses/env-files.ts';
 import type { Rule } from './guesses/rule.ts';
-import { packageAbove } from './project-sources.ts';
+import { packageAbove } from './guesses/project-sources.ts';
 import { watchingSecrets, type SecretFiles } from './secret-files.ts';
 
 /** Returns an env file with changed values. `change` gets them without interpolation. */

@@ -1,32 +1,14 @@
 /** Finds the migration and seed commands that a developer runs by hand before the first start. */
 import { joinPath, type Files } from '../design/import/base/sources.ts';
 import { quoted } from '../programs/node/project/shell.ts';
-import type { Rule } from './guesses/rule.ts';
+import { USUAL_SETUP, NEUTRAL, OTHER_ACTION, TOOLS } from './guesses/project.ts';
 import { fromSources } from './host-app.ts';
 import { imageOf } from './image.ts';
 import type { Container, Entry, Env, Environment } from './model.ts';
 import { nodeProgramsOf, scriptsIn, type NodeProgram, type NodePrograms } from './node-programs.ts';
 import { prismaSetting } from './prisma.ts';
-import { findInSources, sourcesIn } from './project-sources.ts';
+import { findInSources, sourcesIn } from './guesses/project-sources.ts';
 import { migrationsOf } from './postgres-init.ts';
-
-export const USUAL_SETUP: Rule = {
-  name: 'usual-setup',
-  description:
-    "If no container creates the tables, the package's migration and seed scripts run first. `x-orrery.setup` replaces them.",
-};
-
-const NEUTRAL =
-  /^(?:db|database|run|up|latest|deploy|apply|all|dev|local|start|(?:type|mikro)?orm|knex|sequelize|drizzle|prisma|pg|postgres)$/;
-const OTHER_ACTION =
-  /\bdocker\b|(?:migrat\w+|seed)[: ](?:generate|create|make|revert|undo|down|rollback)\b|node-pg-migrate$|^drizzle-kit generate[^&]*$/;
-
-/** The commands of the tools that need no script, by their configuration files. */
-const TOOLS: readonly (readonly [file: RegExp, command: string])[] = [
-  [/^knexfile\./, 'knex migrate:latest'],
-  [/^drizzle\.config\./, 'drizzle-kit migrate'],
-  [/^prisma(?:$|\.config\.)/, 'prisma migrate deploy'],
-];
 
 /** Returns the command for the script whose name has the topic and the fewest other words, all of them neutral. */
 function scriptFor(topic: RegExp, scripts: Env): string | undefined {

@@ -147,7 +147,7 @@ function addMachines(
   const nodes = Object.fromEntries(names.map((name) => [name, world.ref<ProgramProtocol>(name)]));
   const addresses = Object.fromEntries(names.map((name, i) => [name, addressOf(i)]));
   // Orrery 0.4.0 ran containers as plain machines, and its repros keep their verdicts.
-  const isPlain = layout.origin.isSetup === true || world.legacyRetries;
+  const isPlain = layout.origin.isSetup === true || world.legacyBehaviour;
   const containers = new Containers(world, containersFrom(isPlain ? {} : (options.containers ?? {}), layout.machines));
   const programs = Object.fromEntries(
     placed.map(({ name, program }) => [name, containers.programOf(name, secretsOf(world).watching(program))]),

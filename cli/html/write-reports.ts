@@ -163,7 +163,7 @@ function necessityOf({ scenario }: LoadedScenario, result: RunResult): readonly 
     ...(streams === undefined ? {} : { streams }),
     ...(legacyPrograms && { legacyPrograms }),
     ...(legacyTiming && { legacyTiming }),
-    ...(result.legacyRetries && { legacyRetries: result.legacyRetries }),
+    ...(result.legacyBehaviour && { legacyBehaviour: result.legacyBehaviour }),
     ...(limited === undefined ? {} : { limited }),
     ...(owedFrom === undefined ? {} : { owedFrom }),
   };

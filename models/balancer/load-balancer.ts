@@ -231,7 +231,7 @@ class BalancerBehaviour<P, S> {
         this.ended(ctx, request.pool, chosen, sent, error);
         request.tried.push(chosen);
         request.error = error;
-        const retryOn = ctx.legacyRetries && this.retryOn === 'read errors' ? 'errors' : this.retryOn;
+        const retryOn = ctx.legacyBehaviour && this.retryOn === 'read errors' ? 'errors' : this.retryOn;
         if (!isRetriedOn(retryOn, error, payload) || !this.mayRetry(request, message, error, ctx)) throw error;
       }
     }

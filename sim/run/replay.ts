@@ -26,7 +26,7 @@ const schema = v.strictObject({
   streams: v.optional(v.picklist([1, 2])),
   legacyPrograms: v.optional(v.literal(true)),
   legacyTiming: v.optional(v.literal(true)),
-  legacyRetries: v.optional(v.literal(true)),
+  legacyBehaviour: v.optional(v.literal(true)),
   schedule: v.array(v.unknown()),
   noise: v.optional(v.literal('nominal')),
   limited: v.optional(
@@ -71,11 +71,15 @@ const streamsOf = ({ schemaVersion, streams }: Pick<Repro, 'schemaVersion' | 'st
   streams ?? (schemaVersion === 1 ? 1 : 2);
 
 /** Returns the options that the engine version of a repro implies. */
-function legacyOf({ engine, uses, file }: Repro): { legacyPrograms?: true; legacyTiming?: true; legacyRetries?: true } {
+function legacyOf({ engine, uses, file }: Repro): {
+  legacyPrograms?: true;
+  legacyTiming?: true;
+  legacyBehaviour?: true;
+} {
   if (!Object.keys(uses ?? {}).some((name) => /^(Node$|Go\b)/.test(name)))
-    return file !== undefined && /^0\.[1-4]\./.test(engine) ? { legacyRetries: true } : {};
+    return file !== undefined && /^0\.[1-4]\./.test(engine) ? { legacyBehaviour: true } : {};
   if (engine === '0.2.0') return { legacyPrograms: true };
-  if (engine === '0.4.0') return { legacyRetries: true };
+  if (engine === '0.4.0') return { legacyBehaviour: true };
   return engine === '0.3.0' ? { legacyTiming: true } : {};
 }
 

@@ -33,8 +33,8 @@ export type Repro = {
   legacyPrograms?: true | undefined;
   /** Set if programs and services have the timing of version 0.3.0. A repro of engine 0.3.0 implies it. */
   legacyTiming?: true | undefined;
-  /** Set if retries behave as in Orrery 0.4.0. */
-  legacyRetries?: true | undefined;
+  /** Set if retries, services and containers behave as in Orrery 0.4.0. */
+  legacyBehaviour?: true | undefined;
   /** The fault schedule, as JSON. */
   schedule: unknown[];
   /** Set if network latencies were fixed at their means. */
@@ -107,7 +107,7 @@ export function reproOf(result: RunResult, source: ReproSource = {}): Repro {
     streams: result.streams ?? 2,
     ...(result.legacyPrograms && { legacyPrograms: true }),
     ...(result.legacyTiming && { legacyTiming: true }),
-    ...(result.legacyRetries && { legacyRetries: true }),
+    ...(result.legacyBehaviour && { legacyBehaviour: true }),
     schedule: [...result.schedule],
     ...(result.noise === undefined ? {} : { noise: result.noise }),
     ...(result.limited === undefined ? {} : { limited: result.limited }),
@@ -132,16 +132,16 @@ export function replayOptionsOf({
   streams,
   legacyPrograms,
   legacyTiming,
-  legacyRetries,
+  legacyBehaviour,
   limited,
   owedFrom,
   order,
 }: Pick<
   Repro,
-  'noise' | 'streams' | 'legacyPrograms' | 'legacyTiming' | 'legacyRetries' | 'limited' | 'owedFrom' | 'order'
+  'noise' | 'streams' | 'legacyPrograms' | 'legacyTiming' | 'legacyBehaviour' | 'limited' | 'owedFrom' | 'order'
 >): Pick<
   RunOptions,
-  'noise' | 'streams' | 'legacyPrograms' | 'legacyTiming' | 'legacyRetries' | 'operations' | 'owedFrom' | 'director'
+  'noise' | 'streams' | 'legacyPrograms' | 'legacyTiming' | 'legacyBehaviour' | 'operations' | 'owedFrom' | 'director'
 > {
   const operations: OperationLimits | undefined = limited && {
     ...(limited.before === undefined ? {} : { before: limited.before }),
@@ -152,7 +152,7 @@ export function replayOptionsOf({
     ...(streams === undefined ? {} : { streams }),
     ...(legacyPrograms && { legacyPrograms }),
     ...(legacyTiming && { legacyTiming }),
-    ...(legacyRetries && { legacyRetries }),
+    ...(legacyBehaviour && { legacyBehaviour }),
     ...(operations === undefined ? {} : { operations }),
     ...(owedFrom === undefined ? {} : { owedFrom }),
     ...(order === undefined ? {} : { director: directorOf(order) }),

@@ -82,8 +82,8 @@ export interface RunResult extends Lesson {
   readonly legacyPrograms?: true;
   /** Present if programs and services had the timing of version 0.3.0. */
   readonly legacyTiming?: true;
-  /** Set if retries behaved as in Orrery 0.4.0. */
-  readonly legacyRetries?: true;
+  /** Set if retries, services and containers behaved as in Orrery 0.4.0. */
+  readonly legacyBehaviour?: true;
   /** Present if network latencies were fixed at their means. */
   readonly noise?: 'nominal';
   /** The limits on client operations, if any. */

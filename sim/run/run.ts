@@ -60,7 +60,7 @@ import type { OperationLimits } from '../world/operation-limits.ts';
 import { warningsOf } from './warnings.ts';
 
 /** The options of `run`. */
-export interface RunOptions extends Pick<WorldOptions, 'legacyPrograms' | 'legacyTiming' | 'legacyRetries'> {
+export interface RunOptions extends Pick<WorldOptions, 'legacyPrograms' | 'legacyTiming' | 'legacyBehaviour'> {
   /** The seed from which all randomness derives. It is required, because a run never uses the host's randomness. */
   readonly seed: string;
   /**
@@ -158,7 +158,7 @@ const RUN_OPTIONS: OptionFields<RunOptions> = {
   streams: true,
   legacyPrograms: true,
   legacyTiming: true,
-  legacyRetries: true,
+  legacyBehaviour: true,
 };
 
 /**
@@ -417,7 +417,7 @@ function conclude(scenario: Scenario, world: World, options: RunOptions, run: Fi
     seed,
     ...(streams === 1 ? { streams } : {}),
     ...(world.legacyPrograms ? { legacyPrograms: true } : world.legacyTiming && { legacyTiming: true }),
-    ...(world.legacyRetries && { legacyRetries: true }),
+    ...(world.legacyBehaviour && { legacyBehaviour: true }),
     ...(noise === 'nominal' ? { noise } : {}),
     ...(operations === undefined ? {} : { limited: operations }),
     ...(owedFrom === undefined || owedFrom === healed ? {} : { owedFrom }),

@@ -20,6 +20,6 @@ export function worldOf(options: Options, trace: Trace | undefined, { maxPending
     traffic,
     legacyPrograms,
     legacyTiming,
-    legacyRetries: options.legacyRetries,
+    legacyBehaviour: options.legacyBehaviour,
   });
 }

@@ -22,8 +22,8 @@ export interface Trial {
   readonly legacyPrograms?: true;
   /** Set if programs and services have the timing of version 0.3.0. */
   readonly legacyTiming?: true;
-  /** See `RunOptions.legacyRetries`. */
-  readonly legacyRetries?: true;
+  /** See `RunOptions.legacyBehaviour`. */
+  readonly legacyBehaviour?: true;
   /** The limits on client operations, if any. */
   readonly limited?: OperationLimits;
   /** The time from which liveness is required, in µs. If absent, it is the time at which the last fault heals. */
@@ -71,7 +71,7 @@ export const optionsOf = ({
   streams,
   legacyPrograms,
   legacyTiming,
-  legacyRetries,
+  legacyBehaviour,
   limited,
   owedFrom,
 }: Trial): RunOptions => ({
@@ -82,7 +82,7 @@ export const optionsOf = ({
   ...(streams === undefined ? {} : { streams }),
   ...(legacyPrograms && { legacyPrograms }),
   ...(legacyTiming && { legacyTiming }),
-  ...(legacyRetries && { legacyRetries }),
+  ...(legacyBehaviour && { legacyBehaviour }),
   ...(limited === undefined ? {} : { operations: limited }),
   ...(owedFrom === undefined ? {} : { owedFrom }),
 });

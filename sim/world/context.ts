@@ -99,13 +99,13 @@ export class Context<S = unknown> {
    * @internal
    */
   chanceFor(subject: string | undefined, p: number): boolean {
-    if (subject === undefined || p === 0 || p === 1 || this.legacyRetries) return this.random.chance(p);
+    if (subject === undefined || p === 0 || p === 1 || this.legacyBehaviour) return this.random.chance(p);
     return this.#world.samples.first(subject, this.random.next()) < p;
   }
 
   /** @internal */
-  get legacyRetries(): boolean {
-    return this.#world.legacyRetries;
+  get legacyBehaviour(): boolean {
+    return this.#world.legacyBehaviour;
   }
 
   get disk(): ActorDisk {

@@ -49,5 +49,5 @@ export interface WorldOptions {
    * and their containers are plain machines.
    * @defaultValue `false`
    */
-  readonly legacyRetries?: boolean | undefined;
+  readonly legacyBehaviour?: boolean | undefined;
 }

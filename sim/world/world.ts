@@ -100,7 +100,7 @@ export class World {
   readonly samples = new FirstValues<number>();
   readonly legacyPrograms: boolean;
   readonly legacyTiming: boolean;
-  readonly legacyRetries: boolean;
+  readonly legacyBehaviour: boolean;
   /** The functions that free host resources when the run ends. */
   readonly cleanUps: (() => void)[] = [];
   private started = false;
@@ -117,7 +117,7 @@ export class World {
     this.seed = options.seed;
     this.legacyPrograms = options.legacyPrograms === true;
     this.legacyTiming = this.legacyPrograms || options.legacyTiming === true;
-    this.legacyRetries = options.legacyRetries === true;
+    this.legacyBehaviour = options.legacyBehaviour === true;
     this.queue = new EventQueue(options.maxPending === undefined ? {} : { maxPending: options.maxPending });
     this.metrics = new Metrics(this.queue);
     const withNoise = options.noise === 'nominal' ? nominalLatencies() : <T>(law: T): T => law;

@@ -48,7 +48,7 @@ test('a restart policy decides which exits are followed by a start, and how ofte
   const { lines } = await run(planned, { duration: '2s', faults: [crash({ node: 'done', at: '1s', for: '100ms' })] });
   const starts = planned.entries.map(({ name }) => [name, lines(name).length]);
   expect(Object.fromEntries(starts)).toEqual({ done: 1, limited: 3, deployed: 2, always: 5, never: 1, seed: 4 });
-  const old = await run(plan({ done: { run: exits(0), restart: 'on-failure' } }), { legacyRetries: true });
+  const old = await run(plan({ done: { run: exits(0), restart: 'on-failure' } }), { legacyBehaviour: true });
   expect(old.lines('done').length).toBeGreaterThan(1);
 }, 30_000);
 

@@ -208,10 +208,10 @@ test('the handle shows a message in flight, and then as a dead letter until its 
 });
 
 /** Sends a batch of three messages of one group, of which a fault fails the entry `failing`. */
-function sendBatch(failing, legacyRetries = false) {
+function sendBatch(failing, legacyBehaviour = false) {
   const { broker } = open('q.fifo', { contentBasedDeduplication: true });
   const Entries = ['a', 'b', 'c'].map((Id) => ({ Id, MessageBody: Id, MessageGroupId: 'g' }));
-  const env = { now: () => 0, host: { ctx: { legacyRetries } } };
+  const env = { now: () => 0, host: { ctx: { legacyBehaviour } } };
   let count = 0;
   const request = { broker, env, http: {}, note() {}, failsEntry: () => count++ === failing };
   return MESSAGE_ACTIONS.SendMessageBatch({ QueueUrl: 'http://sqs/1/q.fifo', Entries }, request).Successful;

@@ -13,11 +13,11 @@ const settle = () => new Promise((resolve) => setImmediate(resolve));
 const nothing = () => {};
 
 /** One broker with a manual clock. `call` sends the highest version of a request on a new connection. */
-function start(options = {}, legacyRetries = false) {
+function start(options = {}, legacyBehaviour = false) {
   const [timers, lines, gaps] = [new Set(), [], []];
   let [now, randoms, accept] = [0, 0, nothing];
   const host = {
-    ctx: { legacyRetries },
+    ctx: { legacyBehaviour },
     wall: () => now,
     monotonic: () => now,
     random: () => (++randoms * 0.618) % 1,

@@ -47,6 +47,7 @@ export function readCompose(documents: readonly SourceDocument[], options: Compo
   );
   const workloads = active.map(([name, service]) => {
     const stage = dockerfileOf(service, options.files);
+    if (stage.baseImage === '') for (const problem of stage.problems) warn(`${name}: ${problem}`);
     const waitsFor = unique([...Object.keys(keyed(at(service, 'depends_on'))), ...linksOf(service).values()]);
     const unknown = waitsFor.filter((other) => !Object.hasOwn(project.services, other));
     if (unknown.length > 0) warn(`${name} depends on ${formatList(unknown)}, which the files do not define.`);

@@ -74,7 +74,7 @@ export function publishedStage(base: string): Stage {
 }
 
 /** Resolves a path of a container. */
-export function resolveIn(folder: string, path: string): string {
+function resolveIn(folder: string, path: string): string {
   const parts: string[] = [];
   for (const part of (path.startsWith('/') ? path : `${folder}/${path}`).split('/'))
     if (part === '..') parts.pop();

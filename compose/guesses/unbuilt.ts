@@ -1,14 +1,19 @@
 /** Lets an unbuilt TypeScript project find the modules that it loads by a pattern in its build folder, as ORMs do. */
 import { posix } from 'node:path';
 import picomatch from 'picomatch/posix.js';
-import type { Files } from '../design/import/base/sources.ts';
-import type { Env } from './model.ts';
+import type { Files } from '../../design/import/base/sources.ts';
+import type { Rule } from './rule.ts';
 import { findInSources, sourcesIn } from './project-sources.ts';
+
+export const OUTPUT_PATTERN: Rule = {
+  name: 'output-pattern',
+  description: 'In a project that is not built, a pattern such as `dist/**/*.entity.js` loads the TypeScript sources.',
+};
 
 const PATTERN = /["'`}][./]*((?:dist|build)\/[\w./-]*\*[\w.*/{},-]*js[\w.,]*\}?)["'`]/g;
 
 /** Returns a module for each output that such a pattern would match, which re-exports its source. */
-export function outputStandIns(folder: string, files: Files): Env {
+export function outputStandIns(folder: string, files: Files): Record<string, string> {
   const patterns = findInSources(
     folder,
     files,

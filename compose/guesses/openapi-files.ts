@@ -1,6 +1,6 @@
 /** Finds the OpenAPI document of a service among its files. */
-import type { Files } from '../design/import/base/sources.ts';
-import type { Rule } from './guesses/rule.ts';
+import type { Files } from '../../design/import/base/sources.ts';
+import type { Rule } from './rule.ts';
 
 export const OPENAPI_FILE: Rule = {
   name: 'openapi-file',

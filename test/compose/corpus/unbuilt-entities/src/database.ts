@@ -1,0 +1,1 @@
+export const entities = ['dist/**/*.entity.js'];
