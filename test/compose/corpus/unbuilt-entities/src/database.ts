@@ -1,1 +1,1 @@
-export const entities = ['dist/**/*.entity.js'];
+export const entities = ['dist/**/*-entity.js'];
