@@ -61,8 +61,7 @@ function addUsualSetup(plan: Draft): void {
     const [owner] = users[0] as [Container, unknown];
     const folder = joinPath(plan.folder, cwd);
     const { programs, migrations } =
-      usualGoSetupOf(owner, plan.imageOf(owner), plan) ??
-      usualSetupOf(owner, { folder, env: plan.imageOf(owner).env }, plan);
+      usualGoSetupOf(owner, plan) ?? usualSetupOf(owner, { folder, env: plan.imageOf(owner).env }, plan);
     addSetup(owner, { migrations }, servicesFor(plan, owner), plan);
     plan.setup.push(...programs.map((one) => ({ name: owner.name, options: programOptionsOf(plan, owner, one) })));
   }

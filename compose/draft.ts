@@ -2,6 +2,7 @@
 import type { ComposeProject } from './containers.ts';
 import type { Image } from './image.ts';
 import type { Container, Entry, Environment } from './model.ts';
+import type { NodeProgram } from './node-programs.ts';
 
 export interface Draft extends Environment {
   readonly project: ComposeProject;
@@ -13,6 +14,8 @@ export interface Draft extends Environment {
   /** The services that have no image, and run on the developer's host. */
   readonly onHost: ReadonlySet<string>;
   readonly programs: ReadonlyMap<Container, readonly Entry[]>;
+  /** The program that each of these entries runs. */
+  readonly sources: ReadonlyMap<Entry, NodeProgram>;
   readonly aliases: (readonly [alias: string, machine: string])[];
   /** The port of each service, if it can differ from the one that programs are given. */
   readonly ports: (readonly [hosts: readonly string[], port: number])[];

@@ -130,6 +130,7 @@ export class EnvReferences {
     const variables = this.#sources.flatMap((source) =>
       unique([key, ...names]).flatMap((name) => (source.variables.get(name) ? variableOf(source, name) : [])),
     );
+    if (names.length === 0 && this.#envFiles.isWritten(text)) return stringText(text);
     const whole = variables.find(({ value }) => value === text) ?? this.#fileOf(text);
     if (whole !== undefined) return this.#use(whole);
     // A short value that occurs twice, such as `postgres` in a URL, does not show which occurrence is the variable.

@@ -1,10 +1,12 @@
 /** Maps a container that runs Go to programs: its server or worker, and the migrations that precede it. */
 import { posix } from 'node:path';
-import { at, listAt, unique } from '../design/import/base/data.ts';
+import { at, formatList, listAt, unique } from '../design/import/base/data.ts';
 import { buildContext } from '../design/import/compose/project-files.ts';
+import { publishedStage } from '../design/import/dockerfile/stages.ts';
 import { lineOf } from '../programs/node/project/launchers.ts';
 import { pathFrom } from '../programs/os/base/host-paths.ts';
 import { APP } from '../programs/os/base/system.ts';
+import type { Draft } from './draft.ts';
 import { Executables, goCommandOf, type GoBuild } from './go-builds.ts';
 import { mountsOf } from './go-files.ts';
 import { migrationsOf, sqlFilesIn, unappliedMigrationsOf } from './go-migrations.ts';
@@ -22,6 +24,7 @@ import {
   PREBUILT_EXECUTABLE,
   TIME_ZONES,
 } from './guesses/commands.ts';
+import { USUAL_SETUP } from './guesses/project.ts';
 import type { Rule } from './guesses/rule.ts';
 
 interface GoProgram extends NodeProgram {
@@ -96,9 +99,22 @@ export function goProgramsOf(container: Container, image: Image, around: Environ
 }
 
 /** Returns the migrations that developers apply by hand, or undefined if the container does not run Go. */
-export function usualGoSetupOf(container: Container, image: Image, around: Environment): NodePrograms | undefined {
-  const server = goProgramsOf(container, image, around)?.programs.at(-1);
-  return isGo(server) ? { programs: [], migrations: unappliedMigrationsOf(server.build, around.files) } : undefined;
+export function usualGoSetupOf(owner: Container, plan: Draft): NodePrograms | undefined {
+  const server = plan.sources.get(plan.programs.get(owner)?.at(-1) as Entry);
+  if (!isGo(server)) return undefined;
+  const ofModule = [...plan.sources.values()].filter(isGo).filter(({ folder }) => folder === server.folder);
+  const unapplied = ofModule.map(({ build }) => unappliedMigrationsOf(build, plan.files));
+  // If one program migrates the database itself, it would find its tables already there.
+  const migrations = unapplied.some(({ length }) => length === 0) ? [] : (unapplied[0] ?? []);
+  if (migrations.length > 0) {
+    const folder = pathFrom(plan.folder, posix.dirname(migrations[0] as string));
+    plan.guess(
+      USUAL_SETUP,
+      owner.name,
+      `no step of the scenario creates the tables, so the SQL files in ${folder} do.`,
+    );
+  }
+  return { programs: [], migrations };
 }
 
 /** The image of a migration tool has the tool as its entry point. */
@@ -127,7 +143,7 @@ function prebuilt({ name, service }: Container, image: Image, step: Step, around
   around.guess(
     PREBUILT_EXECUTABLE,
     name,
-    `no command builds ${word}, so it is assumed to be the package "${pathFrom(around.folder, main)}".`,
+    `no command that could be evaluated builds ${word}, so it is assumed to be the package "${pathFrom(around.folder, main)}".`,
   );
   return { main, module, tags: [] };
 }
@@ -137,6 +153,10 @@ function programOf(service: string, build: GoBuild, step: Step, image: Image, ar
   const { main, module } = build;
   const { words: args, cwd } = step;
   const env = Object.fromEntries(Object.entries(step.env).filter(([name]) => !OF_NATIVE_GO.test(name)));
+  const isOwn = (name: string): boolean => step.env[name] !== publishedStage(image.base).env[name];
+  const dropped = Object.keys(step.env).filter((name) => OF_NATIVE_GO.test(name) && isOwn(name));
+  if (dropped.length > 0)
+    around.note(service, `these tune a native build or runtime, and are not set: ${formatList(dropped)}.`);
   const layout = mountsOf(image, module.folder, [module.folder, scenario], files);
   const mounts = [...layout].map(([path, source]) => [path, pathFrom(scenario, source)]);
   const needsZones = TIME_ZONES.pattern.test(JSON.stringify(env) + module.sourceOf(main));

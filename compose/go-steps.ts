@@ -2,6 +2,7 @@
 import { posix } from 'node:path';
 import type { Files } from '../design/import/base/sources.ts';
 import { lineOf } from '../programs/node/project/launchers.ts';
+import { wordsOf } from '../programs/node/project/shell.ts';
 import { forwarded } from '../programs/node/shell/model.ts';
 import { recipeOf } from './go-make.ts';
 import type { Image } from './image.ts';
@@ -67,9 +68,12 @@ function scriptsOf({ words, env, cwd }: Step, read: Read): readonly string[] {
     }
     case 'CompileDaemon':
       return [option('build') ?? 'go build', option('command') ?? ''];
-    case 'reflex':
     case 'watchexec':
-      return rest === '' ? (read(option('c') ?? 'reflex.conf')?.match(/(?<= -- )(?:\\\n|.)+/g) ?? []) : [rest];
+      return rest === '' ? [] : [rest];
+    case 'reflex':
+      return rest === ''
+        ? watchedCommands(words.slice(1), read(option('c') ?? option('config') ?? 'reflex.conf'))
+        : [rest];
     case 'gow':
     case 'wgo':
       return words.includes('run') ? [lineOf(['go', ...words.slice(words.indexOf('run'))])] : [];
@@ -82,6 +86,21 @@ function scriptsOf({ words, env, cwd }: Step, read: Read): readonly string[] {
     default:
       return [];
   }
+}
+
+/** The options of reflex whose value is the next word. */
+const WITH_VALUE = /^(?:-[a-zA-Z]*[cdegrtGR]|--(?:config|decoration|(?:inverse-)?(?:glob|regex)))$/;
+
+/** Returns the words after the options of reflex, or else those of each entry of its configuration. */
+function watchedCommands(args: readonly string[], config = ''): readonly string[] {
+  const commandOf = (words: readonly string[]): readonly string[] => {
+    const start = words.findIndex((word, i) => !word.startsWith('-') && !WITH_VALUE.test(words[i - 1] ?? ''));
+    return start < 0 ? [] : [lineOf(words.slice(start))];
+  };
+  const own = commandOf(args);
+  if (own.length > 0) return own;
+  const entries = config.replaceAll('\\\n', ' ').split('\n');
+  return entries.flatMap((entry) => (entry.trimStart().startsWith('#') ? [] : commandOf(wordsOf(entry))));
 }
 
 const STRING = String.raw`"(?:\\.|[^"\\])*"|'[^']*'`;

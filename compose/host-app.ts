@@ -64,7 +64,7 @@ export function onHost(
   around.guess(
     HOST_PROGRAM,
     container.name,
-    `it has no image, so it runs from the sources with the variables of .env${port}.`,
+    `it runs from the sources as on the host${port}. It gets the variables of .env, if any, in which localhost leads to the services.`,
   );
   const workload = { ...container.workload, environment: new Map(Object.entries(env)) };
   const running = (name: string): Container => ({

@@ -1,6 +1,7 @@
 /** Handles a container that is neither a program nor a simulated service. */
 import { at } from '../design/import/base/data.ts';
 import { isAuxiliary, productOfImage } from '../design/import/base/products.ts';
+import { lineOf } from '../programs/node/project/launchers.ts';
 import { servicesFor } from './add-setup.ts';
 import type { Draft } from './draft.ts';
 import type { Container } from './model.ts';
@@ -26,7 +27,7 @@ export function leaveOut(plan: Draft, container: Container): void {
   else if (isBuilt)
     plan.note(
       container.name,
-      `left out, because it runs neither Node nor a Go package of the project (its base image is ${image.base}).`,
+      `left out, because no Node or Go program was found in its command "${lineOf(image.words)}" (its base image is ${image.base}).`,
     );
   else plan.note(container.name, `left out, because Orrery has no service for the image ${image.base}.`);
 }

@@ -73,7 +73,7 @@ export function nodeProgramsOf(container: Container, image: Image, around: Envir
   const isForNode = NODE_ENTRYPOINT.pattern.test(image.words[0] ?? '');
   const words = isForNode ? ['node', ...image.words] : image.words;
   if (isForNode) around.guess(NODE_ENTRYPOINT, name, `its command is taken to be "${lineOf(words)}".`);
-  if (words.length === 0) around.guess(DEFAULT_COMMAND, name, 'it has no command, so npm start is assumed.');
+  if (words.length === 0) around.guess(DEFAULT_COMMAND, name, 'no command is known for it, so npm start is assumed.');
   const { steps, started, programs, migrations } = reader;
   for (const step of steps.all(words.length === 0 ? ['npm', 'start'] : words)) reader.add(step, 0);
   checkOrder(started, (text) => around.note(name, text));

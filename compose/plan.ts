@@ -99,7 +99,6 @@ class Planner implements Draft {
   readonly uninstalled = new Set<string>();
   /** The entries of each container that runs Node or Go. The last has its name. */
   readonly programs = new Map<Container, readonly Entry[]>();
-  /** The program that each of these entries runs. */
   readonly sources = new Map<Entry, NodeProgram>();
   readonly onHost = new Set<string>();
   readonly files: Files;
@@ -233,14 +232,27 @@ class Planner implements Draft {
   private addOwnPackage(others: readonly Container[]): Container[] {
     const folder = ownModuleOf(this.project.folder, this.files) ?? ownPackageOf(this.project.folder, this.files);
     if (this.entries.length === 0 || folder === undefined) return [...others];
-    const pulled = others.filter((one) => pullsPackage(one.workload.image, folder, this.files));
+    const isOf = (home: string, { workload }: Container): boolean => pullsPackage(workload.image, home, this.files);
+    const pulled = others.filter((one) => isOf(folder, one) || isOf(this.project.folder, one));
     for (const one of pulled) {
-      this.guess(OWN_IMAGE, one.name, 'its image has the name of this package, so it runs from the sources.');
-      this.addPrograms({ ...one, service: { ...one.service, ...fromSources(folder) } });
+      const { image: _image, command: _command, entrypoint: _entrypoint, working_dir: _folder, ...rest } = one.service;
+      const isPackage = isOf(folder, one) && this.files.read(`${folder}/go.mod`) === undefined;
+      const lost = `the image's variables, folder and command${isPackage ? '' : ", or the service's own command"}`;
+      const advice = `To use a Dockerfile, set x-orrery.services.${one.name}.build.`;
+      this.guess(
+        OWN_IMAGE,
+        one.name,
+        `its image has this project's name, so the sources run without ${lost}. ${advice}`,
+      );
+      this.addPrograms(
+        isPackage
+          ? { ...one, service: { ...one.service, ...fromSources(folder) } }
+          : this.fromHost({ ...one, service: rest }),
+      );
     }
     if (pulled.length > 0) return others.filter((one) => !pulled.includes(one));
     const name = this.freeName('app');
-    this.guess(OWN_PACKAGE, name, 'no container runs Node or Go, so the package next to the Compose file does.');
+    this.guess(OWN_PACKAGE, name, 'no service is built from Node or Go, so the package next to the Compose file runs.');
     this.addPrograms(this.fromHost({ name, service: {}, workload: workloadOf(name), env: {}, aliases: [] }));
     return [...others];
   }

@@ -10,6 +10,8 @@ export interface SecretFiles extends Files {
   readonly found: Map<string, string>;
 }
 
+const SOURCE = /\.(?:[cm]?[jt]s|go)$/;
+
 /** This recognises a file of variables under any name, such as one that an entry script sources. */
 const hasOnlyAssignments = (text: string): boolean =>
   text.includes('=') && !/^[ \t]*(?!(?:export +)?[\w.-]+ *=)[^\s#]/m.test(text);
@@ -21,7 +23,11 @@ export function watchingSecrets(files: Files | SecretFiles): SecretFiles {
     const text = files.read(path);
     const name = baseName(path);
     // An example is committed, so it has no secrets.
-    if (text !== undefined && originalOf(name) === undefined && (isEnvFile(name) || hasOnlyAssignments(text)))
+    if (
+      text !== undefined &&
+      originalOf(name) === undefined &&
+      (isEnvFile(name) || (!SOURCE.test(name) && hasOnlyAssignments(text)))
+    )
       found.set(path, text);
     return text;
   };

@@ -84,6 +84,11 @@ export class EnvFiles {
     return values.flatMap((value) => value.match(/(?<=\$\{?)\w+/g) ?? []);
   }
 
+  /** Whether the Compose file has this text. It is committed, so the text is no secret, even if an env file has it too. */
+  isWritten(text: string): boolean {
+    return this.composeText.includes(text);
+  }
+
   /** Whether a variable has the value of an example that stands in for a missing file, and not of the Compose file. */
   isExample(name: string, value: string): boolean {
     const written = this.composeText

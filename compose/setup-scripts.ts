@@ -91,7 +91,7 @@ export function usualSetupOf(
   around.guess(
     USUAL_SETUP,
     owner.name,
-    `no container creates the tables, so "${command}" is assumed. x-orrery.setup replaces it.`,
+    `no step of the scenario creates the tables, so "${command}" is assumed. x-orrery.setup replaces it.`,
   );
   const container = { ...owner, env, service: { ...fromSources(folder), command: ['sh', '-c', command] } };
   return nodeProgramsOf(container, imageOf(container, around.files), around);

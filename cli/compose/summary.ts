@@ -5,9 +5,9 @@ import { formatList } from '../../design/import/base/data.ts';
 import type { ContainerOptions } from '../../programs/containers/options.ts';
 
 function entryText({ factory, options }: Entry): string {
-  const { instances, command, main, sql, url, hosts, openapi } = options;
+  const { instances, command, main, args = [], sql, url, hosts, openapi } = options;
   if (factory === undefined)
-    return `${command ?? main ?? sql}${instances === undefined ? '' : `, ${instances} instances`}`;
+    return `${[command ?? main ?? sql, args].flat().join(' ')}${instances === undefined ? '' : `, ${instances} instances`}`;
   if (factory === 'httpLoad') return `httpLoad() on ${url}${typeof openapi === 'string' ? `, from ${openapi}` : ''}`;
   return factory === 'httpStub' ? `httpStub() for ${hosts}` : `${factory}()`;
 }
@@ -32,7 +32,7 @@ function containerText(given: ContainerOptions): string {
         .join(' '),
     ),
     PROCESS_1[pid1 ?? ''],
-    stopSignal !== undefined && `stops with ${stopSignal}`,
+    stopSignal !== undefined && `\`docker stop\` ends it with ${stopSignal}`,
     stopGrace !== undefined && `grace period ${stopGrace}`,
   ];
   return parts.filter(Boolean).join('; ');

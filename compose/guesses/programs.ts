@@ -4,18 +4,23 @@ import type { Rule } from './rule.ts';
 
 export const OWN_PACKAGE: Rule = {
   name: 'own-package',
-  description: 'If no container runs Node or Go, the package next to the Compose file is the application.',
+  description:
+    'If no service is built from Node or Go sources, the package next to the Compose file is the application.',
 };
 
 export const OWN_IMAGE: Rule = {
   name: 'own-image',
-  description: 'A pulled image that has the name of the package next to the Compose file runs from its sources.',
+  description:
+    "A pulled image that has the name of the project's package or Go module runs from its sources, without its Dockerfile.",
 };
 
-/** Whether an image is the published one of the package in a folder. */
+/** Whether an image is the published one of the Node package or the Go module in a folder. */
 export function pullsPackage(image: string, folder: string, files: Files): boolean {
-  const title = /"name"\s*:\s*"(?:@[^/"]*\/)?([^"]*)"/.exec(files.read(`${folder}/package.json`) ?? '')?.[1];
-  return baseName(image).split(/[:@]/)[0] === title;
+  const titles = [
+    /"name"\s*:\s*"(?:@[^/"]*\/)?([^"]*)"/.exec(files.read(`${folder}/package.json`) ?? '')?.[1],
+    /^module \S*?([\w.-]+)(?:\/v\d+)?\s*$/m.exec(files.read(`${folder}/go.mod`) ?? '')?.[1],
+  ];
+  return titles.includes(baseName(image).split(/[:@]/)[0]);
 }
 
 export const AWS_CREDENTIALS: Rule = {

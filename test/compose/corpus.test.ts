@@ -18,7 +18,7 @@ const snapshotOf = (name) => readFileSync(join(CORPUS, name, 'plan.txt'), 'utf8'
 
 test.each(PROJECTS)('%s has the plan of its snapshot', (name) => {
   const folder = join(CORPUS, name);
-  const text = scenarioText(readPlan(withOverrides(join(folder, 'compose.yaml')), folder));
+  const text = scenarioText(readPlan(withOverrides(join(folder, 'compose.yaml')), folder), folder);
   if (process.env['ORRERY_UPDATE'] === '1') writeFileSync(join(folder, 'plan.txt'), text);
   expect(text).toBe(snapshotOf(name));
 });

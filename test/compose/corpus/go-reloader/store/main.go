@@ -1,0 +1,7 @@
+package main
+
+import "os"
+
+func main() {
+	os.ReadFile("../migrations/1_items.sql")
+}

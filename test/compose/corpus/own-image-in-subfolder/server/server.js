@@ -1,0 +1,3 @@
+require('node:http')
+  .createServer((_request, response) => response.end())
+  .listen(1337);
