@@ -31,6 +31,7 @@ const MAX_LEVELS = 3;
 const MAX_HEX = 256;
 const FILTER_SIZE = 65_521;
 
+const END_OF_KEY = /^[a-z]{0,3}(?:": ?"|: )(?=\S{4})/;
 const ESCAPE =
   /%([\da-f]{2})|\\(?:u([\da-f]{4})|x([\da-f]{2})|([^]))|&(?:#(\d{1,5})|#x([\da-f]{1,4})|(amp|lt|gt|quot|apos));|\r?\n[ \t]*/gi;
 const NAMED: Readonly<Record<string, string>> = {
@@ -186,7 +187,10 @@ export class Finder {
       // The characters around Base64 hold some bits of the secret.
       const before = best.isEncoded && isLetterOrDigit(text[at - 1]) && text[at - 2] !== '\\' ? 1 : 0;
       const end = bestEnd + (best.isEncoded && isLetterOrDigit(text[bestEnd]) ? 1 : 0);
-      found.push({ start: at - before, end, label: best.label });
+      // A fragment of a structured secret can begin with the end of a key, such as `d: ` of `password: `, which ordinary text shares.
+      const fragment = text.slice(at, bestEnd);
+      const key = best.isEncoded || fragment === best.text ? '' : (END_OF_KEY.exec(fragment)?.[0] ?? '');
+      found.push({ start: at - before + key.length, end, label: best.label });
       at = bestEnd - 1;
     }
     return found;

@@ -66,18 +66,29 @@ function stringsInJson(text: string): readonly (readonly [key: string, value: st
   return found;
 }
 
+/** Returns the text that a value in Base64 stands for, as in Basic credentials or a Kubernetes secret. */
+function decodedText(value: string): string | undefined {
+  const encoded = /^(?:Basic )?([A-Za-z\d+/_-]{8,}={0,2})$/i.exec(value)?.[1];
+  const text = Buffer.from(encoded ?? '', 'base64').toString('latin1');
+  return /^[ -~\r\n\t]{6,}$/.test(text) ? text.trim() : undefined;
+}
+
 function partsOf(name: string, value: string): readonly (readonly [part: string, value: string])[] {
   if (/^\s*[[{]/.test(value))
     return stringsInJson(value).flatMap(([key, text]) => [
       ...(isSecret(/^\d+$/.test(key) ? name : key, text) ? [[key, text] as const] : []),
       ...partsOf(key, text),
     ]);
+  const plain = isSecret(name, value) ? decodedText(value) : undefined;
+  const password = /^[^\s:{[]+:(?!\/\/)(.+)$/.exec(plain ?? '')?.[1];
   const isList = SECRET_NAME.test(name) && !URL_START.test(value) && /^[^\s,:]+(?:[,:] ?[^\s,:]+)+$/.test(value);
   return [
     ...PARTS.flatMap(([part, pattern]) => (value.match(pattern) ?? []).map((text) => [part, text] as const)),
     ...(SECRET_URL_NAME.test(name) ? (value.match(AFTER_ORIGIN) ?? []).map((text) => ['secret', text] as const) : []),
     ...[...value.matchAll(PARAMETER)].map(([, key = '', text = '']) => [key, text] as const),
     ...(isList ? value.split(/[,:] ?/).map((text) => ['key', text] as const) : []),
+    ...(plain === undefined ? [] : [['decoded secret', plain] as const, ...partsOf(name, plain)]),
+    ...(password === undefined ? [] : [['password', password] as const]),
   ].filter(([part, text]) => isSecret(part, text));
 }
 

@@ -112,3 +112,13 @@ test('a step is named with its mask, and a fault can wait for either name', () =
   const names = ['POST /quiet-door', 'POST /[masked HOOK secret]', 'POST /other'];
   expect(names.map((sends) => matcherOf({ sends })(steps[0])?.name)).toEqual([names[1], names[1], undefined]);
 });
+
+test('a secret in Base64 is masked after the program has decoded it', () => {
+  const mask = maskOf(`HEADER=Basic ${base64('ann:Xq7made0up')}\nSIGNING_SECRET=${base64('Zr4made1up')}\n`);
+  expect(mask.text('ann sent Xq7made0up and Zr4made1up')).toMatch(/^ann sent \[masked.*\] and \[masked.*\]$/);
+});
+
+test('text before a part of a structured secret stays readable', () => {
+  const mask = maskOf('user: ann\npassword: Xq7made0up\n', 'login.yml');
+  expect(mask.text('the program died: Xq7made0up')).toBe('the program died: [masked login.yml]');
+});

@@ -111,14 +111,10 @@ function byOrrery(folder) {
     const project = loadProject(documents, options, warn);
     const services = readCompose(documents, options, warn).workloads.map(({ name }) => {
       const service = project.services[name];
-      const args = mapValues(keyed(service.build?.args), (value, key) =>
-        value === null ? project.variable(key) : String(value),
-      );
       const resolved = {
         ...service,
         environment: Object.fromEntries(environmentOf(name, service, project, options, warn)),
         volumes: service.volumes?.map((one) => ({ ...one, source: one.source ?? one.host ?? one.name })),
-        build: service.build && { ...service.build, args },
       };
       return [name, summary(resolved)];
     });

@@ -14,7 +14,7 @@ import type { Warn } from '../base/system.ts';
 import { canonical, isRemote, withCommandLists, withPaths } from './canonical.ts';
 import { parseEnvFile } from './env-file.ts';
 import { fileListWith } from './file-list.ts';
-import { merge, withoutTagged, withoutTags } from './merge.ts';
+import { keyed, merge, withoutTagged, withoutTags } from './merge.ts';
 import { interpolate, interpolateAll, type Variables } from './variables.ts';
 
 export interface ComposeOptions {
@@ -87,7 +87,7 @@ export function loadProject(documents: readonly SourceDocument[], options: Compo
     );
   return {
     services: mapValues(model['services'], (service, name) =>
-      withVolumeNames(withCommandLists(name, service, warn), fieldsOf(model['volumes'])),
+      withBuildArguments(withVolumeNames(withCommandLists(name, service, warn), fieldsOf(model['volumes'])), variable),
     ),
     configs: fieldsOf(model['configs']) as Project['configs'],
     secrets: fieldsOf(model['secrets']) as Project['secrets'],
@@ -95,6 +95,16 @@ export function loadProject(documents: readonly SourceDocument[], options: Compo
     included: loader.includedDocuments,
     variable,
   };
+}
+
+/** A build argument without a value takes that of the variable with its name. */
+function withBuildArguments(service: Fields, variable: Variables['get']): Fields {
+  const { build } = service;
+  if (!isFields(build) || build['args'] === undefined) return service;
+  const args = mapValues(keyed(build['args']), (value, name) =>
+    value === null ? (variable(name) ?? null) : textOf(value),
+  );
+  return { ...service, build: { ...build, args } };
 }
 
 function projectNameOf(documents: readonly SourceDocument[], get: Variables['get'], folder: string): string {

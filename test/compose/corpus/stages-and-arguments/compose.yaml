@@ -1,5 +1,5 @@
 services:
   api:
-    build: { context: ., target: release, args: { REGION: eu } }
+    build: { context: ., target: release, args: [REGION] }
     restart: always
     ports: ['3000:3000']
