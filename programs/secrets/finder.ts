@@ -189,8 +189,8 @@ export class Finder {
       const end = bestEnd + (best.isEncoded && isLetterOrDigit(text[bestEnd]) ? 1 : 0);
       // A fragment of a structured secret can begin with the end of a key, such as `d: ` of `password: `, which ordinary text shares.
       const fragment = text.slice(at, bestEnd);
-      const key = best.isEncoded || fragment === best.text ? '' : (END_OF_KEY.exec(fragment)?.[0] ?? '');
-      found.push({ start: at - before + key.length, end, label: best.label });
+      const shared = best.isEncoded || fragment === best.text ? '' : (END_OF_KEY.exec(fragment)?.[0] ?? '');
+      found.push({ start: at - before + shared.length, end, label: best.label });
       at = bestEnd - 1;
     }
     return found;
