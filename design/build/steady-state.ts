@@ -83,7 +83,7 @@ export function steadyStateOf({ run, faults }: Design, topology: Topology): Stea
       window: windows.length === 0 ? undefined : Math.max(...windows),
       cycle: cycles.length === 0 ? undefined : Math.max(...cycles),
       peakAt: peaks.length === 0 ? undefined : Math.max(...peaks),
-      drifts: all.some((one) => isSet(one, AUTOSCALE)) || undefined,
+      drifts: all.some((one) => isSet(one, AUTOSCALE) && !isSet(one, DRAIN)) || undefined,
       failsByChance: [...all, ...faults].some(({ values }) => hasChance(values)) ? undefined : false,
       timeout: timeout > 0 && timeout < FOREVER ? timeout : undefined,
     }),

@@ -84,7 +84,7 @@ export class Forecaster {
     const { until, view } = this;
     if (view.end - until > LONGEST_PAUSE + view.end / 32) return false;
     if (view.healedAt === undefined || verdicts.some(({ pending = 0 }) => pending >= LEAST_WAITING)) return true;
-    if (this.plan.drifts || this.plan.from > LATE * until) return true;
+    if (this.plan.drifts || this.plan.from > Math.max(WARM_UP, LATE * until)) return true;
     const start = Math.min(this.plan.from, WARM_UP);
     const after = (share: number): Micros => start + share * (until - start);
     const lastEighth = after(7 / 8);
