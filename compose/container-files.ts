@@ -31,7 +31,7 @@ function lookUp(mounts: ReadonlyMap<string, string>, path: string): string | und
 }
 
 /** Returns the container's path of a folder of the project. */
-function containerPathOf(folder: string, image: Image): string {
+export function containerPathOf(folder: string, image: Image): string {
   const inCopies = image.copies.flatMap(({ source, target, from }) =>
     from === undefined && isInside(folder, source) ? posix.join(target, pathFrom(source, folder)) : [],
   );

@@ -9,7 +9,9 @@ import { environmentOf, linksOf, readCompose } from '../design/import/compose/re
 import { parseEnvFile } from '../design/import/compose/env-file.ts';
 import { ConfigError } from '../sim/index.ts';
 import { attributeNotes, type Simulated } from './attributes.ts';
+import { withGrantedTexts } from './granted-files.ts';
 import type { Container, Env } from './model.ts';
+import { projectFailures } from './project-failures.ts';
 import { EnvFiles } from './secrets.ts';
 import { Settings } from './settings.ts';
 
@@ -64,7 +66,7 @@ export function readContainers(
   const containers = system.workloads.map((workload): Container => {
     const { name } = workload;
     checkName(name, file);
-    const service = fieldsOf(project.services[name]);
+    const service = withGrantedTexts(fieldsOf(project.services[name]), project, envFiles);
     const env = Object.fromEntries(environmentOf(name, service, project, safe, warn));
     return { name, service, workload, env, aliases: aliasesOf(name, service, links) };
   });
@@ -84,6 +86,7 @@ export function readContainers(
     },
     notes: (simulated) => [
       ...notesOf({ system, settings, envFiles }, warnings),
+      ...projectFailures(containers, project.model),
       ...attributeNotes(project.model, simulated),
     ],
   };

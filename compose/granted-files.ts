@@ -1,10 +1,12 @@
 /** Finds the files that a service gets through its `configs` and `secrets`. */
 import { existsSync } from 'node:fs';
 import { posix } from 'node:path';
-import { isFields, listAt, textAt, textOf } from '../design/import/base/data.ts';
+import { isFields, listAt, textAt, textOf, type Fields } from '../design/import/base/data.ts';
+import type { Project } from '../design/import/compose/project.ts';
 import type { Draft } from './draft.ts';
 import { MISSING_SECRET } from './guesses/programs.ts';
 import type { Container } from './model.ts';
+import type { EnvFiles } from './secrets.ts';
 import { SECRET_FILE_TEXT } from './services.ts';
 
 export interface GrantedFile {
@@ -16,20 +18,39 @@ export interface GrantedFile {
   readonly text: string | undefined;
 }
 
-export function grantedFilesOf(plan: Draft, { name, service }: Container): readonly GrantedFile[] {
-  return (['configs', 'secrets'] as const).flatMap((kind) =>
-    listAt(service, kind).flatMap((one): GrantedFile[] => {
+type Kind = 'configs' | 'secrets';
+
+const grantsOf = (service: Fields): readonly { kind: Kind; key: string; target: string }[] =>
+  (['configs', 'secrets'] as const).flatMap((kind) =>
+    listAt(service, kind).map((one) => {
       const key = isFields(one) ? textAt(one, 'source') : textOf(one);
       const target = posix.resolve(kind === 'secrets' ? '/run/secrets' : '/', textAt(one, 'target') || key);
-      const { file, content } = plan.project[kind][key] ?? {};
-      const text = file === undefined ? content : plan.project.envFiles.files.read(file);
-      if (file !== undefined && existsSync(file)) return [{ target, source: file, text }];
-      if (text !== undefined) return [{ target, text }];
-      if (kind === 'configs') plan.note(name, `the config ${key} is not in the project, so ${target} is missing.`);
-      else plan.guess(MISSING_SECRET, name, `the secret ${key} is not in the project, so it gets a test value.`);
-      return kind === 'configs' ? [] : [{ target, text: SECRET_FILE_TEXT }];
+      return { kind, key, target };
     }),
   );
+
+/** Adds the attribute `granted`, with the texts that the service's scripts can read. Reading a secret marks it for masking. */
+export function withGrantedTexts(service: Fields, project: Pick<Project, Kind>, envFiles: EnvFiles): Fields {
+  const granted = grantsOf(service).flatMap(({ kind, key, target }) => {
+    const { file, content } = project[kind][key] ?? {};
+    const files = kind === 'secrets' ? envFiles.files : envFiles.real;
+    const isMissing = kind === 'secrets' && (file === undefined || !existsSync(file));
+    const text = (file === undefined ? content : files.read(file)) ?? (isMissing ? SECRET_FILE_TEXT : undefined);
+    return text === undefined ? [] : { target, file: file ?? target, text };
+  });
+  return granted.length === 0 ? service : { ...service, granted };
+}
+
+export function grantedFilesOf(plan: Draft, { name, service }: Container): readonly GrantedFile[] {
+  return grantsOf(service).flatMap(({ kind, key, target }): GrantedFile[] => {
+    const { file, content } = plan.project[kind][key] ?? {};
+    const text = file === undefined ? content : plan.project.envFiles.files.read(file);
+    if (file !== undefined && existsSync(file)) return [{ target, source: file, text }];
+    if (text !== undefined) return [{ target, text }];
+    if (kind === 'configs') plan.note(name, `the config ${key} is not in the project, so ${target} is missing.`);
+    else plan.guess(MISSING_SECRET, name, `the secret ${key} is not in the project, so it gets a test value.`);
+    return kind === 'configs' ? [] : [{ target, text: SECRET_FILE_TEXT }];
+  });
 }
 
 /** The images of databases read a variable such as POSTGRES_PASSWORD from the file that POSTGRES_PASSWORD_FILE names. */

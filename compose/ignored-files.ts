@@ -20,6 +20,14 @@ function isIgnored(path: string, patterns: string): boolean {
   return isLeftOut;
 }
 
+/** Returns a test of whether a file of the project is kept from a service's build. */
+export function ignoredBy(service: Container['service'], files: Draft['files']): (path: string) => boolean {
+  const context = buildContext(service);
+  const dockerfile = posix.resolve(context, textAt(service, 'build.dockerfile') || 'Dockerfile');
+  const patterns = files.read(`${dockerfile}.dockerignore`) ?? files.read(`${context}/.dockerignore`) ?? '';
+  return (path) => path !== context && isInside(path, context) && isIgnored(posix.relative(context, path), patterns);
+}
+
 /** Names the variables that a program in `folder` would get only here, if it loads `.env`. */
 export function noteUnbuiltDotenv(plan: Draft, container: Container, folder: string): void {
   const { name, service } = container;
@@ -27,13 +35,11 @@ export function noteUnbuiltDotenv(plan: Draft, container: Container, folder: str
   const text = at(service, 'build') === undefined ? undefined : plan.files.read(path);
   if (text === undefined) return;
   const image = plan.imageOf(container);
-  const context = buildContext(service);
   const source = image.sourcesOf(posix.join(image.workdir, '.env')).find((one) => plan.files.read(one) !== undefined);
   const isMounted = listAt(service, 'volumes')
     .map((one) => textAt(one, 'source'))
     .some((one) => one !== '' && isInside(source ?? path, one));
-  const ignored = plan.files.read(`${context}/.dockerignore`) ?? '';
-  const hasFile = isMounted || (source !== undefined && !isIgnored(posix.relative(context, source), ignored));
+  const hasFile = isMounted || (source !== undefined && !ignoredBy(service, plan.files)(source));
   const extra = [...literalVariablesIn(text).keys()].filter((key) => !Object.hasOwn(image.env, key));
   if (!hasFile && extra.length > 0)
     plan.note(name, `its image lacks .env, but here the program can load it, and get ${formatList(extra, 6)}.`);

@@ -15,6 +15,7 @@ function dialectOf(base: string): Dialect {
 
 export function hostOf(image: Image, files: Files): Host {
   const view = currentHostFiles();
+  const { granted = new Map<string, Script>() } = image;
   const sources = new Map<string, readonly string[]>();
   const scripts = new Map<string, Script | undefined>();
   const sourcesOf = (path: string): readonly string[] => cached(sources, path, () => image.sourcesOf(path));
@@ -37,16 +38,18 @@ export function hostOf(image: Image, files: Files): Host {
   };
 
   const isFolder = (path: string): boolean =>
-    isInside(image.workdir, path) ||
+    [image.workdir, ...granted.keys()].some((one) => isInside(one, path)) ||
     image.copies.some(({ target, isIntoFolder }) => (target === path ? isIntoFolder : isInside(target, path)));
 
   return {
     sh: dialectOf(image.base),
     kindOf(path) {
+      if (granted.has(path)) return 'file';
       if (isFolder(path)) return 'folder';
       return sourcesOf(path).map(kindOnHost).find(Boolean) ?? (isComplete(path) ? 'missing' : undefined);
     },
     read: (path) =>
+      granted.get(path) ??
       cached(scripts, path, () => {
         const file = sourcesOf(path).find((source) => files.read(source) !== undefined);
         // A checkout on Windows can have other line endings than the repository.
@@ -54,10 +57,10 @@ export function hostOf(image: Image, files: Files): Host {
       }),
     list(folder) {
       const folders = sourcesOf(folder).filter((source) => kindOnHost(source) === 'folder');
-      const single = image.copies.filter(({ target }) => posix.dirname(target) === folder);
+      const targets = [...image.copies.map(({ target }) => target), ...granted.keys()];
       const names = [
         ...folders.flatMap((source) => files.entries(source).map(({ name }) => name)),
-        ...single.map(({ target }) => posix.basename(target)),
+        ...targets.flatMap((target) => (posix.dirname(target) === folder ? posix.basename(target) : [])),
         ...image.copies.flatMap(({ source, target }) => (target === folder ? posix.basename(source) : [])),
       ];
       // `*.go` stays a pattern, which the reader of Go's commands takes for the whole package.

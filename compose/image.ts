@@ -6,11 +6,14 @@ import type { Files } from '../design/import/base/sources.ts';
 import { stageOfService } from '../design/import/compose/project-files.ts';
 import type { Stage } from '../design/import/dockerfile/stages.ts';
 import { wordsOf } from '../programs/node/project/shell.ts';
+import type { Script } from '../programs/node/shell/model.ts';
 import type { Container } from './model.ts';
 
 export interface Image extends Omit<Stage, 'entrypoint' | 'command'> {
   /** The entry point followed by the command. */
   readonly words: readonly string[];
+  /** The files of its `configs` and `secrets`, by their paths in the container. */
+  readonly granted?: ReadonlyMap<string, Script>;
   /** Returns the paths in the project from which a path in the container can come, the most likely first. */
   sourcesOf(path: string): readonly string[];
 }
@@ -32,7 +35,7 @@ export function imageOf({ service, env }: Container, files: Files): Image {
       target: posix.resolve('/', textAt(one, 'target')),
     }))
     .sort((a, b) => a.target.length - b.target.length);
-  return imageOfStage({
+  const image = imageOfStage({
     ...stage,
     workdir: posix.resolve(stage.workdir, textAt(service, 'working_dir')),
     env: { ...stage.env, ...env },
@@ -42,6 +45,10 @@ export function imageOf({ service, env }: Container, files: Files): Image {
     healthcheck: mergedHealthcheck(stage.healthcheck, at(service, 'healthcheck')),
     copies: [...stage.copies, ...mounts],
   });
+  const granted = listAt(service, 'granted').map(
+    (one) => [textAt(one, 'target'), { file: textAt(one, 'file'), text: textAt(one, 'text') }] as const,
+  );
+  return { ...image, granted: new Map(granted) };
 }
 
 export const imageOfStage = (stage: Stage): Image => ({
@@ -49,6 +56,17 @@ export const imageOfStage = (stage: Stage): Image => ({
   words: [...stage.entrypoint, ...stage.command],
   sourcesOf: (path) => [...new Set(sourcesOf(stage, path, new Map()))],
 });
+
+/** Returns a stage and all stages from which it copies files. */
+export function stagesOf(stage: Pick<Stage, 'copies' | 'runs'>): readonly Pick<Stage, 'copies' | 'runs'>[] {
+  const all = new Set([stage]);
+  for (const { copies } of all) for (const { from } of copies) if (from !== undefined) all.add(from);
+  return [...all];
+}
+
+/** Returns the text of the RUN instructions of some stages. */
+export const runText = (stages: readonly Pick<Stage, 'runs'>[]): string =>
+  stages.flatMap(({ runs }) => runs.map(({ command }) => command.join(' '))).join('\n');
 
 /** A service's own test replaces `HEALTHCHECK NONE`. Its other settings change only their counterparts. */
 function mergedHealthcheck(built: Fields | undefined, given: unknown): Fields | undefined {

@@ -12,6 +12,8 @@ import { AWS_CREDENTIALS, AWS_VARIABLES, SERVICE_PORT } from './guesses/programs
 import { HOST_GATEWAY } from './guesses/project.ts';
 import { hostPortsOf } from './host-app.ts';
 import { noteUnbuiltDotenv } from './ignored-files.ts';
+import { noteImageFailures } from './image-failures.ts';
+import { noteMissingSources } from './missing-sources.ts';
 import type { Container, Entry, Env } from './model.ts';
 import type { NodeProgram } from './node-programs.ts';
 import { withPort, withServiceAddresses } from './ports.ts';
@@ -45,6 +47,8 @@ export function programOptionsOf(plan: Draft, container: Container, program: Nod
   if (unbuilt.length > 0)
     plan.guess(OUTPUT_PATTERN, container.name, `these load their sources: ${formatList(unbuilt, 3)}.`);
   if (!isGo(program)) noteUnbuiltDotenv(plan, container, folder);
+  if (layout !== undefined) noteMissingSources(plan, container, program);
+  if (!plan.onHost.has(container.name)) noteImageFailures(plan, container, isGo(program));
   const standIns = isGo(program) ? program.placed(configured.files) : { ...configured.files, ...outputs };
   const isHidden = (path: string): boolean =>
     layout !== undefined &&

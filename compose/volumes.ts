@@ -4,6 +4,7 @@ import { posix } from 'node:path';
 import { at, fieldsOf, formatList, listAt, textAt, textOf, type Fields } from '../design/import/base/data.ts';
 import { isInside, pathFrom } from '../programs/os/base/host-paths.ts';
 import type { Draft } from './draft.ts';
+import { madeFoldersOf } from './made-folders.ts';
 import type { Container } from './model.ts';
 
 interface Volume {
@@ -59,6 +60,27 @@ function volumesOf({ service }: Container): readonly Volume[] {
     .filter(({ target }) => !NOT_MOUNTED.test(target));
 }
 
+/**
+ * Adds the empty folders of a container's image, which become volumes too. Docker fills a new volume from the image, so a
+ * folder inside one is a part of it. Any other mount hides the folder.
+ */
+function withMadeFolders(plan: Draft, container: Container): readonly Volume[] {
+  const own = volumesOf(container);
+  const entries = plan.programs.get(container) ?? [];
+  // The programs of one container have machines of their own.
+  const isSplit = entries.length > 1 && entries.every(({ options }) => options['instances'] === undefined);
+  const made = madeFoldersOf(plan.imageOf(container), plan.files).flatMap((target): Volume | [] => {
+    if (NOT_MOUNTED.test(target) || own.some((one) => isInside(one.target, target))) return [];
+    const [outer] = own.filter((one) => isInside(target, one.target)).sort((a, b) => b.target.length - a.target.length);
+    if (outer === undefined)
+      return { target, id: isSplit ? `${container.name}:${target}` : undefined, kind: 'volume', isReadOnly: false };
+    return outer.kind === 'volume'
+      ? { ...outer, target, id: outer.id && outer.id + target.slice(outer.target.length) }
+      : [];
+  });
+  return [...own, ...made];
+}
+
 /** Whether a container can write to a named volume that another program mounts. */
 export const writesSharedVolume = (plan: Draft, container: Container): boolean =>
   volumesOf(container).some(
@@ -78,7 +100,8 @@ export function volumeOptionsOf(
   machines: ReadonlyMap<Container, number>,
   place: (container: Container, path: string) => string,
 ): ReadonlyMap<Container, Fields> {
-  const stated = [...machines.keys()].flatMap(volumesOf);
+  const owned = new Map([...machines.keys()].map((one) => [one, withMadeFolders(plan, one)]));
+  const stated = [...owned.values()].flat();
   // A folder that one container mounts can be inside a folder that another mounts.
   const withInner = (own: readonly Volume[]): readonly Volume[] =>
     own.flatMap((outer) => [
@@ -90,7 +113,7 @@ export function volumeOptionsOf(
         return isHidden ? [] : [{ ...outer, id, target }];
       }),
     ]);
-  const mounted = new Map([...machines.keys()].map((one) => [one, withInner(volumesOf(one))]));
+  const mounted = new Map([...owned].map(([one, volumes]) => [one, withInner(volumes)]));
   const isShared = (id: string | undefined): id is string => {
     const users = [...mounted].filter(([, volumes]) => volumes.some((one) => one.id === id));
     const count = users.reduce((sum, [container]) => sum + (machines.get(container) ?? 0), 0);

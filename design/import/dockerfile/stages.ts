@@ -13,6 +13,8 @@ export interface Copy {
   readonly target: string;
   /** Whether the target is written as a folder. */
   readonly isIntoFolder?: boolean;
+  /** Whether the instruction has `--chmod`. */
+  readonly setsMode?: boolean;
 }
 
 export interface Stage {
@@ -23,6 +25,8 @@ export interface Stage {
   readonly entrypoint: readonly string[];
   readonly command: readonly string[];
   readonly exposed: readonly string[];
+  readonly user?: string;
+  readonly volumes?: readonly string[];
   readonly stopSignal?: string | undefined;
   /** In the form of Compose's `healthcheck`. */
   readonly healthcheck?: Fields | undefined;
@@ -63,7 +67,7 @@ const PLATFORM: Env = Object.fromEntries(
   ),
 );
 /** These change nothing that a program can observe in the simulation. */
-const WITHOUT_EFFECT: ReadonlySet<string> = new Set(['LABEL', 'MAINTAINER', 'USER', 'VOLUME']);
+const WITHOUT_EFFECT: ReadonlySet<string> = new Set(['LABEL', 'MAINTAINER']);
 
 /** Returns what is known about a published image. */
 export function publishedStage(base: string): Stage {
@@ -218,6 +222,12 @@ class Builder {
         return changed({
           exposed: [...stage.exposed, ...(expand(text, { ...scope, onUnset() {} }).match(/\S+/g) ?? [])],
         });
+      case 'USER':
+        return changed({ user: expand(text, { ...scope, onUnset() {} }) || text });
+      case 'VOLUME': {
+        const paths = (execForm(text) ?? text.split(/\s+/)).map((word) => resolveIn('/', expand(word, scope)));
+        return changed({ volumes: [...(stage.volumes ?? []), ...paths] });
+      }
       case 'STOPSIGNAL':
         return changed({ stopSignal: expand(text, scope) });
       case 'HEALTHCHECK':
@@ -259,13 +269,14 @@ class Builder {
       throw new InstructionError('it needs a source and a destination');
     const target = resolveIn(workdir, written);
     if (heredocs.length > 0) this.found.push(`writes ${target} from a here-document, so the program lacks that file`);
+    const mode = flagOf(instruction, 'chmod') === undefined ? {} : { setsMode: true };
     const keepsParents = (flagOf(instruction, 'parents') ?? 'false') !== 'false';
     return paths.flatMap((path): Copy | [] => {
       if (/^(?:\w+:\/\/|git@)/.test(path)) {
         this.found.push(`downloads ${target}, so the program lacks that file`);
         return [];
       }
-      const origin = this.originOf(flagOf(instruction, 'from'), path);
+      const origin = { ...this.originOf(flagOf(instruction, 'from'), path), ...mode };
       if (keepsParents) return { ...origin, target: resolveIn(target, `./${path.split('/./').at(-1)}`) };
       return { ...origin, target, isIntoFolder: written.endsWith('/') || written.endsWith('.') };
     });
