@@ -47,5 +47,5 @@ export const maskOf = ({ found }: SecretFiles, machines: readonly string[] = [])
   new Mask().add(
     [...found]
       .flatMap(([path, text]) => secretsIn(baseName(path), text))
-      .filter(({ value }) => !machines.includes(value)),
+      .filter(({ value }) => !machines.some((name) => name.includes(value))),
   );

@@ -68,14 +68,14 @@ class RunSecrets {
   }
 
   #examine(): void {
-    const machines = new Set(this.#world.nodes.flatMap(({ id, component }) => [id, component?.name]));
+    const machines = this.#world.nodes.flatMap(({ id, component }) => [id, component?.name ?? id]);
     const secrets = this.#pending.splice(0).flatMap(([path, given]) => {
       const name = basename(path);
       if (given !== undefined) return secretsIn(name, given);
       const text = originalOf(name) === undefined ? textOfFile(path) : undefined;
       return text !== undefined && (isEnvFile(name) || startsLikeEnvFile(text)) ? secretsIn(name, text) : [];
     });
-    this.#mask.add(secrets.filter(({ value }) => !machines.has(value)));
+    this.#mask.add(secrets.filter(({ value }) => !machines.some((name) => name.includes(value))));
   }
 }
 

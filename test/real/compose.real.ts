@@ -13,7 +13,6 @@ import { PROJECT_FILES } from '../../cli/host/project-files.ts';
 import { ATTRIBUTES } from '../../compose/attributes.ts';
 import { documentsOf } from '../../design/import/base/sources.ts';
 import { parseEnvFile } from '../../design/import/compose/env-file.ts';
-import { keyed } from '../../design/import/compose/merge.ts';
 import { portMapping } from '../../design/import/compose/ports.ts';
 import { loadProject } from '../../design/import/compose/project.ts';
 import { environmentOf, readCompose } from '../../design/import/compose/read-compose.ts';

@@ -135,18 +135,15 @@ test.each([
   [api('depends_on: { a: { required: false } }', '  a: { image: node }'), /required/],
   [api('network_mode: none'), /network_mode/],
   [api('', 'volumes: { a: { external: true } }'), /volumes\.a\.external/],
-  [api('networks: [front]', '  db: { image: postgres }'), /^api: .*db/],
+  [api('networks: [front]', '  db: { image: redis }'), /^api: .*db/],
   [api('ports: ["1-3:1-2"]'), /1-3:1-2/],
 ])('%j gets a note', (compose, note) => expect(read(compose).notes).toEqual([expect.stringMatching(note)]));
 
 test('attributes that take effect, are irrelevant or are off get no note', () => {
-  const others = '  db: { image: postgres, user: postgres }\n  ui: { image: adminer, dns: [a] }\nversion: "3"\nx-a: 1';
+  const others = '  db: { image: redis, user: redis }\n  ui: { image: adminer, dns: [a] }\nversion: "3"\nx-a: 1';
   expect(
     read(
-      api(
-        'read_only: false, dns: [], logging: { driver: none }, x-b: 1, env_file: ./a.env, volumes: ["data:/a"]',
-        others,
-      ),
+      api('read_only: false, dns: [], logging: { driver: none }, x-b: 1, env_file: ./a.env, volumes: ["/a"]', others),
       { 'a.env': '' },
     ).notes,
   ).toEqual([]);
