@@ -1,5 +1,5 @@
 /** Builds the option `containers` of `machines()`, which has the settings that Docker applies at run time. */
-import type { Fields } from '../design/import/base/data.ts';
+import { textAt, type Fields } from '../design/import/base/data.ts';
 import { isInside } from '../programs/os/base/host-paths.ts';
 import type { FileLayout } from './container-files.ts';
 import { dependenciesOf, startsSlowly } from './dependencies.ts';
@@ -9,6 +9,7 @@ import { restartOf, signalsOf, stopGraceOf } from './lifecycle.ts';
 import type { Container, Entry } from './model.ts';
 import type { NodeProgram } from './node-programs.ts';
 import { layoutOf, unlessEmpty } from './program-options.ts';
+import { scriptOptionsOf } from './script-steps.ts';
 import { volumeOptionsOf } from './volumes.ts';
 
 /**
@@ -53,6 +54,7 @@ export function containerOptionsOf(
       ([other, all]) => all[container.name] === 'healthy' && running.get(other)?.length !== 0,
     );
     const mounted = withOwnFolders(plan, container, entries, volumes.get(container) ?? {}, layoutIn(container)?.cwd);
+    const script = scriptOptionsOf(plan, container, (path) => place(container, path));
     for (const entry of entries)
       options[entry.name] = {
         restart: restartFor(plan, container, entry),
@@ -60,6 +62,8 @@ export function containerOptionsOf(
         healthcheck: isAwaited && entry.name === container.name ? healthCheckOf(container, image, plan) : undefined,
         volumes: unlessEmpty(mounted),
         stopGrace: stopGraceOf(container),
+        hostname: textAt(container.service, 'hostname') || undefined,
+        ...script.get(entry),
         ...(!plan.jobs.includes(entry.name) && signalsOf(container, image, sources.get(entry) as NodeProgram, plan)),
       };
   }

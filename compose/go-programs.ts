@@ -7,6 +7,7 @@ import { lineOf } from '../programs/node/project/launchers.ts';
 import { pathFrom } from '../programs/os/base/host-paths.ts';
 import { APP } from '../programs/os/base/system.ts';
 import type { Draft } from './draft.ts';
+import type { EntryScript, ScriptRole } from './entry-script.ts';
 import { Executables, goCommandOf, type GoBuild } from './go-builds.ts';
 import { mountsOf } from './go-files.ts';
 import { migrationsOf, sqlFilesIn, unappliedMigrationsOf } from './go-migrations.ts';
@@ -42,11 +43,16 @@ export const isGo = (program: NodeProgram | undefined): program is GoProgram =>
 const OF_NATIVE_GO = /^(?:CGO_ENABLED|GO(?:PATH|OS|ARCH|PROXY|FLAGS|111MODULE|MAXPROCS|GC|MEMLIMIT))$/;
 
 /** Returns undefined if the container runs neither a Go program of the project nor one of Go's migration tools. */
-export function goProgramsOf(container: Container, image: Image, around: Environment): NodePrograms | undefined {
+export function goProgramsOf(
+  container: Container,
+  image: Image,
+  around: Environment,
+  script?: EntryScript,
+): NodePrograms | undefined {
   const { files } = around;
   const { name } = container;
   const executables = new Executables(image, files);
-  const started: (readonly [GoBuild, Step, line: string])[] = [];
+  const started: (readonly [GoBuild, Step, line: string, role: ScriptRole | undefined])[] = [];
   const migrations: string[] = [];
   // Nothing is reported until it is clear that the container runs Go.
   const guesses: (readonly [Rule | undefined, string])[] = [];
@@ -54,8 +60,10 @@ export function goProgramsOf(container: Container, image: Image, around: Environ
   const words = commandOf(image);
   if (words !== image.words) guesses.push([MIGRATION_IMAGE, `its image is taken to run ${words[0]}.`]);
   const steps = goStepsOf(image, files, words, reader);
+  script?.enter(words, { cwd: image.workdir, env: image.env }, steps);
   for (const step of steps) {
     executables.apply(step, image);
+    if (script?.takes(step) === true) continue;
     const line = lineOf(step.words);
     const command = goCommandOf(step, image, files);
     const known = command?.verb === 'run' ? command.builds[0] : executables.find(step);
@@ -63,8 +71,10 @@ export function goProgramsOf(container: Container, image: Image, around: Environ
     const build = known ?? (folder === undefined ? prebuilt(container, image, step, around) : undefined);
     // `go run` stays as the parent of its program, and does not pass SIGTERM on.
     const parent = command === undefined ? step.parent : 'ignores';
+    const role = (): ScriptRole | undefined =>
+      step.isConditional || step.unknownWord ? undefined : script?.roleOf(step);
     if (build !== undefined)
-      started.push([build, { ...step, parent, words: command?.args ?? step.words.slice(1) }, line]);
+      started.push([build, { ...step, parent, words: command?.args ?? step.words.slice(1) }, line, role()]);
     else if (folder !== undefined) {
       migrations.push(...sqlFilesIn(folder, files));
       guesses.push([
@@ -91,8 +101,9 @@ export function goProgramsOf(container: Container, image: Image, around: Environ
     note,
   );
   reader.report(name, around, kept.length > 0);
-  const programs = kept.map(([build, step]) => ({
+  const programs = kept.map(([build, step, , role]) => ({
     ...programOf(name, build, step, image, around),
+    role,
     waits: reader.waits || migrations.length > 0,
   }));
   return { programs, migrations };

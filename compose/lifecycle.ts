@@ -18,6 +18,8 @@ export function restartOf({ name, service }: Container, around: Environment): st
   const attempts = textAt(deployed, 'max_attempts');
   const policy = deployed ? textAt(deployed, 'condition') || 'any' : textAt(service, 'restart');
   if (policy === '') return undefined;
+  if (policy === 'any' && Number(attempts) > 0)
+    around.note(name, 'max_attempts is ignored, because Docker limits restarts only with condition: on-failure.');
   if (/^(?:always|unless-stopped|any)$/.test(policy)) return 'always';
   if (/^on-failure(?::\d+)?$/.test(policy)) return /^\d+$/.test(attempts) ? `on-failure:${attempts}` : policy;
   if (!/^(?:no|none|false)$/.test(policy)) around.note(name, `the restart policy "${policy}" is unknown.`);

@@ -12,6 +12,7 @@ import { isEnvFile } from './env-examples.ts';
 import { CommandError, LAUNCHERS, lineOf, MissingExecutable } from '../programs/node/project/launchers.ts';
 import { startOf } from '../programs/node/project/program.ts';
 import { sourceOfOutput } from '../programs/node/project/tsconfig.ts';
+import type { EntryScript, ScriptRole } from './entry-script.ts';
 import type { Image } from './image.ts';
 import type { Container, Env, Environment } from './model.ts';
 import { prismaMigrations, prismaSetting } from './prisma.ts';
@@ -46,6 +47,7 @@ export interface NodeProgram {
   readonly waits?: boolean;
   /** The paths of the env files that the command loads. */
   readonly envFiles?: readonly string[];
+  readonly role?: ScriptRole | undefined;
 }
 
 export interface NodePrograms {
@@ -67,15 +69,24 @@ export const runsNode = (image: Image, steps: readonly Step[]): boolean =>
 export const folderText = (folder: string, path: string): string =>
   pathFrom(folder, path).replace(/^\.$/, "the scenario's folder");
 
-export function nodeProgramsOf(container: Container, image: Image, around: Environment): NodePrograms {
-  const reader = new ProgramReader(container, image, around);
+/** With `script`, the programs run in a container, which also runs the file commands between them. */
+export function nodeProgramsOf(
+  container: Container,
+  image: Image,
+  around: Environment,
+  script?: EntryScript,
+): NodePrograms {
+  const reader = new ProgramReader(container, image, around, script);
   const { name } = container;
   const isForNode = NODE_ENTRYPOINT.pattern.test(image.words[0] ?? '');
   const words = isForNode ? ['node', ...image.words] : image.words;
   if (isForNode) around.guess(NODE_ENTRYPOINT, name, `its command is taken to be "${lineOf(words)}".`);
   if (words.length === 0) around.guess(DEFAULT_COMMAND, name, 'no command is known for it, so npm start is assumed.');
   const { steps, started, programs, migrations } = reader;
-  for (const step of steps.all(words.length === 0 ? ['npm', 'start'] : words)) reader.add(step, 0);
+  const command = words.length === 0 ? ['npm', 'start'] : words;
+  const all = steps.all(command);
+  script?.enter(command, { cwd: image.workdir, env: image.env }, all);
+  for (const step of all) reader.add(step, 0);
   checkOrder(started, (text) => around.note(name, text));
   steps.report(name, around, programs.length > 0);
   const waits = steps.waits || migrations.length > 0;
@@ -95,8 +106,10 @@ class ProgramReader implements NodePrograms {
   private readonly container: Container;
   private readonly image: Image;
   private readonly around: Environment;
+  private readonly entry: EntryScript | undefined;
 
-  constructor(container: Container, image: Image, around: Environment) {
+  constructor(container: Container, image: Image, around: Environment, entry: EntryScript | undefined) {
+    this.entry = entry;
     this.container = container;
     this.image = image;
     this.around = around;
@@ -134,6 +147,7 @@ class ProgramReader implements NodePrograms {
     const folder = this.folderOf(step.cwd);
     // Another tool whose output or status the script reads matters only through that result.
     if ((step.isCaptured || step.isPolled) && !NODE_COMMAND.test(toolOf(step.words))) return;
+    if (this.entry?.takes(step) === true) return;
     if (INSTALLATION.pattern.test(line)) return this.guess(INSTALLATION, `"${line}" is skipped.`);
     if (folder === undefined) return this.note(`the project has no folder for ${step.cwd}, where it runs "${line}".`);
     const where = folderText(this.around.folder, folder);
@@ -166,7 +180,9 @@ class ProgramReader implements NodePrograms {
     if (script?.after !== undefined) this.note(`the script "${script.after}" is left out.`);
     const patterns = [FRONT_END.pattern, BUILD_STEP.pattern, INSTALLATION.pattern, NEEDS_MAPPING];
     if (script !== undefined && (problem !== undefined || patterns.some((pattern) => pattern.test(script.source)))) {
-      for (const inner of this.steps.ofScript(script.text, script.caller, script.variables)) this.add(inner, depth + 1);
+      const steps = this.steps.ofScript(script.text, script.caller, script.variables);
+      this.entry?.enter(['sh', '-c', script.text], script.caller, steps, step);
+      for (const inner of steps) this.add(inner, depth + 1);
       return;
     }
     const note = (text: string): void => this.note(text);
@@ -177,7 +193,7 @@ class ProgramReader implements NodePrograms {
         : `, because ${executable} is not a package of the project`;
     if (!canRun && step.unknownWord === undefined) note(located(step.place, `"${line}" is left out${reason}.`));
     else if (checkProgram(step, line, note)) {
-      this.programs.push(program);
+      this.programs.push({ ...program, role: this.entry?.roleOf(step) });
       this.started.push(step);
     }
   }

@@ -10,11 +10,13 @@ import { ConfigError } from '../sim/index.ts';
 import { addService } from './add-service.ts';
 import { addSetupSteps, servicesFor } from './add-setup.ts';
 import { checksOf, defaultChecksOf, secondsOf } from './checks.ts';
+import { addContainerNames } from './container-names.ts';
 import { containerOptionsOf } from './container-options.ts';
 import type { Simulated } from './attributes.ts';
 import type { ComposeProject } from './containers.ts';
 import { orderPrograms } from './dependencies.ts';
 import type { Draft } from './draft.ts';
+import { EntryScript } from './entry-script.ts';
 import { ownModuleOf, withGoBuild } from './go-guesses.ts';
 import { goProgramsOf } from './go-programs.ts';
 import { withFileVariables } from './granted-files.ts';
@@ -55,7 +57,9 @@ export function planOf(project: ComposeProject, files: Files, folder: string): S
   );
   if (planner.programs.size === 0) {
     const expected =
-      'a project with a Go or Node service, which has `build`, or a golang or node image with a mounted folder';
+      planner.unstarted.length > 0
+        ? `a service that starts a Go or Node program, but the command of ${formatList(planner.unstarted)} starts none:`
+        : 'a project with a Go or Node service, which has `build`, or a golang or node image with a mounted folder';
     throw new ConfigError('Compose file', pathFrom('.', project.file), [expected, ...notes.slice(0, 12)].join('\n  '));
   }
   return {
@@ -109,6 +113,8 @@ class Planner implements Draft {
   readonly ports: (readonly [hosts: readonly string[], port: number])[] = [];
   private readonly published: Target[] = [];
   readonly leftOut = new Set<string>();
+  /** The Node and Go services whose commands start no program. */
+  readonly unstarted: string[] = [];
 
   constructor(project: ComposeProject, files: Files, folder: string) {
     this.project = project;
@@ -153,6 +159,7 @@ class Planner implements Draft {
         this.publish(container, [`${container.name}:${port}`]);
     }
     if (this.programs.size === 0) return;
+    addContainerNames(this);
     addOutside(this);
     this.addLoads();
   }
@@ -172,10 +179,15 @@ class Planner implements Draft {
   private addPrograms(container: Container): boolean {
     const { name } = container;
     const image = this.imageOf(container);
-    const go = goProgramsOf(container, image, this);
+    const [ofGo, ofNode] = this.onHost.has(name) ? [] : [0, 1].map(() => new EntryScript(image, this.files));
+    const go = goProgramsOf(container, image, this, ofGo);
     if (go === undefined && !runsNode(image, new StepReader(image, this.files).all())) return false;
     for (const problem of image.problems) this.note(name, problem);
-    const { programs, migrations } = go ?? nodeProgramsOf(container, image, this);
+    const { programs, migrations } = go ?? nodeProgramsOf(container, image, this, ofNode);
+    for (const { line } of (go === undefined ? ofNode : ofGo)?.rest ?? [])
+      this.note(name, `"${line}" is left out, because no program follows it.`);
+    if (programs.length === 0) this.unstarted.push(name);
+    else if (migrations.length > 0) this.note(name, 'its SQL migrations are applied once, and not at a restart.');
     if (migrations.length > 0) addSetup(container, { migrations }, servicesFor(this, container), this);
     if (programs.length === 0 && migrations.length === 0) this.leftOut.add(name);
     if (programs.length === 0) return true;

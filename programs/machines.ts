@@ -149,9 +149,8 @@ function addMachines(
   // Orrery 0.4.0 ran containers as plain machines, and its repros keep their verdicts.
   const isPlain = layout.origin.isSetup === true || world.legacyBehaviour;
   const containers = new Containers(world, containersFrom(isPlain ? {} : (options.containers ?? {}), layout.machines));
-  const programs = Object.fromEntries(
-    placed.map(({ name, program }) => [name, containers.programOf(name, secretsOf(world).watching(program))]),
-  );
+  const plain = new Map(placed.map(({ name, program }) => [name, secretsOf(world).watching(program)]));
+  const programs = Object.fromEntries(placed.map(({ name }) => [name, containers.programOf(name, plain)]));
   const watcherOf = callLogWatchers(world as World, addresses) ?? trafficWatchers(world, addresses);
   const cluster: ProgramWorld = {
     world,

@@ -21,6 +21,9 @@ const PROCESS_1: Readonly<Record<string, string>> = {
 function containerText(given: ContainerOptions): string {
   const { restart = 'no', dependsOn = {}, healthcheck, startsIn, volumes = {}, stopSignal, stopGrace, pid1 } = given;
   const test = healthcheck?.file ?? (healthcheck?.port && `:${healthcheck.port}${healthcheck.path ?? ''}`);
+  const steps = (given.steps ?? []).flatMap(({ once, skipped, ...step }) =>
+    once === true || skipped !== undefined ? [] : Object.entries(step).flat().join(' '),
+  );
   const parts = [
     startsIn !== undefined && `refuses connections for its first ${startsIn}`,
     restart !== 'no' && `restart ${restart}`,
@@ -31,6 +34,9 @@ function containerText(given: ContainerOptions): string {
         .filter(Boolean)
         .join(' '),
     ),
+    steps.length > 0 && `at each start: ${steps.join(', ')}`,
+    given.mayFail === true && 'may fail',
+    given.hostname !== undefined && `host name ${given.hostname}`,
     PROCESS_1[pid1 ?? ''],
     stopSignal !== undefined && `\`docker stop\` ends it with ${stopSignal}`,
     stopGrace !== undefined && `grace period ${stopGrace}`,

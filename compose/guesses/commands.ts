@@ -61,10 +61,15 @@ export const NODE_ENTRYPOINT: CommandRule = {
 
 export const INSTALLATION: CommandRule = {
   name: 'installation',
-  description: 'Commands that install packages, lint or clean up, such as `npm ci`, are skipped.',
+  description:
+    'Commands that install packages, lint, or remove build outputs or files of the project, such as `npm ci`, are skipped.',
   pattern:
     /^(?:npm (?:ci|i|install|rebuild)|yarn(?: install| --[\w-]+|$)|pnpm (?:i|install)|corepack|rimraf|rm|del-cli|eslint|prettier|apk|apt(?:-get)?|docker(?:-compose)?|go (?:mod|get|vet|fmt|version|env)|golangci-lint)(?: |$)/,
 };
+
+/** An `rm` of these belongs to the installation or build that would create them again. */
+export const INSTALLED_PATH: RegExp =
+  /^(?!\.\.)(?:.*\/)?(?:node_modules|dist|build|out|lib|bin|generated|\.next)(?:\/|$)/;
 
 export const BUILD_STEP: CommandRule = {
   name: 'build-step',

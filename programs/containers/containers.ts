@@ -4,6 +4,7 @@ import type { Program } from '../os/base/program.ts';
 import type { ContainerNetwork } from '../os/base/settings.ts';
 import type { ProgramState } from '../os/machine/state.ts';
 import type { Condition, Container } from './options.ts';
+import { omittedIn, stepsOf } from './steps.ts';
 
 /** Docker waits 100 ms before a restart, doubles that up to a minute, and starts over after 10 s. */
 const BACKOFF: SupervisorOptions = { first: '100ms', max: '1m', forgetAfter: '10s' };
@@ -32,6 +33,8 @@ export class Containers {
   /** The time at which each container first started. */
   readonly startedAt = new Map<string, Micros>();
   readonly health = new Map<string, Health>();
+  /** The containers whose programs have died during the start-up of a restart. */
+  readonly failedRestarts = new Set<string>();
   private readonly world: World;
   private readonly refusals = new Map<string, Refusal>();
   /** The dependencies of each container that have not been met yet. One that was met once stays met. */
@@ -52,9 +55,21 @@ export class Containers {
     };
   }
 
-  programOf(machine: string, program: Program): Program {
-    const { volumes = [], pid1 } = this.byMachine.get(machine) ?? {};
-    return { ...program, ...(volumes.length > 0 && { volumes }), ...(pid1 === 'program' && { isInit: true }) };
+  /** `plain` has the program of each machine as it runs outside a container. */
+  programOf(machine: string, plain: ReadonlyMap<string, Program>): Program {
+    const { volumes = [], steps = [], pid1, hostname } = this.byMachine.get(machine) ?? {};
+    const inside = (name: string): Program => {
+      const program = plain.get(name) as Program;
+      return {
+        ...program,
+        ...(volumes.length > 0 && { volumes }),
+        // While a step runs, process 1 is the script's shell, which ignores a signal without a handler too.
+        ...(pid1 === 'program' && { isInit: true }),
+        ...(this.byMachine.get(name)?.mayFail === true && { mayFail: true }),
+        ...(hostname !== undefined && { hostname, env: { HOSTNAME: hostname, ...program.env } }),
+      };
+    };
+    return { ...inside(machine), ...(steps.length > 0 && { steps: stepsOf(steps, inside) }) };
   }
 
   /** Returns the options that a restart policy adds to a node's. */
@@ -90,8 +105,19 @@ export class Containers {
     if (refusal !== undefined) refusal.wasFatal = true;
   }
 
-  /** Warns if a container started too early for a server, unless a retry or its restart policy made up for that. */
   warningsOf(machine: string): readonly string[] {
+    const omitted = omittedIn(this.byMachine.get(machine)?.steps ?? []);
+    const early = this.earlyStartOf(machine);
+    if (omitted.length === 0 || !this.failedRestarts.has(machine)) return early;
+    return [
+      ...early,
+      `the failed restart of ${machine} may be a false alarm, because Docker would first run these steps of its ` +
+        `entry script, which Orrery does not repeat: ${omitted.join('; ')}`,
+    ];
+  }
+
+  /** Warns if a container started too early for a server, unless a retry or its restart policy made up for that. */
+  private earlyStartOf(machine: string): readonly string[] {
     const { key, restart } = this.byMachine.get(machine) as Container;
     const refusal = this.refusals.get(machine);
     if (refusal === undefined) return [];

@@ -11,6 +11,7 @@ import {
 } from '../../sim/index.ts';
 import { SIGNALS } from '../os/base/linux.ts';
 import type { VolumeMount } from '../os/base/program.ts';
+import { checkSteps, type StepOptions } from './steps.ts';
 
 /** How Docker runs one program or service. */
 export interface ContainerOptions {
@@ -54,6 +55,21 @@ export interface ContainerOptions {
    * @defaultValue `'init'`
    */
   readonly pid1?: 'init' | 'shell' | 'program';
+  /**
+   * What its entry script does before the program at each start: `[{ remove: '/data/lock' }, { run: 'prepare' }]`.
+   * @defaultValue `[]`
+   */
+  readonly steps?: readonly StepOptions[];
+  /**
+   * Whether every exit code counts as 0, as for a step before `|| true`.
+   * @defaultValue `false`
+   */
+  readonly mayFail?: boolean;
+  /**
+   * The value of `HOSTNAME` and of Node's `os.hostname()`.
+   * @defaultValue The machine's name.
+   */
+  readonly hostname?: string;
 }
 
 /** A mounted folder. Without options, it is an ordinary folder of the machine's disk. */
@@ -106,7 +122,7 @@ export interface HealthCheck extends Pick<HealthCheckOptions, 'port' | 'path' | 
 }
 
 /** The validated options of one machine. */
-export interface Container extends Required<Pick<ContainerOptions, 'stopSignal' | 'pid1'>> {
+export interface Container extends Required<Pick<ContainerOptions, 'stopSignal' | 'pid1' | 'steps' | 'mayFail'>> {
   /** The key of its entry in `machines()`. */
   readonly key: string;
   readonly restart: { readonly isAlways: boolean; readonly attempts: number } | undefined;
@@ -115,6 +131,7 @@ export interface Container extends Required<Pick<ContainerOptions, 'stopSignal' 
   readonly startsIn: Micros;
   readonly volumes: readonly VolumeMount[];
   readonly stopGrace: Micros;
+  readonly hostname: string | undefined;
 }
 
 const CONTAINER: OptionFields<ContainerOptions> = {
@@ -126,6 +143,9 @@ const CONTAINER: OptionFields<ContainerOptions> = {
   stopSignal: true,
   stopGrace: true,
   pid1: true,
+  steps: true,
+  mayFail: true,
+  hostname: true,
 };
 const VOLUME: OptionFields<VolumeOptions> = { shared: true, readOnly: true, tmpfs: true };
 const HEALTH_CHECK: OptionFields<HealthCheckOptions> = {
@@ -172,10 +192,21 @@ export function containersFrom(
       const {
         stopSignal = 'SIGTERM',
         pid1 = 'init',
+        steps = [],
+        mayFail = false,
+        hostname,
         ...rest
       }: ContainerOptions = checkOptions(options, CONTAINER, where);
       expect(Object.hasOwn(SIGNALS, stopSignal), `${where}.stopSignal`, stopSignal, "a signal, such as 'SIGINT'");
       expect(['init', 'shell', 'program'].includes(pid1), `${where}.pid1`, pid1, "'init', 'shell' or 'program'");
+      expect(typeof mayFail === 'boolean', `${where}.mayFail`, mayFail, 'true or false');
+      expect(hostname === undefined || typeof hostname === 'string', `${where}.hostname`, hostname, 'a string');
+      const others = [...machines].filter(([name, entry]) => name === entry.key && name !== key && 'program' in entry);
+      checkSteps(
+        steps,
+        others.map(([name]) => name),
+        `${where}.steps`,
+      );
       const dependsOn = entriesOf(rest.dependsOn, `${where}.dependsOn`).flatMap(([other, condition]) => {
         const isKnown = ['started', 'healthy', 'completed'].includes(condition);
         expect(isKnown, `${where}.dependsOn.${other}`, condition, "'started', 'healthy' or 'completed'");
@@ -186,6 +217,9 @@ export function containersFrom(
         key,
         stopSignal,
         pid1,
+        steps,
+        mayFail,
+        hostname,
         dependsOn,
         restart: rest.restart === undefined ? undefined : restartFrom(rest.restart, `${where}.restart`),
         healthcheck: rest.healthcheck && healthCheckFrom(rest.healthcheck, `${where}.healthcheck`),

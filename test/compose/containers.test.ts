@@ -307,3 +307,69 @@ test.each([
   },
   30_000,
 );
+
+/** Runs `script`, kills its container after a second, and starts it again. */
+async function restarted(script, steps, { web = '', ...options } = {}) {
+  const sources = Object.entries({ ...steps, 'web.js': `${web}\nconsole.log('web'); ${IDLE}` });
+  const files = Object.fromEntries(sources.map(([name, text]) => [name, `const fs = require('fs');\n${text}`]));
+  const api = { build: '.', restart: 'always', volumes: ['vol:/v'], entrypoint: ['sh', '-c', script] };
+  const planned = plan({ api }, { files, volumes: { vol: null } });
+  const faults = [kill({ node: 'api', at: '1s', for: '100ms' })];
+  const result = await run(planned, { duration: '2s', faults, ...options });
+  return { result, lines: result.lines, notes: planned.notes.join('\n') };
+}
+
+const LOCKS = { web: "fs.writeFileSync('/v/lock', '', { flag: 'wx' });" };
+const UNLOCK = { 'unlock.js': "fs.rmSync('/v/lock', { force: true }); console.log('unlock');" };
+
+test('a restart repeats the programs of the entry script @slow', async () => {
+  const cleared = await restarted('node unlock.js && exec node web.js', UNLOCK, LOCKS);
+  expect(cleared.lines('api')).toEqual(['web', 'unlock', 'web']);
+  const prep = { 'prep.js': "fs.mkdirSync('/v/x')" };
+  const looping = await restarted('node prep.js && exec node web.js', prep);
+  expect(looping.lines('api').filter((line) => line === 'web')).toEqual(['web']);
+  expect(undecided(looping.result)).toContain('no program dies of an uncaught error');
+  const old = await restarted('node prep.js && exec node web.js', prep, { legacyBehaviour: true });
+  expect(old.lines('api')).toEqual(['web', 'web']);
+}, 30_000);
+
+test.each([
+  'rm -f /v/lock; mkdir -p /tmp/a/b; touch /tmp/a/b/c; exec node web.js',
+  '[ -f /v/lock ] && rm /v/lock; rm -rf /tmp/a; mkdir -p /tmp/a/b && touch /tmp/a/b/c && exec node web.js',
+])('file commands take effect at each start: %s @slow', async (script) => {
+  const { lines } = await restarted(script, {}, { web: `${LOCKS.web} fs.unlinkSync('/tmp/a/b/c');` });
+  expect(lines('api')).toEqual(['web', 'web']);
+});
+
+test('a step that a restart omits gets a note, and a warning if the restart fails @slow', async () => {
+  const script = '[ -f /app/done ] || node unlock.js; rm -f /v/l*; exec node web.js';
+  const failed = await restarted(script, UNLOCK, LOCKS);
+  expect(failed.notes).toMatch(/"node unlock.js" is not repeated/);
+  expect(JSON.stringify(failed.result)).toMatch(/may be a false alarm.*api-step1; rm -f/);
+  expect(JSON.stringify((await restarted(script, UNLOCK)).result)).not.toMatch(/false alarm/);
+}, 30_000);
+
+test.each([
+  ['node m.js || true; exec node web.js', 2],
+  ['node m.js; exec node web.js', 2],
+  ['set -e; node m.js; exec node web.js', 0],
+  ['node m.js && exec node web.js', 0],
+])('after a failed step, "%s" starts its server %i times @slow', async (script, count) => {
+  const { lines, result } = await restarted(script, { 'm.js': "throw new Error('no')" });
+  expect(lines('api').filter((line) => line === 'web')).toHaveLength(count);
+  expect(undecided(result).length === 0).toBe(count > 0);
+});
+
+test('a container has its host name, and the default name that another mentions @slow', async () => {
+  const api = { hostname: 'front', run: "console.log(require('os').hostname(), process.env.HOSTNAME)" };
+  const planned = plan({ api, job: { run: '', environment: { URL: 'http://shop-api-1:80' } } }, { name: 'shop' });
+  expect(planned.names).toEqual({ front: 'api', 'shop-api-1': 'api' });
+  expect((await run(planned)).lines('api')).toEqual(['front front']);
+});
+
+test('an ignored max_attempts gets a note, and a script that starts nothing is named', () => {
+  const deploy = { restart_policy: { condition: 'any', max_attempts: 2 } };
+  expect(plan({ api: { run: '', deploy } }).notes.join()).toMatch(/max_attempts/);
+  const api = { run: '', entrypoint: ['sh', '-c', ': $${NEED:?}; exec node api.js'] };
+  expect(() => plan({ api })).toThrow(/command of api starts none[^]*NEED/);
+});

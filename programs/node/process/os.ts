@@ -27,7 +27,7 @@ export function osBinding(thread: Thread): object {
   return {
     isBigEndian: false,
     getOSInformation: () => [KERNEL.type, KERNEL.version, KERNEL.release, KERNEL.machine],
-    getHostname: () => machine.name,
+    getHostname: () => owner.program.hostname ?? machine.name,
     getInterfaceAddresses: () => interfacesOf(machine.address),
     getAvailableParallelism: () => 1,
     // The model, the speed in MHz, and the milliseconds spent in the modes user, nice, sys, idle and irq.

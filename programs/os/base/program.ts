@@ -36,6 +36,18 @@ export interface VolumeMount {
   readonly isTemporary?: boolean | undefined;
 }
 
+/** A call of `rm -f`, `rm -rf`, `mkdir -p` or `touch` with an absolute path. */
+export interface FileStep {
+  readonly action: 'remove' | 'removeTree' | 'mkdir' | 'touch';
+  readonly path: string;
+}
+
+/** What a container's entry script runs before its program: at the first start, and at each later one. */
+export interface Steps {
+  readonly first: readonly FileStep[];
+  readonly later: readonly (FileStep | Program)[];
+}
+
 /** Paths are the machine's, except for `seenFrom` and the `main` of a WASI program. */
 export interface Program {
   /** The absolute path of the entry file. A worker's can also be a `data:` URL. */
@@ -53,6 +65,11 @@ export interface Program {
   readonly volumes?: readonly VolumeMount[];
   /** Whether it is process 1 of a container, which gets only the signals that it handles, and SIGKILL. */
   readonly isInit?: boolean;
+  readonly steps?: Steps;
+  /** Whether it is a step whose exit code the script ignores. */
+  readonly mayFail?: boolean;
+  /** The host name that the program sees, if that is not the machine's name. */
+  readonly hostname?: string;
   /** The text of the files that exist on the machine's disk from the start, by absolute path. */
   readonly files: Readonly<Record<string, string>>;
   /** The package name or absolute path of the module to load instead of another, by the name of that module. */

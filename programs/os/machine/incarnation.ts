@@ -151,6 +151,7 @@ export class Incarnation implements Host {
   /** Starts a process. */
   start(state: ProgramState): void {
     this.startedAt = this.now();
+    const isFirst = !this.startUps.hasBooted;
     this.startUps.booted(this.now());
     this.refusals.started();
     this.observer?.started();
@@ -161,7 +162,7 @@ export class Incarnation implements Host {
     this.wasSignalled = false;
     this.sessions.open();
     this.isBooting = true;
-    this.step(state, (machine) => machine.start());
+    this.step(state, (machine) => machine.start(isFirst));
     this.isBooting = false;
   }
 
@@ -328,8 +329,17 @@ export class Incarnation implements Host {
   lookupFailed(name: string): void {
     this.unknownHosts.lookedUp(name, this.now());
   }
-  exited(code: number): void {
-    const { process } = this.machine;
+  exited(status: number): void {
+    const { process, current, isInStep, network } = this.machine;
+    // A program that needs an unsupported feature has not failed in a way that its script allows for.
+    const isIgnored = current.mayFail === true && this.arriving === undefined && process?.refusal === undefined;
+    const code = isIgnored ? 0 : status;
+    if (code !== status) this.out(() => this.ctx.note(`the entry script ignores exit code ${status}`));
+    if (isInStep && code === 0 && this.arriving === undefined) {
+      const next = (): void => this.machine.continueScript();
+      // A signal that arrives while the step is blocked must find the next process.
+      return this.isBlocked ? this.out(next) : void network.loop.after(0, next);
+    }
     const isInitialising = process?.isEvaluating === true && !this.hasListened && !this.sessions.hasCompleted;
     this.startUps.exited({
       at: this.now(),
@@ -339,13 +349,13 @@ export class Incarnation implements Host {
       isInitialising,
     });
     this.sessions.close();
-    this.observer?.exited(code, process?.hasCrashed === true, this.arriving);
+    this.observer?.exited(code, process?.hasCrashed === true && !isIgnored, this.arriving);
     const signal = this.arriving;
     const reason = process?.isEvaluating === true ? exitReason(code) : '';
     // A repro of 0.2.0 keeps its verdict.
     if (signal === undefined && !this.cluster.world.legacyPrograms) this.gap ??= this.gapOfExit(code);
     // A server is expected to run until a signal stops it.
-    const isUnexpected = signal === undefined && (code !== 0 || (this.hasListened && !this.wasSignalled));
+    const isUnexpected = signal === undefined && (code !== 0 || (this.hasListened && !this.wasSignalled && !isIgnored));
     this.out(() => {
       if (isUnexpected)
         this.exits.add(this.now(), code, process?.cause.explain(this.now()), {

@@ -10,7 +10,8 @@ import { Files } from '../files/disk.ts';
 import type { Segment } from '../network/segment.ts';
 import { NetworkStack, type NetworkCard } from '../network/stack.ts';
 import { EventLoop, TaskQueue } from '../base/event-loop.ts';
-import type { Program } from '../base/program.ts';
+import type { FileStep, Program } from '../base/program.ts';
+import { runFileStep } from './file-steps.ts';
 import type { Host, MachineProcess, Platform } from './host.ts';
 
 const FIRST_PID = 1000;
@@ -22,12 +23,17 @@ export class Machine implements Platform {
   readonly files: Files;
   /** The latest process, which may have ended. */
   process: MachineProcess | undefined;
+  /** The program of that process, which can be a step of the entry script. */
+  current: Program;
+  /** What the entry script runs after it. */
+  private script: (FileStep | Program)[] = [];
   private readonly program: Program;
   private readonly mayRun: () => boolean;
 
   constructor(host: Host, program: Program, fold: NetworkCard['fold']) {
     this.host = host;
     this.program = program;
+    this.current = program;
     this.mayRun = () => !host.isBlocked;
     this.tasks = new TaskQueue(host.name, () => host.monotonic());
     const loop = new EventLoop(this.tasks, (act) => {
@@ -56,12 +62,28 @@ export class Machine implements Platform {
     return this.tasks.due;
   }
 
+  get isInStep(): boolean {
+    return this.script.length > 0;
+  }
+
   /** Starts a new process. */
-  start(): void {
+  start(isFirst: boolean): void {
     if (this.process !== undefined) this.files.remount();
-    this.process = this.host.runtime.createProcess(this, this.program, this.nextPid());
-    this.process.start();
+    this.script = [...(this.program.steps?.[isFirst ? 'first' : 'later'] ?? []), this.program];
+    this.continueScript();
     this.wake();
+  }
+
+  /** Runs the entry script up to the start of its next process. */
+  continueScript(): void {
+    const next = this.script.shift() as FileStep | Program;
+    if ('action' in next) {
+      runFileStep(this, next);
+      return this.continueScript();
+    }
+    this.current = next;
+    this.process = this.host.runtime.createProcess(this, next, this.nextPid());
+    this.process.start();
   }
 
   /** No two machines share a process id, because programs derive unique ids and seeds from it. */

@@ -29,6 +29,10 @@ export class StartUpLog {
     return this.incarnations.at(-1)?.ending === 'started';
   }
 
+  get hasBooted(): boolean {
+    return this.incarnations.length > 0;
+  }
+
   booted(at: Micros): void {
     this.incarnations.push({ bootedAt: at });
   }
