@@ -1,6 +1,7 @@
 /** Builds the option `containers` of `machines()`, which has the settings that Docker applies at run time. */
 import { textAt, type Fields } from '../design/import/base/data.ts';
 import { isInside } from '../programs/os/base/host-paths.ts';
+import { USER } from '../programs/os/base/system.ts';
 import type { FileLayout } from './container-files.ts';
 import { dependenciesOf, startsSlowly } from './dependencies.ts';
 import type { Draft } from './draft.ts';
@@ -50,6 +51,15 @@ export function containerOptionsOf(
   }
   for (const [container, entries] of running) {
     const image = plan.imageOf(container);
+    if (
+      image.env['HOME'] === undefined &&
+      !isInside(image.workdir, '/root') &&
+      image.copies.some(({ target }) => isInside(target, '/root'))
+    )
+      plan.note(
+        container.name,
+        `it has files in /root, but its programs get HOME=${USER.homedir}. Set HOME to use them.`,
+      );
     const isAwaited = [...dependencies].some(
       ([other, all]) => all[container.name] === 'healthy' && running.get(other)?.length !== 0,
     );

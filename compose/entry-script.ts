@@ -52,6 +52,7 @@ const FILE_TOOL = /^(?:rm|mkdir|touch)$/;
 const PLAIN_OPTION = /^(?:-[fprRv]+|--(?:force|parents|recursive|verbose)?)$/;
 /** These stand for the programs that they start. */
 const RUNNER = /^(?:concurrently|npm-run-all|run-[sp])$/;
+const FAILED = 'failed-step';
 const MAX_WORK = 1_000_000;
 
 const textOf = ({ words }: Launch): string => lineOf(words.map(shown));
@@ -131,17 +132,18 @@ export class EntryScript {
     return this.usual(scope).conditions.some(decides) || (scope.caller !== undefined && this.isGuarded(scope.caller));
   }
 
-  /** Evaluates the script again with a failure of this step, to see whether it still reaches its last command. */
+  /** Whether the script still reaches its last command if this step fails, without trying the step again. */
   private mayFail(step: Step): boolean {
     const scope = this.scopes.get(step);
     if (scope === undefined || this.work > MAX_WORK) return false;
-    const { launches } = this.usual(scope);
-    const lines = launches.map(textOf);
-    const isReached = (): boolean =>
-      this.evaluate(scope, textOf(step))
-        .launches.map(textOf)
-        .includes(lines.at(-1) ?? '');
-    if (lines.slice(0, -1).includes(textOf(step)) && isReached()) return true;
+    const line = textOf(step);
+    const lines = this.usual(scope).launches.map(textOf);
+    if (lines.slice(0, -1).includes(line)) {
+      const { launches } = this.evaluate(scope, line);
+      const failures = launches.filter((one) => textOf(one) === FAILED).length;
+      if (failures > lines.filter((one) => one === line).length) return false;
+      if (launches.some((one) => textOf(one) === lines.at(-1))) return true;
+    }
     return scope.caller !== undefined && this.mayFail(scope.caller);
   }
 
@@ -149,8 +151,9 @@ export class EntryScript {
     return (scope.usual ??= this.evaluate(scope));
   }
 
+  /** The command `failing` is replaced by a marker that fails, so that its calls can be counted. */
   private evaluate({ words, start: { cwd, env }, steps }: Scope, failing?: string): Evaluation {
-    const tools = new Set(steps.map((step) => toolOf(step.words)));
+    const tools = new Set([FAILED, ...steps.map((step) => toolOf(step.words))]);
     const host: Host = {
       ...this.host,
       // A file that the image lacks can exist at a restart.
@@ -158,7 +161,7 @@ export class EntryScript {
       matters: ({ words: own }) =>
         tools.has(toolOf(own)) || RUNNER.test(toolOf(own)) || PROCESS_MANAGER.pattern.test(toolOf(own)),
       translate(launch, isScript) {
-        if (textOf(launch) === failing) return 'exit 1';
+        if (textOf(launch) === failing) return `${FAILED}; exit 1`;
         if (WAITER.pattern.test(toolOf(launch.words))) return commandAfterWaiter(launch.words.slice(1));
         return !isScript && BASE_ENTRYPOINT.pattern.test(toolOf(launch.words)) ? launch.words.slice(1) : undefined;
       },

@@ -329,7 +329,7 @@ test('a restart repeats the programs of the entry script @slow', async () => {
   const looping = await restarted('node prep.js && exec node web.js', prep);
   expect(looping.lines('api').filter((line) => line === 'web')).toEqual(['web']);
   expect(undecided(looping.result)).toContain('no program dies of an uncaught error');
-  const old = await restarted('node prep.js && exec node web.js', prep, { legacyBehaviour: true });
+  const old = await restarted('node unlock.js && exec node web.js', UNLOCK, { legacyBehaviour: true });
   expect(old.lines('api')).toEqual(['web', 'web']);
 }, 30_000);
 
@@ -372,4 +372,14 @@ test('an ignored max_attempts gets a note, and a script that starts nothing is n
   expect(plan({ api: { run: '', deploy } }).notes.join()).toMatch(/max_attempts/);
   const api = { run: '', entrypoint: ['sh', '-c', ': $${NEED:?}; exec node api.js'] };
   expect(() => plan({ api })).toThrow(/command of api starts none[^]*NEED/);
+});
+
+test('a step that the script retries is not an allowed failure', () => {
+  const script = 'for i in 1 2 3; do node api.js && break; done; exec node api.js serve';
+  expect(plan({ api: { run: '', entrypoint: ['sh', '-c', script] } }).containers['api-step1'].mayFail).toBeUndefined();
+});
+
+test("files in root's home get a note unless HOME is set", () => {
+  const notes = (environment) => plan({ api: { run: '', volumes: ['./conf:/root/.conf'], environment } }).notes.join();
+  expect([notes({}), notes({ HOME: '/root' })].map((text) => text.includes('HOME='))).toEqual([true, false]);
 });
