@@ -1,30 +1,27 @@
 /** Builds the options with which a container repeats its entry script at each start, and notes what it does not repeat. */
-import type { ContainerOptions } from '../programs/containers/options.ts';
-import type { StepOptions } from '../programs/containers/steps.ts';
+import type { Fields } from '../design/import/base/data.ts';
 import type { Draft } from './draft.ts';
 import type { FileCommand } from './entry-script.ts';
 import type { Container, Entry } from './model.ts';
 import type { NodeProgram } from './node-programs.ts';
-
-type ScriptOptions = { [K in 'steps' | 'mayFail']?: ContainerOptions[K] | undefined };
 
 /** `place` maps a path of the container to the machine's. */
 export function scriptOptionsOf(
   plan: Draft,
   container: Container,
   place: (path: string) => string,
-): ReadonlyMap<Entry, ScriptOptions> {
+): ReadonlyMap<Entry, Fields> {
   const entries = plan.programs.get(container) ?? [];
   const last = entries.at(-1) as Entry;
   const note = (text: string): void => plan.note(container.name, text);
-  const stepsOf = ({ line, steps, isStrict }: FileCommand): StepOptions[] => {
+  const stepsOf = ({ line, steps, isStrict }: FileCommand): Fields[] => {
     if (isStrict) note(`"${line}" is taken to succeed at each start. Under Docker, its failure ends the script.`);
     if (steps.length > 0) return steps.map(({ action, path }) => ({ [action]: place(path) }));
     note(`"${line}" is left out, also at a restart, because its paths, options or conditions are not simulated.`);
     return [{ skipped: line }];
   };
-  const options = new Map<Entry, ScriptOptions>();
-  const script: StepOptions[] = [];
+  const options = new Map<Entry, Fields>();
+  const script: Fields[] = [];
   for (const entry of entries) {
     const { command, folder, role } = plan.sources.get(entry) as NodeProgram;
     const isMachine = plan.entries.includes(entry);

@@ -32,8 +32,6 @@ export function inContainer(
   const { world } = cluster;
   const health = watchHealth(machine, containers, cluster);
   let restarts = 0;
-  /** Whether a fault or a late exit has ended a process. A failure before that is not due to the restart. */
-  let hasRun = false;
   /** A program that has done its work does not run again, even if a fault restarts its machine. */
   let hasFinished = false;
   /** Whether the machine has booted since then, so that it has no kernel that could answer. */
@@ -57,7 +55,7 @@ export function inContainer(
     },
     start(state, ctx) {
       isOff = hasFinished;
-      hasRun = containers.startedAt.has(machine);
+      if (containers.startedAt.has(machine)) containers.stopped(machine);
       restarts = 0;
       start(state, ctx, () => actor.start?.(state, ctx));
     },
@@ -72,7 +70,7 @@ export function inContainer(
       signal(state, name, ctx) {
         // As after `docker restart`, the policy's count starts over.
         restarts = 0;
-        hasRun = true;
+        containers.stopped(machine);
         const sent = name === 'SIGTERM' ? stopSignal : name;
         if (sent !== name) ctx.note(`its stop signal is ${sent}`);
         if (sent !== 'SIGKILL' && pid1 === 'shell')
@@ -80,9 +78,8 @@ export function inContainer(
         process.signal(state, sent as Signal, ctx);
       },
       mayRestart({ exitCode }) {
-        if (exitCode !== 0) containers.failed(machine);
-        if (cluster.running.get(machine)?.startUps.hasExitedLate === true) hasRun = true;
-        else if (hasRun && exitCode !== 0) containers.failedRestarts.add(machine);
+        if (cluster.running.get(machine)?.startUps.hasExitedLate === true) containers.stopped(machine);
+        if (exitCode !== 0) containers.failed(machine, cluster.running.get(machine)?.startUps.hasExitedLate !== true);
         const isAlways = restart?.isAlways ?? world.named(machine).supervisor !== undefined;
         hasFinished = exitCode === 0 && !isAlways;
         return isAlways || (!hasFinished && restarts++ < (restart?.attempts ?? 0));

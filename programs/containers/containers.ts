@@ -33,8 +33,8 @@ export class Containers {
   /** The time at which each container first started. */
   readonly startedAt = new Map<string, Micros>();
   readonly health = new Map<string, Health>();
-  /** The containers whose programs have died during the start-up of a restart. */
-  readonly failedRestarts = new Set<string>();
+  /** The containers that have stopped after their start-up, and whether a later start-up has failed. */
+  private readonly restarts = new Map<string, 'stopped' | 'failed'>();
   private readonly world: World;
   private readonly refusals = new Map<string, Refusal>();
   /** The dependencies of each container that have not been met yet. One that was met once stays met. */
@@ -99,8 +99,14 @@ export class Containers {
     return `${other}, on which it depends, never became healthy: ${failure}`;
   }
 
+  /** Records that a fault has ended a program, or that it has exited after its start-up. */
+  stopped(machine: string): void {
+    if (!this.restarts.has(machine)) this.restarts.set(machine, 'stopped');
+  }
+
   /** Records that a program has exited with an error. */
-  failed(machine: string): void {
+  failed(machine: string, isStartingUp: boolean): void {
+    if (isStartingUp && this.restarts.has(machine)) this.restarts.set(machine, 'failed');
     const refusal = this.recentRefusalOf(machine);
     if (refusal !== undefined) refusal.wasFatal = true;
   }
@@ -108,7 +114,7 @@ export class Containers {
   warningsOf(machine: string): readonly string[] {
     const omitted = omittedIn(this.byMachine.get(machine)?.steps ?? []);
     const early = this.earlyStartOf(machine);
-    if (omitted.length === 0 || !this.failedRestarts.has(machine)) return early;
+    if (omitted.length === 0 || this.restarts.get(machine) !== 'failed') return early;
     return [
       ...early,
       `the failed restart of ${machine} may be a false alarm, because Docker would first run these steps of its ` +
