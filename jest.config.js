@@ -31,7 +31,7 @@ export default {
   runner: 'jest-light-runner',
   testSequencer: '<rootDir>/test/runner/sequencer.mjs',
   roots: ['<rootDir>/test'],
-  modulePathIgnorePatterns: ['<rootDir>/test/compatibility/node_modules'],
+  modulePathIgnorePatterns: ['<rootDir>/test/compatibility/node_modules', '<rootDir>/test/compose/corpus/'],
   testMatch: [`**/*.${suite}.ts`],
   setupFiles: [...SETUP, '<rootDir>/test/support/save-time.ts'],
   // By default Jest leaves one core idle. Each worker is allowed 2 GiB, for itself and the commands that it starts.
