@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import type { Files } from '../design/import/base/sources.ts';
 import { lineOf } from '../programs/node/project/launchers.ts';
-import { wordsOf } from '../programs/node/project/shell.ts';
+import { wordsOf } from '../programs/node/shell/words.ts';
 import { forwarded } from '../programs/node/shell/model.ts';
 import { recipeOf } from './go-make.ts';
 import type { Image } from './image.ts';

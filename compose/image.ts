@@ -5,7 +5,7 @@ import { at, isFields, listAt, textAt, textOf, type Fields } from '../design/imp
 import type { Files } from '../design/import/base/sources.ts';
 import { stageOfService } from '../design/import/compose/project-files.ts';
 import type { Stage } from '../design/import/dockerfile/stages.ts';
-import { wordsOf } from '../programs/node/project/shell.ts';
+import { wordsOf } from '../programs/node/shell/words.ts';
 import type { Script } from '../programs/node/shell/model.ts';
 import type { Container } from './model.ts';
 

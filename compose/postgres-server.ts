@@ -1,5 +1,5 @@
 /** Maps a PostgreSQL container to the options of `postgres()`. */
-import { wordsOf } from '../programs/node/project/shell.ts';
+import { wordsOf } from '../programs/node/shell/words.ts';
 import { MAIN_DATABASE, PRIMARY_HOST, REPLICA_MODE } from './guesses/services.ts';
 import { filesIn } from './image.ts';
 import { optionIn } from './setup-commands.ts';

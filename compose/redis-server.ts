@@ -1,5 +1,5 @@
 /** Maps a Redis container to the options of `redis()`. */
-import { wordsOf } from '../programs/node/project/shell.ts';
+import { wordsOf } from '../programs/node/shell/words.ts';
 import { configProblem } from '../services/redis/core/config.ts';
 import { nonEmpty, type Options, type Server } from './server.ts';
 

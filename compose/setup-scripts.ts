@@ -1,6 +1,6 @@
 /** Finds the migration and seed commands that a developer runs by hand before the first start. */
 import { joinPath, type Files } from '../design/import/base/sources.ts';
-import { quoted } from '../programs/node/project/shell.ts';
+import { quoted } from '../programs/node/shell/words.ts';
 import { USUAL_SETUP, NEUTRAL, OTHER_ACTION, TOOLS } from './guesses/project.ts';
 import { fromSources } from './host-app.ts';
 import { imageOf } from './image.ts';

@@ -1,1 +1,0 @@
-export { quoted, wordsOf } from '../shell/words.ts';
