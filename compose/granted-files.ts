@@ -12,7 +12,7 @@ import { SECRET_FILE_TEXT } from './services.ts';
 export interface GrantedFile {
   /** Its path in the container. */
   readonly target: string;
-  /** Its path in the project, unless it has only a text. */
+  /** Its path in the project, unless its content is given directly. */
   readonly source?: string | undefined;
   /** Absent if the file is binary. */
   readonly text: string | undefined;

@@ -71,7 +71,10 @@ function creationBy({ words }: Statement): PostgresMigration[] | undefined {
     : undefined;
 }
 
-/** Makes an entry of each CREATE DATABASE, which then tolerates a database that exists. Meta-commands keep a text whole. */
+/**
+ * Splits SQL so that each CREATE DATABASE is an entry of its own, which tolerates an existing database.
+ * SQL with psql meta-commands is not split.
+ */
 function migrationsIn(sql: string, database: string | undefined): PostgresMigration[] {
   const entry = (text: string): PostgresMigration[] =>
     statementsOf(text).length === 0

@@ -1,5 +1,5 @@
 /**
- * Finds secrets in a text, also if they are encoded, escaped, truncated or wrapped.
+ * Finds secrets in a string, also if they are encoded, escaped, truncated or wrapped.
  *
  * Every position of every form of a secret is indexed by its next four characters. A hit in the text is extended as far as
  * it agrees with the form, which finds whole secrets and fragments alike. Programs mix escapes in too many ways to list them
@@ -58,7 +58,7 @@ function characterOf([, percent, unicode, byte, escaped, decimal, hex, entity]: 
 
 const decoded = (text: string): string => text.replace(ESCAPE, (...match: string[]) => characterOf(match));
 
-/** Returns the position in a text of each character of its decoded form, and of its end. */
+/** Returns the position in a string of each character of its decoded form, and of its end. */
 function offsetsIn(text: string): readonly number[] {
   const offsets: number[] = [];
   let from = 0;
@@ -94,7 +94,7 @@ function formsOf(secret: string, label: string): readonly Form[] {
     const latin1 = bytes.toString('latin1');
     const hex = bytes.subarray(0, MAX_HEX).toString('hex');
     const plain = new Set([value, latin1, latin1.replaceAll(' ', '+'), value.replaceAll("'", "''")]);
-    // Decoding a text also decodes what only looks like an escape in the secret itself.
+    // Decoding the output also decodes what only looks like an escape in the secret itself.
     plain.add(decoded(value));
     if (!isWords(value)) plain.add(value.toLowerCase()).add(value.toUpperCase());
     const encoded = new Set([...base64Of(bytes), hex, hex.replaceAll(/..(?!$)/g, '$& ')]);

@@ -29,7 +29,7 @@ class RunSecrets {
   readonly #world: World;
   readonly #mask = new Mask();
   readonly #seen = new Set<string>();
-  /** The files that have not been examined yet. A text is given if the file is known to hold secrets. */
+  /** The files that have not been examined yet. The content is given if the file is known to hold secrets. */
   #pending: (readonly [path: string, text?: string])[] = [];
   #usesSeen = 0;
 

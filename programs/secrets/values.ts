@@ -39,7 +39,7 @@ const SECRET_URL_NAME = /HOOK|SECRET/i;
 const AFTER_ORIGIN = /(?<=^https?:\/\/[^\s/]{1,300}\/)\S+/g;
 const PARAMETER = /(?:^|[\s?&;,])([\w.-]{1,64})=([^\s&;,=][^\s&;,]*)/g;
 
-/** Whether a text consists of words and small numbers, as names and sentences do and generated secrets do not. */
+/** Whether a string consists of words and small numbers, as names and sentences do and generated secrets do not. */
 export const isWords = (text: string): boolean =>
   text.split(/[\s_.,:/'"-]+/).every((word) => /^(?:[A-Z]?[a-z]{1,14}|[A-Z]{1,10}|v?\d)?$/.test(word));
 

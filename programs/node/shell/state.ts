@@ -72,9 +72,9 @@ export class Run {
     if (this.work > MAX_WORK) throw new Halt('the script takes too many steps to evaluate');
   }
 
-  /** Pays for a text, and returns it. */
+  /** Counts a string's length against the limit on work, and returns the string. */
   counted(text: string): string {
-    if (text.length > MAX_TEXT) throw new Halt('a text is longer than 1,000,000 characters');
+    if (text.length > MAX_TEXT) throw new Halt('a string is longer than 1,000,000 characters');
     this.spend(1 + text.length / 100);
     return text;
   }
