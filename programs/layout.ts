@@ -1,5 +1,6 @@
 /** Expands the entries of a `machines()` call into machines: a service or a program with instances can have several. */
 import { ConfigError, type NodeRef, type World } from '../sim/index.ts';
+import { addServiceState } from './clients/load/service-state.ts';
 import { addDatabaseServer } from './clients/load/databases.ts';
 import type { ProgramState } from './os/machine/state.ts';
 import type { KnownMachines } from './os/network/options.ts';
@@ -70,6 +71,7 @@ export function layoutOf<P extends object>(
       const deployment = one.deploy(place);
       deployments.set(key, deployment);
       if (deployment.databases !== undefined) addDatabaseServer(world, deployment.databases);
+      for (const state of deployment.states ?? [undefined]) addServiceState(world, key, state);
       for (const [name, server] of Object.entries(deployment.machines))
         add(name, { key, server, place, product: one.product });
       Object.assign(names, deployment.names);

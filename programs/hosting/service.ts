@@ -1,6 +1,7 @@
 /** The interface between `machines()` and a service, such as `redis()`, which consists of one or more machines. */
 import type { NodeOptions, Replicated, Verdict } from '../../sim/index.ts';
 import type { ReadableDatabase } from '../clients/load/databases.ts';
+import type { ServiceState } from '../clients/load/service-state.ts';
 import type { ProgramProtocol, ProgramState } from '../os/machine/state.ts';
 import type { ServiceHost } from './host.ts';
 
@@ -70,6 +71,11 @@ export interface Deployment<H extends object> {
    * @internal
    */
   readonly databases?: () => readonly ReadableDatabase[];
+  /**
+   * The data that experiments save, restore and compare.
+   * @internal
+   */
+  readonly states?: readonly ServiceState[];
   /** Returns the state after a set-up step, as data that `structuredClone` can copy. */
   save?(): unknown;
 }

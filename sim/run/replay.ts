@@ -11,7 +11,7 @@ import type { RunResult } from './result.ts';
 import { run, type RunOptions } from './run.ts';
 import type { Scenario } from './scenario.ts';
 import { directorOf, replayOptionsOf, REPRO_SCHEMA_VERSION, type Repro } from './repro.ts';
-import { sequencesSchema } from './sequences-schema.ts';
+import { experimentSchema, sequencesSchema } from './sequences-schema.ts';
 import { VERSION } from './version.ts';
 
 const text = v.pipe(v.string(), v.minLength(1));
@@ -29,6 +29,7 @@ const schema = v.strictObject({
   legacyTiming: v.optional(v.literal(true)),
   legacyBehaviour: v.optional(v.literal(true)),
   sequences: v.optional(sequencesSchema),
+  experiment: v.optional(experimentSchema),
   schedule: v.array(v.unknown()),
   noise: v.optional(v.literal('nominal')),
   limited: v.optional(

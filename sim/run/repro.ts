@@ -9,6 +9,7 @@ import type { RunResult } from './result.ts';
 import type { RunOptions } from './run.ts';
 import { replayOrder, orderRules, type Director, type OrderOptions } from '../world/director.ts';
 import type { OperationLimits } from '../world/operation-limits.ts';
+import type { ExperimentTask } from '../world/experiment.ts';
 import type { RequestSequence } from '../world/request-sequence.ts';
 
 /** Version 1 (engine 0.1.0) has no `streams` field, and implies `streams: 1`. */
@@ -38,6 +39,8 @@ export type Repro = {
   legacyBehaviour?: true | undefined;
   /** The request sequences that the load replayed. */
   sequences?: RequestSequence[] | undefined;
+  /** The experiment that the load performed. */
+  experiment?: ExperimentTask | undefined;
   /** The fault schedule, as JSON. */
   schedule: unknown[];
   /** Set if network latencies were fixed at their means. */
@@ -111,6 +114,7 @@ export function reproOf(result: RunResult, source: ReproSource = {}): Repro {
     ...(result.legacyPrograms && { legacyPrograms: true }),
     ...(result.legacyTiming && { legacyTiming: true }),
     ...(result.legacyBehaviour && { legacyBehaviour: true }),
+    ...(result.experiment && { experiment: result.experiment }),
     ...(result.sequences && { sequences: [...result.sequences] }),
     schedule: [...result.schedule],
     ...(result.noise === undefined ? {} : { noise: result.noise }),
@@ -138,12 +142,21 @@ export function replayOptionsOf({
   legacyTiming,
   legacyBehaviour,
   sequences,
+  experiment,
   limited,
   owedFrom,
   order,
 }: Pick<
   Repro,
-  'noise' | 'streams' | 'legacyPrograms' | 'legacyTiming' | 'legacyBehaviour' | 'limited' | 'owedFrom' | 'order'
+  | 'noise'
+  | 'streams'
+  | 'legacyPrograms'
+  | 'legacyTiming'
+  | 'legacyBehaviour'
+  | 'limited'
+  | 'owedFrom'
+  | 'order'
+  | 'experiment'
 > & { readonly sequences?: readonly RequestSequence[] | undefined }): Pick<
   RunOptions,
   | 'noise'
@@ -152,6 +165,7 @@ export function replayOptionsOf({
   | 'legacyTiming'
   | 'legacyBehaviour'
   | 'sequences'
+  | 'experiment'
   | 'operations'
   | 'owedFrom'
   | 'director'
@@ -167,6 +181,7 @@ export function replayOptionsOf({
     ...(legacyTiming && { legacyTiming }),
     ...(legacyBehaviour && { legacyBehaviour }),
     ...(sequences && { sequences }),
+    ...(experiment && { experiment }),
     ...(operations === undefined ? {} : { operations }),
     ...(owedFrom === undefined ? {} : { owedFrom }),
     ...(order === undefined ? {} : { director: directorOf(order) }),

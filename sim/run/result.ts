@@ -24,6 +24,7 @@ import type { Lesson } from './scenario-labels.ts';
 import type { Step } from './report-step.ts';
 import type { ScenarioNeeds } from './scenario-needs.ts';
 import type { RouteWarning } from '../check/core/default-checks.ts';
+import type { ExperimentReport, ExperimentTask } from '../world/experiment.ts';
 import type { ExploredSequence, RequestSequence } from '../world/request-sequence.ts';
 
 /** The version of the result's schema. It is incremented when a field changes its meaning. */
@@ -87,6 +88,10 @@ export interface RunResult extends Lesson {
   readonly legacyBehaviour?: true;
   /** The request sequences that the load replayed, if the run is a schedule of a search that has explored. */
   readonly sequences?: readonly RequestSequence[];
+  /** The experiment that the load performed, if the run proves a finding of one. */
+  readonly experiment?: ExperimentTask;
+  /** @internal The result of a survey or a batch of experiments. */
+  readonly experimented?: ExperimentReport;
   /** @internal The sequences that the load has found, if the run only explored. */
   readonly explored?: readonly ExploredSequence[];
   /** Present if network latencies were fixed at their means. */

@@ -63,7 +63,7 @@ import { warningsOf } from './warnings.ts';
 /** The options of `run`. */
 export interface RunOptions extends Pick<
   WorldOptions,
-  'legacyPrograms' | 'legacyTiming' | 'legacyBehaviour' | 'sequences'
+  'legacyPrograms' | 'legacyTiming' | 'legacyBehaviour' | 'sequences' | 'experiment'
 > {
   /** The seed from which all randomness derives. It is required, because a run never uses the host's randomness. */
   readonly seed: string;
@@ -164,6 +164,7 @@ const RUN_OPTIONS: OptionFields<RunOptions> = {
   legacyTiming: true,
   legacyBehaviour: true,
   sequences: true,
+  experiment: true,
 };
 
 /**
@@ -426,6 +427,8 @@ function conclude(scenario: Scenario, world: World, options: RunOptions, run: Fi
     ...(world.legacyPrograms ? { legacyPrograms: true } : world.legacyTiming && { legacyTiming: true }),
     ...(world.legacyBehaviour && { legacyBehaviour: true }),
     ...(typeof world.sequences === 'object' && { sequences: world.sequences }),
+    ...(world.experiment && { experiment: world.experiment }),
+    ...(world.experimented && { experimented: world.experimented }),
     ...(world.sequences === 'explore' && { explored: world.explored }),
     ...(noise === 'nominal' ? { noise } : {}),
     ...(operations === undefined ? {} : { limited: operations }),

@@ -1,4 +1,4 @@
-/** Validates request sequences in stored files. No public module exports it, so users need no types of valibot. */
+/** Validates request sequences and experiments in stored files. No public module exports it, so users need no types of valibot. */
 import * as v from 'valibot';
 import { recordOf } from '../base/record-schema.ts';
 
@@ -14,3 +14,8 @@ export const sequencesSchema = v.array(
     until: wholeNumber,
   }),
 );
+
+export const experimentSchema = v.strictObject({
+  stage: v.picklist(['survey', 'batch', 'proof', 'reference']),
+  plan: recordOf(v.unknown()),
+});

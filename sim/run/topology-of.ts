@@ -14,6 +14,7 @@ import { readParams } from './params.ts';
 import type { Scenario } from './scenario.ts';
 import { SESSION_SUMMARY } from './session-summary.ts';
 import { World } from '../world/world.ts';
+import { EXPERIMENTS } from '../world/experiment.ts';
 import { EXPLORES } from '../world/request-sequence.ts';
 
 /** A scenario's topology, limits and profiles for generating random faults. */
@@ -60,6 +61,7 @@ export function nemesisOf(scenario: Scenario, given?: Readonly<Record<string, un
         ...(process && { hasProcess: true as const }),
         ...(process?.resetConnections && { hasSockets: true as const }),
         ...(SESSION_SUMMARY in actor.spec && { hasSessions: true as const }),
+        ...(EXPERIMENTS in actor.spec && { experiments: true as const }),
         ...(EXPLORES in actor.spec && { explores: true as const }),
         ...(group === undefined ? {} : { group }),
         ...(service && { members: service.members, takeoverTime: service.takeoverTime }),

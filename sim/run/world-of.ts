@@ -22,5 +22,6 @@ export function worldOf(options: Options, trace: Trace | undefined, { maxPending
     legacyTiming,
     legacyBehaviour: options.legacyBehaviour,
     sequences: options.sequences,
+    experiment: options.experiment,
   });
 }

@@ -26,6 +26,8 @@ export interface Trial {
   readonly legacyBehaviour?: true;
   /** The request sequences that the load replays. If absent, the scenario chooses them by the seed. */
   readonly sequences?: NonNullable<RunOptions['sequences']>;
+  /** The experiment that the load performs. */
+  readonly experiment?: NonNullable<RunOptions['experiment']>;
   /** The limits on client operations, if any. */
   readonly limited?: OperationLimits;
   /** The time from which liveness is required, in µs. If absent, it is the time at which the last fault heals. */
@@ -75,6 +77,7 @@ export const optionsOf = ({
   legacyTiming,
   legacyBehaviour,
   sequences,
+  experiment,
   limited,
   owedFrom,
 }: Trial): RunOptions => ({
@@ -87,6 +90,7 @@ export const optionsOf = ({
   ...(legacyTiming && { legacyTiming }),
   ...(legacyBehaviour && { legacyBehaviour }),
   ...(sequences && { sequences }),
+  ...(experiment && { experiment }),
   ...(limited === undefined ? {} : { operations: limited }),
   ...(owedFrom === undefined ? {} : { owedFrom }),
 });

@@ -2,6 +2,7 @@
 import type { Trace } from '../trace/trace.ts';
 import type { OperationLimits } from './operation-limits.ts';
 import type { TrafficOptions } from './traffic.ts';
+import type { ExperimentTask } from './experiment.ts';
 import type { RequestSequence } from './request-sequence.ts';
 
 export interface WorldOptions {
@@ -56,4 +57,10 @@ export interface WorldOptions {
    * @internal
    */
   readonly sequences?: readonly RequestSequence[] | 'explore' | undefined;
+  /**
+   * The task that the load performs instead of its usual requests. The run has no faults and no other checks, and it
+   * ends with the task.
+   * @internal
+   */
+  readonly experiment?: ExperimentTask | undefined;
 }

@@ -43,6 +43,7 @@ import { Output, type PrintedLine } from './output.ts';
 import { foldCompletion } from './output-digest.ts';
 import { OperationWithheld, Withholding } from './operation-limits.ts';
 import type { WorldOptions } from './world-options.ts';
+import type { ExperimentReport } from './experiment.ts';
 import type { ExploredSequence } from './request-sequence.ts';
 
 /** A callback or flow that runs after the current handler returns. */
@@ -104,6 +105,10 @@ export class World {
   readonly legacyBehaviour: boolean;
   /** @internal See `WorldOptions.sequences`. A search sets it before the scenario is built. */
   sequences: WorldOptions['sequences'];
+  /** @internal See `WorldOptions.experiment`. */
+  readonly experiment: WorldOptions['experiment'];
+  /** @internal The result of a survey or a batch of experiments. */
+  experimented: ExperimentReport | undefined = undefined;
   /** @internal The sequences that loads have found. */
   readonly explored: ExploredSequence[] = [];
   /** The functions that free host resources when the run ends. */
@@ -124,6 +129,7 @@ export class World {
     this.legacyTiming = this.legacyPrograms || options.legacyTiming === true;
     this.legacyBehaviour = options.legacyBehaviour === true;
     this.sequences = options.sequences;
+    this.experiment = options.experiment;
     this.queue = new EventQueue(options.maxPending === undefined ? {} : { maxPending: options.maxPending });
     this.metrics = new Metrics(this.queue);
     const withNoise = options.noise === 'nominal' ? nominalLatencies() : <T>(law: T): T => law;

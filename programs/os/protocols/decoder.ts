@@ -1,5 +1,16 @@
 /** The interface of the decoders that name the messages of a connection. Bytes are latin1 strings. */
 
+/** The data that a call uses, as its service declares it: tables, whole keys, buckets, queues, topics or routes. */
+export interface Access {
+  readonly reads: readonly string[];
+  /** A COMMIT has the writes of its transaction. */
+  readonly writes: readonly string[];
+  /** Set inside a transaction, whose writes last only if it commits. */
+  readonly isPending?: boolean;
+  /** Set if it may also use other data, as a stored procedure does. */
+  readonly isOpaque?: boolean;
+}
+
 /** The values of a request, for reports: the words of a Redis command, an SQL statement, or the id of an HTTP/2 stream. */
 export interface CallContent {
   readonly stream?: number;
@@ -7,6 +18,8 @@ export interface CallContent {
   readonly statement?: string | undefined;
   /** Formats the request with the values that earlier messages have carried, such as the parameters of a statement. */
   readonly describe?: (() => string) | undefined;
+  /** Without it, the call uses no data. */
+  readonly access?: (() => Access) | undefined;
 }
 
 /** A request. Its response refers to the same object. */

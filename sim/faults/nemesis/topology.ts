@@ -17,6 +17,8 @@ export interface NemesisNode {
   readonly hasSockets?: true;
   /** Set for a load generator whose users run sessions. */
   readonly hasSessions?: true;
+  /** @internal Set for a load generator that can run experiments. */
+  readonly experiments?: true;
   /** @internal Set for a load generator that looks for request sequences. */
   readonly explores?: true;
   /** The nodes that can stand in for this one, if they are not all those of its role. */

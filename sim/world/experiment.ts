@@ -1,0 +1,114 @@
+/**
+ * Experiments compare executions that start from one saved state of the services. A search first runs a survey, then
+ * the batches that the survey has planned, and then a proof for each suspect. Every task is one run of the scenario.
+ */
+import type { Micros } from '../base/time.ts';
+
+/** The checks that experiments evaluate. */
+export const EXPERIMENT_CHECKS = {
+  race: 'concurrent requests behave as if one came first',
+  fault: 'no request leaves a partial write',
+  cache: 'a cache agrees with its source',
+} as const;
+
+/** The key that marks the actor of a load generator that can run experiments. */
+export const EXPERIMENTS: unique symbol = Symbol.for('orrery.experiments');
+
+export type Oracle = keyof typeof EXPERIMENT_CHECKS;
+
+/**
+ * The work of one run. A `proof` makes one execution without any restore, and its run has the check's verdict. A
+ * `reference` makes the executions with which a proof is compared.
+ */
+export type ExperimentTask = {
+  stage: 'survey' | 'batch' | 'proof' | 'reference';
+  /** JSON data that only the load generator reads. That of a survey is `{}`, or has the `sequences` of an exploration. */
+  plan: Record<string, unknown>;
+};
+
+export interface ExperimentBatch {
+  readonly oracle: Oracle;
+  /** The routes that it tests, such as `POST /orders`. */
+  readonly routes: readonly string[];
+  readonly task: ExperimentTask;
+}
+
+/** A difference that a batch has seen. A program's memory may have caused it, so it needs a proof. */
+export interface Suspect {
+  readonly oracle: Oracle;
+  /** The same for all suspects with one cause. */
+  readonly cause: string;
+  readonly route: string;
+  readonly message: string;
+  /** Set if the difference is probably harmless. It is a warning and needs no proof. */
+  readonly isHarmless?: true;
+  /** The values for the setting `ignore` that hide the difference, such as `audit` or `products.views`. */
+  readonly ignore: readonly string[];
+  readonly proof: ExperimentTask;
+}
+
+/** The result of a survey or a batch. */
+export interface ExperimentReport {
+  /** From a survey, in the order of their expected yield. */
+  readonly batches: readonly ExperimentBatch[];
+  /** The oracles whose findings are only warnings, because the scenario lists its own checks. */
+  readonly warningsOnly: readonly Oracle[];
+  /** The number of executions from a saved state. */
+  readonly executions: number;
+  /** The routes whose executions were compared. */
+  readonly tested: readonly string[];
+  /** What got no verdict. `subject` is a route, a service or a table. */
+  readonly untested: readonly { readonly subject: string; readonly reason: string }[];
+  readonly suspects: readonly Suspect[];
+}
+
+/** A call from a program to a service or to another program. `at` is the time at which it arrived. */
+export interface ExperimentCall {
+  readonly from: string;
+  readonly to: string;
+  /** As in a fault's step, such as `UPDATE products`. */
+  readonly name: string;
+  readonly at: Micros;
+}
+
+/** A value that no allowed execution has produced. All values are formatted. */
+export interface DifferingCell {
+  /** A table, a pattern of keys, a route of a stub, or for a cache the route that read it. */
+  readonly table: string;
+  /** The key of an existing row, such as `id = 3`, or the values of new rows. */
+  readonly row: string;
+  /** Absent if the number of such rows differs. */
+  readonly column?: string;
+  readonly actual: string;
+  /** The distinct values of the allowed executions. */
+  readonly expected: readonly string[];
+}
+
+/** The value of `facts.experiment` in the witness of a proof. */
+export interface ExperimentEvidence {
+  readonly oracle: Oracle;
+  /** The time at which the experiment began. Earlier requests only prepare the data. */
+  readonly start: Micros;
+  /** The requests of the experiment in the order in which they were sent. `status` is absent without a response. */
+  readonly requests: readonly {
+    readonly operation: number;
+    readonly route: string;
+    readonly user: string;
+    readonly status?: number;
+  }[];
+  /** The statuses of those requests in each allowed execution. */
+  readonly expectedStatuses: readonly (readonly number[])[];
+  /** What the gate did. A held call continued at `until`. */
+  readonly gate?: ExperimentCall & {
+    readonly action: 'hold' | 'drop' | 'lose reply' | 'kill';
+    readonly until?: Micros;
+  };
+  /** The write that acted on outdated data, and the read that provided it. */
+  readonly staleWrite?: ExperimentCall;
+  readonly staleRead?: ExperimentCall;
+  readonly cells: readonly DifferingCell[];
+  /** The class of the bug, such as `lost update`, and its usual remedy as a sentence. */
+  readonly diagnosis: string;
+  readonly remedy: string;
+  readonly ignore: readonly string[];
+}
