@@ -3,7 +3,15 @@
  * last recordings are kept, so that one run confirms a finding and then provides its evidence and its report.
  */
 import { canonicalJson } from '../../sim/base/json.ts';
-import { parseSchedule, replayOptionsOf, run, type Repro, type RunResult, type Scenario } from '../../sim/index.ts';
+import {
+  parseSchedule,
+  replayOptionsOf,
+  run,
+  type Repro,
+  type RunOptions,
+  type RunResult,
+  type Scenario,
+} from '../../sim/index.ts';
 import { withCallLog } from '../../programs/os/base/explained.ts';
 import { conflictingUses } from '../load/uses.ts';
 import { recordingOf, repeatRecorded, TIMED, WHOLE, WHOLE_RUN_EVENTS } from '../html/repeat-run.ts';
@@ -17,6 +25,18 @@ const kept = new Map<string, RunResult>();
 
 const keyOf = ({ scenario, seed, params, schedule, owedFrom, digest }: RunIdentity): string =>
   canonicalJson({ scenario, seed, params, schedule, owedFrom, digest });
+
+function keep(key: string, recorded: RunResult): void {
+  kept.set(key, recorded);
+  for (const oldest of [...kept.keys()].slice(0, -MOST_KEPT)) kept.delete(oldest);
+}
+
+/** Runs with a recording at the first attempt, which suits a run that will probably fail and then need a report. */
+export function recordedRun(scenario: Scenario, options: RunOptions): RunResult {
+  const result = withCallLog(scenario, (watched) => run(watched, { ...options, record: WHOLE, traffic: TIMED }));
+  if (result.status === 'violated' && result.engine.events <= WHOLE_RUN_EVENTS) keep(keyOf(result), result);
+  return result;
+}
 
 /** Returns the recording of a result or a repro, if this thread has one. */
 export const keptRecording = (run: RunIdentity): RunResult | undefined => kept.get(keyOf(run));
@@ -40,8 +60,7 @@ export function recordAgain(result: RunResult, scenario: Scenario): RunResult | 
   try {
     const recorded =
       keptRecording(result) ?? repeatRecorded(result, scenario, { record: recordingOf(result), traffic: TIMED });
-    if (recorded.digest === result.digest) kept.set(keyOf(result), recorded);
-    for (const oldest of [...kept.keys()].slice(0, -MOST_KEPT)) kept.delete(oldest);
+    if (recorded.digest === result.digest) keep(keyOf(result), recorded);
     return recorded;
   } catch {
     return undefined;
