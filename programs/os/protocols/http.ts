@@ -2,7 +2,8 @@
  * Names HTTP/1 requests by method and route. It only finds the ends of messages. Node's parser cannot do that here,
  * because `fetch` and other clients do not use it.
  */
-import { Unread, type Call, type Decoder, type Messages } from './decoder.ts';
+import { Unread, type Access, type Call, type Decoder, type Messages } from './decoder.ts';
+import { maskedRoute } from './masks.ts';
 
 export const HTTP_REQUEST = /^[A-Z-]+ \S+ HTTP\/1\.[01]\r\n/;
 
@@ -12,6 +13,14 @@ export interface HttpRequest {
   /** By lower-case name. */
   readonly headers: Readonly<Record<string, string | undefined>>;
   readonly body: string;
+}
+
+export const isSafeMethod = (method: string): boolean => /^(GET|HEAD|OPTIONS)$/.test(method);
+
+/** A request with a safe method reads its route, and any other writes it. */
+export function routeAccess({ method, target }: Pick<HttpRequest, 'method' | 'target'>): Access {
+  const routes = [maskedRoute(target)];
+  return isSafeMethod(method) ? { reads: routes, writes: [] } : { reads: [], writes: routes };
 }
 
 /** The head of a message. The default checks decode every message, and few names need its fields, so they are parsed on demand. */
@@ -114,7 +123,11 @@ interface Pending {
 }
 
 /** A message counts when its last byte is written. A response that lasts until the connection closes counts at once. */
-export function httpDecoder(messages: Messages, nameOf: (request: HttpRequest) => string): Decoder {
+export function httpDecoder(
+  messages: Messages,
+  nameOf: (request: HttpRequest) => string,
+  accessOf: (request: HttpRequest) => Access = routeAccess,
+): Decoder {
   const pending: Pending[] = [];
   let latest: Pending;
   const respond = (status: number): void => {
@@ -127,7 +140,7 @@ export function httpDecoder(messages: Messages, nameOf: (request: HttpRequest) =
       pending.push((latest = { head }));
       return framingOf(head) ?? 0;
     },
-    (head) => void (latest.call = messages.request(nameOf(head))),
+    (head) => void (latest.call = messages.request(nameOf(head), undefined, { access: () => accessOf(head) })),
   );
   const responses = new MessageReader(
     (head) => {

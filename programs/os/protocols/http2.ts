@@ -2,7 +2,8 @@
 import { FLAG, HEADER_SIZE, MAX_31_BITS, PREFACE, TYPE } from './http2/frames.ts';
 import { Decoder as HeaderDecoder } from './http2/hpack.ts';
 import { isServerError } from '../network/status.ts';
-import { integerAt, Unread, type Call, type Decoder, type Expected, type Messages } from './decoder.ts';
+import { integerAt, Unread, type Call, type Decoder, type Expected, type Messages, type Access } from './decoder.ts';
+import { routeAccess } from './http.ts';
 import { maskedRoute } from './masks.ts';
 
 /** A DATA frame, a reset or a complete header block. */
@@ -62,6 +63,7 @@ class PartReader {
 interface Stream {
   readonly name: string;
   readonly isGrpc: boolean;
+  readonly access: () => Access;
   call?: Call;
   isError?: boolean;
   isServerError?: boolean;
@@ -72,7 +74,9 @@ interface Stream {
 function streamOf(headers: ReadonlyMap<string, string>): Stream {
   const isGrpc = headers.get('content-type')?.startsWith('application/grpc') === true;
   const path = headers.get(':path') ?? '';
-  return { name: `${headers.get(':method')} ${isGrpc ? path : maskedRoute(path)}`, isGrpc };
+  const method = `${headers.get(':method')}`;
+  const access = (): Access => routeAccess({ method, target: path });
+  return { name: `${method} ${isGrpc ? path : maskedRoute(path)}`, isGrpc, access };
 }
 
 /** A gRPC call counts with its first message. The further messages of a stream are one-way messages. */
@@ -95,7 +99,7 @@ export function http2Decoder(messages: Messages): Decoder {
         if (stream === undefined) continue;
         const isMessage = stream.isGrpc && hasData;
         if (stream.call === undefined && (isLast || isMessage))
-          stream.call = messages.request(stream.name, undefined, { stream: id });
+          stream.call = messages.request(stream.name, undefined, { stream: id, access: stream.access });
         else if (isMessage) messages.message(stream.name);
         reportExpected(id, stream, isReset ? 'nothing' : isLast && !stream.hasResponse ? 'response' : 'stream');
       }
