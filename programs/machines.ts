@@ -42,6 +42,7 @@ import { prepareServices } from './prepare-services.ts';
 import { secretsOf } from './secrets/run-secrets.ts';
 import { inStartOrder } from './start-order.ts';
 import { maskedPath } from './os/protocols/masks.ts';
+import { gatingCalls } from './clients/steps/gate.ts';
 import { trafficWatchers } from './clients/steps/traffic.ts';
 import { callLogWatchers } from './explain/run-log.ts';
 import { runtime } from './node/launch.ts';
@@ -152,6 +153,8 @@ function addMachines(
   const plain = new Map(placed.map(({ name, program }) => [name, secretsOf(world).watching(program)]));
   const programs = Object.fromEntries(placed.map(({ name }) => [name, containers.programOf(name, plain)]));
   const watcherOf = callLogWatchers(world as World, addresses) ?? trafficWatchers(world, addresses);
+  const running: ProgramWorld['running'] = new Map();
+  const tracking = trackingCalls(world, { programs, addresses, watcherOf });
   const cluster: ProgramWorld = {
     world,
     programs,
@@ -165,8 +168,8 @@ function addMachines(
     },
     volumes: new Map(),
     runtime,
-    running: new Map(),
-    watcherOf: trackingCalls(world, { programs, addresses, watcherOf }),
+    running,
+    watcherOf: gatingCalls(world, layout, { addresses, running, watcherOf: tracking }),
   };
   const refOf = (name: string): NodeRef<ProgramProtocol> => nodes[name] as NodeRef<ProgramProtocol>;
   const groupOf = groupsIn(layout);

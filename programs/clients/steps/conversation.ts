@@ -34,6 +34,21 @@ export function decoderFor(messages: Messages, bytes: string, server: Node): Dec
   return httpDecoder(messages, ({ method, target }) => `${method} ${maskedRoute(target)}`);
 }
 
+/** Recognises the protocol by the first write of either end. `port` is the server's. */
+export function firstDecoder(
+  messages: Messages,
+  isClient: boolean,
+  bytes: string,
+  server: Node,
+  port: number,
+): Decoder {
+  // An HTTP/2 server can send its settings before the client has written anything.
+  if (!isClient && bytes.startsWith('\x04\0\0\0\0\0', 3) && bytes[0] === '\0') return http2Decoder(messages);
+  // An SMTP server starts with a greeting.
+  const isOpening = isClient || bytes.startsWith('220 ');
+  return (isOpening && decoderFor(messages, bytes, server)) || new OpaqueDecoder(messages, port);
+}
+
 /** One direction of the connection. */
 interface Direction {
   readonly from: Node;
@@ -110,13 +125,7 @@ export class Conversation implements Messages {
   }
 
   private decode(isClient: boolean, bytes: string): void {
-    // An HTTP/2 server can send its settings before the client has written anything.
-    if (this.decoder === undefined && !isClient && bytes.startsWith('\x04\0\0\0\0\0', 3) && bytes[0] === '\0')
-      this.decoder = http2Decoder(this);
-    // An SMTP server starts with a greeting.
-    const isOpening = isClient || bytes.startsWith('220 ');
-    const decoder = (this.decoder ??=
-      (isOpening && decoderFor(this, bytes, this.requests.to)) || new OpaqueDecoder(this, this.port));
+    const decoder = (this.decoder ??= firstDecoder(this, isClient, bytes, this.requests.to, this.port));
     try {
       if (isClient) decoder.fromClient(bytes);
       else decoder.fromServer(bytes);

@@ -7,7 +7,7 @@
  */
 import { bindingOf } from '../realm/internals.ts';
 import { Handle, Request } from './handle.ts';
-import type { Tap } from '../../os/network/network.ts';
+import type { Input, Tap, Valve } from '../../os/network/network.ts';
 import { encoded, fromLatin1, toLatin1 } from '../../os/network/segment.ts';
 
 /** The result of `doWrite` if the write completes later. */
@@ -102,7 +102,7 @@ export abstract class StreamHandle extends Handle {
   trySend(bytes: string, done: Completion): number {
     this.thread.assertRunning();
     this.bytesWritten += bytes.length;
-    const status = this.doWrite(bytes, done);
+    const status = this.#tap?.valve?.passes(bytes) === false ? 0 : this.doWrite(bytes, done);
     if (this.#tap !== undefined && status >= 0) this.tapWrite(this.#tap, bytes);
     return status;
   }
@@ -140,6 +140,21 @@ export abstract class StreamHandle extends Handle {
   }
 
   protected emitData(bytes: string): void {
+    if (this.#tap?.valve === undefined) this.#deliverData(bytes);
+    else this.#emitThrough(this.#tap.valve, bytes);
+  }
+
+  /** `status` is `uv('EOF')` or another libuv error number. */
+  protected emitEnd(status: number): void {
+    if (this.#tap?.valve === undefined) this.#deliverEnd(status);
+    else this.#emitThrough(this.#tap.valve, status);
+  }
+
+  #emitThrough(valve: Valve, input: Input): void {
+    valve.admit(input, (own) => (typeof own === 'string' ? this.#deliverData(own) : this.#deliverEnd(own)));
+  }
+
+  #deliverData(bytes: string): void {
     this.bytesRead += bytes.length;
     this.#tap?.read(bytes);
     this.within(() => {
@@ -150,8 +165,7 @@ export abstract class StreamHandle extends Handle {
     });
   }
 
-  /** `status` is `uv('EOF')` or another libuv error number. */
-  protected emitEnd(status: number): void {
+  #deliverEnd(status: number): void {
     this.within(() => (this.#consumer?.end === undefined ? this.#read(status) : this.#consumer.end(status)));
   }
 

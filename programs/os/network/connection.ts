@@ -312,8 +312,7 @@ export class Connection implements Ends, ByteStream, Probed, Sender {
     const split = this.isLocal ? undefined : this.network.split(this.peer, data.length);
     if (split?.reset === true) {
       this.inbox.push(data.slice(0, split.offset));
-      this.send('reset', { seq: this.nextSeq, data: undefined });
-      this.injectReset();
+      this.sever();
       return false;
     }
     this.inbox.push(data);
@@ -465,6 +464,11 @@ export class Connection implements Ends, ByteStream, Probed, Sender {
   abort(): void {
     if (!this.network.legacyTiming) this.send('reset');
     this.fail(uv('ETIMEDOUT'));
+  }
+
+  sever(): void {
+    this.send('reset', { seq: this.nextSeq, data: undefined });
+    this.injectReset();
   }
 
   /** Closes the connection as a reset from the network does. The program is notified in a later event. */

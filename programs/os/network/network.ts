@@ -9,8 +9,21 @@ export interface Route {
   readonly target: string;
 }
 
+/** Bytes, or the libuv error number that ends a stream, such as EOF. */
+export type Input = string | number;
+
+/** Delays or discards the cleartext at one end of a connection. */
+export interface Valve {
+  /** Calls `deliver` at once, in a later event of the machine, or never. The input keeps its order. */
+  admit(input: Input, deliver: (input: Input) => void): void;
+  /** Returns false if the write is to be discarded. The program sees it succeed. */
+  passes(bytes: string): boolean;
+}
+
 /** Watches the cleartext at one end of a connection, in order to name the steps of a program. */
 export interface Tap {
+  /** Present only in a run with experiments. The tap sees what the program reads and writes. */
+  readonly valve?: Valve;
   /** `handle` is given by a Node program. */
   wrote(bytes: string, handle?: object): void;
   read(bytes: string): void;
@@ -31,6 +44,8 @@ export interface TappedEnd {
   readonly peerPort: number;
   readonly tag: number;
   readonly peerTag: number | undefined;
+  /** Resets the connection at both ends. */
+  sever(): void;
 }
 
 /** Watches the traffic between a machine and the others. */

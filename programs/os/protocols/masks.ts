@@ -22,3 +22,25 @@ export const maskedKey = (key: string): string =>
 /** Returns the pattern of a file's path: `data/*.log` for `data/0017.log`. */
 export const maskedPath = (path: string): string =>
   clipped(path.replace(/[^/.]+/g, (part) => (isFixed(part) ? part : '*')));
+
+/** A comment, a quoted name, a string, a dollar-quoted string, a word, a parameter or a number. */
+const SQL_TOKEN =
+  /--.*|\/\*[^]*?\*\/|"[^"]*"|[Ee]'(?:[^'\\]|\\[^]|'')*'|[BbXxNn]?(?:'[^']*')+|(\$(?:[A-Za-z_]\w*)?\$)[^]*?\1|[A-Za-z_][\w$]*|\$\d+|\d*\.?\d+(?:[Ee][-+]?\d+)?/g;
+
+function maskedToken(token: string): string {
+  if (/^(--|\/\*)/.test(token)) return ' ';
+  const isName = token.startsWith('"') || /^[A-Za-z_][\w$]*$/.test(token);
+  return isName && !/^(true|false|null)$/i.test(token) ? token : '?';
+}
+
+/** Returns a statement without its values: `… WHERE id IN (?)` for `… WHERE id IN (1, $2, 'c')`. */
+export const maskedSql = (statement: string): string =>
+  statement
+    .replace(SQL_TOKEN, maskedToken)
+    .replace(/\s+/g, ' ')
+    // ORMs number their savepoints.
+    .replace(/\b(SAVEPOINT) [^ ;]+/gi, '$1 ?')
+    .replace(/([(,=<>] ?)-\?/g, '$1?')
+    .replace(/(\?(?:::\w+)?)(?: ?, ?\?(?:::\w+)?)+/g, '$1')
+    .replace(/(\([^()]*\))(?: ?, ?\1)+/g, '$1')
+    .trim();

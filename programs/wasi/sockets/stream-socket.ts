@@ -4,6 +4,7 @@ import { uv } from '../../os/base/linux.ts';
 import { ERRNO, FileType } from '../abi.ts';
 import { responseTap } from './responses.ts';
 import { fromKernel, Socket, type Received } from './socket.ts';
+import { ValveReader } from './valve-reader.ts';
 import { isStandIn } from '../../os/tls/record-layout.ts';
 
 const [READING, WRITING] = [1, 2];
@@ -19,6 +20,7 @@ export abstract class StreamSocket<S extends ByteStream> extends Socket {
   protected stream: S | undefined;
   protected backlog: Backlog<S> | undefined;
   private responses: Tap | undefined;
+  private reader: ValveReader | undefined;
   private hasRead = false;
   private hasStoppedReading = false;
 
@@ -38,6 +40,7 @@ export abstract class StreamSocket<S extends ByteStream> extends Socket {
     const socket = this.adopt(stream);
     const { onResponse } = this.context.program;
     socket.stream = stream;
+    socket.reader = stream.tap?.valve && new ValveReader(stream, stream.tap.valve);
     socket.responses = onResponse && responseTap(onResponse, this.context.machine);
     return socket;
   }
@@ -46,8 +49,9 @@ export abstract class StreamSocket<S extends ByteStream> extends Socket {
     const { stream } = this;
     const { network } = this.context;
     if (stream === undefined) return -ERRNO.ENOTCONN;
-    if (!stream.isReadable) return this.hasStoppedReading ? 0 : -ERRNO.EAGAIN;
-    const data = stream.read(limit);
+    const source = this.reader ?? stream;
+    if (!source.isReadable) return this.hasStoppedReading ? 0 : -ERRNO.EAGAIN;
+    const data = source.read(limit);
     if (typeof data === 'number') return data === uv('EOF') ? 0 : fromKernel(data);
     if (!this.hasRead && isStandIn(data)) network.warn(FOREIGN_TLS);
     this.hasRead = true;
@@ -67,7 +71,7 @@ export abstract class StreamSocket<S extends ByteStream> extends Socket {
     const { stream } = this;
     if (stream === undefined) return -ERRNO.EPIPE;
     if (!stream.isWritable) return -ERRNO.EAGAIN;
-    const size = stream.write(data);
+    const size = stream.tap?.valve?.passes(data) === false ? data.length : stream.write(data);
     if (size <= 0) return fromKernel(size);
     const accepted = data.slice(0, size);
     stream.tap?.wrote(accepted);
@@ -89,7 +93,7 @@ export abstract class StreamSocket<S extends ByteStream> extends Socket {
 
   isReadable(): boolean {
     if (this.backlog !== undefined) return this.backlog.waiting.length > 0;
-    return this.hasStoppedReading || (this.stream?.isReadable ?? true);
+    return this.hasStoppedReading || ((this.reader ?? this.stream)?.isReadable ?? true);
   }
 
   isWritable(): boolean {
