@@ -81,11 +81,11 @@ function watched(scenario, { faults = [], ...options }) {
 
 const trailOf = ({ network, queue, nodes }) => [network.sent, queue.pushes, ...nodes.map(({ state }) => state?.digest)];
 
-/** A message cannot carry functions, so `programs` can be `file#name`, whose export returns the programs and checks. The checks can be a function of the machines. */
+/** A message cannot carry functions, so `programs` can be `file#name` or `file#name#argument`, whose export returns the programs and checks. The checks can be a function of the machines. */
 async function imported({ folder, programs }) {
   if (typeof programs !== 'string') return {};
-  const [file, name] = programs.split('#');
-  return (await import(pathToFileURL(join(folder, file)).href))[name]();
+  const [file, name, argument] = programs.split('#');
+  return (await import(pathToFileURL(join(folder, file)).href))[name](argument);
 }
 
 parentPort.on('message', (request) => {

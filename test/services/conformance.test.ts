@@ -1,0 +1,91 @@
+/** What experiments need of every service: a gate in front of it, and a state that can be saved and restored. */
+import { expect, test } from '@jest/globals';
+import fc from 'fast-check';
+import { maskedSql } from '../../programs/os/protocols/masks.ts';
+import { simulate } from '../programs/simulate.ts';
+import { withGo } from '../support/go.ts';
+
+const SERVICES = ['postgres', 'redis', 'mail', 'stub', 's3', 'sqs', 'kafka'];
+
+async function run(script, kind, options) {
+  const result = await simulate('test/services/conformance', `scenarios.ts#${script}#${kind}`, {
+    duration: '16s',
+    experiment: { stage: 'batch', plan: {} },
+    ...options,
+  });
+  const [line] = result.lines('load');
+  if (!line?.startsWith('{')) throw new Error(`the script has failed:\n${result.lines().join('\n')}`);
+  return { ...result, seen: JSON.parse(line) };
+}
+
+async function expectGate(kind, valuesOf = (values) => values) {
+  const { seen } = await run('gates', kind);
+  const writes = seen.calls.filter(({ isWrite }) => isWrite);
+  const route = { from: 'app', component: 'app', to: 'store', isToProgram: !SERVICES.includes(kind) };
+  expect(writes).toHaveLength(2);
+  expect(writes[1].detail).toBe(writes[0].detail);
+  for (const call of seen.calls) {
+    expect(call).toMatchObject(route);
+    expect(call.repliedAt).toBeGreaterThanOrEqual(call.at);
+  }
+  const outcome = (result, values, hasReply, processes = 1) => ({
+    result,
+    values: valuesOf(values),
+    isCaught: true,
+    hasReply,
+    processes,
+  });
+  expect(seen).toMatchObject({
+    held: outcome('pending', 'ab', false),
+    released: outcome('ok', 'abc', true),
+    drop: outcome('failed', 'abc', false),
+    'lose reply': outcome('failed', 'abce', true),
+    kill: outcome('no response', 'abcef', true, 2),
+    restarted: outcome('no response', 'abcef', false, 3),
+    // The held call arrives before the close of its connection.
+    cancelled: { ...outcome('ok', 'abcefgh', false, 3), isCaught: false },
+  });
+}
+
+test.each([...SERVICES, 'program'])('the gate holds, drops and loses calls to %s, and kills callers @slow', (kind) =>
+  expectGate(kind),
+);
+
+withGo('the gate acts on calls to a Go program', () => expectGate('go', () => ''), 300_000);
+
+test('the call log does not change a run with a gate, whose actions are in the trace @slow', async () => {
+  const plain = await run('gates', 'redis');
+  const logged = await run('gates', 'redis', { explain: true });
+  expect(logged.trail).toEqual(plain.trail);
+  expect(logged.seen).toEqual(plain.seen);
+});
+
+test('a restart has no backoff, is no crash, and also starts a program that has crashed @slow', async () => {
+  const { seen, states } = await run('restarts', 'program');
+  expect(seen.results).toEqual(Array.from({ length: 12 }, () => ({ result: 'ok' })));
+  expect(states.app.exitCode).toBe(null);
+  const { verdicts } = await run('gates', 'program', { settings: { defaultChecks: true } });
+  expect(verdicts.filter(({ status }) => status === 'violated')).toEqual([]);
+});
+
+test.each([
+  [
+    `select * from t1 where a = 'it''s' and "b 2" = -1.5e3 limit 10`,
+    'select * from t1 where a = ? and "b 2" = ? limit ?',
+  ],
+  ['select 1 from t where id in ($1, $2,$3) /* trace=7 */', 'select ? from t where id in (?)'],
+  ["insert into t values (1, E'\\'', true), ($1::int, $x$a$x$, null)", 'insert into t values (?), (?::int)'],
+  ['insert into t values ($1, default),\n ($2, default)', 'insert into t values (?, default)'],
+  ['ROLLBACK TO SAVEPOINT trx12', 'ROLLBACK TO SAVEPOINT ?'],
+])('the detail of %s has no values', (statement, masked) => expect(maskedSql(statement)).toBe(masked));
+
+test('the detail of a statement does not depend on its literals', () => {
+  const literal = fc.oneof(
+    fc.integer().map(String),
+    fc.string().map((text) => `'${text.replaceAll("'", "''")}'`),
+  );
+  const property = fc.property(fc.array(literal, { minLength: 1 }), (list) => {
+    expect(maskedSql(`delete from t where a in (${list.join(', ')})`)).toBe('delete from t where a in (?)');
+  });
+  fc.assert(property, { seed: 1 });
+});
