@@ -48,7 +48,13 @@ export function httpStub(options: HttpStubOptions = {}): Service<HttpStubHandle>
         reportRead(stub.calls.length === 0 ? `no program has called ${name}` : undefined);
         return [...stub.calls];
       };
-      return { machines: { [name]: machine }, names: namesOf(name), save: () => stub.count, handle: { calls } };
+      return {
+        machines: { [name]: machine },
+        names: namesOf(name),
+        save: () => stub.count,
+        handle: { calls },
+        states: [stub],
+      };
     },
   };
 }

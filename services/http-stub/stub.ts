@@ -1,5 +1,8 @@
 /** The state of a stub in one run: it chooses each response, and records the calls. No fault loses it. */
+import type { SavedState, ServiceState } from '../../programs/clients/load/service-state.ts';
+import { isSafeMethod } from '../../programs/os/protocols/http.ts';
 import { maskedRoute } from '../../programs/os/protocols/masks.ts';
+import { UndoLog } from '../base/undo-log.ts';
 import { canonical, fieldOf, type HttpStubCall, type StubRequest } from './call.ts';
 import { filled, type Route } from './routes.ts';
 
@@ -22,12 +25,17 @@ const failure = (status: number, type: string, message: string): Reply => ({
   isError: true,
 });
 
-export class Stub {
+export class Stub implements ServiceState {
+  readonly kind = 'calls';
   readonly calls: HttpStubCall[] = [];
   /** The number of canned responses so far, including those of set-up steps. */
   count: number;
   private readonly routes: readonly Route[];
   private readonly byKey = new Map<string, { readonly content: string; readonly reply: Reply }>();
+  /** The routes without a response. A restore keeps them. */
+  private readonly unmatched = new Set<string>();
+  /** Records the new idempotency keys. */
+  private readonly log = new UndoLog<string>();
 
   constructor(routes: readonly Route[], count: number) {
     this.routes = routes;
@@ -40,6 +48,7 @@ export class Stub {
     const request = { ...received, route: route?.name, params: route?.match(method, path) ?? {} };
     const record = (reply: Reply, tookEffect = false): Reply => {
       this.calls.push({ ...request, status: reply.status, tookEffect });
+      if (route === undefined) this.unmatched.add(`'${method} ${maskedRoute(path)}'`);
       return reply;
     };
     if (route === undefined)
@@ -53,9 +62,28 @@ export class Stub {
     );
   }
 
+  /** A restore keeps `count`, so that no id is used twice. */
+  save(): SavedState {
+    const { calls, byKey } = this;
+    const { length } = calls;
+    return this.log.save({
+      changes: () =>
+        calls
+          .slice(length)
+          .filter(({ method, tookEffect }) => tookEffect && !isSafeMethod(method))
+          .map(({ method, path, query, body }) => ({
+            table: `${method} ${maskedRoute(path)}`,
+            after: { path, query, body },
+          })),
+      restore(keys) {
+        calls.length = length;
+        for (const key of keys.keys()) byKey.delete(key);
+      },
+    });
+  }
+
   warnings(machine: string): readonly string[] {
-    const unmatched = this.calls.filter(({ route }) => route === undefined);
-    const names = [...new Set(unmatched.map(({ method, path }) => `'${method} ${maskedRoute(path)}'`))];
+    const names = [...this.unmatched];
     if (names.length === 0) return [];
     const list = `${names.slice(0, MAX_LISTED).join(', ')}${names.length > MAX_LISTED ? ' and more' : ''}`;
     return [
@@ -80,7 +108,10 @@ export class Stub {
     const unique = String(100_000 + ++this.count);
     const template = { status: route.status, headers: route.headers, body: route.body };
     const reply = filled(template, (name) => (name === 'unique' ? unique : fieldOf(request, name))) as Reply;
-    if (key !== undefined) this.byKey.set(key, { content, reply });
+    if (key !== undefined) {
+      this.log.record(key);
+      this.byKey.set(key, { content, reply });
+    }
     return [reply, reply.status < 400];
   }
 }

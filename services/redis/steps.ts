@@ -1,15 +1,13 @@
 /** Names Redis commands, each with the pattern of its first key: `HSET order:*`. */
 import { createHash } from 'node:crypto';
-import { COMMAND_TABLES } from './commands/all.ts';
-import { commandsOf, keysOf, type Command } from './core/command.ts';
+import { accessOf, findCommand } from './access.ts';
+import { keysOf } from './core/command.ts';
 import { ReplyParser, RequestParser } from './protocol/parse.ts';
 import { Aggregate, RedisError, type Reply } from './protocol/reply.ts';
-import { listed, type Call, type Decoder, type Messages } from '../../programs/os/protocols/decoder.ts';
+import { listed, type Access, type Call, type Decoder, type Messages } from '../../programs/os/protocols/decoder.ts';
 import { maskedKey } from '../../programs/os/protocols/masks.ts';
 
 export const REDIS_REQUEST = /^\*\d+\r\n\$/;
-
-let commands: ReadonlyMap<string, Command> | undefined;
 
 const withKey = (name: string, key: string | undefined): string =>
   key === undefined ? name : `${name} ${maskedKey(key)}`;
@@ -24,8 +22,7 @@ function nameOf(words: readonly string[]): string {
   if (/^FCALL(_RO)?$/.test(name)) return withKey(`FCALL ${second}`, key);
   if (/^(S?PUBLISH|[PS]?SUBSCRIBE)$/.test(name)) return withKey(name, second);
   if (/^(CLIENT|SCRIPT|FUNCTION|SENTINEL)$/.test(name)) return `${name} ${second.toUpperCase()}`;
-  commands ??= new Map(COMMAND_TABLES.flatMap(commandsOf).map((command) => [command.name, command]));
-  const command = commands.get(`${first}|${second}`.toLowerCase()) ?? commands.get(first.toLowerCase());
+  const command = findCommand(words);
   if (command === undefined) return maskedKey(name);
   return withKey(command.name.replace('|', ' ').toUpperCase(), keysOf(command, words)[0]);
 }
@@ -56,10 +53,11 @@ export class RedisDecoder implements Decoder {
       const command = words[0]?.toLowerCase() ?? '';
       const { queued } = this;
       const describe = queued && (() => `${command.toUpperCase()} ${queued.map((one) => one.join(' ')).join(', ')}`);
+      const access = (): Access => accessOf(command === 'exec' ? (queued ?? []) : [words]);
       const name = this.callName(command, words);
       this.pending.push({
         command,
-        call: name === undefined ? undefined : this.messages.request(name, undefined, { words, describe }),
+        call: name === undefined ? undefined : this.messages.request(name, undefined, { words, describe, access }),
       });
       this.hasSubscribed ||= command.endsWith('subscribe');
       if (/^(p?sync|monitor)$/.test(command)) return this.messages.upgraded();

@@ -6,6 +6,7 @@ import { reportRead } from '../base/final-state.ts';
 import type { ServiceHost } from '../../programs/hosting/host.ts';
 import type { Service } from '../../programs/hosting/service.ts';
 import { listen } from './server.ts';
+import { SentMail } from './state.ts';
 
 export interface SmtpOptions extends EndpointOptions {
   /**
@@ -33,20 +34,24 @@ export function smtp(options: SmtpOptions = {}): Service<SmtpHandle> {
     product: 'smtp',
     inputs: () => ({ ...options, node: undefined }),
     deploy(place) {
-      const messages: MailMessage[] = [];
+      const sent = new SentMail();
+      const { messages } = sent;
       const start = (host: ServiceHost): void => {
         const mailbox = openMailbox(host.thread.machine);
-        listen(host, ports, auth, (content) => {
-          const message = Object.freeze({ ...content, to: Object.freeze(content.to), at: place.now() });
-          messages.push(message);
-          mailbox.push(message);
-        });
+        listen(host, ports, auth, (content) =>
+          sent.add(Object.freeze({ ...content, to: Object.freeze(content.to), at: place.now() }), mailbox),
+        );
       };
       const read = (): readonly MailMessage[] => {
         reportRead(messages.length === 0 ? `${place.name} has received no mail` : undefined);
         return [...messages];
       };
-      return { machines: { [place.name]: { start, node } }, names: namesOf(place.name), handle: { messages: read } };
+      return {
+        machines: { [place.name]: { start, node } },
+        names: namesOf(place.name),
+        handle: { messages: read },
+        states: [sent],
+      };
     },
   };
 }

@@ -1,7 +1,8 @@
 /** Names the calls of SMTP. Only a message has an effect, so all commands share one name. */
-import { Unread, type Call, type Decoder, type Messages } from '../../programs/os/protocols/decoder.ts';
+import { Unread, type Access, type Call, type Decoder, type Messages } from '../../programs/os/protocols/decoder.ts';
 
 const COMMAND = /^(EHLO|HELO|STARTTLS|MAIL|RCPT|DATA|RSET|NOOP|VRFY|QUIT)(?=\s).*/i;
+const sendsMail = (): Access => ({ reads: [], writes: ['mail'] });
 
 export function smtpDecoder(messages: Messages): Decoder {
   const [requests, replies] = [new Unread(), new Unread()];
@@ -15,7 +16,8 @@ export function smtpDecoder(messages: Messages): Decoder {
         if (isInMessage && !/^\.\r?\n/.test(line)) continue;
         // Reports leave out credentials.
         const words = ['SMTP', isInMessage ? 'message' : (COMMAND.exec(line)?.[0] ?? 'AUTH')];
-        pending.push(messages.request(isInMessage ? 'SMTP message' : 'SMTP command', undefined, { words }));
+        const access = isInMessage ? sendsMail : undefined;
+        pending.push(messages.request(isInMessage ? 'SMTP message' : 'SMTP command', undefined, { words, access }));
         isInMessage = false;
       }
     },

@@ -65,6 +65,8 @@ export class Call {
 
   /** Returns a key's entry without counting an access. An expired key is deleted, or only hidden on a replica. */
   peek(key: string, db = this.db): Entry | undefined {
+    // A command changes collections and expiries in place, after it has looked up their key.
+    if (this.server.beforeChange !== undefined && this.command.flags.has('write')) this.server.beforeChange(db, key);
     const entry = db.keys.get(key);
     if (entry === undefined || !db.isExpired(key, this.now) || this.isReplay) return entry;
     const { isReplica, pause } = this.server;

@@ -42,7 +42,7 @@ export const keyCountAt =
     ...words.slice(position + 1, position + 1 + Math.max(0, Number(words[position]) || 0)),
   ];
 
-export function keysOf({ keys }: Command, words: readonly string[]): readonly string[] {
+export function keysOf({ keys }: Pick<Command, 'keys'>, words: readonly string[]): readonly string[] {
   if (typeof keys === 'function') return keys(words);
   const [first, last, step] = keys;
   if (step === 0) return [];

@@ -1,9 +1,9 @@
 /** One of the numbered databases. It stores keys; `Call` adds the rules by which commands see them. */
-import { SortedSet } from '../data/collections.ts';
 import { Dict } from '../data/dict.ts';
 import { memoryOf, type Value } from '../data/value.ts';
 import type { Client } from './client.ts';
 import { INITIAL_FREQUENCY } from './eviction.ts';
+import { Expiries } from './expiries.ts';
 import type { RedisServer } from './server.ts';
 
 export interface Entry {
@@ -18,8 +18,7 @@ export interface Entry {
 export class Database {
   readonly index: number;
   keys = new Dict<Entry>();
-  /** The expiry times in milliseconds since 1970. */
-  expiries = new SortedSet();
+  expiries: Expiries;
   memory = 0;
   readonly watchers = new Map<string, Set<Client>>();
   /** The clients that are blocked on each key, in the order in which they blocked. */
@@ -29,6 +28,7 @@ export class Database {
   constructor(server: RedisServer, index: number) {
     this.server = server;
     this.index = index;
+    this.expiries = new Expiries(server.expiry);
   }
 
   isExpired(key: string, now: number): boolean {
@@ -37,6 +37,7 @@ export class Database {
 
   /** Adds or replaces a value. The key keeps its expiry. */
   put(key: string, value: Value): Entry {
+    this.server.beforeChange?.(this, key);
     const existing = this.keys.get(key);
     if (existing !== undefined) return Object.assign(existing, { value, accessedAt: this.server.now });
     const entry = { value, accessedAt: this.server.now, frequency: INITIAL_FREQUENCY, memory: 0 };
@@ -46,6 +47,7 @@ export class Database {
   }
 
   delete(key: string): void {
+    this.server.beforeChange?.(this, key);
     this.memory -= this.keys.get(key)?.memory ?? 0;
     this.keys.delete(key);
     this.expiries.delete(key);
@@ -59,6 +61,10 @@ export class Database {
   /** Deletes a key on the server's own initiative. */
   drop(key: string, event: 'expired' | 'evicted'): void {
     this.delete(key);
+    this.reportDrop(key, event);
+  }
+
+  reportDrop(key: string, event: 'expired' | 'evicted'): void {
     this.server.stats[event]++;
     this.server.effects.add(this.index, ['DEL', key]);
     this.signal(key);
@@ -90,7 +96,14 @@ export class Database {
   }
 
   /** Replaces all keys, by default with none. Watchers and waiters stay with the database's number. */
-  replace({ keys, expiries, memory }: Contents = { keys: new Dict(), expiries: new SortedSet(), memory: 0 }): void {
+  replace(contents?: Contents): void {
+    const { beforeChange, expiry } = this.server;
+    const { keys, expiries, memory } = contents ?? {
+      keys: new Dict<Entry>(),
+      expiries: new Expiries(expiry),
+      memory: 0,
+    };
+    if (beforeChange !== undefined) for (const key of [...this.keys.keys(), ...keys.keys()]) beforeChange(this, key);
     const affected = [...this.watchers.keys(), ...this.waiters.keys()].filter((key) => {
       const isLive = keys.has(key) && this.server.now <= (expiries.get(key) ?? Infinity);
       return this.keys.has(key) || isLive;

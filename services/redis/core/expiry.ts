@@ -6,6 +6,8 @@ export class ActiveExpiry {
   private timer: { readonly at: number; readonly cancel: () => void } | undefined;
   /** DEBUG SET-ACTIVE-EXPIRE changes it. */
   isEnabled = true;
+  /** The milliseconds by which restores of a saved state have delayed every expiry. */
+  postponement = 0;
 
   constructor(server: RedisServer) {
     this.server = server;
@@ -27,7 +29,7 @@ export class ActiveExpiry {
   /** Schedules the next cycle, after expiry has been off. */
   resume(): void {
     for (const { expiries } of this.server.databases) {
-      const first = expiries.order.at(0);
+      const first = expiries.first();
       if (first !== undefined) this.schedule(first.score);
     }
   }
@@ -37,8 +39,8 @@ export class ActiveExpiry {
     this.timer = undefined;
     if (server.isReplica || !this.isEnabled || server.pause !== undefined) return;
     for (const db of server.databases) {
-      const { order } = db.expiries;
-      for (let first = order.at(0); first !== undefined && first.score < server.now; first = order.at(0)) {
+      const { expiries } = db;
+      for (let first = expiries.first(); first !== undefined && first.score < server.now; first = expiries.first()) {
         db.drop(first.member, 'expired');
         server.effects.commit();
       }

@@ -80,6 +80,8 @@ export class RedisServer {
   /** Whether memory was over the limit when the outermost command started. */
   isOutOfMemory = false;
   pause: { readonly until: number; readonly writesOnly: boolean; readonly cancel: () => void } | undefined;
+  /** Set once a state has been saved. It is called before a key's value or expiry may change. */
+  beforeChange: ((db: Database, key: string) => void) | undefined;
   private lastClientId = 2;
   private isInTurn = false;
   private holds = 0;

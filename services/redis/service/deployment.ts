@@ -3,6 +3,8 @@ import type { Socket } from 'node:net';
 import type { Replicated } from '../../../sim/index.ts';
 import { reportRead, StateUnavailable } from '../../base/final-state.ts';
 import type { ServerHost, ServiceHost, ServiceRequest } from '../../../programs/hosting/host.ts';
+import { UnrestorableState } from '../../../programs/clients/load/service-state.ts';
+import { runSoon } from '../../base/run-soon.ts';
 import { keyActivity } from '../../../programs/hosting/key-activity.ts';
 import type { Deployment, ServiceMachine, ServicePlace } from '../../../programs/hosting/service.ts';
 import { isMessage } from '../core/effects.ts';
@@ -20,6 +22,7 @@ import { addressOf, machineOf, readDataFile, resetClients } from './kernel.ts';
 import { KeyObserver } from './key-observer.ts';
 import type { RedisSettings } from './options.ts';
 import { RedisProcess } from './process.ts';
+import { RedisState, type RunningServer } from './state.ts';
 
 const SENTINEL_PORT = 26_379;
 const SENTINEL_FILE = 'sentinel.conf';
@@ -36,6 +39,7 @@ export class RedisDeployment implements Deployment<RedisHandle>, Replicated {
   readonly machines: Record<string, ServiceMachine> = {};
   readonly names: Record<string, readonly string[]> = {};
   readonly handle: RedisHandle;
+  readonly states = [new RedisState(() => this.onlyServer())];
   private readonly place: ServicePlace;
   private readonly settings: RedisSettings;
   private readonly port: number;
@@ -98,6 +102,17 @@ export class RedisDeployment implements Deployment<RedisHandle>, Replicated {
   save(): Pick<RedisSettings, 'config' | 'data'> {
     const process = this.firstProcess as RedisProcess;
     return { config: process.changedConfig(), data: process.dump() };
+  }
+
+  private onlyServer(): RunningServer {
+    const { name } = this.place;
+    const start = this.latest.get(name);
+    if (start === undefined || !this.place.isRunning(name)) throw new UnrestorableState('Redis is not running');
+    const { host, server } = start;
+    const hasReplica = [...server.clients.values()].some(({ kind }) => kind === 'replica');
+    if (this.members.length > 1 || server.isReplica || hasReplica)
+      throw new UnrestorableState('the data of Redis cannot be restored while it is replicated');
+    return { server, soon: (act) => runSoon(host, act) };
   }
 
   private startServer(host: ServiceHost): void {

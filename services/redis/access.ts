@@ -1,0 +1,44 @@
+/** Finds a command in the tables, and declares the keys and channels that it reads and writes. */
+import type { Access } from '../../programs/os/protocols/decoder.ts';
+import { decodeBytes } from '../base/row-values.ts';
+import { COMMAND_TABLES } from './commands/all.ts';
+import { commandsOf, keyCountAt, keysOf, type Command } from './core/command.ts';
+
+const NOTHING: Access = { reads: [], writes: [] };
+/** Stands for the keys of a command that names none, such as FLUSHDB or SCAN. */
+const ANY_KEY = ['*'];
+/** The writes that store or delete a value regardless of the old one, unless they have a condition. */
+const BLIND_WRITE = /^(m?set|p?setex|hm?set|[lr]push|([xz]|pf)add|del|unlink|p?expire(at)?)$/;
+const CONDITION = /^(nx|xx|gt|lt|get|incr)$/i;
+
+let commands: ReadonlyMap<string, Command> | undefined;
+
+export function findCommand([first = '', second = '']: readonly string[]): Command | undefined {
+  commands ??= new Map(COMMAND_TABLES.flatMap(commandsOf).map((command) => [command.name, command]));
+  return commands.get(`${first}|${second}`.toLowerCase()) ?? commands.get(first.toLowerCase());
+}
+
+function commandAccess(words: readonly string[]): Access {
+  const name = words[0]?.toLowerCase() ?? '';
+  if (/^(eval(sha)?|fcall)(_ro)?$/.test(name)) {
+    const keys = keysOf({ keys: keyCountAt(2) }, words);
+    return { reads: keys, writes: name.endsWith('_ro') ? [] : keys, isOpaque: true };
+  }
+  if (/^s?publish$/.test(name)) return { reads: [], writes: words.slice(1, 2) };
+  if (/^[ps]?subscribe$/.test(name)) return { reads: words.slice(1), writes: [] };
+  const command = findCommand(words);
+  if (command === undefined) return NOTHING;
+  const named = keysOf(command, words);
+  const isWrite = command.flags.has('write');
+  if (!isWrite && !command.flags.has('readonly')) return { reads: named, writes: [] };
+  const keys = named.length > 0 ? named : ANY_KEY;
+  const isBlind = BLIND_WRITE.test(name) && !words.slice(2).some((word) => CONDITION.test(word));
+  return { reads: isBlind ? [] : keys, writes: isWrite ? keys : [], ...(named.length === 0 && { isOpaque: true }) };
+}
+
+/** Returns the access of one command, or of the commands of a transaction. */
+export function accessOf(executed: readonly (readonly string[])[]): Access {
+  const parts = executed.map(commandAccess);
+  const all = (kind: 'reads' | 'writes'): string[] => [...new Set(parts.flatMap((one) => one[kind]))].map(decodeBytes);
+  return { reads: all('reads'), writes: all('writes'), ...(parts.some((one) => one.isOpaque) && { isOpaque: true }) };
+}
