@@ -1,5 +1,6 @@
 /** The events that explain a violation in a run of programs, as plain data. `reports/evidence/` selects them. */
 import type { Micros } from '../base/time.ts';
+import type { ExperimentEvidence } from '../world/experiment.ts';
 
 /** A line of a program or of one of its packages. */
 export interface EvidenceFrame {
@@ -29,6 +30,36 @@ export interface EvidenceEvent {
   readonly frames?: readonly EvidenceFrame[];
   /** The index of a call in `serviceRequests.requests`. */
   readonly request?: number;
+  /** In a proof, the label of the lane to which the event belongs. */
+  readonly lane?: string;
+  /** In a proof, its part in the bug. */
+  readonly marks?: readonly EvidenceMark[];
+  /** In a proof, its importance. Short reports keep the heaviest events. */
+  readonly weight?: number;
+}
+
+export type EvidenceMark = 'stale read' | 'stale write' | 'delayed' | 'dropped' | 'reply lost' | 'killed' | 'repeated';
+
+/** A request of an experiment, or the background work of one machine. */
+export interface EvidenceLane {
+  /** `A`, `B` and so on, or the name of the machine that did background work. */
+  readonly label: string;
+  /** The machine that did the work, if it is known. */
+  readonly machine?: string;
+  /** Absent for background work. */
+  readonly request?: ExperimentEvidence['requests'][number] & { readonly text: string };
+}
+
+/** What the proof of an experiment's finding shows in addition to its events. */
+export interface EvidenceProof {
+  readonly experiment: ExperimentEvidence;
+  readonly lanes: readonly EvidenceLane[];
+  /** Sentences that say what the experiment did, and what the program did about it. */
+  readonly account: readonly string[];
+  /** The requests before the experiment, which prepared its data. */
+  readonly preparation: readonly EvidenceEvent[];
+  /** Set if the settings of the scenario are under `x-orrery`. */
+  readonly isCompose?: true;
 }
 
 /** The point at which a request or job departs from its course in a passing run. */
@@ -55,4 +86,5 @@ export interface Evidence {
   /** The line that is most likely to be near the cause. */
   readonly focus?: EvidenceFrame;
   readonly difference?: EvidenceDifference;
+  readonly proof?: EvidenceProof;
 }
