@@ -22,6 +22,7 @@ export function withEvidence(
   result: RunResult,
   scenario: Scenario,
   finding?: { readonly property: string; readonly necessity: readonly NecessityRow[] },
+  isCompose = false,
 ): RunResult {
   const verdict = result.verdicts.find(({ check }) => check === finding?.property) ?? leadingVerdict(result);
   if (verdict === undefined) return result;
@@ -34,7 +35,9 @@ export function withEvidence(
   const evidence = selectEvidence(result, verdict, (until) =>
     canDiffer ? runWithout(needed, result, scenario, { check: verdict.check, until }) : undefined,
   );
-  return evidence === undefined ? result : { ...result, evidence };
+  if (evidence === undefined) return result;
+  const { proof } = evidence;
+  return { ...result, evidence: proof && isCompose ? { ...evidence, proof: { ...proof, isCompose } } : evidence };
 }
 
 function runWithout(

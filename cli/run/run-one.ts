@@ -140,8 +140,14 @@ const runsPrograms = ({ bundle = '' }: LoadedScenario): boolean => hasPrograms(b
 const sharingBaseline = (one: LoadedScenario): LoadedScenario =>
   runsPrograms(one) ? { ...one, scenario: withSharedBaseline(one.scenario) } : one;
 
-const explain = (result: RunResult, { scenario }: LoadedScenario, recorded: RunResult | undefined): RunResult =>
-  withEvidence(withServiceRequests(withCauses(result, scenario), scenario, recorded), scenario);
+function explain(
+  result: RunResult,
+  { scenario, file = '' }: LoadedScenario,
+  recorded: RunResult | undefined,
+): RunResult {
+  const logged = withServiceRequests(withCauses(result, scenario), scenario, recorded);
+  return withEvidence(logged, scenario, undefined, result.experiment !== undefined && isComposeFile(file));
+}
 
 const seedOf = ({ scenario }: LoadedScenario, { seed }: Pick<RunPlan, 'seed'>): string => seed ?? scenario.seed;
 

@@ -1,5 +1,6 @@
 /** Adds the steps that explain a violation to its result, so that every reporter shows the same ones. */
 import type { RunResult, Scenario } from '../../sim/index.ts';
+import { proofSteps } from '../../reports/evidence/proof/proof-steps.ts';
 import { stepsOf } from '../../reports/steps/steps.ts';
 import { isDebugged } from '../host/run-thread.ts';
 import { withHostGuard } from '../host/host-guard.ts';
@@ -12,6 +13,7 @@ const MOST_EVENTS = 2_000_000;
 /** `recorded` is the same run with a trace. If there is none, the run is repeated. */
 export function withSteps(result: RunResult, scenario: Scenario, recorded: RunResult | undefined): RunResult {
   if (result.status !== 'violated') return result;
+  if (result.evidence?.proof !== undefined) return { ...result, steps: proofSteps(result, recorded?.trace) };
   const { trace, traffic, operations, digest } = recorded?.trace ? recorded : (repeat(result, scenario) ?? result);
   if (trace === undefined || digest !== result.digest) return result;
   return { ...result, steps: stepsOf({ ...result, trace, operations, ...(traffic && { traffic }) }) };

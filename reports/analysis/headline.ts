@@ -3,6 +3,7 @@ import { NEVER, type Micros } from '../../sim/base/time.ts';
 import type { Status, Verdict } from '../../sim/check/core/verdict.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
+import type { ExperimentEvidence } from '../../sim/world/experiment.ts';
 import { lossesOf, type Loss } from './data-loss.ts';
 import { violationTime } from './violation-time.ts';
 import { counted, instant, length } from '../base/quantity.ts';
@@ -30,13 +31,19 @@ const EXPLAINS: readonly Verdict['kind'][] = ['history', 'always', 'eventually',
 const rank = (verdict: Verdict): number =>
   (verdict.witness === undefined ? EXPLAINS.length : 0) + EXPLAINS.indexOf(verdict.kind);
 
+/** Returns the finding of an experiment, if the verdict is that of its proof. */
+export const experimentOf = (verdict: Verdict | undefined): ExperimentEvidence | undefined =>
+  verdict?.witness?.facts?.['experiment'] as ExperimentEvidence | undefined;
+
 /**
- * Returns the verdict to report first: the one that the expectation names first, otherwise the earliest, otherwise the
- * most informative.
+ * Returns the verdict to report first: that of an experiment, otherwise the one that the expectation names first,
+ * otherwise the earliest, otherwise the most informative.
  */
 export function leadingVerdict(result: RunResult): Verdict | undefined {
   const candidates = result.verdicts.filter((verdict) => verdict.status === result.status);
   if (result.status === 'held') return undefined;
+  const proof = candidates.find(experimentOf);
+  if (proof !== undefined) return proof;
   // Results from version 0.1 do not list the expected checks, so the earliest verdict leads.
   const expected = result.expectation.checks ?? [];
   const place = ({ check, gap }: Verdict): number =>
@@ -87,7 +94,8 @@ export function failureInstants({
   loss,
   verdict,
 }: Headline): readonly (readonly [name: string, at: string])[] {
-  if (at === undefined) return [];
+  // An experiment compares the data after a long wait, whose end says nothing about the bug.
+  if (at === undefined || experimentOf(verdict) !== undefined) return [];
   const name = verdict?.gap === undefined ? (verdict?.witness?.isFinalState ? 'checked at' : 'failed at') : 'at';
   if (acknowledged === undefined) return [[name, instant(at)]];
   return [
@@ -119,6 +127,7 @@ export const hasOnlyServiceWork = ({ operations, nodes }: RunResult): boolean =>
 function heldSentence(result: RunResult): string {
   const { verdicts, operations, engine, faults } = result;
   const checks = verdicts.length === 0 ? 'No checks were run' : `${counted(verdicts.length, 'check')} held`;
+  if (result.experiment !== undefined) return `${checks} in the experiment.`;
   const under = faults.length === 0 ? 'without faults' : `with ${counted(faults.length, 'fault')}`;
   const work = hasOnlyServiceWork(result) ? '' : `${counted(operations.length, 'operation')} and `;
   return `${checks} over ${work}${length(engine.reached)} of virtual time, ${under}.`;

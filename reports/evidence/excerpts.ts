@@ -10,10 +10,11 @@ export interface Excerpt {
 export const locationOf = ({ file, line, package: name }: EvidenceFrame): string =>
   `${file}:${line}${name === undefined ? '' : ` (${name})`}`;
 
-/** Returns each location once: first the focus, then those of uncaught errors, then of failed calls, then of the difference. */
+/** Returns each location once: first the focus, then those of marked calls, uncaught errors, failed calls and the difference. */
 export function excerptsOf({ events, difference, focus }: Evidence): readonly Excerpt[] {
   const sources = [
     focus && { frames: [focus] },
+    ...events.filter(({ marks }) => marks !== undefined),
     ...events.filter(({ kind }) => kind === 'error' || kind === 'exit'),
     ...events.filter(({ isBad }) => isBad),
     difference,

@@ -6,7 +6,7 @@ import type { Evidence, EvidenceDifference, EvidenceEvent } from '../../sim/run/
 import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
 import type { ProgramCall } from '../../sim/trace/call-log.ts';
 import { faultLine, lossesOf } from '../analysis/data-loss.ts';
-import { leadingVerdict } from '../analysis/headline.ts';
+import { experimentOf, leadingVerdict } from '../analysis/headline.ts';
 import { formatRequest, formatResponse } from '../analysis/operation-text.ts';
 import { memoize } from '../base/memoize.ts';
 import { instant } from '../base/quantity.ts';
@@ -15,6 +15,7 @@ import { CallGraph, endOf, hasFailed } from './call-graph.ts';
 import { differenceAt } from './difference.ts';
 import { lastingEffect } from './lasting-effect.ts';
 import { outputNear, processEvents } from './process-events.ts';
+import { proofEvidence } from './proof/proof-evidence.ts';
 import { isNetworkError, SLOW, suspectsOf, type Scope, type Suspect } from './suspects.ts';
 import { sourceOf } from './sources.ts';
 
@@ -52,6 +53,8 @@ export function selectEvidence(
   runPassing?: (until: Micros) => PassingRun | undefined,
 ): Evidence | undefined {
   if (verdict === undefined || (verdict.status !== 'violated' && verdict.gap === undefined)) return undefined;
+  const experiment = experimentOf(verdict);
+  if (experiment !== undefined) return proofEvidence(result, experiment);
   const scope = scopeOf(result, verdict);
   const { graph, crash } = scope;
   const source = verdict.witness?.source && sourceOf(graph, verdict.witness.source, scope.until);

@@ -4,7 +4,10 @@ import type { Evidence, EvidenceDifference, EvidenceEvent, EvidenceFrame } from 
 import type { RunResult } from '../../sim/run/result.ts';
 import { printable, untabbed } from '../base/markup.ts';
 import { counted, instant } from '../base/quantity.ts';
+import { shorten } from '../base/shorten.ts';
+import { experimentOf } from '../analysis/headline.ts';
 import { excerptOf, locationOf } from './excerpts.ts';
+import { proofBlocks } from './proof/proof-text.ts';
 import { selectEvidence } from './select.ts';
 import { witnessTable } from '../services/witness-rows.ts';
 
@@ -21,7 +24,10 @@ const CODE_WIDTH = 150;
 const CONTEXT = 3;
 
 export function evidenceLines(result: RunResult, verdict: Verdict | undefined): readonly EvidenceLine[] {
-  const evidence = result.evidence ?? selectEvidence(result, verdict);
+  const isComplete = result.evidence?.proof !== undefined || experimentOf(verdict) === undefined;
+  const evidence = (isComplete ? result.evidence : undefined) ?? selectEvidence(result, verdict);
+  if (evidence?.proof !== undefined)
+    return proofBlocks(evidence.events, evidence.proof).flatMap(([label, lines]) => labelled(label, lines));
   return [
     ...labelled('rows', rowLines(verdict)),
     ...labelled('evidence', evidence ? eventLines(evidence) : []),
@@ -40,12 +46,6 @@ function rowLines(verdict: Verdict | undefined): readonly string[] {
   const widths = header.map((_, i) => Math.max(...cells.map((row) => row[i]?.length ?? 0)));
   const lines = cells.map((row) => row.map((cell, i) => cell.padEnd(widths[i] ?? 0)).join('  '));
   return [...lines.map((line) => line.trimEnd()), ...notes];
-}
-
-/** Cuts out the middle, because a statement ends with its parameters. */
-function shorten(text: string, width: number): string {
-  const tail = Math.floor(width / 3);
-  return text.length <= width ? text : `${text.slice(0, width - tail - 1)}…${text.slice(-tail)}`;
 }
 
 /** Returns a line with the code of each frame that is not yet in `printed`, and adds it there. */

@@ -38,15 +38,17 @@ const MAX_LINE = 300;
 
 /** Returns the Markdown report of one run. */
 export function markdownReport({ result, replayCommand, necessity, regression, repro, docker = [] }: RunEntry): string {
+  // The evidence of an experiment has its steps, its fault and its requests.
+  const isExperiment = result.experiment !== undefined;
   const parts = [
     verdictPart(result, replayCommand),
-    stepsPart(result),
+    isExperiment ? '' : stepsPart(result),
     evidencePart(result),
     codePart(result),
-    faultsPart(result, necessity),
+    isExperiment ? '' : faultsPart(result, necessity),
     docker.map((text) => `- In Docker, ${md(text)}`).join('\n'),
     regression === undefined ? '' : `## Regression test\n\n${regressionMarkdown(regression)}`,
-    operationsPart(result),
+    isExperiment ? '' : operationsPart(result),
     (hasPrograms(result) && logPart(result)) || eventsPart(result),
     reproPart(repro),
   ];
@@ -64,7 +66,7 @@ function verdictPart(result: RunResult, replayCommand: string): string {
     md(sentence),
     '',
     ...(result.title === undefined ? [] : [`- title: ${md(result.title)}`]),
-    `- question: ${md(result.question)}`,
+    ...(result.experiment === undefined ? [`- question: ${md(result.question)}`] : []),
     ...(result.explanation === undefined || !result.expectation.met
       ? []
       : [`- explanation: ${md(result.explanation)}`]),

@@ -5,7 +5,7 @@
 import { violationReason } from '../steps/witness-steps.ts';
 import { printable, untabbed } from '../base/markup.ts';
 import { type BrokenEntry, isAsExpected, isBroken, nameOf, type ReportEntry, type RunEntry } from './entry.ts';
-import { brief, failureText, headline } from '../analysis/headline.ts';
+import { brief, experimentOf, failureText, headline } from '../analysis/headline.ts';
 import { maelstromMetrics } from '../analysis/maelstrom-metrics.ts';
 import { nodeMetricRows, UNKNOWN } from '../analysis/node-metrics-table.ts';
 import { outcomeDetail, outcomeOf } from '../analysis/outcome.ts';
@@ -51,11 +51,13 @@ export function textReport(entries: readonly ReportEntry[], options: TextOptions
  * running.
  */
 export function entryText(entry: ReportEntry, options: TextOptions = {}): string {
-  const { paint = PLAIN, summary = false } = options;
+  const { paint = PLAIN } = options;
   const line = lineOf(entry, options);
   const linesOf = (rows: readonly Row[]): string[] => rows.map((row) => rowLine(row, paint));
   if (isBroken(entry)) return [line, ...linesOf(brokenRows(entry))].join('\n');
   const { result } = entry;
+  // An experiment sends a few requests and then waits, so its rates and latencies mean nothing.
+  const summary = options.summary === true && result.experiment === undefined;
   const details = isAsExpected(entry)
     ? [
         ...(summary && result.status === 'violated' ? stepRows(result, paint) : []),
@@ -130,7 +132,7 @@ function checkRows({ result }: RunEntry, paint: Paint): Row[] {
   if (reported.verdict === undefined) return [['why', paint.strong(printable(reported.sentence))]];
   const others = result.verdicts.filter((verdict) => verdict.status !== 'held' && verdict !== reported.verdict);
   return [reported.verdict, ...others].flatMap((verdict): Row[] => {
-    const at = verdict === reported.verdict && reported.at !== undefined ? ` ${failureText(reported)}` : '';
+    const at = verdict === reported.verdict && reported.at !== undefined ? ` ${failureText(reported)}`.trimEnd() : '';
     const sentence = brief(
       verdict.witness?.sentence ?? verdict.message,
       result.evidence?.focus !== undefined && verdict.status === 'violated',
@@ -166,7 +168,8 @@ function lessonRows({ explanation, fixedBy = [], fixes = [], expectation }: RunE
 
 function runRows(entry: RunEntry, paint: Paint): Row[] {
   const { result } = entry;
-  const rows = stepRows(result, paint);
+  const isProof = experimentOf(headline(result).verdict) !== undefined;
+  const rows = isProof ? [] : stepRows(result, paint);
   rows.push(...evidenceLines(result, headline(result).verdict));
   for (const fault of result.faults) {
     const effect = fault.effects === 0 ? paint.warn('had no effect') : `affected ${counted(fault.effects, 'event')}`;
@@ -175,8 +178,9 @@ function runRows(entry: RunEntry, paint: Paint): Row[] {
       `${printable(fault.id)}  ${printable(withTiming(fault))}  ${paint.dim(faultWindow(fault, result))}  ${effect}${fault.unneeded ? '; fails without it too' : ''}`,
     ]);
   }
-  rows.push(...(entry.docker ?? []).map((text): Row => ['docker', printable(text)]), ...otherExitRows(result));
-  if (!result.evidence?.events.some(({ kind }) => kind === 'output' || kind === 'exit'))
+  rows.push(...(entry.docker ?? []).map((text): Row => ['docker', printable(text)]));
+  if (!isProof) rows.push(...otherExitRows(result));
+  if (!isProof && !result.evidence?.events.some(({ kind }) => kind === 'output' || kind === 'exit'))
     rows.push(...stderrRows(result, paint));
   if (result.nodes.some(({ service }) => service !== undefined) || usesGo(result))
     rows.push(['versions', printable(versionsText(result))]);

@@ -56,6 +56,7 @@ type Fact = readonly [name: string, value: string];
 function runFacts(result: RunResult): Fact[] {
   const { network, engine, operations, healedAt, serviceRequests: log } = result;
   const { clients, hosts } = sessionCount(operations);
+  const healed = healedAt === undefined ? 'never' : healedAt === 0 ? 'no faults' : instant(healedAt);
   return [
     ['orrery', result.version],
     ...versionsOf(result),
@@ -70,7 +71,7 @@ function runFacts(result: RunResult): Fact[] {
     ],
     ['operations', `${grouped(operations.length)} by ${counted(clients, 'client')} on ${counted(hosts, 'node')}`],
     ...(log === undefined ? [] : [['service requests', grouped(log.requests.length + log.omitted)] as const]),
-    ['last fault ended', healedAt === undefined ? 'never' : healedAt === 0 ? 'no faults' : instant(healedAt)],
+    ...(result.experiment === undefined ? [['last fault ended', healed] as const] : []),
   ];
 }
 

@@ -36,7 +36,7 @@ export function codeSection(evidence: Evidence | undefined): Markup | '' {
 }
 
 /** Cuts out the middle of a long text, because a statement ends with its parameters. The title has all of it. */
-const abridged = (text: string, width: number): Markup =>
+export const abridged = (text: string, width: number): Markup =>
   text.length <= width
     ? isolated(text)
     : html`<bdi title="${text}">${text.slice(0, width * 0.7)}…${text.slice(-width * 0.3)}</bdi>`;
@@ -49,7 +49,7 @@ function captionOf(location: string, events: readonly EvidenceEvent[]): string |
 }
 
 /** Nested functions on one line have the same location. */
-const frameLinks = (frames: readonly EvidenceFrame[]): Markup[] => [
+export const frameLinks = (frames: readonly EvidenceFrame[]): Markup[] => [
   ...new Map(frames.map((frame) => [locationOf(frame), frameLink(frame)])).values(),
 ];
 
@@ -87,7 +87,7 @@ function differencePart({ title, shared, normally, here, frames = [] }: Evidence
     </dl>`;
 }
 
-const excerptPart = ({ location, lines }: Excerpt, isOpen: boolean, caption: string | undefined): Markup =>
+export const excerptPart = ({ location, lines }: Excerpt, isOpen: boolean, caption: string | undefined): Markup =>
   html`<details data-location="${location}" ${isOpen && html`open`}>
     <summary>${isolated(location)}</summary>
     ${caption && html`<p class="caption">${abridged(caption, 200)}</p>`}

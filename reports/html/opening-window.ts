@@ -17,6 +17,8 @@ export function openingWindow(result: RunResult, steps: readonly Step[]): Window
   if (trace === undefined || trace.at.length === 0) return [0, engine.reached];
   // A limit on a metric of a Maelstrom test is about the whole run.
   if (isMaelstromRun(result) && verdict?.measured !== undefined) return [0, engine.reached];
+  const { proof, events = [] } = result.evidence ?? {};
+  if (proof !== undefined && events[0] !== undefined) return padded([events[0].at, events.at(-1)?.at ?? 0], result);
   const reader = readerOf(trace);
   const row = steps.find(({ kind }) => kind === 'violation')?.row ?? 0;
   if (row > 0) return padded(windowAround(row, steps, result, reader), result);

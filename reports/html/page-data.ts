@@ -80,6 +80,8 @@ function faultOf(fault: FaultOutcome, i: number, result: RunResult, reported: He
 export const FAULT_HUES = 6;
 
 export function pageData(result: RunResult): PageData {
+  // The report of an experiment has no map and no dashboard, because most of its run is a wait.
+  if (result.experiment !== undefined) return { ...unmeasuredData(result), charts: chartsOf(result) };
   const map = mapOf(result);
   const dashboard = isService(result) ? dashboardOf(result) : undefined;
   return {

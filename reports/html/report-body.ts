@@ -8,6 +8,7 @@ import { isMaelstromRun } from '../analysis/maelstrom-run.ts';
 import { isOrderingFailure, isService } from '../analysis/report-focus.ts';
 import { html, type Markup } from '../base/markup.ts';
 import { regressionMarkup, type RegressionText } from '../base/regression-block.ts';
+import { evidenceOf } from '../evidence/select.ts';
 import { witnessTable } from '../services/witness-rows.ts';
 import { componentsSection, dashboardSection } from './dashboard-sections.ts';
 import { codeSection, evidenceSection } from './evidence-section.ts';
@@ -16,6 +17,7 @@ import { lessonSection } from './lesson-section.ts';
 import { maelstromSection, stderrSection } from './maelstrom-sections.ts';
 import { mapSection } from './map-section.ts';
 import { programsSection } from './programs-section.ts';
+import { proofSection } from './proof-section.ts';
 import { replayBar } from './replay-bar.ts';
 import type { HtmlOptions } from './report.ts';
 import { placeSection, type Sections } from './sections.ts';
@@ -34,7 +36,9 @@ export interface Writing {
   readonly parts: Sections;
 }
 
-export function bodyOf(result: RunResult, options: HtmlOptions, { worker, trace, parts }: Writing): Markup {
+export function bodyOf(result: RunResult, options: HtmlOptions, writing: Writing): Markup {
+  if (result.experiment !== undefined) return experimentBody(result, options, writing);
+  const { worker, trace, parts } = writing;
   const isMaelstrom = isMaelstromRun(result);
   const hasDashboard = isService(result) && !isMaelstrom;
   const isAboutLoad = hasDashboard && !isOrderingFailure(result);
@@ -72,6 +76,27 @@ export function bodyOf(result: RunResult, options: HtmlOptions, { worker, trace,
     ${result.status === 'violated' && inevitabilitySection(options.inevitability, worker)}
     ${placeSection(parts, 'measures')} ${placeSection(parts, 'operations')} ${placeSection(parts, 'checks')}
     ${placeSection(parts, 'environment')}
+  </main>`;
+}
+
+/** The run of an experiment has no fault schedule and no load, so the sections about those are left out. */
+function experimentBody(result: RunResult, options: HtmlOptions, { trace, parts }: Writing): Markup {
+  const evidence = evidenceOf(result);
+  return html`<main class="run is-experiment">
+    ${verdictHeader(result, options)}
+    ${evidence?.proof ? proofSection(evidence, evidence.proof) : [evidenceSection(evidence), codeSection(evidence)]}
+    ${replayBar(options.replayCommand, false, true)}
+    <div class="work">
+      <div class="account">${placeSection(parts, 'steps')}</div>
+      <div class="figure is-diagram">${diagramSection(result, trace)}</div>
+      <div class="details">
+        ${witnessSection(result)}
+        <div id="past"></div>
+        ${placeSection(parts, 'missing')}${eventsSection(trace)}
+      </div>
+    </div>
+    ${regressionSection(options.regression)} ${requestsSection(result)} ${programsSection(result)}
+    ${placeSection(parts, 'checks')} ${placeSection(parts, 'environment')}
   </main>`;
 }
 

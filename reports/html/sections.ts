@@ -34,6 +34,7 @@ export function renderSections(
   necessity: readonly NecessityRow[] = [],
   docker: readonly string[] = [],
 ): Sections {
+  if (result.experiment !== undefined) return renderStaticSections(result);
   const measured = {
     summary: summarySection(result).text,
     measures: metricsSection(result).text,

@@ -37,7 +37,9 @@ function relatedRequests(result: RunResult): readonly RecordedRequest[] {
 /** Adds the services to the map and the dashboard. For a wrong final state, the diagram opens at the related requests. */
 export function withServices(page: PageData, result: RunResult): PageData {
   if (!hasServices(result)) return page;
-  const [map, dashboard] = [mapWithServices(result), withServiceCharts(page.dashboard, result)];
+  const hasLoad = result.experiment === undefined;
+  const map = hasLoad ? mapWithServices(result) : undefined;
+  const dashboard = hasLoad ? withServiceCharts(page.dashboard, result) : undefined;
   const extended = { ...page, ...(map && { map }), ...(dashboard && { dashboard }) };
   const { trace } = result;
   if (trace === undefined) return extended;

@@ -15,6 +15,8 @@ export function verdictHeader(result: RunResult, { index }: HtmlOptions): Markup
   // An unexpected outcome is more important than the status, and nothing has held in a run without checks.
   const mark = expectation.met && result.verdicts.length > 0 ? statusMark(status) : outcomeMark(result);
   const expected = expectation.text === 'holds' ? 'every check holds' : `the run ${expectation.text}`;
+  // The scenario's question and its load belong to its ordinary runs.
+  const isExperiment = result.experiment !== undefined;
   const place = status === 'violated' ? result.evidence?.focus : undefined;
   return html`<header class="run-header is-${expectation.met || status === 'undecided' ? status : 'violated'}">
     <div class="row">
@@ -24,12 +26,12 @@ export function verdictHeader(result: RunResult, { index }: HtmlOptions): Markup
         ${index !== undefined && html`<a href="${index}">all runs</a>`}
       </p>
     </div>
-    <p class="question">${isolated(question)}</p>
+    ${!isExperiment && html`<p class="question">${isolated(question)}</p>`}
     <div class="outcome">
       <div class="row">
         <p id="verdict">
           ${mark} ${verdict !== undefined && html`<strong>${isolated(verdict.check)}</strong>`}
-          <span class="quiet">${withWritesReached(failureText(summary), result.sessions)}</span>
+          <span class="quiet">${withWritesReached(failureText(summary), isExperiment ? [] : result.sessions)}</span>
           ${place !== undefined && html`<span class="quiet">near <code>${isolated(locationOf(place))}</code></span>`}
         </p>
         <p class="expectation" title="expected: ${clipped(expected)}">

@@ -22,8 +22,8 @@ const STANDBY = /standby|spare|backup|secondary|fallback|passive/i;
 
 /** Returns the warnings of a run, including `result.warnings`. Idle components are found only in a run with `traffic: true`. */
 export const runWarnings = (result: RunResult): readonly RunWarning[] => [
-  ...loadWarnings(result),
-  ...unusedServices(result),
+  // An experiment sends only a few requests, so most of the system is idle by design.
+  ...(result.experiment === undefined ? [...loadWarnings(result), ...unusedServices(result)] : []),
   ...(result.routeWarnings ?? []).map(({ code, subject, message }) => ({ code, subject, message })),
 ];
 

@@ -1,0 +1,48 @@
+/** Words the outcome of an experiment: the values that differ, the remedy, and the setting that accepts the difference. */
+import type { EvidenceProof } from '../../../sim/run/evidence.ts';
+import type { ExperimentEvidence } from '../../../sim/world/experiment.ts';
+
+export interface Difference {
+  /** The table and row, or the requests. */
+  readonly place: string;
+  /** The column, `count` or `statuses`. */
+  readonly field: string;
+  readonly actual: string;
+  readonly expected: string;
+}
+
+/** Returns the labels of the actual value and of the allowed values. */
+export function valueLabels({ oracle, requests }: ExperimentEvidence): readonly [actual: string, expected: string] {
+  if (oracle === 'race') return ['here', 'in either order'];
+  if (oracle === 'cache') return ['cached', 'fresh'];
+  const isAcknowledged = requests.every(({ status = 500 }) => status < 400);
+  return ['here', isAcknowledged ? 'without the fault' : 'with all or none of the request'];
+}
+
+/** Returns the differing cells, followed by the statuses of a race if no serial order has them. */
+export function differencesOf({ experiment, lanes }: EvidenceProof): readonly Difference[] {
+  const { oracle, cells, requests, expectedStatuses } = experiment;
+  const differences = cells.map(({ table, row, column = 'count', actual, expected }) => ({
+    place: row === '' ? table : `${table} ${row.startsWith('(') ? row : `(${row})`}`,
+    field: column,
+    actual,
+    expected: expected.join(' or '),
+  }));
+  const actual = requests.map(({ status }) => status ?? 'none').join(', ');
+  const expected = new Set(expectedStatuses.map((statuses) => statuses.join(', ')));
+  if (oracle !== 'race' || expected.size === 0 || expected.has(actual)) return differences;
+  const place = lanes.flatMap(({ label, request }) => (request ? label : [])).join(', ');
+  return [...differences, { place, field: 'status', actual, expected: [...expected].join(' or ') }];
+}
+
+/** Returns the setting in a syntax that is valid in both YAML and JavaScript, and the place where it belongs. */
+export function ignoreSetting({ experiment, isCompose }: EvidenceProof): { place: string; line: string } | undefined {
+  if (experiment.ignore.length === 0) return undefined;
+  const names = experiment.ignore.map((name) => (/^[ -&(-[\]-~]*$/.test(name) ? `'${name}'` : JSON.stringify(name)));
+  return {
+    place: isCompose ? 'under x-orrery' : 'to the settings',
+    line: `defaultChecks: { ignore: [${names.join(', ')}] }`,
+  };
+}
+
+export const capitalised = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);

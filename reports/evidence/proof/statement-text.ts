@@ -1,0 +1,36 @@
+/** Makes the statements of a proof readable: values replace placeholders, and long lists of columns are cut first. */
+import { shorten } from '../../base/shorten.ts';
+
+const LITERAL = String.raw`'(?:[^']|'')*'`;
+const PARAMETER = new RegExp(String.raw`\$(\d+) = (${LITERAL}|[^,']*)(?:, |$)`, 'gy');
+const PLACEHOLDER = new RegExp(String.raw`${LITERAL}|\$(\d+)`, 'g');
+
+/** Turns `where id = $1 [$1 = 7]` into `where id = 7`. A statement whose parameters are truncated stays as it is. */
+export function withValues(text: string): string {
+  const start = text.indexOf(' [$1 = ');
+  if (start < 0 || !text.endsWith(']')) return text;
+  const list = text.slice(start + 2, -1);
+  const parameters = [...list.matchAll(PARAMETER)];
+  if (parameters.map(([whole]) => whole).join('') !== list) return text;
+  const values = new Map(parameters.map(([, number, value]) => [number, value]));
+  return text.slice(0, start).replace(PLACEHOLDER, (whole, number?: string) => values.get(number) ?? whole);
+}
+
+/** The cuts that shorten an ORM's statement, starting with the one that loses least. */
+const CUTS: readonly (readonly [pattern: RegExp, replacement: string])[] = [
+  [/"public"\./g, ''],
+  [/ returning .*$/i, ''],
+  [/^(select) (?:(?! from ).){30,}? (from) /i, '$1 … $2 '],
+  [/"\w+"\.(?=")/g, ''],
+  [/^(insert into \S+) ?\([^()]{20,}\)/i, '$1 (…)'],
+];
+
+export const briefStatement = (text: string, width: number): string =>
+  shorten(
+    CUTS.reduce((rest, [pattern, put]) => (rest.length > width ? rest.replace(pattern, put) : rest), text),
+    width,
+  );
+
+/** Drops the command tag before a single row: `SELECT 1: (7)` becomes `(7)`. */
+export const briefResult = (result: string): string =>
+  result.replace(/^SELECT 1: /, '').replace(/^SELECT 0$/, 'no rows');

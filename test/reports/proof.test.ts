@@ -1,0 +1,186 @@
+import { describe, expect, test } from '@jest/globals';
+import { leadingVerdict } from '../../reports/analysis/headline.ts';
+import { ignoreSetting } from '../../reports/evidence/proof/outcome-text.ts';
+import { briefStatement, withValues } from '../../reports/evidence/proof/statement-text.ts';
+import { evidenceOf } from '../../reports/evidence/select.ts';
+import { evidenceLines } from '../../reports/evidence/text.ts';
+import { htmlReport, markdownReport, textReport } from '../../reports/index.ts';
+import { parse } from 'yaml';
+import { call, proofRun, request, stepOf, timeOf } from './proof-run.ts';
+
+const read = (ms, from, of) =>
+  call(ms, from, 10, 'SELECT FROM accounts', 'select balance from accounts where id = $1 [$1 = 7]', 'SELECT 1: (50)', {
+    of,
+  });
+const write = (ms, from, of, more) =>
+  call(ms, from, 12, 'UPDATE accounts', 'update accounts set balance = $1 [$1 = 60]', 'UPDATE 1', { of, ...more });
+const polls = [-2000, -1000, 3, 1000, 2000].flatMap((ms) => [
+  call(ms, 'worker', 40, 'BEGIN', 'begin', 'BEGIN'),
+  call(ms + 0.3, 'worker', 41, 'SELECT FROM outbox', 'select * from outbox', 'SELECT 0'),
+  call(ms + 0.6, 'worker', 42, 'COMMIT', 'commit', 'COMMIT'),
+]);
+const cell = { table: 'accounts', row: 'id = 7', column: 'balance', actual: '60', expected: ['70'] };
+
+function race({ body = '{"amount":10}', calls = [], edit = (one) => one, more, ...experiment } = {}) {
+  const [staleRead, staleWrite] = [read(1, 'api-1', 1), write(2, 'api-1', 1)];
+  const requests = [
+    request(-500, -490, 'api-1', 'POST /accounts', '201 Created'),
+    request(0, 9, 'api-1', `POST /deposits ${body}`, '200 OK'),
+    request(3, 6, 'api-2', `POST /deposits ${body}`, '200 OK'),
+  ];
+  const all = [staleRead, staleWrite, read(4, 'api-2', 2), write(5, 'api-2', 2), ...polls, ...calls];
+  const evidence = {
+    oracle: 'race',
+    gate: { ...stepOf(staleWrite), action: 'hold', until: timeOf(7) },
+    staleRead: stepOf(staleRead),
+    staleWrite: stepOf(staleWrite),
+    cells: [cell],
+    ...experiment,
+  };
+  return proofRun(requests, all.map(edit), evidence, more);
+}
+
+const callsOf = (result) =>
+  evidenceOf(result)
+    .events.filter(({ kind }) => kind === 'call')
+    .map(({ lane, frames, marks = [] }) => [lane, frames[0]?.line, ...marks]);
+const linesOf = (result) => evidenceLines(result, leadingVerdict(result)).map((line) => line.join(' '));
+const pageOf = (result) => htmlReport(result, { assets: { script: '', style: '' }, replayCommand: 'orrery replay r' });
+
+describe('the proof of a race', () => {
+  test('orders the calls by their effects, at the lines that use the wrapper, without the polls', () => {
+    const result = race();
+    expect(callsOf(result)).toEqual([
+      ['A', 10, 'stale read'],
+      ['B', 10],
+      ['B', 12],
+      ['A', 12, 'stale write', 'delayed'],
+    ]);
+    const { focus, proof } = evidenceOf(result);
+    expect(focus.line).toBe(12);
+    expect(proof.lanes.map(({ machine }) => machine)).toEqual(['api-1', 'api-2']);
+    expect(proof.preparation.map(({ text }) => text)).toEqual(['POST /accounts']);
+  });
+
+  test('assigns calls without causes or lines by their machines and times', () => {
+    const result = race({ edit: ({ of: _of, line: _line, ...rest }) => rest });
+    expect(callsOf(result).map(([lane]) => lane)).toEqual(['A', 'B', 'B', 'A']);
+  });
+
+  test('names the request that held a lock, and dates the waiting call by its end', () => {
+    const wait = { at: timeOf(5.1), until: timeOf(8), reason: 'a row lock', isLock: true, holders: ['api-1:1'] };
+    const waited = { at: timeOf(5.1), node: 'db', session: 'api-2:2', text: 'update', row: 0, waits: [wait] };
+    const { events } = evidenceOf(race({ more: { serviceRequests: { requests: [waited], omitted: 0 } } }));
+    expect(events.findLast(({ kind }) => kind === 'call')).toMatchObject({
+      lane: 'B',
+      notes: [expect.stringMatching(/row lock.* A$/)],
+    });
+  });
+
+  test('keeps the stale calls within 14 lines, however much else there is', () => {
+    const calls = Array.from({ length: 200 }, (_, i) =>
+      call(4 + i / 1000, 'api-2', 20, 'INSERT INTO log', `insert into log values (${i})`, 'INSERT 0 1', { of: 2 }),
+    );
+    const lines = linesOf(race({ calls, cells: Array(30).fill(cell) }));
+    expect(lines).toHaveLength(14);
+    expect(lines.flatMap((line) => /app\.js:1\d/.exec(line) ?? [])).toEqual([10, 10, 12, 12].map((n) => `app.js:${n}`));
+  });
+
+  test('shows the statuses only if no serial order has them', () => {
+    const has409 = (expectedStatuses) => linesOf(race({ expectedStatuses })).some((line) => line.includes('409'));
+    expect(has409([[200, 409]])).toBe(true);
+    expect(
+      has409([
+        [200, 409],
+        [200, 200],
+      ]),
+    ).toBe(false);
+  });
+
+  test('comes first in the HTML report, which has no sections about faults or load', () => {
+    const ids = [...pageOf(race()).matchAll(/<section id="([\w-]+)"/g)].map(([, id]) => id);
+    expect(ids).toEqual([
+      'evidence',
+      'cells',
+      'remedy',
+      'code',
+      'steps',
+      'space-time',
+      'events',
+      'checks',
+      'environment',
+    ]);
+    const entry = { result: race(), replayCommand: 'orrery replay r' };
+    for (const text of [textReport([entry], { summary: true }), markdownReport(entry)])
+      expect(text).not.toMatch(/\bfaults?\b|120\.0000|p99/i);
+  });
+
+  test("keeps users' text as text", () => {
+    const text = '<img src=x>\u001b[2J';
+    const cells = [{ table: text, row: text, column: text, actual: text, expected: [text] }];
+    const result = race({ body: text, cells, remedy: text, diagnosis: text, ignore: [text] });
+    expect(pageOf(result)).not.toContain('<img');
+    expect(linesOf(result).join('')).not.toContain('\u001b');
+  });
+
+  test('prints a setting that YAML reads back', () => {
+    const ignore = ['audit', 'session:*', "it's.a\\b", 'größe'];
+    expect(parse(ignoreSetting({ experiment: { ignore } }).line)).toEqual({ defaultChecks: { ignore } });
+  });
+});
+
+describe('the proof of a fault', () => {
+  const order = [request(0, 2, 'api-1', 'POST /orders', '201 Created')];
+  const lost = { outcome: 'reset', reason: 'ECONNRESET' };
+  const charge = (ms, more) =>
+    call(ms, 'worker', 30, 'POST /charges', 'POST /charges {}', '200', { to: 'pay', ...more });
+  const fault = (calls, gated, action) =>
+    proofRun(order, [...calls, ...polls], { oracle: 'fault', gate: { ...stepOf(gated), action }, cells: [cell] });
+
+  test("marks the call of a job that ran again, in the job's own lane", () => {
+    const first = charge(5, lost);
+    expect(callsOf(fault([write(1, 'api-1', 0), first, charge(2005)], first, 'lose reply'))).toEqual([
+      ['A', 12],
+      ['worker', 30, 'reply lost'],
+      ['worker', 30, 'repeated'],
+    ]);
+  });
+
+  test('does not call the retry of a dropped call a repetition', () => {
+    const first = charge(5, lost);
+    const result = fault([first, charge(2005)], first, 'drop');
+    expect(callsOf(result).map(([, , mark]) => mark)).toEqual(['dropped', undefined]);
+    expect(evidenceOf(result).proof.account).toHaveLength(1);
+    expect(evidenceOf(fault([first], first, 'drop')).proof.account).toHaveLength(2);
+  });
+
+  test.each([
+    ['drop', false],
+    ['lose reply', true],
+  ])('counts the writes of a transaction only if it was committed: %s', (action, isRepeated) => {
+    const attempt = (ms, more) => [
+      call(ms, 'worker', 31, 'BEGIN', 'begin', 'BEGIN'),
+      write(ms + 1, 'worker'),
+      call(ms + 2, 'worker', 33, 'COMMIT', 'commit', 'COMMIT', more),
+    ];
+    const first = attempt(10, lost);
+    const calls = callsOf(fault([...first, ...attempt(2010)], first[2], action));
+    expect(calls).toHaveLength(6);
+    expect(calls.flat().includes('repeated')).toBe(isRepeated);
+  });
+});
+
+test.each([
+  [
+    "set a = $2, b = '$1' where id = $1 [$1 = 7, $2 = 'x, $3 = ''$1''']",
+    "set a = 'x, $3 = ''$1''', b = '$1' where id = 7",
+  ],
+  ["set a = $1 [$1 = 'cut off…]", "set a = $1 [$1 = 'cut off…]"],
+  ['GET price:$1', 'GET price:$1'],
+])('puts the values into %s', (text, expected) => expect(withValues(text)).toBe(expected));
+
+test("keeps the table and the condition of an ORM's long statement", () => {
+  const columns = ['id', 'name', 'price', 'stock'].map((name) => `"public"."Item"."${name}"`).join(', ');
+  const text = `SELECT ${columns} FROM "public"."Item" WHERE "public"."Item"."id" = 7`;
+  expect(briefStatement(text, 60)).toBe('SELECT … FROM "Item" WHERE "Item"."id" = 7');
+});
