@@ -23,7 +23,8 @@ export function outcomeOf({ status, expectation, verdicts }: RunResult): RunOutc
 /** Returns what the checks found, followed by the expectation if the run missed one that is not obvious. */
 export function outcomeDetail(result: RunResult): string {
   const { met, text } = result.expectation;
-  const found = withWritesReached(result.verdicts.length === 0 ? 'no checks' : verdictSummary(result), result.sessions);
+  const sessions = result.experiment === undefined ? result.sessions : [];
+  const found = withWritesReached(result.verdicts.length === 0 ? 'no checks' : verdictSummary(result), sessions);
   if (result.baseline === true) return `${found} (baseline without faults)`;
   if (met || text === 'holds') return found;
   return `${found}; ${text.replace(/^violates /, 'expected to violate: ').replace(/^may violate /, 'allowed to violate only: ')}`;

@@ -4,8 +4,8 @@ import { table } from '../base/html-table.ts';
 import { html, isolated, withCode, type Markup } from '../base/markup.ts';
 import { counted, instant, length } from '../base/quantity.ts';
 import { excerptsOf, locationOf } from '../evidence/excerpts.ts';
-import { capitalised, differencesOf, ignoreSetting, valueLabels } from '../evidence/proof/outcome-text.ts';
-import { briefStatement } from '../evidence/proof/statement-text.ts';
+import { capitalised, differencesOf, ignoreSetting, senderText, valueLabels } from '../evidence/proof/outcome-text.ts';
+import { briefStatement, briefValues } from '../evidence/proof/statement-text.ts';
 import { abridged, excerptPart, frameLinks } from './evidence-section.ts';
 
 const MAX_COLUMNS = 3;
@@ -57,7 +57,7 @@ const laneHeading = ({ label, machine, request }: EvidenceLane): Markup =>
       request === undefined
         ? html`<span class="quiet">background work</span>`
         : html`<strong>${isolated(request.route)}</strong> → ${request.status ?? 'no response'}
-            <span class="quiet">${isolated(request.user)}${machine && html` on ${isolated(machine)}`}</span>`
+            <span class="quiet">${isolated(senderText(request.user, machine))}</span>`
     }
   </p>`;
 
@@ -74,7 +74,7 @@ function eventItem(event: EvidenceEvent, column: number, start: number): Markup 
       <b class="lane">${isolated(lane)}</b>
       ${marks.map((mark) => html`<strong class="tag">${mark}</strong> `)}
       <span class="what" title="${where}${brief !== text && `: ${text}`}">${abridged(brief, TEXT_WIDTH)}</span>
-      ${hasResult && html`<span class="result">→ ${abridged(outcome, VALUE_WIDTH)}</span>`}
+      ${hasResult && html`<span class="result" title="${outcome}">→ ${abridged(briefValues(outcome), VALUE_WIDTH)}</span>`}
       ${notes.map((note) => html`<span class="note">${isolated(note)}</span>`)} ${frameLinks(frames.slice(0, 1))}
     </div>
   </li>`;
@@ -96,8 +96,8 @@ function differencePart(proof: EvidenceProof): Markup | false {
   const all = differencesOf(proof);
   const rows = all
     .slice(0, MAX_DIFFERENCES)
-    .map(({ place, field, actual, expected }) => [
-      html`<strong>${isolated(field)}</strong> <span class="quiet">${abridged(place, TEXT_WIDTH)}</span>`,
+    .map(({ name, place, actual, expected }) => [
+      html`<strong>${isolated(name)}</strong> <span class="quiet">${abridged(briefValues(place), TEXT_WIDTH)}</span>`,
       abridged(actual, VALUE_WIDTH),
       abridged(expected, VALUE_WIDTH),
     ]);

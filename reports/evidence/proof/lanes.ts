@@ -3,7 +3,7 @@ import type { EvidenceLane } from '../../../sim/run/evidence.ts';
 import type { ProgramCall } from '../../../sim/trace/call-log.ts';
 import type { ExperimentEvidence } from '../../../sim/world/experiment.ts';
 import { formatRequest } from '../../analysis/operation-text.ts';
-import { endOf, hasFailed, indexBy, isRead, objectOf, textOf, type CallGraph } from '../call-graph.ts';
+import { endOf, hasFailed, indexBy, isRead, isWrite, objectOf, textOf, type CallGraph } from '../call-graph.ts';
 import { isControl, transactionsOf } from './transactions.ts';
 
 export interface Lane extends EvidenceLane {
@@ -52,8 +52,23 @@ export function lanesOf(
   const jobs = indexBy(withoutPolling(background, graph, experiment, marked), ({ from }) => from);
   return [
     ...requests.map((lane) => ({ ...lane, calls: [...lane.calls, ...(adopted.get(lane) ?? [])].sort(byId) })),
-    ...[...jobs].map(([machine, calls]) => ({ label: machine, machine, calls })),
+    ...[...jobs]
+      .filter(([, calls]) => isInvolved(calls, experiment, marked))
+      .map(([machine, calls]) => ({ label: machine, machine, calls })),
   ];
+}
+
+/** A job that only follows from a race would distract from it. */
+function isInvolved(
+  calls: readonly ProgramCall[],
+  { oracle, cells }: ExperimentEvidence,
+  marked: ReadonlySet<ProgramCall>,
+): boolean {
+  const contested = [cells[0]?.table, ...[...marked].map(objectOf)].filter((name) => name !== undefined);
+  return (
+    oracle !== 'race' ||
+    calls.some((call) => marked.has(call) || (isWrite(call) && contested.includes(objectOf(call) ?? '')))
+  );
 }
 
 const byId = (a: ProgramCall, b: ProgramCall): number => a.id - b.id;

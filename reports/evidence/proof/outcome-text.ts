@@ -3,10 +3,10 @@ import type { EvidenceProof } from '../../../sim/run/evidence.ts';
 import type { ExperimentEvidence } from '../../../sim/world/experiment.ts';
 
 export interface Difference {
-  /** The table and row, or the requests. */
+  /** A table, one of its columns, or the statuses. */
+  readonly name: string;
+  /** The row or the requests. It can be empty. */
   readonly place: string;
-  /** The column, `count` or `statuses`. */
-  readonly field: string;
   readonly actual: string;
   readonly expected: string;
 }
@@ -22,18 +22,24 @@ export function valueLabels({ oracle, requests }: ExperimentEvidence): readonly 
 /** Returns the differing cells, followed by the statuses of a race if no serial order has them. */
 export function differencesOf({ experiment, lanes }: EvidenceProof): readonly Difference[] {
   const { oracle, cells, requests, expectedStatuses } = experiment;
-  const differences = cells.map(({ table, row, column = 'count', actual, expected }) => ({
-    place: row === '' ? table : `${table} ${row.startsWith('(') ? row : `(${row})`}`,
-    field: column,
+  const differences = cells.map(({ table, row, column, actual, expected }) => ({
+    name: column === undefined ? table : `${table}${oracle === 'cache' ? ' ' : '.'}${column}`,
+    place: row,
     actual,
     expected: expected.join(' or '),
   }));
-  const actual = requests.map(({ status }) => status ?? 'none').join(', ');
-  const expected = new Set(expectedStatuses.map((statuses) => statuses.join(', ')));
+  const listed = (statuses: readonly (number | undefined)[]): string =>
+    statuses.map((one) => one || 'none').join(' and ');
+  const actual = listed(requests.map(({ status }) => status));
+  const expected = new Set(expectedStatuses.map(listed));
   if (oracle !== 'race' || expected.size === 0 || expected.has(actual)) return differences;
-  const place = lanes.flatMap(({ label, request }) => (request ? label : [])).join(', ');
-  return [...differences, { place, field: 'status', actual, expected: [...expected].join(' or ') }];
+  const place = lanes.flatMap(({ label, request }) => (request ? label : [])).join(' and ');
+  return [...differences, { name: 'statuses', place, actual, expected: [...expected].join(', or ') }];
 }
+
+/** Returns who sent a request and which instance handled it. The accounts of experiments are `first` and `second`. */
+export const senderText = (user: string, machine: string | undefined): string =>
+  `${/^(?:first|second)$/.test(user) ? `${user} user` : user}${machine === undefined ? '' : `, on ${machine}`}`;
 
 /** Returns the setting in a syntax that is valid in both YAML and JavaScript, and the place where it belongs. */
 export function ignoreSetting({ experiment, isCompose }: EvidenceProof): { place: string; line: string } | undefined {

@@ -92,9 +92,9 @@ function laneEvent(call: ProgramCall, lane: Lane, proof: Proof): EvidenceEvent {
   const { notes: _notes, isBad, ...event } = callEvent(graph, call, []);
   const locks = (graph.requestOf(call)?.waits ?? []).filter(({ isLock }) => isLock);
   const notes = locks.map((wait) => {
-    const holder = proof.lanes.find(
-      (other) => other !== lane && other.calls.some(({ session = '' }) => wait.holders?.includes(session)),
-    );
+    // Requests take turns on the connections of a pool, so the holder is the lane that used the connection last.
+    const last = graph.calls.findLast(({ at, session = '' }) => at <= wait.at && wait.holders?.includes(session));
+    const holder = proof.lanes.find(({ calls }) => last !== undefined && calls.includes(last));
     return waitText(wait) + (holder ? ` held by ${holder.label}` : '');
   });
   const marks = proof.marks.get(call);

@@ -3,8 +3,8 @@ import type { EvidenceEvent, EvidenceLane, EvidenceProof } from '../../../sim/ru
 import { shorten } from '../../base/shorten.ts';
 import { wrap } from '../../base/wrap.ts';
 import { locationOf } from '../excerpts.ts';
-import { capitalised, differencesOf, ignoreSetting, valueLabels } from './outcome-text.ts';
-import { briefStatement } from './statement-text.ts';
+import { capitalised, differencesOf, ignoreSetting, senderText, valueLabels } from './outcome-text.ts';
+import { briefStatement, briefValues } from './statement-text.ts';
 
 type Block = readonly [label: string, lines: readonly string[]];
 
@@ -14,6 +14,7 @@ const MAX_DIFFERENCES = 3;
 const WIDTH = 106;
 const TEXT_WIDTH = 60;
 const VALUE_WIDTH = 32;
+const PLACE_WIDTH = 44;
 
 export function proofBlocks(events: readonly EvidenceEvent[], proof: EvidenceProof): readonly Block[] {
   const { experiment, lanes, account } = proof;
@@ -34,7 +35,7 @@ export function proofBlocks(events: readonly EvidenceEvent[], proof: EvidencePro
 function requestLine({ label, machine, request }: EvidenceLane): readonly string[] {
   if (request === undefined) return [];
   const { text, status = 'no response', user } = request;
-  return [`${label}  ${shorten(text, TEXT_WIDTH)}  → ${status}  (${user}${machine ? ` on ${machine}` : ''})`];
+  return [`${label}  ${shorten(text, TEXT_WIDTH)}  → ${status}  (${senderText(user, machine)})`];
 }
 
 function orderLines(events: readonly EvidenceEvent[], room: number): readonly string[] {
@@ -45,7 +46,8 @@ function orderLines(events: readonly EvidenceEvent[], room: number): readonly st
   const rows = events
     .filter((event) => heaviest.includes(event))
     .map(({ lane = '', text, outcome, isBad, frames = [], marks = [], notes = [] }) => {
-      const result = outcome === undefined || outcome === text.toUpperCase() ? '' : shorten(outcome, VALUE_WIDTH);
+      const result =
+        outcome === undefined || outcome === text.toUpperCase() ? '' : shorten(briefValues(outcome), VALUE_WIDTH);
       const remarks = [...marks, ...notes];
       const call = [
         briefStatement(text, TEXT_WIDTH),
@@ -62,11 +64,12 @@ function orderLines(events: readonly EvidenceEvent[], room: number): readonly st
 }
 
 function differenceLines(proof: EvidenceProof): readonly string[] {
-  const [, label] = valueLabels(proof.experiment);
-  const lines = differencesOf(proof).map(
-    ({ place, field, actual, expected }) =>
-      `${shorten(place, TEXT_WIDTH)}: ${field} is ${shorten(actual, VALUE_WIDTH)}; ${label}: ${shorten(expected, VALUE_WIDTH)}`,
-  );
+  const [actualLabel, expectedLabel] = valueLabels(proof.experiment);
+  const prefix = proof.experiment.oracle === 'cache' ? `${actualLabel} ` : '';
+  const lines = differencesOf(proof).map(({ name, place, actual, expected }) => {
+    const subject = place === '' ? name : `${name} (${shorten(briefValues(place), PLACE_WIDTH)})`;
+    return `${subject}: ${prefix}${shorten(actual, VALUE_WIDTH)}; ${expectedLabel} ${shorten(expected, VALUE_WIDTH)}`;
+  });
   const hidden = lines.length - MAX_DIFFERENCES;
   return lines
     .slice(0, MAX_DIFFERENCES)

@@ -16,6 +16,12 @@ export function withValues(text: string): string {
   return text.slice(0, start).replace(PLACEHOLDER, (whole, number?: string) => values.get(number) ?? whole);
 }
 
+/** Keeps the start of each UUID, and each timestamp up to its seconds. */
+export const briefValues = (text: string): string =>
+  text
+    .replace(/\b([\da-f]{8})(?:-[\da-f]{4}){3}-[\da-f]{12}\b/g, '$1…')
+    .replace(/(\d\d:\d\d:\d\d)\.\d+(?:\+00\b|Z)/g, '$1…');
+
 /** The cuts that shorten an ORM's statement, starting with the one that loses least. */
 const CUTS: readonly (readonly [pattern: RegExp, replacement: string])[] = [
   [/"public"\./g, ''],
@@ -27,7 +33,7 @@ const CUTS: readonly (readonly [pattern: RegExp, replacement: string])[] = [
 
 export const briefStatement = (text: string, width: number): string =>
   shorten(
-    CUTS.reduce((rest, [pattern, put]) => (rest.length > width ? rest.replace(pattern, put) : rest), text),
+    CUTS.reduce((rest, [pattern, put]) => (rest.length > width ? rest.replace(pattern, put) : rest), briefValues(text)),
     width,
   );
 
