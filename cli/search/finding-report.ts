@@ -47,7 +47,8 @@ export function withPage(
   );
   const recorded = whole ?? repeatForPage(one, result, kind);
   const regression = regressionOf(finding, formatOf(one));
-  const explained = withEvidence(withServiceRequests(result, one.scenario, recorded), one.scenario, finding);
+  const logged = withServiceRequests(result, one.scenario, recorded);
+  const explained = withEvidence(logged, one.scenario, finding, formatOf(one).isCompose);
   const entry = {
     result: withSteps(explained, one.scenario, recorded),
     replayCommand,
