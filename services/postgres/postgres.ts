@@ -21,6 +21,7 @@ import { Server } from './server/server.ts';
 import { checkDatabase } from './sql/names.ts';
 import { withRecoveryGuards } from './sql/standby-bodies.ts';
 import { STANDBY_SQL } from './sql/standby.ts';
+import { ServerState } from './state/server-state.ts';
 
 /** The state after a set-up step. */
 interface SavedState {
@@ -91,6 +92,7 @@ export function postgres(options: PostgresOptions = {}): Service<PostgresHandle>
         machines: failover ? withStandby(machine, failover) : { [name]: machine },
         handle: handleOf(database, place),
         databases: () => readableDatabases(database, place),
+        states: [new ServerState(database, place)],
         save: (): SavedState => ({
           journal: recording ?? [],
           digest: hashOf(serialize(recording)),

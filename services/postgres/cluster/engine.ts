@@ -7,7 +7,7 @@ import { closeSync, openSync, rmSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate as nextPoll } from 'node:timers/promises';
 import type { Awaited, Clock, Engine, EngineConfig, LockWait, Login, Step } from '../engine/engine.ts';
-import { errorIn, errorMessage, fieldsOf, typeOf } from '../engine/wire.ts';
+import { errorIn, asBuffer, errorMessage, fieldsOf, message, typeOf } from '../engine/wire.ts';
 import { CLOCK_FILE, clockText } from '../virtual/install.ts';
 import { Backend } from './backend.ts';
 import { versionIn } from './binaries.ts';
@@ -20,6 +20,8 @@ import { createAccount, installFunctions, REPLY_FILE } from './setup.ts';
 
 const MAX_STATEMENT_SECONDS = 120;
 const MAX_POLL_MS = 50;
+/** These statements fail if the database has another session. */
+const DATABASE_DDL = /\b(?:create|alter|drop)\s+database\b/i;
 
 export class ServerEngine implements Engine {
   readonly #config: EngineConfig;
@@ -30,6 +32,9 @@ export class ServerEngine implements Engine {
   readonly #since = new WeakMap<Backend, string>();
   /** It includes backends that have ended, because their notifications can still arrive. */
   readonly #virtualPids = new Map<number, number>();
+  /** The sessions of `administer` by database, and whether the control connection has yet to see their commits. */
+  readonly #admins = new Map<string, Backend>();
+  #hasAdminCommits = false;
   #control!: Control;
   #image: Image | undefined;
   #reader: Backend | undefined;
@@ -113,6 +118,7 @@ export class ServerEngine implements Engine {
 
   async open(pid: number, login: Login, clock: Clock): Promise<Step> {
     await this.#prepare(clock);
+    await this.#freeConnection();
     this.#isUsed = this.#isChanged = true;
     const backend = new Backend(this.#cluster.socket, login);
     this.#backends.set(pid, backend);
@@ -124,6 +130,7 @@ export class ServerEngine implements Engine {
 
   async send(pid: number, input: Uint8Array, awaited: Awaited, clock: Clock): Promise<Step> {
     await this.#prepare(clock);
+    if (this.#admins.size > 0 && DATABASE_DDL.test(asBuffer(input).toString('latin1'))) await this.#closeAdmins();
     this.#backend(pid).send(input, awaited);
     return this.#step(pid);
   }
@@ -158,14 +165,31 @@ export class ServerEngine implements Engine {
     if (this.#readerDatabase !== login.parameters['database']) await this.#closeReader();
     this.#readerDatabase = login.parameters['database'];
     const reader = (this.#reader ??= new Backend(this.#cluster.socket, login));
-    await this.#settle(reader);
-    if (reader.state === 'idle') reader.takeOutput();
-    reader.send(input, 'ready');
-    for (await this.#settle(reader); reader.state === 'calling'; await this.#settle(reader))
-      this.#continue(reader, '=');
-    const output = reader.state === 'blocked' ? undefined : Buffer.concat(reader.takeOutput());
+    const output = await this.#runAside(reader, input);
     if (reader.state !== 'idle') await this.#closeReader();
     return output;
+  }
+
+  async administer(login: Login, sql: string, clock: Clock): Promise<Uint8Array | undefined> {
+    this.#setClock(clock);
+    this.#isChanged = this.#hasAdminCommits = true;
+    const database = login.parameters['database'] as string;
+    if (!this.#admins.has(database)) await this.#freeConnection();
+    const admin = this.#admins.get(database) ?? new Backend(this.#cluster.socket, login);
+    this.#admins.set(database, admin);
+    const output = await this.#runAside(admin, message('Q', sql));
+    if (admin.state !== 'idle') await this.#closeAdmins();
+    return output;
+  }
+
+  /** Runs messages in a session that the simulation does not see. Returns undefined if it has to wait for a lock. */
+  async #runAside(backend: Backend, input: Uint8Array): Promise<Uint8Array | undefined> {
+    await this.#settle(backend);
+    if (backend.state === 'idle') backend.takeOutput();
+    backend.send(input, 'ready');
+    for (await this.#settle(backend); backend.state === 'calling'; await this.#settle(backend))
+      this.#continue(backend, '=');
+    return backend.state === 'blocked' ? undefined : Buffer.concat(backend.takeOutput());
   }
 
   async snapshot(): Promise<void> {
@@ -177,6 +201,7 @@ export class ServerEngine implements Engine {
 
   async restart(how: 'reset' | 'crash' | 'shutdown'): Promise<void> {
     await this.#closeReader();
+    await this.#closeAdmins();
     if (!(how === 'reset' ? this.#isChanged : this.#isUsed)) return;
     if (how === 'crash') await this.#control.flushWal();
     await this.#stop(how === 'shutdown' ? 'SIGINT' : 'SIGQUIT');
@@ -297,7 +322,19 @@ export class ServerEngine implements Engine {
 
   async #prepare(clock: Clock): Promise<void> {
     if (this.#reader !== undefined) await this.#closeReader();
+    if (this.#hasAdminCommits) await this.#control.hasCommitted();
+    this.#hasAdminCommits = false;
     this.#setClock(clock);
+  }
+
+  /** The sessions of `administer` use the connections that the clients leave free. */
+  async #freeConnection(): Promise<void> {
+    if (this.#backends.size + this.#admins.size >= this.#config.maxConnections) await this.#closeAdmins();
+  }
+
+  async #closeAdmins(): Promise<void> {
+    for (const admin of this.#admins.values()) await admin.end();
+    this.#admins.clear();
   }
 
   async #closeReader(): Promise<void> {

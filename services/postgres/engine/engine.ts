@@ -87,6 +87,11 @@ export interface Engine {
    * backends. Returns the output, or undefined if the session would have to wait for another one.
    */
   read(login: Login, input: Uint8Array, clock: Clock): Promise<Uint8Array | undefined>;
+  /**
+   * Runs a simple query like `read`, but it may write, and its commits are not those of any step. The session of each
+   * database usually stays open between calls.
+   */
+  administer(login: Login, sql: string, clock: Clock): Promise<Uint8Array | undefined>;
   /** Makes the current data the state to which `reset` returns. It is called once, with no backend open. */
   snapshot(): Promise<void>;
   /** Ends all backends. `crash` and `shutdown` keep the committed data, and `reset` returns to the snapshot. */

@@ -6,7 +6,8 @@ import { StateUnavailable } from '../../base/final-state.ts';
 import type { Database } from '../server/database.ts';
 import { handleOf } from './handle.ts';
 
-const NAMES = 'select datname from pg_catalog.pg_database where datallowconn and not datistemplate order by 1';
+export const DATABASE_NAMES =
+  'select datname from pg_catalog.pg_database where datallowconn and not datistemplate order by 1';
 
 export function readableDatabases(database: Database, place: ServicePlace): ReadableDatabase[] {
   const queryOf =
@@ -21,6 +22,6 @@ export function readableDatabases(database: Database, place: ServicePlace): Read
         throw error;
       }
     };
-  const names = (queryOf(database.config.database)(NAMES) ?? []).map((row) => row['datname'] as string);
+  const names = (queryOf(database.config.database)(DATABASE_NAMES) ?? []).map((row) => row['datname'] as string);
   return names.map((name) => ({ host: place.name, name, query: queryOf(name) }));
 }

@@ -45,13 +45,49 @@ const DECODERS: Readonly<Record<number, (text: string) => unknown>> = {
 /** `elementType` is given for an array. */
 export function decodeValue(text: string | null, type: number, elementType?: number): unknown {
   if (text === null) return null;
-  if (elementType === undefined) return (DECODERS[type] ?? String)(text);
+  return elementType === undefined ? decoderOf(type)(text) : decodeArray(text, decoderOf(elementType));
+}
+
+const decoderOf = (type: number): ((text: string) => unknown) => DECODERS[type] ?? String;
+
+function decodeArray(text: string, decode: (text: string) => unknown): unknown {
   const open: unknown[][] = [[]];
   for (const [token, quoted] of text.slice(text.indexOf('{')).matchAll(/[{}]|"((?:[^"\\]|\\.)*)"|[^{},]+/gs)) {
     const list = open.at(-1) as unknown[];
     if (token === '}') open.pop();
     else if (token === '{') open.push((list[list.length] = []));
-    else list.push(decodeValue(token === 'NULL' ? null : (quoted?.replace(/\\(.)/gs, '$1') ?? token), elementType));
+    else list.push(token === 'NULL' ? null : decode(quoted?.replace(/\\(.)/gs, '$1') ?? token));
   }
   return open[0]?.[0];
+}
+
+const finite = (text: string): number | string => (Number.isFinite(Number(text)) ? Number(text) : text);
+
+const isoTime = (text: string): string => text.replace(/^(\d{4}-\d\d-\d\d) ([\d:.]+)(?:\+00)?$/, '$1T$2Z');
+
+/** Quotes the numbers that parsing would round. Any 17 digits that print as they were given are a double. */
+function exactJson(text: string): unknown {
+  const isExact = (token: string): boolean =>
+    String(Number(token)) === token || (typeof numeric(token) === 'number' && Number.isFinite(Number(token)));
+  const exact = (token: string): string => (token.startsWith('"') || isExact(token) ? token : `"${token}"`);
+  return JSON.parse(text.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g, exact));
+}
+
+const JSON_DECODERS: typeof DECODERS = {
+  17: String,
+  20: (text) => (Number.isSafeInteger(Number(text)) ? Number(text) : text),
+  114: exactJson,
+  3802: exactJson,
+  700: finite,
+  701: finite,
+  1114: isoTime,
+  1184: isoTime,
+  1700: (text) => (/\d/.test(text) ? numeric(text) : text),
+};
+
+/** Returns a value as JSON data without rounding it. Times must be in UTC. `type` is that of an array's elements. */
+export function jsonValue(text: string | null, type: number, isArray: boolean): unknown {
+  if (text === null) return null;
+  const decode = JSON_DECODERS[type] ?? decoderOf(type);
+  return isArray && text.endsWith('}') ? decodeArray(text, decode) : decode(text);
 }

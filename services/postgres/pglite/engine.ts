@@ -124,6 +124,10 @@ class PgliteEngine implements Engine {
     });
   }
 
+  administer(): Promise<undefined> {
+    return Promise.reject(new Error('PGlite has one session'));
+  }
+
   async snapshot(): Promise<void> {
     this.#initialSettings = [...this.#sharing.customSettings];
     await this.#backend.snapshot();

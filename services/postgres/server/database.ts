@@ -31,6 +31,9 @@ export class Database {
   readonly failover: Failover | undefined;
   /** Counts the restarts of the engine. Each ends the sessions of both the primary and the standby. */
   generation = 0;
+  /** Counts the engine's recoveries from a crash, and its returns to the initial data. */
+  crashes = 0;
+  resets = 0;
   /** Whether a crash could lose a commit with `synchronous_commit = off`. */
   hasUnsafeCommits = false;
   /** Whether clients have committed anything, and whether they have run DDL. */
@@ -112,6 +115,8 @@ export class Database {
       this.hasCommits = false;
     }
     if (this.restart !== undefined) this.engine.call('restart', this.restart);
+    if (this.restart === 'crash') this.crashes++;
+    if (this.restart === 'reset') this.resets++;
     this.restart = undefined;
     this.sessions = () => '[]';
     for (const { backends } of this.#members.values()) backends.clear();

@@ -1,0 +1,134 @@
+/** Saves, compares and restores the tables of all databases of a server within a run. */
+import {
+  UnrestorableState,
+  type Change,
+  type SavedState,
+  type ServiceState,
+} from '../../../programs/clients/load/service-state.ts';
+import type { ServicePlace } from '../../../programs/hosting/service.ts';
+import { EngineFailure } from '../bridge/bridge.ts';
+import { ADMIN } from '../cluster/configuration.ts';
+import { errorIn, messagesOf, textRows } from '../engine/wire.ts';
+import { DATABASE_NAMES } from '../handle/readable.ts';
+import type { Database } from '../server/database.ts';
+import type { Table } from './catalog.ts';
+import { changesOf } from './row-changes.ts';
+import { TrackedDatabase, type Run } from './tracked-database.ts';
+import { ADMIN_SETTINGS } from './undo-log.ts';
+
+/** The states that were saved with one schema. */
+interface Series {
+  readonly databases: ReadonlyMap<string, TrackedDatabase>;
+  /** The names of tables that occur in several databases. */
+  readonly clashes: ReadonlySet<string>;
+  /** The states that can be restored. The position of each is its level in the databases. */
+  readonly states: SavedState[];
+  /** The server's counters when the series began. */
+  readonly crashes: number;
+  readonly resets: number;
+}
+
+export class ServerState implements ServiceState {
+  readonly kind = 'tables';
+  readonly #server: Database;
+  readonly #place: ServicePlace;
+  #series: Series | undefined;
+
+  constructor(server: Database, place: ServicePlace) {
+    this.#server = server;
+    this.#place = place;
+  }
+
+  /** After a change that cannot be undone, a new series begins. Only the earlier states are lost. */
+  save(): SavedState {
+    const series =
+      this.#series === undefined || this.#lossOf(this.#series) !== undefined ? this.#begin() : this.#series;
+    const level = series.states.length;
+    const update = (): void => {
+      if (series.states[level] !== state) throw new UnrestorableState('an older state has been restored');
+      const loss = this.#lossOf(series);
+      if (loss !== undefined) throw new UnrestorableState(`${loss} since the state was saved`);
+    };
+    const state: SavedState = {
+      changes: (): Change[] => {
+        update();
+        return [...series.databases].flatMap(([name, database]) =>
+          changesOf(database.changesSince(level), (table) => nameOf(series, name, table)),
+        );
+      },
+      restore: (): void => {
+        update();
+        series.states.splice(level + 1);
+        for (const database of series.databases.values()) database.restore(level);
+      },
+    };
+    for (const database of series.databases.values()) {
+      // A save or a restore that has failed can leave levels behind.
+      database.forget(level);
+      database.save();
+    }
+    series.states.push(state);
+    return state;
+  }
+
+  skipIdsTo(first: number): void {
+    for (const database of (this.#series ?? this.#begin()).databases.values()) database.skipIdsTo(first);
+  }
+
+  #begin(): Series {
+    const { config, crashes, resets } = this.#server;
+    const names = this.#runIn(config.database)(DATABASE_NAMES).flat() as string[];
+    const databases = new Map(names.map((name) => [name, new TrackedDatabase(this.#runIn(name))]));
+    const seen = new Set<string>();
+    const clashes = new Set<string>();
+    for (const { tables } of databases.values())
+      for (const name of new Set([...tables.values()].map((table) => table.name)))
+        (seen.has(name) ? clashes : seen).add(name);
+    return (this.#series = { databases, clashes, states: [], crashes, resets });
+  }
+
+  /** Reads the logs, and returns the reason for which the states of the series cannot be restored, if there is one. */
+  #lossOf({ databases, crashes, resets }: Series): string | undefined {
+    if (this.#server.resets !== resets) return 'the disk was wiped';
+    const all = [...databases.values()];
+    const unlogged =
+      this.#server.crashes === crashes
+        ? undefined
+        : all.flatMap(({ tables }) => [...tables.values()]).find(({ isUnlogged }) => isUnlogged);
+    if (unlogged !== undefined) return `a crash has emptied the unlogged table ${unlogged.name}`;
+    // The main database comes first, because it reports that another one was dropped.
+    for (const database of [databases.get(this.#server.config.database) ?? [], all].flat().filter(isFirst)) {
+      database.update();
+      if (database.loss !== undefined) return database.loss;
+    }
+    return undefined;
+  }
+
+  #runIn(database: string): Run {
+    const server = this.#server;
+    const login = { parameters: { ...ADMIN_SETTINGS, user: ADMIN, database }, password: undefined };
+    return (sql) => {
+      if (server.config.kind === 'pglite')
+        throw new UnrestorableState('PGlite has one session, so experiments need a real PostgreSQL. Install it');
+      if (server.host === undefined || !server.isRunning) throw new UnrestorableState('the server is down');
+      const now = this.#place.epoch + this.#place.now();
+      let output: Uint8Array | undefined;
+      try {
+        output = server.engine.call('administer', login, sql, { transaction: now, statement: now, now });
+      } catch (error) {
+        throw error instanceof EngineFailure ? new UnrestorableState(error.message) : error;
+      }
+      if (output === undefined)
+        throw new UnrestorableState(`an open transaction holds a lock in the database ${database}`);
+      const messages = messagesOf(output);
+      const error = errorIn(messages);
+      if (error !== undefined) throw new UnrestorableState(`the database ${database} reports: ${error['M']}`);
+      return textRows(messages);
+    };
+  }
+}
+
+const isFirst = <T>(one: T, at: number, all: readonly T[]): boolean => all.indexOf(one) === at;
+
+const nameOf = ({ clashes }: Series, database: string, { name }: Table): string =>
+  clashes.has(name) ? `${database}.${name}` : name;

@@ -1,0 +1,177 @@
+/** Follows the changes of one database, and undoes them. */
+import { UnrestorableState } from '../../../programs/clients/load/service-state.ts';
+import { DEFINITIONS, SEARCH_PATH, SEQUENCES, TABLES, UNWATCHED, type Table } from './catalog.ts';
+import { compactionSql, orderSql, reorderSql, undoSql } from './restore-sql.ts';
+import { copiesOf, countRow, sumOf, type RowCounts } from './row-changes.ts';
+import { DDL_ENTRY, INSTALL, LOSS_ENTRY, MAX_MEGABYTES, MAX_ROWS, SHRINK_LOG, TAKE_ENTRIES } from './undo-log.ts';
+
+/**
+ * Runs statements in one transaction, and returns the rows of all of them.
+ * @throws UnrestorableState
+ */
+export type Run = (sql: string) => (string | null)[][];
+
+/** Autovacuum is off, so a table or the log is compacted when it has at least this many dead rows. */
+const MAX_DEAD_ROWS = 1_000;
+const BYTES_PER_ROW = 100;
+/** Rows that are written in order can still land in the free space of an earlier page. */
+const REORDER_ATTEMPTS = 3;
+
+const TOO_LARGE = `more than ${MAX_ROWS} rows or ${MAX_MEGABYTES} MB have changed`;
+
+/** A saved state. */
+interface Level {
+  /** The changes between this state and the next one, or the present. */
+  counts: RowCounts;
+  /** The results of `orderSql`. */
+  readonly orders: ReadonlyMap<Table, string | null>;
+}
+
+export class TrackedDatabase {
+  readonly tables: ReadonlyMap<string, Table>;
+  /** The reason for which the log no longer describes the changes. */
+  loss: string | undefined;
+  readonly #run: Run;
+  readonly #searchPath: string;
+  readonly #sequences: readonly string[][];
+  readonly #definitions: ReadonlyMap<string, string>;
+  readonly #unwatched: readonly (string | null)[];
+  readonly #levels: Level[] = [];
+  readonly #deadRows = new Map<Table, number>();
+  /** The tables whose rows may have moved since the last save or restore, even if their values are the same. */
+  readonly #moved = new Set<Table>();
+  #deadEntries = 0;
+
+  constructor(run: Run) {
+    this.#run = run;
+    run(INSTALL);
+    const tables = run(TABLES).map(([json]) => JSON.parse(json as string) as Table);
+    this.tables = new Map(tables.map((table) => [table.oid, table]));
+    this.#searchPath = run(SEARCH_PATH)[0]?.[0] as string;
+    this.#sequences = run(SEQUENCES) as string[][];
+    this.#definitions = this.#readDefinitions();
+    this.#unwatched = run(UNWATCHED.sql)[0] ?? [];
+  }
+
+  /** Reads the log. Call it before each of the other methods. */
+  update(): void {
+    if (this.loss !== undefined) return;
+    const [unwatched = [], ...entries] = this.#run(`${UNWATCHED.sql};${TAKE_ENTRIES}`);
+    const counts = this.#levels.at(-1)?.counts ?? (new Map() as RowCounts);
+    for (const [relation, removed, added] of entries) {
+      if (relation === null) this.loss ??= TOO_LARGE;
+      else if (relation === LOSS_ENTRY) this.loss ??= removed as string;
+      const table = this.tables.get(relation as string);
+      if (table === undefined) continue;
+      if (typeof added === 'string') countRow(counts, table, added, 1);
+      if (typeof removed === 'string') countRow(counts, table, removed, -1);
+      if (typeof removed === 'string') this.#moved.add(table);
+      this.#addDeadRows(table, 1);
+    }
+    if ([...counts.values()].reduce((sum, { size }) => sum + size, 0) > 2 * MAX_ROWS) this.loss ??= TOO_LARGE;
+    const changed = UNWATCHED.objects.find((_, i) => unwatched[i] !== this.#unwatched[i]);
+    if (changed !== undefined) this.loss ??= `${changed} has changed`;
+    if (entries.some(([relation]) => relation === DDL_ENTRY)) this.#checkDefinitions();
+    this.#deadEntries += entries.length;
+    if (this.#deadEntries >= MAX_DEAD_ROWS && this.#attempt(SHRINK_LOG) !== undefined) this.#deadEntries = 0;
+  }
+
+  /** Adds a level. The first one has the number 0. */
+  save(): void {
+    const last = this.#levels.at(-1);
+    const tables = [...(last === undefined ? this.tables.values() : new Set([...last.counts.keys(), ...this.#moved]))];
+    const read = tables.length === 0 ? [] : this.#run(tables.map(orderSql).join(';'));
+    const orders = new Map(last?.orders);
+    tables.forEach((table, i) => orders.set(table, read[i]?.[0] ?? null));
+    this.#levels.push({ counts: new Map(), orders });
+    this.#moved.clear();
+  }
+
+  /** Removes the levels from a number on. Their changes remain. */
+  forget(level: number): void {
+    const kept = this.#levels[level - 1];
+    if (kept !== undefined) kept.counts = this.changesSince(level - 1);
+    this.#levels.splice(level);
+  }
+
+  changesSince(level: number): RowCounts {
+    return sumOf(this.#levels.slice(level).map(({ counts }) => counts));
+  }
+
+  /** Returns to a level, and removes the later ones. */
+  restore(level: number): void {
+    const saved = this.#levels[level] as Level;
+    const counts = this.changesSince(level);
+    if (counts.size > 0) this.#run(undoSql(counts, this.#searchPath));
+    saved.counts = new Map();
+    for (const [table, rows] of counts) if (copiesOf(rows, -1).length > 0) this.#moved.add(table);
+    for (const { orders } of this.#levels.splice(level + 1))
+      for (const [table, order] of orders)
+        if (!counts.has(table) && order !== saved.orders.get(table)) this.#moved.add(table);
+    for (const table of this.#moved) this.#reorder(table, saved.orders.get(table) ?? null);
+    this.#moved.clear();
+    for (const [table, dead] of this.#deadRows)
+      if (dead >= Math.max(MAX_DEAD_ROWS, table.bytes / BYTES_PER_ROW)) this.#compact(table);
+  }
+
+  /** The values keep their spacing. Sessions discard the values that they have cached if a sequence is altered. */
+  skipIdsTo(first: number): void {
+    const fitting = this.#sequences.filter(
+      ([, , increment, , largest]) => first + Number(increment) <= Number(largest),
+    );
+    if (fitting.length === 0) return;
+    const column = (at: number): string => `'{${fitting.map((sequence) => sequence[at]).join()}}'`;
+    const advance = `select count(setval(id, last + (${first} - 1 - last) / step * step)) from (
+select id, step, coalesce(pg_sequence_last_value(id), nextval(id)) as last
+from unnest(${column(0)}::oid[], ${column(2)}::int8[]) s(id, step) offset 0) s where last < ${first}`;
+    const cached = fitting.filter(([, , , cache]) => cache !== '1');
+    this.#run([advance, ...cached.map(([, name, , cache]) => `alter sequence ${name} cache ${cache}`)].join(';'));
+  }
+
+  #readDefinitions(): Map<string, string> {
+    return new Map(this.#run(DEFINITIONS) as [string, string][]);
+  }
+
+  #checkDefinitions(): void {
+    const before = this.#definitions;
+    const known = this.loss;
+    // The entry is gone, so a query that fails must not leave the change unnoticed.
+    this.loss ??= 'DDL has run';
+    const now = this.#readDefinitions();
+    const changed = [...new Set([...before.keys(), ...now.keys()])].filter((one) => before.get(one) !== now.get(one));
+    // A new table comes with its sequences.
+    const object = changed.find((one) => !one.startsWith('the sequence')) ?? changed[0];
+    if (object === undefined) this.loss = known;
+    else if (!before.has(object)) this.loss = `${object} was created`;
+    else this.loss = now.has(object) ? `${object} has changed` : `${object} was dropped`;
+  }
+
+  #reorder(table: Table, order: string | null): void {
+    if (order === null || !order.includes(',')) return;
+    for (let attempt = 0; attempt < REORDER_ATTEMPTS; attempt++) {
+      const rows = this.#attempt(reorderSql(table, order, this.#searchPath));
+      this.#addDeadRows(table, order.split(',').length);
+      if (rows === undefined || rows[0]?.[0] === order) return;
+      if (attempt > 0) this.#compact(table);
+    }
+  }
+
+  #compact(table: Table): void {
+    for (const sql of compactionSql(table, this.#searchPath)) this.#attempt(sql);
+    this.#deadRows.delete(table);
+  }
+
+  #addDeadRows(table: Table, count: number): void {
+    this.#deadRows.set(table, (this.#deadRows.get(table) ?? 0) + count);
+  }
+
+  /** Runs statements that the data does not depend on. An open transaction can prevent them. */
+  #attempt(sql: string): ReturnType<Run> | undefined {
+    try {
+      return this.#run(sql);
+    } catch (error) {
+      if (error instanceof UnrestorableState) return undefined;
+      throw error;
+    }
+  }
+}
