@@ -3,6 +3,8 @@ import { dirname, join } from 'node:path';
 import type { mergeOptions } from '../args/search-options.ts';
 import { printable } from '../../reports/base/markup.ts';
 import { ConfigError } from '../../sim/index.ts';
+import { ownsBatch } from '../../sim/search/experiment-log.ts';
+import { resultsOf, withExperiments } from '../../sim/search/experiment-summary.ts';
 import { Exit, type ExitCode } from '../host/exit-codes.ts';
 import { readJson } from '../host/files.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
@@ -77,7 +79,9 @@ async function asOneSearch(
   if (more > 0)
     terminal.err(`investigated ${more} more ${more === 1 ? 'failure' : 'failures'} to match an unsharded search`);
   const source = one === undefined ? {} : sourceFor(one, folder);
-  const whole = withRepros({ ...file, ...found }, (repro) => ('file' in repro ? repro : { ...repro, ...source }));
+  const owns = (batch: number): boolean => file.parts.some((part) => ownsBatch(part, batch));
+  const merged = withExperiments({ ...file, ...found }, record.experiments && resultsOf(record.experiments, owns));
+  const whole = withRepros(merged, (repro) => ('file' in repro ? repro : { ...repro, ...source }));
   const isWhole = file.parts.length === file.parts[0]?.of;
   return isWhole ? whole : { ...whole, record };
 }

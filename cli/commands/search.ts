@@ -25,8 +25,9 @@ import { nameOfSearch } from '../html/file-names.ts';
 import { sourceFor } from '../load/scenario-source.ts';
 import { checkSample, type DeterminismReport } from '../search/determinism-guard.ts';
 import { runToEnd } from '../search/interruptible.ts';
+import { publishEarly } from '../search/publish.ts';
 import { deliverSearch, searchExitCode, type Outputs } from '../search/report-search.ts';
-import { withRepros, type SearchFile } from '../search/search-file.ts';
+import { nameIn, withRepros, type SearchFile } from '../search/search-file.ts';
 import { readCheckpoint, type Checkpoint } from '../search/checkpoint.ts';
 import { EarlyReport } from '../search/early-report.ts';
 import { codeOf, type Code } from '../search/code-digest.ts';
@@ -34,7 +35,7 @@ import { identifyCode, poolFor } from '../search/identify-code.ts';
 import { MAX_WARNINGS } from '../search/run-observer.ts';
 import { runsPrograms, shareOf, type SearchPlan, type Shard } from '../search/search-plan.ts';
 import { SearchRun, type Observer } from '../search/search-run.ts';
-import { ResultFiles, runCommand } from '../search/result-files.ts';
+import { ResultFiles, runCommand, type KeptFinding } from '../search/result-files.ts';
 import type { Terminal } from '../host/terminal.ts';
 import { SearchPool } from '../search/search-pool.ts';
 import { rejectOrderOptions } from '../args/parse-order.ts';
@@ -80,6 +81,8 @@ export async function searchScenario(args: Arguments, terminal: Terminal): Promi
     const isBuilt = one.bundle !== undefined && (await first.build(limit));
     const scenario = isBuilt && runsPrograms(one) ? asValidated(one.scenario) : one.scenario;
     const plan = planOf(args, { one: { ...one, scenario }, params, limit });
+    if (!plan.hasExperiments && canExperiment(scenario, params))
+      terminal.err('experiments (races, partial writes, stale caches) are skipped with --profile or --strategy');
     const explored =
       runsPrograms(one) && (await (await import('../search/first-run.ts')).runFirst(plan, first, args.out, terminal));
     if (args.fleet) await first.end();
@@ -106,14 +109,19 @@ async function searchFaults(given: SearchPlan, args: Arguments, terminal: Termin
     args.fleet && code ? await fleetFor({ ...local, code }, `${path}.fleet`, args.jobs, terminal) : undefined;
   const plan = { ...local, code, workersFor: fleet?.workersFor ?? local.workersFor };
   const files = new ResultFiles(`${path}.search.json`, plan.one);
-  const { name } = plan.one.scenario;
+  Object.assign(files.reports, earlier?.reports);
   const soFar = (): SearchFile => fileOf(search, plan, args.out, { isOver: false });
-  const early = new EarlyReport(terminal, (finding) => saveRepro(finding, soFar(), plan, files));
   const ownCode = code ?? codeOf(plan.one);
   const checkpoint = (file: SearchFile): void => {
     if (args.resume === undefined) return;
     const { record, ...state } = search.state;
-    const whole: Checkpoint = { ...file, findings: [], ...state, record: { ...record, code: ownCode } };
+    const whole: Checkpoint = {
+      ...file,
+      findings: [],
+      ...state,
+      record: { ...record, code: ownCode },
+      reports: files.reports,
+    };
     writeAtomically(`${path}.checkpoint`, JSON.stringify(whole));
   };
   const observer: Observer = {
@@ -123,11 +131,7 @@ async function searchFaults(given: SearchPlan, args: Arguments, terminal: Termin
         files.write(file);
         checkpoint(file);
       }),
-    expect: (failure) => files.reserve(searchName(plan), failure),
-    note: (failure, note) => early.note(failure, note),
-    settle: (finding) => early.settle(finding),
-    lose: ({ index, seed, message }) => terminal.err(`${name}, schedule ${index} (seed ${seed}): ${message}`),
-    warn: warningPrinter(terminal),
+    ...announcer(plan, { files, soFar, pages: args.pages, warm: () => warmWorkers(search, plan) }, terminal),
   };
   const search: SearchRun = new SearchRun(plan, observer);
   try {
@@ -143,7 +147,7 @@ async function searchFaults(given: SearchPlan, args: Arguments, terminal: Termin
     if (broken === undefined) tryToSave(terminal, () => checkpoint(file));
     printEarlyEnd(search, plan, args, terminal);
     if (search.interrupted && file.findings.length > 0) terminal.err('the repros are saved; writing their reports');
-    if (broken === undefined || file.schedules > 0)
+    if (broken === undefined || file.schedules + file.findings.length > 0)
       await deliverSearch(
         file,
         { files, warm, one: plan.one, pages: args.pages, json: args.json, reporters: args.reporters },
@@ -155,6 +159,36 @@ async function searchFaults(given: SearchPlan, args: Arguments, terminal: Termin
   } finally {
     await search.end();
   }
+}
+
+interface Progress extends Pick<Outputs, 'files' | 'pages'> {
+  readonly soFar: () => SearchFile;
+  readonly warm: () => Outputs['warm'];
+}
+
+/** Returns the part of the observer that reports failures while the search runs. */
+function announcer(
+  plan: SearchPlan,
+  { files, pages, soFar, warm }: Progress,
+  terminal: Terminal,
+): Omit<Observer, 'keep'> {
+  const { one } = plan;
+  const save = (finding: Finding): KeptFinding => saveRepro(finding, soFar(), plan, files);
+  const early = new EarlyReport(terminal, (finding) => save(finding).replayCommand);
+  return {
+    expect: (failure) => files.reserve(searchName(plan), failure),
+    note: (failure, note) => early.note(failure, note),
+    settle: (finding) => early.settle(finding),
+    async prove(finding, evidence = []) {
+      early.note(finding, { best: finding });
+      early.note(finding, { evidence });
+      const workers = warm();
+      if (workers !== undefined) await publishEarly(save(finding), files, { one, kind: pages }, workers);
+    },
+    lose: ({ index, seed, message }) =>
+      terminal.err(`${one.scenario.name}, schedule ${index} (seed ${seed}): ${message}`),
+    warn: warningPrinter(terminal),
+  };
 }
 
 /** Local workers have compiled the programs and started their servers, which this thread would have to repeat. */
@@ -173,22 +207,29 @@ function extended(plan: SearchPlan, { schedules: done, parts, unexamined }: Chec
 /** Prints why the search has left work undone, and how to continue it. */
 function printEarlyEnd(search: SearchRun, plan: SearchPlan, { resume }: Arguments, { err }: Terminal): void {
   const hasRest = search.tally.schedules < shareOf(plan.shard, plan.schedules) || search.findings.unexamined > 0;
-  if (resume === undefined || !(search.interrupted || (search.isOutOfTime && hasRest))) return;
-  const reason = search.interrupted ? '' : `reached the ${timeLimitText(plan)} (--time); `;
+  const isOutOfTime = search.isOutOfTime && hasRest;
+  if (resume === undefined || !(search.interrupted || isOutOfTime || search.experiments.isOutOfTime)) return;
+  const reached = isOutOfTime ? 'reached' : 'the experiments used up their share of';
+  const reason = search.interrupted ? '' : `${reached} the ${timeLimitText(plan)} (--time); `;
   err(`${reason}to continue, repeat the command with --seed ${quoted(plan.seed)} --resume`);
 }
 
 const timeLimitText = ({ time = 0 }: SearchPlan): string =>
   `time limit ${time % 60_000 === 0 ? `${time / 60_000}m` : durationText(ms(time))}`;
 
-/** Writes a repro and returns its replay command. If that fails, the command has the unshrunk faults inline. */
-function saveRepro(finding: Finding, file: SearchFile, { one }: SearchPlan, files: ResultFiles): string {
+/** Writes a repro. If that fails, the replay command has the unshrunk faults inline. */
+function saveRepro(finding: Finding, file: SearchFile, { one }: SearchPlan, files: ResultFiles): KeptFinding {
   const repro = finding.repro && { ...finding.repro, ...sourceFor(one, dirname(files.path)) };
   try {
     return files.announce({ ...finding, ...(repro && { repro }) }, file);
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
-    return runCommand(finding, JSON.stringify(finding.broken ? finding.schedule : finding.drawn), one, file);
+    const faults = JSON.stringify(finding.broken ? finding.schedule : finding.drawn);
+    return {
+      finding,
+      base: files.reserve(nameIn(file), finding),
+      replayCommand: runCommand(finding, faults, one, file),
+    };
   }
 }
 
@@ -260,16 +301,19 @@ function planOf(
   const schedules = schedulesFrom(args);
   const shard = shardOf(args.shard);
   const { profiles, topology } = nemesisOf(one.scenario, params);
+  const strategy = args.strategy ?? 'alternate';
+  const hasExperiments = args.profile === undefined && strategy === 'alternate' && canExperiment(one.scenario, params);
   return {
     one,
     seed: seedFrom(seed),
     params,
     profiles: profilesOf(one.scenario, profiles, args.profile),
-    strategy: args.strategy ?? 'alternate',
+    strategy,
+    hasExperiments,
     schedules,
     shard,
     time: timeFrom(time),
-    jobs: jobsFrom(args.jobs, shareOf(shard, schedules)),
+    jobs: jobsFrom(args.jobs, hasExperiments ? Infinity : shareOf(shard, schedules)),
     bail: args.bail,
     needsDigests: args.checkDeterminism,
     minimiseRuns: minimiseRunsFrom(args, defaultBudget(topology)),
@@ -277,6 +321,9 @@ function planOf(
     limit,
   };
 }
+
+const canExperiment = (scenario: Scenario, params: SearchPlan['params']): boolean =>
+  nemesisOf(scenario, params).topology.nodes.some(({ experiments }) => experiments);
 
 function schedulesFrom({ schedules, time, strategy }: SearchArguments): number {
   if (schedules === undefined) return time === undefined && strategy !== 'systematic' ? DEFAULT_SCHEDULES : Infinity;

@@ -2,6 +2,7 @@
  * Implements `Workers` by sending tasks to a fleet instead of local threads. After the user interrupts the search, the
  * remaining work runs locally, so that shutdown never waits for the fleet or an unavailable broker.
  */
+import type { ExperimentRequest } from '../../sim/search/experiment-log.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import type { Uses } from '../load/uses.ts';
 import { differencesText } from '../search/code-digest.ts';
@@ -9,6 +10,7 @@ import type { Repeated } from '../search/double-run.ts';
 import { SearchPool } from '../search/search-pool.ts';
 import {
   Stop,
+  type Experimented,
   type InvestigationListener,
   type InvestigationRequest,
   type Investigation,
@@ -129,6 +131,19 @@ export class FleetWorkers implements Workers {
     }
   }
 
+  async experiment(request: ExperimentRequest, timeout: TimeoutSource, dropped: AbortSignal): Promise<Experimented> {
+    const withdraw = (): void => this.propagateStop();
+    dropped.addEventListener('abort', withdraw);
+    try {
+      const task: FleetTask = { kind: 'experiment', request, patience: timeout() };
+      return await this.ask<Experimented>(task, () => (dropped.aborted ? { outcome: {} } : undefined));
+    } catch (error) {
+      throw error instanceof PoisonTask ? new LostWorker(error.message, 1) : error;
+    } finally {
+      dropped.removeEventListener('abort', withdraw);
+    }
+  }
+
   repeat(index: number): Promise<Repeated> {
     return this.ask<Repeated>({ kind: 'repeat', index }, () => undefined);
   }
@@ -197,6 +212,7 @@ export class FleetWorkers implements Workers {
   private async runHere(task: FleetTask): Promise<Observed> {
     if (task.kind === 'repeat') return {};
     const timeout = (): number => task.patience;
+    if (task.kind === 'experiment') return this.here().experiment(task.request, timeout);
     return task.kind === 'schedules'
       ? this.here().schedules(task.indices, true, timeout)
       : this.here().investigate(task.inquiry, timeout);

@@ -2,10 +2,23 @@
 import * as v from 'valibot';
 import { parseRepro, parseSchedule } from '../../sim/index.ts';
 import { recordOf } from '../../sim/base/record-schema.ts';
+import { proofName, type ExperimentRequest } from '../../sim/search/experiment-log.ts';
 import { runSeedOf, SEARCH_STRATEGIES } from '../../sim/search/strategy.ts';
 import type { Repeated } from '../search/double-run.ts';
-import { code, count, coverage, divergence, finding, schedule, uses } from '../search/search-schema.ts';
+import {
+  code,
+  count,
+  coverage,
+  divergence,
+  evidence,
+  experimentOrigin,
+  experimentOutcome,
+  finding,
+  schedule,
+  uses,
+} from '../search/search-schema.ts';
 import type {
+  Experimented,
   InvestigationRequest,
   Investigation,
   ScheduleJson,
@@ -13,7 +26,7 @@ import type {
   SearchSetting,
 } from '../search/search-task.ts';
 import type { Code } from '../search/code-digest.ts';
-import { sequencesSchema } from '../../sim/run/sequences-schema.ts';
+import { experimentSchema, sequencesSchema } from '../../sim/run/sequences-schema.ts';
 
 /** Returns the name of a search's task queue. */
 export const queueOf = (search: string): string => `orrery-search-${search}`;
@@ -44,6 +57,7 @@ export type FleetTask = {
 } & (
   | { readonly kind: 'schedules'; readonly indices: readonly number[]; readonly patience: number }
   | { readonly kind: 'investigate'; readonly inquiry: InvestigationRequest; readonly patience: number }
+  | { readonly kind: 'experiment'; readonly request: ExperimentRequest; readonly patience: number }
   | { readonly kind: 'repeat'; readonly index: number }
 );
 
@@ -51,6 +65,7 @@ export type FleetTask = {
 export type Result =
   | { readonly kind: 'schedules'; readonly done: Schedules }
   | { readonly kind: 'investigate'; readonly done: Investigation }
+  | { readonly kind: 'experiment'; readonly done: Experimented }
   | { readonly kind: 'repeat'; readonly done: Repeated }
   /** The task killed its thread (see LostWorker). */
   | {
@@ -98,6 +113,12 @@ const inquiry = v.strictObject({
   minimiseRuns: count,
   futures: count,
 });
+const request = v.strictObject({
+  name: v.string(),
+  seedSuffix: v.string(),
+  task: experimentSchema,
+  proves: v.optional(experimentOrigin),
+});
 const rejected = v.optional(recordOf(v.string()));
 const task = v.variant('kind', [
   v.strictObject({
@@ -107,6 +128,7 @@ const task = v.variant('kind', [
     rejected,
   }),
   v.strictObject({ kind: v.literal('investigate'), inquiry, patience: milliseconds, rejected }),
+  v.strictObject({ kind: v.literal('experiment'), request, patience: milliseconds, rejected }),
   v.strictObject({ kind: v.literal('repeat'), index: count, rejected }),
 ]);
 
@@ -141,6 +163,10 @@ const answer = v.strictObject({
     v.strictObject({
       kind: v.literal('investigate'),
       done: v.strictObject({ begun: v.boolean(), finding: v.optional(finding), runs: count, ...observed }),
+    }),
+    v.strictObject({
+      kind: v.literal('experiment'),
+      done: v.strictObject({ outcome: experimentOutcome, evidence, ...observed }),
     }),
     v.strictObject({
       kind: v.literal('repeat'),
@@ -193,6 +219,7 @@ function isAnswered(result: Result, asked: FleetTask, seeding: Seeding): boolean
   try {
     if (result.kind === 'lost') parseSchedule(result.schedule ?? []);
     if (result.kind === 'schedules' && asked.kind === 'schedules') return isWhole(result.done, asked.indices, seeding);
+    if (result.kind === 'experiment' && asked.kind === 'experiment') return isOutcomeOf(result.done, asked.request);
     if (result.kind !== 'investigate' || asked.kind !== 'investigate') return true;
     const { finding: found } = result.done;
     if (found?.repro !== undefined) parseRepro(found.repro, 'an answer');
@@ -200,6 +227,17 @@ function isAnswered(result: Result, asked: FleetTask, seeding: Seeding): boolean
   } catch {
     return false;
   }
+}
+
+/** @throws ConfigError if the repro is invalid. */
+function isOutcomeOf(
+  { outcome: { report, finding: found, failure } }: Experimented,
+  asked: ExperimentRequest,
+): boolean {
+  if (asked.proves === undefined) return found === undefined && (report ?? failure) !== undefined;
+  if (found === undefined) return report === undefined;
+  parseRepro(found.repro, 'an answer');
+  return found.experiment !== undefined && proofName(found.experiment) === asked.name;
 }
 
 /**

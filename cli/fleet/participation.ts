@@ -133,6 +133,8 @@ async function resultOf(task: FleetTask, pool: SearchPool): Promise<Result> {
       return { kind: task.kind, done: await pool.schedules(task.indices, true, () => task.patience) };
     case 'investigate':
       return { kind: task.kind, done: await pool.investigate(task.inquiry, () => task.patience) };
+    case 'experiment':
+      return { kind: task.kind, done: await pool.experiment(task.request, () => task.patience) };
     case 'repeat':
       return { kind: task.kind, done: await pool.repeat(task.index) };
   }

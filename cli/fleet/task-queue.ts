@@ -104,8 +104,8 @@ export class TaskQueue {
   private add(id: string, { task }: Open): void {
     const { seal, search } = this.options;
     const sealed = seal.close(signatureContext(search, id, 'task'), task);
-    // Investigations go first, because the search cannot end without them.
-    const lifo = task.kind !== 'schedules';
+    // Investigations and proofs go first, because the search cannot end without them.
+    const lifo = task.kind === 'experiment' ? task.request.proves !== undefined : task.kind !== 'schedules';
     const options = { jobId: id, lifo, attempts: ATTEMPTS, removeOnComplete: KEPT, removeOnFail: KEPT };
     // The connection's error handler reports broker errors. Lost tasks are sent again.
     this.queue.add(task.kind, { sealed }, options).catch(() => undefined);

@@ -3,7 +3,7 @@ import { promiseHooks } from 'node:v8';
 import { parentPort, type TransferListItem } from 'node:worker_threads';
 import { exemptWith } from '../../programs/os/base/untimed.ts';
 import { activityListeners, type ActivityListener, type RunningProgram } from '../../programs/os/base/activity.ts';
-import { World, type Scenario } from '../../sim/index.ts';
+import { s, World, type Scenario } from '../../sim/index.ts';
 import { instantText } from '../../sim/base/time.ts';
 import { EventKind } from '../../sim/world/event-kind.ts';
 import { SAMPLE, type Sample } from './thread-location.ts';
@@ -16,6 +16,8 @@ let program: RunningProgram | undefined;
 /** The virtual time of a run is divided into this many milestones. */
 const MILESTONES = 20;
 let nextMilestone = Infinity;
+/** The length of an experiment is not known in advance, so each of these spans of virtual time counts as progress. */
+const EXPERIMENT_STEP = s(1);
 
 const listener: ActivityListener = {
   progresses: () => pulse.beat(),
@@ -39,8 +41,11 @@ const FOLLOWED = {
   },
   dispatch(this: World): void {
     if (this.now >= nextMilestone) {
-      nextMilestone = this.now + this.end / MILESTONES;
-      pulse.addMilestone();
+      const stage = this.experiment?.stage;
+      nextMilestone = this.now + (stage === undefined ? this.end / MILESTONES : EXPERIMENT_STEP);
+      // These runs consist of many executions, so that even a strict timeout does not apply to them as a whole.
+      if (stage === 'survey' || stage === 'batch') pulse.beat();
+      else pulse.addMilestone();
     }
     listener.begins('handler');
     dispatch.call(this);

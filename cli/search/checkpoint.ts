@@ -5,14 +5,16 @@
 import { existsSync } from 'node:fs';
 import * as v from 'valibot';
 import { canonicalJson, ConfigError } from '../../sim/index.ts';
+import { recordOf } from '../../sim/base/record-schema.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { readJson } from '../host/files.ts';
 import { LostWorker } from '../host/watchdog.ts';
 import { conflictingUses } from '../load/uses.ts';
 import { codeOf, differences, differencesText } from './code-digest.ts';
+import type { ResultFiles } from './result-files.ts';
 import { parseSearchFile, type SearchFile } from './search-file.ts';
 import type { SearchPlan } from './search-plan.ts';
-import { count } from './search-schema.ts';
+import { count, evidence } from './search-schema.ts';
 import type { ShardRecord } from './shard-record.ts';
 import type { Workers } from './workers.ts';
 
@@ -26,16 +28,18 @@ export interface SearchState {
   readonly lost: readonly number[];
 }
 
-export type Checkpoint = SearchFile & SearchState;
+export type Checkpoint = SearchFile & SearchState & { readonly reports?: ResultFiles['reports'] };
 
 const state = v.object({
   record: v.object({ code: v.object({}) }),
   probes: v.array(v.tuple([count, count])),
   digests: v.array(v.string()),
   lost: v.array(count),
+  reports: v.optional(recordOf(v.object({ page: v.string(), evidence }))),
 });
 
-function rejectChanges(names: readonly string[]): void {
+/** @throws Exit if there is a name. */
+export function rejectChanges(names: readonly string[]): void {
   if (names.length === 0) return;
   throw new Exit(
     ExitCode.usage,

@@ -3,11 +3,10 @@
  * announced before it is shrunk. A later one may be a duplicate, which only shrinking shows.
  */
 import type { Finding } from '../../sim/index.ts';
-import type { Wanted } from '../../sim/search/findings.ts';
 import { alsoFoundText, earlyEvidenceText, foundText, shrunkText } from '../../reports/search/early-text.ts';
 import type { Terminal } from '../host/terminal.ts';
 import { paintFor } from '../run/reporters.ts';
-import { failureKey, type InvestigationNote } from './search-task.ts';
+import { failureKey, type Failure, type InvestigationNote } from './search-task.ts';
 
 export class EarlyReport {
   private readonly terminal: Terminal;
@@ -25,7 +24,7 @@ export class EarlyReport {
   }
 
   /** Reports news about the first failure of a check. */
-  note(failure: Wanted, { best, evidence = [] }: InvestigationNote): void {
+  note(failure: Failure, { best, evidence = [] }: InvestigationNote): void {
     const key = failureKey(failure);
     const paint = paintFor(this.terminal.errColour);
     const before = this.announced.get(key);

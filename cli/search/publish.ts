@@ -2,14 +2,17 @@
  * Writes the results of a search, smallest files first: repros and the search file, the search's HTML and Markdown
  * reports, and then a report for each finding.
  */
+import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import type { Finding } from '../../sim/index.ts';
 import { inOwnTurn } from '../../programs/node/realm/own-turn.ts';
 import type { FindingEntry, SearchEntry } from '../../reports/index.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
 import type { PageKind } from '../args/shared-options.ts';
+import { isComposeFile } from '../compose/files.ts';
 import { LostWorker } from '../host/watchdog.ts';
 import { writeSearch } from '../html/write-reports.ts';
-import { formatOf, withPage } from './finding-report.ts';
+import { formatOf, withPage, type Where } from './finding-report.ts';
 import type { SearchPool } from './search-pool.ts';
 import type { SearchFile } from './search-file.ts';
 import { runCommand, type KeptFinding, type ResultFiles } from './result-files.ts';
@@ -33,6 +36,46 @@ const withoutPage = ({ finding, replayCommand }: KeptFinding, lost: LostWorker):
   evidence: [['report', `not written, because a run for it ${lost.message}${lost.advice}`]],
 });
 
+const placeOf = ({ path }: ResultFiles, kind: PageKind): Omit<Where, 'one'> => ({
+  folder: dirname(path),
+  index: `${reportName(path)}.html`,
+  kind,
+});
+
+/**
+ * Has a worker write the report of a finding. Returns undefined after an error, so that this thread tries again, and
+ * throws it with its type and location. It has no watchdog, so it must not repeat a run that hung.
+ */
+function reportOnWorker(
+  finding: KeptFinding,
+  { one, ...where }: Where,
+  warm: WarmWorkers,
+): Promise<FindingEntry | undefined> {
+  // The plan of a Compose project has functions, which cannot cross threads.
+  const { scenario: _, compose: __, ...source } = one;
+  return warm.pool
+    .report({ finding, where, source }, () => warm.limit)
+    .catch((error: unknown) => (error instanceof LostWorker ? withoutPage(finding, error) : undefined));
+}
+
+/** Writes the report of a final finding while its search continues, because a worker keeps only a few recordings. */
+export async function publishEarly(
+  finding: KeptFinding,
+  files: ResultFiles,
+  { one, kind }: Pick<Where, 'one' | 'kind'>,
+  warm: WarmWorkers,
+): Promise<void> {
+  const { page, evidence = [] } = (await reportOnWorker(finding, { ...placeOf(files, kind), one }, warm)) ?? {};
+  if (page !== undefined) files.reports[finding.base] = { page, evidence };
+}
+
+function earlyReportOf({ finding, base, replayCommand }: KeptFinding, files: ResultFiles): FindingEntry | undefined {
+  const report = files.reports[base];
+  if (report?.page === undefined) return undefined;
+  const pagePath = join(dirname(files.path), report.page);
+  return existsSync(pagePath) ? { finding, replayCommand, ...report, pagePath } : undefined;
+}
+
 /** If `one` is undefined, the scenario is not available and the findings get no reports. */
 export async function publish(
   file: SearchFile,
@@ -43,29 +86,21 @@ export async function publish(
 ): Promise<SearchEntry> {
   const folder = dirname(files.path);
   const name = reportName(files.path);
-  const kept = files.write(file);
+  const { findings: kept, warnings } = files.write(file);
   const entry = entryOf(
     file,
     kept.map(({ finding, replayCommand }) => ({ finding, replayCommand })),
+    warnings,
   );
   writeSearch(folder, name, entry);
   if (one === undefined || kept.length === 0) return entry;
-  const where = { folder, index: `${name}.html`, kind };
-  // The plan of a Compose project has functions, which cannot cross threads.
-  const { scenario: _, compose: __, ...source } = one;
+  const where = { ...placeOf(files, kind), one };
   const findings: FindingEntry[] = [];
   for (const finding of kept) {
-    // After an error, this thread tries again, and throws it with its type and location. It has no watchdog, so it must
-    // not repeat a run that hung.
-    const written = await warm?.pool
-      .report({ finding, where, source }, () => warm.limit)
-      .catch((error: unknown) => (error instanceof LostWorker ? withoutPage(finding, error) : undefined));
-    findings.push({
-      ...(written ?? (await inOwnTurn(() => withPage(finding, { ...where, one })))),
-      ...formatOf(one),
-    });
+    const written = earlyReportOf(finding, files) ?? (warm && (await reportOnWorker(finding, where, warm)));
+    findings.push({ ...(written ?? (await inOwnTurn(() => withPage(finding, where)))), ...formatOf(one) });
   }
-  const paged = entryOf(file, findings);
+  const paged = entryOf(file, findings, warnings);
   writeSearch(folder, name, paged);
   return paged;
 }
@@ -74,22 +109,23 @@ export async function publish(
  * Returns the entry of a search whose files could not be written. Its replay commands contain the faults inline,
  * unshrunk if the shrunk run would need a repro.
  */
-export const unpublished = (file: SearchFile, one: LoadedScenario | undefined): SearchEntry =>
-  entryOf(
-    file,
-    file.findings.map((finding) => ({
-      finding,
-      ...formatOf(one),
-      replayCommand: runCommand(finding, JSON.stringify(finding.broken ? finding.schedule : finding.drawn), one, file),
-    })),
-  );
+export function unpublished(file: SearchFile, one: LoadedScenario | undefined): SearchEntry {
+  const unsaved = (finding: Finding): FindingEntry => ({
+    finding,
+    ...formatOf(one),
+    replayCommand: runCommand(finding, JSON.stringify(finding.broken ? finding.schedule : finding.drawn), one, file),
+  });
+  return entryOf(file, file.findings.map(unsaved), file.experiments?.warnings.map(unsaved) ?? []);
+}
 
-function entryOf(file: SearchFile, findings: readonly FindingEntry[]): SearchEntry {
+function entryOf(file: SearchFile, findings: readonly FindingEntry[], warnings: readonly FindingEntry[]): SearchEntry {
   const { unexamined, determinism, changed, parts } = file;
   const planned = parts.map((part) => part.planned ?? NaN).reduce((sum, one) => sum + one, 0);
   return {
     summary: file,
     findings,
+    warnings,
+    isCompose: isComposeFile(file.file ?? ''),
     unexamined,
     extent: {
       ...(Number.isNaN(planned) ? {} : { planned }),

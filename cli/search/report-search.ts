@@ -1,6 +1,7 @@
 /** Writes and prints the findings of a search, and determines its exit code. */
 import { SimulationError } from '../../sim/index.ts';
 import { searchText, type SearchEntry } from '../../reports/index.ts';
+import { experimentFailures } from '../../reports/search/experiment-texts.ts';
 import { searchJunit } from '../../reports/search/search-junit.ts';
 import type { PageKind } from '../args/shared-options.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
@@ -88,9 +89,10 @@ export function searchExitCode({
   notReproduced,
   determinism,
   parts,
+  findings,
 }: SearchFile): ExitCode {
   if (notReproduced.length > 0 || (determinism?.diverged.length ?? 0) > 0) return ExitCode.diverged;
-  if (violated + broke > 0) return ExitCode.violated;
+  if (violated + broke + experimentFailures({ findings }) > 0) return ExitCode.violated;
   if (undecided > 0 || (unjudged > 0 && held === 0)) return ExitCode.undecided;
   if (parts.some(({ interrupted = false }) => interrupted)) return ExitCode.interrupted;
   return schedules === 0 ? ExitCode.nothingMatched : ExitCode.asExpected;

@@ -5,14 +5,14 @@
 import { rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Finding } from '../../sim/index.ts';
-import type { Wanted } from '../../sim/search/findings.ts';
+import type { FindingEntry } from '../../reports/index.ts';
 import { strategyOf } from '../../sim/search/summary.ts';
 import { changedParams, commandFor, nameOnCommandLine, replayCommandFor } from '../load/command-text.ts';
 import { quoted } from '../host/shell-quote.ts';
 import { writeAtomically } from '../host/files.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
 import { nameIn, type SearchFile } from './search-file.ts';
-import { failureKey } from './search-task.ts';
+import { failureKey, runNameOf, type Failure } from './search-task.ts';
 
 export interface KeptFinding {
   readonly finding: Finding;
@@ -24,6 +24,8 @@ export interface KeptFinding {
 export class ResultFiles {
   /** The path of the search file. The other files go in the same folder. */
   readonly path: string;
+  /** The HTML reports that were written while the search ran, by the base name of their finding. */
+  readonly reports: Record<string, Pick<FindingEntry, 'page' | 'evidence'>> = {};
   private readonly one: LoadedScenario | undefined;
   /** The content already written, by path. */
   private readonly written = new Map<string, string>();
@@ -39,33 +41,36 @@ export class ResultFiles {
   }
 
   /** Fixes the base name of a failure's files. `name` is the search's. */
-  reserve(name: string, failure: Wanted): string {
+  reserve(name: string, failure: Failure): string {
     const key = failureKey(failure);
-    const base = this.reserved.get(key) ?? freeName(`${name}_${failure.index}`, new Set(this.reserved.values()));
+    const base = this.reserved.get(key) ?? freeName(`${name}_${runNameOf(failure)}`, new Set(this.reserved.values()));
     this.reserved.set(key, base);
     return base;
   }
 
-  /** Writes one repro, and returns a replay command that stays valid even if a smaller example replaces the finding. */
-  announce(finding: Finding, file: SearchFile): string {
-    return this.writeFinding(finding, this.reserve(nameIn(file), finding), file, this.announced).replayCommand;
+  /** Writes one repro. Its replay command stays valid even if a smaller example replaces the finding. */
+  announce(finding: Finding, file: SearchFile): KeptFinding {
+    return this.writeFinding(finding, this.reserve(nameIn(file), finding), file, this.announced);
   }
 
   /** Writes the files that changed, and deletes those of examples that were replaced. */
-  write(file: SearchFile): readonly KeptFinding[] {
+  write(file: SearchFile): Record<'findings' | 'warnings', readonly KeptFinding[]> {
     const taken = new Set(this.reserved.values());
     const current = new Set(this.announced);
-    const kept = file.findings.map((finding) => {
-      const base = this.reserved.get(failureKey(finding)) ?? freeName(`${nameIn(file)}_${finding.index}`, taken);
+    const keepFinding = (finding: Finding): KeptFinding => {
+      const base = this.reserved.get(failureKey(finding)) ?? freeName(`${nameIn(file)}_${runNameOf(finding)}`, taken);
       return this.writeFinding(finding, base, file, current);
-    });
+    };
+    // The findings come last, so that last.repro.json is one of theirs.
+    const warnings = (file.experiments?.warnings ?? []).map(keepFinding);
+    const findings = file.findings.map(keepFinding);
     this.keep(this.path, file, current);
     for (const path of this.written.keys()) {
       if (current.has(path)) continue;
       rmSync(path, { force: true });
       this.written.delete(path);
     }
-    return kept;
+    return { findings, warnings };
   }
 
   private writeFinding(finding: Finding, base: string, file: SearchFile, paths: Set<string>): KeptFinding {
@@ -106,18 +111,19 @@ export function runCommand(
   one: LoadedScenario | undefined,
   file: SearchFile,
 ): string {
-  // Only a search gives a run the request sequences of a schedule.
-  if (finding.faultsUnknown === true || file.coverage.sessions !== undefined) return searchCommand(finding, one, file);
+  // Only a search gives a run the request sequences of a schedule, or an experiment.
+  const needsSearch = finding.faultsUnknown ?? finding.experiment ?? file.coverage.sessions;
+  if (needsSearch !== undefined) return searchCommand(finding, one, file);
   const { seed, params } = finding.broken ?? { seed: finding.seed, params: file.params };
   if (one === undefined) return `orrery run … --seed ${seed} --faults ${quoted(faults)}`;
   return commandFor(one, { seed, params: changedParams(one.scenario, params), faults });
 }
 
-/** Returns the command for a shard that consists of the finding's schedule alone. */
-function searchCommand({ index }: Finding, one: LoadedScenario | undefined, file: SearchFile): string {
+/** Returns the command for a shard that consists of the finding's schedule alone, or that repeats the experiments. */
+function searchCommand({ index, experiment }: Finding, one: LoadedScenario | undefined, file: SearchFile): string {
   const words = [
     ['--seed', file.seed, '--strategy', strategyOf(file)],
-    file.profile.split('+').flatMap((name) => ['--profile', name]),
+    (experiment === undefined ? file.profile.split('+') : []).flatMap((name) => ['--profile', name]),
     Object.entries(file.changed ?? {}).flatMap(([name, value]) => ['--param', `${name}=${value}`]),
     ['--schedules', `${index + 1}`, '--shard', `${index + 1}/${index + 1}`],
   ].flat();

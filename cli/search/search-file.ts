@@ -14,7 +14,7 @@ import { SEARCH_STRATEGIES } from '../../sim/search/strategy.ts';
 import { safeFileName } from '../html/file-names.ts';
 import { movedSource } from '../load/scenario-source.ts';
 import type { DeterminismReport } from './determinism-guard.ts';
-import { count, coverage, divergence, finding } from './search-schema.ts';
+import { count, coverage, divergence, experimentSummary, finding } from './search-schema.ts';
 import { joinedRecords, shardRecord, type ShardRecord } from './shard-record.ts';
 
 export interface SearchFile extends SearchSummary {
@@ -70,6 +70,7 @@ const schema = v.looseObject({
   events: count,
   extraRuns: count,
   findings: v.array(finding),
+  experiments: v.optional(experimentSummary),
   notReproduced: v.array(count),
   coverage,
   reach: recordOf(v.array(v.string())),
@@ -115,13 +116,15 @@ export function parseSearchFile(value: unknown, where: string): SearchFile {
     throw new ConfigError(field, issue.path?.at(-1)?.value ?? issue.input, expectedBy(issue));
   }
   checkParts(parsed.output.parts, where);
-  const { findings, record } = parsed.output;
-  for (const [i, { repro }] of findings.entries()) {
-    if (repro !== undefined) parseRepro(repro, `${where}: findings.${i}.repro`);
-  }
-  for (const [i, { finding: found }] of (record?.examined ?? []).entries()) {
-    if (found?.repro !== undefined) parseRepro(found.repro, `${where}: record.examined.${i}.finding.repro`);
-  }
+  const { findings, experiments, record } = parsed.output;
+  const check = (repro: unknown, path: string): void => {
+    if (repro !== undefined) parseRepro(repro, `${where}: ${path}.repro`);
+  };
+  for (const [i, { repro }] of findings.entries()) check(repro, `findings.${i}`);
+  for (const [i, { repro }] of (experiments?.warnings ?? []).entries()) check(repro, `experiments.warnings.${i}`);
+  for (const [i, one] of (record?.examined ?? []).entries()) check(one.finding?.repro, `record.examined.${i}.finding`);
+  for (const [name, one] of Object.entries(record?.experiments?.runs ?? {}))
+    check(one.finding?.repro, `record.experiments.runs.${name}.finding`);
   return parsed.output as unknown as SearchFile;
 }
 
@@ -157,13 +160,21 @@ function checkParts(parts: SearchFile['parts'], where: string): void {
 export function withRepros(file: SearchFile, change: (repro: Repro) => Repro): SearchFile {
   const changed = (finding: Finding): Finding =>
     finding.repro === undefined ? finding : { ...finding, repro: change(finding.repro) };
-  const { findings, record } = file;
-  const whole = { ...file, findings: findings.map(changed) };
+  const inside = <T extends { readonly finding?: Finding }>(one: T): T =>
+    one.finding === undefined ? one : { ...one, finding: changed(one.finding) };
+  const { findings, experiments, record } = file;
+  const whole = {
+    ...file,
+    findings: findings.map(changed),
+    ...(experiments && { experiments: { ...experiments, warnings: experiments.warnings.map(changed) } }),
+  };
   if (record === undefined) return whole;
-  const examined = record.examined.map((one) =>
-    one.finding === undefined ? one : { ...one, finding: changed(one.finding) },
-  );
-  return { ...whole, record: { ...record, examined } };
+  const { examined, experiments: log } = record;
+  const runs = Object.fromEntries(Object.entries(log?.runs ?? {}).map(([name, one]) => [name, inside(one)]));
+  return {
+    ...whole,
+    record: { ...record, examined: examined.map(inside), ...(log && { experiments: { ...log, runs } }) },
+  };
 }
 
 /** Adjusts the paths in a search file that moves from the folder `from` to the folder `to`. */

@@ -46,6 +46,8 @@ export interface SearchPlan {
   /** The request sequences that the schedules replay, and the coverage of the run that has found them. */
   readonly sequences?: readonly RequestSequence[] | undefined;
   readonly explored?: Coverage | undefined;
+  /** Whether experiments precede the schedules. */
+  readonly hasExperiments?: boolean;
   /** Identifies the code, if the search is a shard or uses a fleet. */
   readonly code?: Code | undefined;
   /**

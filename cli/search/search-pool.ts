@@ -1,4 +1,5 @@
 /** A pool of local threads that implements `Workers`. */
+import type { ExperimentRequest } from '../../sim/search/experiment-log.ts';
 import type { FindingEntry } from '../../reports/index.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { startProgramsThread, startThread } from '../host/run-thread.ts';
@@ -6,19 +7,21 @@ import { WatchedThread } from '../host/watched-thread.ts';
 import { disableHelperThreads } from '../host/worker-threads.ts';
 import { compareRecordings, type Repeated } from './double-run.ts';
 import { runsPrograms } from './search-plan.ts';
-import type {
-  InvestigationListener,
-  InvestigationRequest,
-  Investigation,
-  Baseline,
-  OrderResult,
-  OrderRequest,
-  Recording,
-  ReportRequest,
-  WorkerError,
-  Schedules,
-  SearchSetting,
-  SearchTask,
+import {
+  runNameOf,
+  type Experimented,
+  type InvestigationListener,
+  type InvestigationRequest,
+  type Investigation,
+  type Baseline,
+  type OrderResult,
+  type OrderRequest,
+  type Recording,
+  type ReportRequest,
+  type WorkerError,
+  type Schedules,
+  type SearchSetting,
+  type SearchTask,
 } from './search-task.ts';
 import { LostWorker, type TimeoutSource } from '../host/watchdog.ts';
 import type { Workers } from './workers.ts';
@@ -34,8 +37,8 @@ export class SearchPool implements Workers {
   private readonly free: (WatchedThread | undefined)[];
   /** The tasks that wait for a place. Investigations go first, so that a failure is reported at once. */
   private readonly waiting = { investigations: [] as Waiter[], others: [] as Waiter[] };
-  /** The thread that has investigated each schedule. It has the recordings that the reports need. */
-  private readonly investigators = new Map<number, WatchedThread>();
+  /** The thread that has investigated each schedule or made each proof. It has the recordings that the reports need. */
+  private readonly investigators = new Map<string, WatchedThread>();
   private hasEnded = false;
 
   /** The pool takes over the threads of `built`, which have only built the same scenario. */
@@ -74,6 +77,11 @@ export class SearchPool implements Workers {
     return this.ask({ kind: 'investigate', ...inquiry, explains: listener?.explains ?? false }, timeout, listener);
   }
 
+  experiment(request: ExperimentRequest, timeout: TimeoutSource, dropped?: AbortSignal): Promise<Experimented> {
+    // Only the watchdog can end a run, and it does so at the next event.
+    return this.ask({ kind: 'experiment', request }, () => (dropped?.aborted === true ? 0 : timeout()));
+  }
+
   /**
    * Runs the scenario without faults, to learn what it uses.
    * @throws LostWorker if the worker dies or hangs.
@@ -84,7 +92,7 @@ export class SearchPool implements Workers {
 
   report(request: ReportRequest, timeout: TimeoutSource): Promise<FindingEntry> {
     // A task takes the last free place.
-    const at = this.free.indexOf(this.investigators.get(request.finding.finding.index));
+    const at = this.free.indexOf(this.investigators.get(runNameOf(request.finding.finding)));
     if (at >= 0 && this.free[at] !== undefined) this.free.push(...this.free.splice(at, 1));
     return this.ask({ kind: 'report', ...request }, timeout);
   }
@@ -137,7 +145,8 @@ export class SearchPool implements Workers {
     try {
       thread = isFresh ? this.start() : (kept ??= this.start());
       thread.onNote = note;
-      if (task.kind === 'investigate') this.investigators.set(task.index, thread);
+      if (task.kind === 'investigate') this.investigators.set(runNameOf(task), thread);
+      if (task.kind === 'experiment') this.investigators.set(task.request.name, thread);
       const answer = await thread.run<T | WorkerError>([this.setting, task], timeout, this.setting.base);
       if ('refused' in answer) throw new Exit(ExitCode.usage, answer.refused);
       return answer;

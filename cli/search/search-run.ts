@@ -8,11 +8,13 @@
 import { topologyOf, type Finding, type SearchOutcome, type SearchSummary } from '../../sim/index.ts';
 import { Findings, type FailedSchedule, type Wanted } from '../../sim/search/findings.ts';
 import type { Investigated } from '../../sim/search/investigate.ts';
+import { withExperiments } from '../../sim/search/experiment-summary.ts';
 import { groupFindings } from '../../sim/search/summary.ts';
 import { MixedSearch } from '../../sim/search/mixed-search.ts';
 import { emptySummary, Tally } from '../../sim/search/tally.ts';
 import type { SearchProgressInfo } from '../../reports/index.ts';
 import { verifyProbes, type Checkpoint, type SearchState } from './checkpoint.ts';
+import { ExperimentRun, type ExperimentObserver } from './experiment-run.ts';
 import { Investigations } from './investigations.ts';
 import type { Interruptible } from './interruptible.ts';
 import { lostSchedule, notMinimised, slowSchedule, unshrunkFinding } from './lost-schedule.ts';
@@ -24,13 +26,9 @@ import { failureKey, Stop, type InvestigationNote, type ScheduleJson, type Searc
 import { LostWorker } from '../host/watchdog.ts';
 import type { Workers } from './workers.ts';
 
-export interface Observer {
-  /** Saves the results. It is called periodically, and for each new finding before that is reported. */
-  keep(): void;
+export interface Observer extends ExperimentObserver {
   /** Called when a schedule has killed or hung its worker. */
   lose(finding: Finding): void;
-  /** Called for each warning of a batch of runs about the scenario's set-up. */
-  warn(message: string): void;
   /** Called in schedule order for the first failure of each check. `note` then receives its news. */
   expect(failure: Wanted): void;
   note(failure: Wanted, note: InvestigationNote): void;
@@ -57,6 +55,7 @@ export class SearchRun implements Interruptible {
   readonly setting: SearchSetting;
   readonly tally = new Tally();
   readonly findings: Findings;
+  readonly experiments: ExperimentRun;
   /** The failures, recorded for `orrery merge` and `--resume`. */
   private readonly failures = new FailureLog();
   /** The digests of the schedules' runs, in order. A resumed search lacks the earliest. */
@@ -140,6 +139,7 @@ export class SearchRun implements Interruptible {
     // Only one shard counts the exploration, so that merged shards equal a whole search.
     if (plan.explored !== undefined && plan.shard.number === 1) this.tally.coverage = plan.explored;
     this.pool = plan.workersFor?.(this.setting) ?? new SearchPool(this.setting, plan.jobs);
+    this.experiments = new ExperimentRun(plan, this.pool, observer);
   }
 
   /** Whether any fault of the profiles applies to any node. */
@@ -151,11 +151,13 @@ export class SearchRun implements Interruptible {
     const { schedules, virtualTime, coverage } = this.tally;
     const warnings = coverage.routeWarnings?.length ?? 0;
     const shrinking = this.plan.minimiseRuns === 0 || this.isAborted ? {} : this.investigations.progress;
-    return { schedules, virtualTime, findings: this.found.length, warnings, ...shrinking };
+    const findings = this.found.length + (this.experiments.results?.findings.length ?? 0);
+    return { schedules, virtualTime, findings, warnings, ...shrinking, ...this.experiments.progress };
   }
 
   get summary(): SearchSummary {
-    return { ...this.tally.summary(withoutSparedRoles(this.empty, this.nodes), this.findings), findings: this.found };
+    const summary = this.tally.summary(withoutSparedRoles(this.empty, this.nodes), this.findings);
+    return withExperiments({ ...summary, findings: this.found }, this.experiments.results);
   }
 
   /** The findings, including the confirmed failures that are still being shrunk. */
@@ -180,6 +182,7 @@ export class SearchRun implements Interruptible {
         code,
         uses: this.uses,
         ...(sequences && { sequences }),
+        ...(this.experiments.log && { experiments: this.experiments.log }),
       },
       probes: [...this.probes],
       digests: this.digests.slice(-KEPT_DIGESTS),
@@ -193,6 +196,7 @@ export class SearchRun implements Interruptible {
    */
   async resume(checkpoint: Checkpoint): Promise<void> {
     await verifyProbes(checkpoint, this.pool, this.plan.limit);
+    await this.experiments.resume(checkpoint.record.experiments);
     const { record, probes, digests, lost, schedules } = checkpoint;
     this.tally.restore(checkpoint);
     this.next = schedules;
@@ -230,6 +234,8 @@ export class SearchRun implements Interruptible {
     const timer = time === undefined ? undefined : setTimeout(timeUp, time);
     const keeping = setInterval(() => this.observer.keep(), KEEP_MS);
     try {
+      await this.experiments.run().catch((error: unknown) => this.breakOff(error));
+      if (this.experiments.hasBailed) this.closed = this.complete = true;
       for (;;) {
         this.dispatch();
         if (this.busy.size === 0) break;
@@ -244,6 +250,7 @@ export class SearchRun implements Interruptible {
 
   interrupt(): void {
     this.interrupted = true;
+    this.experiments.stop();
     this.windDown(Stop.everything);
     // A second signal may end the process before the workers have stopped.
     this.observer.keep();

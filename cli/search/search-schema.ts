@@ -1,6 +1,7 @@
 /** Schemas for search data from files and other machines: findings, coverage and divergences. */
 import * as v from 'valibot';
 import { recordOf } from '../../sim/base/record-schema.ts';
+import { experimentSchema } from '../../sim/run/sequences-schema.ts';
 import { CALL_FAILURES, CALL_STATUSES } from '../../sim/search/call-coverage.ts';
 
 const WHOLE = 'an integer of at least 0';
@@ -69,11 +70,21 @@ export const coverage = v.object({
 const severity = v.object({ faults: count, durationUs: count, nodes: count });
 const texts = v.array(v.string());
 
+const oracle = v.picklist(['race', 'fault', 'cache']);
+export const experimentOrigin = v.object({
+  oracle,
+  cause: v.string(),
+  route: v.string(),
+  batch: count,
+  suspect: count,
+});
+
 export const finding = v.looseObject({
   property: v.string(),
   signature: v.string(),
   message: v.string(),
   at: v.optional(count),
+  experiment: v.optional(experimentOrigin),
   count,
   index: count,
   seed: v.string(),
@@ -127,6 +138,42 @@ export const finding = v.looseObject({
     v.array(v.object({ property: v.string(), causes: texts, seed: v.string(), schedule, texts, severity })),
   ),
 });
+
+const untested = v.array(v.object({ subject: v.string(), reason: v.string(), oracle: v.optional(oracle) }));
+const difference = { route: v.string(), message: v.string(), ignore: texts };
+
+export const experimentOutcome = v.object({
+  report: v.optional(
+    v.object({
+      batches: v.array(v.object({ oracle, routes: texts, task: experimentSchema })),
+      warningsOnly: v.array(oracle),
+      executions: count,
+      tested: texts,
+      untested,
+      suspects: v.array(
+        v.object({
+          oracle,
+          cause: v.string(),
+          ...difference,
+          isHarmless: v.optional(v.literal(true)),
+          proof: experimentSchema,
+        }),
+      ),
+    }),
+  ),
+  finding: v.optional(finding),
+  failure: v.optional(v.string()),
+});
+
+export const experimentSummary = v.object({
+  executions: count,
+  tested: texts,
+  untested,
+  harmless: v.array(v.object(difference)),
+  warnings: v.array(finding),
+});
+
+export const evidence = v.optional(v.array(v.tuple([v.string(), v.string()])));
 
 export const divergence = v.looseObject({ kind: v.picklist(['event', 'outcome']) });
 

@@ -9,6 +9,7 @@ import type {
   SearchStrategy,
 } from '../../sim/index.ts';
 import type { FirstRun } from '../compose/next-step.ts';
+import { proofName, type ExperimentOutcome, type ExperimentRequest } from '../../sim/search/experiment-log.ts';
 import type { Wanted } from '../../sim/search/findings.ts';
 import type { FindingEntry } from '../../reports/index.ts';
 import type { StrategyChoice } from '../args/order-options.ts';
@@ -59,6 +60,7 @@ export type SearchTask =
   | ({ readonly kind: 'investigate'; readonly explains: boolean } & InvestigationRequest)
   /** Runs this schedule with tracing. Its faults are generated unless they are given. */
   | { readonly kind: 'record'; readonly index: number; readonly schedule?: ScheduleJson | undefined }
+  | { readonly kind: 'experiment'; readonly request: ExperimentRequest }
   /** Runs the scenario without faults. */
   | { readonly kind: 'baseline' }
   /** Only builds the scenario's world. */
@@ -93,7 +95,14 @@ export interface InvestigationRequest {
   readonly futures: number;
 }
 
-export const failureKey = ({ index, property }: Wanted): string => `${index} ${property}`;
+/** A failure of a schedule, or one that an experiment has proven. */
+export type Failure = Wanted & Pick<Finding, 'experiment'>;
+
+/** Returns the name of a failure's run, which its files carry. */
+export const runNameOf = ({ index, experiment }: Failure): string =>
+  experiment === undefined ? String(index) : proofName(experiment);
+
+export const failureKey = (failure: Failure): string => `${runNameOf(failure)} ${failure.property}`;
 
 /** News from an investigation in progress. */
 export interface InvestigationNote extends Pick<FindingEntry, 'evidence'> {
@@ -130,6 +139,11 @@ export interface Investigation extends Observed {
   readonly finding?: Finding;
   /** The number of runs used. */
   readonly runs: number;
+}
+
+/** The result of one run of the experiments. `evidence` is for the early report of a finding. */
+export interface Experimented extends Observed, Pick<FindingEntry, 'evidence'> {
+  readonly outcome: ExperimentOutcome;
 }
 
 /** A request to run a whole order search. The profiles and the strategy in the settings are ignored. */

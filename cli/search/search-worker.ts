@@ -38,6 +38,7 @@ import {
   type Investigation,
   type InvestigationNote,
   type Baseline,
+  type Experimented,
   type OrderResult,
   type Recording,
   type WorkerError,
@@ -89,6 +90,13 @@ serve<[SearchSetting, SearchTask]>(async ([given, task], heartbeat): Promise<Ans
       const where = { ...task.where, one: { ...task.source, scenario: loaded } };
       return await inOwnTurn(() => withHostGuard(() => withPage(task.finding, where)));
     }
+    if (task.kind === 'experiment') {
+      const { runExperiment } = await import('./experiment-worker.ts');
+      observer = new RunObserver();
+      pulse.beginSchedule();
+      const done = await inOwnTurn(() => withHostGuard(() => runExperiment(loaded, setting, task.request)));
+      return { ...done, ...observer.observed };
+    }
     explain = isInvestigation && task.explains ? (await import('./early-evidence.ts')).earlyEvidence : undefined;
     return await inOwnTurn(() => withHostGuard(() => answer(loaded, task)));
   } catch (error) {
@@ -98,9 +106,9 @@ serve<[SearchSetting, SearchTask]>(async ([given, task], heartbeat): Promise<Ans
   }
 });
 
-type Answer = Schedules | Investigation | Recording | OrderResult | Baseline;
+type Answer = Schedules | Investigation | Recording | OrderResult | Baseline | Experimented;
 
-function answer(loaded: Scenario, task: Exclude<SearchTask, { kind: 'report' }>): Answer {
+function answer(loaded: Scenario, task: Exclude<SearchTask, { kind: 'report' | 'experiment' }>): Answer {
   pulse.beat();
   observer = new RunObserver();
   switch (task.kind) {
@@ -137,7 +145,8 @@ const observed = (loaded: Scenario): Scenario =>
       build(context) {
         const world = context.world as World;
         observer.follow(world);
-        world.sequences ??= setting.sequences && sequencesFor(setting.sequences, world.seed);
+        if (world.experiment === undefined)
+          world.sequences ??= setting.sequences && sequencesFor(setting.sequences, world.seed);
         // A world that is only built for its topology does not advance.
         world.cleanUps.push(() => {
           if (runs !== undefined && world.now > 0) post({ runs: ++runs });

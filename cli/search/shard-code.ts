@@ -13,7 +13,11 @@ interface StoredShard {
   readonly file: SearchFile;
 }
 
-const usesOf = ({ record }: SearchFile): Uses => ({ ...record?.code?.baseline, ...record?.uses });
+const usesOf = ({ record }: SearchFile): Uses => ({
+  ...record?.code?.baseline,
+  ...record?.experiments?.uses,
+  ...record?.uses,
+});
 
 const rejection = (who: string, names: readonly string[]): Exit =>
   new Exit(

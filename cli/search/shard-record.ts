@@ -4,10 +4,12 @@
  */
 import * as v from 'valibot';
 import { canonicalJson } from '../../sim/index.ts';
+import { recordOf } from '../../sim/base/record-schema.ts';
+import { joinedLogs, type ExperimentLog } from '../../sim/search/experiment-log.ts';
 import type { Examined, FailedSchedule } from '../../sim/search/findings.ts';
 import type { Uses } from '../load/uses.ts';
 import type { Code } from './code-digest.ts';
-import { code, count, finding, uses } from './search-schema.ts';
+import { code, count, experimentOutcome, finding, uses } from './search-schema.ts';
 import type { RequestSequence } from '../../sim/world/request-sequence.ts';
 import { sequencesSchema } from '../../sim/run/sequences-schema.ts';
 
@@ -22,6 +24,7 @@ export interface ShardRecord {
   readonly uses?: Uses | undefined;
   /** The request sequences that its schedules have replayed. */
   readonly sequences?: readonly RequestSequence[] | undefined;
+  readonly experiments?: ExperimentLog | undefined;
 }
 
 /** A group of schedules that failed in the same way. */
@@ -38,6 +41,9 @@ export const shardRecord = v.object({
   code: v.optional(code),
   uses,
   sequences: v.optional(sequencesSchema),
+  experiments: v.optional(
+    v.object({ runs: recordOf(experimentOutcome), uses: recordOf(v.string()), stopped: v.optional(v.string()) }),
+  ),
   failures: v.array(
     v.object({
       violated: v.pipe(texts, v.minLength(1, 'at least one property')),
@@ -80,4 +86,5 @@ export const joinedRecords = (a: ShardRecord, b: ShardRecord): ShardRecord => ({
   examined: [...a.examined, ...b.examined],
   code: a.code?.baseline === undefined ? (b.code ?? a.code) : a.code,
   uses: { ...a.uses, ...b.uses },
+  experiments: joinedLogs(a.experiments, b.experiments),
 });

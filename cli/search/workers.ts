@@ -2,8 +2,15 @@
  * The interface of the workers that run a search: local threads (search-pool.ts) or a fleet of machines
  * (../fleet/fleet-workers.ts).
  */
+import type { ExperimentRequest } from '../../sim/search/experiment-log.ts';
 import type { Repeated } from './double-run.ts';
-import type { InvestigationListener, InvestigationRequest, Investigation, Schedules } from './search-task.ts';
+import type {
+  Experimented,
+  InvestigationListener,
+  InvestigationRequest,
+  Investigation,
+  Schedules,
+} from './search-task.ts';
 import type { TimeoutSource } from '../host/watchdog.ts';
 
 /** The target size of one batch. */
@@ -31,6 +38,11 @@ export interface Workers {
     timeout: TimeoutSource,
     listener?: InvestigationListener,
   ): Promise<Investigation>;
+  /**
+   * Makes one run of the experiments. Once `dropped` aborts, the run is abandoned and its result is meaningless.
+   * @throws LostWorker if the worker dies, or makes no progress within `timeout`.
+   */
+  experiment(request: ExperimentRequest, timeout: TimeoutSource, dropped: AbortSignal): Promise<Experimented>;
   /** Runs a schedule twice: in a used worker and in a fresh one. */
   repeat(index: number): Promise<Repeated>;
   /** Called whenever the stop flag changes. */

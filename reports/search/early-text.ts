@@ -16,7 +16,8 @@ const titleOf = (finding: Finding, paint: Paint): string =>
 
 /** Announces the first failure of a check. */
 export function foundText({ finding, replayCommand }: FindingEntry, paint: Paint): string {
-  const faults = finding.faultsUnknown ? '' : `  with ${counted(finding.schedule.length, 'fault')}`;
+  const faults =
+    finding.faultsUnknown || finding.experiment ? '' : `  with ${counted(finding.schedule.length, 'fault')}`;
   return withBar(
     [
       `${paint.bad('✗ found')} ${titleOf(finding, paint)}  ${momentText(finding)}${faults}`,

@@ -14,8 +14,9 @@ export function whenText({ fault }: Pick<NecessityRow, 'fault'>): string {
   return fault['for'] === undefined ? at : `${at} for ${exactTime(String(fault['for']))}`;
 }
 
-/** Returns the heading of a finding: the violated check, after the reason for its rank if there is one. */
-export function headingText({ property, recovery, singlePointOfFailure }: Finding): string {
+/** Returns the heading of a finding: the violated check, after its route or the reason for its rank. */
+export function headingText({ property, recovery, singlePointOfFailure, experiment }: Finding): string {
+  if (experiment !== undefined) return `${experiment.route}: ${property}`;
   if (singlePointOfFailure !== undefined) return `single point of failure ${singlePointOfFailure}: ${property}`;
   return recovery?.status === 'not recovered' ? `does not recover: ${property}` : property;
 }
@@ -48,6 +49,14 @@ export const seedText = ({ seed, repro }: Finding): string =>
 
 /** Formats the number of faults before and after shrinking: `6 → 2`. */
 export const shrinkText = ({ drawn, schedule }: Finding): string => `${drawn.length} → ${schedule.length}`;
+
+/** Says how a failure was found: `in 3 schedules`. */
+export const originText = ({ count, experiment }: Finding): string =>
+  experiment === undefined ? `in ${counted(count, 'schedule')}` : 'in an experiment';
+
+/** Formats the time and the origin of a failure, and its shrinking: `at 4s, in 3 schedules; faults 6 → 2`. */
+export const occurrenceText = (finding: Finding): string =>
+  `${momentText(finding)}, ${originText(finding)}${finding.experiment ? '' : `; faults ${shrinkText(finding)}`}`;
 
 export const withoutText = ({ without }: NecessityRow): string =>
   without === 'not tested'

@@ -131,6 +131,6 @@ export function regressionOf(
   { isDesign, isCompose }: ScenarioFormat = {},
 ): RegressionText | undefined {
   if (regression !== undefined) return regressionText(regression, isDesign, isCompose);
-  if (repro?.sequences !== undefined) return { advice: KEEP_REPRO, lines: [] };
+  if ((repro?.sequences ?? repro?.experiment) !== undefined) return { advice: KEEP_REPRO, lines: [] };
   return noRegression === undefined ? undefined : { advice: `no regression test, because ${noRegression}`, lines: [] };
 }

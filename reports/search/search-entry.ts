@@ -6,6 +6,16 @@ export interface SearchEntry {
   readonly summary: SearchSummary;
   /** The findings, in the same order as in the summary. */
   readonly findings: readonly FindingEntry[];
+  /**
+   * The entries of `summary.experiments.warnings`.
+   * @defaultValue `[]`
+   */
+  readonly warnings?: readonly FindingEntry[];
+  /**
+   * Whether the scenario is a Compose file, which determines where a setting goes.
+   * @defaultValue `false`
+   */
+  readonly isCompose?: boolean;
   /** How much of the planned search ran. Absent if that is unknown. */
   readonly extent?: SearchExtent;
   /** The parameters that differ from their defaults, as the user typed them. */

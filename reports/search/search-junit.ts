@@ -1,5 +1,6 @@
 /** Writes a search as JUnit XML: a test case for the search as a whole, and one for each distinct failure. */
 import { junitDocument, type JunitCase, type JunitProblem } from '../formats/junit.ts';
+import { experimentCounts, experimentFailures, experimentWarningTexts, untestedTexts } from './experiment-texts.ts';
 import { countsText, headingText, noVerdictTexts, seedText, whenText, workTexts } from './finding-text.ts';
 import type { FindingEntry, SearchEntry } from './search-entry.ts';
 
@@ -8,18 +9,26 @@ export function searchJunit(entry: SearchEntry, suite = 'orrery'): string {
   const whole: JunitCase = {
     name: scenario,
     problem: problemOf(entry),
-    facts: [`seed: ${seed}`, countsText(entry), ...workTexts(entry.summary)],
+    facts: [
+      `seed: ${seed}`,
+      countsText(entry),
+      ...workTexts(entry.summary),
+      ...experimentCounts(entry.summary),
+      ...untestedTexts(entry.summary).map((text) => `not tested: ${text}`),
+      ...experimentWarningTexts(entry).map((text) => `warning: ${text}`),
+    ],
   };
   return junitDocument([whole, ...entry.findings.map((finding) => caseOf(scenario, finding))], suite);
 }
 
-/** The search passes only if it ran to its end, and every schedule that was evaluated held. */
+/** The search passes only if it ran to its end, no experiment failed, and every schedule that was evaluated held. */
 function problemOf(entry: SearchEntry): JunitProblem | undefined {
   const { held, violated, broke, undecided, notReproduced, coverage } = entry.summary;
-  const isViolated = violated + broke + notReproduced.length > 0;
+  const isViolated = violated + broke + notReproduced.length + experimentFailures(entry.summary) > 0;
   if (!isViolated && undecided === 0 && held > 0 && entry.extent?.interrupted !== true) return undefined;
   const type = isViolated ? 'violated' : 'undecided';
-  return { element: 'failure', message: countsText(entry), type, lines: noVerdictTexts(coverage.reasons) };
+  const message = [...experimentCounts(entry.summary), countsText(entry)].join('; ');
+  return { element: 'failure', message, type, lines: noVerdictTexts(coverage.reasons) };
 }
 
 function caseOf(scenario: string, { finding, replayCommand }: FindingEntry): JunitCase {

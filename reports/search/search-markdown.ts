@@ -1,10 +1,10 @@
 /** Writes the Markdown report of a fault search: its failures, their faults and the coverage gaps. */
 import { dockerTexts } from '../analysis/docker-terms.ts';
+import { experimentCounts, experimentWarningTexts, UNTESTED_TITLE, untestedTexts } from './experiment-texts.ts';
 import { gapTexts } from './gap-texts.ts';
 import { withoutLabel } from '../analysis/fault-role.ts';
 import type { Finding } from '../../sim/search/summary.ts';
 import { withTiming } from '../analysis/fault-window.ts';
-import { counted } from '../base/quantity.ts';
 import { regressionMarkdown } from '../base/regression-block.ts';
 import { CALL_HEADS, callRows, callTotalsText, uncoveredCalls } from './call-texts.ts';
 import {
@@ -12,11 +12,10 @@ import {
   countsText,
   endedText,
   headingText,
-  momentText,
+  occurrenceText,
   otherTriggerTexts,
   noVerdictTexts,
   recoveryText,
-  shrinkText,
   notEvaluatedTexts,
   whenText,
   workTexts,
@@ -37,6 +36,7 @@ export function searchMarkdown(entry: SearchEntry): string {
     `# search: ${md(scenario)}`,
     md(question),
     [
+      ...experimentCounts(summary).map((text) => `- ${md(text)}`),
       `- ${md(countsText(entry))}`,
       `- ${md(workTexts(summary).join(' · '))}`,
       `- seed: ${code(seed)}`,
@@ -46,7 +46,8 @@ export function searchMarkdown(entry: SearchEntry): string {
     ].join('\n'),
     listPart('No verdict', noVerdictTexts(summary.coverage.reasons)),
     ...findings.map(findingPart),
-    listPart('Warnings', routeWarningTexts(entry)),
+    listPart('Warnings', [...experimentWarningTexts(entry), ...routeWarningTexts(entry)]),
+    listPart(UNTESTED_TITLE, untestedTexts(summary)),
     ...callParts(summary.coverage),
     listPart(RESTRICTIONS_TITLE, restrictionTexts(summary)),
     listPart('Not tested', gapTexts(summary)),
@@ -69,7 +70,7 @@ function findingPart({ finding, replayCommand, page, evidence = [], ...format }:
     '',
     md(finding.message),
     '',
-    `- ${momentText(finding)}, in ${counted(finding.count, 'schedule')}; faults ${shrinkText(finding)}`,
+    `- ${occurrenceText(finding)}`,
     ...(recovery === undefined ? [] : [`- recovery: ${md(recovery)}`]),
     ...otherTriggerTexts(finding).map((text) => `- also: ${md(text)}`),
     ...(format.isCompose ? dockerTexts(finding.schedule) : []).map((text) => `- in Docker, ${md(text)}`),

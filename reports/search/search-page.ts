@@ -3,6 +3,7 @@
  * scripts.
  */
 import { dockerTexts } from '../analysis/docker-terms.ts';
+import { experimentCounts, experimentWarningTexts, UNTESTED_TITLE, untestedTexts } from './experiment-texts.ts';
 import { gapTexts } from './gap-texts.ts';
 import { withoutLabel } from '../analysis/fault-role.ts';
 import type { CallResult } from '../../sim/search/call-coverage.ts';
@@ -19,12 +20,11 @@ import {
   divergenceText,
   endedText,
   headingText,
-  momentText,
+  occurrenceText,
   otherTriggerTexts,
   noVerdictTexts,
   recoveryText,
   seedText,
-  shrinkText,
   targetText,
   whenText,
   workTexts,
@@ -47,9 +47,10 @@ export function searchPage(entry: SearchEntry, { style }: Pick<PageAssets, 'styl
   const failed = findings.length > 0 || summary.notReproduced.length > 0;
   const isUndecided = summary.undecided > 0 || (summary.unjudged > 0 && summary.held === 0);
   const warnings = noVerdictTexts(summary.coverage.reasons);
+  const counts = [...experimentCounts(summary), countsText(entry)];
   const body = html`<header class="verdict is-${failed ? 'violated' : isUndecided ? 'undecided' : 'held'}">
       <h1>search <span class="scenario">${isolated(scenario)}</span></h1>
-      <p class="sentence">${countsText(entry)}</p>
+      ${counts.map((text) => html`<p class="sentence">${text}</p>`)}
       ${warnings.map((text) => html`<p class="warning">${isolated(text)}</p>`)}
       <p>${workTexts(summary).join(' · ')}</p>
       <p class="quiet">${isolated(question)}</p>
@@ -61,12 +62,13 @@ export function searchPage(entry: SearchEntry, { style }: Pick<PageAssets, 'styl
       ${determinismNote(entry)}
     </header>
     <main class="search">
-      ${findings.map(findingSection)} ${listSection('warnings', 'Warnings', routeWarningTexts(entry))}
-      ${sessionsSection(summary.coverage.sessions)}
+      ${findings.map(findingSection)}
+      ${listSection('warnings', 'Warnings', [...experimentWarningTexts(entry), ...routeWarningTexts(entry)])}
+      ${listSection('untested', UNTESTED_TITLE, untestedTexts(summary))} ${sessionsSection(summary.coverage.sessions)}
       ${listSection('restrictions', RESTRICTIONS_TITLE, restrictionTexts(summary))}
       ${summary.strategy === 'systematic' ? callsSection(summary) : coverageSection(summary)} ${countsSection(summary)}
     </main>`;
-  return documentOf({ title: printable(`search ${scenario} · ${countsText(entry)}`), body, assets: { style } });
+  return documentOf({ title: printable(`search ${scenario} · ${counts.join(' · ')}`), body, assets: { style } });
 }
 
 function determinismNote({ summary: { notReproduced }, determinism }: SearchEntry): Markup {
@@ -98,7 +100,7 @@ function findingSection({ finding, replayCommand, page, evidence = [], ...format
     <p class="sentence">${isolated(withUnits(finding.message))}</p>
     ${source !== undefined && html`<p>Source: <code>${isolated(source)}</code></p>`}
     <p class="quiet">
-      ${momentText(finding)}, in ${counted(finding.count, 'schedule')}; faults ${shrinkText(finding)}; seed
+      ${occurrenceText(finding)}; seed
       <span class="mono">${isolated(seedText(finding))}</span>
     </p>
     ${recovery !== undefined && html`<p>Recovery: ${isolated(recovery)}</p>`}

@@ -3,6 +3,7 @@
  * coverage.
  */
 import { dockerTexts } from '../analysis/docker-terms.ts';
+import { experimentCounts, experimentWarningTexts, untestedTexts } from './experiment-texts.ts';
 import { gapLine } from './gap-texts.ts';
 import { brief } from '../analysis/headline.ts';
 import { printable } from '../base/markup.ts';
@@ -17,6 +18,7 @@ import {
   headingText,
   idleFaultTexts,
   momentText,
+  originText,
   otherTriggerTexts,
   reasonTexts,
   recoveryText,
@@ -52,8 +54,10 @@ export function searchText(entry: SearchEntry, { paint = PLAIN }: Pick<TextOptio
   lines.push(...determinismLines(entry, paint), ...callLines(summary.coverage, paint));
   const { reasons, sessions } = summary.coverage;
   lines.push(...sessionLines(sessions));
-  lines.push(...routeWarningTexts(entry).map((text) => paint.warn(`warning: ${printable(text)}`)));
+  const warnings = [...experimentWarningTexts(entry), ...routeWarningTexts(entry)];
+  lines.push(...warnings.map((text) => paint.warn(`warning: ${printable(text)}`)));
   lines.push(...reasonTexts(reasons, true).map((text) => paint.warn(`? ${printable(text)}`)));
+  lines.push(...experimentLines(summary, paint));
   lines.push(`${paint.strong(countsText(entry))}  ${paint.dim(workTexts(summary).join('  '))}`);
   const sentences: [string, readonly string[]][] = [
     ['no verdict', reasonTexts(reasons, false)],
@@ -72,17 +76,30 @@ export function searchText(entry: SearchEntry, { paint = PLAIN }: Pick<TextOptio
   return lines.join('\n');
 }
 
+/** The number of reasons for untested writes that the terminal shows. The reports list them all. */
+const MOST_REASONS = 5;
+
+function experimentLines(summary: SearchEntry['summary'], paint: Paint): string[] {
+  const all = untestedTexts(summary, truncatedList);
+  const hidden = all.length - MOST_REASONS;
+  const shown = hidden > 1 ? [...all.slice(0, MOST_REASONS), `and ${hidden} more reasons in the search report`] : all;
+  return [
+    ...experimentCounts(summary).map((text) => paint.strong(text)),
+    ...shown.map((text, i) => row(i === 0 ? 'not tested' : '', printable(text), paint, 15)),
+  ];
+}
+
 function findingLines(
   { finding, replayCommand, pagePath, evidence = [], ...format }: FindingEntry,
   paint: Paint,
 ): string[] {
-  const { message, count, necessity, inevitability } = finding;
+  const { message, necessity, inevitability } = finding;
   const head = [
     paint.strong(printable(headingText(finding))),
     `seed ${printable(seedText(finding))}`,
     momentText(finding),
   ];
-  const lines = [`${paint.bad('✗')} ${head.join('  ')}  ${paint.dim(`in ${counted(count, 'schedule')}`)}`];
+  const lines = [`${paint.bad('✗')} ${head.join('  ')}  ${paint.dim(originText(finding))}`];
   lines.push(
     `    ${printable(
       brief(
@@ -101,7 +118,7 @@ function findingLines(
     const indent = ' '.repeat(shrink.length + fault.id.length + 4);
     if (fault.timing !== undefined) lines.push(row('', `${indent}${printable(fault.timing)}`, paint));
   }
-  if (necessity.length === 0 && finding.faultsUnknown !== true) {
+  if (necessity.length === 0 && finding.faultsUnknown !== true && finding.experiment === undefined) {
     const words =
       finding.schedule.length === 0 ? 'fails without any fault' : 'the search did not test which of them are needed';
     lines.push(row('faults', `${shrink}   ${words}`, paint));
@@ -211,9 +228,19 @@ export interface SearchProgressInfo {
    * @defaultValue Not shown.
    */
   readonly shrunk?: { readonly from: number; readonly to: number; readonly runs: number };
+  /**
+   * Set while the experiments run: their batches, of which there are none until they are planned, and their executions.
+   * @defaultValue The line shows the schedules.
+   */
+  readonly experiments?: { readonly batches: number; readonly done: number; readonly executions: number };
   /** The elapsed wall-clock time, in milliseconds. */
   readonly elapsedMs: number;
 }
+
+const experimentProgress = ({ batches, done, executions }: NonNullable<SearchProgressInfo['experiments']>): string[] =>
+  batches === 0
+    ? ['planning experiments']
+    : [`experiments: batch ${Math.min(done + 1, batches)} of ${batches}`, counted(executions, 'execution')];
 
 /** Formats the progress line of a search: `  1,214 schedules  33/s  4.0 h virtual  1 finding  0:37`. */
 export function searchProgress({
@@ -224,13 +251,17 @@ export function searchProgress({
   warnings = 0,
   shrinking = 0,
   shrunk,
+  experiments,
   elapsedMs,
 }: SearchProgressInfo): string {
   const seconds = Math.floor(elapsedMs / 1_000);
   const perSecond = elapsedMs === 0 ? 0 : (schedules * 1_000) / elapsedMs;
   const rate = `${perSecond < 10 ? perSecond.toFixed(1) : Math.round(perSecond)}/s`;
   const clock = `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}`;
-  const parts = [counted(schedules, unit), rate, `${length(virtualTime)} virtual`, counted(findings, 'finding')];
+  const work = experiments
+    ? experimentProgress(experiments)
+    : [counted(schedules, unit), rate, `${length(virtualTime)} virtual`];
+  const parts = [...work, counted(findings, 'finding')];
   const detail = shrunk && ` (${shrunk.from} → ${counted(shrunk.to, 'fault')}, ${counted(shrunk.runs, 'run')})`;
   if (warnings > 0) parts.push(counted(warnings, 'warning'));
   if (shrinking > 0) parts.push(`shrinking ${counted(shrinking, 'failure')}${detail ?? ''}`);

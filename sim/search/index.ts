@@ -47,6 +47,7 @@ export type { SearchRestrictions } from './restrictions.ts';
 export {
   mergeSummaries,
   SEARCH_SCHEMA_VERSION,
+  type ExperimentSummary,
   type FaultSeverity,
   type Finding,
   type SearchSummary,

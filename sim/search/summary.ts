@@ -3,6 +3,7 @@ import { ConfigError } from '../base/errors.ts';
 import { canonicalJson } from '../base/json.ts';
 import type { Aftermath } from '../run/aftermath.ts';
 import type { Repro } from '../run/repro.ts';
+import type { Oracle } from '../world/experiment.ts';
 import {
   mergeCoverage,
   neverFired,
@@ -58,6 +59,17 @@ export interface Finding {
   readonly message: string;
   /** The time of the violation, in µs. Absent if the run ended with an error. */
   readonly at?: number;
+  /**
+   * Set if an experiment has found it: its kind, its cause and route, and the positions of its batch and of the difference
+   * in that batch. It has no schedule, so `count` and `index` are 0.
+   */
+  readonly experiment?: {
+    readonly oracle: Oracle;
+    readonly cause: string;
+    readonly route: string;
+    readonly batch: number;
+    readonly suspect: number;
+  };
   /** The number of schedules with this failure. */
   readonly count: number;
   /** The index of the schedule that the example comes from. `seed` is the seed of that run. */
@@ -98,6 +110,24 @@ export interface Finding {
   readonly triggers?: readonly Trigger[];
 }
 
+/** The results of the experiments that precede the schedules of `orrery search`, other than their findings. */
+export interface ExperimentSummary {
+  /** The number of executions from a saved state. */
+  readonly executions: number;
+  /** The routes whose executions were compared. */
+  readonly tested: readonly string[];
+  /** The routes, services and tables that got no verdict. `oracle` is set if that concerns only one kind of experiment. */
+  readonly untested: readonly { readonly subject: string; readonly reason: string; readonly oracle?: Oracle }[];
+  /** The differences that are probably harmless, with the values for the setting `ignore` that hide them. */
+  readonly harmless: readonly {
+    readonly route: string;
+    readonly message: string;
+    readonly ignore: readonly string[];
+  }[];
+  /** The confirmed differences that do not fail the search, because the scenario lists its own checks. */
+  readonly warnings: readonly Finding[];
+}
+
 /** The result of a fault search: counts, findings and coverage. */
 export interface SearchSummary {
   readonly schemaVersion: typeof SEARCH_SCHEMA_VERSION;
@@ -124,10 +154,12 @@ export interface SearchSummary {
   /** The number of runs spent on shrinking and on necessity tables. */
   readonly extraRuns: number;
   /**
-   * The distinct failures. Those from which the system does not recover come first, then those of checks other than SLOs,
-   * in order of schedule index, then SLO failures, mildest first, and last single points of failure.
+   * The distinct failures. Those of experiments come first, then those from which the system does not recover, then those of
+   * checks other than SLOs, in order of schedule index, then SLO failures, mildest first, and last single points of failure.
    */
   readonly findings: readonly Finding[];
+  /** Absent if the search had no experiments to run. */
+  readonly experiments?: ExperimentSummary;
   /** The indices of failing schedules that did not fail again, which indicates non-determinism. */
   readonly notReproduced: readonly number[];
   readonly coverage: Coverage;

@@ -1,0 +1,73 @@
+/** Makes one run of a search's experiments in a worker: a survey, a batch or a proof. */
+import {
+  ConfigError,
+  reproOf,
+  run,
+  type Finding,
+  type RunOptions,
+  type RunResult,
+  type Scenario,
+} from '../../sim/index.ts';
+import { witnessTime } from '../../sim/base/witness-time.ts';
+import { isCheckNamed } from '../../sim/check/core/check-id.ts';
+import type { ExperimentOutcome, ExperimentRequest } from '../../sim/search/experiment-log.ts';
+import { subjectSignature } from '../../sim/search/signature.ts';
+import { violationKind } from '../../sim/search/violation-kind.ts';
+import { EXPERIMENT_CHECKS } from '../../sim/world/experiment.ts';
+import { messageOf } from '../host/error-location.ts';
+import { recordedRun } from '../run/recordings.ts';
+import { earlyEvidence } from './early-evidence.ts';
+import type { Experimented, SearchSetting } from './search-task.ts';
+
+/** A proof is recorded, so that the same run provides its repro, its evidence and its report. */
+export function runExperiment(
+  scenario: Scenario,
+  { seed, params, base }: SearchSetting,
+  { seedSuffix, task, proves }: ExperimentRequest,
+): Experimented {
+  const options: RunOptions = { seed: `${seed}/${seedSuffix}`, params, faults: [], experiment: task };
+  let result: RunResult;
+  try {
+    result = (proves === undefined ? run : recordedRun)(scenario, options);
+  } catch (error) {
+    if (error instanceof ConfigError || !(error instanceof Error)) throw error;
+    return { outcome: { failure: `ended with an error: ${messageOf(error, base)}` } };
+  }
+  if (proves === undefined) return { outcome: reportOf(result) };
+  const outcome = proofOf(result, proves);
+  const { evidence } = outcome.finding === undefined ? {} : earlyEvidence(outcome.finding);
+  return { outcome, ...(evidence && { evidence }) };
+}
+
+function reportOf({ experimented, verdicts }: RunResult): ExperimentOutcome {
+  if (experimented !== undefined) return { report: experimented };
+  const problem = verdicts.find(({ status }) => status !== 'held');
+  return { failure: `ended before its task was done${problem === undefined ? '' : `: ${problem.message}`}` };
+}
+
+function proofOf(result: RunResult, origin: NonNullable<Finding['experiment']>): ExperimentOutcome {
+  const verdict = result.verdicts.find((one) => isCheckNamed(one, EXPERIMENT_CHECKS[origin.oracle]));
+  if (verdict?.status === 'held') return {};
+  if (verdict?.status !== 'violated')
+    return { failure: `had no verdict${verdict === undefined ? '' : `: ${verdict.message}`}` };
+  const { check: property, message, witness } = verdict;
+  const way = violationKind(result, property);
+  const finding: Finding = {
+    property,
+    ...(way !== '' && { way }),
+    signature: subjectSignature(property, origin.cause),
+    message,
+    at: (witness && witnessTime(witness, result)) ?? result.engine.reached,
+    experiment: origin,
+    count: 0,
+    index: 0,
+    seed: result.seed,
+    drawn: [],
+    schedule: [],
+    causes: [],
+    minimising: { runs: 0, steps: {}, ended: 'done' },
+    necessity: [],
+    repro: reproOf(result),
+  };
+  return { finding };
+}

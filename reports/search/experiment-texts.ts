@@ -1,0 +1,62 @@
+/** Formats the experiments of a search. The terminal, Markdown, JUnit and HTML reports share these texts. */
+import { groupBy } from '../../sim/base/collections.ts';
+import type { SearchSummary } from '../../sim/search/summary.ts';
+import type { Oracle } from '../../sim/world/experiment.ts';
+import { counted } from '../base/quantity.ts';
+import type { SearchEntry } from './search-entry.ts';
+
+export const UNTESTED_TITLE = 'Not tested by experiments';
+
+const TOPICS: Readonly<Record<Oracle, string>> = { race: 'races', fault: 'partial writes', cache: 'stale caches' };
+
+export const experimentFailures = ({ findings }: Pick<SearchSummary, 'findings'>): number =>
+  findings.filter(({ experiment }) => experiment !== undefined).length;
+
+/** Returns the line `experiments: 412 executions, 9 writes tested, 2 failures`, or no line if there were none. */
+export function experimentCounts(summary: SearchSummary): string[] {
+  if (summary.experiments === undefined) return [];
+  const { executions, tested, untested } = summary.experiments;
+  const writes = tested.filter((route) => !/^(GET|HEAD) /.test(route));
+  const partly = writes.filter((route) => untested.some(({ subject }) => subject === route)).length;
+  const failures = experimentFailures(summary);
+  const parts = [
+    counted(executions, 'execution'),
+    `${counted(writes.length, 'write')} tested${partly === 0 ? '' : ` (${partly} only in part)`}`,
+    ...(failures === 0 ? [] : [counted(failures, 'failure')]),
+  ];
+  return [`experiments: ${parts.join(', ')}`];
+}
+
+/** Returns one text for each reason: `POST /orders (races, stale caches), POST /carts (races): the search ended first`. */
+export function untestedTexts(
+  { experiments }: SearchSummary,
+  list = (subjects: readonly string[]): string => subjects.join(', '),
+): string[] {
+  return [...groupBy(experiments?.untested ?? [], ({ reason }) => reason)].map(([reason, gaps]) => {
+    const subjects = [...groupBy(gaps, ({ subject }) => subject)].map(([subject, own]) => {
+      const topics = own.flatMap(({ oracle }) => (oracle === undefined ? [] : TOPICS[oracle]));
+      return topics.length < own.length ? subject : `${subject} (${topics.join(', ')})`;
+    });
+    return `${list(subjects)}: ${reason}`;
+  });
+}
+
+/** The names are JSON strings, which both YAML and TypeScript accept. */
+function ignoreAdvice(names: readonly string[], isCompose: boolean): string {
+  if (names.length === 0) return '';
+  const place = isCompose ? 'under x-orrery' : 'to the options of machines()';
+  return `; to ignore it, add ${place}: defaultChecks: { ignore: [${names.map((name) => JSON.stringify(name)).join(', ')}] }`;
+}
+
+const clause = (sentence: string): string => sentence.replace(/\.$/, '');
+
+/** Lists the confirmed differences that do not fail the search, and then the harmless ones. */
+export const experimentWarningTexts = ({ summary, warnings = [], isCompose = false }: SearchEntry): string[] => [
+  ...warnings.map(
+    ({ finding, replayCommand }) =>
+      `"${finding.property}" is violated: ${clause(finding.message)}; replay: ${replayCommand}`,
+  ),
+  ...(summary.experiments?.harmless ?? []).map(
+    ({ message, ignore }) => `probably harmless: ${clause(message)}${ignoreAdvice(ignore, isCompose)}`,
+  ),
+];

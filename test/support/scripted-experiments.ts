@@ -1,0 +1,63 @@
+/**
+ * A scenario whose experiments have scripted results, to test how a search coordinates them. It needs a program in
+ * app.cjs, and prints a line for each task. The variable FIXED lists the proofs that hold, and the batches
+ * with the seeds STUCK and ENDLESS never end, without and with progress.
+ */
+export const SCRIPTED_EXPERIMENTS = `import { always, defineScenario, holds, ms } from 'orrery';
+import { machines } from 'orrery/programs';
+
+const { FIXED = '', STUCK, ENDLESS } = process.env;
+const CHECKS = { race: 'concurrent requests behave as if one came first', cache: 'a cache agrees with its source' };
+const EMPTY = { batches: [], warningsOnly: [], executions: 0, tested: [], untested: [], suspects: [] };
+const suspect = (cause, name = cause, oracle = 'race') =>
+  ({ oracle, cause, message: name, ignore: [cause], proof: { stage: 'proof', plan: { name, oracle } } });
+const harmless = (cause) => ({ ...suspect(cause), isHarmless: true });
+const BATCHES = [
+  ['race', 'POST /orders', [suspect('stock'), suspect('coupon', 'coupon leak'), suspect('limit', 'limit 1'), suspect('limit', 'limit 2')]],
+  ['race', 'POST /coupons', [suspect('stock', 'stock again'), suspect('coupon'), suspect('limit', 'limit 3'), suspect('limit', 'limit 4')]],
+  ['cache', 'PUT /prices', [suspect('price', 'price', 'cache'), harmless('audit'), harmless('audit'), harmless('stock')]],
+  ['fault', 'POST /refunds'],
+];
+const REPEATABLE = ['stock', 'coupon', 'price', 'limit 4'].filter((name) => !FIXED.split(',').includes(name));
+
+function reportOf({ stage, plan }) {
+  if (stage === 'survey') {
+    const batches = BATCHES.map(([oracle, route], k) => ({ oracle, routes: [route], task: { stage: 'batch', plan: { k } } }));
+    return { ...EMPTY, batches, warningsOnly: ['cache'], untested: [{ subject: 'kafka', reason: 'it is too large' }] };
+  }
+  const [, route, suspects] = BATCHES[plan.k];
+  if (suspects === undefined) throw new Error('out of tea');
+  return { ...EMPTY, executions: 10, tested: [route], suspects: suspects.map((one) => ({ ...one, route })) };
+}
+
+const sleep = (time) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, time);
+
+export default defineScenario({
+  name: 'lab', question: 'What do the experiments find?', recovery: false, expect: holds(), duration: '10m',
+  build({ world }) {
+    const task = world.experiment;
+    if (task) console.error(['task:', task.stage, world.seed, task.plan.name ?? []].flat().join(' '));
+    const finish = () => {
+      if (task?.stage !== 'proof') return [];
+      const { name, oracle } = task.plan;
+      const verdict = { check: CHECKS[oracle], kind: 'always', status: 'held', message: name };
+      const witness = { sentence: name, at: 0, operations: [], subject: name };
+      return [REPEATABLE.includes(name) ? { ...verdict, status: 'violated', witness } : verdict];
+    };
+    const [ref] = world.refs('load', 1);
+    const actor = {
+      role: 'client',
+      init: () => ({}),
+      start() {
+        if (task && task.stage !== 'proof') world.experimented = reportOf(task);
+      },
+      [Symbol.for('orrery.experiments')]: true,
+      [Symbol.for('orrery.defaultChecks')]: { finish, warnings: [], routeWarnings: [] },
+    };
+    world.node(ref, { actor });
+    if (world.seed === STUCK || world.seed === ENDLESS)
+      for (let i = 1; i <= 599; i++) world.at(world.seed === STUCK ? 1 : ms(1000 * i), { fire: () => sleep(100) });
+    return machines(world, { app: { main: 'app.cjs' } });
+  },
+  checks: () => [always('nothing breaks', () => true)],
+});`;
