@@ -9,6 +9,8 @@ import { isBroken, LEAST_FAILURES, type Finder } from './finder.ts';
 /** A crash repeats the jobs in progress. If this share of all jobs are repeats, redelivery is routine. */
 const ROUTINE_REPEATS = 0.2;
 
+const timesText = (count: number): string => (count === 1 ? 'once' : `${count} times`);
+
 export const countedHarm =
   (topology: Topology, view: RunView): Finder =>
   () => {
@@ -26,10 +28,23 @@ export const countedHarm =
         ? `${jobs} jobs ran for the ${messages} messages of ${queue.name}, because messages were delivered again; raise its \`visibility timeout\``
         : [];
     };
+    const killsOf = (server: Component): string | [] => {
+      const { name } = server;
+      const outOfMemory = countOf('out-of-memory', [server]);
+      if (outOfMemory > 0) return `instances of ${name} ran out of memory and were killed ${timesText(outOfMemory)}`;
+      const kills = sum(
+        counters.map((one) => (one.name === 'killed' && one.scope === `${name}.controller` ? one.value : 0)),
+      );
+      // A probe is meant to restart each instance that a fault has hung.
+      return kills > view.faults.length * refsOf(topology, name).length
+        ? `the liveness probe of ${name} killed an instance ${timesText(kills)}, which the faults do not explain`
+        : [];
+    };
     const logouts = countOf('logged-out', all);
     const sessions = `users were logged out ${logouts} times, because their sessions were in the memory of another process`;
     return [
       ...(logouts < LEAST_FAILURES ? [] : [sessions]),
       ...all.filter(({ type }) => type.buffers === true).flatMap(repeatsOf),
+      ...all.flatMap(killsOf),
     ];
   };

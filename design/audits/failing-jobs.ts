@@ -3,7 +3,8 @@ import { clientNodeOf, type Operation, type RunView } from '../../sim/index.ts';
 import { valueAt } from '../../sim/base/collections.ts';
 import { consumedBy } from '../framework/routes.ts';
 import { refsOf, type Topology } from '../framework/site.ts';
-import { finalStateFrom, isBroken, isDeliberate, RETRIED_SHARE, type Finder, type Outcomes } from './finder.ts';
+import { Attempts } from './attempts.ts';
+import { isDeliberate, RETRIED_SHARE, type Finder } from './finder.ts';
 import type { Component } from '../framework/component-type.ts';
 
 export function failingJobs(topology: Topology, view: RunView): Finder {
@@ -12,15 +13,14 @@ export function failingJobs(topology: Topology, view: RunView): Finder {
   );
   if (groups.length === 0) return () => [];
   const owners = new Map(groups.flatMap((one) => refsOf(topology, one.name).map(({ id }) => [id, one] as const)));
-  const outcomes = new Map<Component, Outcomes>();
+  const outcomes = new Map<Component, Attempts>();
   const add = (job: Operation): void => {
     const { f, outcome, error, completedAt } = job;
     const owner = f === 'process' ? owners.get(clientNodeOf(job)) : undefined;
-    if (owner === undefined || outcome === 'pending' || completedAt < finalStateFrom(view)) return;
-    const own = valueAt(outcomes, owner, () => ({ total: 0, failed: 0 }));
-    own.total++;
+    if (owner === undefined || outcome === 'pending') return;
     // The ledger reports poison messages, each of which fails several times.
-    if (outcome !== 'ok' && error !== 'poison-message' && !isDeliberate(error)) own.failed++;
+    const hasFailed = outcome !== 'ok' && error !== 'poison-message' && !isDeliberate(error);
+    valueAt(outcomes, owner, () => new Attempts(view)).add(completedAt, 1, hasFailed ? 1 : 0);
   };
   const isDropped = view.follow?.(add);
   return (verdicts) => {
@@ -30,10 +30,9 @@ export function failingJobs(topology: Topology, view: RunView): Finder {
       outcomes.clear();
       for (const operation of view.operations) add(operation);
     }
-    return [...outcomes].flatMap(([workers, own]) =>
-      isBroken(own, RETRIED_SHARE)
-        ? `${own.failed} of the last ${own.total} jobs of ${workers.name} failed, but redelivery by ${consumedBy(workers)} hides that`
-        : [],
-    );
+    return [...outcomes].flatMap(([workers, own]) => {
+      const failures = own.failures(`jobs of ${workers.name}`, RETRIED_SHARE, topology);
+      return failures === undefined ? [] : `${failures}, but redelivery by ${consumedBy(workers)} hides that`;
+    });
   };
 }

@@ -2,6 +2,7 @@
 import type { Audit } from '../../sim/index.ts';
 import type { Design } from '../core/design.ts';
 import type { Topology } from '../framework/site.ts';
+import { badPeriods } from './bad-periods.ts';
 import { brokenRequests } from './broken-requests.ts';
 import { countedHarm } from './counted-harm.ts';
 import { competingWorkers } from './competing-workers.ts';
@@ -36,12 +37,13 @@ export const hiddenFailures = (design: Design, topology: Topology): Audit => ({
         brokenRequests(requests, view),
         regressions(topology, requests, view),
         hiddenOutage(design, requests, view),
+        badPeriods(design, requests, view),
       ),
       saturation(topology, view),
       countedHarm(topology, view),
       // Stale reads are the harm that a lagging replica does.
       firstOf(staleReads(design, topology, requests, view), laggingReplicas(design, topology, view)),
-      longQueueWaits(topology, view),
+      longQueueWaits(design, topology, view),
       postponedCalls(topology, view),
       stuckReleases(topology, view),
       competingWorkers(topology),

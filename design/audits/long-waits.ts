@@ -2,9 +2,11 @@
 import type { ReplicaState } from '../../models/replication/replica-state.ts';
 import { appliedIndex } from '../../models/replication/standby.ts';
 import { durationText, s, type Micros, type RunView } from '../../sim/index.ts';
+import { DEFAULT_SCOPE, eachTarget } from '../../sim/slo/scoped-target.ts';
 import { holdsOnlyDeadLetters } from '../components/queue.ts';
 import type { Design } from '../core/design.ts';
 import { givenValue, isSet, valueOf } from '../core/field.ts';
+import type { LatencyTarget } from '../core/value-types.ts';
 import { ASYNC } from '../framework/call-fields.ts';
 import { BACKOFF } from '../framework/calls.ts';
 import type { Component } from '../framework/component-type.ts';
@@ -13,6 +15,7 @@ import { consumedBy } from '../framework/routes.ts';
 import { refsOf, type Topology } from '../framework/site.ts';
 import { isOverdue, overdueWarning } from '../ledger/overdue.ts';
 import { idempotencyKeyOf } from '../observation/received-calls.ts';
+import { TAIL_FACTOR } from './coverage.ts';
 import { disturbedTime, isBroken, type Finder } from './finder.ts';
 import { violationsWith } from './unlisted-checks.ts';
 
@@ -24,25 +27,30 @@ const wholeSeconds = (time: Micros): string => durationText(s(Math.round(time / 
 
 /** Covers queues and the consumers of logs, which record the same histogram. It includes the messages that still wait. */
 export const longQueueWaits =
-  (topology: Topology, view: RunView): Finder =>
+  ({ checks }: Design, topology: Topology, view: RunView): Finder =>
   (verdicts) => {
     const all = [...topology.components.values()];
     const isConsumed = (one: Component): boolean =>
       one.type.sharesWork === true &&
       !holdsOnlyDeadLetters(one, topology) &&
       all.some((other) => consumedBy(other) === one.name);
-    const isChecked = ({ name }: Component): boolean =>
-      verdicts.some(({ check, components }) => check.startsWith('queue delay') && components?.includes(name) !== false);
-    const unchecked = all.filter((one) => (one.type.lag !== undefined || isConsumed(one)) && !isChecked(one));
-    if (unchecked.length === 0 || verdicts.some(({ status }) => status === 'undecided')) return [];
+    const waiting = all.filter((one) => one.type.lag !== undefined || isConsumed(one));
+    if (waiting.length === 0 || verdicts.some(({ status }) => status === 'undecided')) return [];
+    const targets = checks.flatMap(({ name, value }) => (name === 'queue delay' ? eachTarget(value) : []));
     const { histograms } = view.metrics.toJSON();
-    return unchecked.flatMap((one) => {
+    return waiting.flatMap((one) => {
       const [first] = refsOf(topology, one.name);
-      const wait =
-        histograms.find(({ scope, name }) => scope === first?.id && name === 'queue.delay')?.summary.p90 ?? 0;
-      return wait > USUAL_WAIT + disturbedTime(view)
-        ? `a tenth of the messages of ${one.name} waited for about ${wholeSeconds(wait)} or longer; no check covers that, so add \`queue delay\` with the wait that you accept`
-        : [];
+      const { p90 = 0, p99 = 0 } =
+        histograms.find(({ scope, name }) => scope === first?.id && name === 'queue.delay')?.summary ?? {};
+      const limits = targets.flatMap(([scope, target]) =>
+        scope === DEFAULT_SCOPE || scope === one.name ? (target as LatencyTarget).within : [],
+      );
+      const warning = (share: string, wait: Micros, check: string): string =>
+        `${share} of the messages of ${one.name} waited for about ${wholeSeconds(wait)} or longer; no check covers that, so add ${check} with the wait that you accept`;
+      if (limits.length === 0 && p90 > USUAL_WAIT + disturbedTime(view))
+        return warning('a tenth', p90, '`queue delay`');
+      const tailLimit = Math.max(USUAL_WAIT, TAIL_FACTOR * Math.max(...(limits.length === 0 ? [USUAL_WAIT] : limits)));
+      return p99 > tailLimit + disturbedTime(view) ? warning('1 %', p99, '`queue delay` for p99') : [];
     });
   };
 

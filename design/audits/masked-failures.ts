@@ -1,6 +1,7 @@
 /** Finds failed calls that their requests survive. A brief outage is what caches and fallbacks are for, but a lasting one is a defect. */
 import { groupBy } from '../../sim/base/collections.ts';
 import { durationText, type CallError, type Micros, type NodeRef, type RunView } from '../../sim/index.ts';
+import { retriesErrors } from '../components/load-balancer.ts';
 import type { CallDesign } from '../core/design.ts';
 import { valueOf } from '../core/field.ts';
 import { FOREVER } from '../core/special-values.ts';
@@ -10,15 +11,8 @@ import type { Component } from '../framework/component-type.ts';
 import { fallbackCallee } from '../framework/resolved-calls.ts';
 import { Routes } from '../framework/routes.ts';
 import { componentName, refsOf, type Topology } from '../framework/site.ts';
-import {
-  finalStateFrom,
-  isBroken,
-  isDeliberate,
-  LEAST_FAILURES,
-  RETRIED_SHARE,
-  type Finder,
-  type Outcomes,
-} from './finder.ts';
+import { Attempts } from './attempts.ts';
+import { isDeliberate, LEAST_FAILURES, RETRIED_SHARE, type Finder } from './finder.ts';
 
 const BROKEN_SHARE = 0.1;
 
@@ -40,8 +34,7 @@ interface Route {
 }
 
 interface Calls {
-  /** The calls in the final state of the run. */
-  readonly last: Outcomes;
+  readonly attempts: Attempts;
   /** The optional calls that failed at any time. */
   readonly skipped: { reads: number; writes: number };
 }
@@ -55,19 +48,17 @@ function maskOf(caller: Component, call: CallDesign, { components }: Topology): 
   if (valueOf(call, FALLBACK) === 'stale')
     return { kind: ttl === undefined ? 'stale' : 'cache', text: `the stale responses of ${caller.name} hide that` };
   if (ttl !== undefined) return { kind: 'cache', text: `the cached values of ${cache.name} hide that`, ttl };
-  return valueOf(call, RETRIES) > 0 ? { kind: 'retries', text: 'retries hide that' } : undefined;
+  return valueOf(call, RETRIES) > 0 || retriesErrors(caller)
+    ? { kind: 'retries', text: 'retries hide that' }
+    : undefined;
 }
 
 /** An open circuit breaker fails calls without sending them, so a failure is counted where its mask takes effect. */
 function watch({ caller, callee, call, mask: { kind } }: Route, topology: Topology, view: RunView): Calls {
   const callers = new Set(refsOf(topology, caller.name).map(({ id }) => id));
-  const last = { total: 0, failed: 0 };
+  const attempts = new Attempts(view);
   const skipped = { reads: 0, writes: 0 };
-  const add = (total: number, failed: number): void => {
-    if (view.now < finalStateFrom(view)) return;
-    last.total += total;
-    last.failed += failed;
-  };
+  const add = (total: number, failed: number): void => attempts.add(view.now, total, failed);
   const on = (
     nodes: readonly NodeRef[],
     wanted: 'succeeded' | 'failed',
@@ -102,12 +93,12 @@ function watch({ caller, callee, call, mask: { kind } }: Route, topology: Topolo
         add(1, 1);
       });
   }
-  return { last, skipped };
+  return { attempts, skipped };
 }
 
 function failuresOf(
   route: Route,
-  { last, skipped }: Calls,
+  { attempts, skipped }: Calls,
   topology: Topology,
   routes: Routes,
   view: RunView,
@@ -120,8 +111,8 @@ function failuresOf(
   if (isFaulty && view.firstFaultAt !== undefined && (mask.kind === 'retries' || mask.kind === 'fallback'))
     return undefined;
   const calls = `calls from ${caller.name} to ${callee.name}`;
-  if (isBroken(last, mask.kind === 'retries' ? RETRIED_SHARE : BROKEN_SHARE))
-    return `${last.failed} of the last ${last.total} ${calls} failed`;
+  const failures = attempts.failures(calls, mask.kind === 'retries' ? RETRIED_SHARE : BROKEN_SHARE, topology);
+  if (failures !== undefined) return failures;
   // A page can do without a part for a while, but a step that only writes take is never made up for. The ledger reports lost data.
   if (skipped.writes >= LEAST_FAILURES && skipped.writes > skipped.reads) {
     const reached = routes.endpoints.flatMap((endpoint) => [...routes.destinationsOf([callee, endpoint])]);

@@ -1,9 +1,9 @@
 /** Compares the end of a run with its start, to find lasting harm that stays within the SLOs, whatever caused it. */
 import { durationText, instantText, ms, type Micros, type RunView } from '../../sim/index.ts';
-import { disturbancesOf } from '../build/disturbances.ts';
+import { firstChangeOf } from '../build/disturbances.ts';
 import type { Topology } from '../framework/site.ts';
-import { finalStateFrom, LEAST_FAILURES, type Finder } from './finder.ts';
-import { PERIODS, totalOf, type Period, type RequestClass, type RequestTally } from './request-tally.ts';
+import { finalStateFrom, LEAST_FAILURES, PERIODS, type Finder } from './finder.ts';
+import { totalOf, type Period, type RequestClass, type RequestTally } from './request-tally.ts';
 
 /** The final latency or share of failures is a regression if it is this factor above the earlier one. */
 const FACTOR = 3;
@@ -54,7 +54,7 @@ export function regressions(topology: Topology, tallyAtEnd: () => RequestTally, 
   return () => {
     const tally = tallyAtEnd();
     const { firstFaultAt = Infinity, healedAt, end, nodes } = view;
-    const firstChange = Math.min(firstFaultAt, ...disturbancesOf(topology, end).map(({ at }) => at));
+    const firstChange = firstChangeOf(topology, view);
     const changedAt = firstChange < Infinity ? Math.min(firstChange, (3 * end) / 4) : end / 4;
     const from = tally.periodOf(finalStateFrom(view));
     // A system needs time to recover from a fault that has only just healed.

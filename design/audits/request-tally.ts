@@ -1,27 +1,26 @@
 /** Counts what users observed, for each class of requests and each period of a run, in one pass. */
 import { sum, valueAt } from '../../sim/base/collections.ts';
 import { clientNodeOf, s, type Micros, type Operation, type RunView } from '../../sim/index.ts';
-import { DEFAULT_SCOPE, eachTarget } from '../../sim/slo/scoped-target.ts';
-import type { RatioTarget } from '../../sim/slo/slo-targets.ts';
 import type { Design } from '../core/design.ts';
-import type { LatencyTarget } from '../core/value-types.ts';
 import type { Topology } from '../framework/site.ts';
-import { isDeliberate, LEAST_FAILURES, type Outcomes } from './finder.ts';
+import { coverageOf, USUAL_LATENCY, type Coverage } from './coverage.ts';
+import { Episodes } from './episodes.ts';
+import { isDeliberate, LEAST_FAILURES, PERIODS, type Outcomes } from './finder.ts';
 
-/** The requests are counted in this many equal periods. */
-export const PERIODS = 64;
-/** The limit for requests that no latency check covers. It is also the default timeout. */
-const USUAL_LATENCY = s(1);
 /** A request that has waited this long at the end of the run has failed. */
 const HUNG = s(10);
-/** A lower percentile expects many requests to exceed its limit. */
-const LEAST_PERCENTILE = 0.9;
-const LATENCY_CHECKS = /^(?:latency|p\d+|metrics)$/;
-const FAILURE_CHECKS = /^(?:availability|error rate|latency|p9\d+|metrics)$/;
+/** The share of requests that fail or are slow in a bad period, and the share of a long tail. */
+const BAD_SHARE = 0.25;
+const TAIL_SHARE = 0.02;
+
+export const collapseLimitOf = ({ latencyLimit }: Coverage): Micros => 2 * latencyLimit;
+export const tailLimitOf = (coverage: Coverage): Micros => Math.max(USUAL_LATENCY, collapseLimitOf(coverage));
 
 export interface Period extends Outcomes {
   /** The number of requests that succeeded after the latency limit. */
   slow: number;
+  /** The number of failures that no check limits. */
+  unchecked: number;
   /** The sum for the requests that succeeded. */
   latency: Micros;
 }
@@ -39,18 +38,26 @@ export interface RequestClass {
   /** A plural noun, such as "requests to the endpoint export". */
   readonly label: string;
   readonly periods: readonly Period[];
+  /** The lowest latency limit and the highest budgets of its requests. */
+  coverage: Coverage;
   /** The failures since the last success. */
   failing?: Streak | undefined;
+  /** The periods in which many requests failed, many exceeded the collapse limit, and some exceeded the tail limit. */
+  readonly failures: Episodes;
+  readonly collapses: Episodes;
+  readonly tails: Episodes;
 }
 
-/** The limits that the design sets for a client group. */
-export interface Coverage {
-  readonly hasFailureLimit: boolean;
-  readonly latencyLimit: Micros;
-  /** The shares of its requests that may fail, and that may exceed the latency limit. They are 1 if no check states them. */
-  readonly failureBudget: number;
-  readonly latencyBudget: number;
-}
+/** For the operations of nodes that are no clients, such as jobs. */
+const NO_LIMITS: Coverage = {
+  hasSlo: true,
+  hasFailureLimit: true,
+  latencyLimit: Infinity,
+  failureBudget: 1,
+  latencyBudget: 1,
+  hasFailureWindow: true,
+  hasLatencyWindow: true,
+};
 
 const LABELS = {
   group: (name: string): string => `requests of ${name}`,
@@ -63,31 +70,23 @@ export const totalOf = (periods: readonly Period[]): Period => ({
   total: sum(periods.map(({ total }) => total)),
   failed: sum(periods.map(({ failed }) => failed)),
   slow: sum(periods.map(({ slow }) => slow)),
+  unchecked: sum(periods.map(({ unchecked }) => unchecked)),
   latency: sum(periods.map(({ latency }) => latency)),
 });
 
-/** A check on a component or an endpoint may be about any client group. */
-function coverageOf(group: string, { checks }: Design, { components }: Topology): Coverage {
-  const targetsOf = (names: RegExp): readonly (readonly [string, unknown])[] =>
-    checks
-      .flatMap(({ name, value }) => (names.test(name) ? eachTarget(value) : []))
-      .filter(([scope]) => scope === group || components.get(scope)?.type.clients === undefined);
-  const own = <T>(names: RegExp): readonly T[] =>
-    targetsOf(names).flatMap(([scope, target]) => (scope === DEFAULT_SCOPE || scope === group ? (target as T) : []));
-  const [highest] = own<LatencyTarget>(LATENCY_CHECKS)
-    .filter(({ share }) => share >= LEAST_PERCENTILE)
-    .sort((a, b) => b.within - a.within);
+function merged(a: Coverage, b: Coverage): Coverage {
+  if (a.latencyLimit <= b.latencyLimit && a.failureBudget >= b.failureBudget && a.latencyBudget >= b.latencyBudget)
+    return a;
   return {
-    hasFailureLimit: targetsOf(FAILURE_CHECKS).length > 0,
-    latencyLimit: highest?.within ?? (targetsOf(LATENCY_CHECKS).length > 0 ? Infinity : USUAL_LATENCY),
-    failureBudget: Math.min(
-      1,
-      ...own<RatioTarget>(/^availability$/).map(({ share }) => 1 - share),
-      ...own<RatioTarget>(/^error rate$/).map(({ share }) => share),
-    ),
-    latencyBudget: 1 - (highest?.share ?? 0),
+    ...a,
+    latencyLimit: Math.min(a.latencyLimit, b.latencyLimit),
+    failureBudget: Math.max(a.failureBudget, b.failureBudget),
+    latencyBudget: Math.max(a.latencyBudget, b.latencyBudget),
   };
 }
+
+/** The coverage of each client group, by endpoint. */
+type Coverages = ReadonlyMap<string, ReadonlyMap<string, Coverage>>;
 
 function extended(streak: Streak | undefined, at: Micros): Streak {
   const own = streak ?? { from: at, until: at, count: 0 };
@@ -106,13 +105,17 @@ export class RequestTally {
   };
   /** The periods in which every request failed or was slow. */
   readonly outages: Streak[] = [];
+  /** The rejections since the last success, for each client group that is meant to be rejected. */
+  readonly rejections = new Map<string, Streak | undefined>();
   private outage: Streak | undefined;
   private readonly end: Micros;
-  private readonly coverage: ReadonlyMap<string, Coverage>;
+  private readonly coverages: Coverages;
+  private readonly hasSlo: boolean;
 
-  constructor(end: Micros, coverage: ReadonlyMap<string, Coverage>) {
+  constructor(end: Micros, coverages: Coverages) {
     this.end = end;
-    this.coverage = coverage;
+    this.coverages = coverages;
+    this.hasSlo = [...coverages.values()].some((own) => [...own.values()].some(({ hasSlo }) => hasSlo));
   }
 
   /** Returns the index of the period that contains an instant. */
@@ -120,40 +123,50 @@ export class RequestTally {
     return Math.min(PERIODS - 1, Math.floor((at * PERIODS) / this.end));
   }
 
-  coverageOf(group: string): Coverage {
-    return (
-      this.coverage.get(group) ?? { hasFailureLimit: true, latencyLimit: Infinity, failureBudget: 1, latencyBudget: 1 }
-    );
-  }
-
   add(request: Operation): void {
     const { outcome, invokedAt, completedAt, endpoint, f, shards = [] } = request;
     if (request.background === true || (outcome === 'pending' && this.end - invokedAt < HUNG)) return;
     const group = clientNodeOf(request);
-    const { hasFailureLimit, latencyLimit } = this.coverageOf(group);
-    // A client group without an SLO, such as crawlers, is meant to be rejected.
-    if (!hasFailureLimit && outcome !== 'ok' && isDeliberate(request.error)) return;
-    const isSlow = outcome === 'ok' && completedAt - invokedAt > latencyLimit;
-    this.count('group', group, request, isSlow);
-    if (endpoint !== undefined) this.count('endpoint', endpoint, request, isSlow);
-    this.count('kind', f === 'read' ? 'reads' : 'writes', request, isSlow);
-    for (const shard of shards) this.count('shard', shard, request, isSlow);
+    const coverage = this.coverages.get(group)?.get(endpoint ?? '') ?? NO_LIMITS;
+    // If only other requests have an SLO, then these, such as those of crawlers, are meant to be rejected.
+    if (!coverage.hasSlo && this.hasSlo) {
+      const isRejected = outcome !== 'ok' && isDeliberate(request.error);
+      this.rejections.set(group, isRejected ? extended(this.rejections.get(group), invokedAt) : undefined);
+      if (isRejected) return;
+    }
+    const isSlow = outcome === 'ok' && completedAt - invokedAt > coverage.latencyLimit;
+    this.count('group', group, request, coverage);
+    if (endpoint !== undefined) this.count('endpoint', endpoint, request, coverage);
+    this.count('kind', f === 'read' ? 'reads' : 'writes', request, coverage);
+    for (const shard of shards) this.count('shard', shard, request, coverage);
     this.outage = outcome === 'ok' && !isSlow ? undefined : extended(this.outage, invokedAt);
     if (this.outage?.count === LEAST_FAILURES) this.outages.push(this.outage);
   }
 
-  private count(division: keyof typeof LABELS, name: string, request: Operation, isSlow: boolean): void {
+  private count(division: keyof typeof LABELS, name: string, request: Operation, coverage: Coverage): void {
     const { outcome, invokedAt, completedAt } = request;
     const own = valueAt(this.divisions[division], name, () => ({
       name,
       label: LABELS[division](name),
       periods: Array.from({ length: PERIODS }, () => totalOf([])),
+      coverage,
+      failures: new Episodes(BAD_SHARE),
+      collapses: new Episodes(BAD_SHARE),
+      tails: new Episodes(TAIL_SHARE),
     }));
+    own.coverage = merged(own.coverage, coverage);
     const period = own.periods[this.periodOf(invokedAt)] as Period;
     period.total++;
-    if (isSlow) period.slow++;
-    if (outcome === 'ok') period.latency += completedAt - invokedAt;
-    else period.failed++;
+    const latency = outcome === 'ok' ? completedAt - invokedAt : 0;
+    if (latency > coverage.latencyLimit) period.slow++;
+    period.latency += latency;
+    if (outcome !== 'ok') period.failed++;
+    if (outcome !== 'ok' && !coverage.hasFailureLimit) period.unchecked++;
+    // Rejections are how a design is meant to pass a peak, and its SLOs count them.
+    const isRejected = coverage.hasSlo && isDeliberate(request.error);
+    own.failures.add(outcome !== 'ok' && !isRejected && !coverage.hasFailureWindow, invokedAt, invokedAt);
+    own.collapses.add(latency > collapseLimitOf(coverage) && !coverage.hasLatencyWindow, invokedAt, completedAt);
+    own.tails.add(latency > tailLimitOf(coverage), invokedAt, completedAt);
     own.failing = outcome === 'ok' ? undefined : extended(own.failing, invokedAt);
   }
 }
@@ -161,7 +174,12 @@ export class RequestTally {
 /** Returns a function that gives the tally when the run has ended, also if the run drops its history. */
 export function tallyRequests(design: Design, topology: Topology, view: RunView): () => RequestTally {
   const groups = [...topology.components.values()].filter(({ type }) => type.clients !== undefined);
-  const coverage = new Map(groups.map(({ name }) => [name, coverageOf(name, design, topology)]));
+  const coverage = new Map(
+    groups.map((one) => {
+      const endpoints = one.type.clients?.endpoints(one) ?? [];
+      return [one.name, new Map(endpoints.map((name) => [name, coverageOf(one, name, design, topology)]))];
+    }),
+  );
   const followed = new RequestTally(view.end, coverage);
   const isDropped = view.follow?.((request) => followed.add(request));
   let kept: RequestTally | undefined;

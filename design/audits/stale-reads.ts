@@ -1,12 +1,13 @@
 /** Finds reads that stay out of date. Many designs accept brief staleness, but few a copy that is never refreshed. */
 import { sum } from '../../sim/base/collections.ts';
-import { durationText, s, type Micros, type RunView } from '../../sim/index.ts';
+import { durationText, ms, s, type Micros, type RunView } from '../../sim/index.ts';
+import { DEFAULT_SCOPE, targetsOf } from '../../sim/slo/scoped-target.ts';
 import type { Design } from '../core/design.ts';
 import { givenValue, isSet, valueOf } from '../core/field.ts';
 import { FALLBACK } from '../framework/call-fields.ts';
 import { listedComponents } from '../framework/component-checks.ts';
 import type { Component } from '../framework/component-type.ts';
-import { CALL_READ_FROM, REPLICAS, REPLICATION_LAG } from '../framework/replication.ts';
+import { CALL_READ_FROM, READ_FROM, REPLICAS, REPLICATION_LAG } from '../framework/replication.ts';
 import type { Topology } from '../framework/site.ts';
 import { disturbedTime, type Finder } from './finder.ts';
 import { totalOf, type RequestTally } from './request-tally.ts';
@@ -14,8 +15,10 @@ import { violationsWith } from './unlisted-checks.ts';
 
 const CHECK = 'reads';
 const USUAL_STALENESS = s(5);
+/** A user who has saved a change reads it again after about this time. A replica that lags more makes the change seem lost. */
+const USUAL_LAG = ms(250);
 /** A TTL up to this length states how stale a read may be. A longer one relies on invalidation. */
-const LONGEST_ACCEPTED_TTL = s(300);
+const LONGEST_ACCEPTED_TTL = s(30);
 /** The check keeps every request, so a larger run is not repeated. */
 const MOST_REQUESTS = 50_000;
 
@@ -27,32 +30,39 @@ const causesStaleness = (one: Component): boolean =>
 const readsOwnKeyFromReplica = ({ type, calls }: Component): boolean =>
   type.runsJobs === true && calls.some((call) => (valueOf(call, CALL_READ_FROM) ?? 'primary') !== 'primary');
 
-/** Returns the staleness that a component's settings accept. */
-function acceptedBy(component: Component): Micros {
-  const ttl = component.type.cacheTtl?.(component) ?? 0;
-  const lag = isSet(component, REPLICAS) ? (givenValue(component, REPLICATION_LAG) ?? 0) : 0;
-  return (ttl <= LONGEST_ACCEPTED_TTL ? ttl : 0) + lag;
+const servesFromReplicas = (one: Component): boolean =>
+  (isSet(one, REPLICAS) && valueOf(one, READ_FROM) !== 'primary') ||
+  one.calls.some((call) => (valueOf(call, CALL_READ_FROM) ?? 'primary') !== 'primary');
+
+/** A `replication lag` field describes the system, and only a check says that its users accept the lag. */
+function limitOf(all: readonly Component[], { checks }: Design, view: RunView): Micros {
+  const lists = (check: string): boolean => checks.some(({ name }) => name === check);
+  const acceptsLag = lists('replication lag') || lists(CHECK);
+  const lags = all.map((one) => (acceptsLag && isSet(one, REPLICAS) ? (givenValue(one, REPLICATION_LAG) ?? 0) : 0));
+  const ttls = all.flatMap((one) => one.type.cacheTtl?.(one) ?? []);
+  const defersWrites = lists('queue delay') || all.some(({ type }) => type.runsJobs === true);
+  // A queue is meant to hold writes back for as long as a fault lasts, but a copy should not be read for that long.
+  const delay = defersWrites ? disturbedTime(view) : Math.min(USUAL_STALENESS, disturbedTime(view));
+  if (all.some(servesFromReplicas) && !acceptsLag && !defersWrites && ttls.length === 0) return USUAL_LAG + delay;
+  const accepted = sum([...lags, ...ttls.filter((ttl) => ttl <= LONGEST_ACCEPTED_TTL)]);
+  return s(Math.ceil((USUAL_STALENESS + delay + accepted) / s(1)));
 }
 
-export function staleReads(
-  { checks }: Design,
-  topology: Topology,
-  tallyAtEnd: () => RequestTally,
-  view: RunView,
-): Finder {
+export function staleReads(design: Design, topology: Topology, tallyAtEnd: () => RequestTally, view: RunView): Finder {
   const all = listedComponents(topology, () => true);
   const stores = all.filter(({ type }) => type.checks?.[CHECK] !== undefined);
   const canBeStale = stores.length > (all.some(causesStaleness) ? 0 : 1);
   const isAccepted =
-    checks.some(({ name }) => name === CHECK) ||
-    all.some(({ calls }) => calls.some((call) => valueOf(call, FALLBACK) === 'stale'));
+    design.checks.some(
+      ({ name, value }) => name === CHECK && targetsOf(value).some(([scope]) => scope === DEFAULT_SCOPE),
+    ) || all.some(({ calls }) => calls.some((call) => valueOf(call, FALLBACK) === 'stale'));
   if (!canBeStale || isAccepted) return () => [];
   if (all.some(readsOwnKeyFromReplica)) return (_verdicts, rerun) => violationsWith(rerun, CHECK, 'never stale');
   return (_verdicts, rerun) => {
     const countOf = (kind: string): number => totalOf(tallyAtEnd().divisions.kind.get(kind)?.periods ?? []).total;
     const reads = countOf('reads');
     const writes = countOf('writes');
-    const limit = s(Math.ceil((USUAL_STALENESS + disturbedTime(view) + sum(all.map(acceptedBy))) / s(1)));
+    const limit = limitOf(all, design, view);
     if (reads === 0 || writes === 0 || reads + writes > MOST_REQUESTS || limit >= view.end) return [];
     const target = `at most ${durationText(limit)} stale`;
     return violationsWith(rerun, CHECK, target);

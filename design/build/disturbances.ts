@@ -1,5 +1,5 @@
 /** Lists the events of a design, other than faults, from which the `recovery` check requires goodput to recover. */
-import type { Micros, PlannedDisturbance } from '../../sim/index.ts';
+import type { Micros, PlannedDisturbance, RunView } from '../../sim/index.ts';
 import { RELEASE } from '../components/release.ts';
 import { valueOf } from '../core/field.ts';
 import { ACTION_AT, actionsOn, DRAIN, FAILOVER_ACTION, FLUSH, SHIFT_TRAFFIC, undoStep } from '../framework/actions.ts';
@@ -28,3 +28,7 @@ export const disturbancesOf = (topology: Topology, end: Micros): readonly Timed[
   [...topology.components.values()]
     .flatMap((one) => [...(one.type.disturbances?.(one) ?? []), ...rolloutOf(one, topology), ...actionsOf(one)])
     .filter(({ at }) => at < end);
+
+/** Returns the time of the first fault or disturbance, or `Infinity` without one. */
+export const firstChangeOf = (topology: Topology, { firstFaultAt = Infinity, end }: RunView): Micros =>
+  Math.min(firstFaultAt, ...disturbancesOf(topology, end).map(({ at }) => at));

@@ -57,10 +57,10 @@ function losses({ account, balance }: AccountBalance, reported: Set<Entry>): str
   return `${lost} acknowledged ${account.unit} of ${account.name} are lost: ${causes}${adviceFor(account)}`;
 }
 
-/** A repeated message is part of at-least-once delivery, and so is a repeated output that stays in the system's own store or log. */
+/** A repeated message is part of at-least-once delivery, but its effect must happen once. */
 function duplicates({ account, balance }: AccountBalance): string | [] {
   const count = balance.count('repeated');
-  if (count === 0 || account.unit !== 'effects' || account.keepers !== undefined) return [];
+  if (count === 0 || account.unit !== 'effects') return [];
   return `${count} of ${balance.acknowledged} effects of ${account.name} happened more than once${adviceFor(account)}`;
 }
 

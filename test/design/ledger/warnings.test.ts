@@ -241,8 +241,9 @@ describe.each(['kv store', 'sql database'])('a replica of a %s that is cut off f
     expect(warningsOf(text('primary'))).toEqual([expect.stringMatching(/replication lag/)]);
   });
 
-  test('is no warning if it catches up @slow', () => {
-    expect(warningsOf(text('replicas', ', for: 7s'))).toEqual([]);
+  test('is no warning if it catches up before its reads are very stale @slow', () => {
+    expect(warningsOf(text('replicas', ', for: 4s'))).toEqual([]);
+    expect(warningsOf(text('replicas', ', for: 7s'))).toEqual([expect.stringMatching(/out of date/)]);
     expect(warningsOf(text('primary', ', for: 7s'))).toEqual([]);
   });
 });
