@@ -17,6 +17,8 @@ const CHECK = 'reads';
 const USUAL_STALENESS = s(5);
 /** A user who has saved a change reads it again after about this time. A replica that lags more makes the change seem lost. */
 const USUAL_LAG = ms(250);
+/** The time in which a replica reconnects and catches up after a fault. */
+const CATCH_UP = s(2);
 /** A TTL up to this length states how stale a read may be. A longer one relies on invalidation. */
 const LONGEST_ACCEPTED_TTL = s(30);
 /** The check keeps every request, so a larger run is not repeated. */
@@ -38,13 +40,15 @@ const servesFromReplicas = (one: Component): boolean =>
 function limitOf(all: readonly Component[], { checks }: Design, view: RunView): Micros {
   const lists = (check: string): boolean => checks.some(({ name }) => name === check);
   const acceptsLag = lists('replication lag') || lists(CHECK);
-  const lags = all.map((one) => (acceptsLag && isSet(one, REPLICAS) ? (givenValue(one, REPLICATION_LAG) ?? 0) : 0));
+  const lags = all.map((one) => (isSet(one, REPLICAS) ? (givenValue(one, REPLICATION_LAG) ?? 0) : 0));
   const ttls = all.flatMap((one) => one.type.cacheTtl?.(one) ?? []);
   const defersWrites = lists('queue delay') || all.some(({ type }) => type.runsJobs === true);
   // A queue is meant to hold writes back for as long as a fault lasts, but a copy should not be read for that long.
   const delay = defersWrites ? disturbedTime(view) : Math.min(USUAL_STALENESS, disturbedTime(view));
-  if (all.some(servesFromReplicas) && !acceptsLag && !defersWrites && ttls.length === 0) return USUAL_LAG + delay;
-  const accepted = sum([...lags, ...ttls.filter((ttl) => ttl <= LONGEST_ACCEPTED_TTL)]);
+  if (all.some(servesFromReplicas) && !acceptsLag && !defersWrites && ttls.length === 0)
+    // A fault explains stale reads only if the usual lag does not cause them too.
+    return delay === 0 || Math.max(...lags) > USUAL_LAG ? USUAL_LAG : delay + CATCH_UP;
+  const accepted = sum([...(acceptsLag ? lags : []), ...ttls.filter((ttl) => ttl <= LONGEST_ACCEPTED_TTL)]);
   return s(Math.ceil((USUAL_STALENESS + delay + accepted) / s(1)));
 }
 

@@ -164,11 +164,14 @@ describe('hidden attempts', () => {
 
   test('an instance that runs out of memory is a warning', () => {
     const text = (memory) =>
-      design([
-        'api: { type: server, calls: { web: { retries: 4 } } }',
-        `web: { type: server, instances: 3, latency: exponential 150ms, memory: ${memory}, memory per request: 10MB, restart backoff: 100ms, startup time: 50ms }`,
-      ]);
-    expect(warningsOf(text('45MB'))).toContainEqual(expect.stringMatching(/web ran out of memory/));
+      design(
+        [
+          'api: { type: server, calls: { web: { optional: yes } } }',
+          `web: { type: server, instances: 3, latency: 400ms, memory: ${memory}, memory per request: 10MB, restart backoff: 100ms, startup time: 50ms }`,
+        ],
+        { faults: '{ slow: web.1, by: 3x, at: 3s, for: 1s }', users: READS },
+      );
+    expect(warningsOf(text('65MB'))).toContainEqual(expect.stringMatching(/web ran out of memory/));
     expect(warningsOf(text('1GB'))).toEqual([]);
   });
 

@@ -243,7 +243,7 @@ describe.each(['kv store', 'sql database'])('a replica of a %s that is cut off f
 
   test('is no warning if it catches up before its reads are very stale @slow', () => {
     expect(warningsOf(text('replicas', ', for: 4s'))).toEqual([]);
-    expect(warningsOf(text('replicas', ', for: 7s'))).toEqual([expect.stringMatching(/out of date/)]);
+    expect(warningsOf(text('replicas', ', for: 8s'))).toEqual([expect.stringMatching(/out of date/)]);
     expect(warningsOf(text('primary', ', for: 7s'))).toEqual([]);
   });
 });
