@@ -44,14 +44,16 @@ export interface SearchArguments extends OrderArguments {
 export const searchOptions = <T>(command: Argv<T>) =>
   orderOptions(amountOptions(scenarioFirst(command)))
     .option('profile', {
-      ...repeatable(`Fault profile: ${PROFILE_NAMES.join(', ')}. Repeatable; profiles take turns`),
+      ...repeatable(
+        `Fault profile: ${PROFILE_NAMES.join(', ')}. Repeatable; profiles take turns. Skips the experiments`,
+      ),
       defaultDescription: 'the profiles that the scenario claims to withstand',
     })
     .option('strategy', {
       choices: SEARCH_STRATEGIES,
       requiresArg: true,
       describe:
-        'How fault schedules are generated: random ignores the run, reactive injects faults just after its rare steps, alternate uses both in turn, systematic fails each distinct call once in each way and then ends',
+        'How fault schedules are generated: random ignores the run, reactive injects faults just after its rare steps, alternate uses both in turn, systematic fails each distinct call once in each way and then ends. Only alternate starts with experiments',
       defaultDescription: 'alternate',
     })
     .option('param', PARAM)
@@ -108,7 +110,7 @@ const amountOptions = <T>(command: Argv<T>) =>
     .option(
       'time',
       stringOption(
-        'Stop generating schedules after this long, such as 2m. Failures already found are still shrunk',
+        'Stop generating schedules after this long, such as 2m, and experiments after 70% of it. Failures already found are still shrunk',
         '5m for programs, unless --schedules or --strategy systematic is given; otherwise no limit',
       ),
     )
@@ -128,7 +130,7 @@ const amountOptions = <T>(command: Argv<T>) =>
     .option('timeout', timeoutOption('1m'))
     .option('shard', {
       ...stringOption(
-        'Run shard i of n: every nth schedule, starting at the ith. Combine the shards with orrery merge',
+        'Run shard i of n: every nth schedule and batch of experiments, starting at the ith. Combine the shards with orrery merge',
       ),
       default: '1/1',
     });

@@ -34,6 +34,8 @@ export interface ExperimentObserver {
 /** The share of a search's time limit after which its experiments stop. */
 const TIME_SHARE = 0.7;
 
+const BAILED = 'the search stopped at its first failure (--bail)';
+
 export class ExperimentRun {
   /** It is undefined if the search has no experiments. */
   log: ExperimentLog | undefined;
@@ -136,7 +138,7 @@ export class ExperimentRun {
   }
 
   private dispatch(): void {
-    if (this.hasBailed) this.stop('the search stopped at its first failure (--bail)');
+    if (this.hasBailed) this.stop(BAILED);
     if (this.stopping.signal.aborted) return;
     // A fleet learns of further workers only when they take tasks. Locally, a waiting batch would delay a proof.
     const most = this.workers.size * (this.workers instanceof SearchPool ? 1 : 2);
@@ -168,9 +170,10 @@ export class ExperimentRun {
     observer.keep();
     const { finding } = outcome;
     if (finding === undefined || this.results?.findings.includes(finding) !== true) return;
-    // No other proof may start while the report is written.
-    if (this.hasBailed) this.dispatch();
-    await observer.prove(finding, evidence);
+    const { hasBailed } = this;
+    if (hasBailed) this.stop(BAILED);
+    // The final report of a search that has stopped follows at once.
+    await observer.prove(finding, hasBailed ? undefined : evidence);
     observer.keep();
   }
 }

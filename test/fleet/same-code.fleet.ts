@@ -6,6 +6,7 @@ import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals';
 import { Member } from '../../bench/fleet/member.ts';
 import { Redis } from '../../bench/fleet/redis.ts';
 import { temporaryProjects } from '../programs/project.ts';
+import { SCRIPTED_EXPERIMENTS } from '../support/scripted-experiments.ts';
 import { RESTARTS } from './designs.ts';
 
 let redis: Redis;
@@ -77,4 +78,16 @@ test('merge accepts only shards of the same code, from any folder', async () => 
   expect(await merge(same)).toEqual([0, expect.not.stringContaining('different')]);
   writeFileSync(join(here, 'app.cjs'), EDIT);
   expect(await merge(same)).toEqual([2, expect.stringContaining('app.cjs')]);
+});
+
+test('experiments have the same results on a fleet', async () => {
+  const cwd = project({ 'lab.ts': SCRIPTED_EXPERIMENTS, 'app.cjs': 'setInterval(() => {}, 60_000);' });
+  const search = async (...flags: string[]) => {
+    const one = member(cwd, 'search', 'lab.ts', '--seed', 'x', '--schedules', '1', '--json', ...flags);
+    expect(await one.ended).toBe(1);
+    return JSON.parse(one.out) as unknown;
+  };
+  const helper = member(cwd, 'worker', 'lab.ts', '--jobs', '2');
+  expect(await search('--fleet')).toEqual(await search('--jobs', '1'));
+  expect(helper.err).toContain('task: proof x/x stock');
 });
