@@ -16,7 +16,7 @@ type Node = ReturnType<World['named']>;
 export type Action = Parameters<NonNullable<World['steps']>['report']>[1];
 
 /** Returns a decoder if the client's first write to the server belongs to the protocol. */
-type Protocol = (messages: Messages, bytes: string, server: Pick<Node, 'id' | 'role'>) => Decoder | undefined;
+type Protocol = (messages: Messages, bytes: string, server: Node) => Decoder | undefined;
 
 const protocols: Protocol[] = [];
 
