@@ -1,7 +1,7 @@
 /** The public API of the simulated S3 and SQS. */
 import { addProtocol } from '../../programs/clients/steps/conversation.ts';
 import { HTTP_REQUEST, httpDecoder } from '../../programs/os/protocols/http.ts';
-import { awsCallName } from './steps.ts';
+import { awsAccess, awsCallName } from './steps.ts';
 
 export type { S3Handle, S3Object } from './s3/handle.ts';
 export type { S3BucketOptions, S3NotificationOptions } from './s3/options.ts';
@@ -11,6 +11,10 @@ export type { SqsQueueOptions } from './sqs/options.ts';
 
 addProtocol((messages, bytes, { id, role }) =>
   /^(s3|sqs|aws)$/.test(role) && HTTP_REQUEST.test(bytes)
-    ? httpDecoder(messages, (request) => awsCallName(request, role, id))
+    ? httpDecoder(
+        messages,
+        (request) => awsCallName(request, role, id),
+        (request) => awsAccess(request, role, id),
+      )
     : undefined,
 );

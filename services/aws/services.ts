@@ -5,6 +5,7 @@ import { normalizeName } from '../../programs/os/network/names.ts';
 import { isDnsName } from '../../programs/os/network/options.ts';
 import type { ServiceHost } from '../../programs/hosting/host.ts';
 import { rareBehaviourFrom, sampleRare } from '../base/rare.ts';
+import { runSoon } from '../base/run-soon.ts';
 import type { Service, ServiceNodeOptions } from '../../programs/hosting/service.ts';
 import { RARE_BEHAVIOURS, type Environment } from './http/api.ts';
 import { listFrom } from './http/options.ts';
@@ -13,10 +14,12 @@ import { s3Api } from './s3/api.ts';
 import { s3Handle, type S3Handle } from './s3/handle.ts';
 import { S3_SETTINGS, storeFactory, type S3Settings } from './s3/options.ts';
 import { Signatures } from './s3/signatures.ts';
+import { StoreState } from './s3/state.ts';
 import { restoreState, saveState } from './saved-state.ts';
 import { sqsApi } from './sqs/api.ts';
 import { sqsHandle, type SqsHandle } from './sqs/handle.ts';
 import { brokerFactory, SQS_SETTINGS, type SqsSettings } from './sqs/options.ts';
+import { BrokerState } from './sqs/state.ts';
 
 export interface AwsEndpointOptions {
   /**
@@ -84,7 +87,9 @@ function service<H extends object>(
           : restoreState(place.saved as Uint8Array);
       const domains = [name, ...hosts].map(normalizeName).sort((a, b) => b.length - a.length);
       let signatures: Signatures | undefined;
+      let latest: ServiceHost;
       const start = (host: ServiceHost): void => {
+        latest = host;
         for (const api of apis) host.thread.machine.uses(api, `API ${APIS[api].version}`);
         const env: Environment = {
           host,
@@ -109,6 +114,10 @@ function service<H extends object>(
       return {
         machines: { [name]: { start, node: { throttles: true, ...node } } },
         names: Object.fromEntries(names.map((one) => [one, name])),
+        states: [
+          store && new StoreState(store),
+          broker && new BrokerState(broker, now, (act) => runSoon(latest, act)),
+        ].filter((state) => state !== undefined),
         save: () => saveState([store, broker]),
         handle: { ...(store && s3Handle(store, name)), ...(broker && sqsHandle(broker, name, now)) } as H,
       };

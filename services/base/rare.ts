@@ -1,6 +1,6 @@
 /** Behaviour that a real service allows but seldom shows. It is sampled from the seed, so searches find it and repros repeat it. */
-import { ConfigError } from '../../sim/index.ts';
-import type { ServerHost } from '../../programs/hosting/host.ts';
+import { ConfigError, type World } from '../../sim/index.ts';
+import type { ServerHost, ServiceHost } from '../../programs/hosting/host.ts';
 
 /** @throws ConfigError unless the option `rareBehaviour` is absent or a probability. */
 export function rareBehaviourFrom(given: unknown, product: string): number | undefined {
@@ -8,5 +8,9 @@ export function rareBehaviourFrom(given: unknown, product: string): number | und
   throw new ConfigError(`${product}.rareBehaviour`, given, 'a probability from 0 to 1; 0 turns it off');
 }
 
+/** Experiments compare executions, so a service must not add differences by chance. */
+export const isExperiment = (host: ServerHost): boolean =>
+  ((host as Partial<ServiceHost>).thread?.machine.run as World | undefined)?.experiment !== undefined;
+
 export const sampleRare = (host: ServerHost, probability: number): boolean =>
-  !host.legacyTiming && probability > 0 && host.random() < probability;
+  !host.legacyTiming && probability > 0 && !isExperiment(host) && host.random() < probability;

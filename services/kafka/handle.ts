@@ -78,7 +78,8 @@ class CommittedState {
         !batch.isControl && batch.end > start && (!batch.isTransactional || outcomes.get(batch.producerId) === true)
       );
     };
-    return this.log(topic, index).toReversed().filter(isVisible).reverse();
+    const isKept = ({ offset }: Batch): boolean => !this.cluster.undone.has(keyOf(topic, index), offset);
+    return this.log(topic, index).toReversed().filter(isVisible).filter(isKept).reverse();
   }
 
   /** Whether a partition has lost all its committed batches. Its empty log is then an observation. */

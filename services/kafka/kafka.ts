@@ -6,11 +6,12 @@ import type { Deployment, Service, ServiceMachine, ServicePlace } from '../../pr
 import type { Broker, BrokerMachine } from './broker/broker.ts';
 import { newCluster, type Cluster } from './cluster/cluster.ts';
 import { handleOf, type KafkaHandle, type ReadReplica } from './handle.ts';
-import { recoverLog, type Disk } from './log/log.ts';
+import { recoverLog, type Disk, type Log } from './log/log.ts';
 import { planFrom, type KafkaOptions, type Plan } from './options.ts';
 import { SECOND } from './runtime/scheduler.ts';
 import { restoreState, saveState, withSavedLogs, type SavedState } from './saved-state.ts';
 import { startBroker, startController } from './servers.ts';
+import { ClusterState } from './state.ts';
 
 /** The release whose protocol and defaults the brokers have. */
 const VERSION = '3.9';
@@ -58,12 +59,24 @@ function deploy(plan: Plan, place: ServicePlace, node: KafkaOptions['node']): De
   const names = controller ? { [name]: Object.keys(machines), [`${name}-1`]: name } : {};
   if (controller)
     machines[controller.host] = { node, part: 'controller', start: (host) => startController(host, cluster, peerPort) };
+  const servedLog = (id: number, key: string): Log | undefined => {
+    const broker = slots[id - 1]?.broker;
+    return broker && isRunning(machineOf(id)) && !broker.scheduler.isStopped
+      ? broker.partitions.get(key)?.log
+      : undefined;
+  };
   const replica: ReadReplica = (id, key) => {
-    const { broker, disk } = slots[id - 1] as Slot;
-    const log = isRunning(machineOf(id)) && !broker?.scheduler.isStopped ? broker?.partitions.get(key)?.log : undefined;
+    const { disk } = slots[id - 1] as Slot;
+    const log = servedLog(id, key);
     return { batches: (log ?? (disk && recoverLog(disk, key)))?.batches ?? [], isServing: log !== undefined };
   };
-  return { machines, names, handle: handleOf(name, cluster, replica), save: () => saveState(cluster, replica) };
+  return {
+    machines,
+    names,
+    handle: handleOf(name, cluster, replica),
+    states: [new ClusterState(cluster, servedLog)],
+    save: () => saveState(cluster, replica),
+  };
 }
 
 function runBroker(host: ServiceHost, cluster: Cluster, id: number, slot: Slot, saved: SavedState | undefined): void {

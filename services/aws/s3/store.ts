@@ -86,6 +86,8 @@ export class Bucket {
   /** The documents of subresources such as `cors`, as the client has sent them. */
   readonly configurations = new Map<string, Buffer>();
   rules: readonly NotificationRule[] = [];
+  /** Set once a state has been saved. It is called before the versions of a key change. */
+  beforeChange: ((key: string) => void) | undefined = undefined;
   private serial = 0;
 
   constructor(name: string, created: number) {
@@ -106,14 +108,14 @@ export class Bucket {
 
   /** Adds an object, or without `data` a delete marker. */
   add(key: string, data: ObjectData | undefined, now: number): Version {
+    this.beforeChange?.(key);
     const unique = this.nextId();
     const id = this.versioning === 'Enabled' ? unique : 'null';
     const version = { key, id, serial: serialOf(unique), modified: now, data };
     const known = this.versions.get(key);
-    if (known === undefined) this.keys.splice(this.indexOf(key), 0, key);
     const kept = (id === 'null' ? known?.filter((old) => old.id !== id) : known) ?? [];
     kept.push(version);
-    this.versions.set(key, kept);
+    this.setVersions(key, kept);
     return version;
   }
 
@@ -122,11 +124,18 @@ export class Bucket {
     const versions = this.versions.get(key) ?? [];
     const index = versions.findLastIndex((version) => version.id === id);
     if (index < 0) return undefined;
-    if (versions.length === 1) {
-      this.versions.delete(key);
-      this.keys.splice(this.indexOf(key), 1);
-    }
-    return versions.splice(index, 1)[0];
+    this.beforeChange?.(key);
+    const [removed] = versions.splice(index, 1);
+    this.setVersions(key, versions);
+    return removed;
+  }
+
+  /** A key without versions is removed. */
+  setVersions(key: string, versions: Version[]): void {
+    if (versions.length > 0) {
+      if (!this.versions.has(key)) this.keys.splice(this.indexOf(key), 0, key);
+      this.versions.set(key, versions);
+    } else if (this.versions.delete(key)) this.keys.splice(this.indexOf(key), 1);
   }
 
   private indexOf(key: string): number {

@@ -157,6 +157,7 @@ export const tagsIn = (body: Buffer, most?: number): ReadonlyMap<string, string>
 export function setTags(request: S3Request, bucket: Bucket): ApiResponse {
   const version = addressed(request, bucket);
   const isPut = request.method === 'PUT';
+  bucket.beforeChange?.(version.key);
   version.data.tags = isPut ? tagsIn(contentOf(request).body) : new Map();
   request.store.isWritten = true;
   notify(request, bucket, `ObjectTagging:${isPut ? 'Put' : 'Delete'}`, version);

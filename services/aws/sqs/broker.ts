@@ -13,12 +13,14 @@ export const nameIn = (address: string): string => address.replace(/\/$/, '').sp
 
 export class Broker {
   readonly queues = new Map<string, Queue>();
-  readonly deletedAt = new Map<string, number>();
+  deletedAt = new Map<string, number>();
   /** The message move tasks, oldest first. */
   readonly moves: XmlFields[] = [];
   readonly disorder: Disorder;
   /** Whether a client has sent or received a message. */
   isUsed = false;
+  /** New queues inherit it. */
+  beforeChange: Queue['beforeChange'] = undefined;
 
   constructor(disorder: Disorder) {
     this.disorder = disorder;

@@ -1,6 +1,7 @@
 /** The actions that send, receive and delete messages. */
 import { createHash } from 'node:crypto';
 import { isLegacyRun } from '../../base/legacy.ts';
+import { isExperiment } from '../../base/rare.ts';
 import { ACCOUNT, AwsError, md5, SECOND } from '../http/api.ts';
 import type { XmlFields } from '../http/xml.ts';
 import { MAX_MESSAGE_BYTES, RANGES } from './attributes.ts';
@@ -205,7 +206,8 @@ async function receive(input: Input, request: SqsRequest): Promise<XmlFields> {
   const attemptId = queue.isFifo ? tokenIn(input, 'ReceiveRequestAttemptId') : undefined;
   const end = env.now() + wait * SECOND;
   const endsEarly = earlyEnd(request, most, wait === 0 && !queue.isFifo);
-  const settings = { ...broker.disorder, most, endsEarly, visibility, random: env.host.random };
+  const disorder = isExperiment(env.host) ? { duplicates: 0, reorder: 0 } : broker.disorder;
+  const settings = { ...disorder, most, endsEarly, visibility, random: env.host.random };
   const take = (): readonly Delivery[] =>
     queue.receive({ ...settings, deadLetters: broker.deadLettersOf(queueOf(input, request)) }, env.now());
   let deliveries = (attemptId && repeated(queue, attemptId, visibility, env.now())) || take();

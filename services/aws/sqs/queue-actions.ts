@@ -48,6 +48,7 @@ function createQueue(input: Input, request: SqsRequest): XmlFields {
         'You must wait 60 seconds after deleting a queue before you can create another with the same name.',
       );
     for (const [key, value] of textsIn(input, 'tags')) queue.tags.set(key, value);
+    queue.beforeChange = broker.beforeChange;
     broker.queues.set(name, queue);
   }
   return { QueueUrl: urlOf(name, request) };

@@ -10,10 +10,8 @@ import { Timetable, type Slot } from './timetable.ts';
 /** The time for which a FIFO queue remembers a deduplication id or a receive attempt. */
 const DEDUPLICATION_TIME = 300 * SECOND;
 
-export interface Message extends MessageContent {
-  readonly id: string;
-  readonly sequence: string;
-  readonly sentAt: number;
+/** The fields of a message that change while it is in a queue. */
+export interface Progress {
   visibleAt: number;
   receiveCount: number;
   firstReceivedAt?: number | undefined;
@@ -21,6 +19,14 @@ export interface Message extends MessageContent {
   receivedAt?: number | undefined;
   /** The time at which a purge in progress deletes the message. */
   purgeAt?: number | undefined;
+}
+
+export interface Message extends MessageContent, Progress {
+  readonly id: string;
+  readonly sequence: string;
+  readonly sentAt: number;
+  /** Set if a restore has removed it, so that no duplicate of it is delivered. */
+  isUndone?: true;
   /** The queue that has dead-lettered the message. */
   readonly source?: string | undefined;
 }
@@ -67,6 +73,10 @@ export class Recent<T> {
     this.entries.delete(key);
     this.entries.set(key, [now, value]);
   }
+
+  forget(key: string, value: T): void {
+    if (this.entries.get(key)?.[1] === value) this.entries.delete(key);
+  }
 }
 
 export class Queue {
@@ -83,6 +93,8 @@ export class Queue {
   readonly attempts = new Recent<readonly (readonly [Delivery, number])[]>();
   /** The long polls, which are called once when a message may have become available. They end with the process. */
   readonly waiters = new Set<() => void>();
+  /** Set once a state has been saved. It is called before a message is added, changed or removed. */
+  beforeChange: ((queue: Queue, message: Message, isNew?: boolean) => void) | undefined = undefined;
   private readonly messages = new Map<string, Message>();
   private readonly groups = new Map<string, Group>();
   /** The groups and the duplicates, by the time from which they can be delivered. */
@@ -122,8 +134,7 @@ export class Queue {
     now: number,
     delay = this.number('DelaySeconds'),
   ): { readonly message: Message; readonly isNew: boolean } {
-    const scope = this.attributes.get('DeduplicationScope') === 'messageGroup' ? content.groupId : '';
-    const key = `${scope} ${content.deduplicationId}`;
+    const key = this.deduplicationKeyOf(content);
     const original = this.isFifo ? this.sent.get(key, now) : undefined;
     if (original !== undefined) return { message: original, isNew: false };
     const serial = ++this.serial;
@@ -156,7 +167,7 @@ export class Queue {
       if ('messages' in next) {
         this.deliver(next, request, now, deliveries);
         served.push(next);
-      } else deliveries.push({ message: next, attempt: 0 });
+      } else if (!next.isUndone) deliveries.push({ message: next, attempt: 0 });
     }
     for (const next of overtaken) {
       if ('messages' in next) served.push(next);
@@ -182,6 +193,7 @@ export class Queue {
           source: this.name,
         });
       } else {
+        this.beforeChange?.(this, message);
         message.firstReceivedAt ??= now;
         message.receivedAt = now;
         message.visibleAt = now + request.visibility * SECOND;
@@ -193,6 +205,7 @@ export class Queue {
   }
 
   setVisibleAt(message: Message, at: number): void {
+    this.beforeChange?.(this, message);
     message.visibleAt = at;
     this.schedule(this.groups.get(this.groupOf(message)) as Group);
   }
@@ -202,6 +215,7 @@ export class Queue {
   }
 
   purge(now: number): void {
+    for (const message of this.messages.values()) this.beforeChange?.(this, message);
     this.messages.clear();
     this.groups.clear();
     this.due = new Timetable();
@@ -212,7 +226,27 @@ export class Queue {
   purgeSlowly(now: number, duration: number): void {
     this.purgedAt = now;
     this.purgeEndsAt = now + duration;
-    for (const message of this.messages.values()) message.purgeAt ??= this.purgeEndsAt;
+    for (const message of this.messages.values()) {
+      this.beforeChange?.(this, message);
+      message.purgeAt ??= this.purgeEndsAt;
+    }
+  }
+
+  /** Gives each message its saved progress, and removes those that have none. */
+  restore(saved: ReadonlyMap<Message, Progress | undefined>): void {
+    for (const message of saved.keys()) if (this.messages.get(message.id) === message) this.delete(message);
+    const groups = new Set<Group>();
+    for (const [message, progress] of saved) {
+      if (progress !== undefined) groups.add(this.add(Object.assign(message, progress)));
+      else {
+        message.isUndone = true;
+        this.sent.forget(this.deduplicationKeyOf(message), message);
+      }
+    }
+    for (const group of groups) {
+      const inOrder = [...group.messages].sort((a, b) => (a.sequence < b.sequence ? -1 : 1));
+      this.schedule(Object.assign(group, { messages: new Set(inOrder) }));
+    }
   }
 
   wake(): void {
@@ -220,14 +254,17 @@ export class Queue {
     this.waiters.clear();
   }
 
-  private add(message: Message): void {
+  private add(message: Message): Group {
+    this.beforeChange?.(this, message, true);
     const group = this.groups.get(this.groupOf(message)) ?? { messages: new Set() };
     this.groups.set(this.groupOf(message), group);
     this.messages.set(message.id, message);
     if (group.messages.add(message).size === 1) this.schedule(group);
+    return group;
   }
 
   private unlink(message: Message): Group {
+    this.beforeChange?.(this, message);
     const group = this.groups.get(this.groupOf(message)) as Group;
     this.messages.delete(message.id);
     group.messages.delete(message);
@@ -246,6 +283,10 @@ export class Queue {
     if (at === undefined) return;
     group.slot = this.due.add(at, group);
     this.wake();
+  }
+
+  private deduplicationKeyOf({ groupId, deduplicationId }: MessageContent): string {
+    return `${this.attributes.get('DeduplicationScope') === 'messageGroup' ? groupId : ''} ${deduplicationId}`;
   }
 
   private groupOf({ id, groupId }: Message): string {

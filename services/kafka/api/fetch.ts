@@ -24,6 +24,27 @@ interface Found {
 const limitOf = ({ log }: Partition, isolation: number): number =>
   isolation === READ_COMMITTED ? log.lastStable : log.highWatermark;
 
+/** Returns the next batches for a consumer. It skips those that a restore has undone. */
+function nextBatches(
+  partition: Partition,
+  offset: number,
+  isolation: number,
+  maxBytes: number,
+  atLeastOne: boolean,
+  { broker }: Call,
+): Batch[] {
+  const { from, to } = broker.cluster.undone.next(partition.key, offset);
+  return partition.log.read(from, Math.min(to, limitOf(partition, isolation)), maxBytes, atLeastOne);
+}
+
+function recordFetch({ key }: Partition, batches: readonly Batch[], { broker: { cluster } }: Call): void {
+  const fetched = cluster.fetched.get(key) ?? 0;
+  const first = batches.find(({ end }) => end > fetched);
+  if (first === undefined) return;
+  cluster.fetched.set(key, (batches.at(-1) as Batch).end);
+  cluster.onFirstFetch?.(key, first.offset);
+}
+
 export const FETCH: Handlers<'Fetch' | 'ListOffsets' | 'OffsetForLeaderEpoch'> = {
   async Fetch(request, call) {
     // A broker may decline to create a fetch session, and this one always does.
@@ -76,8 +97,8 @@ function hasEnough({ topics, isolation, minBytes }: Request<'Fetch'>, call: Call
     for (const wanted of topic.partitions) {
       const partition = locate(topic, wanted, call);
       if (typeof partition === 'string') return true;
-      const limit = limitOf(partition, isolation);
-      for (const { bytes } of partition.log.read(wanted.offset, limit, wanted.maxBytes, true)) missing -= bytes.length;
+      for (const { bytes } of nextBatches(partition, wanted.offset, isolation, wanted.maxBytes, true, call))
+        missing -= bytes.length;
       if (missing <= 0) return true;
     }
   return false;
@@ -91,17 +112,21 @@ function read({ topics, isolation, maxBytes }: Request<'Fetch'>, call: Call): Re
     const partition = locate(topic, wanted, call);
     if (typeof partition === 'string') return { index, error: partition };
     const { log, state } = partition;
-    const batches = log.read(
+    const batches = nextBatches(
+      partition,
       offset,
-      limitOf(partition, isolation),
+      isolation,
       Math.min(wanted.maxBytes, maxBytes - size),
       size === 0,
+      call,
     );
+    recordFetch(partition, batches, call);
     const records = Buffer.concat(batches.map(({ bytes }) => bytes));
     size += records.length;
     const end = batches.at(-1)?.end ?? offset;
     const all = log.producers.aborted;
-    const later = end === offset ? [] : all.slice(partitionPoint(all, ({ last }) => last < offset));
+    const from = Math.max(offset, batches[0]?.offset ?? 0);
+    const later = end === offset ? [] : all.slice(partitionPoint(all, ({ last }) => last < from));
     const aborted = isolation === READ_COMMITTED ? later.filter(({ first }) => first < end) : null;
     return {
       index,

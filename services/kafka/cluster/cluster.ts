@@ -1,4 +1,5 @@
 /** The state of a cluster that outlives its processes. */
+import { UndoneRecords } from '../log/undone.ts';
 import type { ClusterSettings, Metadata } from './metadata.ts';
 import { changeTopic, type NewTopic } from './topic-changes.ts';
 
@@ -15,13 +16,26 @@ export interface Cluster {
    * it, because a replica's own high watermark can lag.
    */
   readonly committed: Map<string, Map<number, number>>;
+  readonly undone: UndoneRecords;
+  /** For each partition, the offset up to which any consumer has fetched it. */
+  readonly fetched: Map<string, number>;
+  /** Set once a state has been saved. It is called when a consumer gets a batch that none has had. */
+  onFirstFetch?: (partition: string, offset: number) => void;
 }
 
 export function newCluster(settings: ClusterSettings, topics: readonly NewTopic[]): Cluster {
   const brokers = settings.brokers.map((_, i) => ({ id: i + 1, incarnation: 0, isAlive: true }));
   const metadata: Metadata = { version: 1, topicsCreated: 0, brokers, topics: [] };
   for (const topic of topics) changeTopic(metadata, settings, { kind: 'create', ...topic });
-  return { settings, metadata, starts: 0, nextProducerId: 0, committed: new Map() };
+  return {
+    settings,
+    metadata,
+    starts: 0,
+    nextProducerId: 0,
+    committed: new Map(),
+    undone: new UndoneRecords(),
+    fetched: new Map(),
+  };
 }
 
 /** The copy of a broker that has not registered yet. */

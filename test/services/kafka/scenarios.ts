@@ -6,7 +6,7 @@ import { Writer } from '../../../services/kafka/protocol/bytes.ts';
 import { withLength } from '../../../services/kafka/protocol/frames.ts';
 import { encode } from '../../../services/kafka/protocol/schema.ts';
 
-function send(seconds, host, name, request) {
+export function send(seconds, host, name, request) {
   const { key, flexible, request: type } = APIS[name];
   // The correlation id tells the test how to decode the response.
   const writer = new Writer()
@@ -19,10 +19,10 @@ function send(seconds, host, name, request) {
   return [seconds, host, withLength(writer.finish()).toString('base64')];
 }
 
-const about = (partition) => ({ topics: [{ name: 't', partitions: [partition] }] });
+export const about = (partition) => ({ topics: [{ name: 't', partitions: [partition] }] });
 
 /** Writes one batch with a record for each letter. */
-function write(seconds, host, letters, acks = -1) {
+export function write(seconds, host, letters, acks = -1) {
   const { bytes } = buildBatch(
     [...letters].map((one) => ({ key: null, value: Buffer.from(one), headers: [] })),
     0,
