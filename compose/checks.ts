@@ -29,7 +29,7 @@ export function defaultChecksOf(settings: Settings): boolean | object {
     (keys) => keys.slice(1),
     () => checkSettingsFrom(defaultChecks),
   );
-  return { ...checkSettingsFrom(true), within: undefined, ...defaultChecks };
+  return { ...checkSettingsFrom(true), within: undefined, ignore: undefined, ...defaultChecks };
 }
 
 /** Returns the databases on a server that the programs' variables name. */

@@ -118,8 +118,8 @@ export const SETTINGS = v.strictObject({
     'SQL queries that must return no rows at the end of a run, by title.',
   ),
   defaultChecks: field(
-    mapOf(withUnits(orBoolean(v.union([v.boolean(), text])))),
-    'Switches for the default checks, such as leaks: false.',
+    mapOf(v.union([v.array(text), withUnits(orBoolean(v.union([v.boolean(), text])))])),
+    'Switches for the default checks, such as leaks: false, and the tables or columns that experiments ignore.',
   ),
   stubs: field(mapOf(mapOf(response)), 'The responses of outside APIs, by host name and then by method and path.'),
   setup: field(

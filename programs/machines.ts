@@ -182,7 +182,7 @@ function addMachines(
   for (const { name, node, adapt } of placed) {
     const actor = {
       ...adapt(programActor(cluster, name)),
-      ...(name === names[0] && withServiceChecks(checks, servers)),
+      ...(name === names[0] && withServiceChecks(checks, world.experiment === undefined ? servers : [])),
     };
     const contained = inContainer(actor, name, containers, cluster);
     const own = layout.origin.isSetup === true ? actor : inStartOrder(contained, name, layout, world, containers);

@@ -1,10 +1,12 @@
 /** The checks that apply to all programs. They read the machines when the run has ended, and so never change it. */
 import { DEFAULT_CHECKS, type HasDefaultChecks, type RouteWarning } from '../../sim/check/core/default-checks.ts';
 import type { Verdict, World } from '../../sim/index.ts';
+import { experimentRunOf } from '../clients/experiments/engine.ts';
 import type { ProgramWorld } from '../os/machine/incarnation.ts';
 import { followClients } from './clients.ts';
 import { findCrash } from './crashes.ts';
 import { hasSessions, type EndedRun, type Finding, type Problem } from './ended-run.ts';
+import { experimentSettingsFrom, proofVerdicts } from './experiments.ts';
 import { findHang } from './hangs.ts';
 import { findLeak } from './leaks.ts';
 import type { CheckSettings } from './options.ts';
@@ -14,7 +16,7 @@ import { findLostResources } from './resources.ts';
 import { findBrokenRoute } from './routes.ts';
 import { findServerErrors } from './server-errors.ts';
 
-type Option = Exclude<keyof CheckSettings, 'within'>;
+type Option = Exclude<keyof CheckSettings, 'within' | 'ignore'>;
 
 interface DefaultCheck extends Pick<Verdict, 'check' | 'kind'> {
   readonly option: Option;
@@ -65,6 +67,7 @@ function violation(problem: Problem): Pick<Verdict, 'status' | 'message' | 'witn
 
 export function defaultChecks(world: World, cluster: ProgramWorld, settings: CheckSettings): HasDefaultChecks {
   const clients = followClients(world);
+  if (world.experiment !== undefined) experimentRunOf(world).settings = experimentSettingsFrom(settings);
   const warnings: string[] = [];
   const routeWarnings: RouteWarning[] = [];
 
@@ -96,6 +99,7 @@ export function defaultChecks(world: World, cluster: ProgramWorld, settings: Che
       warnings,
       routeWarnings,
       finish(view, hasOwnChecks, repeat) {
+        if (world.experiment !== undefined) return proofVerdicts(world, repeat);
         let baseline: ReturnType<typeof repeat>;
         const run = {
           world,

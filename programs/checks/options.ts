@@ -42,10 +42,25 @@ export interface DefaultChecksOptions {
    */
   readonly resources?: boolean;
   /**
-   * No request of a session fails because an earlier one committed only some of its writes.
+   * A fault neither loses nor repeats an effect of a request or of its job. The experiments of a search check it.
    * @defaultValue As for `crashes`.
    */
   readonly partialWrites?: boolean;
+  /**
+   * Concurrent requests behave as if one came first. The experiments of a search check it.
+   * @defaultValue As for `crashes`.
+   */
+  readonly races?: boolean;
+  /**
+   * A cache agrees with its source once all is quiet. The experiments of a search check it.
+   * @defaultValue As for `crashes`.
+   */
+  readonly caches?: boolean;
+  /**
+   * The tables, columns and patterns of keys that experiments do not compare, such as `['audit', 'products.views']`.
+   * @defaultValue `[]`
+   */
+  readonly ignore?: readonly string[];
   /**
    * No session gets a 5xx response before the first fault.
    * @defaultValue A warning for each route, also with `defaultChecks: true`.
@@ -66,6 +81,9 @@ const OPTIONS: OptionFields<DefaultChecksOptions> = {
   routes: true,
   resources: true,
   partialWrites: true,
+  races: true,
+  caches: true,
+  ignore: true,
   serverErrors: true,
   within: true,
 };
@@ -83,15 +101,23 @@ export function checkSettingsFrom(given: boolean | DefaultChecksOptions = {}): C
       routes: given,
       resources: given,
       partialWrites: given,
+      races: given,
+      caches: given,
       ...(!given && { serverErrors: false }),
     });
   if (typeof given !== 'object' || given === null)
     throw new ConfigError(WHERE, given, 'true, false, or an object such as { leaks: false }');
-  const { within = '10s', ...switches } = checkOptions(given, OPTIONS, WHERE);
+  const { within = '10s', ignore = [], ...switches } = checkOptions(given, OPTIONS, WHERE);
+  if (!Array.isArray(ignore) || ignore.some((name) => typeof name !== 'string' || name === ''))
+    throw new ConfigError(
+      `${WHERE}.ignore`,
+      ignore,
+      "a list of tables or columns, such as ['audit', 'products.views']",
+    );
   for (const [name, value] of Object.entries(switches))
     if (value !== undefined && typeof value !== 'boolean')
       throw new ConfigError(`${WHERE}.${name}`, value, 'true or false');
   const limit = parseDuration(within, `${WHERE}.within`);
   if (limit === 0) throw new ConfigError(`${WHERE}.within`, within, "a positive duration, such as '10s'");
-  return { ...switches, within: limit };
+  return { ...switches, ignore, within: limit };
 }

@@ -5,6 +5,7 @@ import { checkHar, readRecording, recordedSettings, useRecording, type Recording
 import { byMethod, byStatus, type HttpAnswer, type HttpCall } from './history/http-calls.ts';
 import { neverArrived, type Ending } from '../os/base/recorder.ts';
 import type { Thread } from '../node/runtime/thread.ts';
+import { ExperimentEngine } from './experiments/engine.ts';
 import { ExploringEngine } from './exploration/exploring-engine.ts';
 import { guarded } from './load/generator.ts';
 import { SessionEngine } from './sessions/engine.ts';
@@ -158,7 +159,8 @@ function sessionLoad(options: HttpLoadOptions, client: ClientSettings): LoadGene
       driver(world, name) {
         if (recording !== undefined) useRecording(world, recording);
         const isLegacy = world.legacyBehaviour || world.legacyTiming;
-        const Engine = settings.explore && !isLegacy ? ExploringEngine : SessionEngine;
+        const Usual = settings.explore && !isLegacy ? ExploringEngine : SessionEngine;
+        const Engine = world.experiment === undefined ? Usual : ExperimentEngine;
         return new Engine(settings, schedule, world, name, folder);
       },
     };

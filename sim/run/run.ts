@@ -3,7 +3,7 @@
  * result on every machine.
  */
 import { checkOptions, type OptionFields } from '../base/options.ts';
-import { ConfigError, SimulationError } from '../base/errors.ts';
+import { ConfigError } from '../base/errors.ts';
 import { guarded, isConfigOrInternalError } from '../base/guarded.ts';
 import { oneOf } from '../base/one-of.ts';
 import type { Micros } from '../base/time.ts';
@@ -43,7 +43,8 @@ import type { Streams } from '../random/seed-key.ts';
 import { lessonOf } from './scenario-labels.ts';
 import { holds, type Scenario } from './scenario.ts';
 import { sessionsIn } from './session-summary.ts';
-import { sharedBaseline } from './shared-baseline.ts';
+import { runExperiment } from './experiment-run.ts';
+import { baselineRun, verdictsWith } from './reruns.ts';
 import { digestOf } from './digest-of.ts';
 import { Trace, type TraceOptions } from '../trace/trace.ts';
 import { VERSION } from './version.ts';
@@ -175,6 +176,11 @@ const RUN_OPTIONS: OptionFields<RunOptions> = {
  */
 export function run(scenario: Scenario, options: RunOptions): RunResult {
   checkOptions(options, RUN_OPTIONS, 'run');
+  if (options.experiment === undefined) return runAsGiven(scenario, options);
+  return runExperiment(scenario, (adapted) => runAsGiven(adapted, options));
+}
+
+function runAsGiven(scenario: Scenario, options: RunOptions): RunResult {
   const first = runOnce(scenario, options, undefined);
   return 'stated' in first
     ? (runOnce(scenario, options, resolveSteps(scenario, options, first.stated)) as RunResult)
@@ -275,13 +281,12 @@ export function evaluate(scenario: Scenario, world: World, options: RunOptions, 
   const requests = readers.totals();
   const faults = planned.map((fault) => faultOutcome(fault, injector, world, known?.timings.get(fault.id)));
   const late = planned.filter(({ at, after }) => at >= engine.reached && after === undefined).map(({ id }) => id);
-  const withoutFaults = (): FaultlessRun | undefined =>
-    (planned.length > 0 ? sharedBaseline(scenario, options, run)?.unmasked : undefined) ?? faultless(scenario, options);
+  const withoutFaults = (): FaultlessRun | undefined => baselineRun(scenario, options, planned.length > 0, runAsGiven);
   const evaluated = board.finish(faults, withoutFaults);
   const asserted = assertionsIn(world);
   const finished = [...recovery.judged(withoutIdleComponents(evaluated, checks), requests), ...asserted.verdicts];
   finished.push(...defaultVerdicts(world, board.view, declared, withoutFaults));
-  const rerun: Rerun = (changed) => (world.isScreening ? [] : verdictsWith(changed, scenario, options));
+  const rerun: Rerun = (changed) => (world.isScreening ? [] : verdictsWith(changed, scenario, options, runAsGiven));
   const tested = board.steadyState?.confirmed(finished, engine.events, rerun) ?? finished;
   const verdicts = withoutVacuousPasses(
     undecidedIfFaultsMissed(isBaseline ? withoutUnmetCoverage(tested) : tested, late),
@@ -337,53 +342,6 @@ function played(
   );
 }
 
-/**
- * Repeats the run without faults and checks, and returns undefined if it aborts. The director is dropped, because its
- * choices apply to other events.
- */
-function faultless(scenario: Scenario, given: RunOptions): FaultlessRun | undefined {
-  const { director: _, ...options } = given;
-  let world: object | undefined;
-  const build: Scenario['build'] = (context) => {
-    ({ world } = context);
-    const built = scenario.build(context);
-    // Checks compare this run with their own, in which nothing is masked yet.
-    (world as World).mask = undefined;
-    return built;
-  };
-  const unevaluated: Scenario = {
-    ...scenario,
-    build,
-    checks: () => [],
-    audits: () => [],
-    expect: () => holds(),
-    recovery: false,
-  };
-  const plain: RunOptions = { ...options, record: false, traffic: false, history: 'keep', faults: [], baseline: true };
-  const result = unlessAborted(unevaluated, plain);
-  return result && { ...result, world };
-}
-
-function verdictsWith(changed: RunOptions['params'], scenario: Scenario, given: RunOptions): readonly Verdict[] {
-  const { director: _, ...options } = given;
-  if (options.reruns === false) return [];
-  const params = { ...options.params, ...changed };
-  const plain: RunOptions = { ...options, params, record: false, traffic: false, history: 'auto', reruns: false };
-  const audits: Scenario['audits'] = (built) => scenario.audits?.(built).filter((one) => one.recordsMetrics) ?? [];
-  return unlessAborted({ ...scenario, audits }, plain)?.verdicts ?? [];
-}
-
-function unlessAborted(scenario: Scenario, options: RunOptions): RunResult | undefined {
-  try {
-    return run(scenario, options);
-  } catch (error) {
-    // Other parameters can break a limit or a rule of the scenario.
-    if (error instanceof SimulationError || (error instanceof ConfigError && error.field === 'params'))
-      return undefined;
-    throw error;
-  }
-}
-
 interface Finished {
   readonly params: Readonly<Record<string, unknown>>;
   readonly planned: FaultSchedule;
@@ -410,7 +368,7 @@ function conclude(scenario: Scenario, world: World, options: RunOptions, run: Fi
   measureFigures(world);
   const measured = metrics.toJSON();
   assertConserved(world, measured);
-  const rerun: Rerun = (changed) => verdictsWith(changed, scenario, options);
+  const rerun: Rerun = (changed) => verdictsWith(changed, scenario, options, runAsGiven);
   const findings = guarded('audits', () => run.audits?.map((finish) => finish(verdicts, rerun)) ?? []);
   const ledger = findings.flatMap((one) => one.ledger ?? []);
   return {

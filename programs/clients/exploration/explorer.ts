@@ -46,7 +46,7 @@ export class Explorer {
     this.shared = (services[0] as Service).shared;
     this.deadline = deadline;
     this.operations = operationsOf(services);
-    this.party = new Party(services, true);
+    this.party = new Party(services, { sendsOnce: true });
   }
 
   *explore(): Task {

@@ -39,13 +39,17 @@ export class ExploringEngine extends SessionEngine implements Service {
     applications.set(world, this.members);
     this.members.push(this);
     const first = this.members[0] as ExploringEngine;
-    if (first.pace !== this.pace)
+    if (first.pace !== this.pace && world.experiment === undefined)
       throw new ConfigError(
         `${machine}: httpLoad.explore`,
         true,
         `the same users, think, timeout, keepAlive and tls as in ${first.shared.log.machine}, whose users send the requests of all loads that explore`,
       );
     Object.assign(this.reports, { [EXPLORES]: true });
+  }
+
+  protected get isFirst(): boolean {
+    return this.members[0] === this;
   }
 
   /** The settings that only the first load can apply. */
@@ -58,7 +62,7 @@ export class ExploringEngine extends SessionEngine implements Service {
 
   override start(thread: Thread, ctx: Context<unknown>): void {
     thread.loop.hold(this, true);
-    if (this.members[0] !== this) return;
+    if (!this.isFirst) return;
     for (const member of this.members) {
       member.connect(thread, ctx);
       startTask(member.prepare(), () => (member.isReady = true));
@@ -67,7 +71,7 @@ export class ExploringEngine extends SessionEngine implements Service {
     startTask(this.run());
   }
 
-  private *run(): Task {
+  protected *run(): Task {
     const { world, log } = this.shared;
     const services = yield* this.readyServices();
     const { sequences } = world;
@@ -91,7 +95,7 @@ export class ExploringEngine extends SessionEngine implements Service {
   }
 
   /** The first service stays in the list even if it is not ready, because steps that name no service mean it. */
-  private *readyServices(): Task<ExploringEngine[]> {
+  protected *readyServices(): Task<ExploringEngine[]> {
     const { members, shared } = this;
     for (let waited = 0; waited < PATIENCE && !members.every(({ isReady }) => isReady);) {
       yield* shared.transport.sleep(SECOND / 20);
@@ -100,8 +104,8 @@ export class ExploringEngine extends SessionEngine implements Service {
     return members.filter((one) => one === this || one.isReady);
   }
 
-  private *explore(all: readonly ExploringEngine[]): Task<ExploredSequence[]> {
-    const { world, until } = this.shared;
+  protected *explore(all: readonly ExploringEngine[], until = this.shared.until): Task<ExploredSequence[]> {
+    const { world } = this.shared;
     const hasDocument = all.some(({ shared }) => shared.api !== undefined);
     const keys = new Keys(hasDocument ? databasesIn(world).flatMap(tablesOf) : []);
     for (const { shared } of all) shared.knowledge.keys = keys;

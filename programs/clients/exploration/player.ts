@@ -5,9 +5,9 @@ import { uploadFor } from '../openapi/uploads.ts';
 import { sendAuthorised } from '../sessions/authorised.ts';
 import { succeeded, type Exchange, type SessionRequest } from '../sessions/exchange.ts';
 import { generated, SECOND, type Session } from '../sessions/session.ts';
-import { requestOf } from '../sessions/steps.ts';
+import { requestOf, runStep } from '../sessions/steps.ts';
 import type { Task } from '../sessions/task.ts';
-import { capture, fill, placeholdersIn } from '../sessions/template.ts';
+import { capture, fill, placeholdersIn, textOf } from '../sessions/template.ts';
 import { valueLike } from './fresh-values.ts';
 import type { SequenceStep } from './to-steps.ts';
 import { hostOf, type Party, type Service } from './visitor.ts';
@@ -28,6 +28,11 @@ function captured(source: string, { body, headers = {} }: Exchange, { credential
 
 const isNamed = (service: Service, name = ''): boolean =>
   [hostOf(service), hostOf(service).replace(/:\d+$/, '')].includes(name);
+
+export interface BuiltRequest {
+  readonly session: Session;
+  readonly request: SessionRequest;
+}
 
 export class Player {
   party: Party;
@@ -85,29 +90,50 @@ export class Player {
     this.pass = ++(this.services[0] as Service).shared.passes;
   }
 
-  private *send(step: SequenceStep, at: number): Task<Exchange | undefined> {
+  /** Sends a step. `at` is its index, if it is one of the sequence's. */
+  *send(step: SequenceStep, at?: number): Task<Exchange | undefined> {
+    const { shared } = this.serviceOf(step);
+    const session = yield* this.sessionFor(step);
+    if ('mail' in step) return void (yield* runStep(step, session, 'load'));
+    yield* shared.transport.sleep(STEP_PAUSE);
+    const request = this.requestOf(step, session);
+    if (request === undefined || shared.backoff(request.route) > MAX_BACKOFF) return undefined;
+    yield* shared.transport.sleep(shared.backoff(request.route));
+    if (at !== undefined)
+      session.rebuilders.set(request.route, () => {
+        this.renew(at);
+        return this.requestOf(step, session);
+      });
+    const exchange = yield* sendAuthorised(session, request, 'load');
+    this.keepValues(step, exchange, session);
+    return exchange;
+  }
+
+  /** Returns undefined if the step lacks a value. */
+  *build(step: SequenceStep): Task<BuiltRequest | undefined> {
+    const session = yield* this.sessionFor(step);
+    const request = this.requestOf(step, session);
+    return request && { session, request };
+  }
+
+  keepValues(step: SequenceStep, exchange: Exchange, session: Session): void {
+    for (const [name, source] of succeeded(exchange) ? Object.entries(step.capture ?? {}) : []) {
+      const value = captured(source, exchange, session);
+      if (value !== undefined) this.values.set(name, value);
+      // A listed step may log in.
+      if (value !== undefined && name === 'token' && session.options.skipsSteps === true)
+        session.credentials.token = textOf(value).replace(/^Bearer /i, '');
+    }
+  }
+
+  private *sessionFor(step: SequenceStep): Task<Session> {
     const service = this.serviceOf(step);
-    const { shared } = service;
     const labels = placeholdersIn(step).flatMap(
       (name) => /^(?!first\.)(.+)\.(?:userId|email|username)/.exec(name)?.[1] ?? [],
     );
     // A role is only known once the first user has signed up.
     for (const label of [undefined, ...labels]) yield* this.party.visitor(label).sessionOn(service);
-    const session = yield* this.party.visitor(step.user).sessionOn(service);
-    yield* shared.transport.sleep(STEP_PAUSE);
-    const request = this.requestOf(step, session);
-    if (request === undefined || shared.backoff(request.route) > MAX_BACKOFF) return undefined;
-    yield* shared.transport.sleep(shared.backoff(request.route));
-    session.rebuilders.set(request.route, () => {
-      this.renew(at);
-      return this.requestOf(step, session);
-    });
-    const exchange = yield* sendAuthorised(session, request, 'load');
-    for (const [name, source] of succeeded(exchange) ? Object.entries(step.capture ?? {}) : []) {
-      const value = captured(source, exchange, session);
-      if (value !== undefined) this.values.set(name, value);
-    }
-    return exchange;
+    return yield* this.party.visitor(step.user).sessionOn(service);
   }
 
   /** A request for an operation of the document is tracked like a generated one, so that the default checks apply. */
@@ -126,7 +152,7 @@ export class Player {
   }
 
   private valueOf(name: string, step: SequenceStep, session: Session): unknown {
-    if (name === 'userId') return this.party.visitor(step.user).valueOf(name);
+    if (name === 'userId' && !this.values.has(name)) return this.party.visitor(step.user).valueOf(name);
     const [, prefix, rest = ''] = /^([^.]+)\.(.+)$/.exec(name) ?? [];
     if (prefix === undefined || prefix === 'session' || this.values.has(name)) return this.values.get(name);
     if (prefix === 'login') return this.party.visitor(step.user).idFromLogin(rest);

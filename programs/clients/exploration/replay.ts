@@ -40,7 +40,7 @@ class ReplayingUser {
     this.shared = shared;
     this.load = load;
     this.random = new KeyedRandom(shared.transport.ctx.random.seed, `workload/${shared.log.machine}/gaps`).at(user);
-    this.party = new Party(services, false);
+    this.party = new Party(services);
     this.turns = sequences.map((sequence) => {
       const steps = sequence.steps as unknown as readonly SequenceStep[];
       const method = sequence.route.replace(/ .*/, ' ');
@@ -82,7 +82,7 @@ class ReplayingUser {
     if (step === undefined) return yield* this.visit(sequence, think);
     const service = player.serviceOf(step);
     if (!(yield* this.party.enter(service)) || (EXTENTS[turn.extent] === 'new user' && turn.hasWorked)) {
-      const party = new Party(this.services, false);
+      const party = new Party(this.services);
       if (yield* party.enter(service)) this.party = party;
     }
     const from = turn.extent === 0 && turn.hasWorked && player.party === this.party ? main : 0;
@@ -97,7 +97,7 @@ class ReplayingUser {
   /** A new user signs up, runs the load's own steps, and leaves. */
   private *visit({ route }: RequestSequence, think: (() => Task) | undefined): Task {
     const service = this.services.find((one) => route.endsWith(` at ${hostOf(one)}`)) ?? (this.services[0] as Service);
-    const visitor = new Party(this.services, false).visitor();
+    const visitor = new Party(this.services).visitor();
     visitor.think = think;
     yield* visitor.sessionOn(service);
     if (service.shared.limits.size === 0) yield* visitor.leave();

@@ -157,7 +157,7 @@ export class SequenceCutter {
     const { shared } = this.first;
     if (shared.world.now > this.deadline || this.requests > 3 * PROOF_BUDGET) return undefined;
     const { service } = attempts[0] as Attempt;
-    const fresh = new Party(this.services, true);
+    const fresh = new Party(this.services, { sendsOnce: true });
     const isShared = shared.settings.account !== undefined || !this.explorer.party.visitor().isLoggedIn;
     const isNew = !(isShared && this.party) && (yield* fresh.enter(service));
     const party = (this.party = isNew ? fresh : (this.party ?? this.explorer.party));

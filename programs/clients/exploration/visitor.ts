@@ -13,6 +13,8 @@ export interface Service {
   readonly sessions: Session[];
 }
 
+type PartyOptions = Pick<SessionOptions, 'sendsOnce' | 'skipsSteps'>;
+
 /** The label of a second user. Any other label is a role that the sign-up offers. The first user has none. */
 export const OTHER_USER = 'other';
 
@@ -31,11 +33,14 @@ export class Visitor {
   private readonly sessions = new Map<Service, Session>();
   private readonly accounts: Account[] = [];
 
-  /** With `sendsOnce`, no request is repeated or sent twice. */
-  constructor(services: readonly Service[], label: string | undefined, sendsOnce: boolean) {
+  constructor(services: readonly Service[], label: string | undefined, options: PartyOptions) {
     this.services = services;
     this.label = label;
-    this.options = { sendsOnce, isNewUser: label !== undefined, role: label === OTHER_USER ? undefined : label };
+    this.options = { ...options, isNewUser: label !== undefined, role: label === OTHER_USER ? undefined : label };
+  }
+
+  get openSessions(): Session[] {
+    return [...this.sessions.values()];
   }
 
   get isLoggedIn(): boolean {
@@ -71,7 +76,7 @@ export class Visitor {
     if (lender === undefined) this.accounts.push(...[yield* open(session)].filter((one) => one !== undefined));
     else shared.log.loggedIn.add(session.id);
     if (shared.settings.loginSteps?.length && session.logInAgain === undefined) return session;
-    for (const step of shared.settings.steps) {
+    for (const step of this.options.skipsSteps === true ? [] : shared.settings.steps) {
       if (this.think !== undefined) yield* this.think();
       if (!(yield* runStep(step, session, 'load'))) break;
     }
@@ -95,12 +100,12 @@ export class Visitor {
 /** The users of one sequence, by label. */
 export class Party {
   private readonly services: readonly Service[];
-  private readonly sendsOnce: boolean;
+  private readonly options: PartyOptions;
   private readonly visitors = new Map<string | undefined, Visitor>();
 
-  constructor(services: readonly Service[], sendsOnce: boolean) {
+  constructor(services: readonly Service[], options: PartyOptions = {}) {
     this.services = services;
-    this.sendsOnce = sendsOnce;
+    this.options = options;
   }
 
   get all(): Visitor[] {
@@ -108,7 +113,7 @@ export class Party {
   }
 
   visitor(label?: string): Visitor {
-    if (!this.visitors.has(label)) this.visitors.set(label, new Visitor(this.services, label, this.sendsOnce));
+    if (!this.visitors.has(label)) this.visitors.set(label, new Visitor(this.services, label, this.options));
     return this.visitors.get(label) as Visitor;
   }
 

@@ -53,7 +53,11 @@ export function placeGenerator(options: LoadGenerator, folder: string, world: Wo
       ? prepared.driver(world, machine)
       : {
           reports: {},
-          start: (thread, own) => new Generator(options, thread, own, prepared(thread), progress).start(),
+          start(thread, own) {
+            // Other requests would disturb an experiment.
+            if (world.experiment !== undefined) return thread.loop.hold(progress, true);
+            new Generator(options, thread, own, prepared(thread), progress).start();
+          },
         };
   let ctx: Context<unknown>;
   return {

@@ -41,8 +41,15 @@ export class Credentials {
 
   /** Forgets the cookies, as a new browser would. Returns a function that restores them. */
   clearCookies(): () => void {
-    const [cookies, csrf] = [[...this.cookies], this.csrf];
+    const restore = this.saveCookies();
     this.cookies.clear();
+    return restore;
+  }
+
+  /** Returns a function that gives the cookies their present values again. */
+  saveCookies(): () => void {
+    const cookies = [...this.cookies];
+    const { csrf } = this;
     return () => {
       for (const [key, cookie] of cookies) this.cookies.set(key, cookie);
       this.csrf = csrf;

@@ -1,5 +1,6 @@
 /** Runs the users of `httpLoad`: it waits for the service, finds its document, runs sessions, and starts the audit. */
 import { KeyedRandom, type Context, type Micros, type World } from '../../../sim/index.ts';
+import { EXPERIMENTS } from '../../../sim/world/experiment.ts';
 import type { Thread } from '../../node/runtime/thread.ts';
 import type { LoadDriver, LoadSchedule } from '../load/options.ts';
 import { isExcluded } from '../openapi/exclude.ts';
@@ -43,7 +44,7 @@ export class SessionEngine implements LoadDriver {
     const shared = new Shared(settings, world, machine);
     this.shared = shared;
     this.load = load;
-    this.reports = reportsOf(shared, this.sessions);
+    this.reports = { ...reportsOf(shared, this.sessions), [EXPERIMENTS]: true };
     if (typeof settings.openapi === 'string') shared.api = documentInFile(settings.openapi, folder, world.uses);
     if (shared.api !== undefined) shared.document = settings.openapi as string;
     shared.requestsLeft = load.workload.operations;

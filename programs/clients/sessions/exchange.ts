@@ -38,6 +38,8 @@ export interface Exchange {
   readonly duplicateOf?: Exchange | undefined;
   /** The same request, which had ended before, with or without success. */
   readonly retryOf?: Exchange | undefined;
+  /** 0 selects the first instance of the service, and 1 the last. Without it, the choice is random. */
+  readonly instance?: number | undefined;
   readonly start: Micros;
   /** Undefined while the request is in progress. */
   end?: Micros;

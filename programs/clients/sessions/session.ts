@@ -17,7 +17,7 @@ import { all, waitFor, type Task } from './task.ts';
 import { fillText, placeholdersIn, textOf } from './template.ts';
 import { urlOn } from './transport.ts';
 
-export interface Sending extends Pick<Exchange, 'phase' | 'retryOf' | 'duplicateOf'> {
+export interface Sending extends Pick<Exchange, 'phase' | 'retryOf' | 'duplicateOf' | 'instance'> {
   /** Whether a copy is in progress too, so that the service may reject either. */
   readonly isPaired?: boolean;
   readonly scheme?: readonly ApiSecurity[];
@@ -37,6 +37,8 @@ export interface SessionOptions {
   readonly role?: string | undefined;
   /** Whether it never repeats a request, or sends one twice. */
   readonly sendsOnce?: boolean;
+  /** Whether its owner sends the load's own steps, instead of the session sending them after its login. */
+  readonly skipsSteps?: boolean;
 }
 
 export const SECOND: Micros = 1_000_000;
@@ -157,18 +159,18 @@ export class Session {
   *send(request: Request, sending: Sending): Task<Exchange> {
     const { shared } = this;
     const { transport, settings, world } = shared;
-    const { phase, retryOf, duplicateOf } = sending;
+    const { phase, retryOf, duplicateOf, instance } = sending;
     const isFinal = phase === 'audit' || (phase === 'login' && this.isAudited);
     if (!isFinal && shared.isOver) yield* waitFor(() => undefined);
     shared.requestsLeft--;
     const { method, body, route, resource } = request;
-    const url = urlOn(targetOf(settings, request.service, shared.log.exchanges.length), request.path);
+    const url = urlOn(targetOf(settings, request.service, instance ?? shared.log.exchanges.length), request.path);
     const operation = transport.invoke({
       endpoint: route,
       ...byMethod({ method, url, body: body === undefined ? null : valueOf(Buffer.from(body)) }),
       ...(isFinal && { essential: true, afterLoad: true }),
     });
-    const origin = { operation, session: this.id, phase, retryOf, duplicateOf };
+    const origin = { operation, session: this.id, phase, retryOf, duplicateOf, instance };
     const exchange: Exchange = { ...origin, request, url, resource, start: world.now, body: '' };
     shared.log.exchanges.push(exchange);
     const headers = this.authorise(request, url, sending);

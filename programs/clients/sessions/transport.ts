@@ -143,7 +143,9 @@ export class Transport {
       const failed = (error: NodeJS.ErrnoException): void => end({ body: '', error: error.code ?? error.message });
       const timer = loop.after(this.timeout, () => end({ body: '', error: 'timeout' }));
       const observed = exchange && machine.observer?.beganOperation(exchange.operation);
-      const request: Http.ClientRequest = agents.opener(url, this.random)(method, Object.fromEntries(valid));
+      const instance = exchange?.instance;
+      const random = instance === undefined ? this.random : (): number => instance * 0.999;
+      const request: Http.ClientRequest = agents.opener(url, random)(method, Object.fromEntries(valid));
       request.on('socket', (socket) => {
         const note = (): void => void (exchange && (exchange.port = socket.localPort));
         if (socket.connecting) socket.once('connect', note);

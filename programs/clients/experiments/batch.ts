@@ -1,0 +1,80 @@
+/** Runs jobs, and collects their suspects and the reasons why some gave no verdict. */
+import type { ExperimentReport, Suspect } from '../../../sim/world/experiment.ts';
+import { UnrestorableState } from '../load/service-state.ts';
+import type { Task } from '../sessions/task.ts';
+import type { Finding } from './findings.ts';
+import { LoggedOut, type Lab } from './lab.ts';
+import { Comparison } from './outcomes.ts';
+import { NoVerdict, type Case } from './plan.ts';
+import { ignoring } from './rules.ts';
+
+/** A search tries the proofs of this many suspects with one cause. */
+const SUSPECTS_PER_CAUSE = 3;
+const MAX_LOGINS = 4;
+
+export class Batch {
+  readonly lab: Lab;
+  readonly tested = new Set<string>();
+  readonly untested: ExperimentReport['untested'][number][] = [];
+  readonly suspects: Suspect[] = [];
+  private readonly ignored: readonly string[];
+  private comparisons: Comparison[] = [];
+
+  /** `ignored` are the tables and columns of the setting `ignore`. */
+  constructor(lab: Lab, ignored: readonly string[]) {
+    this.lab = lab;
+    this.ignored = ignored;
+  }
+
+  comparison(): Comparison {
+    const comparison = new Comparison(ignoring([...this.lab.habits.volatile, ...this.ignored]));
+    this.comparisons.push(comparison);
+    return comparison;
+  }
+
+  isIgnored({ evidence }: Finding): boolean {
+    return evidence.oracle === 'cache' && evidence.ignore.some((name) => this.ignored.includes(name));
+  }
+
+  report(one: Case, finding: Finding): void {
+    const { cause, sentence, excuse, evidence } = finding;
+    const isHarmless = excuse === undefined ? undefined : true;
+    const alike = this.suspects.filter((other) => other.cause === cause && other.isHarmless === isHarmless);
+    if (this.isIgnored(finding) || alike.length >= (isHarmless ? 1 : SUSPECTS_PER_CAUSE)) return;
+    this.suspects.push({
+      oracle: one.oracle,
+      cause,
+      route: one.script.routes[0] as string,
+      message: excuse === undefined ? sentence : `${sentence}. Probably harmless: ${excuse}`,
+      ...(isHarmless && { isHarmless }),
+      ignore: evidence.ignore,
+      proof: { stage: 'proof', plan: { case: one, cause, habits: this.lab.habits } },
+    });
+  }
+
+  skip(subject: string, reason: string): void {
+    if (!this.untested.some((one) => one.subject === subject && one.reason === reason))
+      this.untested.push({ subject, reason });
+  }
+
+  /** Runs a job, and again if its users' logins expire. Returns undefined if it gives no verdict. */
+  *attempt<T>(subject: string, job: () => Task<T>): Task<{ readonly value: T } | undefined> {
+    for (let logins = 1; ; logins++) {
+      this.comparisons = [];
+      try {
+        const value = yield* job();
+        for (const table of this.comparisons.flatMap(({ unstable }) => [...unstable]))
+          this.skip(table, `it differs between repetitions of ${subject}, so it was not compared`);
+        return { value };
+      } catch (error) {
+        if (!(error instanceof LoggedOut || error instanceof NoVerdict || error instanceof UnrestorableState))
+          throw error;
+        if (!(error instanceof NoVerdict)) this.lab.logOut();
+        if (error instanceof UnrestorableState) yield* this.lab.endTransactions();
+        if (error instanceof LoggedOut && logins < MAX_LOGINS) continue;
+        this.skip(subject, error instanceof LoggedOut ? 'its user is not logged in' : error.message);
+        return undefined;
+      }
+    }
+  }
+}

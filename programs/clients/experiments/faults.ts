@@ -1,0 +1,265 @@
+/**
+ * Fault equivalence, as in Sieve (Sun et al., OSDI 2022): after one fault and the recovery from it, an acknowledged
+ * request must have the effects that it has without the fault. A failed request must have those or none.
+ */
+import type { Micros } from '../../../sim/index.ts';
+import { SECOND } from '../sessions/session.ts';
+import type { Task } from '../sessions/task.ts';
+import type { GateAction, GatedCall } from '../steps/gate-types.ts';
+import type { Batch } from './batch.ts';
+import { addressOf, callAt, isEffect } from './calls.ts';
+import { cellText, differingCells, evidenceOf, ignoreNamesOf, statusesOf, type Finding } from './findings.ts';
+import { alone, backgroundOf, trapAt } from './interleave.ts';
+import { isOk, type Acted, type Execution, type Lab } from './lab.ts';
+import { isNew, NOTHING, type Comparison, type Difference, type Fact, type Outcome } from './outcomes.ts';
+import { NoVerdict, type CallAddress, type Case, type Operation, type Script } from './plan.ts';
+import { unrepeatable } from './races.ts';
+import * as rules from './rules.ts';
+
+/** The time to recover: for a client's retries, for a job whose worker has died, and for a periodic repair. */
+const RECOVERY = { request: 12 * SECOND, job: 70 * SECOND, repair: 330 * SECOND };
+const MAX_POINTS = 12;
+
+const FAILED = /fail|cancel|error|declin|reject|abort|revers|refund|void/i;
+const RETRY = { name: 'retry-completes', reason: 'a retry of the request completes it' };
+const RECORDED = { name: 'recorded-failure', reason: 'the application has recorded the failure and left nothing else' };
+
+const ACTIONS: Readonly<Record<string, string>> = {
+  drop: 'was lost',
+  'lose reply': 'lost its reply',
+  kill: 'was followed by a crash',
+};
+
+const REMEDIES = {
+  'repeated call': 'Send an idempotency key that is the same in every attempt, such as the id of the order.',
+  'repeated effect':
+    'Make the work idempotent: record its id under a unique constraint, in the same transaction as its effect.',
+  'lost effect':
+    'Use an outbox: record the pending work in the transaction of the first write, and let a job retry it until it has succeeded.',
+  'partial write': 'Make the writes in one transaction.',
+};
+
+export interface FaultExecution extends Execution {
+  /** The outcome before the client has retried a request that failed and left changes. */
+  readonly beforeRetry?: Outcome | undefined;
+}
+
+export const withFault = (lab: Lab, { script, action, at, patience = 0 }: Case): Task<FaultExecution> =>
+  lab.execute(function* (): Task<Acted & Pick<FaultExecution, 'beforeRetry'>> {
+    const { date } = lab;
+    const trap = trapAt(lab, action as GateAction, at as CallAddress);
+    const exchange = yield* lab.send(script.a);
+    yield* lab.sleep(patience);
+    trap.release();
+    if (action === 'kill') yield* lab.awaitPrograms();
+    const acted = { exchanges: [exchange], caught: trap.caught };
+    const beforeRetry = isOk(exchange) ? NOTHING : lab.observe(date);
+    if (beforeRetry.changes.length === 0) return acted;
+    yield* lab.send(script.a);
+    return { ...acted, beforeRetry };
+  }, lab.quietAfter(script.a));
+
+/** The executions of a request without a fault. */
+export class FaultReferences {
+  /** The first has ended as soon as it was quiet. The others have waited as long as an execution with a fault. */
+  readonly executions: Execution[] = [];
+  private readonly lab: Lab;
+  private readonly script: Script;
+  private readonly comparison: Comparison;
+
+  constructor(lab: Lab, script: Script, comparison: Comparison) {
+    this.lab = lab;
+    this.script = script;
+    this.comparison = comparison;
+  }
+
+  get first(): Execution {
+    return this.executions[0] as Execution;
+  }
+
+  /** @throws NoVerdict if the request does not succeed each time. */
+  *repeat(pause = 1.1 * SECOND): Task {
+    if (this.executions.length > 0) yield* this.lab.sleep(pause);
+    const execution = yield* alone(this.lab, this.script.a);
+    const [first] = this.executions;
+    if (!isOk(execution.exchanges[0]))
+      throw first ? unrepeatable(first, execution) : new NoVerdict('it did not succeed again');
+    if (first === undefined) this.executions.push(execution);
+    else this.comparison.learn(first, execution);
+  }
+
+  /** Allows for what time alone changes, and for what a program writes whenever it starts. */
+  *collectLate({ action, at, patience = 0 }: Case): Task {
+    const { lab, script } = this;
+    const late = yield* lab.execute(function* () {
+      const exchanges = [yield* lab.send(script.a)];
+      yield* lab.settle(lab.quietAfter(script.a));
+      if (action === 'kill') lab.gate.restart((at as CallAddress).component);
+      yield* lab.sleep(patience);
+      yield* lab.awaitPrograms();
+      return { exchanges };
+    }, lab.quietAfter(script.a));
+    if (isOk(late.exchanges[0])) this.executions.push(late);
+  }
+
+  /** A request with one effect can go wrong only by repeating it, and its last effect leaves nothing to interrupt. */
+  cases(kills: boolean): Case[] {
+    const { script, first } = this;
+    const background = backgroundOf(first);
+    const effects = first.calls.filter(isEffect).slice(0, MAX_POINTS);
+    const direct = effects.filter(({ isToProgram }) => !isToProgram);
+    const patience = background.length > 0 ? RECOVERY.job : RECOVERY.request;
+    return effects.flatMap((call) => {
+      const isLast = direct.findLast(({ from }) => from === call.from) === call;
+      const isFinal = background.length === 0 ? call === direct.at(-1) : isLast && !background.includes(call);
+      const isFirstOfRequest = call === effects[0] && !background.includes(call);
+      const losses: GateAction[] = isFirstOfRequest && direct.length < 2 ? ['lose reply'] : ['drop', 'lose reply'];
+      const isWorthKilling = !isFinal || (background.length > 0 && call === effects[0]);
+      const actions: GateAction[] = kills ? (isWorthKilling && !call.isToProgram ? ['kill'] : []) : losses;
+      return actions.map((action): Case => ({
+        oracle: 'fault',
+        script,
+        action,
+        at: addressOf(call, first.calls),
+        patience,
+      }));
+    });
+  }
+
+  judge(faulty: Case, execution: FaultExecution): (Finding & { readonly isIncomplete: boolean }) | undefined {
+    const { comparison, executions, first } = this;
+    const outcome = execution.beforeRetry ?? execution;
+    const isAcknowledged = isOk(execution.exchanges[0]);
+    const allowed: Outcome[] = isAcknowledged ? executions : [...executions, NOTHING];
+    if (comparison.matches(outcome, allowed)) return undefined;
+    const point = callAt(faulty.at as CallAddress, first.calls);
+    const leniencies = this.leniencies(outcome, point);
+    const omits = rules.omitsOf(leniencies);
+    const lenient = rules.neededRules(leniencies, (some) => comparison.matches(outcome, allowed, some));
+    const isRetried = execution.beforeRetry !== undefined && comparison.matches(execution, executions, omits);
+    const excuses = lenient ?? (isRetried ? [RETRY] : this.recordsFailure(outcome, omits) ? [RECORDED] : undefined);
+    const shown = lenient === undefined ? omits : undefined;
+    const [nearest] = comparison.byDistance(outcome, executions, shown);
+    const difference = comparison.differenceOf(outcome, nearest as Outcome, shown);
+    const cells = differingCells(comparison, outcome, [nearest as Outcome], shown);
+    const diagnosis = this.diagnose(difference, execution, point);
+    const isRepeated = diagnosis.startsWith('repeated');
+    const cell = cells.find(({ table }) => isRepeated && table === repeatedOf(difference)?.change.table) ?? cells[0];
+    const { name, component } = faulty.at as CallAddress;
+    const [route] = faulty.script.routes;
+    const isWorker = point !== undefined && point.from !== first.calls[0]?.from && backgroundOf(first).includes(point);
+    const [status] = statusesOf(execution);
+    const told = isAcknowledged ? `got ${status}` : status === 0 ? 'got no response' : `failed with ${status}`;
+    const fault = `${name} from ${component} ${ACTIONS[faulty.action as string]}`;
+    return {
+      cause: isRepeated
+        ? `${isWorker ? component : route} repeats its effect on ${cell?.table}`
+        : `${isWorker ? `the job of ${route}` : route} is left incomplete`,
+      sentence: `${route} ${told} when ${fault}: ${cell && cellText(cell, 'without the fault')}`,
+      excuse: excuses && rules.excuseOf(excuses),
+      isIncomplete: !isRepeated,
+      evidence: {
+        ...evidenceOf(faulty, execution),
+        expectedStatuses: [statusesOf(first)],
+        cells,
+        diagnosis,
+        remedy: REMEDIES[diagnosis],
+        ignore: ignoreNamesOf(cells),
+      },
+    };
+  }
+
+  private leniencies(outcome: Outcome, point: GatedCall | undefined): rules.Leniency[] {
+    const effects = this.first.calls.filter((call) => isEffect(call) && call.from === point?.from);
+    const at = effects.indexOf(point as GatedCall);
+    const isBesideMail = effects
+      .slice(Math.max(0, at - 1), at + 1)
+      .some(({ access }) => access.writes.includes('mail'));
+    const count = ({ changes }: Outcome, table: string): number => changes.filter((one) => one.table === table).length;
+    const isRepeated = (table: string): boolean =>
+      count(outcome, table) > count(this.first, table) && count(this.first, table) > 0;
+    const redelivery: rules.Leniency = {
+      name: 'at-least-once',
+      reason: 'a sender that does not know whether its message has arrived must send it again',
+      omits: ({ kind, table }) => (kind === 'messages' || (kind === 'mail' && isBesideMail)) && isRepeated(table),
+    };
+    const { LOG_TABLE, TIMESTAMP, ATTEMPT_COUNT } = rules;
+    return [
+      LOG_TABLE,
+      TIMESTAMP,
+      ATTEMPT_COUNT,
+      redelivery,
+      rules.expiring(Infinity),
+      rules.unreadTable(this.lab.habits),
+    ];
+  }
+
+  /** A saga or a payment that has failed leaves a row that says so, and undoes its other effects. */
+  private recordsFailure(outcome: Outcome, omits: rules.Leniency['omits']): boolean {
+    const says = ({ cells }: Fact): boolean =>
+      [...cells].some(([column, value]) => /stat(us|e)/i.test(column) && FAILED.test(value));
+    const facts = this.comparison.factsOf(outcome, omits);
+    const records = facts.filter(says).map(({ change }) => change);
+    const isLeft = ({ change }: Fact): boolean =>
+      !records.includes(change) && (change.before !== undefined || ['calls', 'objects'].includes(change.kind));
+    return records.length > 0 && !this.comparison.factsOf(this.first).some(says) && !facts.some(isLeft);
+  }
+
+  private diagnose(difference: Difference, { calls }: Execution, point: GatedCall | undefined): keyof typeof REMEDIES {
+    const { first } = this;
+    const repeated = repeatedOf(difference);
+    if (
+      repeated !== undefined &&
+      (isNew(repeated) || calls.filter(isEffect).length > first.calls.filter(isEffect).length)
+    )
+      return repeated.change.kind === 'calls' ? 'repeated call' : 'repeated effect';
+    const effects = first.calls.filter((call) => isEffect(call) && call.from === (point ?? call).from);
+    const isOneStore = effects.every(({ to }) => to === effects[0]?.to);
+    return isOneStore &&
+      difference.missing.every(({ change }) => change.kind === 'tables') &&
+      backgroundOf(first).length === 0
+      ? 'partial write'
+      : 'lost effect';
+  }
+}
+
+/** Returns a new item beyond the usual number, or a value that has changed by another amount than usual. */
+function repeatedOf({ surplus, missing }: Difference): Fact | undefined {
+  const count = (facts: readonly Fact[], { change }: Fact): number =>
+    facts.filter((one) => isNew(one) && one.change.table === change.table).length;
+  const isRecounted = ({ change, column = '', cells }: Fact): boolean =>
+    Number.isFinite(Number(cells.get(column))) &&
+    missing.some((one) => one.change.table === change.table && one.change.key === change.key && one.column === column);
+  return surplus.find((one) => isNew(one) && count(surplus, one) > count(missing, one)) ?? surplus.find(isRecounted);
+}
+
+/** Tries each fault at each effect of a request and of its job. Kills are apart, because a restart is expensive. */
+export function* searchFaults(batch: Batch, { setup, step, route }: Operation, kills: boolean): Task {
+  const { lab } = batch;
+  const script = { setup, a: step, routes: [route] };
+  let references: FaultReferences | undefined;
+  let stage: unknown;
+  let horizons = new Set<Micros | undefined>();
+  for (let n = 0; ; n++) {
+    yield* lab.prepare(script);
+    if (references === undefined || stage !== lab.stage) {
+      stage = lab.stage;
+      horizons = new Set();
+      references = new FaultReferences(lab, script, batch.comparison());
+      yield* references.repeat();
+      yield* references.repeat();
+    }
+    const faulty = references.cases(kills)[n];
+    if (faulty === undefined) return;
+    const execution = yield* withFault(lab, faulty);
+    let finding = execution.caught && references.judge(faulty, execution);
+    // A restart may have ended the users' sessions, and the proof makes the same allowance for a kill.
+    if (finding !== undefined && !kills && !horizons.has(faulty.patience)) {
+      horizons.add(faulty.patience);
+      yield* references.collectLate(faulty);
+      finding = references.judge(faulty, execution);
+    }
+    const mayRepair = finding?.isIncomplete === true && lab.habits.idle.length > 0;
+    if (finding !== undefined) batch.report(mayRepair ? { ...faulty, patience: RECOVERY.repair } : faulty, finding);
+  }
+}

@@ -1,0 +1,63 @@
+/** Lists the operations that experiments use: those of an exploration, the load's own steps, and the sign-up. */
+import type { RequestSequence } from '../../../sim/world/request-sequence.ts';
+import type { SequenceStep } from '../exploration/to-steps.ts';
+import { hostOf, type Service } from '../exploration/visitor.ts';
+import { isWrite, succeeded } from '../sessions/exchange.ts';
+import { isWriteStep, routeOf } from '../sessions/step-resources.ts';
+import { jsonOf } from '../sessions/template.ts';
+import type { Operation } from './plan.ts';
+
+/** Returns the steps that a service's load lists. */
+function listedSteps(service: Service, first: Service): SequenceStep[] {
+  const steps = service.shared.settings.steps as readonly SequenceStep[];
+  return steps.map((step) => (service === first || 'mail' in step ? step : { service: hostOf(service), ...step }));
+}
+
+/** A read prepares nothing, unless it captures a value or may set the CSRF token of the next write. */
+const preparing = (steps: readonly SequenceStep[], next: SequenceStep): SequenceStep[] =>
+  steps.filter(
+    (step, at) =>
+      (step.capture ?? step.set) !== undefined ||
+      'mail' in step ||
+      isWriteStep(step) ||
+      isWriteStep(steps[at + 1] ?? next),
+  );
+
+export function operationsOf(
+  services: readonly Service[],
+  sequences: readonly Pick<RequestSequence, 'route' | 'steps'>[],
+): Operation[] {
+  const listed = services.flatMap((service) => listedSteps(service, services[0] as Service));
+  const own = listed.flatMap((step, at) =>
+    'mail' in step ? [] : [{ route: routeOf(step), setup: preparing(listed.slice(0, at), step), step }],
+  );
+  const explored = sequences.flatMap(({ route, steps: given }) => {
+    const steps = given as unknown as readonly SequenceStep[];
+    const main = steps.findLastIndex(({ request }) => request.toUpperCase().startsWith(route.replace(/ .*/, ' ')));
+    const step = steps.at(main);
+    return step === undefined ? [] : [{ route, setup: [...preparing(listed, step), ...steps.slice(0, main)], step }];
+  });
+  const all = [...own, ...explored];
+  return all.filter(({ route }, at) => all.findIndex((one) => one.route === route) === at);
+}
+
+/** Repeats the sign-up of the first user with a new name. It is the first of several writes that name the user. */
+export function signUpOf(services: readonly Service[]): Operation[] {
+  return services.flatMap((service) => {
+    const { log, settings, proven } = service.shared;
+    const writes = log.exchanges.filter((one) => one.phase === 'login' && isWrite(one.request) && succeeded(one));
+    const route = settings.loginSteps === undefined ? proven.get('signUp')?.[0].route : writes[0]?.request.route;
+    const { request, session = 0 } = writes.find((one) => one.request.route === route) ?? {};
+    const name = service.sessions[session]?.identity.username ?? '';
+    if (typeof request?.body !== 'string' || settings.account !== undefined || !request.body.includes(name)) return [];
+    const rename = (text: string): string => text.replaceAll(name, `{{new.${name}}}`);
+    const body = jsonOf(rename(request.body));
+    const form = [...new URLSearchParams(request.body)].map(([key, value]) => [key, rename(value)] as const);
+    const step = {
+      request: `${request.method} ${request.path}`,
+      ...(service !== services[0] && { service: hostOf(service) }),
+      ...(body === undefined ? { form: Object.fromEntries(form) } : { body }),
+    };
+    return [{ route: request.route, setup: [], step }];
+  });
+}

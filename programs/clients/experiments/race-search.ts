@@ -1,0 +1,184 @@
+/** Chooses the pairs of requests to race: the same one twice, on other resources, by two users, and at a boundary. */
+import type { SequenceStep } from '../exploration/to-steps.ts';
+import { OTHER_USER } from '../exploration/visitor.ts';
+import type { Task } from '../sessions/task.ts';
+import type { Batch } from './batch.ts';
+import { alone, inTurn } from './interleave.ts';
+import { isOk, type Execution } from './lab.ts';
+import { NoVerdict, type Operation, type Script } from './plan.ts';
+import { interleaved, RaceReferences } from './races.ts';
+import { aimed, numbersOf, onOwnResources, withFreshValues, withNumber, type NumberField } from './scripts.ts';
+
+/** Limits such as three holds or ten seats are found by repetition, and larger ones by larger amounts. */
+const MAX_REPEATS = 24;
+const MAX_DOUBLINGS = 24;
+const MAX_FIELDS = { own: 3, setup: 6 };
+
+const acceptsBoth = ({ exchanges }: Execution): boolean => exchanges.every(isOk);
+
+export class RaceSearch {
+  private readonly batch: Batch;
+  /** For each route, the request with an amount that succeeds once but not twice. */
+  private readonly largest = new Map<string, SequenceStep | undefined>();
+
+  constructor(batch: Batch) {
+    this.batch = batch;
+  }
+
+  *twice(x: Operation): Task {
+    const same: Script = { setup: x.setup, a: x.step, b: 'same', routes: [x.route, x.route] };
+    const first = yield* this.race(same, true);
+    if (first === undefined) throw new NoVerdict('it did not succeed again');
+    const last = x.setup.length;
+    const { headers } = this.batch.lab.services[0]?.shared.settings ?? {};
+    const differs = /\{\{\s*(new\.|uuid|unique)/.test(JSON.stringify([x.step, headers]));
+    const variants = [
+      ...(differs ? [onOwnResources(x, last)] : []),
+      ...(x.step.user === OTHER_USER ? [] : [onOwnResources(x, last, OTHER_USER)]),
+      // A lock on one resource can hide a race between two, as when two orders use one balance.
+      ...(last > 0 ? [onOwnResources(x, last - 1)] : []),
+      ...(last > 1 ? [onOwnResources(x, last - 1, OTHER_USER), onOwnResources(x, 0)] : []),
+    ];
+    const unlimited = acceptsBoth(first) ? [same] : [];
+    for (const script of variants) {
+      const serial = yield* this.race(script, false);
+      if (serial !== undefined && acceptsBoth(serial)) unlimited.push(script);
+    }
+    for (const [at, script] of unlimited.entries())
+      for (const boundary of yield* this.boundariesOf(x, script, at < 2)) yield* this.race(boundary, false);
+  }
+
+  *pair(x: Operation, y: Operation): Task {
+    const script = aimed(x, y);
+    const serial = yield* this.race(script, false, true);
+    if (serial === undefined || !acceptsBoth(serial) || typeof script.b !== 'object') return;
+    if (numbersOf(script.a).length === 0 || numbersOf(script.b).length === 0) return;
+    // Two routes may draw on one balance.
+    const a = yield* this.largestAmount(x);
+    const b = a && (yield* this.largestAmount(y));
+    if (a === undefined || b === undefined) return;
+    const large = aimed({ ...x, step: a }, { ...y, step: b });
+    if (yield* this.isBoundary(large)) yield* this.race(large, false);
+  }
+
+  /** Returns the execution of `a` and then `b`, or undefined if the script does not work. */
+  private *race(script: Script, triesAll: boolean, mustInteract = false): Task<Execution | undefined> {
+    const { batch } = this;
+    const { lab } = batch;
+    if (!(yield* lab.prepare(script))) return undefined;
+    const hasInstances = lab.hasInstances(script.a);
+    let serial: Execution | undefined;
+    // A lock in a program's memory fails only on two instances, and a variable there is shared only on one.
+    for (const isSpread of hasInstances ? (triesAll ? [true, false] : [true]) : [false]) {
+      const references = new RaceReferences(lab, script, batch.comparison(), isSpread);
+      if (!(yield* references.collect())) return undefined;
+      serial = references.serial[0];
+      if (mustInteract && !references.interact) break;
+      yield* references.collectJobOrders();
+      if (yield* this.tryCases(references, triesAll && !isSpread)) break;
+    }
+    return serial;
+  }
+
+  /** Returns whether an interleaving is suspect. Later ones of the same script usually have the same cause. */
+  private *tryCases(references: RaceReferences, triesAll: boolean): Task<boolean> {
+    const { batch } = this;
+    let hasLearned = false;
+    for (const [side, held] of references.cases(triesAll)) {
+      const execution = yield* interleaved(batch.lab, side, held);
+      if (execution.caught === undefined || execution.exchanges.includes(undefined)) continue;
+      let finding = references.judge(side, held, execution);
+      if (finding !== undefined && !hasLearned) {
+        hasLearned = true;
+        yield* references.repeat();
+        finding = references.judge(side, held, execution);
+      }
+      if (finding !== undefined) batch.report(held, finding);
+      if (finding !== undefined && finding.excuse === undefined) return true;
+    }
+    return false;
+  }
+
+  /** Returns versions of a script in which each request succeeds alone, but the second fails after the first. */
+  private *boundariesOf(x: Operation, script: Script, mayRepeat: boolean): Task<Script[]> {
+    const found: Script[] = [];
+    const large = yield* this.largestAmount(x);
+    if (large !== undefined) {
+      const withAmounts = (step: SequenceStep): SequenceStep =>
+        numbersOf(large).reduce((own, field) => withNumber(own, field, field.value), step);
+      const scaled = {
+        ...script,
+        a: large,
+        b: typeof script.b === 'object' ? withAmounts(script.b) : ('same' as const),
+      };
+      if (yield* this.isBoundary(scaled)) found.push(scaled);
+    }
+    const scarce = yield* this.scarce(x, script);
+    const last = mayRepeat && scarce === undefined ? yield* this.lastRepetition(script) : undefined;
+    return [...found, ...[scarce, last].filter((one) => one !== undefined)];
+  }
+
+  private *isBoundary(script: Script): Task<boolean> {
+    const { lab } = this.batch;
+    if (!(yield* lab.prepare(script))) return false;
+    const [first, second] = (yield* inTurn(lab, script)).exchanges;
+    return isOk(first) && second !== undefined && !isOk(second);
+  }
+
+  /** Lowers a number in the preparation, such as a stock or a capacity, to what one request needs. */
+  private *scarce(x: Operation, script: Script): Task<Script | undefined> {
+    const needs = [...new Set([1, ...numbersOf(x.step).map(({ value }) => value)])].slice(0, 2);
+    const fields = script.setup.flatMap((step, at) => numbersOf(step).map((field) => ({ step, at, field })));
+    for (const { step, at, field } of fields.reverse().slice(0, MAX_FIELDS.setup))
+      for (const need of needs.filter((one) => one < field.value)) {
+        const lowered = { ...script, setup: script.setup.with(at, withNumber(step, field, need)) };
+        if (yield* this.isBoundary(lowered)) return lowered;
+      }
+    return undefined;
+  }
+
+  /** Repeats the request until it is rejected, and makes all but the last success part of the preparation. */
+  private *lastRepetition(script: Script): Task<Script | undefined> {
+    const { lab } = this.batch;
+    const { capture: _, ...step } = script.a;
+    const copies = Array.from({ length: MAX_REPEATS }, (_one, n) => withFreshValues(step, script.setup, n + 2));
+    if (!step.request.startsWith('POST') || !(yield* lab.prepare(script))) return undefined;
+    let count = 0;
+    yield* lab.execute(
+      function* () {
+        for (count = 0; count < MAX_REPEATS && isOk(yield* lab.send(copies[count] as SequenceStep, 0, true));) count++;
+        return { exchanges: [] };
+      },
+      lab.quietAfter(script.a, script.b),
+    );
+    if (count < 2 || count === MAX_REPEATS) return undefined;
+    const last = { ...script, setup: [...script.setup, ...copies.slice(0, count - 1)] };
+    return (yield* this.isBoundary(last)) ? last : undefined;
+  }
+
+  private *largestAmount(x: Operation): Task<SequenceStep | undefined> {
+    if (this.largest.has(x.route)) return this.largest.get(x.route);
+    let found: SequenceStep | undefined;
+    for (const field of numbersOf(x.step).slice(0, MAX_FIELDS.own)) {
+      const step = yield* this.doubled(x, field);
+      if (step === undefined || !(yield* this.isBoundary(onOwnResources({ ...x, step }, x.setup.length)))) continue;
+      found = step;
+      break;
+    }
+    this.largest.set(x.route, found);
+    return found;
+  }
+
+  /** Returns the request with the last doubling of a number that succeeds. Two such amounts exceed what is available. */
+  private *doubled({ setup, step, route }: Operation, field: NumberField): Task<SequenceStep | undefined> {
+    const { lab } = this.batch;
+    const after = (doublings: number): SequenceStep =>
+      withNumber(step, field, Math.max(field.value, 1) * 2 ** doublings);
+    if (!(yield* lab.prepare({ setup, a: step, routes: [route] }))) return undefined;
+    let low = 0;
+    for (let high = MAX_DOUBLINGS + 1, middle = 1; high - low > 1; middle = (low + high) >> 1)
+      if (isOk((yield* alone(lab, after(middle))).exchanges[0])) low = middle;
+      else high = middle;
+    return low === 0 || low === MAX_DOUBLINGS ? undefined : after(low);
+  }
+}

@@ -1,0 +1,131 @@
+/** Combines and varies the steps of operations. */
+import { valueLike } from '../exploration/fresh-values.ts';
+import type { SequenceStep } from '../exploration/to-steps.ts';
+import { OTHER_USER } from '../exploration/visitor.ts';
+import { isRecord, placeholdersIn } from '../sessions/template.ts';
+import { KeyedRandom } from '../../../sim/index.ts';
+import type { Operation, Script } from './plan.ts';
+
+type Steps = readonly SequenceStep[];
+
+/** A number in the body of a step. Amounts of money are often strings. */
+export interface NumberField {
+  readonly path: readonly string[];
+  readonly value: number;
+}
+
+const NUMBER = /^\d{1,7}(\.\d{1,2})?$/;
+const IDENTIFIER = /(^|_)ids?$|[a-z]I[dD]s?$|phone|zip|postal|code|year|version/;
+
+/** Steps of the same shape request the same operation. A step that waits for mail has no request. */
+export const shapeOf = ({ request = '', service, body }: SequenceStep): string =>
+  [request.replace(/\?.*/, '').replace(/\{\{.*?\}\}/g, '{}'), service, queryOf(body)].join(' ').trim();
+
+const isTwin = (a: SequenceStep, b: SequenceStep): boolean => shapeOf(a) === shapeOf(b) && a.user === b.user;
+
+/** All GraphQL operations share one path. */
+const queryOf = (body: unknown): unknown => (isRecord(body) ? body['query'] : undefined);
+
+function withPlaceholders<T>(data: T, rename: (name: string) => string): T {
+  const text = JSON.stringify(data).replace(/(?<=\{\{\s*)[\w.-]+/g, rename);
+  return JSON.parse(text) as T;
+}
+
+/** Gives the values that an operation captures names of their own, so that it can share a script with another. */
+function withOwnNames({ route, setup, step }: Operation): Operation {
+  const names = new Set(setup.flatMap(({ capture = {} }) => Object.keys(capture)));
+  names.delete('token');
+  const rename = (name: string): string => (names.has(name) ? `${name}_b` : name);
+  const renamed = ({ capture, ...rest }: SequenceStep): SequenceStep => ({
+    ...withPlaceholders(rest, rename),
+    ...(capture && {
+      capture: Object.fromEntries(Object.entries(capture).map(([name, path]) => [rename(name), path])),
+    }),
+  });
+  const { capture: _, ...request } = renamed(step);
+  return { route, setup: setup.map(renamed), step: request };
+}
+
+/** Gives the generated values of the steps new samples, except those that `kept` uses. Dates stay, so bookings overlap. */
+export function withFreshValues<T>(steps: T, kept: Steps, salt: number): T {
+  const used = new Set(placeholdersIn(kept));
+  return withPlaceholders(steps, (name) =>
+    !name.startsWith('new.') || used.has(name) || /^new\.\d{4}-\d\d-\d\d/.test(name)
+      ? name
+      : `new.${valueLike(name.slice('new.'.length), 0, new KeyedRandom(name, `experiments/${salt}`))}`,
+  );
+}
+
+const withCaptures = (step: SequenceStep, { capture }: SequenceStep): SequenceStep =>
+  capture === undefined ? step : { ...step, capture: { ...step.capture, ...capture } };
+
+/** Aims `y` at the resources of `x`: a step that prepares both is sent once. If `x` prepares `y`, `b` gets its values. */
+export function aimed(x: Operation, given: Operation): Script {
+  const y = withOwnNames(given);
+  const setup = [...x.setup];
+  const unmatched = new Set(x.setup.keys());
+  let a = x.step;
+  for (const step of y.setup) {
+    const twin = [...unmatched].find((at) => isTwin(setup[at] as SequenceStep, step));
+    if (twin !== undefined) {
+      unmatched.delete(twin);
+      setup[twin] = withCaptures(setup[twin] as SequenceStep, step);
+    } else if (isTwin(step, a)) {
+      a = withCaptures(a, step);
+      break;
+    } else setup.push(step);
+  }
+  return { setup, a, b: y.step, routes: [x.route, y.route] };
+}
+
+/** Sends an operation twice. The second request has its own resources from the step with the index `from` on. */
+export function onOwnResources(x: Operation, from: number, user?: string): Script {
+  const y = from === x.setup.length ? x : withOwnNames(x);
+  const shared = x.setup.map((step, at) => (at < from ? withCaptures(step, y.setup[at] as SequenceStep) : step));
+  const own = withFreshValues([...y.setup.slice(from), y.step], x.setup.slice(0, from), 1).map((step) =>
+    user === undefined || step.user !== x.step.user ? step : { ...step, user },
+  );
+  return {
+    setup: [...shared, ...own.slice(0, -1)],
+    a: x.step,
+    b: own.at(-1) as SequenceStep,
+    routes: [x.route, x.route],
+  };
+}
+
+/** Whether `b` needs a value from the response to `a`. */
+export const needsFirst = ({ a, b }: Script): boolean =>
+  typeof b === 'object' && placeholdersIn(b).some((name) => Object.hasOwn(a.capture ?? {}, name));
+
+export function swapped(script: Script): Script {
+  const { a, b, routes } = script;
+  return typeof b === 'object' ? { ...script, a: b, b: a, routes: routes.toReversed() } : script;
+}
+
+/** Returns versions of an operation that name another user's resources. A gift to oneself, for example, changes nothing. */
+export function towardsOthers(x: Operation): Operation[] {
+  const named = withPlaceholders(x.step, (name) =>
+    /^(userId|email|username)$/.test(name) ? `${OTHER_USER}.${name}` : name,
+  );
+  const prepared = x.setup.map((step, at) => ({ ...x, setup: x.setup.with(at, { ...step, user: OTHER_USER }) }));
+  return [...(JSON.stringify(named) === JSON.stringify(x.step) ? [] : [{ ...x, step: named }]), ...prepared.reverse()];
+}
+
+export function numbersOf({ body, form }: SequenceStep): NumberField[] {
+  const visit = (value: unknown, path: readonly string[]): NumberField[] => {
+    if (typeof value === 'object' && value !== null)
+      return Object.entries(value).flatMap(([key, one]) => (IDENTIFIER.test(key) ? [] : visit(one, [...path, key])));
+    const isNumber = typeof value === 'number' || (typeof value === 'string' && NUMBER.test(value));
+    return isNumber && Number(value) >= 0 ? [{ path, value: Number(value) }] : [];
+  };
+  return [...visit(body, ['body']), ...visit(form, ['form'])];
+}
+
+export function withNumber(step: SequenceStep, { path }: NumberField, number: number): SequenceStep {
+  const replaced = (value: unknown, [key, ...rest]: readonly string[]): unknown => {
+    if (key === undefined) return typeof value === 'string' ? number.toFixed(value.split('.')[1]?.length ?? 0) : number;
+    const inner = replaced((value as Record<string, unknown>)[key], rest);
+    return Array.isArray(value) ? value.with(Number(key), inner) : { ...(value as object), [key]: inner };
+  };
+  return replaced(step, path) as SequenceStep;
+}

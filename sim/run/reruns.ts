@@ -1,0 +1,77 @@
+/** The further runs that checks ask for. */
+import { ConfigError, SimulationError } from '../base/errors.ts';
+import type { FaultlessRun } from '../check/core/check.ts';
+import type { Verdict } from '../check/core/verdict.ts';
+import type { World } from '../world/world.ts';
+import type { RunResult } from './result.ts';
+import type { RunOptions } from './run.ts';
+import { holds, type Scenario } from './scenario.ts';
+import { sharedBaseline } from './shared-baseline.ts';
+
+/** It is a parameter, because it calls these functions. */
+type Run = (scenario: Scenario, options: RunOptions) => RunResult;
+
+/** Returns the run without faults, or for the proof of an experiment the run with its references. */
+export function baselineRun(
+  scenario: Scenario,
+  given: RunOptions,
+  hasFaults: boolean,
+  run: Run,
+): FaultlessRun | undefined {
+  const { experiment } = given;
+  const options: RunOptions = experiment ? { ...given, experiment: { ...experiment, stage: 'reference' } } : given;
+  const shared = hasFaults || experiment ? sharedBaseline(scenario, options, run) : undefined;
+  return shared?.unmasked ?? faultless(scenario, options, run);
+}
+
+/**
+ * Repeats the run without faults and checks, and returns undefined if it aborts. The director is dropped, because its
+ * choices apply to other events.
+ */
+function faultless(scenario: Scenario, given: RunOptions, run: Run): FaultlessRun | undefined {
+  const { director: _, ...options } = given;
+  let world: object | undefined;
+  const build: Scenario['build'] = (context) => {
+    ({ world } = context);
+    const built = scenario.build(context);
+    // Checks compare this run with their own, in which nothing is masked yet.
+    (world as World).mask = undefined;
+    return built;
+  };
+  const unevaluated: Scenario = {
+    ...scenario,
+    build,
+    checks: () => [],
+    audits: () => [],
+    expect: () => holds(),
+    recovery: false,
+  };
+  const plain: RunOptions = { ...options, record: false, traffic: false, history: 'keep', faults: [], baseline: true };
+  const result = unlessAborted(unevaluated, plain, run);
+  return result && { ...result, world };
+}
+
+export function verdictsWith(
+  changed: RunOptions['params'],
+  scenario: Scenario,
+  given: RunOptions,
+  run: Run,
+): readonly Verdict[] {
+  const { director: _, ...options } = given;
+  if (options.reruns === false) return [];
+  const params = { ...options.params, ...changed };
+  const plain: RunOptions = { ...options, params, record: false, traffic: false, history: 'auto', reruns: false };
+  const audits: Scenario['audits'] = (built) => scenario.audits?.(built).filter((one) => one.recordsMetrics) ?? [];
+  return unlessAborted({ ...scenario, audits }, plain, run)?.verdicts ?? [];
+}
+
+function unlessAborted(scenario: Scenario, options: RunOptions, run: Run): RunResult | undefined {
+  try {
+    return run(scenario, options);
+  } catch (error) {
+    // Other parameters can break a limit or a rule of the scenario.
+    if (error instanceof SimulationError || (error instanceof ConfigError && error.field === 'params'))
+      return undefined;
+    throw error;
+  }
+}
