@@ -91,6 +91,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'sim/world/request-sequence.ts',
     ...LIST_HELPERS,
     'sim/history/request-classes.ts',
+    'sim/world/process.ts',
     'models/client/workload.ts',
     'programs/os/',
     'programs/node/',
