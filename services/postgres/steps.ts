@@ -3,6 +3,7 @@ import { TypeTracker, type Types } from './engine/statement-types.ts';
 import { Cursor } from './engine/wire.ts';
 import { integerAt, Unread, type Call, type Decoder, type Messages } from '../../programs/os/protocols/decoder.ts';
 import { queryText } from './server/report.ts';
+import { SessionAccess, WITHOUT_CATALOG, type Names } from './sql/access.ts';
 import { sqlName, type SqlName } from './sql/statement-names.ts';
 
 /** The first half of the code in a StartupMessage, and in a request for encryption or cancellation. */
@@ -17,6 +18,12 @@ const statementOf = (statement: string): Statement => ({ ...sqlName(statement), 
 
 const bound = (prepared: Statement | undefined, bind: Buffer, types: Types | undefined): Statement | undefined =>
   prepared && { ...prepared, describe: () => queryText({ sql: prepared.statement ?? '', bind, types }, true) };
+
+function databaseOf(login: string): string {
+  const texts = Buffer.from(login.slice(4), 'latin1').toString().split('\0');
+  const valueOf = (name: string): string | undefined => texts.find((_, at) => at % 2 === 1 && texts[at - 1] === name);
+  return valueOf('database') || (valueOf('user') ?? '');
+}
 
 /** Splits one direction into messages. The first messages of a client have no type. */
 class MessageReader {
@@ -53,8 +60,14 @@ export class PostgresDecoder implements Decoder {
   /** The last statement of the open transaction that changes data. */
   private change: string | undefined;
 
-  constructor(messages: Messages) {
+  private readonly access: SessionAccess;
+  /** The body of the StartupMessage. */
+  private login = '';
+
+  /** `namesIn` returns the catalog of a database, if it is known. */
+  constructor(messages: Messages, namesIn?: (database: string) => Names | undefined) {
     this.messages = messages;
+    this.access = new SessionAccess(() => namesIn?.(databaseOf(this.login)) ?? WITHOUT_CATALOG);
   }
 
   fromClient(bytes: string): void {
@@ -64,6 +77,7 @@ export class PostgresDecoder implements Decoder {
       if (type === '') {
         this.isNegotiating = integerAt(body, 0, 2) === SPECIAL;
         this.hasStarted = !this.isNegotiating;
+        this.login = body;
         if (this.hasStarted) this.sync();
       } else if ('QPBEDCSF'.includes(type)) this.read(type, Buffer.from(header + body, 'latin1'));
       if (type === 'Q' || type === 'S') this.sync();
@@ -81,6 +95,7 @@ export class PostgresDecoder implements Decoder {
       const calls = type === 'Z' ? this.synced.shift() : type === 's' && this.synced.length === 0 && this.unsynced;
       for (const call of calls ? calls.splice(0) : []) this.messages.response(call, this.hasFailed);
       if (type === 'Z') this.hasFailed = false;
+      if (type === 'Z' && this.synced.length + this.unsynced.length === 0) this.access.ready(body);
     }
   }
 
@@ -99,7 +114,8 @@ export class PostgresDecoder implements Decoder {
     { name, column, isChange, statement, describe }: Statement = { name: 'EXECUTE', isChange: false },
   ): void {
     const detail = name === 'COMMIT' ? this.change && `after ${this.change}` : column && `SET ${column}`;
-    this.unsynced.push(this.messages.request(name, detail, { statement, describe }));
+    const access = this.access.add(statement ?? name);
+    this.unsynced.push(this.messages.request(name, detail, { statement, describe, access }));
     if (isChange) this.change = name;
     else if (/^(BEGIN|COMMIT|ROLLBACK)($|;)/.test(name)) this.change = undefined;
   }

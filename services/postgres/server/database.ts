@@ -71,6 +71,10 @@ export class Database {
     return [...this.#members.keys()].some((name) => this.#place.isRunning(name));
   }
 
+  hasMember(name: string): boolean {
+    return this.#members.has(name);
+  }
+
   memberOf({ name }: ServiceHost): Member {
     return this.#members.get(name) as Member;
   }

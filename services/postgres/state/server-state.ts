@@ -1,5 +1,6 @@
 /** Saves, compares and restores the tables of all databases of a server within a run. */
 import {
+  serviceStatesIn,
   UnrestorableState,
   type Change,
   type SavedState,
@@ -11,7 +12,8 @@ import { ADMIN } from '../cluster/configuration.ts';
 import { errorIn, messagesOf, textRows } from '../engine/wire.ts';
 import { DATABASE_NAMES } from '../handle/readable.ts';
 import type { Database } from '../server/database.ts';
-import type { Table } from './catalog.ts';
+import type { Names } from '../sql/access.ts';
+import { catalogNames } from './catalog-names.ts';
 import { changesOf } from './row-changes.ts';
 import { TrackedDatabase, type Run } from './tracked-database.ts';
 import { ADMIN_SETTINGS } from './undo-log.ts';
@@ -21,6 +23,7 @@ interface Series {
   readonly databases: ReadonlyMap<string, TrackedDatabase>;
   /** The names of tables that occur in several databases. */
   readonly clashes: ReadonlySet<string>;
+  readonly names: ReadonlyMap<string, Names>;
   /** The states that can be restored. The position of each is its level in the databases. */
   readonly states: SavedState[];
   /** The server's counters when the series began. */
@@ -53,7 +56,7 @@ export class ServerState implements ServiceState {
       changes: (): Change[] => {
         update();
         return [...series.databases].flatMap(([name, database]) =>
-          changesOf(database.changesSince(level), (table) => nameOf(series, name, table)),
+          changesOf(database.changesSince(level), (table) => nameOf(series.clashes, name, table.name)),
         );
       },
       restore: (): void => {
@@ -75,6 +78,11 @@ export class ServerState implements ServiceState {
     for (const database of (this.#series ?? this.#begin()).databases.values()) database.skipIdsTo(first);
   }
 
+  /** Returns what the catalog of a database said at the first save, if the machine belongs to this server. */
+  namesIn(machine: string, database: string): Names | undefined {
+    return this.#server.hasMember(machine) ? this.#series?.names.get(database) : undefined;
+  }
+
   #begin(): Series {
     const { config, crashes, resets } = this.#server;
     const names = this.#runIn(config.database)(DATABASE_NAMES).flat() as string[];
@@ -84,7 +92,9 @@ export class ServerState implements ServiceState {
     for (const { tables } of databases.values())
       for (const name of new Set([...tables.values()].map((table) => table.name)))
         (seen.has(name) ? clashes : seen).add(name);
-    return (this.#series = { databases, clashes, states: [], crashes, resets });
+    const namesOf = (name: string): Names => catalogNames(this.#runIn(name), (table) => nameOf(clashes, name, table));
+    const resolvers = new Map(names.map((name) => [name, namesOf(name)]));
+    return (this.#series = { databases, clashes, names: resolvers, states: [], crashes, resets });
   }
 
   /** Reads the logs, and returns the reason for which the states of the series cannot be restored, if there is one. */
@@ -128,7 +138,13 @@ export class ServerState implements ServiceState {
   }
 }
 
+/** Returns the catalog of a database on a machine, once an experiment has saved it. */
+export const namesAt = (world: object, machine: string, database: string): Names | undefined =>
+  serviceStatesIn(world)
+    .map(([, state]) => (state instanceof ServerState ? state.namesIn(machine, database) : undefined))
+    .find((names) => names !== undefined);
+
 const isFirst = <T>(one: T, at: number, all: readonly T[]): boolean => all.indexOf(one) === at;
 
-const nameOf = ({ clashes }: Series, database: string, { name }: Table): string =>
+const nameOf = (clashes: Series['clashes'], database: string, name: string): string =>
   clashes.has(name) ? `${database}.${name}` : name;
