@@ -78,7 +78,7 @@ export class ExperimentRun {
   }
 
   /**
-   * Continues from an earlier log, and tries its failed runs again. The survey is repeated, because only a run shows which
+   * Continues from an earlier log, and tries its lost runs again. The survey is repeated, because only a run shows which
    * files the programs use.
    * @throws Exit if they have changed.
    */
@@ -90,7 +90,7 @@ export class ExperimentRun {
     });
     rejectChanges(conflictingUses(earlier.uses, uses));
     if (canonicalJson(outcome) !== canonicalJson({ report: survey })) rejectChanges(['experiments']);
-    const finished = Object.entries(earlier.runs).filter(([, { failure }]) => failure === undefined);
+    const finished = Object.entries(earlier.runs).filter(([, { isLost }]) => isLost !== true);
     this.log = { runs: Object.fromEntries(finished), uses: earlier.uses };
   }
 
@@ -158,7 +158,7 @@ export class ExperimentRun {
 
   private async perform(request: ExperimentRequest): Promise<void> {
     const answered = this.ask(request).catch((error: unknown): Experimented => {
-      if (error instanceof LostWorker) return { outcome: { failure: lossText(error) } };
+      if (error instanceof LostWorker) return { outcome: { failure: lossText(error), isLost: true } };
       throw error;
     });
     const answer = await Promise.race([this.untilStopped, answered]);

@@ -163,6 +163,7 @@ export const experimentOutcome = v.object({
   ),
   finding: v.optional(finding),
   failure: v.optional(v.string()),
+  isLost: v.optional(v.literal(true)),
 });
 
 export const experimentSummary = v.object({

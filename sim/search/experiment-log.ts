@@ -15,6 +15,8 @@ export interface ExperimentOutcome {
   readonly finding?: Finding;
   /** Why the run has no result. It continues "the run …". */
   readonly failure?: string;
+  /** Set if it has lost its worker, which can depend on the host. */
+  readonly isLost?: true;
 }
 
 export interface ExperimentLog {
