@@ -148,7 +148,7 @@ export class GatedConnection implements Valve, Messages {
     return call;
   }
 
-  response(call: Call): void {
+  response(call: Call | GatedCall): void {
     if (call instanceof ArrivedCall) call.repliedAt ??= this.place.callee.world.now;
   }
 
