@@ -17,7 +17,7 @@ function deletion(table: Table, texts: readonly string[]): string {
     return `delete from only ${sql} t using ${parsed(table, texts)} where ${matches.join(' and ')}`;
   }
   return `delete from only ${sql} where ctid = any(array(
-select unnest((array_agg(t.ctid order by t.ctid desc))[:copies]) from only ${sql} t
+select unnest((array_agg(t.ctid order by t.ctid desc))[:given.copies]) from only ${sql} t
 join (select text, count(*)::int from unnest(${textArray(texts)}) text group by 1) given(text, copies)
 on given.text = (t.*)::text group by given.text, given.copies))`;
 }

@@ -2,11 +2,12 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { databasesIn } from '../../../programs/clients/load/databases.ts';
 import { serviceStatesIn, UnrestorableState } from '../../../programs/clients/load/service-state.ts';
+import { gateOf } from '../../../programs/clients/steps/gate.ts';
 import { postgres } from '../../../programs/index.ts';
 import { ms } from '../../../sim/index.ts';
 
 const TABLES =
-  "select oid::regclass::text as name from pg_class where relkind = 'r' and oid >= 16384 and relname !~ '^orrery'";
+  "select oid::regclass::text as name from pg_class where relkind = 'r' and relpersistence = 'p' and oid >= 16384 and relname !~ '^orrery'";
 
 /** Returns the rows of all tables as text, in their physical order. */
 function dump(world) {
@@ -28,6 +29,7 @@ export function scripted(folder) {
     else if (step.changes) return saved.get(step.changes).changes();
     else if (step.restore) saved.get(step.restore).restore();
     else if (step.skip) state.skipIdsTo(step.skip);
+    else if (step.access) return gateOf(world).calls.at(-1).access;
     else return dump(world);
     return 'done';
   };
