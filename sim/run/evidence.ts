@@ -38,7 +38,19 @@ export interface EvidenceEvent {
   readonly weight?: number;
 }
 
-export type EvidenceMark = 'stale read' | 'stale write' | 'delayed' | 'dropped' | 'reply lost' | 'killed' | 'repeated';
+export type EvidenceMark =
+  | 'stale read'
+  | 'stale write'
+  | 'delayed'
+  | 'dropped'
+  | 'reply lost'
+  | 'killed'
+  | 'repeated'
+  | 'source read'
+  | 'source changed'
+  | 'cache fill'
+  | 'invalidation'
+  | 'stale hit';
 
 /** A request of an experiment, or the background work of one machine. */
 export interface EvidenceLane {
