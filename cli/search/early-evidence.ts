@@ -26,7 +26,6 @@ export function earlyEvidence({ repro, property }: Finding): InvestigationNote {
   const verdict = result.verdicts.find(({ check }) => check === property);
   const whole = selectEvidence(result, verdict);
   if (whole === undefined) return { evidence: evidenceLines(result, verdict) };
-  if (whole.proof !== undefined) return { evidence: evidenceLines({ ...result, evidence: whole }, verdict) };
   const lines = evidenceLines({ ...result, evidence: excerptOf(whole) }, verdict);
   return {
     evidence: whole.events.length > MOST_EVENTS ? [...lines, ['', 'the final report has the full evidence']] : lines,

@@ -7,6 +7,7 @@ import {
   type RunOptions,
   type RunResult,
   type Scenario,
+  type Verdict,
 } from '../../sim/index.ts';
 import { witnessTime } from '../../sim/base/witness-time.ts';
 import { isCheckNamed } from '../../sim/check/core/check-id.ts';
@@ -14,15 +15,17 @@ import type { ExperimentOutcome, ExperimentRequest } from '../../sim/search/expe
 import { subjectSignature } from '../../sim/search/signature.ts';
 import { violationKind } from '../../sim/search/violation-kind.ts';
 import { EXPERIMENT_CHECKS } from '../../sim/world/experiment.ts';
+import { evidenceLines } from '../../reports/evidence/text.ts';
+import { isComposeFile } from '../compose/files.ts';
 import { messageOf } from '../host/error-location.ts';
+import { withEvidence } from '../run/evidence.ts';
 import { recordedRun } from '../run/recordings.ts';
-import { earlyEvidence } from './early-evidence.ts';
 import type { Experimented, SearchSetting } from './search-task.ts';
 
 /** A proof is recorded, so that the same run provides its repro, its evidence and its report. */
 export function runExperiment(
   scenario: Scenario,
-  { seed, params, base }: SearchSetting,
+  { seed, params, base, source }: SearchSetting,
   { seedSuffix, task, proves }: ExperimentRequest,
 ): Experimented {
   const options: RunOptions = { seed: `${seed}/${seedSuffix}`, params, faults: [], experiment: task };
@@ -34,9 +37,13 @@ export function runExperiment(
     return { outcome: { failure: `ended with an error: ${messageOf(error, base)}` } };
   }
   if (proves === undefined) return { outcome: reportOf(result) };
-  const outcome = proofOf(result, proves);
-  const { evidence } = outcome.finding === undefined ? {} : earlyEvidence(outcome.finding);
-  return { outcome, ...(evidence && { evidence }) };
+  const verdict = result.verdicts.find((one) => isCheckNamed(one, EXPERIMENT_CHECKS[proves.oracle]));
+  if (verdict?.status === 'held') return { outcome: {} };
+  if (verdict?.status !== 'violated')
+    return { outcome: { failure: verdict === undefined ? 'had no verdict' : `was undecided: ${verdict.message}` } };
+  const finding = findingOf(result, verdict, proves);
+  const explained = withEvidence(result, scenario, finding, isComposeFile(source?.file ?? ''));
+  return { outcome: { finding }, evidence: evidenceLines(explained, verdict) };
 }
 
 function reportOf({ experimented, verdicts }: RunResult): ExperimentOutcome {
@@ -45,14 +52,10 @@ function reportOf({ experimented, verdicts }: RunResult): ExperimentOutcome {
   return { failure: `ended before its task was done${problem === undefined ? '' : `: ${problem.message}`}` };
 }
 
-function proofOf(result: RunResult, origin: NonNullable<Finding['experiment']>): ExperimentOutcome {
-  const verdict = result.verdicts.find((one) => isCheckNamed(one, EXPERIMENT_CHECKS[origin.oracle]));
-  if (verdict?.status === 'held') return {};
-  if (verdict?.status !== 'violated')
-    return { failure: `had no verdict${verdict === undefined ? '' : `: ${verdict.message}`}` };
+function findingOf(result: RunResult, verdict: Verdict, origin: NonNullable<Finding['experiment']>): Finding {
   const { check: property, message, witness } = verdict;
   const way = violationKind(result, property);
-  const finding: Finding = {
+  return {
     property,
     ...(way !== '' && { way }),
     signature: subjectSignature(property, origin.cause),
@@ -69,5 +72,4 @@ function proofOf(result: RunResult, origin: NonNullable<Finding['experiment']>):
     necessity: [],
     repro: reproOf(result),
   };
-  return { finding };
 }

@@ -3,7 +3,7 @@
  * app.cjs, and prints a line for each task. The variable FIXED lists the proofs that hold, and the batches
  * with the seeds STUCK and ENDLESS never end, without and with progress.
  */
-export const SCRIPTED_EXPERIMENTS = `import { always, defineScenario, holds, ms } from 'orrery';
+export const SCRIPTED_EXPERIMENTS = `import { always, defineScenario, holds, s } from 'orrery';
 import { machines } from 'orrery/programs';
 
 const { FIXED = '', STUCK, ENDLESS } = process.env;
@@ -33,7 +33,7 @@ function reportOf({ stage, plan }) {
 const sleep = (time) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, time);
 
 export default defineScenario({
-  name: 'lab', question: 'What do the experiments find?', recovery: false, expect: holds(), duration: '10m',
+  name: 'lab', question: 'What do the experiments find?', recovery: false, expect: holds(), duration: '20s',
   build({ world }) {
     const task = world.experiment;
     if (task) console.error(['task:', task.stage, world.seed, task.plan.name ?? []].flat().join(' '));
@@ -49,14 +49,20 @@ export default defineScenario({
       role: 'client',
       init: () => ({}),
       start() {
-        if (task && task.stage !== 'proof') world.experimented = reportOf(task);
+        if (task === undefined) return;
+        if (task.stage !== 'proof') world.experimented = reportOf(task);
+        const isEndless = world.seed === STUCK || world.seed === ENDLESS;
+        const step = () => {
+          if (!isEndless) return void (world.queue.isClosed = true);
+          sleep(100);
+          world.at(world.now + (world.seed === STUCK ? 1 : s(1)), { fire: step });
+        };
+        world.at(s(1), { fire: step });
       },
       [Symbol.for('orrery.experiments')]: true,
       [Symbol.for('orrery.defaultChecks')]: { finish, warnings: [], routeWarnings: [] },
     };
     world.node(ref, { actor });
-    if (world.seed === STUCK || world.seed === ENDLESS)
-      for (let i = 1; i <= 599; i++) world.at(world.seed === STUCK ? 1 : ms(1000 * i), { fire: () => sleep(100) });
     return machines(world, { app: { main: 'app.cjs' } });
   },
   checks: () => [always('nothing breaks', () => true)],
