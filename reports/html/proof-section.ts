@@ -4,7 +4,7 @@ import { table } from '../base/html-table.ts';
 import { html, isolated, withCode, type Markup } from '../base/markup.ts';
 import { counted, instant, length } from '../base/quantity.ts';
 import { excerptsOf, locationOf } from '../evidence/excerpts.ts';
-import { capitalised, differencesOf, ignoreSetting, senderText, valueLabels } from '../evidence/proof/outcome-text.ts';
+import { capitalised, differencesOf, ignoreSetting, senderText, VALUE_LABELS } from '../evidence/proof/outcome-text.ts';
 import { briefStatement, briefValues } from '../evidence/proof/statement-text.ts';
 import { abridged, excerptPart, frameLinks } from './evidence-section.ts';
 
@@ -25,13 +25,16 @@ export const proofSection = (evidence: Evidence, proof: EvidenceProof): Markup =
     <div>${differencePart(proof)} ${remedyPart(proof)} ${codePart(evidence)}</div>
   </div>`;
 
-/** The first two requests and the first job get a column each. A later one shares that of a lane of its kind. */
+/** Jobs share one column. A request that repeats an earlier one's route, or finds no room, shares a column too. */
 function columnsOf(lanes: readonly EvidenceLane[]): readonly (readonly EvidenceLane[])[] {
   const requests = lanes.filter(({ request }) => request !== undefined);
   const jobs = lanes.filter(({ request }) => request === undefined);
-  const columns = requests.slice(0, MAX_COLUMNS - 1).map((lane) => [lane]);
-  for (const lane of requests.slice(MAX_COLUMNS - 1))
-    (columns.find(([first]) => first?.request?.route === lane.request?.route) ?? columns[0])?.push(lane);
+  const columns = requests.slice(0, 2).map((lane) => [lane]);
+  for (const lane of requests.slice(2)) {
+    const same = columns.find(([first]) => first?.request?.route === lane.request?.route);
+    if (same === undefined && columns.length + Math.sign(jobs.length) < MAX_COLUMNS) columns.push([lane]);
+    else (same ?? columns[0])?.push(lane);
+  }
   return jobs.length === 0 ? columns : [...columns, jobs];
 }
 
@@ -105,7 +108,7 @@ function differencePart(proof: EvidenceProof): Markup | false {
     rows.length > 0 &&
     html`<section id="cells" aria-labelledby="cells-title">
       <h2 id="cells-title">What differs</h2>
-      ${table(['value', ...valueLabels(proof.experiment)], rows)}
+      ${table(['value', ...VALUE_LABELS[proof.experiment.oracle]], rows)}
       ${all.length > rows.length && html`<p class="quiet">and ${all.length - rows.length} more</p>`}
     </section>`
   );

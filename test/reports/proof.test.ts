@@ -146,6 +146,15 @@ describe('the proof of a fault', () => {
     ]);
   });
 
+  test("ends before the client's own retry, which only tests the outcome", () => {
+    const first = write(1, 'api-1', 0, lost);
+    const requests = [{ operation: 0, route: 'POST /orders', user: 'first', status: 503 }];
+    const retry = request(5000, 5002, 'api-1', 'POST /orders', '201 Created');
+    const evidence = { oracle: 'fault', requests, gate: { ...stepOf(first), action: 'lose reply' }, cells: [cell] };
+    const result = proofRun([...order, retry], [first, write(5001, 'api-1', 1), charge(5005)], evidence);
+    expect(callsOf(result)).toEqual([['A', 12, 'reply lost']]);
+  });
+
   test('does not call the retry of a dropped call a repetition', () => {
     const first = charge(5, lost);
     const result = fault([first, charge(2005)], first, 'drop');
@@ -167,6 +176,40 @@ describe('the proof of a fault', () => {
     const calls = callsOf(fault([...first, ...attempt(2010)], first[2], action));
     expect(calls).toHaveLength(6);
     expect(calls.flat().includes('repeated')).toBe(isRepeated);
+  });
+});
+
+describe('the proof of a stale cache', () => {
+  const entry = (ms, line, verb, result, of) =>
+    call(ms, 'api-1', line, `${verb} account:*`, `${verb} account:7`, result, { to: 'cache', of });
+  const stale = (calls, more) => {
+    const requests = [
+      request(0, 9, 'api-1', 'GET /accounts/7', '200 OK'),
+      request(3, 7, 'api-1', 'POST /deposits', '200 OK'),
+      request(20, 22, 'api-1', 'GET /accounts/7', '200 OK'),
+    ];
+    const reads = [entry(0.5, 9, 'GET', '(nil)', 0), read(1, 'api-1', 0), entry(21, 9, 'GET', '50', 2)];
+    const all = [...reads, write(4, 'api-1', 1), ...calls];
+    return proofRun(requests, all, { oracle: 'cache', cells: [cell], ignore: ['account:*'], ...more });
+  };
+
+  test('points at the write that lacks an invalidation', () => {
+    expect(evidenceOf(stale([entry(2, 11, 'SET', 'OK', 0)])).focus.line).toBe(12);
+  });
+
+  test('shows a fill that arrived after the invalidation', () => {
+    const fill = entry(2, 11, 'SET', 'OK', 0);
+    const gate = { ...stepOf(fill), action: 'hold', until: timeOf(8) };
+    const result = stale([fill, entry(5, 13, 'DEL', '0', 1)], { gate });
+    expect(callsOf(result)).toEqual([
+      ['A', 9],
+      ['A', 10, 'source read'],
+      ['B', 12, 'source changed'],
+      ['B', 13, 'invalidation'],
+      ['A', 11, 'delayed', 'cache fill'],
+      ['C', 9, 'stale hit'],
+    ]);
+    expect(evidenceOf(result).focus.line).toBe(11);
   });
 });
 

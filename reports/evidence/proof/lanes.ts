@@ -1,4 +1,5 @@
 /** Assigns the calls of an experiment to its requests and to background work, and leaves out idle polling. */
+import { NEVER, type Micros } from '../../../sim/base/time.ts';
 import type { EvidenceLane } from '../../../sim/run/evidence.ts';
 import type { ProgramCall } from '../../../sim/trace/call-log.ts';
 import type { ExperimentEvidence } from '../../../sim/world/experiment.ts';
@@ -18,6 +19,10 @@ const POLLS = 3;
 /** Any other one, such as a heartbeat, needs more repetitions than a job's retries usually make. */
 const HEARTBEATS = 10;
 
+/** Later requests, such as a client's retry or the reads after a cache has been emptied, only test the outcome. */
+export const endOfExperiment = ({ result }: CallGraph, { requests }: ExperimentEvidence): Micros =>
+  result.operations[Math.max(...requests.map(({ operation }) => operation)) + 1]?.invokedAt ?? NEVER;
+
 /** `marked` are the calls that the finding names, which are never left out. */
 export function lanesOf(
   graph: CallGraph,
@@ -25,7 +30,8 @@ export function lanesOf(
   marked: ReadonlySet<ProgramCall>,
 ): readonly Lane[] {
   const incoming = graph.calls.filter(({ operation, parent }) => operation !== undefined && parent === undefined);
-  const recent = graph.calls.filter((call) => call.at >= experiment.start || marked.has(call));
+  const end = endOfExperiment(graph, experiment);
+  const recent = graph.calls.filter((call) => (call.at >= experiment.start && call.at < end) || marked.has(call));
   const requests = experiment.requests.map((request, i): Lane => {
     const sent = incoming.findLast(({ operation }) => operation === request.operation);
     const operation = graph.result.operations[request.operation];

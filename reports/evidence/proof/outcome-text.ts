@@ -1,6 +1,6 @@
 /** Words the outcome of an experiment: the values that differ, the remedy, and the setting that accepts the difference. */
 import type { EvidenceProof } from '../../../sim/run/evidence.ts';
-import type { ExperimentEvidence } from '../../../sim/world/experiment.ts';
+import type { Oracle } from '../../../sim/world/experiment.ts';
 
 export interface Difference {
   /** A table, one of its columns, or the statuses. */
@@ -11,13 +11,12 @@ export interface Difference {
   readonly expected: string;
 }
 
-/** Returns the labels of the actual value and of the allowed values. */
-export function valueLabels({ oracle, requests }: ExperimentEvidence): readonly [actual: string, expected: string] {
-  if (oracle === 'race') return ['here', 'in either order'];
-  if (oracle === 'cache') return ['cached', 'fresh'];
-  const isAcknowledged = requests.every(({ status = 500 }) => status < 400);
-  return ['here', isAcknowledged ? 'without the fault' : 'with all or none of the request'];
-}
+/** The labels of the actual value and of the allowed values. */
+export const VALUE_LABELS: Readonly<Record<Oracle, readonly [actual: string, expected: string]>> = {
+  race: ['here', 'in either order'],
+  fault: ['here', 'without the fault'],
+  cache: ['cached', 'fresh'],
+};
 
 /** Returns the differing cells, followed by the statuses of a race if no serial order has them. */
 export function differencesOf({ experiment, lanes }: EvidenceProof): readonly Difference[] {

@@ -8,8 +8,9 @@ import { oneLine, waitText } from '../../services/request-text.ts';
 import { callEvent, failureOf } from '../call-events.ts';
 import { CallGraph, hasFailed, isWrite, objectOf, textOf } from '../call-graph.ts';
 import { accountOf, repeatedWrites, stepName } from './account.ts';
+import { cacheMarks } from './cache-calls.ts';
 import { callSites } from './call-sites.ts';
-import { lanesOf, type Lane } from './lanes.ts';
+import { endOfExperiment, lanesOf, type Lane } from './lanes.ts';
 import { briefResult, withValues } from './statement-text.ts';
 import { isControl } from './transactions.ts';
 
@@ -52,6 +53,7 @@ export function proofEvidence(result: RunResult, experiment: ExperimentEvidence)
   const lanes = lanesOf(graph, experiment, new Set(marks.keys()));
   const repeated = repeatedWrites(lanes, experiment, gated);
   for (const call of repeated) mark(call, 'repeated');
+  if (experiment.oracle === 'cache') for (const [call, name] of cacheMarks(lanes, experiment)) mark(call, name);
   const proof = { graph, experiment, lanes, gated, marks, sitesOf: callSites(graph) };
   const calls = lanes.flatMap((lane) => lane.calls.map((call) => laneEvent(call, lane, proof)));
   const shown = new Set(calls.toSorted((a, b) => (b.weight ?? 0) - (a.weight ?? 0)).slice(0, MAX_CALLS));
@@ -148,9 +150,10 @@ function holdEvents({ experiment: { gate }, lanes, gated }: Proof): readonly Evi
 
 /** Returns the uncaught errors and the restarts of programs during the experiment. */
 function processEvents({ graph, experiment, lanes }: Proof): readonly EvidenceEvent[] {
+  const end = endOfExperiment(graph, experiment);
   return (graph.result.callLog?.events ?? []).flatMap(({ kind, at, node, message }): EvidenceEvent[] => {
     const lane = lanes.findLast(({ machine }) => machine === node)?.label;
-    if (at <= experiment.start || lane === undefined) return [];
+    if (at <= experiment.start || at >= end || lane === undefined) return [];
     if (kind === 'start') return [{ at, kind: 'restart', where: node, text: `${node} restarts`, lane }];
     if (kind !== 'exit' || message === undefined) return [];
     const text = `${node} exits with ${oneLine(message)}`;

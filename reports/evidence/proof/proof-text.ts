@@ -3,7 +3,7 @@ import type { EvidenceEvent, EvidenceLane, EvidenceProof } from '../../../sim/ru
 import { shorten } from '../../base/shorten.ts';
 import { wrap } from '../../base/wrap.ts';
 import { locationOf } from '../excerpts.ts';
-import { capitalised, differencesOf, ignoreSetting, senderText, valueLabels } from './outcome-text.ts';
+import { capitalised, differencesOf, ignoreSetting, senderText, VALUE_LABELS } from './outcome-text.ts';
 import { briefStatement, briefValues } from './statement-text.ts';
 
 type Block = readonly [label: string, lines: readonly string[]];
@@ -64,7 +64,7 @@ function orderLines(events: readonly EvidenceEvent[], room: number): readonly st
 }
 
 function differenceLines(proof: EvidenceProof): readonly string[] {
-  const [actualLabel, expectedLabel] = valueLabels(proof.experiment);
+  const [actualLabel, expectedLabel] = VALUE_LABELS[proof.experiment.oracle];
   const prefix = proof.experiment.oracle === 'cache' ? `${actualLabel} ` : '';
   const lines = differencesOf(proof).map(({ name, place, actual, expected }) => {
     const subject = place === '' ? name : `${name} (${shorten(briefValues(place), PLACE_WIDTH)})`;
