@@ -169,7 +169,7 @@ function addMachines(
     volumes: new Map(),
     runtime,
     running,
-    watcherOf: gatingCalls(world, layout, { addresses, running, watcherOf: tracking }),
+    watcherOf: gatingCalls(world, programKeysIn(layout), { addresses, running, watcherOf: tracking }),
   };
   const refOf = (name: string): NodeRef<ProgramProtocol> => nodes[name] as NodeRef<ProgramProtocol>;
   const groupOf = groupsIn(layout);
@@ -217,6 +217,14 @@ function componentOf(machine: string, { machines: entries }: Layout<object>): { 
   const hasPeers = key === machine && !isLoadGenerator(entry.program) && [...entries.values()].some(isPeer);
   return hasPeers ? {} : { component: { name: key } };
 }
+
+/** Returns the key of each machine that is neither a service nor a load generator. */
+const programKeysIn = ({ machines: entries }: Layout<object>): ReadonlyMap<string, string> =>
+  new Map(
+    [...entries]
+      .filter(([, entry]) => 'program' in entry && !isLoadGenerator(entry.program))
+      .map(([name, { key }]) => [name, key]),
+  );
 
 const successorsIn =
   ({ machines: entries }: Layout<object>) =>

@@ -1,22 +1,23 @@
 /** Logs the calls of programs in a run with experiments, and holds or breaks those that a trap matches. */
 import type { World } from '../../../sim/index.ts';
 import { restartProcess, signal } from '../../../sim/world/process.ts';
-import type { Layout } from '../../layout.ts';
 import type { Incarnation, ProgramWorld } from '../../os/machine/incarnation.ts';
 import type { ProgramState } from '../../os/machine/state.ts';
-import { isLoadGenerator } from '../load/placement.ts';
 import type { Gate, GateAction, GatedCall, Trap } from './gate-types.ts';
 import { GatedConnection, type ArmedTrap, type Checkpoint } from './gated-connection.ts';
+
+/** The component of each machine that runs one of the user's programs. */
+type Components = ReadonlyMap<string, string>;
 
 class WorldGate implements Gate, Checkpoint {
   readonly calls: GatedCall[] = [];
   private readonly world: World;
-  private readonly known: Layout<object>['known'];
+  private readonly components: Components;
   private readonly armed = new Set<ArmedTrap>();
 
-  constructor(world: World, known: Layout<object>['known']) {
+  constructor(world: World, components: Components) {
     this.world = world;
-    this.known = known;
+    this.components = components;
   }
 
   trap(action: GateAction, matches: (call: GatedCall) => boolean): Trap {
@@ -36,7 +37,7 @@ class WorldGate implements Gate, Checkpoint {
   }
 
   restart(component: string): void {
-    for (const machine of this.known.get(component) ?? []) this.kill(machine);
+    for (const [machine, own] of this.components) if (own === component) this.kill(machine);
   }
 
   arrived(call: GatedCall): ArmedTrap | undefined {
@@ -77,25 +78,22 @@ export function gateOf(world: object): Gate | undefined {
 /** In a run with experiments, extends the watchers, so that the connections from programs have a valve at the callee. */
 export function gatingCalls(
   world: World,
-  { machines, known }: Layout<object>,
+  components: Components,
   { addresses, running, watcherOf }: Pick<ProgramWorld, 'addresses' | 'running' | 'watcherOf'>,
 ): ProgramWorld['watcherOf'] {
   if (world.experiment === undefined) return watcherOf;
-  const gate = new WorldGate(world, known);
+  const gate = new WorldGate(world, components);
   gates.set(world, gate);
-  const programs = new Map<string, { readonly from: string; readonly component: string }>();
-  for (const [name, entry] of machines)
-    if ('program' in entry && !isLoadGenerator(entry.program))
-      programs.set(addresses[name] as string, { from: name, component: entry.key });
+  const callers = new Map([...components].map(([from, component]) => [addresses[from], { from, component }]));
   return (name, out) => {
     const watcher = watcherOf(name, out);
-    const isToProgram = programs.has(addresses[name] as string);
+    const isToProgram = components.has(name);
     return {
       datagram() {},
       ...watcher,
       tap(end) {
         const next = watcher?.tap(end);
-        const caller = programs.get(end.peer);
+        const caller = callers.get(end.peer);
         if (caller === undefined || end.peerTag === undefined) return next;
         const { machine, storage } = running.get(name) as Incarnation;
         const valve = new GatedConnection(gate, {

@@ -70,3 +70,11 @@ export function covers(binding: Binding, address: string): boolean {
 }
 
 export const overlaps = (a: Binding, b: Binding): boolean => covers(a, b.address) || covers(b, a.address);
+
+/** The two ends of a connection. */
+export interface Ends {
+  readonly address: string;
+  readonly port: number;
+  readonly peer: string;
+  readonly peerPort: number;
+}

@@ -7,6 +7,7 @@
  */
 import { uv } from '../base/linux.ts';
 import type { Task } from '../base/event-loop.ts';
+import type { Ends } from './address.ts';
 import { ByteQueue } from './byte-queue.ts';
 import { DelayedAck } from './delayed-ack.ts';
 import { KeepAlive, type Probed, type Probing } from './keep-alive.ts';
@@ -36,13 +37,6 @@ const FIN_WAIT = 60_000_000;
 const SPLIT_DELAY = 2_000;
 
 const lengthOf = (data: string | undefined): number => data?.length ?? 1;
-
-export interface Ends {
-  readonly address: string;
-  readonly port: number;
-  readonly peer: string;
-  readonly peerPort: number;
-}
 
 /** What a connection needs of its machine's TCP stack. */
 export interface ConnectionTable {
@@ -466,6 +460,7 @@ export class Connection implements Ends, ByteStream, Probed, Sender {
     this.fail(uv('ETIMEDOUT'));
   }
 
+  /** Like `injectReset`, but the peer gets a reset too. */
   sever(): void {
     this.send('reset', { seq: this.nextSeq, data: undefined });
     this.injectReset();

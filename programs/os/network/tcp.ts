@@ -1,7 +1,7 @@
 /** A machine's TCP stack: its listening ports and its connections. */
 import { uv } from '../base/linux.ts';
-import { covers, isLoopback, isWildcard, overlaps, type Binding, type Endpoint } from './address.ts';
-import { Connection, type ConnectionTable, type Ends } from './connection.ts';
+import { covers, isLoopback, isWildcard, overlaps, type Binding, type Endpoint, type Ends } from './address.ts';
+import { Connection, type ConnectionTable } from './connection.ts';
 import type { Backlog, Network } from './network.ts';
 import { Ports } from './ports.ts';
 import type { Draft, Segment } from './segment.ts';
