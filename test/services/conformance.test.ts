@@ -51,13 +51,64 @@ test.each([...SERVICES, 'program'])('the gate holds, drops and loses calls to %s
   expectGate(kind),
 );
 
+/** Returns the values that the changes have added. The script's values are single letters. */
+function addedBy(changes) {
+  const lettersOf = (row = {}) => JSON.stringify(Object.values(row)).match(/(?<=")[a-h](?=")/g) ?? [];
+  const added = changes.flatMap(({ key, before, after }) => {
+    const old = lettersOf(before);
+    return lettersOf(before === undefined ? { key, ...after } : after).filter((letter) => !old.includes(letter));
+  });
+  return [...new Set(added)].sort().join('');
+}
+
+test.each(SERVICES)('%s saves, compares and restores its state, and declares what calls use @slow', async (kind) => {
+  const { write, read, ...seen } = (await run('states', kind)).seen;
+  const stages = Object.entries(seen).map(([stage, { values, changes }]) => [
+    stage,
+    values,
+    changes.length === 0 ? 'no change' : addedBy(changes),
+  ]);
+  expect(stages).toEqual([
+    ['saved', 'a', 'no change'],
+    ['changed', 'ab', 'b'],
+    ['inner', 'abc', 'c'],
+    ['outer', 'abc', 'bc'],
+    ['innerRestored', 'ab', 'no change'],
+    ['outerAfterInner', 'ab', 'b'],
+    ['restored', 'a', 'no change'],
+    ['continued', 'ad', 'd'],
+    ['restoredAgain', 'a', 'no change'],
+  ]);
+  expect(seen.continued.result).toBe('ok');
+  expect(write.writes).toEqual([expect.stringContaining(kind === 'mail' ? 'mail' : 'items')]);
+  // SMTP has no call that reads.
+  if (kind !== 'mail') expect(read).toMatchObject({ result: 'ok', access: { reads: write.writes, writes: [] } });
+});
+
 withGo('the gate acts on calls to a Go program', () => expectGate('go', () => ''), 300_000);
 
-test('the call log does not change a run with a gate, whose actions are in the trace @slow', async () => {
+test('the call log does not change a run with a gate, and has the outcome of each action @slow', async () => {
   const plain = await run('gates', 'redis');
   const logged = await run('gates', 'redis', { explain: true });
   expect(logged.trail).toEqual(plain.trail);
   expect(logged.seen).toEqual(plain.seen);
+  const writes = logged.callLog.calls.filter(({ name }) => name === 'RPUSH items').slice(0, 6);
+  expect(writes.map(({ outcome, receivedAt }) => [outcome, receivedAt !== undefined])).toEqual([
+    ['answered', true],
+    ['answered', true],
+    ['answered', true],
+    ['reset', false],
+    ['reset', true],
+    ['abandoned', true],
+  ]);
+});
+
+test('later calls of a connection wait behind a held one, and can be held in turn @slow', async () => {
+  expect((await run('orders', 'redis')).seen.stages).toEqual([
+    ['', 1],
+    ['a', 2],
+    ['abc', 3],
+  ]);
 });
 
 test('a restart has no backoff, is no crash, and also starts a program that has crashed @slow', async () => {

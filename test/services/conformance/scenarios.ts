@@ -159,6 +159,22 @@ function* stateScript({ world, send, values, isWrite, seen, kind }) {
   seen.read = { result: read.result, access: gate.calls.at(-1).access };
 }
 
+/** The client has one connection, on which the second call waits behind the first. */
+function* orderScript({ world, send, values, isWrite, seen }) {
+  const gate = gateOf(world);
+  const traps = [gate.trap('hold', isWrite), gate.trap('hold', isWrite)];
+  seen.stages = [];
+  for (const value of 'abc') {
+    send(`write/${value}`);
+    yield;
+  }
+  for (const trap of [undefined, ...traps]) {
+    trap?.release();
+    yield;
+    seen.stages.push([values(), gate.calls.filter(isWrite).length]);
+  }
+}
+
 function* restartScript({ world, send, seen }) {
   seen.results = [];
   for (let i = 0; i < 12; i++) {
@@ -218,4 +234,5 @@ function scenario(kind, script) {
 
 export const gates = (kind) => scenario(kind, gateScript);
 export const states = (kind) => scenario(kind, stateScript);
+export const orders = (kind) => scenario(kind, orderScript);
 export const restarts = (kind) => scenario(kind, restartScript);
