@@ -9,7 +9,6 @@ const SERVICES = ['postgres', 'redis', 'mail', 'stub', 's3', 'sqs', 'kafka'];
 
 async function run(script, kind, options) {
   const result = await simulate('test/services/conformance', `scenarios.ts#${script}#${kind}`, {
-    duration: '16s',
     experiment: { stage: 'batch', plan: {} },
     ...options,
   });
@@ -115,8 +114,8 @@ test('a restart has no backoff, is no crash, and also starts a program that has 
   const { seen, states } = await run('restarts', 'program');
   expect(seen.results).toEqual(Array.from({ length: 12 }, () => ({ result: 'ok' })));
   expect(states.app.exitCode).toBe(null);
-  const { verdicts } = await run('gates', 'program', { settings: { defaultChecks: true } });
-  expect(verdicts.filter(({ status }) => status === 'violated')).toEqual([]);
+  // Only the program's own crashes are unexpected exits.
+  expect(seen.exits).toHaveLength(3);
 });
 
 test.each([

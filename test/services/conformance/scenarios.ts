@@ -9,6 +9,7 @@ import { withLength } from '../../../services/kafka/protocol/frames.ts';
 import { encode } from '../../../services/kafka/protocol/schema.ts';
 
 const SETTLE = 500_000;
+const LIMIT = 16_000_000;
 const VALUES = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h'];
 
 function frameOf(name, request, partition) {
@@ -188,6 +189,8 @@ function* restartScript({ world, send, seen }) {
     seen.results.push(send('write/a'));
     yield;
   }
+  const { actor, state } = world.named('app');
+  seen.exits = actor.spec.inventory(state).exits;
 }
 
 function drive(script, { thread, ctx, ...given }) {
@@ -203,7 +206,12 @@ function drive(script, { thread, ctx, ...given }) {
     return request;
   };
   const steps = script({ ...given, send, seen });
-  const advance = () => (steps.next().done ? ctx.print(JSON.stringify(seen)) : thread.loop.after(SETTLE, advance));
+  const advance = () => {
+    if (!steps.next().done) return thread.loop.after(SETTLE, advance);
+    ctx.print(JSON.stringify(seen));
+  };
+  // A run with experiments lasts until its load ends it.
+  given.world.after(LIMIT, { fire: () => (given.world.queue.isClosed = true) });
   thread.loop.after(2 * SETTLE, advance);
 }
 
