@@ -1,8 +1,9 @@
 /** Logs the calls on one TCP connection, and tells the threads at both ends which calls they are reading. */
+import type { ProgramCall } from '../../sim/trace/call-log.ts';
 import { Conversation, type Action } from '../clients/steps/conversation.ts';
 import { UV_ERRORS } from '../os/base/linux.ts';
 import type { Tap, TappedEnd } from '../os/network/network.ts';
-import type { Call } from '../os/protocols/decoder.ts';
+import type { Access, Call } from '../os/protocols/decoder.ts';
 import type { Context } from './async-context.ts';
 import type { AsyncStack } from './async-stack.ts';
 import { isUsers, onlyOf, shortened, type LoggedCall } from './call-book.ts';
@@ -24,6 +25,17 @@ function readable(bytes: string): string | undefined {
 }
 
 const appended = (bytes: string, more: string): string => bytes + more.slice(0, MAX_BYTES - bytes.length);
+
+/** A call in an unknown protocol counts as a write, and so does one that only calls a function. */
+function accessOf({ name, access }: Call): Pick<ProgramCall, 'access'> {
+  const { reads, writes, isOpaque }: Access = access?.() ?? {
+    reads: [],
+    writes: [],
+    isOpaque: name.startsWith('TCP '),
+  };
+  if (writes.length > 0 || (isOpaque && reads.length === 0)) return { access: 'write' };
+  return reads.length > 0 ? { access: 'read' } : {};
+}
 
 export class ConnectionLog {
   private readonly client: MachineLog;
@@ -146,7 +158,7 @@ export class ConnectionLog {
           )
         : shortened(statement.replace(/\s+/g, ' ').trim());
     const call = this.client.begin(
-      { kind: 'request', ...this.place, name, ...(text !== undefined && { text }) },
+      { kind: 'request', ...this.place, name, ...accessOf(decoded), ...(text !== undefined && { text }) },
       context,
       decoded.describe?.(),
     );

@@ -93,7 +93,10 @@ export class MachineLog implements MachineObserver {
     const context = this.running?.async.capture();
     if (context === undefined) return;
     const name = `${syscall} ${maskedPath(paths.at(-1) ?? '')}`;
-    const call = this.begin({ kind: 'file', to: this.node.id, name, text: [syscall, ...paths].join(' ') }, context);
+    const call = this.begin(
+      { kind: 'file', to: this.node.id, name, access: 'write', text: [syscall, ...paths].join(' ') },
+      context,
+    );
     this.out(() => this.end(call, 'answered'));
   }
 

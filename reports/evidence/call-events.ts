@@ -5,7 +5,7 @@ import type { RecordedRequest } from '../../sim/trace/service-requests.ts';
 import { clipped } from '../base/markup.ts';
 import { instant, length } from '../base/quantity.ts';
 import { oneLine, waitText } from '../services/request-text.ts';
-import { endOf, hasFailed, isRead, textOf, type CallGraph } from './call-graph.ts';
+import { endOf, hasFailed, textOf, type CallGraph } from './call-graph.ts';
 import { SLOW } from './suspects.ts';
 
 const LONG_TEXT = 200;
@@ -54,7 +54,7 @@ function serverNotes(call: ProgramCall, request: RecordedRequest | undefined): r
   const { from, to, outcome, receivedAt, repliedAt, result } = call;
   if (outcome === 'answered' || outcome === 'error') return [];
   const at = repliedAt ?? (request?.isError ? undefined : request?.endedAt);
-  const doubt = request?.isError || isRead(call) ? '' : ', so it may have taken effect';
+  const doubt = request?.isError || call.access !== 'write' ? '' : ', so it may have taken effect';
   if (at === undefined) return receivedAt === undefined ? [] : [`${to} received it at ${instant(receivedAt)}${doubt}`];
   const response = result ? `: ${clipped(oneLine(result), RESPONSE_WIDTH)}` : '';
   return [`${to} handled it at ${instant(at)}, but ${from} did not get the response${response}`];

@@ -6,18 +6,14 @@ import type { RecordedRequest } from '../../sim/trace/service-requests.ts';
 
 /** How far a flow is followed in each direction. */
 const REACH = 6;
-const READ =
-  /^(select|show|[hm]?get|list|head|h?exists|fetch|smembers|sismember|[lzx]range|[sz]card|[lxh]len|zscore|b[lrz]|xread|receive|p?ttl)/i;
-const CONTROL =
-  /^(begin|start|commit|rollback|multi|exec|discard|(un)?watch|ping|info|hello|auth|client|connect|listen)\b/i;
 const TABLE = /^(?:SELECT FROM|INSERT INTO|UPDATE|DELETE FROM) ([^\s,]+)/;
 
 export const textOf = ({ text, name }: ProgramCall): string => text ?? name;
 export const endOf = ({ endedAt }: ProgramCall): Micros => endedAt ?? NEVER;
 export const hasFailed = ({ outcome }: ProgramCall): boolean => outcome !== 'answered';
-export const isRead = ({ name }: ProgramCall): boolean => READ.test(name);
-export const isWrite = (call: ProgramCall): boolean =>
-  call.kind !== 'connect' && !isRead(call) && !CONTROL.test(call.name);
+export const isRead = ({ access }: ProgramCall): boolean => access === 'read';
+/** A COMMIT only repeats the writes of its statements. */
+export const isWrite = ({ access, name }: ProgramCall): boolean => access === 'write' && name !== 'COMMIT';
 
 /** Drivers probe for features when they connect, and expect errors. */
 const isProbe = ({ name, outcome }: ProgramCall): boolean => outcome === 'error' && /^(CLIENT|HELLO)\b/.test(name);
@@ -40,6 +36,15 @@ export function indexBy<T, K>(items: readonly T[], keyOf: (item: T) => K | undef
   return groups;
 }
 
+const READ =
+  /^(select|show|[hm]?get|list|head|h?exists|fetch|smembers|sismember|[lzx]range|[sz]card|[lxh]len|zscore|b[lrz]|xread|receive|p?ttl)/i;
+const CONTROL =
+  /^(begin|start|commit|rollback|multi|exec|discard|(un)?watch|ping|info|hello|auth|client|connect|listen)\b/i;
+
+/** Only the call log has the declarations of the services. Without it, the first word of a request decides. */
+const guessAccess = (text: string): Pick<ProgramCall, 'access'> =>
+  CONTROL.test(text) ? {} : { access: READ.test(text) ? 'read' : 'write' };
+
 /** A recorded run without a call log has only the services' side of each call, without its causes. */
 function callsOfServices(requests: readonly RecordedRequest[]): ProgramCall[] {
   return requests.map(({ at, node, session, text, endedAt, result, isError }, id) => ({
@@ -52,6 +57,7 @@ function callsOfServices(requests: readonly RecordedRequest[]): ProgramCall[] {
     session,
     name: /\S+/.exec(text)?.[0] ?? '',
     text,
+    ...guessAccess(text),
     outcome: endedAt === undefined ? 'unanswered' : isError ? 'error' : 'answered',
     ...(endedAt !== undefined && { endedAt, result: result ?? '' }),
   }));

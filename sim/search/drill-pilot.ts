@@ -48,7 +48,6 @@ const DELAY = [50_000, 250_000] as const;
 const MAX_PATIENCE: Micros = 2_000_000;
 /** Calls within this time belong to one burst, such as a handshake. */
 const HANDSHAKE_TIME: Micros = 50_000;
-const READ = /^(?:SELECT|BEGIN|[HM]?GET|HEAD|PING|INFO)\b/i;
 
 export class DrillPilot implements Pilot {
   readonly until: Micros;
@@ -157,7 +156,7 @@ export class DrillPilot implements Pilot {
     const point = valueAt(this.points, key, (): Point => ({
       moment,
       link,
-      isRead: READ.test(name),
+      isRead: call?.access?.().writes.length === 0,
       firstAt: at,
       lastAt: at,
       client,

@@ -52,6 +52,8 @@ export interface ProgramCall extends Origin {
   readonly session?: string;
   /** The name without values, as in a fault's step: `UPDATE jobs`, `POST /orders/:id`. */
   readonly name: string;
+  /** Whether the call writes data, or only reads it. It is absent if the call uses no data, as with BEGIN or PING. */
+  readonly access?: 'read' | 'write';
   /** The request and the response with their values, truncated. */
   readonly text?: string;
   readonly result?: string;

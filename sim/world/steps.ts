@@ -39,6 +39,8 @@ export type StepVerb =
 export interface StepCall {
   /** Distinguishes calls of the same name, such as the COMMITs of different transactions. */
   readonly detail?: string | undefined;
+  /** For a program, the data that the call writes, as its service declares it. A pending write needs a commit. */
+  readonly access?: (() => { readonly writes: readonly string[]; readonly isPending?: boolean }) | undefined;
   /** The caller's timeout, if it is known. */
   readonly timeout?: Micros;
   /** For a program, the connection of the call, with the time at which the caller closed it. */

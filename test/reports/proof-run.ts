@@ -64,6 +64,7 @@ export function proofRun(requests, calls, experiment, more = {}) {
     id,
     kind: 'request',
     outcome: 'answered',
+    ...(!/^(BEGIN|ROLLBACK)/.test(one.name) && { access: /^(SELECT|GET)/.test(one.name) ? 'read' : 'write' }),
     receivedAt: one.at + 100,
     ...(one.operation !== undefined && !sent.includes(one) && { parent: ordered.indexOf(sent[one.operation]) }),
     ...one,

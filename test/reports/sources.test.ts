@@ -43,7 +43,7 @@ test('a hanging call without a line gets only that of its own transaction', () =
 });
 
 test('a held lock has the line that writes its key', () => {
-  const calls = [{ text: 'SET lock 1 NX' }, { text: 'SET other 1' }];
+  const calls = ['SET lock 1 NX', 'SET other 1'].map((text) => ({ text, access: 'write' }));
   expect(lineOf({ link: { from: 'app', to: 'db', key: 'lock' } }, calls)).toBe(1);
 });
 

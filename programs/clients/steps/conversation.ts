@@ -9,7 +9,7 @@ import { OpaqueDecoder, type Call, type CallContent, type Decoder, type Messages
 import { HTTP_REQUEST, httpDecoder } from '../../os/protocols/http.ts';
 import { http2Decoder } from '../../os/protocols/http2.ts';
 import { maskedRoute } from '../../os/protocols/masks.ts';
-import { asHost } from '../../os/base/as-host.ts';
+import { asHost, asSimulator } from '../../os/base/as-host.ts';
 
 type Node = ReturnType<World['named']>;
 
@@ -107,7 +107,9 @@ export class Conversation implements Messages {
   }
 
   request(name: string, detail?: string, content?: CallContent): Call {
-    const call = { name, detail, connection: this.connection, ...(this.isLogged && content) };
+    const declared = content?.access;
+    const access = declared && (() => asSimulator(declared));
+    const call = { name, detail, connection: this.connection, ...(this.isLogged && content), access };
     this.decoded.push({ verb: 'sends', name, call });
     return call;
   }
