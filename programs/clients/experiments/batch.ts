@@ -8,8 +8,8 @@ import { Comparison } from './outcomes.ts';
 import { NoVerdict, type Case } from './plan.ts';
 import { ignoring } from './rules.ts';
 
-/** A search tries the proofs of this many suspects with one cause. */
-const SUSPECTS_PER_CAUSE = 3;
+/** The number of suspects with one cause that a batch reports, in case the proof of the first fails. */
+const SUSPECTS_PER_CAUSE = 2;
 const MAX_LOGINS = 4;
 
 export class Batch {
@@ -36,16 +36,23 @@ export class Batch {
     return evidence.oracle === 'cache' && evidence.ignore.some((name) => this.ignored.includes(name));
   }
 
+  /** Whether further suspects with this cause would add nothing. */
+  hasEnough({ cause, excuse }: Finding): boolean {
+    const alike = this.suspects.filter(
+      (one) => one.cause === cause && (one.isHarmless ?? false) === (excuse !== undefined),
+    );
+    return alike.length >= (excuse === undefined ? SUSPECTS_PER_CAUSE : 1);
+  }
+
   report(one: Case, finding: Finding): void {
     const { cause, sentence, excuse, evidence } = finding;
     const isHarmless = excuse === undefined ? undefined : true;
-    const alike = this.suspects.filter((other) => other.cause === cause && other.isHarmless === isHarmless);
-    if (this.isIgnored(finding) || alike.length >= (isHarmless ? 1 : SUSPECTS_PER_CAUSE)) return;
+    if (this.isIgnored(finding) || this.hasEnough(finding)) return;
     this.suspects.push({
       oracle: one.oracle,
       cause,
       route: one.script.routes[0] as string,
-      message: excuse === undefined ? sentence : `${sentence}. Probably harmless: ${excuse}`,
+      message: excuse === undefined ? sentence : `${sentence} (${excuse})`,
       ...(isHarmless && { isHarmless }),
       ignore: evidence.ignore,
       proof: { stage: 'proof', plan: { case: one, cause, habits: this.lab.habits } },

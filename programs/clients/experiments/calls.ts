@@ -16,8 +16,11 @@ export const tableOf = (name: string): string => (name.includes(':') ? maskedKey
 export const digestOf = ({ component, name, detail }: GatedCall): number =>
   Math.floor(new KeyedRandom(`${component} ${name} ${detail}`, 'call').next() * 2 ** 32);
 
-export const usesData = ({ access: { reads, writes, isOpaque = false } }: GatedCall): boolean =>
-  isOpaque || reads.length + writes.length > 0;
+/** A driver reads PostgreSQL's catalogue whenever its pool opens a connection. */
+export function usesData({ access: { reads, writes, isOpaque = false } }: GatedCall): boolean {
+  if (writes.length > 0) return true;
+  return reads.length === 0 ? isOpaque : !reads.every((table) => /^(pg_|information_schema\.)/.test(table));
+}
 
 export const mayWrite = ({ access }: GatedCall): boolean => access.writes.length > 0 || access.isOpaque === true;
 

@@ -3,6 +3,7 @@
  * request must have the effects that it has without the fault. A failed request must have those or none.
  */
 import type { Micros } from '../../../sim/index.ts';
+import { listed } from '../../os/protocols/decoder.ts';
 import { SECOND } from '../sessions/session.ts';
 import type { Task } from '../sessions/task.ts';
 import type { GateAction, GatedCall } from '../steps/gate-types.ts';
@@ -150,12 +151,14 @@ export class FaultReferences {
     const isWorker = point !== undefined && point.from !== first.calls[0]?.from && backgroundOf(first).includes(point);
     const [status] = statusesOf(execution);
     const told = isAcknowledged ? `got ${status}` : status === 0 ? 'got no response' : `failed with ${status}`;
+    const changed = listed(comparison.factsOf(outcome, shown).map(({ change }) => change.table));
+    const left = isAcknowledged || isRepeated ? '' : `, after it had changed ${changed}`;
     const fault = `${name} from ${component} ${ACTIONS[faulty.action as string]}`;
     return {
       cause: isRepeated
         ? `${isWorker ? component : route} repeats its effect on ${cell?.table}`
         : `${isWorker ? `the job of ${route}` : route} is left incomplete`,
-      sentence: `${route} ${told} when ${fault}: ${cell && cellText(cell, 'without the fault')}`,
+      sentence: `${route} ${told} when ${fault}${left}: ${cell && cellText(cell, 'without the fault')}`,
       excuse: excuses && rules.excuseOf(excuses),
       isIncomplete: !isRepeated,
       evidence: {
@@ -240,6 +243,16 @@ export function* searchFaults(batch: Batch, { setup, step, route }: Operation, k
   let references: FaultReferences | undefined;
   let stage: unknown;
   let horizons = new Set<Micros | undefined>();
+  const tried = function* (faulty: Case): Task<ReturnType<FaultReferences['judge']>> {
+    const own = references as FaultReferences;
+    const execution = yield* withFault(lab, faulty);
+    const finding = execution.caught && own.judge(faulty, execution);
+    // A restart is expensive, so only the proof of a kill makes the reference for it.
+    if (finding === undefined || finding.excuse !== undefined || kills || horizons.has(faulty.patience)) return finding;
+    horizons.add(faulty.patience);
+    yield* own.collectLate(faulty);
+    return own.judge(faulty, execution);
+  };
   for (let n = 0; ; n++) {
     yield* lab.prepare(script);
     if (references === undefined || stage !== lab.stage) {
@@ -251,15 +264,11 @@ export function* searchFaults(batch: Batch, { setup, step, route }: Operation, k
     }
     const faulty = references.cases(kills)[n];
     if (faulty === undefined) return;
-    const execution = yield* withFault(lab, faulty);
-    let finding = execution.caught && references.judge(faulty, execution);
-    // A restart may have ended the users' sessions, and the proof makes the same allowance for a kill.
-    if (finding !== undefined && !kills && !horizons.has(faulty.patience)) {
-      horizons.add(faulty.patience);
-      yield* references.collectLate(faulty);
-      finding = references.judge(faulty, execution);
-    }
-    const mayRepair = finding?.isIncomplete === true && lab.habits.idle.length > 0;
-    if (finding !== undefined) batch.report(mayRepair ? { ...faulty, patience: RECOVERY.repair } : faulty, finding);
+    let finding = yield* tried(faulty);
+    // A periodic job may yet repair it.
+    const mayRepair = finding?.isIncomplete === true && finding.excuse === undefined && lab.habits.idle.length > 0;
+    const final = mayRepair ? { ...faulty, patience: RECOVERY.repair } : faulty;
+    if (mayRepair && !batch.hasEnough(finding as Finding)) finding = yield* tried(final);
+    if (finding !== undefined) batch.report(final, finding);
   }
 }

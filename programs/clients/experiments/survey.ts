@@ -195,7 +195,7 @@ export class Survey {
     this.note('read', sources);
     if (sources.size > 0) return void this.cachedReads.push({ operation, sources });
     const skipped = sourceCalls(first).filter((call) => !warm.calls.some((one) => digestOf(one) === digestOf(call)));
-    const [call] = skipped.filter((one) => lab.isToTables(one) && !one.name.includes('pg_'));
+    const [call] = skipped.filter((one) => lab.isToTables(one));
     if (call !== undefined && !skipped.some(isEffect) && footprintOf(first.calls).writes.size === 0)
       this.cachedReads.push({ operation, sources: footprintOf(skipped).reads, cachedIn: call.component });
   }
