@@ -148,6 +148,7 @@ export const experimentOutcome = v.object({
       batches: v.array(v.object({ oracle, routes: texts, task: experimentSchema })),
       warningsOnly: v.array(oracle),
       executions: count,
+      interleavings: v.optional(count),
       tested: texts,
       untested,
       suspects: v.array(

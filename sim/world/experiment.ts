@@ -55,6 +55,8 @@ export interface ExperimentReport {
   readonly warningsOnly: readonly Oracle[];
   /** The number of executions from a saved state. */
   readonly executions: number;
+  /** The executions that interleaved two requests, and were compared with the serial orders. */
+  readonly interleavings?: number | undefined;
   /** The routes whose executions were compared. */
   readonly tested: readonly string[];
   /** What got no verdict. `subject` is a route, a service or a table. */

@@ -17,6 +17,7 @@ export class Batch {
   readonly tested = new Set<string>();
   readonly untested: ExperimentReport['untested'][number][] = [];
   readonly suspects: Suspect[] = [];
+  interleavings = 0;
   private readonly ignored: readonly string[];
   private comparisons: Comparison[] = [];
 

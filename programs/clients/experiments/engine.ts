@@ -130,6 +130,7 @@ export class ExperimentEngine extends ExploringEngine {
       batches,
       warningsOnly: experimentRunOf(world).settings.defaults,
       executions: batch?.lab.executions ?? 0,
+      ...(batch && { interleavings: batch.interleavings }),
       tested: [...(batch?.tested ?? [])],
       untested,
       suspects: batch?.suspects ?? [],

@@ -87,6 +87,7 @@ export class RaceSearch {
     for (const [side, held] of references.cases(triesAll)) {
       const execution = yield* interleaved(batch.lab, side, held);
       if (execution.caught === undefined || execution.exchanges.includes(undefined)) continue;
+      batch.interleavings++;
       let finding = references.judge(side, held, execution);
       if (finding !== undefined && !hasLearned) {
         hasLearned = true;
