@@ -40,12 +40,16 @@ export function differencesOf({ experiment, lanes }: EvidenceProof): readonly Di
 export const senderText = (user: string, machine: string | undefined): string =>
   `${/^(?:first|second)$/.test(user) ? `${user} user` : user}${machine === undefined ? '' : `, on ${machine}`}`;
 
+interface Ignorable extends Pick<EvidenceProof, 'isCompose'> {
+  readonly experiment: Pick<EvidenceProof['experiment'], 'ignore'>;
+}
+
 /** Returns the setting in a syntax that is valid in both YAML and JavaScript, and the place where it belongs. */
-export function ignoreSetting({ experiment, isCompose }: EvidenceProof): { place: string; line: string } | undefined {
+export function ignoreSetting({ experiment, isCompose }: Ignorable): { place: string; line: string } | undefined {
   if (experiment.ignore.length === 0) return undefined;
   const names = experiment.ignore.map((name) => (/^[ -&(-[\]-~]*$/.test(name) ? `'${name}'` : JSON.stringify(name)));
   return {
-    place: isCompose ? 'under x-orrery' : 'to the settings',
+    place: isCompose ? 'under x-orrery' : 'to the options of machines()',
     line: `defaultChecks: { ignore: [${names.join(', ')}] }`,
   };
 }
