@@ -1,5 +1,6 @@
 /** The tables that statements read and write. */
 import { expect, test } from '@jest/globals';
+import fc from 'fast-check';
 import { message } from '../../services/postgres/engine/wire.ts';
 import { SessionAccess, WITHOUT_CATALOG } from '../../services/postgres/sql/access.ts';
 import { PostgresDecoder } from '../../services/postgres/steps.ts';
@@ -139,4 +140,51 @@ test('the COMMIT of a failed transaction writes nothing', () => {
     exchange(message('Q', 'commit'), 'I');
   }
   expect([calls[2], calls[5]].map(({ access }) => shown(access()))).toEqual(['> a', '>']);
+});
+
+const SEEDED = { seed: 69, numRuns: 200 };
+
+test('finds exactly the tables of nested queries', () => {
+  const combined = (format, ...parts) =>
+    fc
+      .tuple(...parts)
+      .map((all) => ({ sql: format(...all.map(({ sql }) => sql)), tables: all.flatMap(({ tables }) => tables) }));
+  const table = fc.constantFrom('a', 'b', 'c', 'd', 'e', 'f', 'g').map((name) => ({ sql: name, tables: [name] }));
+  const { query } = fc.letrec((tie) => ({
+    source: fc.oneof(
+      { maxDepth: 3 },
+      table,
+      combined((inner) => `(${inner}) as x(n)`, tie('query')),
+      combined((left, right) => `(${left} left join ${right} on p = any(array[q, r]))`, tie('source'), tie('source')),
+    ),
+    query: fc.oneof(
+      { maxDepth: 3 },
+      combined((from) => `select x, extract(day from y) from ${from} order by x, y`, tie('source')),
+      combined(
+        (one, two, inner) => `select 1 from ${one}, ${two} where n in (${inner})`,
+        table,
+        tie('source'),
+        tie('query'),
+      ),
+      combined((one, two) => `with w as (${one}) select (${two}), z from w`, tie('query'), tie('query')),
+      combined((one, two) => `(${one}) union (${two})`, tie('query'), tie('query')),
+    ),
+  }));
+  fc.assert(
+    fc.property(query, ({ sql, tables }) => {
+      expect(shown(newSession().add(sql)())).toBe(shown({ reads: [...new Set(tables)], writes: [] }));
+    }),
+    SEEDED,
+  );
+});
+
+test('accepts any sequence of tokens', () => {
+  const words = 'select with as from ( ) [ ] , . ; a "b" update insert into do $$ begin rollback to copy "'.split(' ');
+  fc.assert(
+    fc.property(fc.array(fc.constantFrom(...words), { maxLength: 15, size: 'max' }), (tokens) => {
+      const { reads, writes } = newSession().add(tokens.join(' '))();
+      expect([...reads, ...writes].every((name) => typeof name === 'string')).toBe(true);
+    }),
+    SEEDED,
+  );
 });

@@ -75,14 +75,19 @@ withServer(
       { restore: 'base' },
       { ...DUMP, as: 'base' },
       { restore: 'later', as: 'discarded' },
+      { sql: 'create table extra ()', session: 'other' },
+      { save: 'next' },
+      'delete from logs.audit',
+      { changes: 'base', as: 'lost' },
+      { changes: 'next', as: 'next' },
     ]);
     expect(result.changes).toEqual([
-      { table: 'other.orders', key: "code = 'a'", after: { code: 'a' } },
       { table: 'users', key: 'id = 2', before: { id: 2, name: 'bob' } },
       { table: 'postgres.orders', key: 'id = 1', before: { id: 1, owner: 2 } },
       { table: 'events', key: 'day = 1', before: { day: 1 } },
       { table: 'logs.audit', after: { what: 'DELETE' } },
       { table: 'events', key: 'day = 12', after: { day: 12 } },
+      { table: 'other.orders', key: "code = 'a'", after: { code: 'a' } },
     ]);
     expect(result.again).toEqual(result.changes);
     expect(result.none).toEqual([]);
@@ -92,6 +97,8 @@ withServer(
     ]);
     expect(result.base).toEqual(result.first);
     expect(result.discarded).toHaveProperty('unrestorable');
+    expect(result.lost).toHaveProperty('unrestorable');
+    expect(result.next).toHaveLength(3);
     expect(result.notified).toEqual(['noted']);
   },
   TIMEOUT,
@@ -375,6 +382,25 @@ withServer(
   async () => {
     const { saved } = await play([{ save: 'base', as: 'saved' }], { options: { engine: 'pglite' } });
     expect(saved.unrestorable).toContain('real PostgreSQL');
+  },
+  TIMEOUT,
+);
+
+withServer(
+  'many restores keep the order and the statistics of a table, and neither it nor the log keeps growing @slow',
+  async () => {
+    const round = ['update t set n = -n where id % 2 = 0', { restore: 'base' }, DUMP];
+    const state = `select reltuples, pg_relation_size(oid) / 8192 < 20 as small, pg_relation_size('orrery_undo') / 8192 < 40 as log
+      from pg_class where relname = 't'`;
+    const { all, first, last } = await play([
+      "create table t (id int primary key, n int, pad text); insert into t select n, n, repeat('x', 80) from generate_series(1, 100) n",
+      { save: 'base' },
+      { ...DUMP, as: 'first' },
+      ...Array.from({ length: 50 }, () => round).flat(),
+      { sql: state, as: 'last' },
+    ]);
+    expect(all.filter((result) => result?.['postgres.t'])).toEqual(Array(51).fill(first));
+    expect(last).toEqual([{ reltuples: -1, small: true, log: true }]);
   },
   TIMEOUT,
 );

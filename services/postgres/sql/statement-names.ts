@@ -1,11 +1,18 @@
 /** Names SQL by its commands and tables, without values: `INSERT INTO orders`, `SELECT FROM stock FOR UPDATE`. */
 import { tokenize } from '../virtual/lexer.ts';
 import { listed } from '../../../programs/os/protocols/decoder.ts';
+import { statementsOf } from './statements.ts';
+import { tableUses } from './table-uses.ts';
 
 /** A name as SQL writes it, with its schema and without quotes. */
 const NAME = String.raw`"?([^ ();,.?]+?)"?(?: \. "?([^ ();,.?]+?)"?)?(?= |$)`;
 
-const CHANGE = new RegExp(String.raw`(?:^|[()] )(insert into|update|delete from|merge into) (?:only )?${NAME}`, 'g');
+const PHRASES: ReadonlyMap<string, string> = new Map([
+  ['insert', 'INSERT INTO'],
+  ['update', 'UPDATE'],
+  ['delete', 'DELETE FROM'],
+  ['merge', 'MERGE INTO'],
+]);
 const SOURCE = new RegExp(` from (?:only )?${NAME}`);
 const DEFINITION = new RegExp(
   String.raw`^(create|alter|drop) (?:or replace |unique |temp |temporary |unlogged |materialized )*(\w+) ` +
@@ -62,12 +69,16 @@ function statementName(statement: string): SqlName {
   return { name: name.toUpperCase(), isChange: false };
 }
 
+/** Takes a result of `statementsIn`. */
 export const changesIn = (statement: string): SqlName[] =>
-  [...statement.matchAll(CHANGE)].map(({ 0: match, 1: verb = '', 2: schema, 3: table, index }) => ({
-    name: `${verb.toUpperCase()} ${tableOf(schema, table)}`,
-    column: verb === 'update' ? / set "?([^ "()]+)/.exec(statement.slice(index + match.length))?.[1] : undefined,
-    isChange: true,
-  }));
+  statementsOf(statement)
+    .flatMap((parsed) => tableUses(statement, parsed).writes)
+    .filter(({ command }) => PHRASES.has(command))
+    .map(({ command, name, end }) => ({
+      name: `${PHRASES.get(command)} ${tableOf(name)}`,
+      column: command === 'update' ? / set "?([^ "()]+)/.exec(statement.slice(end))?.[1] : undefined,
+      isChange: true,
+    }));
 
 export function sqlName(sql: string): SqlName {
   const names = statementsIn(sql).map(statementName);

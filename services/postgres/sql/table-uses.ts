@@ -9,9 +9,16 @@ export interface QualifiedName {
   readonly name: string;
 }
 
+export interface Target extends QualifiedName {
+  /** The keyword of the write, such as `insert`. */
+  readonly command: string;
+  /** The position in the SQL after the name. */
+  readonly end: number;
+}
+
 export interface TableUses {
   readonly reads: QualifiedName[];
-  readonly writes: QualifiedName[];
+  readonly writes: Target[];
   readonly functions: QualifiedName[];
   /** Set if the statement runs code, or changes the schema. */
   isOpaque: boolean;
@@ -142,8 +149,9 @@ class Reader {
     }
     if (expected === 'target') {
       scope.target = found;
-      this.#uses.writes.push(found);
-      if (/^(update|delete|merge)$/.test(scope.command ?? '')) this.#uses.reads.push(found);
+      const { command = '' } = scope;
+      this.#uses.writes.push({ ...found, command, end: (this.#tokens[at] as Token).end });
+      if (/^(update|delete|merge)$/.test(command)) this.#uses.reads.push(found);
     } else if (words[at + 1] === '(' && scope.command !== 'copy') {
       if (expected === 'source' || !this.#isAliasOrType(start)) this.#uses.functions.push(found);
     } else if (expected === 'source') {

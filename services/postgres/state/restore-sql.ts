@@ -1,7 +1,7 @@
 /** The SQL that puts rows back. Foreign keys are triggers, so a replica's session can do that in any order. */
 import type { Table } from './catalog.ts';
 import { copiesOf, type RowCounts } from './row-changes.ts';
-import { textArray } from './undo-log.ts';
+import { literal, textArray } from './undo-log.ts';
 
 /** A restore keeps the physical order of a table with at most this many rows. */
 export const MAX_ORDERED_ROWS = 100;
@@ -38,6 +38,13 @@ function withoutHooks(tables: readonly Table[], statements: readonly string[]): 
   ].join(';');
 }
 
+/** Makes the transaction fail unless the deletion finds all its rows. */
+function checkedDeletion(table: Table, texts: readonly string[]): string {
+  const reason = `the table ${table.name} has changed in a way that its triggers do not report`;
+  return `with gone as (${deletion(table, texts)} returning 1)
+select orrery_undo_fail(${literal(reason)}) from gone having count(*) <> ${texts.length}`;
+}
+
 /** An updated row is deleted and inserted, because updates could violate a unique constraint halfway. */
 export function undoSql(counts: RowCounts, searchPath: string): string {
   const each = (sign: 1 | -1, sqlOf: (table: Table, texts: string[]) => string): string[] =>
@@ -48,7 +55,7 @@ export function undoSql(counts: RowCounts, searchPath: string): string {
   return withoutHooks(
     [...counts.keys()],
     [
-      ...each(1, deletion),
+      ...each(1, checkedDeletion),
       `set local search_path = ${searchPath}`,
       ...each(-1, (table, texts) => insertion(table, parsed(table, texts))),
     ],

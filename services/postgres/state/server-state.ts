@@ -29,6 +29,8 @@ interface Series {
   /** The server's counters when the series began. */
   readonly crashes: number;
   readonly resets: number;
+  /** The reason for which the states cannot be restored. The logs then belong to the next series. */
+  loss?: string | undefined;
 }
 
 export class ServerState implements ServiceState {
@@ -44,12 +46,12 @@ export class ServerState implements ServiceState {
 
   /** After a change that cannot be undone, a new series begins. Only the earlier states are lost. */
   save(): SavedState {
-    const series =
-      this.#series === undefined || this.#lossOf(this.#series) !== undefined ? this.#begin() : this.#series;
+    const last = this.#series;
+    const series = last !== undefined && (last.loss ??= this.#lossOf(last)) === undefined ? last : this.#begin();
     const level = series.states.length;
     const update = (): void => {
       if (series.states[level] !== state) throw new UnrestorableState('an older state has been restored');
-      const loss = this.#lossOf(series);
+      const loss = (series.loss ??= this.#lossOf(series));
       if (loss !== undefined) throw new UnrestorableState(`${loss} since the state was saved`);
     };
     const state: SavedState = {
@@ -85,7 +87,9 @@ export class ServerState implements ServiceState {
 
   #begin(): Series {
     const { config, crashes, resets } = this.#server;
-    const names = this.#runIn(config.database)(DATABASE_NAMES).flat() as string[];
+    const listed = this.#runIn(config.database)(DATABASE_NAMES).flat() as string[];
+    // The main database comes first, because it can report that another one was dropped.
+    const names = [...new Set([config.database, ...listed])];
     const databases = new Map(names.map((name) => [name, new TrackedDatabase(this.#runIn(name))]));
     const seen = new Set<string>();
     const clashes = new Set<string>();
@@ -106,8 +110,7 @@ export class ServerState implements ServiceState {
         ? undefined
         : all.flatMap(({ tables }) => [...tables.values()]).find(({ isUnlogged }) => isUnlogged);
     if (unlogged !== undefined) return `a crash has emptied the unlogged table ${unlogged.name}`;
-    // The main database comes first, because it reports that another one was dropped.
-    for (const database of [databases.get(this.#server.config.database) ?? [], all].flat().filter(isFirst)) {
+    for (const database of all) {
       database.update();
       if (database.loss !== undefined) return database.loss;
     }
@@ -143,8 +146,6 @@ export const namesAt = (world: object, machine: string, database: string): Names
   serviceStatesIn(world)
     .map(([, state]) => (state instanceof ServerState ? state.namesIn(machine, database) : undefined))
     .find((names) => names !== undefined);
-
-const isFirst = <T>(one: T, at: number, all: readonly T[]): boolean => all.indexOf(one) === at;
 
 const nameOf = (clashes: Series['clashes'], database: string, name: string): string =>
   clashes.has(name) ? `${database}.${name}` : name;

@@ -72,7 +72,8 @@ export class TrackedDatabase {
     const changed = UNWATCHED.objects.find((_, i) => unwatched[i] !== this.#unwatched[i]);
     if (changed !== undefined) this.loss ??= `${changed} has changed`;
     if (entries.some(([relation]) => relation === DDL_ENTRY)) this.#checkDefinitions();
-    this.#deadEntries += entries.length;
+    // Transactions that roll back also leave dead entries, whose number is unknown.
+    this.#deadEntries += entries.length + 1;
     if (this.#deadEntries >= MAX_DEAD_ROWS && this.#attempt(SHRINK_LOG) !== undefined) this.#deadEntries = 0;
   }
 

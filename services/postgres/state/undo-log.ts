@@ -56,6 +56,7 @@ alter event trigger orrery_undo_${event} enable always;`,
 const CREATE_LOG = `
 create table pg_catalog.orrery_undo (relation oid, removed text, added text);
 alter table orrery_undo replica identity full;
+create function pg_catalog.orrery_undo_fail(text) returns void language plpgsql as $$ begin raise using message = $1; end $$;
 create function pg_catalog.orrery_undo_row() returns trigger ${DEFINER} as $$ begin
 insert into orrery_undo values (tg_relid, old::text, new::text);
 return null;
