@@ -4,7 +4,7 @@ import { copiesOf, type RowCounts } from './row-changes.ts';
 import { literal, textArray } from './undo-log.ts';
 
 /** A restore keeps the physical order of a table with at most this many rows. */
-export const MAX_ORDERED_ROWS = 100;
+const MAX_ORDERED_ROWS = 100;
 
 /** OFFSET keeps the planner from parsing the text again for each column. */
 const parsed = ({ sql }: Table, texts: readonly string[]): string =>
