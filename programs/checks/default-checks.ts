@@ -9,9 +9,9 @@ import { hasSessions, type EndedRun, type Finding, type Problem } from './ended-
 import { experimentSettingsFrom, proofVerdicts } from './experiments.ts';
 import { findHang } from './hangs.ts';
 import { findLeak } from './leaks.ts';
+import { findLegacyPartialWrites } from './legacy-partial-writes.ts';
 import type { CheckSettings } from './options.ts';
 import { findStall } from './progress.ts';
-import { findPartialWrites } from './partial-writes.ts';
 import { findLostResources } from './resources.ts';
 import { findBrokenRoute } from './routes.ts';
 import { findServerErrors } from './server-errors.ts';
@@ -37,7 +37,7 @@ const SESSION_CHECKS: readonly DefaultCheck[] = [
     option: 'partialWrites',
     check: 'no request leaves a partial write',
     kind: 'always',
-    find: findPartialWrites,
+    find: findLegacyPartialWrites,
     code: 'partial-write',
   },
   { option: 'routes', check: 'routes work again after the faults', kind: 'eventually', find: findBrokenRoute },

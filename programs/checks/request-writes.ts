@@ -1,6 +1,7 @@
 /**
  * Attributes committed writes and mail to the requests that were in progress, and learns what each route writes. It uses
- * times and values, because following causes through a program is slow, and works only for Node.
+ * times and values, because following causes through a program is slow, and works only for Node. The check of lost
+ * resources uses it to recognise a deliberate deletion.
  */
 import { statementLogOf } from '../hosting/statement-log.ts';
 import type { Micros } from '../../sim/index.ts';

@@ -62,12 +62,6 @@ export const twinsIn = (exchanges: readonly Exchange[]): ReadonlyMap<Exchange, E
     ),
   );
 
-/** Returns the first request of one user's chain of retries and duplicates. */
-export function originalOf(one: Exchange): Exchange {
-  const earlier = one.retryOf ?? one.duplicateOf;
-  return earlier?.session === one.session ? originalOf(earlier) : one;
-}
-
 /** Whether the service has asked the client to come back later. */
 export const isThrottled = ({ status, headers }: Exchange): boolean =>
   status === 429 || (status === 503 && headers?.['retry-after'] !== undefined);

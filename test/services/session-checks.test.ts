@@ -30,14 +30,14 @@ function run(flags, { duplicates = 0.01, defaultChecks = {}, node, ...options } 
 const violations = ({ verdicts }) => verdicts.filter(({ status }) => status !== 'held');
 const kindsOf = (result) => violations(result).map(({ witness, message }) => witness?.facts.kind ?? message);
 const warningsOf = ({ routeWarnings = [] }) => routeWarnings.map(({ code, subject }) => `${code} ${subject}`);
+const orphansOf = ({ lines }) =>
+  lines('app')
+    .findLast((line) => line.startsWith('orphans'))
+    .match(/POST \S+/g) ?? [];
 const crash = (node, length = '4s') => ({ kind: 'crash', node, at: '10s', for: length });
 const OUTAGE = { faults: [crash('db')] };
-const QUIET = { defaultChecks: { serverErrors: false } };
 
 test.each([
-  ['split passwords', QUIET, 'partial write', 'password', /INSERT INTO passwords.*409.*401/],
-  ['split passwords not-found', QUIET, 'partial write', 'password', /INSERT INTO passwords.*409.*401/],
-  ['split items strict', QUIET, 'partial write', 'item', /INSERT INTO items.*GET \/orders/],
   ['one-client', OUTAGE, 'broken route', 'list', /GET \/orders/],
   ['early', OUTAGE, 'lost resource', 'note', /POST \/notes/],
   ['throws', { defaultChecks: { serverErrors: true }, duration: '5s' }, 'server error', 'throws', /GET \/orders/],
@@ -49,7 +49,6 @@ test.each([
 });
 
 test.each([
-  ['split items', QUIET, 'partial-write POST /orders', 'item', /INSERT INTO items/],
   ['throws', { duration: '5s' }, 'server-error GET /orders', 'throws', /reading 'sort'/],
   ['racy', { duplicates: 1 }, 'server-error POST /signup', 'user', /twice at once.*23505/],
 ])('only warns about "%s" @slow', async (flags, options, warning, mark, message) => {
@@ -61,15 +60,13 @@ test.each([
 });
 
 test.each([
-  ['passwords items strict', QUIET],
-  ['split passwords undo items optional', QUIET],
   ['early accepted limited', OUTAGE],
   ['expiring', OUTAGE],
   ['conflict', OUTAGE],
   ['renaming short-tokens', OUTAGE],
   ['exits', { ...OUTAGE, node: { supervisor: { first: '1s' } } }],
   ['fails-fast', { faults: [crash('db'), crash('app', '1s')], node: { supervisor: { first: '1s' } } }],
-  ['one-client early throws split passwords', { ...OUTAGE, defaultChecks: false }],
+  ['one-client early throws', { ...OUTAGE, defaultChecks: false }],
 ])('accepts "%s" @slow', async (flags, options) => {
   const result = await run(flags, options);
   expect([kindsOf(result), warningsOf(result)]).toEqual([[], []]);
@@ -78,7 +75,7 @@ test.each([
 test('the checks hold for a correct service, and explaining a run does not change it @slow', async () => {
   const [plain, explained] = [await run('', OUTAGE), await run('', { ...OUTAGE, explain: true })];
   const held = plain.verdicts.filter(({ status }) => status === 'held').map(({ check }) => check);
-  expect(held.filter((check) => /routes|resources|partial/.test(check))).toHaveLength(3);
+  expect(held.filter((check) => /routes|resources|partial/.test(check))).toHaveLength(2);
   expect([explained.digest, explained.verdicts]).toEqual([plain.digest, plain.verdicts]);
 });
 
@@ -93,30 +90,32 @@ test.each([
 
 test('the first drill interrupts each request between its commits, and spares transactions @slow', async () => {
   const generated = { strategy: 'alternate', profile: 'mixed', index: 0, limits: { quietBefore: '5s' } };
-  const split = await run('split', { generated });
+  const split = await run('split orphans', { generated });
   expect(split.outcome.schedule.map(({ kind }) => kind)).toEqual(['connection-reset', 'connection-reset']);
-  expect([kindsOf(split), warningsOf(split)]).toEqual([['partial write'], ['partial-write POST /orders']]);
-  const atomic = await run('', { generated, node: { supervisor: { first: '1s' } } });
-  expect([kindsOf(atomic), warningsOf(atomic)]).toEqual([[], []]);
+  expect(orphansOf(split)).toEqual(['POST /orders', 'POST /signup']);
+  const atomic = await run('orphans', { generated, node: { supervisor: { first: '1s' } } });
+  expect([kindsOf(atomic), warningsOf(atomic), orphansOf(atomic)]).toEqual([[], [], []]);
 });
 
-test.each([2, 7, 17, 28, 32])('the verdict on partial writes in schedule %i agrees with SQL @slow', async (index) => {
-  const generated = {
-    strategy: 'alternate',
-    profile: 'mixed',
-    index,
-    limits: { quietBefore: '5s', quietAfter: '15s' },
-  };
-  const result = await run('split orphans', { generated, duplicates: 0.1, node: { supervisor: { first: '100ms' } } });
-  const reported = [
-    ...violations(result).map(({ witness }) => witness?.subject),
-    ...(result.routeWarnings ?? []).map(({ subject }) => subject),
-  ];
-  const line = result.lines('app').findLast((one) => one.startsWith('orphans'));
-  const actual = line.match(/POST \S+/g) ?? [];
-  expect(actual).toEqual(expect.arrayContaining(reported.filter((subject) => subject?.startsWith('POST'))));
-  const verdict = result.verdicts.find(({ check }) => /partial/.test(check));
-  expect(verdict?.status === 'held' ? actual : []).toEqual([]);
+test.each([
+  ['split', ['POST /orders']],
+  ['', []],
+])('with "%s", fault experiments suspect %j @slow', async (flags, routes) => {
+  const perform = async (experiment) => (await run(flags, { experiment })).experimented;
+  const { batches } = await perform({ stage: 'survey', plan: {} });
+  const { task } = batches.find((one) => one.oracle === 'fault' && one.routes.includes('POST /orders'));
+  const { tested, suspects } = await perform(task);
+  expect(tested).toContain('POST /orders');
+  expect([...new Set(suspects.filter(({ isHarmless }) => !isHarmless).map(({ route }) => route))]).toEqual(routes);
+});
+
+test.each([
+  [true, ['partial write']],
+  [false, []],
+])('with legacyBehaviour %s, a run without experiments finds %j @slow', async (legacyBehaviour, kinds) => {
+  const result = await run('split passwords', { defaultChecks: { serverErrors: false }, legacyBehaviour });
+  expect(kindsOf(result)).toEqual(kinds);
+  expect(result.verdicts.filter(({ check }) => /partial/.test(check))).toHaveLength(kinds.length);
 });
 
 test.each([

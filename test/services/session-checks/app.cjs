@@ -34,13 +34,7 @@ const routes = {
     if (await one('SELECT 1 FROM users WHERE email = $1', email)) return [409, { message: 'exists' }];
     return write(!has('split'), async (db) => {
       await db.query(`INSERT INTO users VALUES ($1) ${has('racy') ? '' : 'ON CONFLICT DO NOTHING'}`, [email]); // user
-      try {
-        await db.query('INSERT INTO passwords VALUES ($1)', [flaky('passwords', email)]); // password
-      } catch (error) {
-        if (has('undo')) await db.query('DELETE FROM users WHERE email = $1', [email]);
-        if (has('not-found')) return [404, {}];
-        throw error;
-      }
+      await db.query('INSERT INTO passwords VALUES ($1)', [flaky('passwords', email)]);
       return [201, {}];
     });
   },
@@ -56,14 +50,14 @@ const routes = {
     if (has('spawns')) require('node:child_process').execFileSync('df');
     return write(!has('split'), async (db) => {
       const [{ id }] = (await db.query('INSERT INTO orders DEFAULT VALUES RETURNING id')).rows;
-      if (!has('optional') || id % 2 === 0) await db.query('INSERT INTO items VALUES ($1)', [flaky('items', id)]); // item
+      await db.query('INSERT INTO items VALUES ($1)', [id]);
       return [201, {}];
     });
   },
   async 'GET /orders'() {
     const { rows } = await (single || pool).query('SELECT to_json(i) AS item FROM orders LEFT JOIN items i USING (id)'); // list
     if (has('throws')) rows.missing.sort(); // throws
-    return [200, { count: has('strict') ? rows.map(({ item }) => item.id).length : rows.length }];
+    return [200, { count: rows.length }];
   },
   async 'POST /notes'() {
     const id = crypto.randomUUID();

@@ -1,4 +1,7 @@
-/** Finds failed requests that have committed some, but not all, of the writes that their route makes when it succeeds. */
+/**
+ * The check for partial writes of Orrery 0.4.0, which runs only so that its repros keep their verdicts. In all other runs,
+ * experiments check them. It finds failed requests that have committed only some of the usual writes of their route.
+ */
 import { groupBy } from '../../sim/base/collections.ts';
 import type { Micros } from '../../sim/index.ts';
 import { isServerFailure, sessionLogsOf, succeeded, type Exchange } from '../clients/sessions/exchange.ts';
@@ -12,7 +15,6 @@ import {
   isDisturbed,
   isRead,
   isThrottled,
-  originalOf,
   outcomeText,
   routeOf,
   statementsDuring,
@@ -26,6 +28,12 @@ interface Remains {
   readonly failed: Exchange;
   readonly left: readonly Write[];
   readonly missing: readonly string[];
+}
+
+/** Returns the first request of one user's chain of retries and duplicates. */
+function originalOf(one: Exchange): Exchange {
+  const earlier = one.retryOf ?? one.duplicateOf;
+  return earlier?.session === one.session ? originalOf(earlier) : one;
 }
 
 const isSameRequest = (a: Exchange, b: Exchange): boolean =>
@@ -256,7 +264,8 @@ class PartialWrites {
   }
 }
 
-export function findPartialWrites(run: EndedRun): Finding {
+export function findLegacyPartialWrites(run: EndedRun): Finding {
+  if (!run.world.legacyBehaviour) return undefined;
   const search = new PartialWrites(run);
   const failures = search.exchanges.filter(
     (one) => search.usual.get(routeOf(one))?.size && one.error !== 'ECONNREFUSED' && search.hasFailed(one),
