@@ -41,6 +41,16 @@ export const call = (ms, from, line, name, text, result, more = {}) => ({
 
 export const stepOf = ({ ms, from, to = 'db', name }) => ({ from, to, name, at: timeOf(ms) + 100 });
 
+const callOf = ({ ms, line, of, to = 'db', ...rest }) => ({
+  to,
+  session: `${rest.from}:${of ?? 99}`,
+  at: timeOf(ms),
+  endedAt: timeOf(ms) + 200,
+  ...(line !== undefined && { userFrame: WRAPPER, stack: [WRAPPER, line] }),
+  ...(of !== undefined && { operation: of }),
+  ...rest,
+});
+
 export function proofRun(requests, calls, experiment, more = {}) {
   const sent = requests.map(({ ms, until, ...rest }, id) => ({
     ...rest,
@@ -50,15 +60,7 @@ export function proofRun(requests, calls, experiment, more = {}) {
     repliedAt: timeOf(until),
     endedAt: timeOf(until) + 100,
   }));
-  const made = calls.map(({ ms, line, of, to = 'db', ...rest }) => ({
-    to,
-    session: `${rest.from}:${of ?? 99}`,
-    at: timeOf(ms),
-    endedAt: timeOf(ms) + 200,
-    ...(line !== undefined && { userFrame: WRAPPER, stack: [WRAPPER, line] }),
-    ...(of !== undefined && { operation: of }),
-    ...rest,
-  }));
+  const made = calls.map(callOf);
   const ordered = [...sent, ...made].sort((a, b) => a.at - b.at);
   const log = ordered.map((one, id) => ({
     id,
