@@ -71,7 +71,7 @@ export class ExperimentRun {
 
   get progress(): Pick<SearchProgressInfo, 'experiments'> {
     const { log, results } = this;
-    if (!this.isRunning || log === undefined || results === undefined) return {};
+    if (!(this.isRunning || this.hasBailed) || log === undefined || results === undefined) return {};
     const batches = log.runs[SURVEY]?.report?.batches.filter((_, batch) => this.owns(batch)).length ?? 0;
     const done = batches - wantedRuns(log, this.owns).batches.length;
     return { experiments: { batches, done, executions: results.summary.executions } };

@@ -9,7 +9,6 @@ import { inOwnTurn } from '../../programs/node/realm/own-turn.ts';
 import type { FindingEntry, SearchEntry } from '../../reports/index.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
 import type { PageKind } from '../args/shared-options.ts';
-import { isComposeFile } from '../compose/files.ts';
 import { LostWorker } from '../host/watchdog.ts';
 import { writeSearch } from '../html/write-reports.ts';
 import { formatOf, withPage, type Where } from './finding-report.ts';
@@ -89,6 +88,7 @@ export async function publish(
   const { findings: kept, warnings } = files.write(file);
   const entry = entryOf(
     file,
+    one,
     kept.map(({ finding, replayCommand }) => ({ finding, replayCommand })),
     warnings,
   );
@@ -100,7 +100,7 @@ export async function publish(
     const written = earlyReportOf(finding, files) ?? (warm && (await reportOnWorker(finding, where, warm)));
     findings.push({ ...(written ?? (await inOwnTurn(() => withPage(finding, where)))), ...formatOf(one) });
   }
-  const paged = entryOf(file, findings, warnings);
+  const paged = entryOf(file, one, findings, warnings);
   writeSearch(folder, name, paged);
   return paged;
 }
@@ -115,17 +115,22 @@ export function unpublished(file: SearchFile, one: LoadedScenario | undefined): 
     ...formatOf(one),
     replayCommand: runCommand(finding, JSON.stringify(finding.broken ? finding.schedule : finding.drawn), one, file),
   });
-  return entryOf(file, file.findings.map(unsaved), file.experiments?.warnings.map(unsaved) ?? []);
+  return entryOf(file, one, file.findings.map(unsaved), file.experiments?.warnings.map(unsaved) ?? []);
 }
 
-function entryOf(file: SearchFile, findings: readonly FindingEntry[], warnings: readonly FindingEntry[]): SearchEntry {
+function entryOf(
+  file: SearchFile,
+  one: LoadedScenario | undefined,
+  findings: readonly FindingEntry[],
+  warnings: readonly FindingEntry[],
+): SearchEntry {
   const { unexamined, determinism, changed, parts } = file;
   const planned = parts.map((part) => part.planned ?? NaN).reduce((sum, one) => sum + one, 0);
   return {
     summary: file,
     findings,
     warnings,
-    isCompose: isComposeFile(file.file ?? ''),
+    isCompose: formatOf(one).isCompose === true,
     unexamined,
     extent: {
       ...(Number.isNaN(planned) ? {} : { planned }),

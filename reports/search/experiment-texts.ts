@@ -3,6 +3,7 @@ import { groupBy } from '../../sim/base/collections.ts';
 import type { SearchSummary } from '../../sim/search/summary.ts';
 import type { Oracle } from '../../sim/world/experiment.ts';
 import { counted } from '../base/quantity.ts';
+import { ignoreSetting } from '../evidence/proof/outcome-text.ts';
 import type { SearchEntry } from './search-entry.ts';
 
 export const UNTESTED_TITLE = 'Not tested by experiments';
@@ -41,11 +42,9 @@ export function untestedTexts(
   });
 }
 
-/** The names are JSON strings, which both YAML and TypeScript accept. */
-function ignoreAdvice(names: readonly string[], isCompose: boolean): string {
-  if (names.length === 0) return '';
-  const place = isCompose ? 'under x-orrery' : 'to the options of machines()';
-  return `; to ignore it, add ${place}: defaultChecks: { ignore: [${names.map((name) => JSON.stringify(name)).join(', ')}] }`;
+function ignoreAdvice(ignore: readonly string[], isCompose: boolean): string {
+  const setting = ignoreSetting({ experiment: { ignore }, isCompose });
+  return setting === undefined ? '' : `; to ignore it, add ${setting.place}: ${setting.line}`;
 }
 
 const clause = (sentence: string): string => sentence.replace(/\.$/, '');
@@ -57,6 +56,6 @@ export const experimentWarningTexts = ({ summary, warnings = [], isCompose = fal
       `"${finding.property}" is violated: ${clause(finding.message)}; replay: ${replayCommand}`,
   ),
   ...(summary.experiments?.harmless ?? []).map(
-    ({ message, ignore }) => `probably harmless: ${clause(message)}${ignoreAdvice(ignore, isCompose)}`,
+    ({ message, ignore }) => clause(message) + ignoreAdvice(ignore, isCompose),
   ),
 ];

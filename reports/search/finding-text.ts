@@ -102,7 +102,7 @@ export function countsText({ summary, extent }: Pick<SearchEntry, 'summary' | 'e
     unjudged > 0 ? `${unjudged} not evaluated` : '',
     broke > 0 ? `${broke} ended with an error` : '',
   ].filter((part) => part !== '');
-  const counts = `${extentText(schedules, extent)}: ${parts.join(', ') || 'nothing ran'}`;
+  const counts = `${extentText(schedules, extent)}: ${parts.join(', ') || (summary.experiments ? 'none ran' : 'nothing ran')}`;
   return withWritesReached(counts, summary.coverage.sessions);
 }
 
@@ -120,9 +120,9 @@ export const changedTexts = ({ changed = {} }: Pick<SearchEntry, 'changed'>): st
   Object.entries(changed).map(([name, value]) => `${name}=${value}`);
 
 /** Formats the totals of a search: `2 distinct failures`, `10 min virtual`, `412 runs to analyse failures`. */
-export const workTexts = ({ findings, virtualTime, extraRuns }: SearchSummary): string[] => [
+export const workTexts = ({ findings, virtualTime, extraRuns, experiments }: SearchSummary): string[] => [
   findings.length === 0 ? 'no failures' : counted(findings.length, 'distinct failure'),
-  `${length(virtualTime)} virtual`,
+  ...(experiments && virtualTime === 0 ? [] : [`${length(virtualTime)} virtual`]),
   ...(extraRuns === 0 ? [] : [`${counted(extraRuns, 'run')} to analyse failures`]),
 ];
 

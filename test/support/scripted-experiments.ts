@@ -10,7 +10,7 @@ const { FIXED = '', STUCK, ENDLESS } = process.env;
 const CHECKS = { race: 'concurrent requests behave as if one came first', cache: 'a cache agrees with its source' };
 const EMPTY = { batches: [], warningsOnly: [], executions: 0, tested: [], untested: [], suspects: [] };
 const suspect = (cause, name = cause, oracle = 'race') =>
-  ({ oracle, cause, message: name, ignore: [cause], proof: { stage: 'proof', plan: { name, oracle } } });
+  ({ oracle, cause, message: name, ignore: [cause], proof: { stage: 'proof', plan: { name, case: { oracle } } } });
 const harmless = (cause) => ({ ...suspect(cause), isHarmless: true });
 const BATCHES = [
   ['race', 'POST /orders', [suspect('stock'), suspect('coupon', 'coupon leak'), suspect('limit', 'limit 1'), suspect('limit', 'limit 2')]],
@@ -39,12 +39,11 @@ export default defineScenario({
     if (task) console.error(['task:', task.stage, world.seed, task.plan.name ?? []].flat().join(' '));
     const finish = () => {
       if (task?.stage !== 'proof') return [];
-      const { name, oracle } = task.plan;
+      const { name, case: { oracle } } = task.plan;
       const verdict = { check: CHECKS[oracle], kind: 'always', status: 'held', message: name };
       const witness = { sentence: name, at: 0, operations: [], subject: name };
       return [REPEATABLE.includes(name) ? { ...verdict, status: 'violated', witness } : verdict];
     };
-    const [ref] = world.refs('load', 1);
     const actor = {
       role: 'client',
       init: () => ({}),
@@ -62,8 +61,10 @@ export default defineScenario({
       [Symbol.for('orrery.experiments')]: true,
       [Symbol.for('orrery.defaultChecks')]: { finish, warnings: [], routeWarnings: [] },
     };
-    world.node(ref, { actor });
-    return machines(world, { app: { main: 'app.cjs' } });
+    const built = machines(world, { app: { main: 'app.cjs' } });
+    // The verdict of a later node replaces that of the programs.
+    world.node(world.refs('load', 1)[0], { actor });
+    return built;
   },
   checks: () => [always('nothing breaks', () => true)],
 });`;

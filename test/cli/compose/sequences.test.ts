@@ -26,7 +26,8 @@ const SERVER = `require('http').createServer(async (request, response) => {
 test('sequences are reused, explored again after a change, and never overwrite an edit @slow', () => {
   const paths = { '/notes': post('text', ['marmalade']), '/coupons': post('code') };
   const cwd = project({
-    'compose.yaml': API.replace('build: .', 'build: ., env_file: app.env'),
+    'compose.yaml': `${API.replace('build: .', 'build: ., env_file: app.env')}x-orrery:
+  defaultChecks: { races: false, partialWrites: false, caches: false }`,
     'app.env': 'API_KEY=marmalade',
     'server.js': SERVER,
     'openapi.json': JSON.stringify({ openapi: '3.0.3', paths }),

@@ -8,6 +8,7 @@ const project = projects();
 
 const COMPOSE = `${API}x-orrery:
   load: { users: 1, steps: [{ request: POST /orders }] }
+  defaultChecks: { races: false, partialWrites: false, caches: false }
   stubs: { api.pay.test: { POST /charges: { once: body.order } } }`;
 
 const server = (header) => `require('http').createServer(async (_, response) => {
