@@ -2,6 +2,7 @@
  * Writes the manual's examples to an empty folder, runs its commands there, and compares their output with the pages.
  * `<!-- console in examples/name -->` runs a block in a copy of that example. `npm run docs` updates the pages.
  * `<!-- excerpt -->` marks a block that shows only some lines, in which `…` stands for any text. It is not updated.
+ * `<!-- edit: examples/name/file -->` applies a diff to the copy, for the rest of its page.
  */
 import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -14,6 +15,7 @@ import { withServer } from './support/postgres-server.ts';
 
 const EXAMPLE = /<!-- example: (\S+) -->\n```(?:ts|js|json|yaml)\n([\s\S]*?)```/g;
 const CONSOLE = /(<!-- (?:console|excerpt)(?: in (\S+))? -->)\n```console\n([\s\S]*?)```/g;
+const EDIT = /<!-- edit: (\S+) -->\n```diff\n([\s\S]*?)```/g;
 const COMMAND = /^\$ (npx )?orrery /;
 /** Matches a search's progress line, which contains the elapsed time, and its early notices, whose order can vary. */
 const PROGRESS = /^ +[\d,]+ schedules? .* \d+:\d\d$|^│ (✗ found|✗ also|shrunk|evidence for|   ) /;
@@ -53,15 +55,35 @@ function shownBy(command: string, cwd: string): string {
     .join('\n');
 }
 
+/** Returns the output of a command in copies that have the edits of this text. */
+function shownAfter(text: string, command: string, cwd: string): string {
+  const edits = [...text.matchAll(EDIT)].map(([, path = '', diff = '']) => ({ path, diff }));
+  try {
+    for (const { path, diff } of edits) {
+      const side = (other: RegExp): string => diff.replace(other, '').replace(/^./gm, '');
+      const code = readFileSync(join(folder, path), 'utf8');
+      expect(code).toContain(side(/^\+.*\n/gm));
+      writeFileSync(
+        join(folder, path),
+        code.replace(side(/^\+.*\n/gm), () => side(/^-.*\n/gm)),
+      );
+    }
+    return shownBy(command, cwd);
+  } finally {
+    for (const { path } of edits) cpSync(path, join(folder, path));
+  }
+}
+
 function checkConsoles(page: string): void {
   const text = readFileSync(page, 'utf8');
-  const executed = text.replace(CONSOLE, (block, marker: string, example: string | undefined, shown: string) => {
+  const executed = text.replace(CONSOLE, (block, marker: string, example = '', shown: string, at: number) => {
+    const edits = text.slice(0, at).match(EDIT)?.join('\n') ?? '';
     const commands = shown.split('\n').filter((line) => COMMAND.test(line));
     expect(commands).not.toEqual([]);
     const isExcerpt = marker.includes('excerpt');
     const lines = commands.flatMap((command) => {
-      const key = `${example} ${command}`;
-      const output = (isExcerpt ? excerpted.get(key) : undefined) ?? shownBy(command, join(folder, example ?? ''));
+      const key = `${example} ${edits} ${command}`;
+      const output = (isExcerpt ? excerpted.get(key) : undefined) ?? shownAfter(edits, command, join(folder, example));
       excerpted.set(key, output);
       return [command, output];
     });

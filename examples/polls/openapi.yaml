@@ -20,3 +20,16 @@ paths:
     get:
       parameters: [{ name: id, in: path, required: true, schema: { type: integer } }]
       responses: { '200': { description: One poll } }
+  /polls/{id}/votes:
+    post:
+      parameters: [{ name: id, in: path, required: true, schema: { type: integer } }]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [choice]
+              properties:
+                choice: { type: integer, minimum: 1 }
+      responses: { '204': { description: The vote was counted } }
