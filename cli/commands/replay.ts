@@ -53,9 +53,8 @@ export async function replayFile(args: ReplayArguments, terminal: Terminal): Pro
       terminal.err(
         printable(`using scenario ${relative('.', file)}, because ${repro.file} does not exist relative to the repro`),
       );
-  terminal.err(
-    `seed ${repro.seed} · ${repro.scenario} · ${repro.schedule.length} ${repro.schedule.length === 1 ? 'fault' : 'faults'}`,
-  );
+  const faults = `${repro.schedule.length} ${repro.schedule.length === 1 ? 'fault' : 'faults'}`;
+  terminal.err(`seed ${repro.seed} · ${repro.scenario} · ${repro.experiment === undefined ? faults : 'experiment'}`);
   const debug = debuggerFor(args, one, repro, terminal);
   const pages = folderOf(reporters, args.out);
   const withEngine = pages === undefined ? one : await withPageEngine(one);

@@ -46,6 +46,7 @@ export type EvidenceMark =
   | 'reply lost'
   | 'killed'
   | 'repeated'
+  | 'never sent'
   | 'source read'
   | 'source changed'
   | 'cache fill'
