@@ -25,7 +25,7 @@ export function outcomeDetail(result: RunResult): string {
   const { met, text } = result.expectation;
   const sessions = result.experiment === undefined ? result.sessions : [];
   const found = withWritesReached(result.verdicts.length === 0 ? 'no checks' : verdictSummary(result), sessions);
-  if (result.baseline === true) return `${found} (baseline without faults)`;
+  if (result.baseline === true && result.experiment === undefined) return `${found} (baseline without faults)`;
   if (met || text === 'holds') return found;
   return `${found}; ${text.replace(/^violates /, 'expected to violate: ').replace(/^may violate /, 'allowed to violate only: ')}`;
 }

@@ -4,7 +4,15 @@ import { table } from '../base/html-table.ts';
 import { html, isolated, withCode, type Markup } from '../base/markup.ts';
 import { counted, instant, length } from '../base/quantity.ts';
 import { excerptsOf, locationOf } from '../evidence/excerpts.ts';
-import { capitalised, differencesOf, ignoreSetting, senderText, VALUE_LABELS } from '../evidence/proof/outcome-text.ts';
+import {
+  capitalised,
+  COMBINATION_NOTE,
+  differencesOf,
+  ignoreSetting,
+  isOnlyCombination,
+  senderText,
+  VALUE_LABELS,
+} from '../evidence/proof/outcome-text.ts';
 import { briefStatement, briefValues } from '../evidence/proof/statement-text.ts';
 import { abridged, excerptPart, frameLinks } from './evidence-section.ts';
 
@@ -110,6 +118,7 @@ function differencePart(proof: EvidenceProof): Markup | false {
       <h2 id="cells-title">What differs</h2>
       ${table(['value', ...VALUE_LABELS[proof.experiment.oracle]], rows)}
       ${all.length > rows.length && html`<p class="quiet">and ${all.length - rows.length} more</p>`}
+      ${isOnlyCombination(proof.experiment) && html`<p>${COMBINATION_NOTE}</p>`}
     </section>`
   );
 }

@@ -146,13 +146,17 @@ describe('the proof of a fault', () => {
     ]);
   });
 
-  test("ends before the client's own retry, which only tests the outcome", () => {
+  test("takes from the client's retry only the writes that the request did not reach", () => {
     const first = write(1, 'api-1', 0, lost);
     const requests = [{ operation: 0, route: 'POST /orders', user: 'first', status: 503 }];
+    const enqueue = call(5001.5, 'api-1', 14, 'LPUSH jobs', 'LPUSH jobs 1', '1', { to: 'cache', of: 1 });
     const retry = request(5000, 5002, 'api-1', 'POST /orders', '201 Created');
     const evidence = { oracle: 'fault', requests, gate: { ...stepOf(first), action: 'lose reply' }, cells: [cell] };
-    const result = proofRun([...order, retry], [first, write(5001, 'api-1', 1), charge(5005)], evidence);
-    expect(callsOf(result)).toEqual([['A', 12, 'reply lost']]);
+    const result = proofRun([...order, retry], [first, write(5001, 'api-1', 1), enqueue, charge(5005)], evidence);
+    expect(callsOf(result)).toEqual([
+      ['A', 12, 'reply lost'],
+      ['A', 14, 'never sent'],
+    ]);
   });
 
   test('does not call the retry of a dropped call a repetition', () => {

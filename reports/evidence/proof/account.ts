@@ -2,11 +2,14 @@
 import type { ProgramCall } from '../../../sim/trace/call-log.ts';
 import type { ExperimentEvidence } from '../../../sim/world/experiment.ts';
 import { length } from '../../base/quantity.ts';
-import { isWrite, textOf } from '../call-graph.ts';
+import { isWrite, textOf, type CallGraph } from '../call-graph.ts';
 import type { Lane } from './lanes.ts';
 import { transactionsOf } from './transactions.ts';
 
 type Gate = NonNullable<ExperimentEvidence['gate']>;
+
+/** The frames that identify a statement. Deeper ones vary with the timing of asynchronous callers. */
+const SITE_DEPTH = 3;
 
 /** The name of a script has its hash, which only tells scripts apart. */
 export const stepName = (name: string): string => name.replace(/^EVAL [\da-f]{7} (.+)/, 'a script on $1');
@@ -37,14 +40,36 @@ export function repeatedWrites(
   );
 }
 
-const isSameSite = (a: ProgramCall, b: ProgramCall): boolean =>
-  a.name === b.name && a.stack !== undefined && a.stack.join() === b.stack?.join();
+export const isSameSite = (a: ProgramCall, b: ProgramCall): boolean =>
+  a.name === b.name &&
+  a.stack !== undefined &&
+  a.stack.slice(0, SITE_DEPTH).join() === b.stack?.slice(0, SITE_DEPTH).join();
+
+/**
+ * Returns the writes that a failed request did not reach. The client's retry of that request shows them, with their
+ * source lines, if it succeeded.
+ */
+export function skippedWrites(
+  graph: CallGraph,
+  [lane]: readonly Lane[],
+  gated: ProgramCall | undefined,
+): readonly ProgramCall[] {
+  if (lane?.request === undefined || gated === undefined || !lane.calls.includes(gated)) return [];
+  const { operation, text } = lane.request;
+  const retry = graph.calls.findLast((call) => call.operation === operation + 1 && call.parent === undefined);
+  if (retry?.text !== text || !retry.result?.startsWith('2')) return [];
+  const calls = graph.causedBy(retry);
+  const reached = calls.findIndex((call) => isSameSite(call, gated));
+  return calls.filter(
+    (call, i) => reached >= 0 && i > reached && isWrite(call) && !lane.calls.some((own) => isSameSite(own, call)),
+  );
+}
 
 export function accountOf(
   lanes: readonly Lane[],
   { gate }: ExperimentEvidence,
   gated: ProgramCall | undefined,
-  repeated: readonly ProgramCall[],
+  { repeated, skipped }: Readonly<Record<'repeated' | 'skipped', readonly ProgramCall[]>>,
 ): readonly string[] {
   if (gate === undefined) return [];
   const lane = lanes.find(({ calls }) => gated !== undefined && calls.includes(gated));
@@ -54,8 +79,10 @@ export function accountOf(
       `The experiment delayed ${lane?.label ?? gate.from}'s ${stepName(gate.name)}${delay}, as a slow network can.`,
     ];
   }
-  const names = [...new Set(repeated.map(({ name }) => stepName(name)))];
-  if (names.length > 0) return [faultText(gate), `Then ${names.join(' and ')} ran again.`];
+  const listed = (calls: readonly ProgramCall[]): string =>
+    [...new Set(calls.map(({ name }) => stepName(name)))].join(' and ');
+  if (repeated.length > 0) return [faultText(gate), `Then ${listed(repeated)} ran again.`];
+  if (skipped.length > 0) return [faultText(gate), `The request never reached ${listed(skipped)}.`];
   if (gate.action !== 'drop' || gated === undefined) return [faultText(gate)];
   const isRetried = lanes.some(({ calls }) => calls.some(({ id, name }) => id > gated.id && name === gated.name));
   return [faultText(gate), ...(isRetried ? [] : ['It was never sent again.'])];

@@ -1,6 +1,6 @@
 /** Words the outcome of an experiment: the values that differ, the remedy, and the setting that accepts the difference. */
 import type { EvidenceProof } from '../../../sim/run/evidence.ts';
-import type { Oracle } from '../../../sim/world/experiment.ts';
+import type { ExperimentEvidence, Oracle } from '../../../sim/world/experiment.ts';
 
 export interface Difference {
   /** A table, one of its columns, or the statuses. */
@@ -18,7 +18,13 @@ export const VALUE_LABELS: Readonly<Record<Oracle, readonly [actual: string, exp
   cache: ['cached', 'fresh'],
 };
 
-/** Returns the differing cells, followed by the statuses of a race if no serial order has them. */
+/** Whether each value occurs in some allowed execution, so that only their combination is wrong. */
+export const isOnlyCombination = ({ cells }: ExperimentEvidence): boolean =>
+  cells.length > 0 && cells.every(({ actual, expected }) => expected.includes(actual));
+
+export const COMBINATION_NOTE = 'Each value is possible, but no order gives all of them together with these statuses.';
+
+/** Returns the differing cells, and the statuses of a race if no serial order has them. */
 export function differencesOf({ experiment, lanes }: EvidenceProof): readonly Difference[] {
   const { oracle, cells, requests, expectedStatuses } = experiment;
   const differences = cells.map(({ table, row, column, actual, expected }) => ({
@@ -33,7 +39,8 @@ export function differencesOf({ experiment, lanes }: EvidenceProof): readonly Di
   const expected = new Set(expectedStatuses.map(listed));
   if (oracle !== 'race' || expected.size === 0 || expected.has(actual)) return differences;
   const place = lanes.flatMap(({ label, request }) => (request ? label : [])).join(' and ');
-  return [...differences, { name: 'statuses', place, actual, expected: [...expected].join(', or ') }];
+  const statuses = { name: 'statuses', place, actual, expected: [...expected].join(', or ') };
+  return isOnlyCombination(experiment) ? [statuses, ...differences] : [...differences, statuses];
 }
 
 /** Returns who sent a request and which instance handled it. The accounts of experiments are `first` and `second`. */

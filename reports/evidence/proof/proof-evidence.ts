@@ -7,7 +7,7 @@ import { formatRequest, formatResponse } from '../../analysis/operation-text.ts'
 import { oneLine, waitText } from '../../services/request-text.ts';
 import { callEvent, failureOf } from '../call-events.ts';
 import { CallGraph, hasFailed, isWrite, objectOf, textOf } from '../call-graph.ts';
-import { accountOf, repeatedWrites, stepName } from './account.ts';
+import { accountOf, isSameSite, repeatedWrites, skippedWrites, stepName } from './account.ts';
 import { cacheMarks } from './cache-calls.ts';
 import { callSites } from './call-sites.ts';
 import { endOfExperiment, lanesOf, type Lane } from './lanes.ts';
@@ -15,6 +15,7 @@ import { briefResult, withValues } from './statement-text.ts';
 import { isControl } from './transactions.ts';
 
 const MAX_CALLS = 60;
+const MAX_SKIPPED = 3;
 const MAX_PREPARATION = 50;
 const GATE_MARKS = { hold: 'delayed', drop: 'dropped', 'lose reply': 'reply lost', kill: 'killed' } as const;
 
@@ -57,13 +58,17 @@ export function proofEvidence(result: RunResult, experiment: ExperimentEvidence)
   const proof = { graph, experiment, lanes, gated, marks, sitesOf: callSites(graph) };
   const calls = lanes.flatMap((lane) => lane.calls.map((call) => laneEvent(call, lane, proof)));
   const shown = new Set(calls.toSorted((a, b) => (b.weight ?? 0) - (a.weight ?? 0)).slice(0, MAX_CALLS));
+  const skipped = experiment.oracle === 'fault' ? skippedWrites(graph, lanes, gated) : [];
   const events = [
     ...lanes.flatMap((lane) => requestEvents(lane, result)),
     ...calls.filter((event) => shown.has(event)),
     ...holdEvents(proof),
+    ...skipped.slice(0, MAX_SKIPPED).map((call) => skippedEvent(call, proof)),
     ...processEvents(proof),
   ].sort((a, b) => a.at - b.at);
-  const focus = [...repeated, ...marks.keys()].flatMap(proof.sitesOf).find((frame) => frame.package === undefined);
+  const focus = [...repeated, ...skipped, ...marks.keys()]
+    .flatMap(proof.sitesOf)
+    .find((frame) => frame.package === undefined);
   return {
     events,
     omitted: calls.length - shown.size,
@@ -71,7 +76,7 @@ export function proofEvidence(result: RunResult, experiment: ExperimentEvidence)
     proof: {
       experiment,
       lanes: lanes.map(({ calls: _calls, sent: _sent, ...lane }) => lane),
-      account: accountOf(lanes, experiment, gated, repeated),
+      account: accountOf(lanes, experiment, gated, { repeated, skipped }),
       preparation: preparationOf(graph, experiment),
     },
   };
@@ -86,6 +91,21 @@ function loggedCall({ calls }: CallGraph, { from, to, name, at }: ExperimentCall
     sent.at(-1)
   );
 }
+
+const statementOf = (call: ProgramCall): string =>
+  call.name.startsWith('EVAL ') ? stepName(call.name) : withValues(oneLine(textOf(call)));
+
+/** The values of `call` are those of the retry, so only its name is shown. */
+const skippedEvent = (call: ProgramCall, { lanes: [lane], experiment, sitesOf }: Proof): EvidenceEvent => ({
+  at: Math.max(experiment.gate?.at ?? 0, ...(lane?.calls ?? []).map(({ at, receivedAt = at }) => receivedAt)),
+  kind: 'call',
+  where: `${lane?.machine ?? call.from} → ${call.to}`,
+  text: stepName(call.name),
+  marks: ['never sent'],
+  frames: sitesOf(call),
+  ...(lane && { lane: lane.label }),
+  weight: WEIGHT.marked,
+});
 
 /** A call is dated by the time at which its service began to execute it, so that the order is that of the effects. */
 function laneEvent(call: ProgramCall, lane: Lane, proof: Proof): EvidenceEvent {
@@ -104,7 +124,7 @@ function laneEvent(call: ProgramCall, lane: Lane, proof: Proof): EvidenceEvent {
   return {
     ...event,
     at: locks.at(-1)?.until ?? gate?.until ?? gate?.at ?? call.receivedAt ?? call.at,
-    text: call.name.startsWith('EVAL ') ? stepName(call.name) : withValues(oneLine(textOf(call))),
+    text: statementOf(call),
     outcome: hasReply ? briefResult(oneLine(call.result || 'ok')) : failureOf(call),
     ...(isBad && { isBad }),
     ...(marks && { marks, isKey: true }),
@@ -117,8 +137,9 @@ function laneEvent(call: ProgramCall, lane: Lane, proof: Proof): EvidenceEvent {
 
 function weightOf(call: ProgramCall, hasWaited: boolean, { marks, experiment }: Proof): number {
   if (marks.has(call)) return WEIGHT.marked;
+  if (experiment.oracle === 'cache' && marks.size > 1) return WEIGHT.other;
   const marked = [...marks.keys()].filter((other) => !isControl(other));
-  if (marked.some(({ name, stack }) => name === call.name && stack?.join() === call.stack?.join())) return WEIGHT.twin;
+  if (marked.some((other) => isSameSite(other, call) || textOf(other) === textOf(call))) return WEIGHT.twin;
   const objects = [...marked.map(objectOf), ...experiment.cells.map(({ table }) => table)];
   if (isWrite(call) && objects.includes(objectOf(call))) return WEIGHT.conflict;
   if (hasWaited) return WEIGHT.lock;

@@ -3,7 +3,15 @@ import type { EvidenceEvent, EvidenceLane, EvidenceProof } from '../../../sim/ru
 import { shorten } from '../../base/shorten.ts';
 import { wrap } from '../../base/wrap.ts';
 import { locationOf } from '../excerpts.ts';
-import { capitalised, differencesOf, ignoreSetting, senderText, VALUE_LABELS } from './outcome-text.ts';
+import {
+  capitalised,
+  COMBINATION_NOTE,
+  differencesOf,
+  ignoreSetting,
+  isOnlyCombination,
+  senderText,
+  VALUE_LABELS,
+} from './outcome-text.ts';
 import { briefStatement, briefValues } from './statement-text.ts';
 
 type Block = readonly [label: string, lines: readonly string[]];
@@ -12,9 +20,15 @@ const MAX_LINES = 14;
 const MIN_CALLS = 5;
 const MAX_DIFFERENCES = 3;
 const WIDTH = 106;
-const TEXT_WIDTH = 60;
-const VALUE_WIDTH = 32;
+const TEXT_WIDTH = 76;
+const VALUE_WIDTH = 44;
+const MIN_RESULT_WIDTH = 24;
 const PLACE_WIDTH = 44;
+/** These results only say that a call has worked. */
+const ROUTINE = /^(?:BEGIN|COMMIT|ROLLBACK|OK|(?:UPDATE|DELETE|INSERT 0) 1)$/;
+
+const truncated = (text: string, width: number): string =>
+  text.length <= width ? text : `${text.slice(0, width - 1)}…`;
 
 export function proofBlocks(events: readonly EvidenceEvent[], proof: EvidenceProof): readonly Block[] {
   const { experiment, lanes, account } = proof;
@@ -24,13 +38,16 @@ export function proofBlocks(events: readonly EvidenceEvent[], proof: EvidencePro
     ['fault', experiment.oracle === 'fault' ? wrap(account.join(' '), WIDTH) : []],
   ];
   const after: readonly Block[] = [
-    ['differs', differenceLines(proof)],
+    ['differs', [...differenceLines(proof), ...(isOnlyCombination(experiment) ? [COMBINATION_NOTE] : [])]],
     ['fix', wrap(`${capitalised(experiment.diagnosis)}. ${experiment.remedy}`, WIDTH)],
-    ['ignore', setting ? [`if this is intended, add ${setting.place}:  ${setting.line}`] : []],
+    ['ignore', setting ? settingLines(`if this is intended, add ${setting.place}:`, setting.line) : []],
   ];
   const room = Math.max(MIN_CALLS, MAX_LINES - [...before, ...after].flatMap(([, lines]) => lines).length);
   return [...before, ['order', orderLines(events, room)], ...after];
 }
+
+const settingLines = (advice: string, line: string): readonly string[] =>
+  advice.length + line.length < WIDTH ? [`${advice}  ${line}`] : [advice, line];
 
 function requestLine({ label, machine, request }: EvidenceLane): readonly string[] {
   if (request === undefined) return [];
@@ -46,11 +63,14 @@ function orderLines(events: readonly EvidenceEvent[], room: number): readonly st
   const rows = events
     .filter((event) => heaviest.includes(event))
     .map(({ lane = '', text, outcome, isBad, frames = [], marks = [], notes = [] }) => {
-      const result =
-        outcome === undefined || outcome === text.toUpperCase() ? '' : shorten(briefValues(outcome), VALUE_WIDTH);
+      const isShown =
+        outcome !== undefined && !ROUTINE.test(outcome) && !(marks.length > 0 && outcome.startsWith('connection lost'));
+      const statement = briefStatement(text, TEXT_WIDTH);
+      const spare = Math.max(MIN_RESULT_WIDTH, TEXT_WIDTH - statement.length);
+      const result = isShown ? truncated(briefValues(outcome), spare) : '';
       const remarks = [...marks, ...notes];
       const call = [
-        briefStatement(text, TEXT_WIDTH),
+        statement,
         ...(result === '' ? [] : [`${isBad ? '✗' : '→'} ${result}`]),
         ...(remarks.length === 0 ? [] : [`◀ ${remarks.join(', ')}`]),
       ];
@@ -67,7 +87,7 @@ function differenceLines(proof: EvidenceProof): readonly string[] {
   const [actualLabel, expectedLabel] = VALUE_LABELS[proof.experiment.oracle];
   const prefix = proof.experiment.oracle === 'cache' ? `${actualLabel} ` : '';
   const lines = differencesOf(proof).map(({ name, place, actual, expected }) => {
-    const subject = place === '' ? name : `${name} (${shorten(briefValues(place), PLACE_WIDTH)})`;
+    const subject = place === '' ? name : `${name} (${truncated(briefValues(place), PLACE_WIDTH)})`;
     return `${subject}: ${prefix}${shorten(actual, VALUE_WIDTH)}; ${expectedLabel} ${shorten(expected, VALUE_WIDTH)}`;
   });
   const hidden = lines.length - MAX_DIFFERENCES;

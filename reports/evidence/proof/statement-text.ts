@@ -39,4 +39,4 @@ export const briefStatement = (text: string, width: number): string =>
 
 /** Drops the command tag before a single row: `SELECT 1: (7)` becomes `(7)`. */
 export const briefResult = (result: string): string =>
-  result.replace(/^SELECT 1: /, '').replace(/^SELECT 0$/, 'no rows');
+  result.replace(/^(?:SELECT|UPDATE|DELETE|INSERT 0) 1: /, '').replace(/^SELECT 0$/, 'no rows');
