@@ -43,7 +43,7 @@ export function untestedTexts(
 }
 
 function ignoreAdvice(ignore: readonly string[], isCompose: boolean): string {
-  const setting = ignoreSetting({ experiment: { ignore }, isCompose });
+  const setting = ignoreSetting({ experiment: { ignore }, ...(isCompose && { isCompose }) });
   return setting === undefined ? '' : `; to ignore it, add ${setting.place}: ${setting.line}`;
 }
 
