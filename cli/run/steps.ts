@@ -1,6 +1,6 @@
 /** Adds the steps that explain a violation to its result, so that every reporter shows the same ones. */
 import type { RunResult, Scenario } from '../../sim/index.ts';
-import { proofSteps } from '../../reports/evidence/proof/proof-steps.ts';
+import { proofSteps } from '../../reports/evidence/proof-steps.ts';
 import { stepsOf } from '../../reports/steps/steps.ts';
 import { isDebugged } from '../host/run-thread.ts';
 import { withHostGuard } from '../host/host-guard.ts';

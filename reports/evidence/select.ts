@@ -15,7 +15,7 @@ import { CallGraph, endOf, hasFailed } from './call-graph.ts';
 import { differenceAt } from './difference.ts';
 import { lastingEffect } from './lasting-effect.ts';
 import { outputNear, processEvents } from './process-events.ts';
-import { proofEvidence } from './proof/proof-evidence.ts';
+import { proofEvidence } from './proof-evidence.ts';
 import { isNetworkError, SLOW, suspectsOf, type Scope, type Suspect } from './suspects.ts';
 import { sourceOf } from './sources.ts';
 

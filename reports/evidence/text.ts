@@ -7,7 +7,7 @@ import { counted, instant } from '../base/quantity.ts';
 import { shorten } from '../base/shorten.ts';
 import { experimentOf } from '../analysis/headline.ts';
 import { excerptOf, locationOf } from './excerpts.ts';
-import { proofBlocks } from './proof/proof-text.ts';
+import { proofBlocks } from './proof-text.ts';
 import { selectEvidence } from './select.ts';
 import { witnessTable } from '../services/witness-rows.ts';
 

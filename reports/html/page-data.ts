@@ -95,9 +95,11 @@ export function pageData(result: RunResult): PageData {
 /** Returns the data that does not require a pass over all operations. */
 export function unmeasuredData(result: RunResult): Omit<PageData, 'charts' | 'map' | 'dashboard'> {
   const reported = headline(result);
-  const { verdict, at } = reported;
+  const { verdict } = reported;
   const recorded = recordedWindowOf(result);
   const steps = stepsOf(result);
+  // A job can do the damage long after the responses by which a proof dates its violation.
+  const at = result.evidence?.proof ? steps.at(-1)?.at : reported.at;
   const lanes = lanesOf(result, steps, at ?? result.engine.reached);
   return {
     nodes: result.trace?.nodes ?? result.nodes.map((node) => node.id),

@@ -12,8 +12,8 @@ import {
   isOnlyCombination,
   senderText,
   VALUE_LABELS,
-} from '../evidence/proof/outcome-text.ts';
-import { briefStatement, briefValues } from '../evidence/proof/statement-text.ts';
+} from '../evidence/proof-outcome.ts';
+import { briefStatement, briefValues } from '../evidence/statement-text.ts';
 import { abridged, excerptPart, frameLinks } from './evidence-section.ts';
 
 const MAX_COLUMNS = 3;

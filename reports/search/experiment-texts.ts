@@ -3,7 +3,7 @@ import { groupBy } from '../../sim/base/collections.ts';
 import type { SearchSummary } from '../../sim/search/summary.ts';
 import type { Oracle } from '../../sim/world/experiment.ts';
 import { counted } from '../base/quantity.ts';
-import { ignoreSetting } from '../evidence/proof/outcome-text.ts';
+import { ignoreSetting } from '../evidence/proof-outcome.ts';
 import type { SearchEntry } from './search-entry.ts';
 
 export const UNTESTED_TITLE = 'Not tested by experiments';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { leadingVerdict } from '../../reports/analysis/headline.ts';
-import { ignoreSetting } from '../../reports/evidence/proof/outcome-text.ts';
-import { briefStatement, withValues } from '../../reports/evidence/proof/statement-text.ts';
+import { ignoreSetting } from '../../reports/evidence/proof-outcome.ts';
+import { briefStatement, withValues } from '../../reports/evidence/statement-text.ts';
 import { evidenceOf } from '../../reports/evidence/select.ts';
 import { evidenceLines } from '../../reports/evidence/text.ts';
 import { htmlReport, markdownReport, textReport } from '../../reports/index.ts';

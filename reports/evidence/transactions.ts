@@ -1,5 +1,5 @@
 /** Groups the calls of programs into SQL transactions. */
-import type { ProgramCall } from '../../../sim/trace/call-log.ts';
+import type { ProgramCall } from '../../sim/trace/call-log.ts';
 
 const BEGIN = /^(?:BEGIN|START)\b/;
 const END = /\b(?:COMMIT|ROLLBACK)\b(?! TO)/;

@@ -1,8 +1,8 @@
 /** Formats the proof of an experiment's finding for the terminal, in about 14 lines. */
-import type { EvidenceEvent, EvidenceLane, EvidenceProof } from '../../../sim/run/evidence.ts';
-import { shorten } from '../../base/shorten.ts';
-import { wrap } from '../../base/wrap.ts';
-import { locationOf } from '../excerpts.ts';
+import type { EvidenceEvent, EvidenceLane, EvidenceProof } from '../../sim/run/evidence.ts';
+import { shorten } from '../base/shorten.ts';
+import { wrap } from '../base/wrap.ts';
+import { locationOf } from './excerpts.ts';
 import {
   capitalised,
   COMBINATION_NOTE,
@@ -11,7 +11,7 @@ import {
   isOnlyCombination,
   senderText,
   VALUE_LABELS,
-} from './outcome-text.ts';
+} from './proof-outcome.ts';
 import { briefStatement, briefValues } from './statement-text.ts';
 
 type Block = readonly [label: string, lines: readonly string[]];

@@ -1,10 +1,10 @@
 /** Assigns the calls of an experiment to its requests and to background work, and leaves out idle polling. */
-import { NEVER, type Micros } from '../../../sim/base/time.ts';
-import type { EvidenceLane } from '../../../sim/run/evidence.ts';
-import type { ProgramCall } from '../../../sim/trace/call-log.ts';
-import type { ExperimentEvidence } from '../../../sim/world/experiment.ts';
-import { formatRequest } from '../../analysis/operation-text.ts';
-import { endOf, hasFailed, indexBy, isRead, isWrite, objectOf, textOf, type CallGraph } from '../call-graph.ts';
+import { NEVER, type Micros } from '../../sim/base/time.ts';
+import type { EvidenceLane } from '../../sim/run/evidence.ts';
+import type { ProgramCall } from '../../sim/trace/call-log.ts';
+import type { ExperimentEvidence } from '../../sim/world/experiment.ts';
+import { formatRequest } from '../analysis/operation-text.ts';
+import { endOf, hasFailed, indexBy, isRead, isWrite, objectOf, textOf, type CallGraph } from './call-graph.ts';
 import { isControl, transactionsOf } from './transactions.ts';
 
 export interface Lane extends EvidenceLane {

@@ -1,5 +1,5 @@
 /** Makes the statements of a proof readable: values replace placeholders, and long lists of columns are cut first. */
-import { shorten } from '../../base/shorten.ts';
+import { shorten } from '../base/shorten.ts';
 
 const LITERAL = String.raw`'(?:[^']|'')*'`;
 const PARAMETER = new RegExp(String.raw`\$(\d+) = (${LITERAL}|[^,']*)(?:, |$)`, 'gy');

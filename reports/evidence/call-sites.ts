@@ -1,8 +1,8 @@
 /** Finds the line of the application that issued a call, as opposed to a wrapper through which many calls pass. */
-import type { EvidenceFrame } from '../../../sim/run/evidence.ts';
-import type { ProgramCall } from '../../../sim/trace/call-log.ts';
-import { framesOf } from '../call-events.ts';
-import type { CallGraph } from '../call-graph.ts';
+import type { EvidenceFrame } from '../../sim/run/evidence.ts';
+import type { ProgramCall } from '../../sim/trace/call-log.ts';
+import { framesOf } from './call-events.ts';
+import type { CallGraph } from './call-graph.ts';
 
 /**
  * Returns a function that gives the frames of a call, with the most specific first. That is the innermost of the user's

@@ -1,9 +1,9 @@
 /** Finds the calls that explain a stale cache: the write to the source, and those that touch the stale entry. */
-import type { EvidenceMark } from '../../../sim/run/evidence.ts';
-import type { ProgramCall } from '../../../sim/trace/call-log.ts';
-import type { ExperimentEvidence } from '../../../sim/world/experiment.ts';
-import { hasFailed, isRead, isWrite, objectOf } from '../call-graph.ts';
-import type { Lane } from './lanes.ts';
+import type { EvidenceMark } from '../../sim/run/evidence.ts';
+import type { ProgramCall } from '../../sim/trace/call-log.ts';
+import type { ExperimentEvidence } from '../../sim/world/experiment.ts';
+import { hasFailed, isRead, isWrite, objectOf } from './call-graph.ts';
+import type { Lane } from './proof-lanes.ts';
 
 const REMOVAL = /^(?:H?DEL|UNLINK)\b/;
 

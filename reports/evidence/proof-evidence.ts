@@ -1,16 +1,16 @@
 /** Builds the evidence of an experiment's finding from the call log of its proof. It needs no further run. */
-import type { Evidence, EvidenceEvent, EvidenceMark } from '../../../sim/run/evidence.ts';
-import type { RunResult } from '../../../sim/run/result.ts';
-import type { ProgramCall } from '../../../sim/trace/call-log.ts';
-import type { ExperimentCall, ExperimentEvidence } from '../../../sim/world/experiment.ts';
-import { formatRequest, formatResponse } from '../../analysis/operation-text.ts';
-import { oneLine, waitText } from '../../services/request-text.ts';
-import { callEvent, failureOf } from '../call-events.ts';
-import { CallGraph, hasFailed, isWrite, objectOf, textOf } from '../call-graph.ts';
-import { accountOf, isSameSite, repeatedWrites, skippedWrites, stepName } from './account.ts';
-import { cacheMarks } from './cache-calls.ts';
+import type { Evidence, EvidenceEvent, EvidenceMark } from '../../sim/run/evidence.ts';
+import type { RunResult } from '../../sim/run/result.ts';
+import type { ProgramCall } from '../../sim/trace/call-log.ts';
+import type { ExperimentCall, ExperimentEvidence } from '../../sim/world/experiment.ts';
+import { formatRequest, formatResponse } from '../analysis/operation-text.ts';
+import { oneLine, waitText } from '../services/request-text.ts';
+import { callEvent, failureOf } from './call-events.ts';
+import { CallGraph, hasFailed, isWrite, objectOf, textOf } from './call-graph.ts';
+import { accountOf, isSameSite, repeatedWrites, skippedWrites, stepName } from './proof-account.ts';
+import { cacheMarks } from './proof-cache-calls.ts';
 import { callSites } from './call-sites.ts';
-import { endOfExperiment, lanesOf, type Lane } from './lanes.ts';
+import { endOfExperiment, lanesOf, type Lane } from './proof-lanes.ts';
 import { briefResult, withValues } from './statement-text.ts';
 import { isControl } from './transactions.ts';
 

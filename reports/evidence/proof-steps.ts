@@ -1,12 +1,12 @@
 /** Numbers the requests and the marked calls of a proof, so that the space-time diagram can point at them. */
-import type { EvidenceEvent } from '../../../sim/run/evidence.ts';
-import type { Step } from '../../../sim/run/report-step.ts';
-import type { RunResult } from '../../../sim/run/result.ts';
-import type { TraceData } from '../../../sim/trace/trace.ts';
-import { headline } from '../../analysis/headline.ts';
-import { readerOf } from '../../analysis/trace-reader.ts';
-import { shorten } from '../../base/shorten.ts';
-import { rowOn } from '../../steps/context.ts';
+import type { EvidenceEvent } from '../../sim/run/evidence.ts';
+import type { Step } from '../../sim/run/report-step.ts';
+import type { RunResult } from '../../sim/run/result.ts';
+import type { TraceData } from '../../sim/trace/trace.ts';
+import { headline } from '../analysis/headline.ts';
+import { readerOf } from '../analysis/trace-reader.ts';
+import { shorten } from '../base/shorten.ts';
+import { rowOn } from '../steps/context.ts';
 
 const MAX_STEPS = 12;
 const TEXT_WIDTH = 80;
