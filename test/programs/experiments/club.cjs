@@ -1,0 +1,134 @@
+// A club whose routes have silent bugs, unless FIXED is set. The routes after "Intended" must never fail a search.
+const { randomBytes } = require('node:crypto');
+const http = require('node:http');
+const Redis = require('ioredis');
+const { Pool } = require('pg');
+
+const isFixed = process.env.FIXED === '1';
+const pool = new Pool({ host: 'db', user: 'postgres' }).on('error', () => {});
+pool.on('connect', (client) => client.on('error', () => {}));
+const redis = new Redis({ host: 'cache' }).on('error', () => {});
+const firstRow =
+  (client) =>
+  async (text, ...values) =>
+    (await client.query(text, values)).rows[0];
+const sql = firstRow(pool);
+const lock = isFixed ? 'for update' : '';
+const reject = (status) => Promise.reject(Object.assign(new Error('rejected'), { status }));
+const pay = (body, key) =>
+  fetch('http://bank/debits', {
+    method: 'POST',
+    body: JSON.stringify(body),
+    headers: key && { 'idempotency-key': key },
+  });
+
+async function atomically(work) {
+  const client = await pool.connect();
+  try {
+    await client.query('begin');
+    const result = await work(firstRow(client));
+    await client.query('commit');
+    client.release();
+    return result;
+  } catch (error) {
+    client.release(true);
+    throw error;
+  }
+}
+
+const tickets = new Set();
+const titles = new Map();
+
+const routes = {
+  'POST /members': ({ body }) => sql('insert into members (name) values ($1) returning id', body.name),
+  'POST /rooms': ({ body }) => sql('insert into rooms (seats) values ($1) returning id', body.seats),
+  'POST /rewards': ({ me }) =>
+    atomically(async (tx) => {
+      const { points } = await tx(`select points from members where id = $1 ${lock}`, me);
+      await tx('update members set points = $2 where id = $1', me, points + 5);
+    }),
+  'POST /spendings': ({ me, body }) =>
+    atomically(async (tx) => {
+      if ((await tx(`select points from members where id = $1 ${lock}`, me)).points < body.points) await reject(409);
+      await tx('update members set points = points - $2 where id = $1', me, body.points);
+    }),
+  'POST /rooms/:id/places': ({ id }) =>
+    atomically(async (tx) => {
+      const { seats } = await tx(`select seats from rooms where id = $1 ${lock}`, id);
+      if ((await tx('select count(*)::int from places where room = $1', id)).count >= seats) await reject(409);
+      await tx('insert into places (room, code) values ($1, $2)', id, randomBytes(6).toString('hex'));
+    }),
+  'POST /rooms/:id/key': ({ id, me }) =>
+    atomically(async (tx) => {
+      if ((await tx(`select keyholder from rooms where id = $1 ${lock}`, id)).keyholder) await reject(409);
+      await tx('update rooms set keyholder = $2 where id = $1', id, me);
+    }),
+  'POST /rooms/:id/chairs'({ id, me }) {
+    const buy = async (run) => {
+      await run('update members set points = points - 1 where id = $1', me);
+      await run('update rooms set seats = seats + 1 where id = $1', id);
+    };
+    return isFixed ? atomically(buy) : buy(sql);
+  },
+  'POST /fines': () => sql('insert into fines (amount) values (7) returning id'),
+  'POST /fines/:id/waive': async ({ id }) =>
+    (await sql(`update fines set status = 'waived' where id = $1 and status = 'open' returning id`, id)) ?? reject(409),
+  async 'PUT /rooms/:id'({ id, body }) {
+    await sql('update rooms set title = $2 where id = $1', id, body.title);
+  },
+  async 'GET /rooms/:id'({ id }) {
+    const { visits } = await sql('update rooms set visits = visits + 1 where id = $1 returning visits', id);
+    const cached = await redis.get(`room:${id}`);
+    if (cached) return { ...JSON.parse(cached), visits, isCached: true };
+    const room = await sql('select title from rooms where id = $1', id);
+    await redis.set(`room:${id}`, JSON.stringify(room), 'EX', isFixed ? 30 : 7200);
+    return { ...room, visits, isCached: false };
+  },
+  async 'GET /rooms/:id/title'({ id }) {
+    if (!titles.has(id) && isFixed) setTimeout(() => titles.delete(id), 60_000);
+    if (!titles.has(id)) titles.set(id, await sql('select id, title from rooms where id = $1', id));
+    return titles.get(id);
+  },
+
+  // Intended.
+  async 'PUT /name'({ me, body }) {
+    await sql('update members set name = $2 where id = $1', me, body.name);
+    await sql('insert into change_log (what) values ($1)', 'name').catch(() => {});
+    await sql('insert into notes (body) values ($1)', 'renamed').catch(() => {});
+    await sql('update members set seen_at = now() where id = $1', me).catch(() => {});
+    await redis.set(`renamed:${me}`, 'yes', 'EX', 60).catch(() => {});
+  },
+  async 'POST /tickets'({ body }) {
+    if (tickets.has(body.number)) await reject(409);
+    tickets.add(body.number);
+    await sql('insert into notes (body) values ($1)', body.number);
+  },
+};
+
+/** Collects the open fines. The corrected version claims each one first. */
+async function collect() {
+  const fine = await sql(`select * from fines where status in ('open', 'due') order by id limit 1`);
+  if (fine === undefined) return;
+  const claim = `update fines set status = 'due', tries = tries + 1 where id = $1 and status <> 'waived' returning id`;
+  if (isFixed && !(await sql(claim, fine.id))) return;
+  await pay({ amount: fine.amount }, isFixed ? `fine-${fine.id}` : undefined);
+  await sql(`update fines set status = 'paid' where id = $1`, fine.id);
+}
+
+const poll = () => setTimeout(() => collect().then(poll, poll), 2000);
+if (process.argv[2] === 'collector') poll();
+else
+  http
+    .createServer(async (request, response) => {
+      const text = Buffer.concat(await request.toArray()).toString();
+      const route = routes[`${request.method} ${request.url.replace(/\d+/, ':id')}`] ?? (() => reject(404));
+      const me = request.headers.authorization?.slice(7);
+      try {
+        response.end(
+          JSON.stringify((await route({ me, id: /\d+/.exec(request.url)?.[0], body: text && JSON.parse(text) })) ?? {}),
+        );
+      } catch (error) {
+        response.writeHead(error.status ?? 503).end('{}');
+      }
+    })
+    .listen(3000);

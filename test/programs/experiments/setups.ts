@@ -1,0 +1,29 @@
+/** The machines of experiments.test.ts. */
+import { httpLoad, httpStub, postgres, redis } from '../../../programs/index.ts';
+
+const login = [{ request: 'POST /members', body: { name: 'Ada' }, capture: { token: 'id' } }];
+const steps = [
+  { request: 'POST /rooms', body: { seats: 90 }, capture: { room: 'id' } },
+  { request: 'GET /rooms/{{room}}' },
+  { request: 'GET /rooms/{{room}}/title' },
+  { request: 'PUT /rooms/{{room}}', body: { title: 'Hall {{unique}}' } },
+];
+
+const clubWith = (env, defaultChecks) => () => ({
+  programs: {
+    db: postgres({ migrations: 'schema.sql' }),
+    cache: redis(),
+    bank: httpStub({ responses: { 'POST /debits': {} } }),
+    api: { main: 'club.cjs', env },
+    collector: { main: 'club.cjs', args: ['collector'], env },
+    users: httpLoad({ url: 'http://api:3000', login, steps }),
+  },
+  settings: { defaultChecks },
+});
+
+export const broken = clubWith({}, {});
+export const fixed = clubWith({ FIXED: '1' }, {});
+export const ignoring = clubWith({}, { ignore: ['members.points'], caches: false, partialWrites: false });
+export const stateless = () => ({
+  programs: { api: { main: '../writes/page.mjs' }, users: httpLoad({ url: 'http://api:3000', steps }) },
+});
