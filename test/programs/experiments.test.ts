@@ -15,6 +15,7 @@ const sequences = Object.entries({
   'POST /rooms/{id}/chairs': [{ request: 'POST /rooms/{{room}}/chairs' }],
   'POST /fines': [{ request: 'POST /fines' }],
   'POST /fines/{id}/waive': [fine, { request: 'POST /fines/{{fine}}/waive' }],
+  'GET /changes': [{ request: 'GET /changes' }],
   'PUT /name': [{ request: 'PUT /name', body: { name: '{{new.grace}}' } }],
   'POST /tickets': [{ request: 'POST /tickets', body: { number: '{{new.abcdef}}' } }],
 }).map(([route, steps]) => ({ route, steps }));

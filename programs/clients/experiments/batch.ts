@@ -12,6 +12,10 @@ import { ignoring } from './rules.ts';
 const SUSPECTS_PER_CAUSE = 2;
 const MAX_LOGINS = 4;
 
+/** One setting hides all harmless differences in the same data, so they are one warning. */
+const causeOf = ({ cause, excuse, evidence: { ignore } }: Finding): string =>
+  excuse === undefined || ignore.length === 0 ? cause : `${ignore[0]} differs`;
+
 export class Batch {
   readonly lab: Lab;
   readonly tested = new Set<string>();
@@ -38,7 +42,9 @@ export class Batch {
   }
 
   /** Whether further suspects with this cause would add nothing. */
-  hasEnough({ cause, excuse }: Finding): boolean {
+  hasEnough(finding: Finding): boolean {
+    const { excuse } = finding;
+    const cause = causeOf(finding);
     const alike = this.suspects.filter(
       (one) => one.cause === cause && (one.isHarmless ?? false) === (excuse !== undefined),
     );
@@ -46,13 +52,14 @@ export class Batch {
   }
 
   report(one: Case, finding: Finding): void {
-    const { cause, sentence, excuse, evidence } = finding;
+    const { sentence, excuse, evidence } = finding;
+    const cause = causeOf(finding);
     const isHarmless = excuse === undefined ? undefined : true;
     if (this.isIgnored(finding) || this.hasEnough(finding)) return;
     this.suspects.push({
       oracle: one.oracle,
       cause,
-      route: one.script.routes[0] as string,
+      route: finding.route ?? (one.script.routes[0] as string),
       message: excuse === undefined ? sentence : `${sentence} (${excuse})`,
       ...(isHarmless && { isHarmless }),
       ignore: evidence.ignore,

@@ -10,15 +10,14 @@ import { SECOND } from '../sessions/session.ts';
 import type { Task } from '../sessions/task.ts';
 import { jsonOf, textOf } from '../sessions/template.ts';
 import type { GatedCall } from '../steps/gate-types.ts';
-import type { Batch } from './batch.ts';
-import { addressOf, isEffect, tableOf } from './calls.ts';
+import { tableOf } from './calls.ts';
 import { evidenceOf, requestOf, shortened, type Finding } from './findings.ts';
-import { holdFor, preempt } from './interleave.ts';
+import { preempt } from './interleave.ts';
 import { isOk, type Acted, type Execution, type Lab } from './lab.ts';
 import { cellsOf } from './outcomes.ts';
-import { NoVerdict, type Case, type Job, type Script } from './plan.ts';
+import type { Case } from './plan.ts';
 import { excuseOf, SHORT_LIFE } from './rules.ts';
-import { aimed, needsFirst, numbersOf, swapped, withFreshValues, withNumber } from './scripts.ts';
+import { shapeOf } from './scripts.ts';
 
 const MAX_KEYS = 6;
 const MAX_FIELDS = 5;
@@ -53,7 +52,7 @@ export const keysReadBy = (lab: Lab, { calls }: Reading): string[] => [
 export const evict = (lab: Lab, key: string): Micros | undefined =>
   lab.stores.flatMap((store) => store.evict?.([key]) ?? [])[0];
 
-const cacheKeysOf = (lab: Lab, read: Reading): string[] =>
+export const cacheKeysOf = (lab: Lab, read: Reading): string[] =>
   keysReadBy(lab, read).filter((key) => !lab.habits.notCaches.includes(tableOf(key)));
 
 const fieldsOf = ({ exchange }: Reading): ReadonlyMap<string, unknown> =>
@@ -120,8 +119,13 @@ export function* checkCache(lab: Lab, one: Case): Task<CacheExecution> {
   const { script, at, isCold, cachedIn, isSpread } = one;
   const execution = yield* lab.execute(
     function* (): Task<Acted & { readonly warmUp: Reading }> {
-      const warmUp = yield* reading(lab, script.read as SequenceStep, Number(isSpread === true));
-      for (const key of isCold === true ? cacheKeysOf(lab, warmUp) : []) evict(lab, key);
+      const read = (): Task<Reading> => reading(lab, script.read as SequenceStep, Number(isSpread === true));
+      let warmUp = yield* read();
+      // The preparation may have filled the cache, and left it stale.
+      const isFilled = script.setup.some((step) => shapeOf(step) === shapeOf(script.read as SequenceStep));
+      if (isFilled && cachedIn !== undefined) yield* lab.restart(cachedIn);
+      for (const key of isCold === true || isFilled ? cacheKeysOf(lab, warmUp) : []) evict(lab, key);
+      if (isFilled && isCold !== true) warmUp = yield* read();
       lab.gate.calls.length = 0;
       if (at !== undefined) return { ...(yield* preempt(lab, one)), warmUp };
       return { exchanges: [yield* lab.send(script.a)], warmUp };
@@ -136,24 +140,22 @@ export function* checkCache(lab: Lab, one: Case): Task<CacheExecution> {
   return { ...execution, finding: staleness && describe(one, execution, execution.warmUp, staleness) };
 }
 
+function diagnose({ script, at, isCold }: Case): keyof typeof REMEDIES {
+  if (at === undefined) return 'missing invalidation';
+  if (isCold === true) return 'stale fill';
+  return JSON.stringify(script.b) === JSON.stringify(script.read) ? 'early invalidation' : 'cache writes out of order';
+}
+
 function describe(
   one: Case,
   execution: Execution,
   warmUp: Reading,
   { cache, timeLeft, cached, cells }: Staleness,
 ): Finding {
-  const { script, at, isCold } = one;
+  const { script, at } = one;
   const { table: route, column, actual, expected } = cells[0] as DifferingCell;
   const [a, b] = script.routes;
-  const isRead = JSON.stringify(script.b) === JSON.stringify(script.read);
-  const diagnosis =
-    at === undefined
-      ? 'missing invalidation'
-      : isCold
-        ? 'stale fill'
-        : isRead
-          ? 'early invalidation'
-          : 'cache writes out of order';
+  const diagnosis = diagnose(one);
   const order = at === undefined ? `after ${a}` : `after ${b} during ${a}`;
   const life = Number.isFinite(timeLeft) ? `for ${Math.round(timeLeft / SECOND)} s` : 'without expiry';
   const evidence = evidenceOf(one, execution);
@@ -180,63 +182,4 @@ function describe(
       ignore: [cache],
     },
   };
-}
-
-/** Sends a write after a cached read, during one, and around one. */
-export function* searchCaches(batch: Batch, { x, y, cachedIn }: Job & { kind: 'cache' }): Task {
-  const { lab } = batch;
-  const aim = aimed(x, y);
-  const script: Script = { ...aim, read: aim.b as SequenceStep };
-  if (needsFirst(script) || !(yield* lab.prepare(script))) return;
-  const isSpread = lab.hasInstances(script.a);
-  const { b: _, ...write } = script;
-  const isStale = function* (one: Case): Task<boolean> {
-    const { finding } = yield* checkCache(lab, one);
-    if (finding !== undefined) batch.report(one, finding);
-    return finding !== undefined;
-  };
-  const plain: Case = { oracle: 'cache', script: write, isSpread, ...(cachedIn !== undefined && { cachedIn }) };
-  const sequential = yield* checkCache(lab, plain);
-  if (!isOk(sequential.exchanges[0])) throw new NoVerdict('it did not succeed again');
-  if (sequential.finding !== undefined) return batch.report(plain, sequential.finding);
-  if (cachedIn !== undefined) return;
-  const held = { oracle: 'cache', action: 'hold', isSpread, patience: holdFor(sequential.exchanges[0]) } as const;
-  const fills = (calls: readonly GatedCall[]): GatedCall[] =>
-    calls.filter(
-      (call) =>
-        lab.isToKeys(call) &&
-        isEffect(call) &&
-        call.access.writes.some((key) => !lab.habits.notCaches.includes(tableOf(key))),
-    );
-  const { cold } = yield* lab.execute(function* () {
-    for (const key of cacheKeysOf(lab, yield* reading(lab, script.read as SequenceStep))) evict(lab, key);
-    return { exchanges: [], cold: yield* reading(lab, script.read as SequenceStep) };
-  }, 0);
-  const { calls } = sequential;
-  const touches = fills(calls);
-  const afterTouch = touches.length === 0 ? [] : calls.slice(calls.indexOf(touches[0] as GatedCall) + 1);
-  const other = withFreshValues(
-    numbersOf(x.step).reduce((step, field) => withNumber(step, field, field.value + 1), x.step),
-    x.setup,
-    1,
-  );
-  const cases: Case[] = [
-    ...afterTouch
-      .filter((call) => isEffect(call) && !lab.isToKeys(call))
-      .map((call) => ({ ...held, script, at: addressOf(call, calls) })),
-    ...fills(cold.calls).map((call) => ({
-      ...held,
-      script: swapped(script),
-      at: addressOf(call, cold.calls),
-      isCold: true,
-    })),
-    ...touches
-      .filter(({ name }) => !/^(DEL|UNLINK)/.test(name))
-      .map((call) => ({
-        ...held,
-        script: { ...script, b: other, routes: [x.route, x.route] },
-        at: addressOf(call, calls),
-      })),
-  ];
-  for (const one of cases.slice(0, MAX_KEYS)) if (yield* isStale(one)) return;
 }

@@ -12,8 +12,8 @@ import { startTask, type Task } from '../sessions/task.ts';
 import { gateOf } from '../steps/gate.ts';
 import type { Gate } from '../steps/gate-types.ts';
 import { Batch } from './batch.ts';
-import { searchCaches } from './caches.ts';
-import { searchFaults } from './faults.ts';
+import { searchCaches } from './cache-search.ts';
+import { searchFaults } from './fault-search.ts';
 import { Lab } from './lab.ts';
 import { operationsOf } from './operations.ts';
 import type { Case, Habits, Job } from './plan.ts';
@@ -43,7 +43,7 @@ interface Plan {
   readonly case?: Case;
 }
 
-const NO_HABITS: Habits = { idle: [], volatile: [], read: [], notCaches: [], quiet: {} };
+const NO_HABITS: Habits = { idle: [], volatile: [], read: [], notCaches: [], quiet: {}, timers: {} };
 const START_UP: Micros = 300 * SECOND;
 /** Workers and consumers may be ready later than the service that the load calls. */
 const WARM_UP: Micros = 5 * SECOND;

@@ -7,18 +7,17 @@ import { listed } from '../../os/protocols/decoder.ts';
 import { SECOND } from '../sessions/session.ts';
 import type { Task } from '../sessions/task.ts';
 import type { GateAction, GatedCall } from '../steps/gate-types.ts';
-import type { Batch } from './batch.ts';
 import { addressOf, callAt, isEffect } from './calls.ts';
 import { cellText, differingCells, evidenceOf, ignoreNamesOf, statusesOf, type Finding } from './findings.ts';
-import { alone, backgroundOf, trapAt } from './interleave.ts';
+import { alone, backgroundOf, inTurn, trapAt } from './interleave.ts';
 import { isOk, type Acted, type Execution, type Lab } from './lab.ts';
-import { isNew, NOTHING, type Comparison, type Difference, type Fact, type Outcome } from './outcomes.ts';
-import { NoVerdict, type CallAddress, type Case, type Operation, type Script } from './plan.ts';
+import { isNew, NOTHING, type Comparison, type Difference, type Fact, type Omits, type Outcome } from './outcomes.ts';
+import { NoVerdict, type CallAddress, type Case, type Script } from './plan.ts';
 import { unrepeatable } from './races.ts';
 import * as rules from './rules.ts';
 
 /** The time to recover: for a client's retries, for a job whose worker has died, and for a periodic repair. */
-const RECOVERY = { request: 12 * SECOND, job: 70 * SECOND, repair: 330 * SECOND };
+export const RECOVERY = { request: 12 * SECOND, job: 70 * SECOND, repair: 330 * SECOND };
 const MAX_POINTS = 12;
 
 const FAILED = /fail|cancel|error|declin|reject|abort|revers|refund|void/i;
@@ -33,12 +32,19 @@ const ACTIONS: Readonly<Record<string, string>> = {
 
 const REMEDIES = {
   'repeated call': 'Send an idempotency key that is the same in every attempt, such as the id of the order.',
+  'repeated request':
+    'The request is idempotent only while nothing fails. Store its idempotency key under a unique constraint, in the same transaction as its effect.',
   'repeated effect':
     'Make the work idempotent: record its id under a unique constraint, in the same transaction as its effect.',
   'lost effect':
     'Use an outbox: record the pending work in the transaction of the first write, and let a job retry it until it has succeeded.',
   'partial write': 'Make the writes in one transaction.',
 };
+
+export interface FaultFinding extends Finding {
+  /** Whether an effect is missing, so that more time might help. */
+  readonly isIncomplete: boolean;
+}
 
 export interface FaultExecution extends Execution {
   /** The outcome before the client has retried a request that failed and left changes. */
@@ -64,6 +70,10 @@ export const withFault = (lab: Lab, { script, action, at, patience = 0 }: Case):
 export class FaultReferences {
   /** The first has ended as soon as it was quiet. The others have waited as long as an execution with a fault. */
   readonly executions: Execution[] = [];
+  /** What happens in that time without the request. */
+  private readonly untouched: Outcome[] = [NOTHING];
+  /** Whether the request has its effects once if it is sent twice, as with an idempotency key. */
+  private isIdempotent = false;
   private readonly lab: Lab;
   private readonly script: Script;
   private readonly comparison: Comparison;
@@ -89,27 +99,40 @@ export class FaultReferences {
     else this.comparison.learn(first, execution);
   }
 
-  /** Allows for what time alone changes, and for what a program writes whenever it starts. */
-  *collectLate({ action, at, patience = 0 }: Case): Task {
+  /** Call it once the generated columns are known. */
+  *checkIdempotence(): Task {
+    const twice = yield* inTurn(this.lab, { ...this.script, b: 'same' });
+    this.isIdempotent = this.comparison.matches(twice, [this.first], rules.omitsOf([rules.LOG_TABLE, rules.TIMESTAMP]));
+  }
+
+  /** Allows for what time alone changes, and if it `restarts` for what a program writes whenever it starts. */
+  *collectLate({ action, at, patience = 0 }: Case, restarts: boolean): Task {
     const { lab, script } = this;
     const late = yield* lab.execute(function* () {
       const exchanges = [yield* lab.send(script.a)];
       yield* lab.settle(lab.quietAfter(script.a));
-      if (action === 'kill') lab.gate.restart((at as CallAddress).component);
+      if (restarts && action === 'kill') lab.gate.restart((at as CallAddress).component);
       yield* lab.sleep(patience);
       yield* lab.awaitPrograms();
       return { exchanges };
     }, lab.quietAfter(script.a));
     if (isOk(late.exchanges[0])) this.executions.push(late);
+    if (lab.habits.idle.length === 0) return;
+    const waiting = function* (): Task<Acted> {
+      yield* lab.sleep(patience);
+      return { exchanges: [] };
+    };
+    this.untouched.push(yield* lab.execute(waiting, lab.quietAfter(script.a)));
   }
 
   /** A request with one effect can go wrong only by repeating it, and its last effect leaves nothing to interrupt. */
   cases(kills: boolean): Case[] {
     const { script, first } = this;
     const background = backgroundOf(first);
-    const effects = first.calls.filter(isEffect).slice(0, MAX_POINTS);
+    const effects = (script.a.isTimed ? background : first.calls).filter(isEffect).slice(0, MAX_POINTS);
     const direct = effects.filter(({ isToProgram }) => !isToProgram);
-    const patience = background.length > 0 ? RECOVERY.job : RECOVERY.request;
+    const delay = script.a.isTimed ? this.lab.quietAfter(script.a) : 0;
+    const patience = delay + (background.length > 0 ? RECOVERY.job : RECOVERY.request);
     return effects.flatMap((call) => {
       const isLast = direct.findLast(({ from }) => from === call.from) === call;
       const isFinal = background.length === 0 ? call === direct.at(-1) : isLast && !background.includes(call);
@@ -127,39 +150,50 @@ export class FaultReferences {
     });
   }
 
-  judge(faulty: Case, execution: FaultExecution): (Finding & { readonly isIncomplete: boolean }) | undefined {
+  judge(faulty: Case, execution: FaultExecution): FaultFinding | undefined {
     const { comparison, executions, first } = this;
-    const outcome = execution.beforeRetry ?? execution;
-    const isAcknowledged = isOk(execution.exchanges[0]);
-    const allowed: Outcome[] = isAcknowledged ? executions : [...executions, NOTHING];
-    if (comparison.matches(outcome, allowed)) return undefined;
+    const { beforeRetry } = execution;
     const point = callAt(faulty.at as CallAddress, first.calls);
+    const outcome = beforeRetry ?? execution;
     const leniencies = this.leniencies(outcome, point);
     const omits = rules.omitsOf(leniencies);
+    const isRetried = beforeRetry !== undefined && comparison.matches(execution, executions, omits);
+    const allowed = isOk(execution.exchanges[0]) ? executions : [...executions, ...this.untouched];
     const lenient = rules.neededRules(leniencies, (some) => comparison.matches(outcome, allowed, some));
-    const isRetried = execution.beforeRetry !== undefined && comparison.matches(execution, executions, omits);
+    const isComplete = beforeRetry !== undefined && comparison.matches(beforeRetry, [first], omits);
+    if (this.isIdempotent && isComplete && !isRetried) return this.describe(faulty, execution, execution, omits);
+    // A job is expected to count its attempts.
+    if (lenient?.every((rule) => rule === rules.ATTEMPT_COUNT)) return undefined;
     const excuses = lenient ?? (isRetried ? [RETRY] : this.recordsFailure(outcome, omits) ? [RECORDED] : undefined);
-    const shown = lenient === undefined ? omits : undefined;
-    const [nearest] = comparison.byDistance(outcome, executions, shown);
-    const difference = comparison.differenceOf(outcome, nearest as Outcome, shown);
-    const cells = differingCells(comparison, outcome, [nearest as Outcome], shown);
-    const diagnosis = this.diagnose(difference, execution, point);
+    const finding = this.describe(faulty, execution, outcome, lenient ? rules.ATTEMPT_COUNT.omits : omits);
+    return { ...finding, excuse: excuses && rules.excuseOf(excuses) };
+  }
+
+  /** `outcome` is the execution's own, or that before its retry. */
+  private describe(faulty: Case, execution: FaultExecution, outcome: Outcome, omits: Omits): FaultFinding {
+    const { comparison, executions, first } = this;
+    const point = callAt(faulty.at as CallAddress, first.calls);
+    const nearest = comparison.byDistance(outcome, executions, omits)[0] as Outcome;
+    const difference = comparison.differenceOf(outcome, nearest, omits);
+    const cells = differingCells(comparison, outcome, [nearest], omits);
+    const isRetry = execution.beforeRetry !== undefined && outcome === execution;
+    const diagnosis = isRetry ? 'repeated request' : this.diagnose(difference, execution, point);
     const isRepeated = diagnosis.startsWith('repeated');
     const cell = cells.find(({ table }) => isRepeated && table === repeatedOf(difference)?.change.table) ?? cells[0];
     const { name, component } = faulty.at as CallAddress;
     const [route] = faulty.script.routes;
     const isWorker = point !== undefined && point.from !== first.calls[0]?.from && backgroundOf(first).includes(point);
+    const isAcknowledged = isOk(execution.exchanges[0]);
     const [status] = statusesOf(execution);
     const told = isAcknowledged ? `got ${status}` : status === 0 ? 'got no response' : `failed with ${status}`;
-    const changed = listed(comparison.factsOf(outcome, shown).map(({ change }) => change.table));
+    const changed = listed(comparison.factsOf(outcome, omits).map(({ change }) => change.table));
     const left = isAcknowledged || isRepeated ? '' : `, after it had changed ${changed}`;
-    const fault = `${name} from ${component} ${ACTIONS[faulty.action as string]}`;
+    const fault = `${name} from ${component} ${ACTIONS[faulty.action as string]}${isRetry ? ', and was retried' : left}`;
     return {
       cause: isRepeated
         ? `${isWorker ? component : route} repeats its effect on ${cell?.table}`
         : `${isWorker ? `the job of ${route}` : route} is left incomplete`,
-      sentence: `${route} ${told} when ${fault}${left}: ${cell && cellText(cell, 'without the fault')}`,
-      excuse: excuses && rules.excuseOf(excuses),
+      sentence: `${route} ${told} when ${fault}: ${cell && cellText(cell, 'without the fault')}`,
       isIncomplete: !isRepeated,
       evidence: {
         ...evidenceOf(faulty, execution),
@@ -198,7 +232,7 @@ export class FaultReferences {
   }
 
   /** A saga or a payment that has failed leaves a row that says so, and undoes its other effects. */
-  private recordsFailure(outcome: Outcome, omits: rules.Leniency['omits']): boolean {
+  private recordsFailure(outcome: Outcome, omits: Omits): boolean {
     const says = ({ cells }: Fact): boolean =>
       [...cells].some(([column, value]) => /stat(us|e)/i.test(column) && FAILED.test(value));
     const facts = this.comparison.factsOf(outcome, omits);
@@ -232,43 +266,8 @@ function repeatedOf({ surplus, missing }: Difference): Fact | undefined {
     facts.filter((one) => isNew(one) && one.change.table === change.table).length;
   const isRecounted = ({ change, column = '', cells }: Fact): boolean =>
     Number.isFinite(Number(cells.get(column))) &&
-    missing.some((one) => one.change.table === change.table && one.change.key === change.key && one.column === column);
+    missing.some(
+      (one) => one.change.table === change.table && one.change.identity === change.identity && one.column === column,
+    );
   return surplus.find((one) => isNew(one) && count(surplus, one) > count(missing, one)) ?? surplus.find(isRecounted);
-}
-
-/** Tries each fault at each effect of a request and of its job. Kills are apart, because a restart is expensive. */
-export function* searchFaults(batch: Batch, { setup, step, route }: Operation, kills: boolean): Task {
-  const { lab } = batch;
-  const script = { setup, a: step, routes: [route] };
-  let references: FaultReferences | undefined;
-  let stage: unknown;
-  let horizons = new Set<Micros | undefined>();
-  const tried = function* (faulty: Case): Task<ReturnType<FaultReferences['judge']>> {
-    const own = references as FaultReferences;
-    const execution = yield* withFault(lab, faulty);
-    const finding = execution.caught && own.judge(faulty, execution);
-    // A restart is expensive, so only the proof of a kill makes the reference for it.
-    if (finding === undefined || finding.excuse !== undefined || kills || horizons.has(faulty.patience)) return finding;
-    horizons.add(faulty.patience);
-    yield* own.collectLate(faulty);
-    return own.judge(faulty, execution);
-  };
-  for (let n = 0; ; n++) {
-    yield* lab.prepare(script);
-    if (references === undefined || stage !== lab.stage) {
-      stage = lab.stage;
-      horizons = new Set();
-      references = new FaultReferences(lab, script, batch.comparison());
-      yield* references.repeat();
-      yield* references.repeat();
-    }
-    const faulty = references.cases(kills)[n];
-    if (faulty === undefined) return;
-    let finding = yield* tried(faulty);
-    // A periodic job may yet repair it.
-    const mayRepair = finding?.isIncomplete === true && finding.excuse === undefined && lab.habits.idle.length > 0;
-    const final = mayRepair ? { ...faulty, patience: RECOVERY.repair } : faulty;
-    if (mayRepair && !batch.hasEnough(finding as Finding)) finding = yield* tried(final);
-    if (finding !== undefined) batch.report(final, finding);
-  }
 }

@@ -9,6 +9,8 @@ import type { Case } from './plan.ts';
 
 export interface Finding {
   readonly cause: string;
+  /** The route at fault, unless it is that of the script's first request. */
+  readonly route?: string;
   readonly sentence: string;
   /** Why the difference is probably harmless. */
   readonly excuse?: string | undefined;
@@ -50,7 +52,7 @@ export function differingCells(
     expected: [...new Set(others.map((facts) => shortened(valueIn(facts))))],
   });
   const placeOf = (fact: Fact): string =>
-    JSON.stringify([fact.change.table, isNew(fact) || fact.change.key, fact.column]);
+    JSON.stringify([fact.change.table, isNew(fact) || fact.change.identity, fact.column]);
   const cells = [...groupBy([...surplus, ...missing], placeOf)].flatMap(([place, [fact, ...rest]]): DifferingCell[] => {
     const { change, column } = fact as Fact;
     const { table, key = '', kind } = change;

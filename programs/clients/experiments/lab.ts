@@ -1,4 +1,5 @@
 /** Prepares the data of a script, saves the state of the services, and runs executions from it. */
+import { groupBy } from '../../../sim/base/collections.ts';
 import type { Micros, World } from '../../../sim/index.ts';
 import { Player, type BuiltRequest } from '../exploration/player.ts';
 import type { SequenceStep } from '../exploration/to-steps.ts';
@@ -11,7 +12,7 @@ import type { Task } from '../sessions/task.ts';
 import { placeholdersIn } from '../sessions/template.ts';
 import type { Gate, GatedCall } from '../steps/gate-types.ts';
 import { digestOf, usesData } from './calls.ts';
-import { NoVerdict, type Habits, type Script } from './plan.ts';
+import { NoVerdict, type Habits, type Script, type Step } from './plan.ts';
 import { shapeOf } from './scripts.ts';
 
 /** The silence after which a request without background work has ended. A stub responds within it. */
@@ -22,6 +23,8 @@ const THROTTLING = { least: 61 * SECOND, most: 16 * 60 * SECOND };
 
 export interface ServiceChange extends Change {
   readonly kind: ServiceState['kind'];
+  /** Like `key`, but the same for an item whose preparation has been repeated. */
+  readonly identity?: string | undefined;
 }
 
 /** What a part of an execution reports. */
@@ -53,13 +56,22 @@ interface Snapshot {
 interface Stage extends Snapshot {
   readonly key: string;
   readonly player: Player;
-  readonly at: Micros;
+  readonly setup: readonly Step[];
+  /** The time from which the data is too old, or a timed job may change it. */
+  readonly expiresAt: Micros;
+  /** The identities of the items that the preparation has created, by table and key. */
+  readonly identities: ReadonlyMap<string, string>;
   readonly requests: Map<SequenceStep, BuiltRequest | undefined>;
   /** Whether a request has got a 429 status even after a pause, so that it is the application's answer. */
   isThrottled: boolean;
 }
 
 export const isOk = (exchange: Exchange | undefined): boolean => exchange !== undefined && succeeded(exchange);
+
+const changesOf = ({ states }: Snapshot): ServiceChange[] =>
+  states.flatMap(([{ kind }, saved]) => saved.changes().map((change) => ({ ...change, kind })));
+
+const itemOf = ({ table, key }: Change): string => `${table} ${key}`;
 
 export class Lab {
   readonly services: readonly Service[];
@@ -68,8 +80,7 @@ export class Lab {
   readonly stores: readonly ServiceState[];
   habits: Habits;
   executions = 0;
-  /** The data that `prepare` has last saved. Executions are comparable while it stays the same. */
-  stage: Stage | undefined;
+  private stage: Stage | undefined;
   private readonly idleByName = new Map<string, boolean>();
   /** The states before the first login and after the last one. */
   private root: Snapshot | undefined;
@@ -102,7 +113,9 @@ export class Lab {
   }
 
   quietAfter(...steps: Script['b'][]): Micros {
-    return Math.max(QUIET, ...steps.map((step) => (typeof step === 'object' && this.habits.quiet[shapeOf(step)]) || 0));
+    const { quiet, timers } = this.habits;
+    const quietOf = (step: Step): Micros => (step.isTimed ? timers[shapeOf(step)]?.[1] : quiet[shapeOf(step)]) ?? 0;
+    return Math.max(QUIET, ...steps.map((step) => (typeof step === 'object' ? quietOf(step) : 0)));
   }
 
   /** Waits until no program has worked for this time. */
@@ -153,6 +166,11 @@ export class Lab {
     return this.kindOf(call) === 'tables';
   }
 
+  /** Returns `most`, or the time until a timed job may change the prepared data if that is less. */
+  timeUntilExpiry(most: Micros): Micros {
+    return Math.max(0, Math.min(most, (this.stage as Stage).expiresAt - this.world.now));
+  }
+
   hasInstances(step: SequenceStep): boolean {
     const { transport, settings } = (this.stage as Stage).player.serviceOf(step).shared;
     const { hostname } = settings.targets[0] as URL;
@@ -168,21 +186,32 @@ export class Lab {
   *prepare(script: Script, pause = 0): Task<boolean> {
     const key = JSON.stringify(script.setup);
     if (!(yield* this.logIn(script))) return false;
-    if (this.stage?.key === key && this.world.now - this.stage.at < MAX_AGE) return true;
+    if (this.stage?.key !== key) {
+      const player = new Player(this.services, [], this.party as Party);
+      yield* this.setUp({ key, setup: script.setup, player }, pause);
+    }
+    return true;
+  }
+
+  private *setUp({ key, setup, player }: Pick<Stage, 'key' | 'setup' | 'player'>, pause = 0): Task {
+    const base = this.base as Snapshot;
+    const identities = new Map<string, string>();
+    let expiresAt = Infinity;
     this.stage = undefined;
-    this.restore(this.base as Snapshot);
-    const player = new Player(this.services, [], this.party as Party);
-    for (const step of script.setup) {
-      let exchange = yield* player.send(step);
-      if (exchange?.status === 429) {
-        yield* this.outlast(exchange);
-        exchange = yield* player.send(step);
-      }
+    this.restore(base);
+    for (const [at, step] of setup.entries()) {
+      const exchange = yield* player.send(step);
+      if (exchange?.status === 429) yield* this.outlast(exchange);
+      if (exchange !== undefined && (exchange.status ?? 429) === 429) yield* player.send(step);
+      expiresAt = Math.min(expiresAt, this.world.now + (this.habits.timers[shapeOf(step)]?.[0] ?? Infinity));
       yield* this.settle(this.quietAfter(step));
+      const created = changesOf(base).filter((one) => one.before === undefined && !identities.has(itemOf(one)));
+      for (const own of groupBy(created, ({ table }) => table).values())
+        for (const [n, change] of own.entries()) identities.set(itemOf(change), `step ${at}, item ${n}`);
     }
     yield* this.sleep(pause);
-    this.stage = { ...this.save(), key, player, at: this.world.now, requests: new Map(), isThrottled: false };
-    return true;
+    expiresAt = Math.min(expiresAt, this.world.now + MAX_AGE);
+    this.stage = { ...this.save(), key, setup, player, expiresAt, identities, requests: new Map(), isThrottled: false };
   }
 
   /** Sends a step's request. It is the same in every execution, unless it `isRebuilt` from the latest responses. */
@@ -196,10 +225,12 @@ export class Lab {
     return exchange;
   }
 
-  /** Restores the prepared data, acts, and waits until all is quiet. */
-  *execute<T extends Acted>(act: () => Task<T>, quiet: Micros): Task<Execution & T> {
-    const stage = this.stage as Stage;
+  /** Restores the prepared data, or prepares it again if it would expire, acts, and waits until all is quiet. */
+  *execute<T extends Acted>(act: () => Task<T>, quiet: Micros, span = 3 * quiet + SECOND): Task<Execution & T> {
     for (let isRepeated = false; ; isRepeated = true) {
+      const isUsed = this.current?.states !== this.stage?.states;
+      if (isUsed && this.world.now + span > (this.stage as Stage).expiresAt) yield* this.setUp(this.stage as Stage);
+      const stage = this.stage as Stage;
       this.restore(stage);
       this.executions++;
       this.gate.calls.length = 0;
@@ -225,12 +256,12 @@ export class Lab {
   /** Returns the calls and changes of the current execution so far. `since` is the date of its start. */
   observe(since: number): Pick<Execution, 'dates' | 'calls' | 'allCalls' | 'changes'> {
     const allCalls = this.gate.calls.filter(usesData);
-    const { states } = this.stage as Stage;
+    const stage = this.stage as Stage;
     return {
       dates: [since, this.date],
       calls: allCalls.filter((call) => this.isWork(call)),
       allCalls,
-      changes: states.flatMap(([{ kind }, saved]) => saved.changes().map((change) => ({ ...change, kind }))),
+      changes: changesOf(stage).map((one) => ({ ...one, identity: stage.identities.get(itemOf(one)) ?? one.key })),
     };
   }
 

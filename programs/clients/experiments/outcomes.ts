@@ -142,11 +142,11 @@ export class Comparison {
   }
 }
 
-export const sizeOf = ({ surplus, missing }: Difference): number => surplus.length + missing.length;
+const sizeOf = ({ surplus, missing }: Difference): number => surplus.length + missing.length;
 
 export const isNew = ({ change }: Fact): boolean => change.before === undefined;
 
-export function identityOf(fact: Fact): string {
-  const { table, key, after } = fact.change;
-  return JSON.stringify([table, isNew(fact) ? '+' : key, after === undefined, [...fact.cells].sort()]);
+function identityOf(fact: Fact): string {
+  const { table, identity, after } = fact.change;
+  return JSON.stringify([table, isNew(fact) ? '+' : identity, after === undefined, [...fact.cells].sort()]);
 }

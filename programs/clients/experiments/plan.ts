@@ -4,21 +4,26 @@ import type { Oracle } from '../../../sim/world/experiment.ts';
 import type { SequenceStep } from '../exploration/to-steps.ts';
 import type { GateAction } from '../steps/gate-types.ts';
 
+export interface Step extends SequenceStep {
+  /** Set if its execution lasts until a timed job has acted on its result, such as the expiry of a reservation. */
+  readonly isTimed?: true;
+}
+
 /** A request, with the steps that prepare its data. */
 export interface Operation {
   readonly route: string;
-  readonly setup: readonly SequenceStep[];
-  readonly step: SequenceStep;
+  readonly setup: readonly Step[];
+  readonly step: Step;
 }
 
 /** The requests of an experiment. The gate acts on `a`. */
 export interface Script {
-  readonly setup: readonly SequenceStep[];
-  readonly a: SequenceStep;
+  readonly setup: readonly Step[];
+  readonly a: Step;
   /** With `same`, the very same request is sent again. */
-  readonly b?: SequenceStep | 'same';
+  readonly b?: Step | 'same';
   /** The request whose response may come from a cache. */
-  readonly read?: SequenceStep;
+  readonly read?: Step;
   /** The routes of `a` and `b`. */
   readonly routes: readonly string[];
 }
@@ -58,6 +63,8 @@ export interface Habits {
   readonly notCaches: readonly string[];
   /** For the shape of each step with background work, the silence after which that work has ended. */
   readonly quiet: Readonly<Record<string, Micros>>;
+  /** For the shape of each step with a timed job, the earliest and the latest time after the step at which it acts. */
+  readonly timers: Readonly<Record<string, readonly [Micros, Micros]>>;
 }
 
 /** A piece of a batch. */

@@ -43,7 +43,8 @@ export function* referencesFor(batch: Batch, one: Case): Task<Judge> {
   if (one.oracle === 'fault') {
     const references = new FaultReferences(lab, one.script, batch.comparison());
     for (const pause of [0, ...PAUSES]) yield* references.repeat(pause);
-    yield* references.collectLate(one);
+    yield* references.checkIdempotence();
+    yield* references.collectLate(one, true);
     return (execution) => references.judge(one, execution);
   }
   const references = new RaceReferences(lab, one.script, batch.comparison(), one.isSpread === true);

@@ -7,18 +7,34 @@ import { alone, inTurn } from './interleave.ts';
 import { isOk, type Execution } from './lab.ts';
 import { NoVerdict, type Operation, type Script } from './plan.ts';
 import { interleaved, RaceReferences } from './races.ts';
-import { aimed, numbersOf, onOwnResources, withFreshValues, withNumber, type NumberField } from './scripts.ts';
+import {
+  aimed,
+  needsFirst,
+  numbersOf,
+  onOwnResources,
+  withFreshValues,
+  withNumber,
+  type NumberField,
+} from './scripts.ts';
 
 /** Limits such as three holds or ten seats are found by repetition, and larger ones by larger amounts. */
 const MAX_REPEATS = 24;
 const MAX_DOUBLINGS = 24;
+const MAX_COMBINATIONS = 9;
 const MAX_FIELDS = { own: 3, setup: 6 };
 
 const acceptsBoth = ({ exchanges }: Execution): boolean => exchanges.every(isOk);
 
+/** Returns versions of a step in which one number is 1. */
+const smallest = (step: SequenceStep): SequenceStep[] =>
+  numbersOf(step)
+    .filter(({ value }) => value > 1)
+    .slice(0, 2)
+    .map((field) => withNumber(step, field, 1));
+
 export class RaceSearch {
   private readonly batch: Batch;
-  /** For each route, the request with an amount that succeeds once but not twice. */
+  /** For each operation, the request with an amount that succeeds once but not twice. */
   private readonly largest = new Map<string, SequenceStep | undefined>();
 
   constructor(batch: Batch) {
@@ -51,14 +67,16 @@ export class RaceSearch {
   *pair(x: Operation, y: Operation): Task {
     const script = aimed(x, y);
     const serial = yield* this.race(script, false, true);
-    if (serial === undefined || !acceptsBoth(serial) || typeof script.b !== 'object') return;
-    if (numbersOf(script.a).length === 0 || numbersOf(script.b).length === 0) return;
-    // Two routes may draw on one balance.
-    const a = yield* this.largestAmount(x);
-    const b = a && (yield* this.largestAmount(y));
-    if (a === undefined || b === undefined) return;
-    const large = aimed({ ...x, step: a }, { ...y, step: b });
-    if (yield* this.isBoundary(large)) yield* this.race(large, false);
+    if (serial === undefined || !acceptsBoth(serial) || needsFirst(script)) return;
+    // Two routes may draw on one balance, or one may lower a limit that the other uses up.
+    const xs = [x.step, yield* this.largestAmount(x), ...smallest(x.step)].filter((one) => one !== undefined);
+    const ys = [y.step, yield* this.largestAmount(y), ...smallest(y.step)].filter((one) => one !== undefined);
+    const scripts = xs.flatMap((a) => ys.map((b) => aimed({ ...x, step: a }, { ...y, step: b })));
+    for (const one of scripts.slice(1, MAX_COMBINATIONS)) {
+      const isEach =
+        (yield* this.isBoundary(one)) && isOk((yield* alone(this.batch.lab, one.b as SequenceStep)).exchanges[0]);
+      if (isEach) return void (yield* this.race(one, false));
+    }
   }
 
   /** Returns the execution of `a` and then `b`, or undefined if the script does not work. */
@@ -158,7 +176,8 @@ export class RaceSearch {
   }
 
   private *largestAmount(x: Operation): Task<SequenceStep | undefined> {
-    if (this.largest.has(x.route)) return this.largest.get(x.route);
+    const key = JSON.stringify(x);
+    if (this.largest.has(key)) return this.largest.get(key);
     let found: SequenceStep | undefined;
     for (const field of numbersOf(x.step).slice(0, MAX_FIELDS.own)) {
       const step = yield* this.doubled(x, field);
@@ -166,7 +185,7 @@ export class RaceSearch {
       found = step;
       break;
     }
-    this.largest.set(x.route, found);
+    this.largest.set(key, found);
     return found;
   }
 

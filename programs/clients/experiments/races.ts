@@ -3,32 +3,22 @@
  * as one of their serial orders does. A request may also be rejected if it has no effect. Only one call is preempted,
  * and the job that a request starts counts as a request of its own.
  */
-import type { DifferingCell } from '../../../sim/world/experiment.ts';
 import { SECOND } from '../sessions/session.ts';
 import type { Task } from '../sessions/task.ts';
 import type { GatedCall } from '../steps/gate-types.ts';
-import { addressOf, callAt, conflicts, footprintOf, intersects, mayWrite, type Footprint } from './calls.ts';
-import { callOf, cellText, differingCells, evidenceOf, ignoreNamesOf, statusesOf, type Finding } from './findings.ts';
+import { addressOf, conflicts, footprintOf, intersects, type Footprint } from './calls.ts';
+import { differingCells, statusesOf, type Finding } from './findings.ts';
 import { alone, backgroundOf, holdFor, inTurn, preempt } from './interleave.ts';
-import { isOk, type Execution, type Lab } from './lab.ts';
-import { NOTHING, type Comparison, type Outcome } from './outcomes.ts';
+import { isOk, QUIET, type Execution, type Lab } from './lab.ts';
+import { NOTHING, NOW, type Comparison, type Outcome } from './outcomes.ts';
 import { NoVerdict, type Case, type Script } from './plan.ts';
+import { describeRace } from './race-finding.ts';
 import { excuseOf, expiring, LOG_TABLE, neededRules, omitsOf, SHORT_LIFE, TIMESTAMP, unreadTable } from './rules.ts';
 import { needsFirst, swapped } from './scripts.ts';
 
 const MAX_HOLDS = 10;
 
 const STATUS_ONLY = { name: 'status-only', reason: 'the data is that of a serial order' };
-
-const REMEDIES = {
-  'lost update':
-    'Compute the new value in the UPDATE itself, or lock the row with SELECT … FOR UPDATE in a transaction, or check a version column.',
-  'check-then-insert race':
-    'Add a unique constraint. If the rule counts rows or compares ranges, lock a parent row with SELECT … FOR UPDATE before the check, or use SERIALIZABLE with a retry.',
-  'check-then-act race':
-    'Lock the row with SELECT … FOR UPDATE in a transaction before the check, or repeat the check in the WHERE clause of the UPDATE and test its row count.',
-  'race on a key': 'Use one atomic command, such as INCR or SET NX, or a script, or WATCH with MULTI.',
-};
 
 const okFlags = ({ exchanges }: Execution): string => exchanges.map(isOk).join();
 
@@ -89,7 +79,10 @@ export class RaceReferences {
           ({ at, from }) => at < call.at && from === call.from && !background.some((one) => one.at === at),
         );
         const polled = earlier.filter((one) => !lone.calls.includes(one));
-        const hasRead = intersects(footprintOf([call]).writes, footprintOf(polled.length > 0 ? polled : earlier).reads);
+        const hasRead =
+          polled.length > 0
+            ? intersects(footprintOf(background).writes, footprintOf(polled.filter((one) => lab.isToTables(one))).reads)
+            : intersects(footprintOf([call]).writes, footprintOf(earlier).reads);
         if (hasRead) return () => inTurn(lab, script, isSpread, false);
         this.jobStarts.add(call);
         const held = this.caseOf(side, call);
@@ -120,7 +113,7 @@ export class RaceReferences {
     const [a, b] = this.lone;
     if (a === undefined || b === undefined || !isOk(b.exchanges[0])) return true;
     const rowsOf = (one: Outcome): string[] =>
-      this.comparison.factsOf(one).flatMap(({ change }) => (change.before ? `${change.table} ${change.key}` : []));
+      this.comparison.factsOf(one).flatMap(({ change }) => (change.before ? `${change.table} ${change.identity}` : []));
     const shapeOf = (one: Outcome): string[] =>
       this.comparison.factsOf(one).map(({ change, column }) => `${change.table} ${column}`);
     const sum = [...shapeOf(a), ...shapeOf(b)].sort().join();
@@ -128,7 +121,7 @@ export class RaceReferences {
     return (
       intersects(rowsOf(a), new Set(rowsOf(b))) ||
       this.serial.some((one) => okFlags(one) !== 'true,true' || shapeOf(one).sort().join() !== sum) ||
-      !this.comparison.matches(first, [second])
+      !this.comparison.matches(first, [second], (change, _column, value) => !change.before || value === NOW)
     );
   }
 
@@ -144,9 +137,11 @@ export class RaceReferences {
       const background = backgroundOf(this.lone[side] as Execution);
       const useful = calls.filter((call, at) => {
         const isBetween = conflicting.slice(0, at).includes(true) && conflicting.slice(at).includes(true);
-        const startsJob = call === background[0];
+        const startsJob = background.includes(call) && call.at - (calls[at - 1]?.at ?? 0) > QUIET;
         const isPossible = !this.jobStarts.has(call) && (!needsFirst(this.script) || background.includes(call));
-        return isPossible && (triesAll || startsJob || (isBetween && conflicting[at - 1] === true));
+        return (
+          isPossible && (triesAll || startsJob || call === background[0] || (isBetween && conflicting[at - 1] === true))
+        );
       });
       return useful.slice(0, MAX_HOLDS).map((call) => [side, this.caseOf(side, call)] as const);
     });
@@ -173,79 +168,16 @@ export class RaceReferences {
     const excuses = lenient ?? (asSerial && !isBroken ? [STATUS_ONLY, ...asSerial] : undefined);
     const candidates = allowed.length > 0 ? allowed : serial;
     const cells = differingCells(comparison, execution, candidates, excuses ? undefined : omitsOf(rules));
-    return { ...this.describe(side, held, execution, cells, alike.length > 0), excuse: excuses && excuseOf(excuses) };
-  }
-
-  private describe(
-    side: number,
-    held: Case,
-    execution: Execution,
-    cells: DifferingCell[],
-    isAccepted: boolean,
-  ): Finding {
-    const { script, serial } = this;
-    const { culprit, write, read } = this.blame(side, execution);
     const inOrder = (one: Execution): Execution => (side === 0 ? one : reversed(one));
-    const expectedStatuses = [
-      ...new Map(serial.map((one) => statusesOf(inOrder(one))).map((one) => [one.join(), one])).values(),
-    ];
-    const tables = footprintOf(write ? [write] : []).writes;
-    const cell = cells.find(({ table }) => tables.has(table)) ?? cells[0];
-    const statuses = `they get ${statusesOf(inOrder(execution)).join(' and ')}; in turn they get ${expectedStatuses.map((one) => one.join(' and ')).join(', or ')}`;
-    const [a, b] = held.script.routes;
-    const isJob =
-      execution.caught !== undefined && execution.caught.at >= (execution.exchanges[side]?.end ?? Infinity) - 1000;
-    const subject = isJob ? `${b} during the job of ${a}` : a === b ? `${a} twice at once` : `${b} during ${a}`;
-    const users = typeof script.b === 'object' && script.b.user !== script.a.user ? ', by two users' : '';
-    const isKey =
-      this.lab.stores.some(({ kind }) => kind === 'keys') &&
-      /^(?!INSERT|UPDATE|DELETE|COMMIT)[A-Z]+ [^/]/.test(write?.name ?? '');
-    const isInsert = write?.name.startsWith('INSERT') === true && cell?.column === undefined;
-    const diagnosis = isKey
-      ? 'race on a key'
-      : isInsert
-        ? 'check-then-insert race'
-        : isAccepted
-          ? 'lost update'
-          : 'check-then-act race';
-    return {
-      cause: `${culprit} acts on outdated ${[...footprintOf(read ? [read] : []).reads][0] ?? 'data'}`,
-      sentence: `${subject}${users}: ${cell === undefined ? statuses : cellText(cell, 'in either order')}`,
-      evidence: {
-        ...evidenceOf(held, inOrder(execution)),
-        expectedStatuses,
-        ...(write && { staleWrite: callOf(write) }),
-        ...(read && { staleRead: callOf(read) }),
-        cells: cell === undefined ? [] : [cell, ...cells.filter((one) => one !== cell)],
-        diagnosis,
-        remedy: REMEDIES[diagnosis],
-        ignore: ignoreNamesOf(cells),
-      },
+    const race = {
+      held,
+      execution: inOrder(execution),
+      serial: serial.map(inOrder),
+      lone: lone[side] as Execution,
+      footprints: [this.footprintOfOther(1 - side), this.footprintOfOther(side)] as const,
+      isAccepted: alike.length > 0,
     };
-  }
-
-  /** The held request acts on outdated data, unless the other one has read it and then waited for a lock. */
-  private blame(side: number, { calls, allCalls, caught, releasedAt = 0, exchanges }: Execution): Blame {
-    const { routes } = this.script;
-    const heldAt = calls.indexOf(caught as GatedCall);
-    const during = calls.slice(heldAt + 1).filter(({ at }) => at < releasedAt);
-    const isWaiting = (exchanges[1 - side]?.end ?? 0) > releasedAt;
-    const blocked = during.find((call) => isWaiting && mayWrite(call) && (call.repliedAt ?? Infinity) >= releasedAt);
-    const later = [...calls.slice(heldAt, heldAt + 1), ...calls.slice(heldAt + 1 + during.length)];
-    const other = this.footprintOfOther(blocked ? 1 - side : side);
-    const writes = later.filter((call) => mayWrite(call) && !call.isToProgram);
-    const write = blocked ?? writes.find((call) => conflicts(footprintOf([call]), other)) ?? writes[0];
-    const before = blocked
-      ? during.slice(0, during.indexOf(blocked))
-      : allCalls.slice(0, allCalls.indexOf(caught as GatedCall));
-    const reads = before.filter((call) => !mayWrite(call) && intersects(footprintOf([call]).reads, other.writes));
-    const written = footprintOf(write ? [write] : []).writes;
-    const read = reads.findLast((call) => intersects(footprintOf([call]).reads, written)) ?? reads.at(-1);
-    const lone = this.lone[side] as Execution;
-    const twin = caught && callAt(addressOf(caught, calls), lone.calls);
-    const isJob = blocked === undefined && twin !== undefined && backgroundOf(lone).includes(twin);
-    const route = routes[blocked ? 1 - side : side] as string;
-    return { culprit: isJob ? `the job of ${route}` : route, write, read };
+    return { ...describeRace(this.lab, race, cells), excuse: excuses && excuseOf(excuses) };
   }
 
   private footprintOfOther(side: number): Footprint {
@@ -276,12 +208,6 @@ export class RaceReferences {
     this.repetitions.push([order, execution]);
     return execution;
   }
-}
-
-interface Blame {
-  readonly culprit: string;
-  readonly write: GatedCall | undefined;
-  readonly read: GatedCall | undefined;
 }
 
 export const unrepeatable = (first: Execution, second: Execution): NoVerdict =>

@@ -1,8 +1,9 @@
 /** Turns a survey into batches of jobs, the most promising first. Each batch is one run, and so pays for one start. */
 import type { ExperimentBatch, Oracle } from '../../../sim/world/experiment.ts';
 import { conflicts, intersects } from './calls.ts';
-import { ORACLE_OF, type Habits, type Job, type Operation } from './plan.ts';
-import { shapeOf } from './scripts.ts';
+import { ORACLE_OF, type Habits, type Job } from './plan.ts';
+import { SHORT_LIFE } from './rules.ts';
+import { prepares, sharedSteps } from './scripts.ts';
 import type { CachedRead, Profile } from './survey.ts';
 
 /** For each kind of job, the number in a batch, and how rarely its batches take a turn. */
@@ -15,27 +16,35 @@ const KINDS: Readonly<Record<Job['kind'], { readonly size: number; readonly stri
 };
 /** The number of pairs is at most this many times that of the writes, and a cached read meets this many writes. */
 const PAIRS_PER_WRITE = 4;
-const WRITES_PER_READ = { keys: 8, memory: 3 };
+const WRITES_PER_READ = { usual: 10, few: 3 };
 
-const prepares = (x: Operation, y: Operation): boolean => y.setup.some((step) => shapeOf(step) === shapeOf(x.step));
-
-const sharedSteps = (x: Operation, y: Operation): number =>
-  x.setup.filter((step) => step.capture !== undefined && prepares({ ...x, step }, y)).length;
-
-/** Two writes are likely to race if they change the same rows, or if one changes what the other's resource depends on. */
-function promiseOf(a: Profile, b: Profile): number {
+/**
+ * Two writes are likely to race if they change the same rows, or if one changes what the other's resource depends on.
+ * Nearly every request reads the `common` tables, such as those of its user.
+ */
+function promiseOf(a: Profile, b: Profile, common: ReadonlySet<string>): number {
+  const isPrepared = prepares(a.operation, b.operation);
+  const isJobs = a.hasJob && isPrepared;
+  if (a.operation.route === b.operation.route || b.operation.step.isTimed) return 0;
+  if (a.operation.step.isTimed) return isPrepared ? 8 : 0;
+  if (isPrepared && !isJobs && a.updates.size === 0) return 0;
+  const affects = (x: Profile, y: Profile): boolean =>
+    [...x.updates].some((one) => y.reads.has(one) && !common.has(one));
   const shared = Math.min(sharedSteps(a.operation, b.operation), 2);
-  const isJobs = a.hasJob && prepares(a.operation, b.operation);
-  const isChecked = intersects(a.updates, b.reads) || intersects(b.updates, a.reads);
-  if (prepares(a.operation, b.operation) && !isJobs && a.updates.size === 0) return 0;
-  return 3 * Number(intersects(a.updates, b.updates)) + 2 * shared + 3 * Number(isJobs) + Number(isChecked) + 0.5;
+  const variants = Number(a.isVariant) + Number(b.isVariant);
+  const related = 2 * shared + Number(affects(a, b) || affects(b, a));
+  return 3 * Number(intersects(a.updates, b.updates)) + 3 * Number(isJobs) + related - 1.5 * variants;
 }
 
 function pairsOf(writes: readonly Profile[]): Job[] {
+  const tables = [...new Set(writes.flatMap(({ reads }) => [...reads]))];
+  const isCommon = (table: string): boolean =>
+    writes.filter(({ reads }) => reads.has(table)).length > Math.max(4, 0.8 * writes.length);
+  const common = new Set(tables.filter(isCommon));
   const pairs = writes.flatMap((first, at) =>
     writes.slice(at + 1).flatMap((second) => {
       const [a, b] = prepares(second.operation, first.operation) ? [second, first] : [first, second];
-      return conflicts(a, b) ? [{ a, b, promise: promiseOf(a, b) }] : [];
+      return conflicts(a, b) ? [{ a, b, promise: promiseOf(a, b, common) }] : [];
     }),
   );
   return pairs
@@ -45,12 +54,12 @@ function pairsOf(writes: readonly Profile[]): Job[] {
     .map(({ a, b }) => ({ kind: 'pair', x: a.operation, y: b.operation }));
 }
 
-function cacheJobsOf({ operation: y, sources, cachedIn }: CachedRead, writes: readonly Profile[]): Job[] {
+function cacheJobsOf({ operation: y, sources, cachedIn, lifetime }: CachedRead, writes: readonly Profile[]): Job[] {
   return writes
-    .filter((write) => intersects(write.writes, sources))
+    .filter((write) => intersects(write.writes, sources) && !write.isVariant && !write.operation.step.isTimed)
     .map(({ operation }) => operation)
     .sort((a, b) => sharedSteps(b, y) - sharedSteps(a, y))
-    .slice(0, WRITES_PER_READ[cachedIn === undefined ? 'keys' : 'memory'])
+    .slice(0, WRITES_PER_READ[cachedIn === undefined && lifetime > SHORT_LIFE ? 'usual' : 'few'])
     .map((x) => ({ kind: 'cache', x, y, ...(cachedIn !== undefined && { cachedIn }) }));
 }
 
@@ -65,8 +74,8 @@ export function batchesOf(
   const byEffects = writes.toSorted((a, b) => Number(b.effects > 1) - Number(a.effects > 1));
   const byUpdates = writes.toSorted((a, b) => Number(b.updates.size > 0) - Number(a.updates.size > 0));
   const lists: readonly (readonly Job[])[] = [
-    byUpdates.map(({ operation: x }) => ({ kind: 'twice', x })),
-    reads.flatMap((read) => cacheJobsOf(read, writes)),
+    byUpdates.flatMap(({ operation: x }) => (x.step.isTimed ? [] : { kind: 'twice', x })),
+    reads.toSorted((a, b) => b.lifetime - a.lifetime).flatMap((read) => cacheJobsOf(read, writes)),
     byEffects.map(({ operation: x }) => ({ kind: 'faults', x })),
     pairsOf(writes),
     byEffects.filter(({ effects }) => effects > 1).map(({ operation: x }) => ({ kind: 'kills', x })),

@@ -32,10 +32,10 @@ function withPlaceholders<T>(data: T, rename: (name: string) => string): T {
 }
 
 /** Gives the values that an operation captures names of their own, so that it can share a script with another. */
-function withOwnNames({ route, setup, step }: Operation): Operation {
+function withOwnNames({ route, setup, step }: Operation, suffix = 'b'): Operation {
   const names = new Set(setup.flatMap(({ capture = {} }) => Object.keys(capture)));
   names.delete('token');
-  const rename = (name: string): string => (names.has(name) ? `${name}_b` : name);
+  const rename = (name: string): string => (names.has(name) ? `${name}_${suffix}` : name);
   const renamed = ({ capture, ...rest }: SequenceStep): SequenceStep => ({
     ...withPlaceholders(rest, rename),
     ...(capture && {
@@ -60,8 +60,8 @@ const withCaptures = (step: SequenceStep, { capture }: SequenceStep): SequenceSt
   capture === undefined ? step : { ...step, capture: { ...step.capture, ...capture } };
 
 /** Aims `y` at the resources of `x`: a step that prepares both is sent once. If `x` prepares `y`, `b` gets its values. */
-export function aimed(x: Operation, given: Operation): Script {
-  const y = withOwnNames(given);
+export function aimed(x: Operation, given: Operation, suffix?: string): Script {
+  const y = withOwnNames(given, suffix);
   const setup = [...x.setup];
   const unmatched = new Set(x.setup.keys());
   let a = x.step;
@@ -76,6 +76,30 @@ export function aimed(x: Operation, given: Operation): Script {
     } else setup.push(step);
   }
   return { setup, a, b: y.step, routes: [x.route, y.route] };
+}
+
+/** Returns `y` after `x` has changed its resources, as when an order is paid before it is cancelled. */
+export function after(x: Operation, y: Operation): Operation {
+  const { setup, a, b } = aimed(x, y, `after${y.setup.length}`);
+  return { route: y.route, setup: [...setup, a], step: b as SequenceStep };
+}
+
+export const prepares = (x: Operation, y: Operation): boolean =>
+  y.setup.some((step) => shapeOf(step) === shapeOf(x.step));
+
+/** Counts the resources that both operations prepare in the same way. */
+export const sharedSteps = (x: Operation, y: Operation): number =>
+  x.setup.filter((step) => step.capture !== undefined && prepares({ ...x, step }, y)).length;
+
+/** Changes the numbers, flags and free text of a request, because an example may equal the value that is stored. */
+export function withOtherValues(step: SequenceStep): SequenceStep {
+  const changed = (value: unknown): unknown => {
+    if (typeof value === 'boolean') return !value;
+    if (typeof value === 'string') return /^[A-Z][a-z]+ [\w ]+$/.test(value) ? `${value} two` : value;
+    return isRecord(value) ? Object.fromEntries(Object.entries(value).map(([key, one]) => [key, changed(one)])) : value;
+  };
+  const varied = step.body === undefined ? { ...step } : { ...step, body: changed(step.body) };
+  return numbersOf(step).reduce((own, field) => withNumber(own, field, field.value + 1), varied);
 }
 
 /** Sends an operation twice. The second request has its own resources from the step with the index `from` on. */

@@ -1,6 +1,5 @@
 /** Learns what the programs do when they are idle, and what each operation reads and writes. */
 import type { Micros } from '../../../sim/index.ts';
-import { isWrite } from '../sessions/exchange.ts';
 import { SECOND } from '../sessions/session.ts';
 import { isWriteStep } from '../sessions/step-resources.ts';
 import type { Task } from '../sessions/task.ts';
@@ -10,18 +9,18 @@ import { evict, keysReadBy, reading } from './caches.ts';
 import { digestOf, footprintOf, intersects, isEffect, tableOf, usesData, type Footprint } from './calls.ts';
 import { statusesOf } from './findings.ts';
 import { alone, backgroundOf } from './interleave.ts';
-import { isOk, QUIET, type Execution, type Lab } from './lab.ts';
+import { IDLE_TIME, JobWatcher } from './job-watcher.ts';
+import { isOk, type Execution, type Lab } from './lab.ts';
 import { signUpOf } from './operations.ts';
 import { Comparison, type Outcome } from './outcomes.ts';
 import { NoVerdict, type Operation } from './plan.ts';
 import { unrepeatable } from './races.ts';
-import { shapeOf, towardsOthers } from './scripts.ts';
+import { TIMESTAMP } from './rules.ts';
+import { after, prepares, sharedSteps, towardsOthers, withOtherValues } from './scripts.ts';
 
-/** Traffic is idle if it occurs in this time without requests, which covers jobs that run once a minute. */
-const IDLE_TIME: Micros = 65 * SECOND;
-/** The least time for which the survey waits for the background work of a write. */
-const LEAST_WATCH: Micros = 4 * SECOND;
 const MAX_OTHER_USERS = 3;
+/** The number of writes that are tried in other states, and of the other writes that are sent before each. */
+const VARIANTS = { writes: 24, states: 5 };
 
 export interface Profile extends Footprint {
   readonly operation: Operation;
@@ -29,6 +28,8 @@ export interface Profile extends Footprint {
   readonly updates: ReadonlySet<string>;
   readonly effects: number;
   readonly hasJob: boolean;
+  /** Whether it is a further version of a route, in a state in which that does more. */
+  readonly isVariant: boolean;
 }
 
 export interface CachedRead {
@@ -36,6 +37,8 @@ export interface CachedRead {
   /** The tables from which it fills its cache. */
   readonly sources: ReadonlySet<string>;
   readonly cachedIn?: string;
+  /** The longest time for which one of its entries is kept. */
+  readonly lifetime: Micros;
 }
 
 const namesOf = (comparison: Comparison, outcome: Outcome): string[] =>
@@ -48,7 +51,7 @@ export class Survey {
   readonly cachedReads: CachedRead[] = [];
   private readonly batch: Batch;
   private readonly lab: Lab;
-  private idleCalls: readonly GatedCall[] = [];
+  private watcher!: JobWatcher;
 
   constructor(batch: Batch) {
     this.batch = batch;
@@ -71,6 +74,11 @@ export class Survey {
       else yield* batch.attempt(operation.route, () => this.profileRead(operation));
     const rankOf = ({ operation }: Profile): number => operations.findIndex(({ route }) => route === operation.route);
     this.writes.sort((a, b) => rankOf(a) - rankOf(b));
+    const plain = this.writes.filter(({ operation }) => !operation.step.isTimed);
+    const actions = plain.filter(({ operation, updates }) => operation.setup.length > 0 && updates.size > 0);
+    for (const profile of actions.slice(0, VARIANTS.writes))
+      yield* batch.attempt(profile.operation.route, () => this.findRicherState(profile, plain));
+    this.writes.sort((a, b) => rankOf(a) - rankOf(b));
   }
 
   private *learnIdle({ route, step }: Operation): Task {
@@ -81,7 +89,7 @@ export class Survey {
       yield* lab.sleep(IDLE_TIME);
       return { exchanges: [] };
     }, 0);
-    this.idleCalls = idle.allCalls;
+    this.watcher = new JobWatcher(lab, idle.allCalls);
     const queues = footprintOf(idle.allCalls.filter((call) => lab.isToKeys(call)));
     lab.learn({ idle: [...new Set(idle.allCalls.map(digestOf))] });
     this.note('volatile', [...namesOf(new Comparison(() => false), idle), ...queues.reads, ...queues.writes]);
@@ -93,71 +101,70 @@ export class Survey {
   }
 
   private *profileWrite(given: Operation): Task {
-    for (const operation of [given, ...towardsOthers(given).slice(0, MAX_OTHER_USERS)]) {
-      const execution = yield* this.watch(operation);
-      const facts = execution && this.batch.comparison().factsOf(execution);
+    const others = [{ ...given, step: withOtherValues(given.step) }, ...towardsOthers(given).slice(0, MAX_OTHER_USERS)];
+    for (const operation of [given, ...others]) {
+      const execution = yield* this.watcher.watch(operation);
       if (operation === given && !isOk(execution?.exchanges[0])) throw rejection(execution);
       if (execution === undefined || !isOk(execution.exchanges[0])) continue;
-      const effects = execution.calls.filter((call) => isEffect(call) && !call.isToProgram).length;
-      if (facts?.length === 0 && backgroundOf(execution).length === 0) continue;
-      const again = yield* alone(this.lab, operation.step);
-      if (!isOk(again.exchanges[0])) throw unrepeatable(execution, again);
-      const footprint = footprintOf(execution.calls);
-      this.note(
-        'read',
-        footprint.isOpaque ? [...footprint.reads, ...execution.changes.map(({ table }) => table)] : footprint.reads,
-      );
-      this.writes.push({
-        ...footprint,
-        writes: new Set([...footprint.writes, ...execution.changes.map(({ table }) => table)]),
-        operation,
-        updates: new Set(facts?.flatMap(({ change }) => (change.before === undefined ? [] : change.table))),
-        effects,
-        hasJob: backgroundOf(execution).length > 0,
-      });
-      return;
+      const facts = this.batch.comparison().factsOf(execution, TIMESTAMP.omits);
+      if (facts.length > 0 || backgroundOf(execution).length > 0) return yield* this.add(operation, execution, false);
     }
+    // A write that only sets a time, such as `deleted_at`, is a write too.
+    const execution = yield* this.watcher.watch(given);
+    if (execution && this.batch.comparison().factsOf(execution).length > 0)
+      return yield* this.add(given, execution, false);
     throw new NoVerdict("it changed nothing in the services; a program's memory and files cannot be compared");
   }
 
-  /** Sends a write, waits for the pollers of what it has written, and learns how long its background work pauses. */
-  private *watch({ setup, step, route }: Operation): Task<Execution | undefined> {
-    const { lab } = this;
-    if (!(yield* lab.prepare({ setup, a: step, routes: [route] }))) return undefined;
-    let period = 0;
-    const watchOf = (): Micros => {
-      const calls = lab.gate.calls.filter((call) => lab.isWork(call));
-      period = this.pollingPeriodOf(footprintOf(calls).writes);
-      const isQueued = calls.some((call) => isEffect(call) && call.access.isOpaque === true && lab.isToKeys(call));
-      const isDelayed = isQueued && calls.every(({ from }) => from === calls[0]?.from);
-      return isDelayed ? IDLE_TIME : Math.max(LEAST_WATCH, 1.2 * period);
-    };
-    const execution = yield* lab.execute(function* () {
-      const exchange = yield* lab.send(step);
-      yield* lab.sleep(SECOND / 2);
-      if (exchange !== undefined && isWrite(exchange.request)) yield* lab.settle(watchOf());
-      return { exchanges: [exchange] };
-    }, 0);
-    const end = execution.exchanges[0]?.end ?? Infinity;
-    const times = [end, ...execution.calls.map(({ at }) => at).filter((at) => at > end)];
-    const gap = Math.max(0, ...times.slice(1).map((at, i) => at - (times[i] as number)));
-    if (backgroundOf(execution).length === 0) return execution;
-    const quiet = Math.round(Math.max(2 * QUIET, 1.5 * gap, 1.2 * period));
-    lab.learn({ quiet: { ...lab.habits.quiet, [shapeOf(step)]: quiet } });
-    return execution;
+  /** `watched` includes the work of a timed job, if there is one. */
+  private *add(operation: Operation, watched: Execution, isVariant: boolean): Task {
+    const again = yield* alone(this.lab, operation.step);
+    if (!isOk(again.exchanges[0])) throw unrepeatable(watched, again);
+    this.writes.push(this.profileOf(operation, again, isVariant));
+    if (this.watcher.timed.has(watched))
+      this.writes.push(
+        this.profileOf({ ...operation, step: { ...operation.step, isTimed: true } }, watched, isVariant),
+      );
   }
 
-  /** Returns the longest interval of the idle statements that read one of these tables. */
-  private pollingPeriodOf(tables: ReadonlySet<string>): Micros {
-    const polls = this.idleCalls.filter(
-      (call) => this.lab.isToTables(call) && intersects(footprintOf([call]).reads, tables),
-    );
-    const periods = [...new Set(polls.map(digestOf))].map((digest) => {
-      const own = polls.filter((call) => digestOf(call) === digest);
-      const times = own.filter(({ from }) => from === own[0]?.from).map(({ at }) => at);
-      return times.length < 2 ? IDLE_TIME / 1.2 : Math.max(...times.slice(1).map((at, i) => at - (times[i] as number)));
-    });
-    return Math.max(0, ...periods);
+  private profileOf(operation: Operation, execution: Execution, isVariant: boolean): Profile {
+    const footprint = footprintOf(execution.calls);
+    const changed = execution.changes.map(({ table }) => table);
+    const facts = this.batch.comparison().factsOf(execution);
+    this.note('read', footprint.isOpaque ? [...footprint.reads, ...changed] : footprint.reads);
+    return {
+      ...footprint,
+      writes: new Set([...footprint.writes, ...changed]),
+      operation,
+      updates: new Set(facts.flatMap(({ change }) => (change.before === undefined ? [] : change.table))),
+      effects: execution.calls.filter((call) => isEffect(call) && !call.isToProgram).length,
+      hasJob: backgroundOf(execution).length > 0,
+      isVariant,
+    };
+  }
+
+  /** An exploration stops at a write's first success, but cancelling a paid order does more than cancelling a new one. */
+  private *findRicherState(own: Profile, all: readonly Profile[]): Task {
+    const y = own.operation;
+    const changesItsData = (other: Profile): boolean =>
+      other !== own &&
+      !prepares(other.operation, y) &&
+      !prepares(y, other.operation) &&
+      intersects(other.writes, own.reads);
+    const candidates = all
+      .filter((other) => changesItsData(other) && sharedSteps(other.operation, y) > 0)
+      .sort((a, b) => b.writes.size - a.writes.size)
+      .slice(0, VARIANTS.states);
+    let best: { readonly operation: Operation; readonly added: number } | undefined;
+    for (const { operation: x } of candidates) {
+      const operation = after(x, y);
+      if (!(yield* this.lab.prepare({ setup: operation.setup, a: operation.step, routes: [y.route] }))) continue;
+      const { exchanges, calls } = yield* alone(this.lab, operation.step);
+      const added = [...footprintOf(calls).writes].filter((table) => !own.writes.has(table)).length;
+      if (isOk(exchanges[0]) && added > (best?.added ?? 0)) best = { operation, added };
+    }
+    const watched = best && (yield* this.watcher.watch(best.operation));
+    if (best !== undefined && watched !== undefined) yield* this.add(best.operation, watched, true);
   }
 
   /** A key is a cache if the read, without it, reads other data and sets the key again. */
@@ -181,23 +188,24 @@ export class Survey {
     const sourceCalls = ({ calls }: typeof warm): GatedCall[] =>
       calls.filter((call) => !lab.isToKeys(call) && usesData(call));
     const sources = new Set<string>();
+    let lifetime = 0;
     for (const key of keysReadBy(lab, warm)) {
-      const { cold } = yield* lab.execute(function* () {
+      const { cold, timeLeft } = yield* lab.execute(function* () {
         yield* reading(lab, step);
-        evict(lab, key);
-        return { exchanges: [], cold: yield* reading(lab, step) };
+        return { exchanges: [], timeLeft: evict(lab, key), cold: yield* reading(lab, step) };
       }, 0);
       const isRefilled =
         footprintOf(cold.calls).writes.has(tableOf(key)) && sourceCalls(cold).length > sourceCalls(warm).length;
+      if (isRefilled) lifetime = Math.max(lifetime, Math.min(timeLeft ?? 0, Number.MAX_SAFE_INTEGER));
       this.note(isRefilled ? 'volatile' : 'notCaches', [tableOf(key)]);
       for (const table of isRefilled ? footprintOf(sourceCalls(cold)).reads : []) sources.add(table);
     }
     this.note('read', sources);
-    if (sources.size > 0) return void this.cachedReads.push({ operation, sources });
+    if (sources.size > 0) return void this.cachedReads.push({ operation, sources, lifetime });
     const skipped = sourceCalls(first).filter((call) => !warm.calls.some((one) => digestOf(one) === digestOf(call)));
     const [call] = skipped.filter((one) => lab.isToTables(one));
     if (call !== undefined && !skipped.some(isEffect) && footprintOf(first.calls).writes.size === 0)
-      this.cachedReads.push({ operation, sources: footprintOf(skipped).reads, cachedIn: call.component });
+      this.cachedReads.push({ operation, sources: footprintOf(skipped).reads, cachedIn: call.component, lifetime: 0 });
   }
 }
 

@@ -69,7 +69,9 @@ export class SessionEngine implements LoadDriver {
   protected connect(thread: Thread, ctx: Context<unknown>): void {
     const { shared, load } = this;
     const random = new KeyedRandom(ctx.random.seed, `workload/${ctx.self.id}/instances`);
-    shared.transport = new Transport(thread, ctx, shared.settings.agent, load.timeout, () => random.next());
+    // An experiment must not meet a connection that the server is just closing, so idle ones are closed early.
+    const agent = { ...shared.settings.agent, ...(shared.world.experiment && { timeout: 1000 }) };
+    shared.transport = new Transport(thread, ctx, agent, load.timeout, () => random.next());
   }
 
   protected planAudit(): void {

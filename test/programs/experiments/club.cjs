@@ -91,6 +91,7 @@ const routes = {
   },
 
   // Intended.
+  'GET /changes': () => sql('select count(*) from change_log'),
   async 'PUT /name'({ me, body }) {
     await sql('update members set name = $2 where id = $1', me, body.name);
     await sql('insert into change_log (what) values ($1)', 'name').catch(() => {});

@@ -26,4 +26,5 @@ export const fixed = clubWith({ FIXED: '1' }, {});
 export const ignoring = clubWith({}, { ignore: ['members.points'], caches: false, partialWrites: false });
 export const stateless = () => ({
   programs: { api: { main: '../writes/page.mjs' }, users: httpLoad({ url: 'http://api:3000', steps }) },
+  settings: { defaultChecks: true },
 });

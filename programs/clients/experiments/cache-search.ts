@@ -1,0 +1,71 @@
+/** Sends a write after a cached read, during one, around one, and during another write. */
+import type { Task } from '../sessions/task.ts';
+import type { GatedCall } from '../steps/gate-types.ts';
+import type { Batch } from './batch.ts';
+import { cacheKeysOf, checkCache, evict, reading, type CacheExecution } from './caches.ts';
+import { addressOf, isEffect, tableOf } from './calls.ts';
+import { holdFor } from './interleave.ts';
+import { isOk, type Lab } from './lab.ts';
+import type { Case, Job, Script, Step } from './plan.ts';
+import { aimed, needsFirst, swapped, withFreshValues, withOtherValues } from './scripts.ts';
+
+const MAX_INTERLEAVINGS = 6;
+
+function* interleavingsOf(lab: Lab, script: Script, write: CacheExecution, isSpread: boolean): Task<Case[]> {
+  const read = script.read as Step;
+  const held = { oracle: 'cache', action: 'hold', isSpread, patience: holdFor(write.exchanges[0]) } as const;
+  const writesCache = (call: GatedCall): boolean =>
+    lab.isToKeys(call) &&
+    isEffect(call) &&
+    call.access.writes.some((key) => !lab.habits.notCaches.includes(tableOf(key)));
+  const { cold } = yield* lab.execute(function* () {
+    for (const key of cacheKeysOf(lab, yield* reading(lab, read))) evict(lab, key);
+    return { exchanges: [], cold: yield* reading(lab, read) };
+  }, 0);
+  const { calls } = write;
+  const touches = calls.filter(writesCache);
+  const afterTouch = touches.length === 0 ? [] : calls.slice(calls.indexOf(touches[0] as GatedCall) + 1);
+  const [route = ''] = script.routes;
+  const twoWrites = {
+    ...script,
+    b: withFreshValues(withOtherValues(script.a), script.setup, 1),
+    routes: [route, route],
+  };
+  return [
+    ...afterTouch
+      .filter((call) => isEffect(call) && !lab.isToKeys(call))
+      .map((call) => ({ ...held, script, at: addressOf(call, calls) })),
+    ...cold.calls
+      .filter(writesCache)
+      .map((call) => ({ ...held, script: swapped(script), at: addressOf(call, cold.calls), isCold: true })),
+    ...touches
+      .filter(({ name }) => !/^(DEL|UNLINK)/.test(name))
+      .map((call) => ({ ...held, script: twoWrites, at: addressOf(call, calls) })),
+  ];
+}
+
+export function* searchCaches(batch: Batch, { x, y, cachedIn }: Job & { kind: 'cache' }): Task {
+  const { lab } = batch;
+  // The more fields a write changes, the more of them can be stale.
+  for (const step of [withOtherValues(x.step), x.step]) {
+    const { b, ...write } = aimed({ ...x, step }, y);
+    const script: Script = { ...write, b: b as Step, read: b as Step };
+    if (needsFirst(script) || !(yield* lab.prepare(script))) return;
+    const isSpread = lab.hasInstances(script.a);
+    const plain: Case = {
+      oracle: 'cache',
+      script: { ...write, read: b as Step },
+      isSpread,
+      ...(cachedIn && { cachedIn }),
+    };
+    const sequential = yield* checkCache(lab, plain);
+    if (!isOk(sequential.exchanges[0])) continue;
+    if (sequential.finding !== undefined) return batch.report(plain, sequential.finding);
+    const cases = cachedIn === undefined ? yield* interleavingsOf(lab, script, sequential, isSpread) : [];
+    for (const one of cases.slice(0, MAX_INTERLEAVINGS)) {
+      const { finding } = yield* checkCache(lab, one);
+      if (finding !== undefined) return batch.report(one, finding);
+    }
+    return;
+  }
+}

@@ -1,0 +1,113 @@
+/** Names the request, the read and the write that have caused a race. */
+import type { DifferingCell } from '../../../sim/world/experiment.ts';
+import type { GatedCall } from '../steps/gate-types.ts';
+import { addressOf, callAt, conflicts, footprintOf, intersects, mayWrite, type Footprint } from './calls.ts';
+import { callOf, cellText, evidenceOf, ignoreNamesOf, statusesOf, type Finding } from './findings.ts';
+import { backgroundOf } from './interleave.ts';
+import type { Execution, Lab } from './lab.ts';
+import type { Case } from './plan.ts';
+
+const REMEDIES = {
+  'lost update':
+    'Compute the new value in the UPDATE itself, or lock the row with SELECT … FOR UPDATE in a transaction, or check a version column.',
+  'check-then-insert race':
+    'Add a unique constraint. If the rule counts rows or compares ranges, lock a parent row with SELECT … FOR UPDATE before the check, or use SERIALIZABLE with a retry.',
+  'check-then-act race':
+    'Lock the row with SELECT … FOR UPDATE in a transaction before the check, or repeat the check in the WHERE clause of the UPDATE and test its row count.',
+  'race on a key': 'Use one atomic command, such as INCR or SET NX, or a script, or WATCH with MULTI.',
+};
+
+/** An interleaving that no serial order explains. In each pair, the held request comes first. */
+export interface Race {
+  readonly held: Case;
+  readonly execution: Execution;
+  readonly serial: readonly Execution[];
+  /** The held request alone. */
+  readonly lone: Execution;
+  readonly footprints: readonly [Footprint, Footprint];
+  /** Whether a serial order accepts the same requests. */
+  readonly isAccepted: boolean;
+}
+
+interface Blame {
+  readonly side: 0 | 1;
+  readonly write: GatedCall | undefined;
+  readonly read: GatedCall | undefined;
+}
+
+/** Finds the first of the `later` calls that writes, and the `earlier` read of data that the other request has changed. */
+function blameWithin(side: 0 | 1, earlier: readonly GatedCall[], later: readonly GatedCall[], other: Footprint): Blame {
+  const writes = later.filter((call) => mayWrite(call) && !call.isToProgram);
+  const write = writes.find((call) => conflicts(footprintOf([call]), other)) ?? writes[0];
+  const reads = earlier.filter((call) => !mayWrite(call) && intersects(footprintOf([call]).reads, other.writes));
+  const written = footprintOf(write ? [write] : []).writes;
+  return {
+    side,
+    write,
+    read: reads.findLast((call) => intersects(footprintOf([call]).reads, written)) ?? reads.at(-1),
+  };
+}
+
+/** The held request acts on outdated data, unless the other one has read such data and then waited for a lock. */
+function blame({ execution, footprints }: Race): Blame {
+  const { calls, allCalls, caught, releasedAt = 0, exchanges } = execution;
+  const heldAt = calls.indexOf(caught as GatedCall);
+  const during = calls.slice(heldAt + 1).filter(({ at }) => at < releasedAt);
+  const later = calls.slice(heldAt + 1 + during.length);
+  const isWaiting = (exchanges[1]?.end ?? 0) > releasedAt;
+  const blockedAt = during.findIndex(
+    ({ repliedAt = Infinity, isToProgram }) => isWaiting && !isToProgram && repliedAt >= releasedAt,
+  );
+  const blocked = during[blockedAt];
+  if (blocked !== undefined) {
+    const resumed = later.filter(({ at, from }) => from === blocked.from && at >= (blocked.repliedAt ?? 0));
+    const waiter = blameWithin(1, during.slice(0, blockedAt), [blocked, ...resumed], footprints[0]);
+    if (waiter.read !== undefined) return waiter;
+  }
+  const before = allCalls.slice(0, allCalls.indexOf(caught as GatedCall));
+  return blameWithin(0, before, [caught as GatedCall, ...later], footprints[1]);
+}
+
+function diagnose(
+  lab: Lab,
+  write: GatedCall | undefined,
+  cell: DifferingCell | undefined,
+  isAccepted: boolean,
+): keyof typeof REMEDIES {
+  if (write !== undefined && lab.isToKeys(write)) return 'race on a key';
+  if (write?.name.startsWith('INSERT') === true && cell?.column === undefined) return 'check-then-insert race';
+  return isAccepted ? 'lost update' : 'check-then-act race';
+}
+
+export function describeRace(lab: Lab, race: Race, cells: readonly DifferingCell[]): Finding {
+  const { held, execution, serial, lone } = race;
+  const { script } = held;
+  const { side, write, read } = blame(race);
+  const expectedStatuses = [...new Map(serial.map(statusesOf).map((one) => [one.join(), one])).values()];
+  const tables = footprintOf(write ? [write] : []).writes;
+  const cell = cells.find(({ table }) => tables.has(table)) ?? cells[0];
+  const inTurn = expectedStatuses.map((one) => one.join(' and ')).join(', or ');
+  const statuses = `they get ${statusesOf(execution).join(' and ')}; in turn they get ${inTurn}`;
+  const twin = callAt(addressOf(execution.caught as GatedCall, execution.calls), lone.calls);
+  const [a, b] = script.routes;
+  const first = twin !== undefined && backgroundOf(lone).includes(twin) ? `the job of ${a}` : a;
+  const subject = first === b ? `${a} twice at once` : `${b} during ${first}`;
+  const users = typeof script.b === 'object' && script.b.user !== script.a.user ? ', by two users' : '';
+  const diagnosis = diagnose(lab, write, cell, race.isAccepted);
+  const [source = 'data'] = footprintOf(read ? [read] : []).reads;
+  return {
+    cause: `${side === 0 ? first : b} acts on outdated ${source}`,
+    route: script.routes[side] as string,
+    sentence: `${subject}${users}: ${cell === undefined ? statuses : cellText(cell, 'in either order')}`,
+    evidence: {
+      ...evidenceOf(held, execution),
+      expectedStatuses,
+      ...(write && { staleWrite: callOf(write) }),
+      ...(read && { staleRead: callOf(read) }),
+      cells: cell === undefined ? [] : [cell, ...cells.filter((one) => one !== cell)],
+      diagnosis,
+      remedy: REMEDIES[diagnosis],
+      ignore: ignoreNamesOf(cells),
+    },
+  };
+}
