@@ -2,7 +2,6 @@
  * Fault equivalence, as in Sieve (Sun et al., OSDI 2022): after one fault and the recovery from it, an acknowledged
  * request must have the effects that it has without the fault. A failed request must have those or none.
  */
-import type { Micros } from '../../../sim/index.ts';
 import { listed } from '../../os/protocols/decoder.ts';
 import { SECOND } from '../sessions/session.ts';
 import type { Task } from '../sessions/task.ts';
