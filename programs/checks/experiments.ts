@@ -1,9 +1,9 @@
 /** Gives the verdict of a run that proves the finding of an experiment. */
 import type { Verdict, World } from '../../sim/index.ts';
-import type { FaultlessRun } from '../../sim/check/core/check.ts';
 import { EXPERIMENT_CHECKS, type Oracle } from '../../sim/world/experiment.ts';
 import { experimentRunOf, type ExperimentSettings } from '../clients/experiments/engine.ts';
 import type { Case } from '../clients/experiments/plan.ts';
+import type { EndedRun } from './ended-run.ts';
 import type { CheckSettings } from './options.ts';
 
 const OPTIONS = { race: 'races', fault: 'partialWrites', cache: 'caches' } as const;
@@ -18,7 +18,7 @@ export function experimentSettingsFrom(settings: CheckSettings): ExperimentSetti
 }
 
 /** `reference` repeats the run with the executions that the proof is compared with. */
-export function proofVerdicts(world: World, reference: () => FaultlessRun | undefined): Verdict[] {
+export function proofVerdicts(world: World, reference: EndedRun['faultless']): Verdict[] {
   if (world.experiment?.stage !== 'proof') return [];
   const { case: one, cause } = world.experiment.plan as { case: Case; cause: string };
   const check = EXPERIMENT_CHECKS[one.oracle];
@@ -27,7 +27,7 @@ export function proofVerdicts(world: World, reference: () => FaultlessRun | unde
   const source = proof === undefined || proof.judge !== undefined ? world : (reference()?.world as World | undefined);
   const judge = proof?.judge ?? (source && experimentRunOf(source).judge);
   if (proof === undefined || judge === undefined) {
-    const reason = source?.experimented?.untested[0]?.reason ?? 'the run did not complete it';
+    const reason = (source && experimentRunOf(source).report?.untested[0]?.reason) ?? 'the run did not complete it';
     return [{ ...base, status: 'undecided', message: `the experiment has no verdict: ${reason}` }];
   }
   const finding = judge(proof.execution);

@@ -1,5 +1,7 @@
 /** Adapts a scenario to a run in which the load performs experiments. */
+import { ConfigError } from '../base/errors.ts';
 import { hours } from '../base/time.ts';
+import { EXPERIMENTS, type RunsExperiments, type ExperimentTask } from '../world/experiment.ts';
 import type { World } from '../world/world.ts';
 import type { RunResult } from './result.ts';
 import { holds, type Scenario } from './scenario.ts';
@@ -8,8 +10,14 @@ import { holds, type Scenario } from './scenario.ts';
 const DURATION = hours(500);
 
 /** `simulate` runs a scenario as it is. */
-export function runExperiment(scenario: Scenario, simulate: (adapted: Scenario) => RunResult): RunResult {
+export function runExperiment(
+  scenario: Scenario,
+  experiment: ExperimentTask,
+  simulate: (adapted: Scenario) => RunResult,
+): RunResult {
   let hasOwnChecks = false;
+  // A proof builds a second world for its references.
+  let first: World | undefined;
   const result = simulate({
     ...scenario,
     duration: () => DURATION,
@@ -18,7 +26,16 @@ export function runExperiment(scenario: Scenario, simulate: (adapted: Scenario) 
     // The scenario may derive times from its duration.
     build(context) {
       const built = scenario.build({ ...context, duration: scenario.duration(context.params) });
-      (context.world as World).end = DURATION;
+      const world = context.world as World;
+      world.end = DURATION;
+      first ??= world;
+      // Only a load with sessions would end the run.
+      if (experiment.stage === 'proof' && !world.nodes.some(({ actor }) => EXPERIMENTS in actor.spec))
+        throw new ConfigError(
+          'experiment',
+          experiment.stage,
+          'a scenario whose load has sessions or steps, like the one that the repro was made for',
+        );
       return built;
     },
     checks(built) {
@@ -30,10 +47,17 @@ export function runExperiment(scenario: Scenario, simulate: (adapted: Scenario) 
     steadyState: () => undefined,
     expect: () => holds(),
   });
-  const { experimented, verdicts } = result;
-  if (experimented === undefined) return result;
+  const { verdicts } = result;
+  const [report] =
+    first?.nodes.flatMap(({ actor }) => (actor.spec as Partial<RunsExperiments>)[EXPERIMENTS]?.() ?? []) ?? [];
+  const experimented = first?.mask?.(report) ?? report;
+  if (experimented === undefined || experiment.stage === 'proof') return { ...result, experiment };
   // After a gap in the simulation, the programs may not have behaved as they really do.
   const gap = verdicts.find((one) => one.gap !== undefined)?.gap;
   const spoiled = gap !== undefined && { batches: [], tested: [], untested: [{ subject: 'all writes', reason: gap }] };
-  return { ...result, experimented: { ...experimented, ...(!hasOwnChecks && { warningsOnly: [] }), ...spoiled } };
+  return {
+    ...result,
+    experiment,
+    experimented: { ...experimented, ...(!hasOwnChecks && { warningsOnly: [] }), ...spoiled },
+  };
 }

@@ -177,7 +177,7 @@ const RUN_OPTIONS: OptionFields<RunOptions> = {
 export function run(scenario: Scenario, options: RunOptions): RunResult {
   checkOptions(options, RUN_OPTIONS, 'run');
   if (options.experiment === undefined) return runAsGiven(scenario, options);
-  return runExperiment(scenario, (adapted) => runAsGiven(adapted, options));
+  return runExperiment(scenario, options.experiment, (adapted) => runAsGiven(adapted, options));
 }
 
 function runAsGiven(scenario: Scenario, options: RunOptions): RunResult {
@@ -385,8 +385,6 @@ function conclude(scenario: Scenario, world: World, options: RunOptions, run: Fi
     ...(world.legacyPrograms ? { legacyPrograms: true } : world.legacyTiming && { legacyTiming: true }),
     ...(world.legacyBehaviour && { legacyBehaviour: true }),
     ...(typeof world.sequences === 'object' && { sequences: world.sequences }),
-    ...(world.experiment && { experiment: world.experiment }),
-    ...(world.experimented && { experimented: world.experimented }),
     ...(world.sequences === 'explore' && { explored: world.explored }),
     ...(noise === 'nominal' ? { noise } : {}),
     ...(operations === undefined ? {} : { limited: operations }),

@@ -64,6 +64,11 @@ export interface ExperimentReport {
   readonly suspects: readonly Suspect[];
 }
 
+/** The actor of a load generator that can run experiments. It has a report once it has ended its task. */
+export interface RunsExperiments {
+  readonly [EXPERIMENTS]: () => ExperimentReport | undefined;
+}
+
 /** A call from a program to a service or to another program. `at` is the time at which it arrived. */
 export interface ExperimentCall {
   readonly from: string;

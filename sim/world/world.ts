@@ -43,7 +43,6 @@ import { Output, type PrintedLine } from './output.ts';
 import { foldCompletion } from './output-digest.ts';
 import { OperationWithheld, Withholding } from './operation-limits.ts';
 import type { WorldOptions } from './world-options.ts';
-import type { ExperimentReport } from './experiment.ts';
 import type { ExploredSequence } from './request-sequence.ts';
 
 /** A callback or flow that runs after the current handler returns. */
@@ -107,8 +106,6 @@ export class World {
   sequences: WorldOptions['sequences'];
   /** @internal See `WorldOptions.experiment`. */
   readonly experiment: WorldOptions['experiment'];
-  /** @internal The result of a survey or a batch of experiments. */
-  experimented: ExperimentReport | undefined = undefined;
   /** @internal The sequences that loads have found. */
   readonly explored: ExploredSequence[] = [];
   /** The functions that free host resources when the run ends. */

@@ -49,7 +49,6 @@ export default defineScenario({
       init: () => ({}),
       start() {
         if (task === undefined) return;
-        if (task.stage !== 'proof') world.experimented = reportOf(task);
         const isEndless = world.seed === STUCK || world.seed === ENDLESS;
         const step = () => {
           if (!isEndless) return void (world.queue.isClosed = true);
@@ -58,7 +57,7 @@ export default defineScenario({
         };
         world.at(s(1), { fire: step });
       },
-      [Symbol.for('orrery.experiments')]: true,
+      [Symbol.for('orrery.experiments')]: () => (task.stage === 'proof' ? undefined : reportOf(task)),
       [Symbol.for('orrery.defaultChecks')]: { finish, warnings: [], routeWarnings: [] },
     };
     const built = machines(world, { app: { main: 'app.cjs' } });

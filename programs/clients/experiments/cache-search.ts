@@ -3,8 +3,8 @@ import type { Task } from '../sessions/task.ts';
 import type { GatedCall } from '../steps/gate-types.ts';
 import type { Batch } from './batch.ts';
 import { cacheKeysOf, checkCache, evict, reading, type CacheExecution } from './caches.ts';
-import { addressOf, isEffect, tableOf } from './calls.ts';
-import { holdFor } from './interleave.ts';
+import { isEffect, tableOf } from './calls.ts';
+import { holdFor, stopBefore } from './interleave.ts';
 import { isOk, type Lab } from './lab.ts';
 import type { Case, Job, Script, Step } from './plan.ts';
 import { aimed, needsFirst, swapped, withFreshValues, withOtherValues } from './scripts.ts';
@@ -13,7 +13,7 @@ const MAX_INTERLEAVINGS = 6;
 
 function* interleavingsOf(lab: Lab, script: Script, write: CacheExecution, isSpread: boolean): Task<Case[]> {
   const read = script.read as Step;
-  const held = { oracle: 'cache', action: 'hold', isSpread, patience: holdFor(write.exchanges[0]) } as const;
+  const held = { oracle: 'cache', isSpread, patience: holdFor(write.exchanges[0]) } as const;
   const writesCache = (call: GatedCall): boolean =>
     lab.isToKeys(call) &&
     isEffect(call) &&
@@ -34,13 +34,18 @@ function* interleavingsOf(lab: Lab, script: Script, write: CacheExecution, isSpr
   return [
     ...afterTouch
       .filter((call) => isEffect(call) && !lab.isToKeys(call))
-      .map((call) => ({ ...held, script, at: addressOf(call, calls) })),
+      .map((call) => ({ ...held, script, ...stopBefore(lab, call, calls, isSpread) })),
     ...cold.calls
       .filter(writesCache)
-      .map((call) => ({ ...held, script: swapped(script), at: addressOf(call, cold.calls), isCold: true })),
+      .map((call) => ({
+        ...held,
+        script: swapped(script),
+        ...stopBefore(lab, call, cold.calls, isSpread),
+        isCold: true,
+      })),
     ...touches
       .filter(({ name }) => !/^(DEL|UNLINK)/.test(name))
-      .map((call) => ({ ...held, script: twoWrites, at: addressOf(call, calls) })),
+      .map((call) => ({ ...held, script: twoWrites, ...stopBefore(lab, call, calls, isSpread) })),
   ];
 }
 

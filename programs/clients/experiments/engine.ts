@@ -1,6 +1,6 @@
 /** Runs the task of `world.experiment` in place of a session load's usual requests, and then ends the run. */
 import type { Context, Micros } from '../../../sim/index.ts';
-import type { ExperimentTask, Oracle } from '../../../sim/world/experiment.ts';
+import type { ExperimentReport, ExperimentTask, Oracle } from '../../../sim/world/experiment.ts';
 import type { RequestSequence } from '../../../sim/world/request-sequence.ts';
 import type { Thread } from '../../node/runtime/thread.ts';
 import { secretsOf } from '../../secrets/run-secrets.ts';
@@ -29,9 +29,10 @@ export interface ExperimentSettings {
   readonly ignore: readonly string[];
 }
 
-/** What the task of a run has produced, besides `world.experimented`. */
+/** What the task of a run has produced. */
 export interface ExperimentRun {
   settings: ExperimentSettings;
+  report?: ExperimentReport;
   proof?: Proof | undefined;
   judge?: Judge | undefined;
 }
@@ -64,6 +65,10 @@ export class ExperimentEngine extends ExploringEngine {
     shared.until = shared.requestsLeft = Infinity;
     super.start(thread, ctx);
     if (this.isFirst) startTask(this.awaitStart());
+  }
+
+  protected override experimentReport(): ExperimentReport | undefined {
+    return experimentRunOf(this.shared.world).report;
   }
 
   protected override planAudit(): void {}
@@ -126,7 +131,7 @@ export class ExperimentEngine extends ExploringEngine {
 
   private end(batch?: Batch, batches: ReturnType<typeof batchesOf> = [], untested = batch?.untested ?? []): void {
     const { world } = this.shared;
-    world.experimented = {
+    experimentRunOf(world).report = {
       batches,
       warningsOnly: experimentRunOf(world).settings.defaults,
       executions: batch?.lab.executions ?? 0,

@@ -106,11 +106,17 @@ export function evidenceOf(
   { exchanges, start, caught, releasedAt }: Execution,
 ): Pick<ExperimentEvidence, 'oracle' | 'start' | 'requests' | 'gate'> {
   const steps = [script.a, typeof script.b === 'object' ? script.b : script.a];
+  // A call whose response is held takes effect when it arrives.
+  const how =
+    action === 'hold reply'
+      ? { action: 'hold' as const }
+      : action && { action, ...(releasedAt && { until: releasedAt }) };
+  const gate = caught && how && { ...callOf(caught), ...how };
   return {
     oracle,
     start,
     requests: exchanges.flatMap((one, at) => (one === undefined ? [] : requestOf(one, steps[at]?.user))),
-    ...(caught && action && { gate: { ...callOf(caught), action, ...(releasedAt && { until: releasedAt }) } }),
+    ...(gate && { gate }),
   };
 }
 

@@ -5,7 +5,7 @@ import type { Exchange } from '../sessions/exchange.ts';
 import { SECOND } from '../sessions/session.ts';
 import { startTask, type Task } from '../sessions/task.ts';
 import type { GateAction, GatedCall, Trap } from '../steps/gate-types.ts';
-import { isNamed } from './calls.ts';
+import { addressOf, isNamed } from './calls.ts';
 import { QUIET, type Acted, type Execution, type Lab } from './lab.ts';
 import type { CallAddress, Case, Script } from './plan.ts';
 import { needsFirst } from './scripts.ts';
@@ -59,9 +59,29 @@ export const inTurn = (lab: Lab, script: Script, isSpread = false, waits = true)
 export const holdFor = (exchange: Exchange | undefined): Micros =>
   Math.min(MAX_HOLD, MIN_HOLD + 2 * Math.round((exchange?.end ?? 0) - (exchange?.start ?? 0)));
 
+/**
+ * Returns how to stop a request before one of its calls. The requests of one instance share their connection to Redis,
+ * so a call that is held there would stop them all. The response to the call before it is held instead.
+ */
+export function stopBefore(
+  lab: Lab,
+  call: GatedCall,
+  calls: readonly GatedCall[],
+  isSpread: boolean,
+): Pick<Case, 'action' | 'at'> {
+  const previous = calls[calls.indexOf(call) - 1];
+  const isShared = !isSpread && lab.isToKeys(call) && previous?.from === call.from && !lab.isToKeys(previous);
+  return isShared && call.at - previous.at < QUIET
+    ? { action: 'hold reply', at: addressOf(previous, calls) }
+    : { action: 'hold', at: addressOf(call, calls) };
+}
+
 /** Holds a call of `a` or of its job, sends `b` until it has ended or is blocked, and releases the call. */
-export function* preempt(lab: Lab, { script, at, isSpread = false, patience = MIN_HOLD }: Case): Task<Acted> {
-  const trap = trapAt(lab, 'hold', at as CallAddress);
+export function* preempt(
+  lab: Lab,
+  { script, action = 'hold', at, isSpread = false, patience = MIN_HOLD }: Case,
+): Task<Acted> {
+  const trap = trapAt(lab, action, at as CallAddress);
   const first = begin(lab.send(script.a));
   const isHeld = (): boolean => trap.caught !== undefined;
   yield* until(lab, () => isHeld() || first.isDone, Infinity);

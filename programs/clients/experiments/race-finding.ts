@@ -49,7 +49,7 @@ function blameWithin(side: 0 | 1, earlier: readonly GatedCall[], later: readonly
 }
 
 /** The held request acts on outdated data, unless the other one has read such data and then waited for a lock. */
-function blame({ execution, footprints }: Race): Blame {
+function blame({ held, execution, footprints }: Race): Blame {
   const { calls, allCalls, caught, releasedAt = 0, exchanges } = execution;
   const heldAt = calls.indexOf(caught as GatedCall);
   const during = calls.slice(heldAt + 1).filter(({ at }) => at < releasedAt);
@@ -65,6 +65,7 @@ function blame({ execution, footprints }: Race): Blame {
     if (waiter.read !== undefined) return waiter;
   }
   const before = allCalls.slice(0, allCalls.indexOf(caught as GatedCall));
+  if (held.action === 'hold reply') return blameWithin(0, [...before, caught as GatedCall], later, footprints[1]);
   return blameWithin(0, before, [caught as GatedCall, ...later], footprints[1]);
 }
 

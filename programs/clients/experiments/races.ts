@@ -6,9 +6,9 @@
 import { SECOND } from '../sessions/session.ts';
 import type { Task } from '../sessions/task.ts';
 import type { GatedCall } from '../steps/gate-types.ts';
-import { addressOf, conflicts, footprintOf, intersects, type Footprint } from './calls.ts';
+import { conflicts, footprintOf, intersects, type Footprint } from './calls.ts';
 import { differingCells, statusesOf, type Finding } from './findings.ts';
-import { alone, backgroundOf, holdFor, inTurn, preempt } from './interleave.ts';
+import { alone, backgroundOf, holdFor, inTurn, preempt, stopBefore } from './interleave.ts';
 import { isOk, QUIET, type Execution, type Lab } from './lab.ts';
 import { NOTHING, NOW, type Comparison, type Outcome } from './outcomes.ts';
 import { NoVerdict, type Case, type Script } from './plan.ts';
@@ -196,8 +196,7 @@ export class RaceReferences {
     return {
       oracle: 'race',
       script,
-      action: 'hold',
-      at: addressOf(call, calls),
+      ...stopBefore(this.lab, call, calls, this.isSpread),
       isSpread: this.isSpread,
       patience: longest,
     };

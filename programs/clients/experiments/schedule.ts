@@ -16,7 +16,7 @@ const KINDS: Readonly<Record<Job['kind'], { readonly size: number; readonly stri
 };
 /** The number of pairs is at most this many times that of the writes, and a cached read meets this many writes. */
 const PAIRS_PER_WRITE = 4;
-const WRITES_PER_READ = { usual: 10, few: 3 };
+const WRITES_PER_READ = { usual: 16, few: 3 };
 
 /**
  * Two writes are likely to race if they change the same rows, or if one changes what the other's resource depends on.
@@ -26,14 +26,14 @@ function promiseOf(a: Profile, b: Profile, common: ReadonlySet<string>): number 
   const isPrepared = prepares(a.operation, b.operation);
   const isJobs = a.hasJob && isPrepared;
   if (a.operation.route === b.operation.route || b.operation.step.isTimed) return 0;
-  if (a.operation.step.isTimed) return isPrepared ? 8 : 0;
+  if (a.operation.step.isTimed) return isPrepared && !b.isVariant ? 8 : 0;
   if (isPrepared && !isJobs && a.updates.size === 0) return 0;
   const affects = (x: Profile, y: Profile): boolean =>
     [...x.updates].some((one) => y.reads.has(one) && !common.has(one));
   const shared = Math.min(sharedSteps(a.operation, b.operation), 2);
   const variants = Number(a.isVariant) + Number(b.isVariant);
   const related = 2 * shared + Number(affects(a, b) || affects(b, a));
-  return 3 * Number(intersects(a.updates, b.updates)) + 3 * Number(isJobs) + related - 1.5 * variants;
+  return 3 * Number(intersects(a.updates, b.updates)) + 3 * Number(isJobs) + related - 2.5 * variants;
 }
 
 function pairsOf(writes: readonly Profile[]): Job[] {
@@ -50,15 +50,15 @@ function pairsOf(writes: readonly Profile[]): Job[] {
   return pairs
     .filter(({ promise }) => promise > 0)
     .sort((x, y) => y.promise - x.promise)
-    .slice(0, PAIRS_PER_WRITE * writes.length)
+    .slice(0, PAIRS_PER_WRITE * new Set(writes.map(({ operation }) => operation.route)).size)
     .map(({ a, b }) => ({ kind: 'pair', x: a.operation, y: b.operation }));
 }
 
 function cacheJobsOf({ operation: y, sources, cachedIn, lifetime }: CachedRead, writes: readonly Profile[]): Job[] {
   return writes
     .filter((write) => intersects(write.writes, sources) && !write.isVariant && !write.operation.step.isTimed)
+    .sort((a, b) => Number(intersects(b.updates, sources)) - Number(intersects(a.updates, sources)))
     .map(({ operation }) => operation)
-    .sort((a, b) => sharedSteps(b, y) - sharedSteps(a, y))
     .slice(0, WRITES_PER_READ[cachedIn === undefined && lifetime > SHORT_LIFE ? 'usual' : 'few'])
     .map((x) => ({ kind: 'cache', x, y, ...(cachedIn !== undefined && { cachedIn }) }));
 }

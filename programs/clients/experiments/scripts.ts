@@ -87,9 +87,19 @@ export function after(x: Operation, y: Operation): Operation {
 export const prepares = (x: Operation, y: Operation): boolean =>
   y.setup.some((step) => shapeOf(step) === shapeOf(x.step));
 
-/** Counts the resources that both operations prepare in the same way. */
+/** Returns the steps that provide the values of an operation's request, directly or through other steps. */
+function providersOf({ setup, step }: Operation): SequenceStep[] {
+  const providers: SequenceStep[] = [];
+  for (const one of setup.toReversed()) {
+    const needed = placeholdersIn([step, ...providers]);
+    if (Object.keys(one.capture ?? {}).some((name) => needed.includes(name))) providers.push(one);
+  }
+  return providers;
+}
+
+/** Counts the resources that both requests depend on. */
 export const sharedSteps = (x: Operation, y: Operation): number =>
-  x.setup.filter((step) => step.capture !== undefined && prepares({ ...x, step }, y)).length;
+  providersOf(x).filter((step) => providersOf(y).some((other) => shapeOf(other) === shapeOf(step))).length;
 
 /** Changes the numbers, flags and free text of a request, because an example may equal the value that is stored. */
 export function withOtherValues(step: SequenceStep): SequenceStep {

@@ -1,6 +1,6 @@
 /** Runs the users of `httpLoad`: it waits for the service, finds its document, runs sessions, and starts the audit. */
 import { KeyedRandom, type Context, type Micros, type World } from '../../../sim/index.ts';
-import { EXPERIMENTS } from '../../../sim/world/experiment.ts';
+import { EXPERIMENTS, type ExperimentReport } from '../../../sim/world/experiment.ts';
 import type { Thread } from '../../node/runtime/thread.ts';
 import type { LoadDriver, LoadSchedule } from '../load/options.ts';
 import { isExcluded } from '../openapi/exclude.ts';
@@ -44,7 +44,7 @@ export class SessionEngine implements LoadDriver {
     const shared = new Shared(settings, world, machine);
     this.shared = shared;
     this.load = load;
-    this.reports = { ...reportsOf(shared, this.sessions), [EXPERIMENTS]: true };
+    this.reports = { ...reportsOf(shared, this.sessions), [EXPERIMENTS]: () => this.experimentReport() };
     if (typeof settings.openapi === 'string') shared.api = documentInFile(settings.openapi, folder, world.uses);
     if (shared.api !== undefined) shared.document = settings.openapi as string;
     shared.requestsLeft = load.workload.operations;
@@ -72,6 +72,11 @@ export class SessionEngine implements LoadDriver {
     // An experiment must not meet a connection that the server is just closing, so idle ones are closed early.
     const agent = { ...shared.settings.agent, ...(shared.world.experiment && { timeout: 1000 }) };
     shared.transport = new Transport(thread, ctx, agent, load.timeout, () => random.next());
+  }
+
+  /** In a run with experiments, a subclass performs the task. */
+  protected experimentReport(): ExperimentReport | undefined {
+    return undefined;
   }
 
   protected planAudit(): void {

@@ -95,6 +95,8 @@ export class GatedConnection implements Valve, Messages {
   private holds = 0;
   private held: (() => void) | undefined;
   private readonly waiting: (readonly [Input, (input: Input) => void])[] = [];
+  /** The writes of the callee, while a trap holds its response. */
+  private heldWrites: (() => void)[] | undefined;
   /** The trap that acts on the response to its call. */
   private onResponse: ArmedTrap | undefined;
   private isReset = false;
@@ -123,9 +125,11 @@ export class GatedConnection implements Valve, Messages {
     if (this.held === undefined && this.onResponse?.caught?.repliedAt !== undefined) this.loseResponse(this.onResponse);
   }
 
-  passes(bytes: string): boolean {
+  passes(bytes: string, write: () => void): boolean {
     if (bytes === '') return true;
     this.decode(false, bytes);
+    this.heldWrites?.push(write);
+    if (this.heldWrites !== undefined) return false;
     const trap = this.onResponse;
     // An HTTP client can act on the status before the response is complete.
     if (trap !== undefined && (this.isHttp || trap.caught?.repliedAt !== undefined)) this.loseResponse(trap);
@@ -185,10 +189,23 @@ export class GatedConnection implements Valve, Messages {
 
   private apply(trap: ArmedTrap): void {
     if (trap.action === 'drop') return this.reset(trap, 'drops');
+    if (trap.action === 'hold reply') return this.holdResponse(trap);
     if (trap.action !== 'hold') return void (this.onResponse ??= trap);
     this.note(trap, 'holds');
     this.holds++;
     trap.onRelease = () => this.place.soon(() => this.release(trap));
+  }
+
+  private holdResponse(trap: ArmedTrap): void {
+    const writes: (() => void)[] = [];
+    this.heldWrites = writes;
+    this.note(trap, 'holds the response to');
+    trap.onRelease = () =>
+      this.place.soon(() => {
+        this.note(trap, 'releases the response to');
+        this.heldWrites = undefined;
+        for (const write of writes) if (!this.isClosed) write();
+      });
   }
 
   private release(trap: ArmedTrap): void {

@@ -102,7 +102,8 @@ export abstract class StreamHandle extends Handle {
   trySend(bytes: string, done: Completion): number {
     this.thread.assertRunning();
     this.bytesWritten += bytes.length;
-    const status = this.#tap?.valve?.passes(bytes) === false ? 0 : this.doWrite(bytes, done);
+    const isWithheld = this.#tap?.valve?.passes(bytes, () => this.doWrite(bytes, ignore)) === false;
+    const status = isWithheld ? 0 : this.doWrite(bytes, done);
     if (this.#tap !== undefined && status >= 0) this.tapWrite(this.#tap, bytes);
     return status;
   }

@@ -16,8 +16,8 @@ export type Input = string | number;
 export interface Valve {
   /** Calls `deliver` at once, in a later event of the machine, or never. The input keeps its order. */
   admit(input: Input, deliver: (input: Input) => void): void;
-  /** Returns false if the write is to be discarded. The program sees it succeed. */
-  passes(bytes: string): boolean;
+  /** Returns false if the write is discarded, or left to a later call of `write`. The program sees it succeed. */
+  passes(bytes: string, write: () => void): boolean;
 }
 
 /** Watches the cleartext at one end of a connection, in order to name the steps of a program. */

@@ -71,7 +71,8 @@ export abstract class StreamSocket<S extends ByteStream> extends Socket {
     const { stream } = this;
     if (stream === undefined) return -ERRNO.EPIPE;
     if (!stream.isWritable) return -ERRNO.EAGAIN;
-    const size = stream.tap?.valve?.passes(data) === false ? data.length : stream.write(data);
+    const isWithheld = stream.tap?.valve?.passes(data, () => stream.write(data)) === false;
+    const size = isWithheld ? data.length : stream.write(data);
     if (size <= 0) return fromKernel(size);
     const accepted = data.slice(0, size);
     stream.tap?.wrote(accepted);
