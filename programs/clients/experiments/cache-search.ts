@@ -1,12 +1,13 @@
 /** Sends a write after a cached read, during one, around one, and during another write. */
+import { OTHER_USER } from '../exploration/visitor.ts';
 import type { Task } from '../sessions/task.ts';
 import type { GatedCall } from '../steps/gate-types.ts';
 import type { Batch } from './batch.ts';
 import { cacheKeysOf, checkCache, evict, reading, type CacheExecution } from './caches.ts';
 import { isEffect, tableOf } from './calls.ts';
-import { holdFor, stopBefore } from './interleave.ts';
+import { backgroundOf, holdFor, stopBefore } from './interleave.ts';
 import { isOk, type Lab } from './lab.ts';
-import type { Case, Job, Script, Step } from './plan.ts';
+import type { Case, Job, Operation, Script, Step } from './plan.ts';
 import { aimed, needsFirst, swapped, withFreshValues, withOtherValues } from './scripts.ts';
 
 const MAX_INTERLEAVINGS = 6;
@@ -24,7 +25,14 @@ function* interleavingsOf(lab: Lab, script: Script, write: CacheExecution, isSpr
   }, 0);
   const { calls } = write;
   const touches = calls.filter(writesCache);
-  const afterTouch = touches.length === 0 ? [] : calls.slice(calls.indexOf(touches[0] as GatedCall) + 1);
+  // A read may fill the cache between its invalidation and the commit, or before a job changes the data.
+  const background = backgroundOf(write);
+  const afterTouch = calls.filter((call) => background.includes(call) || call.at > (touches[0]?.at ?? Infinity));
+  const changes = afterTouch.filter((call) => isEffect(call) && lab.isToTables(call));
+  if (needsFirst(script))
+    return changes
+      .filter((call) => background.includes(call))
+      .map((call) => ({ ...held, script, ...stopBefore(lab, call, calls, isSpread) }));
   const [route = ''] = script.routes;
   const twoWrites = {
     ...script,
@@ -32,30 +40,36 @@ function* interleavingsOf(lab: Lab, script: Script, write: CacheExecution, isSpr
     routes: [route, route],
   };
   return [
-    ...afterTouch
-      .filter((call) => isEffect(call) && !lab.isToKeys(call))
-      .map((call) => ({ ...held, script, ...stopBefore(lab, call, calls, isSpread) })),
-    ...cold.calls
-      .filter(writesCache)
-      .map((call) => ({
-        ...held,
-        script: swapped(script),
-        ...stopBefore(lab, call, cold.calls, isSpread),
-        isCold: true,
-      })),
+    ...changes.map((call) => ({ ...held, script, ...stopBefore(lab, call, calls, isSpread) })),
+    ...cold.calls.filter(writesCache).map((call) => ({
+      ...held,
+      script: swapped(script),
+      ...stopBefore(lab, call, cold.calls, isSpread),
+      isCold: true,
+    })),
     ...touches
       .filter(({ name }) => !/^(DEL|UNLINK)/.test(name))
       .map((call) => ({ ...held, script: twoWrites, ...stopBefore(lab, call, calls, isSpread) })),
   ];
 }
 
+/** One user's read must not fill the cache with a response that another user gets. */
+function* asAnotherUser(batch: Batch, { setup, step, route }: Operation): Task {
+  const script = { setup, a: step, read: { ...step, user: OTHER_USER }, routes: [route] };
+  if (step.user === OTHER_USER || !(yield* batch.lab.prepare(script))) return;
+  const one: Case = { oracle: 'cache', script, isCold: true };
+  const { finding } = yield* checkCache(batch.lab, one);
+  if (finding !== undefined) batch.report(one, finding);
+}
+
 export function* searchCaches(batch: Batch, { x, y, cachedIn }: Job & { kind: 'cache' }): Task {
   const { lab } = batch;
+  if (x.route === y.route) return yield* asAnotherUser(batch, y);
   // The more fields a write changes, the more of them can be stale.
   for (const step of [withOtherValues(x.step), x.step]) {
     const { b, ...write } = aimed({ ...x, step }, y);
     const script: Script = { ...write, b: b as Step, read: b as Step };
-    if (needsFirst(script) || !(yield* lab.prepare(script))) return;
+    if (!(yield* lab.prepare(script))) return;
     const isSpread = lab.hasInstances(script.a);
     const plain: Case = {
       oracle: 'cache',

@@ -28,6 +28,7 @@ const REMEDIES = {
     "A reader stored what it had read before the write. Put the row's version into the key, or give the entry a short expiry.",
   'early invalidation':
     'Delete the entry after the commit and not before it, and put a version into the key or give it a short expiry.',
+  'incomplete key': 'Put the user, and every other input of the response, into the key.',
   'cache writes out of order': 'Delete the entry instead of setting it, or set it only if its version is newer.',
 };
 
@@ -39,7 +40,7 @@ interface Reading {
 
 export function* reading(lab: Lab, step: SequenceStep, instance = 0): Task<Reading> {
   const from = lab.gate.calls.length;
-  const exchange = yield* lab.send(step, instance);
+  const exchange = yield* lab.send(step, instance, true);
   yield* lab.settle(lab.quietAfter(step));
   return { exchange, calls: lab.gate.calls.slice(from).filter((call) => lab.isWork(call)) };
 }
@@ -140,9 +141,10 @@ export function* checkCache(lab: Lab, one: Case): Task<CacheExecution> {
   return { ...execution, finding: staleness && describe(one, execution, execution.warmUp, staleness) };
 }
 
-function diagnose({ script, at, isCold }: Case): keyof typeof REMEDIES {
-  if (at === undefined) return 'missing invalidation';
+function diagnose({ script, at, isCold }: Case, { caught, exchanges: [first] }: Execution): keyof typeof REMEDIES {
+  if (at === undefined) return isCold === true ? 'incomplete key' : 'missing invalidation';
   if (isCold === true) return 'stale fill';
+  if ((caught?.at ?? 0) > (first?.end ?? Infinity) - 1000) return 'missing invalidation';
   return JSON.stringify(script.b) === JSON.stringify(script.read) ? 'early invalidation' : 'cache writes out of order';
 }
 
@@ -155,8 +157,8 @@ function describe(
   const { script, at } = one;
   const { table: route, column, actual, expected } = cells[0] as DifferingCell;
   const [a, b] = script.routes;
-  const diagnosis = diagnose(one);
-  const order = at === undefined ? `after ${a}` : `after ${b} during ${a}`;
+  const diagnosis = diagnose(one, execution);
+  const order = at === undefined ? `after ${a}${one.isCold ? ' by another user' : ''}` : `after ${b} during ${a}`;
   const life = Number.isFinite(timeLeft) ? `for ${Math.round(timeLeft / SECOND)} s` : 'without expiry';
   const evidence = evidenceOf(one, execution);
   const reads = (list: readonly (Exchange | undefined)[]): typeof evidence.requests =>
@@ -165,7 +167,7 @@ function describe(
     cause: diagnosis === 'stale fill' ? `${a} fills ${cache} with outdated data` : `${a} leaves ${cache} stale`,
     sentence: `${route} is stale ${order}, ${life}: ${column} is ${actual} in the cache, and ${expected[0]} in its source`,
     excuse:
-      timeLeft > SHORT_LIFE
+      timeLeft > SHORT_LIFE || diagnosis === 'incomplete key'
         ? undefined
         : excuseOf([{ name: 'short-expiry', reason: 'the entry expires within ten minutes' }]),
     evidence: {

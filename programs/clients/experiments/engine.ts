@@ -90,7 +90,7 @@ export class ExperimentEngine extends ExploringEngine {
     const races = new RaceSearch(batch);
     for (const job of plan.jobs ?? []) {
       const routes = routesOf(job);
-      if (yield* batch.attempt(routes.join(' with '), () => runJob(job, batch, races)))
+      if (yield* batch.attempt(routes.join(' with ') || job.x.route, () => runJob(job, batch, races)))
         for (const route of routes) batch.tested.add(route);
     }
     const one = plan.case as Case;
@@ -120,7 +120,7 @@ export class ExperimentEngine extends ExploringEngine {
         found.filter((one) => !('rejection' in one)),
       ),
     );
-    this.end(batch, batchesOf(survey.writes, survey.cachedReads, lab.habits, experimentRunOf(world).settings.oracles));
+    this.end(batch, batchesOf(survey, lab.habits, experimentRunOf(world).settings.oracles));
   }
 
   private *awaitStart(): Task {

@@ -20,6 +20,7 @@ export const RECOVERY = { request: 12 * SECOND, job: 70 * SECOND, repair: 330 * 
 const MAX_POINTS = 12;
 
 const FAILED = /fail|cancel|error|declin|reject|abort|revers|refund|void/i;
+const UNDOES = /refund|void|cancel|revers|release|^DELETE /i;
 const RETRY = { name: 'retry-completes', reason: 'a retry of the request completes it' };
 const RECORDED = { name: 'recorded-failure', reason: 'the application has recorded the failure and left nothing else' };
 
@@ -236,8 +237,10 @@ export class FaultReferences {
       [...cells].some(([column, value]) => /stat(us|e)/i.test(column) && FAILED.test(value));
     const facts = this.comparison.factsOf(outcome, omits);
     const records = facts.filter(says).map(({ change }) => change);
+    const isUndone = facts.some(({ change }) => change.kind === 'calls' && UNDOES.test(change.table));
+    const isOutside = ({ kind }: Fact['change']): boolean => kind === 'objects' || (kind === 'calls' && !isUndone);
     const isLeft = ({ change }: Fact): boolean =>
-      !records.includes(change) && (change.before !== undefined || ['calls', 'objects'].includes(change.kind));
+      !records.includes(change) && (change.before !== undefined || isOutside(change));
     return records.length > 0 && !this.comparison.factsOf(this.first).some(says) && !facts.some(isLeft);
   }
 

@@ -177,6 +177,11 @@ export class Lab {
     return settings.targets.length > 1 || routeTo(transport.thread, hostname, () => 0) !== undefined;
   }
 
+  /** Makes the next `prepare` send its steps. */
+  discard(): void {
+    this.stage = undefined;
+  }
+
   /** Makes the next `prepare` start from the beginning, with new users. */
   logOut(): void {
     this.party = this.stage = undefined;

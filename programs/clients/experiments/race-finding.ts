@@ -86,9 +86,15 @@ export function describeRace(lab: Lab, race: Race, cells: readonly DifferingCell
   const { side, write, read } = blame(race);
   const expectedStatuses = [...new Map(serial.map(statusesOf).map((one) => [one.join(), one])).values()];
   const tables = footprintOf(write ? [write] : []).writes;
-  const cell = cells.find(({ table }) => tables.has(table)) ?? cells[0];
+  // Each value may be that of some order, and only their combination wrong.
+  const wrong = cells.filter(({ actual, expected }) => !expected.includes(actual));
+  const cell = wrong.find(({ table }) => tables.has(table)) ?? wrong[0];
   const inTurn = expectedStatuses.map((one) => one.join(' and ')).join(', or ');
   const statuses = `they get ${statusesOf(execution).join(' and ')}; in turn they get ${inTurn}`;
+  const mixed = cells.map(({ table, column, actual }) => `${table}${column ? `.${column} is` : ' has'} ${actual}`);
+  const otherwise = race.isAccepted
+    ? `${mixed.slice(0, 3).join(' and ')}, which no serial order gives together`
+    : statuses;
   const twin = callAt(addressOf(execution.caught as GatedCall, execution.calls), lone.calls);
   const [a, b] = script.routes;
   const first = twin !== undefined && backgroundOf(lone).includes(twin) ? `the job of ${a}` : a;
@@ -99,13 +105,13 @@ export function describeRace(lab: Lab, race: Race, cells: readonly DifferingCell
   return {
     cause: `${side === 0 ? first : b} acts on outdated ${source}`,
     route: script.routes[side] as string,
-    sentence: `${subject}${users}: ${cell === undefined ? statuses : cellText(cell, 'in either order')}`,
+    sentence: `${subject}${users}: ${cell === undefined ? otherwise : cellText(cell, 'in either order')}`,
     evidence: {
       ...evidenceOf(held, execution),
       expectedStatuses,
       ...(write && { staleWrite: callOf(write) }),
       ...(read && { staleRead: callOf(read) }),
-      cells: cell === undefined ? [] : [cell, ...cells.filter((one) => one !== cell)],
+      cells: cell === undefined ? cells : [cell, ...cells.filter((one) => one !== cell)],
       diagnosis,
       remedy: REMEDIES[diagnosis],
       ignore: ignoreNamesOf(cells),

@@ -9,9 +9,12 @@ import { NoVerdict, type Operation, type Script } from './plan.ts';
 import { interleaved, RaceReferences } from './races.ts';
 import {
   aimed,
+  halvesOf,
   needsFirst,
   numbersOf,
-  onOwnResources,
+  providersOf,
+  sharingsOf,
+  twiceWith,
   withFreshValues,
   withNumber,
   type NumberField,
@@ -20,6 +23,8 @@ import {
 /** Limits such as three holds or ten seats are found by repetition, and larger ones by larger amounts. */
 const MAX_REPEATS = 24;
 const MAX_DOUBLINGS = 24;
+/** The number of versions of a request whose boundaries are looked for, and of amounts that a pair is tried with. */
+const MAX_BOUNDED = 4;
 const MAX_COMBINATIONS = 9;
 const MAX_FIELDS = { own: 3, setup: 6 };
 
@@ -45,23 +50,30 @@ export class RaceSearch {
     const same: Script = { setup: x.setup, a: x.step, b: 'same', routes: [x.route, x.route] };
     const first = yield* this.race(same, true);
     if (first === undefined) throw new NoVerdict('it did not succeed again');
-    const last = x.setup.length;
-    const { headers } = this.batch.lab.services[0]?.shared.settings ?? {};
-    const differs = /\{\{\s*(new\.|uuid|unique)/.test(JSON.stringify([x.step, headers]));
-    const variants = [
-      ...(differs ? [onOwnResources(x, last)] : []),
-      ...(x.step.user === OTHER_USER ? [] : [onOwnResources(x, last, OTHER_USER)]),
-      // A lock on one resource can hide a race between two, as when two orders use one balance.
-      ...(last > 0 ? [onOwnResources(x, last - 1)] : []),
-      ...(last > 1 ? [onOwnResources(x, last - 1, OTHER_USER), onOwnResources(x, 0)] : []),
-    ];
     const unlimited = acceptsBoth(first) ? [same] : [];
-    for (const script of variants) {
+    for (const script of this.variantsOf(x)) {
       const serial = yield* this.race(script, false);
       if (serial !== undefined && acceptsBoth(serial)) unlimited.push(script);
     }
-    for (const [at, script] of unlimited.entries())
-      for (const boundary of yield* this.boundariesOf(x, script, at < 2)) yield* this.race(boundary, false);
+    for (const script of halvesOf(x)) yield* this.race(script, false);
+    let mayRepeat = true;
+    for (const script of unlimited.slice(0, MAX_BOUNDED)) {
+      const isOneUser = typeof script.b !== 'object' || script.b.user === script.a.user;
+      const boundaries = yield* this.boundariesOf(x, script, mayRepeat || !isOneUser);
+      mayRepeat &&= !isOneUser;
+      for (const boundary of boundaries) yield* this.race(boundary, false);
+    }
+  }
+
+  /** A lock on one resource can hide a race between two, as when two orders use one balance. */
+  private variantsOf(x: Operation): Script[] {
+    const { headers } = this.batch.lab.services[0]?.shared.settings ?? {};
+    const hasFreshValues = /\{\{\s*(new\.|uuid|unique)/.test(JSON.stringify([x.step, headers]));
+    const users = x.step.user === OTHER_USER ? [undefined] : [OTHER_USER, undefined];
+    const scripts = sharingsOf(x).flatMap((shared) => users.map((user) => twiceWith(x, shared, user)));
+    const isRepetition = ({ setup, a, b }: Script): boolean =>
+      !hasFreshValues && setup.length === x.setup.length && (b as SequenceStep).user === a.user;
+    return [...new Map(scripts.map((one) => [JSON.stringify(one), one])).values()].filter((one) => !isRepetition(one));
   }
 
   *pair(x: Operation, y: Operation): Task {
@@ -133,7 +145,7 @@ export class RaceSearch {
       if (yield* this.isBoundary(scaled)) found.push(scaled);
     }
     const scarce = yield* this.scarce(x, script);
-    const last = mayRepeat && scarce === undefined ? yield* this.lastRepetition(script) : undefined;
+    const last = mayRepeat && scarce === undefined ? yield* this.lastRepetition(x, script) : undefined;
     return [...found, ...[scarce, last].filter((one) => one !== undefined)];
   }
 
@@ -147,7 +159,11 @@ export class RaceSearch {
   /** Lowers a number in the preparation, such as a stock or a capacity, to what one request needs. */
   private *scarce(x: Operation, script: Script): Task<Script | undefined> {
     const needs = [...new Set([1, ...numbersOf(x.step).map(({ value }) => value)])].slice(0, 2);
-    const fields = script.setup.flatMap((step, at) => numbersOf(step).map((field) => ({ step, at, field })));
+    // The resources that the request names come first, and of those the latest.
+    const providers = providersOf(x);
+    const fields = x.setup
+      .flatMap((step, at) => numbersOf(step).map((field) => ({ step, at, field })))
+      .sort((a, b) => Number(providers.includes(a.step)) - Number(providers.includes(b.step)));
     for (const { step, at, field } of fields.reverse().slice(0, MAX_FIELDS.setup))
       for (const need of needs.filter((one) => one < field.value)) {
         const lowered = { ...script, setup: script.setup.with(at, withNumber(step, field, need)) };
@@ -156,22 +172,29 @@ export class RaceSearch {
     return undefined;
   }
 
-  /** Repeats the request until it is rejected, and makes all but the last success part of the preparation. */
-  private *lastRepetition(script: Script): Task<Script | undefined> {
+  /**
+   * Repeats the request until it is rejected, and makes all but the last success part of the preparation. If the two
+   * requests of the script have resources of their own, so has each repetition.
+   */
+  private *lastRepetition(x: Operation, script: Script): Task<Script | undefined> {
     const { lab } = this.batch;
-    const { capture: _, ...step } = script.a;
-    const copies = Array.from({ length: MAX_REPEATS }, (_one, n) => withFreshValues(step, script.setup, n + 2));
+    const isOneUser = typeof script.b !== 'object' || script.b.user === script.a.user;
+    const own = isOneUser ? script.setup.slice(x.setup.length) : [];
+    const { capture: _, ...step } = own.length > 0 ? (script.b as SequenceStep) : script.a;
+    const rounds = Array.from({ length: MAX_REPEATS }, (_one, n) => withFreshValues([...own, step], x.setup, n + 2));
     if (!step.request.startsWith('POST') || !(yield* lab.prepare(script))) return undefined;
-    let count = 0;
-    yield* lab.execute(
-      function* () {
-        for (count = 0; count < MAX_REPEATS && isOk(yield* lab.send(copies[count] as SequenceStep, 0, true));) count++;
-        return { exchanges: [] };
-      },
-      lab.quietAfter(script.a, script.b),
-    );
-    if (count < 2 || count === MAX_REPEATS) return undefined;
-    const last = { ...script, setup: [...script.setup, ...copies.slice(0, count - 1)] };
+    const { count } = yield* lab.execute(function* () {
+      for (const [n, round] of rounds.entries())
+        for (const one of round) if (!isOk(yield* lab.send(one, 0, true))) return { exchanges: [], count: n };
+      return { exchanges: [], count: Infinity };
+    }, lab.quietAfter(step));
+    // The repetitions have replaced the values of the preparation.
+    if (own.length > 0) lab.discard();
+    if (count < 2 || count === Infinity) return undefined;
+    const last = {
+      ...script,
+      setup: [...x.setup, ...rounds.slice(0, count - 1).flat(), ...script.setup.slice(x.setup.length)],
+    };
     return (yield* this.isBoundary(last)) ? last : undefined;
   }
 
@@ -181,7 +204,7 @@ export class RaceSearch {
     let found: SequenceStep | undefined;
     for (const field of numbersOf(x.step).slice(0, MAX_FIELDS.own)) {
       const step = yield* this.doubled(x, field);
-      if (step === undefined || !(yield* this.isBoundary(onOwnResources({ ...x, step }, x.setup.length)))) continue;
+      if (step === undefined || !(yield* this.isBoundary(twiceWith({ ...x, step }, x.setup)))) continue;
       found = step;
       break;
     }

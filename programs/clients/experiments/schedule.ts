@@ -1,10 +1,10 @@
 /** Turns a survey into batches of jobs, the most promising first. Each batch is one run, and so pays for one start. */
 import type { ExperimentBatch, Oracle } from '../../../sim/world/experiment.ts';
 import { conflicts, intersects } from './calls.ts';
-import { ORACLE_OF, type Habits, type Job } from './plan.ts';
+import { ORACLE_OF, type Habits, type Job, type Operation } from './plan.ts';
 import { SHORT_LIFE } from './rules.ts';
 import { prepares, sharedSteps } from './scripts.ts';
-import type { CachedRead, Profile } from './survey.ts';
+import type { CachedRead, Profile, Survey } from './survey.ts';
 
 /** For each kind of job, the number in a batch, and how rarely its batches take a turn. */
 const KINDS: Readonly<Record<Job['kind'], { readonly size: number; readonly stride: number }>> = {
@@ -54,20 +54,30 @@ function pairsOf(writes: readonly Profile[]): Job[] {
     .map(({ a, b }) => ({ kind: 'pair', x: a.operation, y: b.operation }));
 }
 
+const duringJobs = (writes: readonly Profile[], rejected: readonly Operation[]): Job[] =>
+  writes.flatMap(({ operation: x, hasJob }) =>
+    rejected.flatMap((y) => (hasJob && prepares(x, y) ? { kind: 'pair', x, y } : [])),
+  );
+
+/** The job whose `x` is the read itself sends it as two users. */
 function cacheJobsOf({ operation: y, sources, cachedIn, lifetime }: CachedRead, writes: readonly Profile[]): Job[] {
-  return writes
-    .filter((write) => intersects(write.writes, sources) && !write.isVariant && !write.operation.step.isTimed)
+  const changing = writes
+    .filter((write) => intersects(write.writes, sources) && (!write.isVariant || write.hasJob))
     .sort((a, b) => Number(intersects(b.updates, sources)) - Number(intersects(a.updates, sources)))
-    .map(({ operation }) => operation)
     .slice(0, WRITES_PER_READ[cachedIn === undefined && lifetime > SHORT_LIFE ? 'usual' : 'few'])
-    .map((x) => ({ kind: 'cache', x, y, ...(cachedIn !== undefined && { cachedIn }) }));
+    .map(({ operation }) => operation);
+  if (cachedIn !== undefined) return changing.map((x) => ({ kind: 'cache', x, y, cachedIn }));
+  return [...changing, y].map((x) => ({ kind: 'cache', x, y }));
 }
 
-export const routesOf = (job: Job): string[] => (job.kind === 'pair' ? [job.x.route, job.y.route] : [job.x.route]);
+/** Returns the writes that a job tests. */
+export function routesOf(job: Job): string[] {
+  if (job.kind === 'pair') return [job.x.route, job.y.route];
+  return job.kind === 'cache' && job.x.route === job.y.route ? [] : [job.x.route];
+}
 
 export function batchesOf(
-  writes: readonly Profile[],
-  reads: readonly CachedRead[],
+  { writes, rejected, cachedReads: reads }: Survey,
   habits: Habits,
   oracles: readonly Oracle[],
 ): ExperimentBatch[] {
@@ -77,7 +87,7 @@ export function batchesOf(
     byUpdates.flatMap(({ operation: x }) => (x.step.isTimed ? [] : { kind: 'twice', x })),
     reads.toSorted((a, b) => b.lifetime - a.lifetime).flatMap((read) => cacheJobsOf(read, writes)),
     byEffects.map(({ operation: x }) => ({ kind: 'faults', x })),
-    pairsOf(writes),
+    [...duringJobs(writes, rejected), ...pairsOf(writes)],
     byEffects.filter(({ effects }) => effects > 1).map(({ operation: x }) => ({ kind: 'kills', x })),
   ];
   const batches = lists.flatMap((list) => {

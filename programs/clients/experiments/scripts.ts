@@ -14,6 +14,7 @@ export interface NumberField {
   readonly value: number;
 }
 
+const MAX_SHARINGS = 3;
 const NUMBER = /^\d{1,7}(\.\d{1,2})?$/;
 const IDENTIFIER = /(^|_)ids?$|[a-z]I[dD]s?$|phone|zip|postal|code|year|version/;
 
@@ -88,7 +89,7 @@ export const prepares = (x: Operation, y: Operation): boolean =>
   y.setup.some((step) => shapeOf(step) === shapeOf(x.step));
 
 /** Returns the steps that provide the values of an operation's request, directly or through other steps. */
-function providersOf({ setup, step }: Operation): SequenceStep[] {
+export function providersOf({ setup, step }: Operation): SequenceStep[] {
   const providers: SequenceStep[] = [];
   for (const one of setup.toReversed()) {
     const needed = placeholdersIn([step, ...providers]);
@@ -112,19 +113,49 @@ export function withOtherValues(step: SequenceStep): SequenceStep {
   return numbersOf(step).reduce((own, field) => withNumber(own, field, field.value + 1), varied);
 }
 
-/** Sends an operation twice. The second request has its own resources from the step with the index `from` on. */
-export function onOwnResources(x: Operation, from: number, user?: string): Script {
-  const y = from === x.setup.length ? x : withOwnNames(x);
-  const shared = x.setup.map((step, at) => (at < from ? withCaptures(step, y.setup[at] as SequenceStep) : step));
-  const own = withFreshValues([...y.setup.slice(from), y.step], x.setup.slice(0, from), 1).map((step) =>
+/**
+ * Sends an operation twice. The second request shares the `shared` steps, and has its own copy of the other resources.
+ * Another `user` also repeats the steps that provide no value, such as a deposit.
+ */
+export function twiceWith(x: Operation, shared: Steps, user?: string): Script {
+  const providers = providersOf(x);
+  const ownNames = x.setup.filter((step) => !shared.includes(step)).flatMap(({ capture = {} }) => Object.keys(capture));
+  const isCopied = (step: SequenceStep): boolean =>
+    !shared.includes(step) &&
+    (user !== undefined || providers.includes(step) || placeholdersIn(step).some((name) => ownNames.includes(name)));
+  const copied = x.setup.filter(isCopied);
+  const y = withOwnNames({ ...x, setup: copied }, 'own');
+  const kept = x.setup.filter((step) => !copied.includes(step));
+  const named = withPlaceholders([...y.setup, y.step], (name) => (user ? name.replace(/^first\./, `${user}.`) : name));
+  const own = withFreshValues(named, kept, 1).map((step) =>
     user === undefined || step.user !== x.step.user ? step : { ...step, user },
   );
   return {
-    setup: [...shared, ...own.slice(0, -1)],
+    setup: [...x.setup, ...own.slice(0, -1)],
     a: x.step,
     b: own.at(-1) as SequenceStep,
     routes: [x.route, x.route],
   };
+}
+
+/** Returns the sets of steps that two requests for an operation may share: all resources, each one alone, or none. */
+export function sharingsOf(x: Operation): Steps[] {
+  const providers = providersOf(x);
+  const each = providers.slice(0, MAX_SHARINGS).map((step) => [step, ...providersOf({ ...x, step })]);
+  return [providers, ...each, []];
+}
+
+/** Returns two requests that set different fields, if the step is an update of several. */
+export function halvesOf(x: Operation): Script[] {
+  const { body, request } = x.step;
+  const split = (value: unknown, half: number): unknown => {
+    const entries = isRecord(value) ? Object.entries(value) : [];
+    if (entries.length === 1) return Object.fromEntries(entries.map(([key, one]) => [key, split(one, half)]));
+    return entries.length === 0 ? value : Object.fromEntries(entries.filter((_, at) => at % 2 === half));
+  };
+  const [a, b] = [0, 1].map((half) => ({ ...x.step, body: split(withOtherValues(x.step).body, half) }));
+  const isSplit = /^(PATCH|PUT) /.test(request) && isRecord(body) && JSON.stringify(a) !== JSON.stringify(b);
+  return isSplit ? [{ setup: x.setup, a: a as SequenceStep, b: b as SequenceStep, routes: [x.route, x.route] }] : [];
 }
 
 /** Whether `b` needs a value from the response to `a`. */

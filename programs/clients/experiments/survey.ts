@@ -48,6 +48,8 @@ const namesOf = (comparison: Comparison, outcome: Outcome): string[] =>
 
 export class Survey {
   readonly writes: Profile[] = [];
+  /** The writes that are rejected once the jobs of their preparation have ended, such as a cancellation. */
+  readonly rejected: Operation[] = [];
   readonly cachedReads: CachedRead[] = [];
   private readonly batch: Batch;
   private readonly lab: Lab;
@@ -104,7 +106,10 @@ export class Survey {
     const others = [{ ...given, step: withOtherValues(given.step) }, ...towardsOthers(given).slice(0, MAX_OTHER_USERS)];
     for (const operation of [given, ...others]) {
       const execution = yield* this.watcher.watch(operation);
-      if (operation === given && !isOk(execution?.exchanges[0])) throw rejection(execution);
+      if (operation === given && !isOk(execution?.exchanges[0])) {
+        this.rejected.push(given);
+        throw rejection(execution);
+      }
       if (execution === undefined || !isOk(execution.exchanges[0])) continue;
       const facts = this.batch.comparison().factsOf(execution, TIMESTAMP.omits);
       if (facts.length > 0 || backgroundOf(execution).length > 0) return yield* this.add(operation, execution, false);
