@@ -28,8 +28,8 @@ function measured(row: Row, scale: Scale): Measured {
 }
 
 /** Returns the rows that could be measured. Failures are reported on stderr. */
-function measureAll({ rows, quick, against }: Options): readonly Measured[] {
-  const scale = { ...(quick ? QUICK : FULL), ...(against === undefined ? {} : { against }) };
+function measureAll({ rows, quick, against, project }: Options): readonly Measured[] {
+  const scale = { ...(quick ? QUICK : FULL), ...(against && { against }), ...(project && { project }) };
   return rows.flatMap((row) => {
     try {
       return [measured(row, scale)];

@@ -2,8 +2,10 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import { isComposeFile } from '../cli/compose/files.ts';
 import { ConfigError } from '../sim/base/errors.ts';
 import { ENGINE_BUNDLE, type Row } from './base/row.ts';
+import { races } from './workloads/races.ts';
 import { SCHEDULES } from './workloads/schedules.ts';
 
 export interface Options {
@@ -13,6 +15,8 @@ export interface Options {
   readonly rows: readonly Row[];
   /** The absolute path of the build to compare with. */
   readonly against?: string;
+  /** The absolute path of the Compose file for the row `races`. */
+  readonly project?: string;
 }
 
 export const HELP = `npm run bench -- [options]: what the engine takes, each row beside its reference in the same run
@@ -21,6 +25,7 @@ export const HELP = `npm run bench -- [options]: what the engine takes, each row
                      not to judge by
   --only <row>       one row by its name; again for another one; \`schedules\` selects the ten searched scenarios
   --against <folder> runs those scenarios in turns with the built Orrery in that folder, and requires equal digests
+  --project <file>   measures the row \`races\` on that Compose file instead of examples/polls
   --json             measurements and facts about the machine as JSON, on stdout
   --help             this
 
@@ -35,7 +40,14 @@ const FLAG = { type: 'boolean', default: false } as const;
  * @throws ConfigError if an option is invalid.
  */
 export function readOptions(args: readonly string[], rows: readonly Row[]): Options {
-  const { help, quick, json, only, against } = parsed(args);
+  const { help, quick, json, only, against, project } = parsed(args);
+  if (project !== undefined) {
+    if (against !== undefined || only?.some((name) => name !== races.name) === true)
+      throw new ConfigError('--project', project, `neither --against nor a row other than ${races.name} beside it`);
+    if (!isComposeFile(project))
+      throw new ConfigError('--project', project, 'a Compose file, such as app/compose.yaml');
+    return { help, quick, json, rows: rowsNamed([races.name], rows), project: resolve(project) };
+  }
   if (against === undefined) return { help, quick, json, rows: rowsNamed(only, rows) };
   const chosen = rowsNamed(only ?? [SCHEDULES], rows);
   const other = chosen.find(({ group }) => group !== SCHEDULES);
@@ -53,6 +65,7 @@ function parsed(args: readonly string[]) {
     help: { ...FLAG, short: 'h' },
     only: { type: 'string', multiple: true },
     against: { type: 'string' },
+    project: { type: 'string' },
   } as const;
   try {
     return parseArgs({ args: [...args], options }).values;

@@ -13,6 +13,7 @@ import { memory } from './workloads/memory.ts';
 import { mm1 } from './workloads/mm1.ts';
 import { postgres } from './workloads/postgres.ts';
 import { programs } from './workloads/programs.ts';
+import { races } from './workloads/races.ts';
 import { recordings } from './workloads/recording.ts';
 import { peers } from './workloads/peers.ts';
 import { rings } from './workloads/ring.ts';
@@ -45,6 +46,7 @@ export const ROWS: readonly Row[] = [
   startUp,
   programs,
   postgres,
+  races,
   ...maelstromNodes,
   ...tiers,
   ...peers,

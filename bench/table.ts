@@ -7,7 +7,7 @@ const HEADER = ['work', 'ns', 'reference', 'result', '(min–max)', 'budget', 'p
 const LEFT = new Set([0, 7]);
 
 const digits = (value: number, unit: Unit): string => {
-  if (unit === 'MiB' || unit === '/s') return value.toFixed(0);
+  if (unit === 'MiB' || (unit === '/s' && value >= 10)) return value.toFixed(0);
   const small = unit === 'ms' && Math.abs(value) < 1;
   return value.toFixed(unit === '×' || small ? 2 : 1);
 };

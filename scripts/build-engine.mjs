@@ -40,6 +40,7 @@ const BENCH = [
   'bench/fleet.ts',
   'bench/workloads/postgres-reset.ts',
   'bench/workloads/program-requests.ts',
+  'bench/workloads/race-batches.ts',
   'bench/workloads/report-usage.ts',
   'bench/search-pool.ts',
   'bench/mutants.ts',

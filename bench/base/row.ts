@@ -81,6 +81,8 @@ export interface Scale {
   readonly size: number;
   /** The folder of another built Orrery, for the rows that can compare with one. */
   readonly against?: string;
+  /** The Compose file for the row `races`. */
+  readonly project?: string;
 }
 
 export interface Row {

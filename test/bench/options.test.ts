@@ -1,4 +1,5 @@
 /** The options of `npm run bench`. */
+import { resolve } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { readOptions } from '../../bench/options.ts';
 import type { Row } from '../../bench/base/row.ts';
@@ -37,4 +38,20 @@ describe('the options', () => {
     const names = ROWS.map(({ name }) => name);
     expect(new Set(names).size).toBe(names.length);
   });
+});
+
+describe('--project', () => {
+  const file = 'examples/polls/compose.yaml';
+
+  test('selects the row of races', () => {
+    const { rows, project } = readOptions(['--project', file], ROWS);
+    expect([rows.map(({ name }) => name), project]).toEqual([['races'], resolve(file)]);
+  });
+
+  test.each([[['examples/polls']], [['bench/peers/tiers.yaml']], [[file, '--only=timers']], [[file, '--against=.']]])(
+    '%j is rejected',
+    (args) => {
+      expect(() => readOptions(['--project', ...args], ROWS)).toThrow('--project');
+    },
+  );
 });
