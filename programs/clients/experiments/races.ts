@@ -164,7 +164,8 @@ export class RaceReferences {
     const asSerial = neededRules(rules, (omits) => comparison.matches(execution, serial, omits));
     // Two users who are both told that they have the one seat leave the data of a serial order.
     const isContested = isBoth && !comparison.matches(serial[0] as Execution, serial.slice(1, 2), omitsOf(rules));
-    const isBroken = isContested && this.directions.length > 1 && alike.length === 0;
+    // If a serial order has these statuses and other data, a response has misinformed its user.
+    const isBroken = alike.length > 0 || (isContested && this.directions.length > 1);
     const excuses = lenient ?? (asSerial && !isBroken ? [STATUS_ONLY, ...asSerial] : undefined);
     const candidates = allowed.length > 0 ? allowed : serial;
     const cells = differingCells(comparison, execution, candidates, excuses ? undefined : omitsOf(rules));

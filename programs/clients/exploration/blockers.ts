@@ -62,7 +62,7 @@ export function explainUnreached({ operations, story }: Explorer, first: Service
         ? `set a valid ${rejectedFields.slice(0, 3).join(' or ')} in values`
         : status >= 500
           ? "find the error in the program's output"
-          : 'set valid fields in values, or list steps that prepare it';
+          : 'set valid fields in values, or list steps that prepare it and set openapi too';
   const response = `${status} ${messageIn(exchange.body)}`.trim();
   operation.service.shared.blocker = `${name(operation)} gets "${response}"${others}: ${remedy}`;
 }
