@@ -1,10 +1,9 @@
 /** Finds a period in which a class of requests fails or is far too slow, and which an SLO over the whole run hides. */
 import { sum } from '../../sim/base/collections.ts';
 import { durationText, instantText, s, type Micros, type RunView } from '../../sim/index.ts';
-import { targetsOf } from '../../sim/slo/scoped-target.ts';
 import type { Design } from '../core/design.ts';
 import type { Episode } from './episodes.ts';
-import { exceeds, timeWithoutFaults, USUAL_RECOVERY, type Finder } from './finder.ts';
+import { exceeds, recoveryLimitOf, timeWithoutFaults, USUAL_RECOVERY, type Finder } from './finder.ts';
 import { collapseLimitOf, tailLimitOf, type RequestClass, type RequestTally } from './request-tally.ts';
 
 /** A failover or a restart takes less time than this. */
@@ -29,9 +28,8 @@ const describe = ({ failed, total, from, until }: Episode, { label }: RequestCla
 const advice = (check: string): string =>
   `; no check covers that period, so add ${check} with a window such as \`in every 5s\``;
 
-export function badPeriods({ checks }: Design, tallyAtEnd: () => RequestTally, view: RunView): Finder {
-  const recoveries = checks.flatMap(({ name, value }) => (name === 'recovery' ? targetsOf(value) : []));
-  const recovery = Math.max(USUAL_RECOVERY, ...recoveries.map(([, within]) => within as Micros));
+export function badPeriods(design: Design, tallyAtEnd: () => RequestTally, view: RunView): Finder {
+  const recovery = Math.max(USUAL_RECOVERY, recoveryLimitOf(design) ?? 0);
   const failuresOf = (one: RequestClass): string | undefined => {
     const { failureBudget, hasFailureLimit } = one.coverage;
     const isUnexpected = (episode: Episode): boolean =>

@@ -1,5 +1,7 @@
 /** The parts that the finders of hidden failures share. */
 import { s, type Micros, type Rerun, type RunView, type Verdict } from '../../sim/index.ts';
+import { targetsOf } from '../../sim/slo/scoped-target.ts';
+import type { Design } from '../core/design.ts';
 
 /** Called when a run has ended without a violation. Returns warnings. */
 export type Finder = (verdicts: readonly Verdict[], rerun: Rerun) => readonly string[];
@@ -45,6 +47,12 @@ export function timeWithoutFaults(
     next = Math.max(next, fault.until + recovery);
   }
   return time + Math.max(0, until - next);
+}
+
+/** Returns the longest time that a `recovery` check allows, or undefined without one. */
+export function recoveryLimitOf({ checks }: Design): Micros | undefined {
+  const targets = checks.flatMap(({ name, value }) => (name === 'recovery' ? targetsOf(value) : []));
+  return targets.length === 0 ? undefined : Math.max(...targets.map(([, within]) => within as Micros));
 }
 
 /** Returns the time from which a run shows its final state: the last quarter, after the faults that heal. */

@@ -2,6 +2,7 @@
 import type { Audit } from '../../sim/index.ts';
 import type { Design } from '../core/design.ts';
 import type { Topology } from '../framework/site.ts';
+import { avoidableErrors } from './avoidable-errors.ts';
 import { badPeriods } from './bad-periods.ts';
 import { brokenRequests } from './broken-requests.ts';
 import { countedHarm } from './counted-harm.ts';
@@ -9,9 +10,10 @@ import { competingWorkers } from './competing-workers.ts';
 import { failingJobs } from './failing-jobs.ts';
 import type { Finder } from './finder.ts';
 import { hiddenOutage } from './hidden-outage.ts';
-import { laggingReplicas, longQueueWaits, postponedCalls } from './long-waits.ts';
+import { laggingReplicas, lateRedeliveries, longQueueWaits, postponedCalls } from './long-waits.ts';
 import { maskedFailures } from './masked-failures.ts';
 import { mergedMessages } from './merged-messages.ts';
+import { overwrites } from './overwrites.ts';
 import { regressions } from './regressions.ts';
 import { tallyRequests } from './request-tally.ts';
 import { saturation } from './saturation.ts';
@@ -38,12 +40,15 @@ export const hiddenFailures = (design: Design, topology: Topology): Audit => ({
         regressions(topology, requests, view),
         hiddenOutage(design, requests, view),
         badPeriods(design, requests, view),
+        avoidableErrors(design, topology, requests, view),
       ),
       saturation(topology, view),
       countedHarm(topology, view),
       // Stale reads are the harm that a lagging replica does.
       firstOf(staleReads(design, topology, requests, view), laggingReplicas(design, topology, view)),
+      overwrites(design, topology, view),
       longQueueWaits(design, topology, view),
+      lateRedeliveries(design, topology, view),
       postponedCalls(topology, view),
       stuckReleases(topology, view),
       competingWorkers(topology),

@@ -1,7 +1,7 @@
 /** Finds work that is done late, where no check limits the wait. */
 import type { ReplicaState } from '../../models/replication/replica-state.ts';
 import { appliedIndex } from '../../models/replication/standby.ts';
-import { durationText, s, type Micros, type RunView } from '../../sim/index.ts';
+import { durationText, s, type Micros, type Operation, type RunView } from '../../sim/index.ts';
 import { DEFAULT_SCOPE, eachTarget } from '../../sim/slo/scoped-target.ts';
 import { holdsOnlyDeadLetters } from '../components/queue.ts';
 import type { Design } from '../core/design.ts';
@@ -16,18 +16,25 @@ import { refsOf, type Topology } from '../framework/site.ts';
 import { isOverdue, overdueWarning } from '../ledger/overdue.ts';
 import { idempotencyKeyOf } from '../observation/received-calls.ts';
 import { TAIL_FACTOR } from './coverage.ts';
-import { disturbedTime, isBroken, type Finder } from './finder.ts';
+import { disturbedTime, isBroken, recoveryLimitOf, type Finder } from './finder.ts';
 import { violationsWith } from './unlisted-checks.ts';
 
 const USUAL_WAIT = s(5);
+const USUAL_TARGET = { within: USUAL_WAIT, share: 0.99 };
 /** A replica that lacks this share of its group's log at the end may have fallen behind permanently. */
 const MISSING_SHARE = 0.05;
 
 const wholeSeconds = (time: Micros): string => durationText(s(Math.round(time / s(1))));
 
+/** Returns the targets of the `queue delay` checks that cover all messages of a component. */
+const delayTargetsOf = ({ checks }: Design, component: string): readonly LatencyTarget[] =>
+  checks
+    .flatMap(({ name, value }) => (name === 'queue delay' ? eachTarget(value) : []))
+    .flatMap(([scope, target]) => (scope === DEFAULT_SCOPE || scope === component ? (target as LatencyTarget) : []));
+
 /** Covers queues and the consumers of logs, which record the same histogram. It includes the messages that still wait. */
 export const longQueueWaits =
-  ({ checks }: Design, topology: Topology, view: RunView): Finder =>
+  (design: Design, topology: Topology, view: RunView): Finder =>
   (verdicts) => {
     const all = [...topology.components.values()];
     const isConsumed = (one: Component): boolean =>
@@ -36,23 +43,61 @@ export const longQueueWaits =
       all.some((other) => consumedBy(other) === one.name);
     const waiting = all.filter((one) => one.type.lag !== undefined || isConsumed(one));
     if (waiting.length === 0 || verdicts.some(({ status }) => status === 'undecided')) return [];
-    const targets = checks.flatMap(({ name, value }) => (name === 'queue delay' ? eachTarget(value) : []));
+    // A queue is meant to hold work back during a fault, but a `recovery` check states how long users can do without it.
+    const excused = Math.min(disturbedTime(view), recoveryLimitOf(design) ?? Infinity);
     const { histograms } = view.metrics.toJSON();
     return waiting.flatMap((one) => {
       const [first] = refsOf(topology, one.name);
       const { p90 = 0, p99 = 0 } =
         histograms.find(({ scope, name }) => scope === first?.id && name === 'queue.delay')?.summary ?? {};
-      const limits = targets.flatMap(([scope, target]) =>
-        scope === DEFAULT_SCOPE || scope === one.name ? (target as LatencyTarget).within : [],
-      );
+      const limits = delayTargetsOf(design, one.name).map(({ within }) => within);
       const warning = (share: string, wait: Micros, check: string): string =>
         `${share} of the messages of ${one.name} waited for about ${wholeSeconds(wait)} or longer; no check covers that, so add ${check} with the wait that you accept`;
-      if (limits.length === 0 && p90 > USUAL_WAIT + disturbedTime(view))
-        return warning('a tenth', p90, '`queue delay`');
+      if (limits.length === 0 && p90 > USUAL_WAIT + excused) return warning('a tenth', p90, '`queue delay`');
       const tailLimit = Math.max(USUAL_WAIT, TAIL_FACTOR * Math.max(...(limits.length === 0 ? [USUAL_WAIT] : limits)));
       return p99 > tailLimit + disturbedTime(view) ? warning('1 %', p99, '`queue delay` for p99') : [];
     });
   };
+
+/** `queue delay` ends at the first delivery, so it holds however long the message of a failed job waits for the next one. */
+export function lateRedeliveries(design: Design, topology: Topology, view: RunView): Finder {
+  const queues = [...topology.components.values()].filter(
+    (one) => one.type.sharesWork === true && !holdsOnlyDeadLetters(one, topology),
+  );
+  const finders = queues.map(({ name }) => {
+    const targets = delayTargetsOf(design, name);
+    const { within, share } = targets.toSorted((a, b) => b.within - a.within)[0] ?? USUAL_TARGET;
+    const limit = within + disturbedTime(view);
+    /** The start of the first job, for each message whose jobs have all failed. Once it is late, it is `Infinity`. */
+    const failing = new Map<unknown, Micros>();
+    let late = 0;
+    let total = 0;
+    const add = ({ f, key, input, outcome, error, invokedAt }: Operation): void => {
+      // The ledger reports poison messages.
+      if (f !== 'process' || key !== name || error === 'poison-message') return;
+      if (!failing.has(input)) total++;
+      const since = failing.get(input) ?? invokedAt;
+      const isLate = invokedAt - since > limit;
+      if (isLate) late++;
+      if (outcome === 'ok') failing.delete(input);
+      else failing.set(input, isLate ? Infinity : since);
+    };
+    const isDropped = view.follow?.(add);
+    return (): string | [] => {
+      if (isDropped?.() !== true) {
+        failing.clear();
+        late = total = 0;
+        for (const operation of view.operations) add(operation);
+      }
+      const advice =
+        targets.length === 0 ? 'add `queue delay` with' : 'raise `queue delay`, which counts only first deliveries, to';
+      return isBroken({ total, failed: late }, 1 - share)
+        ? `${late} of ${total} messages of ${name} waited for more than ${durationText(within)} after a failed job; shorten its \`visibility timeout\`, or ${advice} the wait that you accept`
+        : [];
+    };
+  });
+  return () => finders.flatMap((find) => find());
+}
 
 /** The ledger counts an asynchronous call as on its way for as long as it waits for its next attempt. */
 export function postponedCalls(topology: Topology, view: RunView): Finder {

@@ -12,6 +12,15 @@ const HUNG = s(10);
 /** The share of requests that fail or are slow in a bad period, and the share of a long tail. */
 const BAD_SHARE = 0.25;
 const TAIL_SHARE = 0.02;
+/** The errors of a call to an instance that is stopping, starting or changing its role. */
+const NOT_SERVING: readonly unknown[] = [
+  'reset',
+  'not-ready',
+  'not-primary',
+  'no-endpoints',
+  'no-backend',
+  'no-healthy-backend',
+];
 
 export const collapseLimitOf = ({ latencyLimit }: Coverage): Micros => 2 * latencyLimit;
 export const tailLimitOf = (coverage: Coverage): Micros => Math.max(USUAL_LATENCY, collapseLimitOf(coverage));
@@ -107,13 +116,17 @@ export class RequestTally {
   readonly outages: Streak[] = [];
   /** The rejections since the last success, for each client group that is meant to be rejected. */
   readonly rejections = new Map<string, Streak | undefined>();
+  /** The requests that no instance served before the first fault, unless an SLO with a window covers them. */
+  unserved: Streak | undefined;
   private outage: Streak | undefined;
   private readonly end: Micros;
+  private readonly firstFaultAt: Micros;
   private readonly coverages: Coverages;
   private readonly hasSlo: boolean;
 
-  constructor(end: Micros, coverages: Coverages) {
+  constructor({ end, firstFaultAt = Infinity }: RunView, coverages: Coverages) {
     this.end = end;
+    this.firstFaultAt = firstFaultAt;
     this.coverages = coverages;
     this.hasSlo = [...coverages.values()].some((own) => [...own.values()].some(({ hasSlo }) => hasSlo));
   }
@@ -134,6 +147,8 @@ export class RequestTally {
       this.rejections.set(group, isRejected ? extended(this.rejections.get(group), invokedAt) : undefined);
       if (isRejected) return;
     }
+    if (NOT_SERVING.includes(request.error) && completedAt < this.firstFaultAt && !coverage.hasFailureWindow)
+      this.unserved = extended(this.unserved, completedAt);
     const isSlow = outcome === 'ok' && completedAt - invokedAt > coverage.latencyLimit;
     this.count('group', group, request, coverage);
     if (endpoint !== undefined) this.count('endpoint', endpoint, request, coverage);
@@ -180,13 +195,13 @@ export function tallyRequests(design: Design, topology: Topology, view: RunView)
       return [one.name, new Map(endpoints.map((name) => [name, coverageOf(one, name, design, topology)]))];
     }),
   );
-  const followed = new RequestTally(view.end, coverage);
+  const followed = new RequestTally(view, coverage);
   const isDropped = view.follow?.((request) => followed.add(request));
   let kept: RequestTally | undefined;
   return () => {
     if (isDropped?.() === true) return followed;
     if (kept !== undefined) return kept;
-    kept = new RequestTally(view.end, coverage);
+    kept = new RequestTally(view, coverage);
     for (const request of view.operations) kept.add(request);
     return kept;
   };

@@ -241,10 +241,14 @@ export const probeSchedule = (values: Values | undefined): ProbeOptions | undefi
     failures: valueOf({ values }, FAILURE_THRESHOLD),
   };
 
+/** Returns the names of the callees that a probe reads from. */
+export const probedCallees = (values: Values | undefined): readonly string[] =>
+  (values && valueOf({ values }, THROUGH)) ?? [];
+
 /** Returns the instance's part of a probe. A probe through a sharded callee reads from every shard. */
 export function probeHandling(values: Values | undefined, { calls }: Component, site: Site): ProbeHandling | undefined {
   if (values === undefined) return undefined;
-  const names = valueOf({ values }, THROUGH) ?? [];
+  const names = probedCallees(values);
   const callees = new Set(
     calls.map(({ to }) => to).filter((to) => names.includes(componentName(site.components.get(to) as Component))),
   );
@@ -264,7 +268,7 @@ export function controllerInterval(component: Component, poll: Micros): Micros {
 function probeProblems(component: Component, probe: typeof READINESS, design: Validation): readonly Inconsistency[] {
   if (design.isUnparsed(component, CALLS)) return [];
   const callees = component.calls.map(({ to }) => to).filter((to) => design.components.get(to)?.type.isCache !== true);
-  const names = design.valuesOf(component, probe).flatMap((values) => valueOf({ values }, THROUGH) ?? []);
+  const names = design.valuesOf(component, probe).flatMap(probedCallees);
   return names.flatMap((name) =>
     problemIf(
       !callees.includes(name),

@@ -22,7 +22,7 @@ export const READS = field(
     synonyms: ['read ratio'],
   },
 );
-const KEYS = field('keys', count, 'The number of distinct keys. `skew` sets how unevenly they are requested.', {
+export const KEYS = field('keys', count, 'The number of distinct keys. `skew` sets how unevenly they are requested.', {
   default: '100',
   keywords: unlimited(LIMITS.freeCount),
   limit: upTo(LIMITS.freeCount),

@@ -119,6 +119,10 @@ export function shardNodesOf(account: Account): readonly (readonly NodeRef[])[] 
 export const areGone = (nodes: readonly NodeRef[], view: RunView): boolean =>
   nodes.length > 0 && nodes.every((node) => view.node(node).status === 'gone');
 
-/** Returns whether an account is about effects that leave the system and that a check could cover, such as charges or parcels. */
-export const hasOutsideEffects = ({ unit, keepers, check }: Account): boolean =>
-  unit === 'effects' && keepers === undefined && check !== undefined;
+/** Returns whether requests wait for a component themselves, and must reach it. */
+export const isCalledDirectly = ({ debts, handovers, backlog }: Account): boolean =>
+  debts !== undefined && handovers === undefined && backlog === undefined;
+
+/** Returns whether an account is about effects that leave the system, such as charges, sales or parcels. */
+export const hasOutsideEffects = (account: Account): boolean =>
+  account.unit === 'effects' && account.keepers === undefined && (account.check !== undefined || 'effects' in account);

@@ -2,7 +2,7 @@
 import { appendTo, groupBy, sum, valueAt } from '../../sim/base/collections.ts';
 import { clientNodeOf, type RunView } from '../../sim/index.ts';
 import { requestIdOf } from '../observation/request-scope.ts';
-import { areGone, hasOutsideEffects, shardNodesOf, type Account } from './account.ts';
+import { areGone, hasOutsideEffects, isCalledDirectly, shardNodesOf, type Account } from './account.ts';
 import { Doubts } from './doubts.ts';
 import type { Entry } from './entry.ts';
 import { Fates, keyOfSource, type Fate } from './fates.ts';
@@ -126,12 +126,14 @@ export class Books {
   }
 
   private follow(): () => boolean {
-    const keepsFailed = this.accounts.some(
-      (account) =>
-        hasOutsideEffects(account) ||
-        account.keepers !== undefined ||
-        account.handovers?.some((one) => 'database' in one) === true,
-    );
+    const keepsFailed =
+      this.accounts.filter(isCalledDirectly).length > 1 ||
+      this.accounts.some(
+        (account) =>
+          hasOutsideEffects(account) ||
+          account.keepers !== undefined ||
+          account.handovers?.some((one) => 'database' in one) === true,
+      );
     const isDropped = this.view.follow?.((operation) => {
       this.recorder.file(operation);
       if (isDropped?.() === true) this.settlement.sweep(operation.invokedAt, this.isChecked || keepsFailed);

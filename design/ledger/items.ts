@@ -39,11 +39,17 @@ export interface Item extends Tally {
   /** Completes "N are lost: …". */
   readonly cause?: string;
   readonly failedAt?: Micros | undefined;
+  /** For an unowed item, whether the component has it without having acknowledged it, or cannot be read. */
+  readonly mayBeDone?: boolean;
 }
 
 /** Returns the number of calls that a request must lead to at the component. */
-export function debtOf({ request }: Entry, account: Account): number {
-  if (request?.outcome !== 'ok' || account.debts === undefined) return 0;
+export const debtOf = (entry: Entry, account: Account): number =>
+  entry.request?.outcome === 'ok' ? debtOnSuccess(entry, account) : 0;
+
+/** Returns what `debtOf` would if the request had succeeded. */
+export function debtOnSuccess({ request }: Entry, account: Account): number {
+  if (request === undefined || account.debts === undefined) return 0;
   const client = clientNodeOf(request);
   const debt = account.debts.find(({ clients, endpoint }) => clients.id === client && endpoint === request.endpoint);
   if (debt === undefined) return 0;
@@ -93,7 +99,9 @@ export function itemsOf(entry: Entry, account: Account, all: readonly Held[], ev
   }
   const skipped = handovers.flatMap((one) => sideCallsOf(entry, one)).filter(({ kind }) => kind === 'optional');
   if (skipped.length > 0) items.push({ ...common, key: entry.id, count: skipped.length, state: 'optionalLost' });
-  return items.length === 0 && all.length > 0 ? [{ ...common, key: entry.id, state: 'unowed' }] : items;
+  if (items.length > 0 || all.length === 0) return items;
+  const mayBeDone = all.some(({ times, fate }) => times !== 0 || fate !== undefined);
+  return [{ ...common, key: entry.id, state: 'unowed', mayBeDone }];
 }
 
 type Outcome = Pick<Item, 'state' | 'accepted' | 'fate' | 'cause' | 'failedAt'>;

@@ -15,8 +15,9 @@ import {
 } from '../../sim/index.ts';
 import type { Account } from './account.ts';
 import { Books, type Balance } from './books.ts';
+import { failedRequestWarnings } from './failed-requests.ts';
 import type { Timeline } from './progress.ts';
-import { effectsOfFailedRequests, ledgerWarnings, type AccountBalance } from './warnings.ts';
+import { ledgerWarnings, type AccountBalance } from './warnings.ts';
 
 /** The options of `requestLedger`. */
 export interface RequestLedgerOptions {
@@ -109,7 +110,7 @@ function findingsOf(
     ledger: balances
       .map(({ account, balance }) => rowOf(account, balance))
       .filter(({ acknowledged, optionalLost }) => acknowledged + optionalLost > 0),
-    warnings: [...ledgerWarnings(balances, covered, verdicts, end), ...whole.flatMap(effectsOfFailedRequests)],
+    warnings: [...ledgerWarnings(balances, covered, verdicts, end), ...failedRequestWarnings(whole)],
   };
 }
 

@@ -1,7 +1,7 @@
 /** Warns about the work that users did not get, where no check of the design says so. */
 import { groupBy, sum } from '../../sim/base/collections.ts';
 import type { Micros, Verdict } from '../../sim/index.ts';
-import { hasOutsideEffects, type Account } from './account.ts';
+import type { Account } from './account.ts';
 import { partiesOf } from './backlog.ts';
 import type { Balance } from './books.ts';
 import { NO_CONSUMER } from './doubts.ts';
@@ -13,10 +13,6 @@ export interface AccountBalance {
   readonly account: Account;
   readonly balance: Balance;
 }
-
-/** A few dead letters, or charges of failed requests, are to be expected. More than this share is a defect. */
-const USUAL_FAILURES = 0.01;
-const LEAST_COUNT = 5;
 
 /** `covered` has what the checks of the design have read. */
 export function ledgerWarnings(
@@ -99,22 +95,6 @@ function unreadable({ account, balance }: AccountBalance): string | [] {
   return `${count} acknowledged ${account.unit} of ${account.name} cannot be read at the end of the run${adviceFor(account)}`;
 }
 
-/** A timeout leaves a few users unsure whether they have paid. Many effects that their caller knew of and then failed are a defect. */
-export function effectsOfFailedRequests({ account, balance }: AccountBalance): string | [] {
-  if (!hasOutsideEffects(account)) return [];
-  const done = balance.items.filter(
-    ({ state, accepted, isPromised }) => state === 'done' && accepted !== undefined && !isPromised,
-  );
-  const countOf = (outcome: string): number => done.filter(({ entry }) => entry.request?.outcome === outcome).length;
-  const length = countOf('fail') + countOf('info');
-  return countOf('fail') >= LEAST_COUNT || isMany(length, balance)
-    ? `${length} requests took effect at ${account.name}, but their clients saw an error`
-    : [];
-}
-
-const isMany = (count: number, { acknowledged }: Balance): boolean =>
-  count >= LEAST_COUNT && count > USUAL_FAILURES * acknowledged;
-
 function deadLetters({ account, balance }: AccountBalance): string | [] {
   const queue = 'queue' in account ? account.queue.deadLetters : undefined;
   // A poison message fails all its remaining attempts, too.
@@ -123,8 +103,8 @@ function deadLetters({ account, balance }: AccountBalance): string | [] {
   ).length;
   const count = balance.count('deadLettered') + doomed;
   if (typeof queue !== 'object' || queue.consumers?.length !== 0) return [];
-  if (!isMany(count, balance)) return [];
-  return `${count} of ${balance.acknowledged} messages of ${account.name} were not processed, and ${doomed === 0 ? 'wait' : 'end up'} in ${queue.node.id}, which nothing consumes`;
+  if (count === 0) return [];
+  return `${count} of ${balance.acknowledged} messages of ${account.name} were not processed, and ${doomed === 0 ? 'wait' : 'end up'} in ${queue.node.id}, which nothing consumes; add workers for it, even if they only stand for an operator`;
 }
 
 /** A failed optional call violates no check, but its request was acknowledged as successful. */

@@ -50,16 +50,18 @@ describe('deferred work for a plain server', () => {
   });
 });
 
-test('many dead letters that nothing consumes are a warning, and a few are not', () => {
-  const text = (share) =>
+test('any dead letter that nothing consumes is a warning', () => {
+  const text = (share, ...others) =>
     design([
+      ...others,
       'api: { type: server, calls: jobs }',
       'jobs: { type: queue, visibility timeout: 100ms, max attempts: 2, dead letter queue: parked }',
       'parked: { type: queue }',
       `worker: { type: workers, queue: jobs, poison messages: ${share} }`,
     ]);
-  expect(warningsOf(text('4%'))).toEqual([expect.stringMatching(/wait in parked/)]);
-  expect(warningsOf(text('0.5%'))).toEqual([]);
+  expect(warningsOf(text('1%'))).toEqual([expect.stringMatching(/^[1-4] of .* wait in parked/)]);
+  expect(warningsOf(text('1%', 'operator: { type: workers, queue: parked }'))).toEqual([]);
+  expect(warningsOf(text('0%'))).toEqual([]);
 });
 
 test.each(['optional: yes', 'fallback: empty'])('writes that a call with %s drops are a warning', (option) => {
@@ -180,7 +182,7 @@ test('charges of requests that then fail are a warning', () => {
       faults: '{ kill: db, at: 3s, for: 2s }',
       checks: 'availability: 60%',
     });
-  expect(warningsOf(text('bank, db'))).toEqual([expect.stringMatching(/bank, but their clients saw an error/)]);
+  expect(warningsOf(text('bank, db'))).toEqual([expect.stringMatching(/took effect at bank but not at db/)]);
   expect(warningsOf(text('db, bank'))).toEqual([]);
 });
 
@@ -242,8 +244,8 @@ describe.each(['kv store', 'sql database'])('a replica of a %s that is cut off f
   });
 
   test('is no warning if it catches up before its reads are very stale @slow', () => {
-    expect(warningsOf(text('replicas', ', for: 4s'))).toEqual([]);
-    expect(warningsOf(text('replicas', ', for: 8s'))).toEqual([expect.stringMatching(/out of date/)]);
+    expect(warningsOf(text('replicas', ', for: 1s'))).toEqual([]);
+    expect(warningsOf(text('replicas', ', for: 4s'))).toEqual([expect.stringMatching(/out of date/)]);
     expect(warningsOf(text('primary', ', for: 7s'))).toEqual([]);
   });
 });
@@ -278,7 +280,8 @@ checks: { availability: 90%${checks ?? ''} }`;
 
   test('are a warning, unless a short TTL or a check says how stale they may be @slow', () => {
     expect(warningsOf(text('1h'))).toEqual([expect.stringMatching(/reads: at most 5s stale/)]);
-    expect(warningsOf(text('8s'))).toEqual([]);
+    expect(warningsOf(text('15s'))).toEqual([expect.stringMatching(/reads: at most 5s stale/)]);
+    expect(warningsOf(text('4s'))).toEqual([]);
     expect(warningsOf(text('1h', ', reads: at most 1h stale'))).toEqual([]);
   });
 
