@@ -16,7 +16,7 @@ import { refsOf, type Topology } from '../framework/site.ts';
 import { isOverdue, overdueWarning } from '../ledger/overdue.ts';
 import { idempotencyKeyOf } from '../observation/received-calls.ts';
 import { TAIL_FACTOR } from './coverage.ts';
-import { disturbedTime, isBroken, recoveryLimitOf, type Finder } from './finder.ts';
+import { disturbedTime, isBroken, recoveryLimitOf, timeWithoutFaults, type Finder } from './finder.ts';
 import { violationsWith } from './unlisted-checks.ts';
 
 const USUAL_WAIT = s(5);
@@ -67,7 +67,6 @@ export function lateRedeliveries(design: Design, topology: Topology, view: RunVi
   const finders = queues.map(({ name }) => {
     const targets = delayTargetsOf(design, name);
     const { within, share } = targets.toSorted((a, b) => b.within - a.within)[0] ?? USUAL_TARGET;
-    const limit = within + disturbedTime(view);
     /** The start of the first job, for each message whose jobs have all failed. Once it is late, it is `Infinity`. */
     const failing = new Map<unknown, Micros>();
     let late = 0;
@@ -77,7 +76,9 @@ export function lateRedeliveries(design: Design, topology: Topology, view: RunVi
       if (f !== 'process' || key !== name || error === 'poison-message') return;
       if (!failing.has(input)) total++;
       const since = failing.get(input) ?? invokedAt;
-      const isLate = invokedAt - since > limit;
+      const wait = invokedAt - since;
+      // A fault explains the waits that it overlaps.
+      const isLate = wait > within && timeWithoutFaults({ from: since, until: invokedAt }, view) === wait;
       if (isLate) late++;
       if (outcome === 'ok') failing.delete(input);
       else failing.set(input, isLate ? Infinity : since);

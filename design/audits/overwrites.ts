@@ -23,7 +23,7 @@ function watch(store: Account, clients: readonly NodeRef[], view: RunView): () =
   /** By key, the time at which the newest applied write was sent. */
   const newest = new Map<string, Micros>();
   let count = 0;
-  for (const node of view.nodes)
+  for (const { id: node } of view.nodes)
     view.observe?.(node, (event, call, at) => {
       const id = senders.has(call.callerNode?.id ?? '') ? idempotencyKeyOf(call) : undefined;
       if (id === undefined) return;

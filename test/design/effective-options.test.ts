@@ -87,7 +87,7 @@ describe('events that come too late', () => {
       'api: { type: server, instances: 2 }',
       `next: { type: release, target: api, at: ${at} }`,
     ],
-    promises: ['availability: 10%'],
+    promises: ['availability: 10% in every 2s'],
   });
 
   test.each(['5s', '1h', '2s | 6s'])('a release at %s is rejected', (at) => {

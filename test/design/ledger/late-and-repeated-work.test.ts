@@ -95,7 +95,8 @@ describe('a queue with a dead-letter queue', () => {
 
   test('does not hide poison messages that have attempts left', () => {
     expect(warningsOf(text('poison messages: 20%'))).toEqual(only(/end up in dlq/));
-    expect(warningsOf(text('poison messages: 0.5%'))).toEqual([]);
+    expect(warningsOf(text('poison messages: 0.5%'))).toEqual(only(/^1 of .* end up in dlq/));
+    expect(warningsOf(text('poison messages: 0%'))).toEqual([]);
   });
 
   test('is healthy if nothing reaches that queue or what only it feeds', () => {

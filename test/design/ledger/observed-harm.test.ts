@@ -53,6 +53,18 @@ test('a redelivery that is later than `queue delay` allows is a warning @slow', 
   expect(warningsOf(text('2s', '5s'))).toEqual([]);
 });
 
+test('redeliveries that a fault causes are no warning @slow', () => {
+  const text = design(
+    [
+      'api: { type: queue, visibility timeout: 6s }',
+      'worker: { type: workers, queue: api, concurrency: 4, calls: db }',
+      'db: { type: kv store }',
+    ],
+    { faults: '{ crash: db, at: 2s, for: 700ms }', seconds: 12 },
+  );
+  expect(warningsOf(text)).toEqual([]);
+});
+
 test('work that waits for much longer than `recovery` allows is a warning @slow', () => {
   const text = (checks) =>
     design(['api: { type: queue }', 'worker: { type: workers, queue: api, concurrency: 20 }'], {
