@@ -105,25 +105,17 @@ withServer(
 );
 
 withServer(
-  'ids skip ahead only where they have the range, and are not restored @slow',
+  'sequences are not restored @slow',
   async () => {
     const insert = `insert into t default values returning *`;
     const result = await play([
-      `create sequence wide; create sequence cached cache 20; create sequence padded; create sequence high start 5000000;
-      create sequence odd increment 2;
-      create table t (a serial, b smallserial, c int2 default nextval('wide'), d int default nextval('cached'),
-        e text default lpad(nextval('padded')::text, 3, '0'), f int default nextval('high'), g int default nextval('odd'))`,
-      insert,
+      'create table t (a serial)',
       { save: 'base' },
-      { skip: 1_000_000 },
       { sql: insert, as: 'first' },
       { restore: 'base' },
-      { skip: 1_000_000 },
       { sql: insert, as: 'second' },
-      { changes: 'base' },
     ]);
-    expect(result.first).toEqual([{ a: 1e6, b: 2, c: 2, d: 1e6, e: '002', f: 5_000_001, g: 1_000_001 }]);
-    expect(result.second).toMatchObject([{ a: 1_000_001, b: 3, f: 5_000_002, g: 1_000_003 }]);
+    expect([result.first, result.second]).toEqual([[{ a: 1 }], [{ a: 2 }]]);
   },
   TIMEOUT,
 );

@@ -32,8 +32,6 @@ export interface ServiceState {
   readonly kind: 'tables' | 'keys' | 'objects' | 'messages' | 'mail' | 'calls';
   /** @throws UnrestorableState, as do the methods of the result. */
   save(): SavedState;
-  /** Makes each generator of ids that has the range continue at `first` or above, so that new ids can be recognised. */
-  skipIdsTo?(first: number): void;
   /** Deletes keys as an eviction does. Returns the time that was left of each that existed, which can be infinite. */
   evict?(keys: readonly string[]): readonly Micros[];
 }

@@ -1,4 +1,4 @@
-/** Reads the tables and sequences of a database, and describes the state that the undo log does not cover. */
+/** Reads the tables of a database, and describes the state that the undo log does not cover. */
 import { isOfApplication } from './undo-log.ts';
 
 export interface Column {
@@ -76,26 +76,6 @@ and provolatile <> 'i' and not exists (select from pg_depend where classid = 'pg
 /** The search path for the functions that constraints, indexes and generated columns call. */
 export const SEARCH_PATH = `select string_agg(quote_ident(nspname), ',' order by nspname <> 'pg_catalog', nspname <> 'public', oid)
 from pg_namespace where nspname !~ '^pg_(toast|temp)|^information_schema$'`;
-
-/**
- * Returns each ascending sequence with its name, increment, cache size and the largest value that it and its columns can
- * hold. Those include the columns that refer to them. A default that formats the number to a fixed width has no range.
- */
-export const SEQUENCES: string = `
-with ${BASE_TYPES}, filled(sequence, relation, number, expression) as (
-select objid, refobjid, refobjsubid, '' from pg_depend where classid = 'pg_class'::regclass and refobjsubid > 0 and objid >= 16384
-union all select refobjid, adrelid, adnum, pg_get_expr(adbin, adrelid) from pg_attrdef a
-join pg_depend on classid = 'pg_attrdef'::regclass and objid = a.oid and refclassid = 'pg_class'::regclass and refobjsubid = 0),
-holders as (select * from filled union all select sequence, conrelid, conkey[array_position(confkey, number::int2)], ''
-from filled join pg_constraint on confrelid = relation and number = any(confkey)),
-limits as (select sequence, min(case when expression ~ '(lpad|to_char)\\(' then 0
-else case coalesce((select base from bases where oid = atttypid), atttypid)::regtype
-when 'int2'::regtype then 32767 when 'int4'::regtype then 2147483647
-when 'numeric'::regtype then case when atttypmod > 0 then 10::numeric ^ ((atttypmod - 4 >> 16) - (atttypmod - 4 & 1023)) - 1 end
-when 'varchar'::regtype then case when atttypmod between 0 and 40 then 0 end when 'bpchar'::regtype then 0 end end) as largest
-from holders join pg_attribute on attrelid = relation and attnum = number group by 1)
-select c.oid, c.oid::regclass, seqincrement, seqcache, least(seqmax, largest)::int8 from pg_sequence
-join pg_class c on c.oid = seqrelid left join limits on sequence = c.oid where seqincrement > 0 and ${IS_OWN_RELATION} order by 1`;
 
 /**
  * Returns the objects of the schema, each with a hash of its definition. DDL that leaves them alone is harmless, as when

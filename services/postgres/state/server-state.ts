@@ -76,10 +76,6 @@ export class ServerState implements ServiceState {
     return state;
   }
 
-  skipIdsTo(first: number): void {
-    for (const database of (this.#series ?? this.#begin()).databases.values()) database.skipIdsTo(first);
-  }
-
   /** Returns what the catalog of a database said at the first save, if the machine belongs to this server. */
   namesIn(machine: string, database: string): Names | undefined {
     return this.#server.hasMember(machine) ? this.#series?.names.get(database) : undefined;

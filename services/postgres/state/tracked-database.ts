@@ -1,6 +1,6 @@
 /** Follows the changes of one database, and undoes them. */
 import { UnrestorableState } from '../../../programs/clients/load/service-state.ts';
-import { DEFINITIONS, SEARCH_PATH, SEQUENCES, TABLES, UNWATCHED, type Table } from './catalog.ts';
+import { DEFINITIONS, SEARCH_PATH, TABLES, UNWATCHED, type Table } from './catalog.ts';
 import { compactionSql, orderSql, reorderSql, undoSql } from './restore-sql.ts';
 import { copiesOf, countRow, sumOf, type RowCounts } from './row-changes.ts';
 import { DDL_ENTRY, INSTALL, LOSS_ENTRY, MAX_MEGABYTES, MAX_ROWS, SHRINK_LOG, TAKE_ENTRIES } from './undo-log.ts';
@@ -33,7 +33,6 @@ export class TrackedDatabase {
   loss: string | undefined;
   readonly #run: Run;
   readonly #searchPath: string;
-  readonly #sequences: readonly string[][];
   readonly #definitions: ReadonlyMap<string, string>;
   readonly #unwatched: readonly (string | null)[];
   readonly #levels: Level[] = [];
@@ -48,7 +47,6 @@ export class TrackedDatabase {
     const tables = run(TABLES).map(([json]) => JSON.parse(json as string) as Table);
     this.tables = new Map(tables.map((table) => [table.oid, table]));
     this.#searchPath = run(SEARCH_PATH)[0]?.[0] as string;
-    this.#sequences = run(SEQUENCES) as string[][];
     this.#definitions = this.#readDefinitions();
     this.#unwatched = run(UNWATCHED.sql)[0] ?? [];
   }
@@ -113,20 +111,6 @@ export class TrackedDatabase {
     this.#moved.clear();
     for (const [table, dead] of this.#deadRows)
       if (dead >= Math.max(MAX_DEAD_ROWS, table.bytes / BYTES_PER_ROW)) this.#compact(table);
-  }
-
-  /** The values keep their spacing. Sessions discard the values that they have cached if a sequence is altered. */
-  skipIdsTo(first: number): void {
-    const fitting = this.#sequences.filter(
-      ([, , increment, , largest]) => first + Number(increment) <= Number(largest),
-    );
-    if (fitting.length === 0) return;
-    const column = (at: number): string => `'{${fitting.map((sequence) => sequence[at]).join()}}'`;
-    const advance = `select count(setval(id, last + (${first} - 1 - last) / step * step)) from (
-select id, step, coalesce(pg_sequence_last_value(id), nextval(id)) as last
-from unnest(${column(0)}::oid[], ${column(2)}::int8[]) s(id, step) offset 0) s where last < ${first}`;
-    const cached = fitting.filter(([, , , cache]) => cache !== '1');
-    this.#run([advance, ...cached.map(([, name, , cache]) => `alter sequence ${name} cache ${cache}`)].join(';'));
   }
 
   #readDefinitions(): Map<string, string> {

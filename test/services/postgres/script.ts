@@ -28,7 +28,6 @@ export function scripted(folder) {
     if (step.save) saved.set(step.save, state.save());
     else if (step.changes) return saved.get(step.changes).changes();
     else if (step.restore) saved.get(step.restore).restore();
-    else if (step.skip) state.skipIdsTo(step.skip);
     else if (step.access) return gateOf(world).calls.at(-1).access;
     else return dump(world);
     return 'done';
