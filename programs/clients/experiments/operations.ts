@@ -2,10 +2,15 @@
 import type { RequestSequence } from '../../../sim/world/request-sequence.ts';
 import type { SequenceStep } from '../exploration/to-steps.ts';
 import { hostOf, type Service } from '../exploration/visitor.ts';
+import { asList, flatten, propertiesOf } from '../openapi/schema.ts';
 import { isWrite, succeeded } from '../sessions/exchange.ts';
 import { isWriteStep, routeOf } from '../sessions/step-resources.ts';
-import { jsonOf } from '../sessions/template.ts';
+import { isRecord, jsonOf } from '../sessions/template.ts';
 import type { Operation } from './plan.ts';
+import { withFreshValues } from './scripts.ts';
+
+const KIND_FIELD = /(type|kind|action|operation|direction|side|status|decision)$/i;
+const MAX_KINDS = 3;
 
 /** Returns the steps that a service's load lists. */
 function listedSteps(service: Service, first: Service): SequenceStep[] {
@@ -38,7 +43,32 @@ export function operationsOf(
     return step === undefined ? [] : [{ route, setup: [...preparing(listed, step), ...steps.slice(0, main)], step }];
   });
   const all = [...own, ...explored];
-  return all.filter(({ route }, at) => all.findIndex((one) => one.route === route) === at);
+  return all.filter((one, at) => all.findIndex((other) => kindOf(other) === kindOf(one)) === at);
+}
+
+/** One route may have several kinds of requests, as in `type: DEPOSIT` and `type: WITHDRAWAL`. */
+function kindOf({ route, step: { body } }: Operation): string {
+  const fields = Object.entries(isRecord(body) ? body : {});
+  return JSON.stringify([
+    route,
+    ...fields.filter(([name, value]) => KIND_FIELD.test(name) && typeof value === 'string'),
+  ]);
+}
+
+/** Returns the other kinds of a request that the document lists. The request itself prepares each of them. */
+export function otherKindsOf(services: readonly Service[], { route, setup, step }: Operation): Operation[] {
+  const { body, capture: _, ...rest } = step;
+  const operations = services.flatMap(({ shared }) => shared.api?.operations ?? []);
+  const schema = operations.find((one) => one.route === route.replace(/ at .*/, ''))?.body?.schema;
+  if (schema === undefined || !isRecord(body)) return [];
+  const field = propertiesOf(flatten(schema)).find(({ name }) => KIND_FIELD.test(name) && name in body);
+  const values = asList(flatten(field?.schema)['enum']).filter((value) => value !== body[field?.name ?? '']);
+  const { capture: __, ...first } = withFreshValues(step, setup, 1);
+  return values.slice(0, MAX_KINDS).map((value) => ({
+    route,
+    setup: step.request.startsWith('POST') ? [...setup, first] : setup,
+    step: { ...rest, body: { ...body, [field?.name ?? '']: value } },
+  }));
 }
 
 /** Repeats the sign-up of the first user with a new name. It is the first of several writes that name the user. */

@@ -98,7 +98,8 @@ export function describeRace(lab: Lab, race: Race, cells: readonly DifferingCell
   const twin = callAt(addressOf(execution.caught as GatedCall, execution.calls), lone.calls);
   const [a, b] = script.routes;
   const first = twin !== undefined && backgroundOf(lone).includes(twin) ? `the job of ${a}` : a;
-  const subject = first === b ? `${a} twice at once` : `${b} during ${first}`;
+  const subject =
+    first === b ? `${a} ${script.b === 'same' ? 'twice' : 'in two requests'} at once` : `${b} during ${first}`;
   const users = typeof script.b === 'object' && script.b.user !== script.a.user ? ', by two users' : '';
   const diagnosis = diagnose(lab, write, cell, race.isAccepted);
   const [source = 'data'] = footprintOf(read ? [read] : []).reads;
@@ -109,7 +110,7 @@ export function describeRace(lab: Lab, race: Race, cells: readonly DifferingCell
     evidence: {
       ...evidenceOf(held, execution),
       expectedStatuses,
-      ...(write && { staleWrite: callOf(write) }),
+      ...(write && (!race.isAccepted || cell === undefined || tables.has(cell.table)) && { staleWrite: callOf(write) }),
       ...(read && { staleRead: callOf(read) }),
       cells: cell === undefined ? cells : [cell, ...cells.filter((one) => one !== cell)],
       diagnosis,

@@ -3,9 +3,10 @@ import type { SequenceStep } from '../exploration/to-steps.ts';
 import { OTHER_USER } from '../exploration/visitor.ts';
 import type { Task } from '../sessions/task.ts';
 import type { Batch } from './batch.ts';
+import type { Finding } from './findings.ts';
 import { alone, inTurn } from './interleave.ts';
 import { isOk, type Execution } from './lab.ts';
-import { NoVerdict, type Operation, type Script } from './plan.ts';
+import { NoVerdict, type Case, type Operation, type Script } from './plan.ts';
 import { interleaved, RaceReferences } from './races.ts';
 import {
   aimed,
@@ -110,9 +111,10 @@ export class RaceSearch {
     return serial;
   }
 
-  /** Returns whether an interleaving is suspect. Later ones of the same script usually have the same cause. */
+  /** Returns whether an interleaving is suspect. Those of one script usually have one cause, so the worst is reported. */
   private *tryCases(references: RaceReferences, triesAll: boolean): Task<boolean> {
     const { batch } = this;
+    const suspects: (readonly [Case, Finding])[] = [];
     let hasLearned = false;
     for (const [side, held] of references.cases(triesAll)) {
       const execution = yield* interleaved(batch.lab, side, held);
@@ -124,10 +126,12 @@ export class RaceSearch {
         yield* references.repeat();
         finding = references.judge(side, held, execution);
       }
-      if (finding !== undefined) batch.report(held, finding);
-      if (finding !== undefined && finding.excuse === undefined) return true;
+      if (finding?.excuse !== undefined) batch.report(held, finding);
+      else if (finding !== undefined) suspects.push([held, finding]);
     }
-    return false;
+    const [worst] = suspects.sort(([, a], [, b]) => b.evidence.cells.length - a.evidence.cells.length);
+    if (worst !== undefined) batch.report(...worst);
+    return worst !== undefined;
   }
 
   /** Returns versions of a script in which each request succeeds alone, but the second fails after the first. */

@@ -25,7 +25,8 @@ const WRITES_PER_READ = { usual: 16, few: 3 };
 function promiseOf(a: Profile, b: Profile, common: ReadonlySet<string>): number {
   const isPrepared = prepares(a.operation, b.operation);
   const isJobs = a.hasJob && isPrepared;
-  if (a.operation.route === b.operation.route || b.operation.step.isTimed) return 0;
+  const isSameRoute = a.operation.route === b.operation.route;
+  if (b.operation.step.isTimed || (isSameRoute && (a.isVariant || b.isVariant || a.operation.step.isTimed))) return 0;
   if (a.operation.step.isTimed) return isPrepared && !b.isVariant ? 8 : 0;
   if (isPrepared && !isJobs && a.updates.size === 0) return 0;
   const affects = (x: Profile, y: Profile): boolean =>

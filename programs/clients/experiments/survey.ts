@@ -11,8 +11,8 @@ import { statusesOf } from './findings.ts';
 import { alone, backgroundOf } from './interleave.ts';
 import { IDLE_TIME, JobWatcher } from './job-watcher.ts';
 import { isOk, type Execution, type Lab } from './lab.ts';
-import { signUpOf } from './operations.ts';
-import { Comparison, type Outcome } from './outcomes.ts';
+import { otherKindsOf, signUpOf } from './operations.ts';
+import { cellsOf, Comparison, type Fact, type Outcome } from './outcomes.ts';
 import { NoVerdict, type Operation } from './plan.ts';
 import { unrepeatable } from './races.ts';
 import { TIMESTAMP } from './rules.ts';
@@ -26,6 +26,8 @@ export interface Profile extends Footprint {
   readonly operation: Operation;
   /** The tables whose existing rows it changes. */
   readonly updates: ReadonlySet<string>;
+  /** The names of its calls, and the directions in which it changes numbers. */
+  readonly signature: string;
   readonly effects: number;
   readonly hasJob: boolean;
   /** Whether it is a further version of a route, in a state in which that does more. */
@@ -45,6 +47,11 @@ const namesOf = (comparison: Comparison, outcome: Outcome): string[] =>
   comparison
     .factsOf(outcome)
     .map(({ change: { table }, column }) => (column === undefined ? table : `${table}.${column}`));
+
+function directionOf({ change: { before, after: now }, column = '' }: Fact): string[] {
+  const difference = Number(cellsOf(now).get(column) ?? NaN) - Number(cellsOf(before).get(column) ?? NaN);
+  return Number.isNaN(difference) ? [] : [`${column} ${Math.sign(difference)}`];
+}
 
 export class Survey {
   readonly writes: Profile[] = [];
@@ -74,6 +81,9 @@ export class Survey {
     for (const operation of operations.toSorted((a, b) => a.setup.length - b.setup.length))
       if (isWriteStep(operation.step)) yield* batch.attempt(operation.route, () => this.profileWrite(operation));
       else yield* batch.attempt(operation.route, () => this.profileRead(operation));
+    for (const { operation } of this.writes.filter((one) => !one.operation.step.isTimed))
+      for (const other of otherKindsOf(lab.services, operation))
+        yield* batch.attempt(other.route, () => this.profileOtherKind(other));
     const rankOf = ({ operation }: Profile): number => operations.findIndex(({ route }) => route === operation.route);
     this.writes.sort((a, b) => rankOf(a) - rankOf(b));
     const plain = this.writes.filter(({ operation }) => !operation.step.isTimed);
@@ -118,7 +128,16 @@ export class Survey {
     const execution = yield* this.watcher.watch(given);
     if (execution && this.batch.comparison().factsOf(execution).length > 0)
       return yield* this.add(given, execution, false);
-    throw new NoVerdict("it changed nothing in the services; a program's memory and files cannot be compared");
+    throw new NoVerdict("no data changed in the services; a program's memory and files cannot be compared");
+  }
+
+  /** Another kind of a request is kept if it does something else than store its kind. */
+  private *profileOtherKind(operation: Operation): Task {
+    const execution = yield* this.watcher.watch(operation);
+    if (execution === undefined || !isOk(execution.exchanges[0])) return;
+    const known = this.writes.filter((one) => one.operation.route === operation.route);
+    const { signature } = this.profileOf(operation, execution, false);
+    if (known.every((one) => one.signature !== signature)) yield* this.add(operation, execution, false);
   }
 
   /** `watched` includes the work of a timed job, if there is one. */
@@ -142,6 +161,7 @@ export class Survey {
       writes: new Set([...footprint.writes, ...changed]),
       operation,
       updates: new Set(facts.flatMap(({ change }) => (change.before === undefined ? [] : change.table))),
+      signature: [...execution.calls.map(({ name }) => name), ...facts.flatMap(directionOf)].join(),
       effects: execution.calls.filter((call) => isEffect(call) && !call.isToProgram).length,
       hasJob: backgroundOf(execution).length > 0,
       isVariant,
