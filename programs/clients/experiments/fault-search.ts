@@ -2,32 +2,39 @@
 import type { Task } from '../sessions/task.ts';
 import type { Batch } from './batch.ts';
 import { FaultReferences, RECOVERY, withFault, type FaultFinding } from './faults.ts';
+import { isOk } from './lab.ts';
 import type { Case, Operation } from './plan.ts';
+import { shapeOf } from './scripts.ts';
 
 export function* searchFaults(batch: Batch, { setup, step, route }: Operation, kills: boolean): Task {
   const { lab } = batch;
   const script = { setup, a: step, routes: [route] };
   const references = new FaultReferences(lab, script, batch.comparison());
+  const isDone = references.isDone.bind(references);
+  const hasTimers = [...setup, step].some((one) => shapeOf(one) in lab.habits.timers);
   const horizons = new Set<Case['patience']>();
-  const tried = function* (faulty: Case): Task<FaultFinding | undefined> {
-    const execution = yield* withFault(lab, faulty);
+  const tried = function* (faulty: Case): Task<readonly [Case, FaultFinding | undefined]> {
+    const execution = yield* withFault(lab, faulty, isDone);
+    const found = { ...faulty, isAcknowledged: isOk(execution.exchanges[0]) };
     const finding = execution.caught && references.judge(faulty, execution);
-    if (finding === undefined || horizons.has(faulty.patience)) return finding;
+    if (finding === undefined || horizons.has(faulty.patience)) return [found, finding];
     horizons.add(faulty.patience);
     yield* references.repeat();
-    yield* references.collectLate(faulty, false);
-    return references.judge(faulty, execution);
+    // Waiting is expensive, so only the proof allows for changes by time that the survey has not seen.
+    if (hasTimers) yield* references.collectLate(faulty, false);
+    return [found, references.judge(faulty, execution)];
   };
   yield* lab.prepare(script);
   yield* references.repeat();
   yield* references.repeat();
   yield* references.checkIdempotence();
   for (const faulty of references.cases(kills)) {
-    let finding = yield* tried(faulty);
+    let [found, finding] = yield* tried(faulty);
     // A periodic job may yet repair it.
-    const mayRepair = finding?.isIncomplete === true && finding.excuse === undefined && lab.habits.idle.length > 0;
-    const final = mayRepair ? { ...faulty, patience: RECOVERY.repair } : faulty;
-    if (mayRepair && !batch.hasEnough(finding as FaultFinding)) finding = yield* tried(final);
-    if (finding !== undefined) batch.report(final, finding);
+    if (finding?.isIncomplete === true && finding.excuse === undefined && lab.habits.idle.length > 0) {
+      if (batch.hasEnough(finding)) continue;
+      [found, finding] = yield* tried({ ...faulty, patience: RECOVERY.repair });
+    }
+    if (finding !== undefined) batch.report(found, finding);
   }
 }

@@ -16,7 +16,7 @@ import { unrepeatable } from './races.ts';
 import * as rules from './rules.ts';
 
 /** The time to recover: for a client's retries, for a job whose worker has died, and for a periodic repair. */
-export const RECOVERY = { request: 12 * SECOND, job: 70 * SECOND, repair: 330 * SECOND };
+export const RECOVERY = { least: 6 * SECOND, request: 12 * SECOND, job: 70 * SECOND, repair: 330 * SECOND };
 const MAX_POINTS = 12;
 
 const FAILED = /fail|cancel|error|declin|reject|abort|revers|refund|void/i;
@@ -51,12 +51,22 @@ export interface FaultExecution extends Execution {
   readonly beforeRetry?: Outcome | undefined;
 }
 
-export const withFault = (lab: Lab, { script, action, at, patience = 0 }: Case): Task<FaultExecution> =>
+/** `isDone` may end the wait for the recovery early. */
+export const withFault = (
+  lab: Lab,
+  { script, action, at, patience = 0 }: Case,
+  isDone?: (outcome: Outcome, isAcknowledged: boolean) => boolean,
+): Task<FaultExecution> =>
   lab.execute(function* (): Task<Acted & Pick<FaultExecution, 'beforeRetry'>> {
-    const { date } = lab;
+    const { date, world } = lab;
     const trap = trapAt(lab, action as GateAction, at as CallAddress);
     const exchange = yield* lab.send(script.a);
-    yield* lab.sleep(patience);
+    yield* lab.sleep(lab.timeUntilJob);
+    const end = world.now + patience;
+    for (let pause = RECOVERY.least; world.now < end; pause *= 1.5) {
+      yield* lab.sleep(isDone === undefined ? patience : Math.min(pause, end - world.now));
+      if (trap.caught !== undefined && isDone?.(lab.observe(date), isOk(exchange)) === true) break;
+    }
     trap.release();
     if (action === 'kill') yield* lab.awaitPrograms();
     const acted = { exchanges: [exchange], caught: trap.caught };
@@ -106,7 +116,7 @@ export class FaultReferences {
   }
 
   /** Allows for what time alone changes, and if it `restarts` for what a program writes whenever it starts. */
-  *collectLate({ action, at, patience = 0 }: Case, restarts: boolean): Task {
+  *collectLate({ action, at, patience = 0, isAcknowledged }: Case, restarts: boolean): Task {
     const { lab, script } = this;
     const late = yield* lab.execute(function* () {
       const exchanges = [yield* lab.send(script.a)];
@@ -117,7 +127,7 @@ export class FaultReferences {
       return { exchanges };
     }, lab.quietAfter(script.a));
     if (isOk(late.exchanges[0])) this.executions.push(late);
-    if (lab.habits.idle.length === 0) return;
+    if (lab.habits.idle.length === 0 || isAcknowledged === true) return;
     const waiting = function* (): Task<Acted> {
       yield* lab.sleep(patience);
       return { exchanges: [] };
@@ -131,8 +141,7 @@ export class FaultReferences {
     const background = backgroundOf(first);
     const effects = (script.a.isTimed ? background : first.calls).filter(isEffect).slice(0, MAX_POINTS);
     const direct = effects.filter(({ isToProgram }) => !isToProgram);
-    const delay = script.a.isTimed ? this.lab.quietAfter(script.a) : 0;
-    const patience = delay + (background.length > 0 ? RECOVERY.job : RECOVERY.request);
+    const patience = background.length > 0 ? RECOVERY.job : RECOVERY.request;
     return effects.flatMap((call) => {
       const isLast = direct.findLast(({ from }) => from === call.from) === call;
       const isFinal = background.length === 0 ? call === direct.at(-1) : isLast && !background.includes(call);
@@ -148,6 +157,17 @@ export class FaultReferences {
         patience,
       }));
     });
+  }
+
+  /** Whether the data is as it should be, so that waiting would show nothing. A job queue that is not compared may yet redeliver. */
+  isDone(outcome: Outcome, isAcknowledged: boolean): boolean {
+    const { lab, first } = this;
+    const isHidden = (call: GatedCall): boolean =>
+      isEffect(call) &&
+      (!lab.isToTables(call) ? lab.mayQueue(call) : call.access.writes.some((table) => rules.JOB_QUEUE.test(table)));
+    if (!isAcknowledged && this.comparison.matches(outcome, [NOTHING])) return true;
+    const omits = rules.omitsOf([rules.ATTEMPT_COUNT, rules.LOG_TABLE, rules.expiring(Infinity)]);
+    return !first.calls.some(isHidden) && this.comparison.matches(outcome, this.executions, omits);
   }
 
   judge(faulty: Case, execution: FaultExecution): FaultFinding | undefined {

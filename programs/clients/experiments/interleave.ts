@@ -85,7 +85,7 @@ export function* preempt(
   const first = begin(lab.send(script.a));
   const isHeld = (): boolean => trap.caught !== undefined;
   yield* until(lab, () => isHeld() || first.isDone, Infinity);
-  yield* until(lab, isHeld, 2 * lab.quietAfter(script.a));
+  yield* until(lab, isHeld, lab.timeUntilJob + 2 * lab.quietAfter(script.a));
   if (!isHeld()) trap.release();
   // If the held call is a job's, the response may be on its way.
   yield* until(lab, () => first.isDone, needsFirst(script) ? MIN_HOLD : 5000);

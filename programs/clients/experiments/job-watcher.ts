@@ -6,13 +6,14 @@ import type { GatedCall } from '../steps/gate-types.ts';
 import { digestOf, footprintOf, intersects, isEffect } from './calls.ts';
 import { backgroundOf } from './interleave.ts';
 import { isOk, QUIET, type Execution, type Lab } from './lab.ts';
+import { cellsOf, timeOf } from './outcomes.ts';
 import type { Operation } from './plan.ts';
 import { shapeOf } from './scripts.ts';
 
 /** Traffic is idle if it occurs in this time without requests, which covers jobs that run once a minute. */
 export const IDLE_TIME: Micros = 65 * SECOND;
-/** How long a write is watched: at least, and if a poller or a job queue may act on it. */
-const WATCH = { least: 3 * SECOND, polled: 130 * SECOND };
+/** How long a write is watched: at least, and at most if a timed job may act on it. */
+const WATCH = { least: 3 * SECOND, most: 130 * SECOND };
 /** The work of a poller follows its query within this time. */
 const REACTION: Micros = 50_000;
 
@@ -21,6 +22,7 @@ const gapsOf = (times: readonly Micros[]): Micros[] => times.slice(1).map((at, i
 export class JobWatcher {
   /** The executions in which a timed job has acted. */
   readonly timed = new WeakSet<Execution>();
+  private readonly periods = new Map<number, Micros>();
   private readonly lab: Lab;
   private readonly idle: readonly GatedCall[];
 
@@ -33,23 +35,54 @@ export class JobWatcher {
   *watch({ setup, step, route }: Operation): Task<Execution | undefined> {
     const { lab } = this;
     if (!(yield* lab.prepare({ setup, a: step, routes: [route] }))) return undefined;
-    const polled = footprintOf(this.idle).reads;
-    const mayStartJob = (call: GatedCall): boolean =>
-      intersects(footprintOf([call]).writes, polled) ||
-      (isEffect(call) && !lab.isToTables(call) && lab.habits.idle.length > 0);
+    const patienceFor = this.patienceFor.bind(this);
     const execution = yield* lab.execute(
       function* () {
-        const exchange = yield* lab.send(step);
+        const { date, world } = lab;
+        const exchanges = [yield* lab.send(step)];
+        const start = world.now;
         yield* lab.sleep(WATCH.least);
-        if (isOk(exchange) && lab.gate.calls.some((call) => lab.isWork(call) && mayStartJob(call)))
-          yield* lab.sleep(lab.timeUntilExpiry(WATCH.polled));
-        return { exchanges: [exchange] };
+        const patience = isOk(exchanges[0]) ? patienceFor({ ...lab.observe(date), exchanges, start }) : 0;
+        yield* lab.sleep(lab.timeUntilExpiry(patience));
+        return { exchanges };
       },
       QUIET,
-      WATCH.polled,
+      WATCH.most,
     );
     this.learn(shapeOf(step), execution);
     return execution;
+  }
+
+  /** Returns how much longer to wait for a job. A poller costs as much as a request each time, so the data must suggest one. */
+  private patienceFor(soFar: Execution): Micros {
+    const { lab } = this;
+    const polled = footprintOf(this.idle).reads;
+    const background = backgroundOf(soFar);
+    const done = footprintOf(background).writes;
+    const rows = soFar.changes.filter(({ table }) => polled.has(table));
+    const [, now] = soFar.dates;
+    const due = rows
+      .flatMap(({ after }) => [...cellsOf(after).values()].map((value) => 1000 * ((timeOf(value, now) ?? 0) - now)))
+      .filter((delay) => delay > 0 && delay < WATCH.most);
+    if (
+      soFar.calls.some(
+        (call) => isEffect(call) && lab.mayQueue(call) && (lab.isToKeys(call) || background.length === 0),
+      )
+    )
+      return WATCH.most;
+    const period = Math.max(0, ...this.idle.map((call) => this.periodOf(call)));
+    const unhandled = rows.some(({ table }) => !done.has(table)) ? IDLE_TIME : 0;
+    return Math.max(unhandled, ...due.map((delay) => delay + 1.2 * period));
+  }
+
+  private periodOf(poll: GatedCall): Micros {
+    const digest = digestOf(poll);
+    if (!this.periods.has(digest)) {
+      const own = this.idle.filter((one) => digestOf(one) === digest);
+      const times = own.filter(({ from }) => from === own[0]?.from).map(({ at }) => at);
+      this.periods.set(digest, times.length === 1 ? IDLE_TIME / 1.2 : Math.max(0, ...gapsOf(times)));
+    }
+    return this.periods.get(digest) as Micros;
   }
 
   /** Work is a timed job's if it follows a pause that is longer than the interval of its poller. */
@@ -86,8 +119,6 @@ export class JobWatcher {
         this.lab.isToTables(one) &&
         intersects(footprintOf([one]).reads, written),
     );
-    const own = poll === undefined ? [] : this.idle.filter((one) => digestOf(one) === digestOf(poll));
-    const times = own.filter(({ from }) => from === own[0]?.from).map(({ at }) => at);
-    return times.length === 1 ? IDLE_TIME / 1.2 : Math.max(0, ...gapsOf(times));
+    return poll === undefined ? 0 : this.periodOf(poll);
   }
 }

@@ -81,6 +81,7 @@ export class Lab {
   habits: Habits;
   executions = 0;
   private stage: Stage | undefined;
+  private jobDue: Micros = 0;
   private readonly idleByName = new Map<string, boolean>();
   /** The states before the first login and after the last one. */
   private root: Snapshot | undefined;
@@ -113,14 +114,19 @@ export class Lab {
   }
 
   quietAfter(...steps: Script['b'][]): Micros {
-    const { quiet, timers } = this.habits;
-    const quietOf = (step: Step): Micros => (step.isTimed ? timers[shapeOf(step)]?.[1] : quiet[shapeOf(step)]) ?? 0;
+    const quietOf = (step: Step): Micros => Math.max(this.habits.quiet[shapeOf(step)] ?? 0, step.isTimed ? SECOND : 0);
     return Math.max(QUIET, ...steps.map((step) => (typeof step === 'object' ? quietOf(step) : 0)));
   }
 
-  /** Waits until no program has worked for this time. */
+  /** The time within which the timed job of the current execution will have acted. */
+  get timeUntilJob(): Micros {
+    return Math.max(0, this.jobDue - this.world.now);
+  }
+
+  /** Waits until a timed job has acted, and no program has worked for this time. */
   *settle(quiet: Micros): Task {
     const { world, gate } = this;
+    if (this.timeUntilJob > 0) yield* this.sleep(this.timeUntilJob);
     const deadline = world.now + 4 * quiet + 10 * SECOND;
     for (let until = world.now + quiet; world.now < Math.min(until, deadline);) {
       const seen = gate.calls.length;
@@ -160,6 +166,13 @@ export class Lab {
 
   isToKeys(call: GatedCall): boolean {
     return this.kindOf(call) === 'keys';
+  }
+
+  /** Whether a call may hand work to a consumer outside the tables. Without idle traffic, there is no consumer. */
+  mayQueue(call: GatedCall): boolean {
+    const isScript =
+      this.isToKeys(call) && (call.access.isOpaque === true || /^(EXEC|XADD|[LR]PUSH|ZADD|PUBLISH)/.test(call.name));
+    return this.habits.idle.length > 0 && (isScript || this.kindOf(call) === 'messages');
   }
 
   isToTables(call: GatedCall): boolean {
@@ -220,13 +233,14 @@ export class Lab {
   }
 
   /** Sends a step's request. It is the same in every execution, unless it `isRebuilt` from the latest responses. */
-  *send(step: SequenceStep, instance = 0, isRebuilt = false): Task<Exchange | undefined> {
+  *send(step: Step, instance = 0, isRebuilt = false): Task<Exchange | undefined> {
     const { player, requests } = this.stage as Stage;
     if (isRebuilt || !requests.has(step)) requests.set(step, yield* player.build(step));
     const built = requests.get(step);
     if (built === undefined) return undefined;
     const exchange = yield* built.session.send(built.request, { phase: 'load', instance, isPaired: true });
     player.keepValues(step, exchange, built.session);
+    if (step.isTimed) this.jobDue = this.world.now + (this.habits.timers[shapeOf(step)]?.[1] ?? 0);
     return exchange;
   }
 

@@ -49,7 +49,7 @@ export function cellsOf(row: Row | undefined): ReadonlyMap<string, unknown> {
 }
 
 /** Returns milliseconds since 1970. A number is a time if it is within about ten years of `near`. */
-function timeOf(value: unknown, near: number): number | undefined {
+export function timeOf(value: unknown, near: number): number | undefined {
   const text = textOf(value);
   const match = ISO_TIME.exec(text);
   if (match !== null)

@@ -45,6 +45,8 @@ export interface Case {
   readonly isSpread?: boolean;
   /** Whether the cache is empty at the start. */
   readonly isCold?: boolean;
+  /** Whether the request succeeded in spite of the fault when the case was found. */
+  readonly isAcknowledged?: boolean;
   /** The program whose memory is the cache. */
   readonly cachedIn?: string;
   /** The time that a held call waits for `b`, or that the system gets to recover from a fault. */

@@ -15,7 +15,7 @@ export interface Leniency {
 export const SHORT_LIFE: Micros = 600 * SECOND;
 
 /** The effects of jobs are compared, and not the records of the libraries that run them. */
-const JOB_QUEUE = /^(bull|bq|asynq):|^(pgboss|graphile_worker)\.|^river_/;
+export const JOB_QUEUE = /^(bull|bq|asynq):|^(pgboss|graphile_worker)\.|^river_/;
 const LOG = /audit|(^|[_.])logs?$|[a-z]Logs?$|activit(y|ies)|analytics|metrics/i;
 const ATTEMPTS = /attempt|retr(y|ies)|tries|error|(locked|leased?|claimed)_?(by|at|until)|worker/i;
 
