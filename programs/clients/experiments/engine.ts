@@ -5,17 +5,19 @@ import type { RequestSequence } from '../../../sim/world/request-sequence.ts';
 import type { Thread } from '../../node/runtime/thread.ts';
 import { secretsOf } from '../../secrets/run-secrets.ts';
 import { ExploringEngine } from '../exploration/exploring-engine.ts';
+import { nameOf } from '../exploration/sequences.ts';
 import { serviceStatesIn } from '../load/service-state.ts';
 import { Keys } from '../openapi/keys.ts';
 import { SECOND } from '../sessions/session.ts';
 import { startTask, type Task } from '../sessions/task.ts';
+import { writeRoutesOf } from '../sessions/writes.ts';
 import { gateOf } from '../steps/gate.ts';
 import type { Gate } from '../steps/gate-types.ts';
 import { Batch } from './batch.ts';
 import { searchCaches } from './cache-search.ts';
 import { searchFaults } from './fault-search.ts';
 import { Lab } from './lab.ts';
-import { operationsOf } from './operations.ts';
+import { isRequestFor, operationsOf } from './operations.ts';
 import type { Case, Habits, Job } from './plan.ts';
 import { prove, referencesFor, type Judge, type Proof } from './proof.ts';
 import { RaceSearch } from './race-search.ts';
@@ -110,16 +112,16 @@ export class ExperimentEngine extends ExploringEngine {
     }
     const explore = (): ReturnType<typeof this.explore> => lab.aside(this.explore(services, world.now + EXPLORATION));
     const found = sequences ?? (yield* batch.attempt('the services', explore))?.value ?? [];
-    for (const one of found)
-      if ('rejection' in one && !one.route.startsWith('GET '))
-        batch.skip(one.route, `it did not succeed: ${one.rejection}`);
-    const survey = new Survey(batch);
-    yield* survey.run(
-      operationsOf(
-        services,
-        found.filter((one) => !('rejection' in one)),
-      ),
+    const operations = operationsOf(
+      services,
+      found.filter((one) => !('rejection' in one)),
     );
+    for (const service of services)
+      for (const route of [...writeRoutesOf(service.shared)].map((one) => nameOf(one, service, this)))
+        if (!operations.some((one) => isRequestFor(one, route)))
+          batch.skip(route, 'the exploration found no request that succeeds');
+    const survey = new Survey(batch);
+    yield* survey.run(operations);
     this.end(batch, batchesOf(survey, lab.habits, experimentRunOf(world).settings.oracles));
   }
 

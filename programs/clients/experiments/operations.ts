@@ -46,6 +46,23 @@ export function operationsOf(
   return all.filter((one, at) => all.findIndex((other) => kindOf(other) === kindOf(one)) === at);
 }
 
+/** A listed step has its own names for the parameters of a route, and may have a base path or no service. */
+export function isRequestFor({ route }: Operation, name: string): boolean {
+  const [own, wanted] = [route, name].map((one) =>
+    one
+      .replace(/ at .*/, '')
+      .replace(/\{.*?\}/g, '{}')
+      .split(' '),
+  );
+  return (
+    own?.[0] === wanted?.[0] &&
+    own
+      ?.slice(1)
+      .join()
+      .endsWith(wanted?.slice(1).join() ?? '') === true
+  );
+}
+
 /** One route may have several kinds of requests, as in `type: DEPOSIT` and `type: WITHDRAWAL`. */
 function kindOf({ route, step: { body } }: Operation): string {
   const fields = Object.entries(isRecord(body) ? body : {});
