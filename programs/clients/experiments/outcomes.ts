@@ -5,7 +5,8 @@
 import { groupBy } from '../../../sim/base/collections.ts';
 import type { Row } from '../load/service-state.ts';
 import { textOf } from '../sessions/template.ts';
-import type { Execution, ServiceChange } from './lab.ts';
+import type { Execution } from './lab.ts';
+import type { ServiceChange } from './stages.ts';
 
 export type Outcome = Pick<Execution, 'changes' | 'dates'>;
 

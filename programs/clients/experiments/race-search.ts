@@ -192,8 +192,6 @@ export class RaceSearch {
         for (const one of round) if (!isOk(yield* lab.send(one, 0, true))) return { exchanges: [], count: n };
       return { exchanges: [], count: Infinity };
     }, lab.quietAfter(step));
-    // The repetitions have replaced the values of the preparation.
-    if (own.length > 0) lab.discard();
     if (count < 2 || count === Infinity) return undefined;
     const last = {
       ...script,

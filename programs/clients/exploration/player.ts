@@ -48,6 +48,13 @@ export class Player {
     this.party = party;
   }
 
+  /** Returns a player that starts with the same values. */
+  fork(): Player {
+    const copy = new Player(this.services, this.steps, this.party);
+    for (const [name, value] of this.values) copy.values.set(name, value);
+    return copy;
+  }
+
   serviceOf({ service }: SequenceStep): Service {
     return this.services.find((one) => isNamed(one, service)) ?? (this.services[0] as Service);
   }

@@ -39,6 +39,8 @@ export class Database {
   /** Whether clients have committed anything, and whether they have run DDL. */
   hasCommits = false;
   hasSchemaChanges = false;
+  /** Counts the commits of clients, also those that a crash has lost. */
+  commits = 0;
   /** Whether a session can listen without a LISTEN statement of its own. */
   hasListenerFunctions: boolean;
   /** How the engine must restart before the next process or a read can use it. */

@@ -274,6 +274,7 @@ export class Server implements Postmaster, Listener {
   observe(step: Step): Step {
     this.#waits = step.waits;
     if (this.database.failover !== undefined) this.#checkSeparation(step);
+    if (step.hasCommitted) this.database.commits++;
     if (step.hasCommitted) this.#mayHaveNotifications = this.database.hasCommits = true;
     return step;
   }

@@ -38,6 +38,8 @@ export class ServerState implements ServiceState {
   readonly #server: Database;
   readonly #place: ServicePlace;
   #series: Series | undefined;
+  /** The server's commits when the logs were last read. */
+  #commits = -1;
 
   constructor(server: Database, place: ServicePlace) {
     this.#server = server;
@@ -106,10 +108,13 @@ export class ServerState implements ServiceState {
         ? undefined
         : all.flatMap(({ tables }) => [...tables.values()]).find(({ isUnlogged }) => isUnlogged);
     if (unlogged !== undefined) return `a crash has emptied the unlogged table ${unlogged.name}`;
+    if (this.#commits === this.#server.commits && this.#server.isRunning && this.#server.crashes === crashes)
+      return undefined;
     for (const database of all) {
       database.update();
       if (database.loss !== undefined) return database.loss;
     }
+    this.#commits = this.#server.commits;
     return undefined;
   }
 
