@@ -27,7 +27,7 @@ export interface Difference {
 }
 
 export const NOTHING: Outcome = { changes: [], dates: [0, 0] };
-/** Stands for the time of the execution. */
+/** Stands for a time of the execution or of its preparation. */
 export const NOW = '(now)';
 export const GENERATED = '(generated)';
 
@@ -135,7 +135,8 @@ export class Comparison {
 
   private textOf(change: ServiceChange, path: string, value: unknown, [start, end]: Outcome['dates']): string {
     const time = value === null ? undefined : timeOf(value, start);
-    if (time !== undefined && time >= start - 1000 && time <= end + 1000) return NOW;
+    // A time from the preparation must not look different in the first execution and in later ones.
+    if (time !== undefined && time >= start - MARGIN_MS && time <= end + 1000) return NOW;
     if (value === null || !this.generated.has(columnOf(change, path))) return textOf(value);
     if (time === undefined || Number.isNaN(time)) return GENERATED;
     const days = Math.floor((time - start + MARGIN_MS) / DAY_MS);
