@@ -13,6 +13,8 @@ const sequences = Object.entries({
   'POST /rooms/{id}/places': [{ request: 'POST /rooms/{{room}}/places' }],
   'POST /rooms/{id}/key': [{ request: 'POST /rooms/{{room}}/key' }],
   'POST /rooms/{id}/chairs': [{ request: 'POST /rooms/{{room}}/chairs' }],
+  'POST /rooms/{id}/gifts': [{ request: 'POST /rooms/{{room}}/gifts' }],
+  'POST /application': [{ request: 'POST /application' }],
   'POST /fines': [{ request: 'POST /fines' }],
   'POST /fines/{id}/waive': [fine, { request: 'POST /fines/{{fine}}/waive' }],
   'GET /changes': [{ request: 'GET /changes' }],
@@ -64,7 +66,14 @@ test('the corrected version has only warnings, each with its rule @slow', async 
   expect(tested).toEqual(expect.arrayContaining(['POST /rewards', 'POST /fines', 'PUT /name']));
   const rules = suspects.flatMap(({ message }) => /\[(.*)\]\)$/.exec(message)[1].split(', '));
   expect(rules).toEqual(
-    expect.arrayContaining(['short-expiry', 'log-table', 'unread-table', 'timestamp', 'expiring-key']),
+    expect.arrayContaining([
+      'short-expiry',
+      'log-table',
+      'unread-table',
+      'timestamp',
+      'expiring-key',
+      'retry-completes',
+    ]),
   );
 }, 240_000);
 
@@ -124,6 +133,18 @@ test('generated values are masked, but not their absence, their distance in time
   expect(matches({})).toBe(true);
   expect([{ token: null }, { until: inDays(500, 60) }, { total: 6 }].map(matches)).toEqual([false, false, false]);
   expect(comparison.matches(inserted(500, row(500), row(501)), [reference])).toBe(false);
+});
+
+test('a time of the preparation is the same in early and late executions, and after rounding to milliseconds', () => {
+  const comparison = new Comparison(() => false);
+  const copy = { since: '2030-01-01T00:00:00.500123Z' };
+  expect(comparison.matches(inserted(90, copy), [inserted(1, copy)])).toBe(true);
+  const saved = (since) => ({
+    ...inserted(9),
+    changes: [{ kind: 'tables', table: 't', before: copy, after: { since } }],
+  });
+  expect(comparison.factsOf(saved('2030-01-01T00:00:00.5Z'))).toEqual([]);
+  expect(comparison.factsOf(saved('2030-01-01T00:00:00.501Z'))).toHaveLength(1);
 });
 
 test('a table that differs between repetitions is left out, and named', () => {

@@ -177,7 +177,7 @@ export class FaultReferences {
     const outcome = beforeRetry ?? execution;
     const leniencies = this.leniencies(outcome, point);
     const omits = rules.omitsOf(leniencies);
-    const isRetried = beforeRetry !== undefined && comparison.matches(execution, executions, omits);
+    const isRetried = beforeRetry !== undefined && this.completes(beforeRetry, execution, omits);
     const allowed = isOk(execution.exchanges[0]) ? executions : [...executions, ...this.untouched];
     const lenient = rules.neededRules(leniencies, (some) => comparison.matches(outcome, allowed, some));
     const isComplete = beforeRetry !== undefined && comparison.matches(beforeRetry, [first], omits);
@@ -187,6 +187,25 @@ export class FaultReferences {
     const excuses = lenient ?? (isRetried ? [RETRY] : this.recordsFailure(outcome, omits) ? [RECORDED] : undefined);
     const finding = this.describe(faulty, execution, outcome, lenient ? rules.ATTEMPT_COUNT.omits : omits);
     return { ...finding, excuse: excuses && rules.excuseOf(excuses) };
+  }
+
+  private completes(attempt: Outcome, retried: Outcome, omits: Omits): boolean {
+    const { comparison, executions } = this;
+    const isReplaced = rules.replacedByRetry(attempt, retried);
+    const kept = { ...retried, changes: retried.changes.filter((change) => !isReplaced(change)) };
+    return [retried, kept].some((one) => comparison.matches(one, executions, omits));
+  }
+
+  /** A request may call another program's route, whose own writes the fault has separated. That route is the cause. */
+  private brokenRoute({ script, action }: Case, point: GatedCall | undefined): string {
+    const { calls } = this.first;
+    const isWithin = (outer: GatedCall, { from, at }: GatedCall): boolean =>
+      outer.isToProgram && outer.to === from && outer.at <= at && at <= (outer.repliedAt ?? 0);
+    const outer = point && calls.findLast((call) => isWithin(call, point));
+    const effects = calls.filter((call) => outer !== undefined && isEffect(call) && isWithin(outer, call));
+    const firstMissing = effects.indexOf(point as GatedCall) + Number(action !== 'drop');
+    const route = firstMissing > 0 && firstMissing < effects.length ? outer?.name : script.routes[0];
+    return (route as string).replace(/ at .*/, '').replace(/\{.*?\}|(?<=\/):\w+/g, '{id}');
   }
 
   /** `outcome` is the execution's own, or that before its retry. */
@@ -212,7 +231,7 @@ export class FaultReferences {
     return {
       cause: isRepeated
         ? `${isWorker ? component : route} repeats its effect on ${cell?.table}`
-        : `${isWorker ? `the job of ${route}` : route} is left incomplete`,
+        : `${isWorker ? `the job of ${route}` : this.brokenRoute(faulty, point)} is left incomplete`,
       sentence: `${route} ${told} when ${fault}: ${cell && cellText(cell, 'without the fault')}`,
       isIncomplete: !isRepeated,
       evidence: {

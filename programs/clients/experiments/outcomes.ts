@@ -62,6 +62,10 @@ export function timeOf(value: unknown, near: number): number | undefined {
 const columnOf = ({ table }: ServiceChange, path: string): string =>
   `${table}.${path.replace(/(?<=\.)[^.]*\d[^.]*/g, '*')}`;
 
+/** A program that saves a whole row again rounds its times to milliseconds. */
+const isSame = (a: unknown, b: unknown): boolean =>
+  a === b || ([a, b].every((one) => typeof one === 'string' && ISO_TIME.test(one)) && timeOf(a, 0) === timeOf(b, 0));
+
 /** Returns the cells that a change has set. The key of a new item is one of them. */
 function setCells({ kind, key, before, after }: ServiceChange): [string, unknown][] {
   const now = cellsOf(after);
@@ -69,7 +73,7 @@ function setCells({ kind, key, before, after }: ServiceChange): [string, unknown
   const old = cellsOf(before);
   if (after === undefined) return key === undefined ? [...old] : [];
   const paths = [...new Set([...old.keys(), ...now.keys()])];
-  return paths.filter((path) => old.get(path) !== now.get(path)).map((path) => [path, now.get(path) ?? null]);
+  return paths.filter((path) => !isSame(old.get(path), now.get(path))).map((path) => [path, now.get(path) ?? null]);
 }
 
 export class Comparison {

@@ -1,7 +1,8 @@
 /** The rules that decide which differences do not count, and which are only warnings. */
 import type { Micros } from '../../../sim/index.ts';
 import { SECOND } from '../sessions/session.ts';
-import { NOW, type Omits } from './outcomes.ts';
+import { textOf } from '../sessions/template.ts';
+import { cellsOf, NOW, type Omits, type Outcome } from './outcomes.ts';
 import type { Habits } from './plan.ts';
 
 /** A guess that a difference is harmless. Its name and reason are part of the warning. */
@@ -58,6 +59,23 @@ export const ATTEMPT_COUNT: Leniency = {
   reason: 'a job records its attempts',
   omits: (_change, column) => column !== undefined && ATTEMPTS.test(column),
 };
+
+const REFERENCE = /(_id|[a-z]I[dD])$/;
+
+/** Omits the new rows to which a failed attempt has pointed an existing row, and from which its retry has turned it. */
+export function replacedByRetry(attempt: Outcome, retried: Outcome): Omits {
+  const replaced = attempt.changes.flatMap(({ table, key, before, after }) => {
+    const final = retried.changes.find((one) => one.table === table && one.key === key)?.after;
+    if (before === undefined || final === undefined) return [];
+    const isPassing = ([column, value]: readonly [string, unknown]): boolean =>
+      REFERENCE.test(column) && [before, final].every((row) => cellsOf(row).get(column) !== value);
+    return [...cellsOf(after)].filter(isPassing).map(([, value]) => textOf(value));
+  });
+  const rows = attempt.changes.filter(
+    ({ key, before }) => before === undefined && replaced.some((id) => key?.endsWith(` = ${id}`)),
+  );
+  return ({ table, key }) => rows.some((row) => row.table === table && row.key === key);
+}
 
 export const omitsOf =
   (rules: readonly Leniency[]): Omits =>

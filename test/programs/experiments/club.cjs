@@ -70,6 +70,11 @@ const routes = {
     };
     return isFixed ? atomically(buy) : buy(sql);
   },
+  // It only passes on the bug of the route above.
+  async 'POST /rooms/:id/gifts'({ id, me }) {
+    const options = { method: 'POST', headers: { authorization: `Bearer ${me}` } };
+    if (!(await fetch(`http://shop:3000/rooms/${id}/chairs`, options)).ok) await reject(502);
+  },
   'POST /fines': () => sql('insert into fines (amount) values (7) returning id'),
   'POST /fines/:id/waive': async ({ id }) =>
     (await sql(`update fines set status = 'waived' where id = $1 and status = 'open' returning id`, id)) ?? reject(409),
@@ -98,6 +103,13 @@ const routes = {
     await sql('insert into notes (body) values ($1)', 'renamed').catch(() => {});
     await sql('update members set seen_at = now() where id = $1', me).catch(() => {});
     await redis.set(`renamed:${me}`, 'yes', 'EX', 60).catch(() => {});
+  },
+  async 'POST /application'({ me }) {
+    await atomically(async (tx) => {
+      const { id } = await tx('insert into addresses default values returning id');
+      await tx('update members set address_id = $2 where id = $1', me, id);
+    });
+    await sql('update members set has_applied = true where id = $1 and address_id in (select id from addresses)', me);
   },
   async 'POST /tickets'({ body }) {
     if (tickets.has(body.number)) await reject(409);

@@ -1,4 +1,6 @@
-create table members (id serial primary key, name text not null, points int not null default 40, seen_at timestamptz);
+create table members (id serial primary key, name text not null, points int not null default 40, seen_at timestamptz,
+  address_id int, has_applied boolean);
+create table addresses (id serial primary key);
 create table rooms (id serial primary key, seats int not null, title text, keyholder int, visits int not null default 0);
 create table places (id serial primary key, room int not null, code text not null);
 create table fines (id serial primary key, status text not null default 'open', amount int not null, tries int not null default 0);

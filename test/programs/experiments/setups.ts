@@ -15,6 +15,7 @@ const clubWith = (env, defaultChecks) => () => ({
     cache: redis(),
     bank: httpStub({ responses: { 'POST /debits': {} } }),
     api: { main: 'club.cjs', env },
+    shop: { main: 'club.cjs', env },
     collector: { main: 'club.cjs', args: ['collector'], env },
     users: httpLoad({ url: 'http://api:3000', login, steps }),
   },
