@@ -28,6 +28,7 @@ const MAX_DOUBLINGS = 24;
 const MAX_BOUNDED = 4;
 const MAX_COMBINATIONS = 9;
 const MAX_FIELDS = { own: 3, setup: 6 };
+const SUPPLY = /stock|qty|quantity|capacity|seats|limit|max|avail|balance/i;
 
 const acceptsBoth = ({ exchanges }: Execution): boolean => exchanges.every(isOk);
 
@@ -163,11 +164,14 @@ export class RaceSearch {
   /** Lowers a number in the preparation, such as a stock or a capacity, to what one request needs. */
   private *scarce(x: Operation, script: Script): Task<Script | undefined> {
     const needs = [...new Set([1, ...numbersOf(x.step).map(({ value }) => value)])].slice(0, 2);
-    // The resources that the request names come first, and of those the latest.
+    // Numbers named like a supply come first, then those of the resources that the request names, and then the latest.
     const providers = providersOf(x);
+    const rankOf = (step: SequenceStep, { path }: NumberField): number =>
+      2 * Number(SUPPLY.test(path.at(-1) ?? '')) + Number(providers.includes(step));
     const fields = x.setup
-      .flatMap((step, at) => numbersOf(step).map((field) => ({ step, at, field })))
-      .sort((a, b) => Number(providers.includes(a.step)) - Number(providers.includes(b.step)));
+      .flatMap((step, at) => numbersOf(step).map((field) => ({ step, at, field, rank: rankOf(step, field) })))
+      .filter(({ field }) => field.value > 1)
+      .sort((a, b) => a.rank - b.rank);
     for (const { step, at, field } of fields.reverse().slice(0, MAX_FIELDS.setup))
       for (const need of needs.filter((one) => one < field.value)) {
         const lowered = { ...script, setup: script.setup.with(at, withNumber(step, field, need)) };

@@ -93,7 +93,7 @@ export function providersOf({ setup, step }: Operation): SequenceStep[] {
   const providers: SequenceStep[] = [];
   for (const one of setup.toReversed()) {
     const needed = placeholdersIn([step, ...providers]);
-    if (Object.keys(one.capture ?? {}).some((name) => needed.includes(name))) providers.push(one);
+    if (Object.keys({ ...one.set, ...one.capture }).some((name) => needed.includes(name))) providers.push(one);
   }
   return providers;
 }

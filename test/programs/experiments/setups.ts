@@ -3,7 +3,11 @@ import { httpLoad, httpStub, postgres, redis } from '../../../programs/index.ts'
 
 const login = [{ request: 'POST /members', body: { name: 'Ada' }, capture: { token: 'id' } }];
 const steps = [
-  { request: 'POST /rooms', body: { seats: 90 }, capture: { room: 'id' } },
+  {
+    request: 'POST /rooms',
+    body: { seats: 90, floor: 2, doors: 2, lamps: 8, width: 9, depth: 7, height: 3 },
+    capture: { room: 'id' },
+  },
   { request: 'GET /rooms/{{room}}' },
   { request: 'GET /rooms/{{room}}/title' },
   { request: 'PUT /rooms/{{room}}', body: { title: 'Hall {{unique}}' } },
