@@ -9,7 +9,7 @@ import { isOptionalCall } from '../framework/calls.ts';
 import type { Component } from '../framework/component-type.ts';
 import { READINESS, probedCallees } from '../framework/lifecycle-fields.ts';
 import type { Topology } from '../framework/site.ts';
-import { recoveryLimitOf, type Finder } from './finder.ts';
+import { recoveryLimitOf, type FinalMetrics, type Finder } from './finder.ts';
 import { totalOf, type RequestTally } from './request-tally.ts';
 
 function droppedByChange({ unserved }: RequestTally, topology: Topology, view: RunView): string | [] {
@@ -23,12 +23,12 @@ function droppedByChange({ unserved }: RequestTally, topology: Topology, view: R
 }
 
 /** A server that can do without a callee is taken out of service when that callee fails. */
-function withdrawnForOptionalCall(server: Component, view: RunView): string | [] {
+function withdrawnForOptionalCall(server: Component, metrics: FinalMetrics): string | [] {
   const callee = probedCallees(valueOf(server, READINESS)).find((name) => {
     const calls = server.calls.filter(({ to }) => to === name);
     return calls.length > 0 && calls.every(isOptionalCall);
   });
-  const { counters } = view.metrics.toJSON();
+  const { counters } = metrics();
   const isWithdrawn = counters.some(
     ({ scope, name, value }) => name === 'withdrawn' && scope === `${server.name}.controller` && value > 0,
   );
@@ -47,7 +47,7 @@ function slowFailover(dns: Component, design: Design): string | [] {
 }
 
 export const avoidableErrors =
-  (design: Design, topology: Topology, tallyAtEnd: () => RequestTally, view: RunView): Finder =>
+  (design: Design, topology: Topology, tallyAtEnd: () => RequestTally, metrics: FinalMetrics, view: RunView): Finder =>
   () => {
     const tally = tallyAtEnd();
     const totals = [...tally.divisions.group.values()].map(({ periods }) => totalOf(periods));
@@ -56,7 +56,7 @@ export const avoidableErrors =
     const isUnchecked = view.faults.length > 0 && totals.some(({ unchecked }) => unchecked > 0);
     return [
       droppedByChange(tally, topology, view),
-      ...all.filter((one) => isSet(one, READINESS)).map((one) => withdrawnForOptionalCall(one, view)),
+      ...all.filter((one) => isSet(one, READINESS)).map((one) => withdrawnForOptionalCall(one, metrics)),
       ...all.filter(({ type }) => type === DNS && isUnchecked).map((one) => slowFailover(one, design)),
     ].flat();
   };

@@ -4,7 +4,7 @@ import type { RunView } from '../../sim/index.ts';
 import { valueOf } from '../core/field.ts';
 import type { Component } from '../framework/component-type.ts';
 import { refsOf, type Topology } from '../framework/site.ts';
-import { isBroken, LEAST_FAILURES, type Finder } from './finder.ts';
+import { isBroken, LEAST_FAILURES, type FinalMetrics, type Finder } from './finder.ts';
 
 /** A crash repeats the jobs in progress. If this share of all jobs are repeats, redelivery is routine. */
 const ROUTINE_REPEATS = 0.2;
@@ -12,10 +12,10 @@ const ROUTINE_REPEATS = 0.2;
 const timesText = (count: number): string => (count === 1 ? 'once' : `${count} times`);
 
 export const countedHarm =
-  (topology: Topology, view: RunView): Finder =>
+  (topology: Topology, metrics: FinalMetrics, view: RunView): Finder =>
   () => {
     const all = [...topology.components.values()];
-    const { counters } = view.metrics.toJSON();
+    const { counters } = metrics();
     const countOf = (counter: string, owners: readonly Component[]): number => {
       const nodes = new Set(owners.flatMap(({ name }) => refsOf(topology, name).map(({ id }) => id)));
       return sum(counters.map(({ scope, name, value }) => (name === counter && nodes.has(scope) ? value : 0)));

@@ -1,10 +1,13 @@
 /** The parts that the finders of hidden failures share. */
-import { s, type Micros, type Rerun, type RunView, type Verdict } from '../../sim/index.ts';
+import { s, type MetricsJson, type Micros, type Rerun, type RunView, type Verdict } from '../../sim/index.ts';
 import { targetsOf } from '../../sim/slo/scoped-target.ts';
 import type { Design } from '../core/design.ts';
 
 /** Called when a run has ended without a violation. Returns warnings. */
 export type Finder = (verdicts: readonly Verdict[], rerun: Rerun) => readonly string[];
+
+/** Returns the metrics of a run that has ended. The finders share them, because summarising the histograms is costly. */
+export type FinalMetrics = () => MetricsJson;
 
 /** Fewer failures than this can be chance. */
 export const LEAST_FAILURES = 5;

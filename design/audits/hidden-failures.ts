@@ -1,5 +1,5 @@
 /** Warns about failures that the checks of a design cannot see. */
-import type { Audit } from '../../sim/index.ts';
+import type { Audit, MetricsJson } from '../../sim/index.ts';
 import type { Design } from '../core/design.ts';
 import type { Topology } from '../framework/site.ts';
 import { avoidableErrors } from './avoidable-errors.ts';
@@ -8,7 +8,7 @@ import { brokenRequests } from './broken-requests.ts';
 import { countedHarm } from './counted-harm.ts';
 import { competingWorkers } from './competing-workers.ts';
 import { failingJobs } from './failing-jobs.ts';
-import type { Finder } from './finder.ts';
+import type { FinalMetrics, Finder } from './finder.ts';
 import { hiddenOutage } from './hidden-outage.ts';
 import { laggingReplicas, lateRedeliveries, longQueueWaits, postponedCalls } from './long-waits.ts';
 import { maskedFailures } from './masked-failures.ts';
@@ -31,6 +31,8 @@ const firstOf =
 export const hiddenFailures = (design: Design, topology: Topology): Audit => ({
   begin(view) {
     const requests = tallyRequests(design, topology, view);
+    let measured: MetricsJson | undefined;
+    const metrics: FinalMetrics = () => (measured ??= view.metrics.toJSON());
     const finders = [
       maskedFailures(topology, view),
       failingJobs(topology, view),
@@ -40,14 +42,14 @@ export const hiddenFailures = (design: Design, topology: Topology): Audit => ({
         regressions(topology, requests, view),
         hiddenOutage(design, requests, view),
         badPeriods(design, requests, view),
-        avoidableErrors(design, topology, requests, view),
+        avoidableErrors(design, topology, requests, metrics, view),
       ),
-      saturation(topology, view),
-      countedHarm(topology, view),
+      saturation(topology, metrics, view),
+      countedHarm(topology, metrics, view),
       // Stale reads are the harm that a lagging replica does.
       firstOf(staleReads(design, topology, requests, view), laggingReplicas(design, topology, view)),
       overwrites(design, topology, view),
-      longQueueWaits(design, topology, view),
+      longQueueWaits(design, topology, metrics, view),
       lateRedeliveries(design, topology, view),
       postponedCalls(topology, view),
       stuckReleases(topology, view),

@@ -16,7 +16,14 @@ import { refsOf, type Topology } from '../framework/site.ts';
 import { isOverdue, overdueWarning } from '../ledger/overdue.ts';
 import { idempotencyKeyOf } from '../observation/received-calls.ts';
 import { TAIL_FACTOR } from './coverage.ts';
-import { disturbedTime, isBroken, recoveryLimitOf, timeWithoutFaults, type Finder } from './finder.ts';
+import {
+  disturbedTime,
+  isBroken,
+  recoveryLimitOf,
+  timeWithoutFaults,
+  type FinalMetrics,
+  type Finder,
+} from './finder.ts';
 import { violationsWith } from './unlisted-checks.ts';
 
 const USUAL_WAIT = s(5);
@@ -34,7 +41,7 @@ const delayTargetsOf = ({ checks }: Design, component: string): readonly Latency
 
 /** Covers queues and the consumers of logs, which record the same histogram. It includes the messages that still wait. */
 export const longQueueWaits =
-  (design: Design, topology: Topology, view: RunView): Finder =>
+  (design: Design, topology: Topology, metrics: FinalMetrics, view: RunView): Finder =>
   (verdicts) => {
     const all = [...topology.components.values()];
     const isConsumed = (one: Component): boolean =>
@@ -45,7 +52,7 @@ export const longQueueWaits =
     if (waiting.length === 0 || verdicts.some(({ status }) => status === 'undecided')) return [];
     // A queue is meant to hold work back during a fault, but a `recovery` check states how long users can do without it.
     const excused = Math.min(disturbedTime(view), recoveryLimitOf(design) ?? Infinity);
-    const { histograms } = view.metrics.toJSON();
+    const { histograms } = metrics();
     return waiting.flatMap((one) => {
       const [first] = refsOf(topology, one.name);
       const { p90 = 0, p99 = 0 } =

@@ -1,5 +1,5 @@
 /** Counts what users observed, for each class of requests and each period of a run, in one pass. */
-import { sum, valueAt } from '../../sim/base/collections.ts';
+import { sum } from '../../sim/base/collections.ts';
 import { clientNodeOf, s, type Micros, type Operation, type RunView } from '../../sim/index.ts';
 import type { Design } from '../core/design.ts';
 import type { Topology } from '../framework/site.ts';
@@ -137,7 +137,7 @@ export class RequestTally {
   }
 
   add(request: Operation): void {
-    const { outcome, invokedAt, completedAt, endpoint, f, shards = [] } = request;
+    const { outcome, invokedAt, completedAt, endpoint, f, shards } = request;
     if (request.background === true || (outcome === 'pending' && this.end - invokedAt < HUNG)) return;
     const group = clientNodeOf(request);
     const coverage = this.coverages.get(group)?.get(endpoint ?? '') ?? NO_LIMITS;
@@ -153,14 +153,37 @@ export class RequestTally {
     this.count('group', group, request, coverage);
     if (endpoint !== undefined) this.count('endpoint', endpoint, request, coverage);
     this.count('kind', f === 'read' ? 'reads' : 'writes', request, coverage);
-    for (const shard of shards) this.count('shard', shard, request, coverage);
+    if (shards !== undefined) for (const shard of shards) this.count('shard', shard, request, coverage);
     this.outage = outcome === 'ok' && !isSlow ? undefined : extended(this.outage, invokedAt);
     if (this.outage?.count === LEAST_FAILURES) this.outages.push(this.outage);
   }
 
   private count(division: keyof typeof LABELS, name: string, request: Operation, coverage: Coverage): void {
     const { outcome, invokedAt, completedAt } = request;
-    const own = valueAt(this.divisions[division], name, () => ({
+    const own = this.divisions[division].get(name) ?? this.open(division, name, coverage);
+    if (own.coverage !== coverage) own.coverage = merged(own.coverage, coverage);
+    const period = own.periods[this.periodOf(invokedAt)] as Period;
+    period.total++;
+    const latency = outcome === 'ok' ? completedAt - invokedAt : 0;
+    const isSlow = latency > coverage.latencyLimit;
+    if (isSlow) period.slow++;
+    period.latency += latency;
+    if (outcome !== 'ok') period.failed++;
+    if (outcome !== 'ok' && !coverage.hasFailureLimit) period.unchecked++;
+    // Rejections are how a design is meant to pass a peak, and its SLOs count them.
+    const isFailure = outcome !== 'ok' && !(coverage.hasSlo && isDeliberate(request.error));
+    own.failures.add(isFailure && !coverage.hasFailureWindow, invokedAt, invokedAt);
+    own.collapses.add(
+      isSlow && latency > collapseLimitOf(coverage) && !coverage.hasLatencyWindow,
+      invokedAt,
+      completedAt,
+    );
+    own.tails.add(isSlow && latency > tailLimitOf(coverage), invokedAt, completedAt);
+    own.failing = outcome === 'ok' ? undefined : extended(own.failing, invokedAt);
+  }
+
+  private open(division: keyof typeof LABELS, name: string, coverage: Coverage): RequestClass {
+    const own = {
       name,
       label: LABELS[division](name),
       periods: Array.from({ length: PERIODS }, () => totalOf([])),
@@ -168,21 +191,9 @@ export class RequestTally {
       failures: new Episodes(BAD_SHARE),
       collapses: new Episodes(BAD_SHARE),
       tails: new Episodes(TAIL_SHARE),
-    }));
-    own.coverage = merged(own.coverage, coverage);
-    const period = own.periods[this.periodOf(invokedAt)] as Period;
-    period.total++;
-    const latency = outcome === 'ok' ? completedAt - invokedAt : 0;
-    if (latency > coverage.latencyLimit) period.slow++;
-    period.latency += latency;
-    if (outcome !== 'ok') period.failed++;
-    if (outcome !== 'ok' && !coverage.hasFailureLimit) period.unchecked++;
-    // Rejections are how a design is meant to pass a peak, and its SLOs count them.
-    const isRejected = coverage.hasSlo && isDeliberate(request.error);
-    own.failures.add(outcome !== 'ok' && !isRejected && !coverage.hasFailureWindow, invokedAt, invokedAt);
-    own.collapses.add(latency > collapseLimitOf(coverage) && !coverage.hasLatencyWindow, invokedAt, completedAt);
-    own.tails.add(latency > tailLimitOf(coverage), invokedAt, completedAt);
-    own.failing = outcome === 'ok' ? undefined : extended(own.failing, invokedAt);
+    };
+    this.divisions[division].set(name, own);
+    return own;
   }
 }
 

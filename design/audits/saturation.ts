@@ -9,7 +9,7 @@ import { isSet } from '../core/field.ts';
 import type { Component } from '../framework/component-type.ts';
 import { AUTOSCALE } from '../framework/lifecycle-fields.ts';
 import { componentName, refsOf, WARM_UP, type Topology } from '../framework/site.ts';
-import type { Finder } from './finder.ts';
+import type { FinalMetrics, Finder } from './finder.ts';
 
 const SATURATED = 0.95;
 /** Clients stop a second before the end. A load that ends earlier than this is a batch, which is meant to use all capacity. */
@@ -25,7 +25,7 @@ const isBusyByDesign = (one: Component): boolean =>
   one.type.runsJobs === true &&
   (isSet(one, AUTOSCALE) || (one.type.consumes !== undefined && !isSet(one, one.type.consumes)));
 
-export function saturation(topology: Topology, view: RunView): Finder {
+export function saturation(topology: Topology, metrics: FinalMetrics, view: RunView): Finder {
   const all = [...topology.components.values()];
   const stops = all.flatMap((one) => one.type.clients?.stopsAt(one, view.end) ?? []);
   const until = Math.min(view.end, Math.max(0, ...stops));
@@ -34,7 +34,7 @@ export function saturation(topology: Topology, view: RunView): Finder {
   const owners = new Map(all.flatMap((one) => refsOf(topology, one.name).map(({ id }) => [id, one] as const)));
   return (verdicts) => {
     if (verdicts.some(({ status }) => status === 'undecided')) return [];
-    const { gauges, counters } = view.metrics.toJSON();
+    const { gauges, counters } = metrics();
     const level = (scope: string, name: string, start: Micros = from, end: Micros = until): number => {
       const { series, value = 0 } = view.metrics.findGauge(scope, name)?.toJSON() ?? {};
       return series === undefined ? value : meanBetween(series, start, end);
