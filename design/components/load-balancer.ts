@@ -45,7 +45,7 @@ const BACKEND_RETRIES = field(
   },
 );
 const RETRY_ON = retryOnField(
-  'The failures that are retried, each with those before it: a backend that is not ready, any other rejection, and an `error rate` in a read or in any request. Timeouts and resets are not retried. If `retries` is set, the default is `errors`.',
+  'The failures that are retried, each with those before it: a backend that is not ready, any other rejection, and the `error rate` of a component in a read or in any request. Timeouts, resets and the errors of a `bad version` are not retried, because the request may have taken effect. If `retries` is set, the default is `errors`.',
   'errors',
 );
 const HEALTH_CHECK = field(

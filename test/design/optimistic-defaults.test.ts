@@ -78,6 +78,22 @@ describe('a load balancer', () => {
     expect([status, warnings]).toEqual(['held', [expect.stringContaining('retry on: errors')]]);
   });
 
+  test('passes on the error of a bad version even if it retries on errors, and its caller can retry', () => {
+    const retrying = (retries: number): DesignLines => ({
+      parts: [
+        `users: { type: clients, rate: 50/s, calls: { front: { retries: ${retries} } } }`,
+        'front: { type: load balancer, retry on: errors, calls: api }',
+        'api: { type: server, instances: 2 }',
+      ],
+      faults: ['bad version: api.1, error rate: 30%, at: 0s'],
+      promises: ['availability: 97%'],
+      seconds: 4,
+    });
+    const result = runDesign(retrying(0));
+    expect([statusesOf(result), counterOf(result, 'front', 'retried')]).toEqual([['violated'], 0]);
+    expect(statusesOf(runDesign(retrying(3)))).toEqual(['held']);
+  });
+
   test('retries every error in a repro of 0.4.0', () => {
     const scenario = scenarioOf(designOf(proxied('load balancer', '0%')));
     const recorded = run(scenario, { seed: '1', params: { 'front.retry-on': 'errors' } });
