@@ -5,6 +5,7 @@ import { requestIdOf } from '../observation/request-scope.ts';
 import { areGone, hasOutsideEffects, isCalledDirectly, shardNodesOf, type Account } from './account.ts';
 import { Doubts } from './doubts.ts';
 import type { Entry } from './entry.ts';
+import { FailedRequests } from './failed-requests.ts';
 import { Fates, keyOfSource, type Fate } from './fates.ts';
 import { assumedHoldings, finalHoldings } from './holdings.ts';
 import { itemsOf, type Item, type ItemState, type Tally } from './items.ts';
@@ -12,6 +13,9 @@ import { Progress, type Timeline } from './progress.ts';
 import { Recorder } from './recorder.ts';
 import { Settlement } from './settlement.ts';
 import { TableHistory } from './table-history.ts';
+
+const hasUnreadableEffects = (account: Account, view: RunView): boolean =>
+  'effects' in account && account.effects !== undefined && account.effects(view) === undefined;
 
 /** The items of one account, or some of them. */
 export class Balance {
@@ -59,7 +63,7 @@ export class Balance {
 }
 
 export class Books {
-  /** Set if a check reads the ledger. It also covers requests whose clients saw an error, so those are kept. */
+  /** Set if a check reads the ledger. It also covers requests whose clients saw an error, so those are counted. */
   isChecked = false;
   private readonly view: RunView;
   private readonly accounts: readonly Account[];
@@ -67,6 +71,7 @@ export class Books {
   private readonly settlement: Settlement;
   private readonly doubts: Doubts;
   private readonly progress: Progress;
+  private readonly failed: FailedRequests;
   private timelines: readonly Timeline[] | undefined;
   private readonly isHistoryDropped: () => boolean;
   /** The accounts that a call to a node, or a request of a client, can concern. */
@@ -98,12 +103,14 @@ export class Books {
     const assumedItems = (entry: Entry, account: Account): readonly Item[] =>
       itemsOf(entry, account, assumed.get(account)?.(entry) ?? [], { view, isUsed: true });
     this.progress = new Progress(view.end);
+    this.failed = new FailedRequests(accounts);
     this.settlement = new Settlement(
       view,
       accounts,
       entries,
       (entry) => new Map(this.accountsOf(entry).map((account) => [account, assumedItems(entry, account)])),
       this.progress,
+      this.failed,
     );
     this.isHistoryDropped = this.follow();
   }
@@ -120,13 +127,18 @@ export class Books {
     return (this.timelines = this.progress.timelines);
   }
 
+  /** Returns the warnings about what failed requests have left behind. Call it only when the run has ended. */
+  warningsAboutFailed(): readonly string[] {
+    return this.failed.warnings(this.accounts.map((account) => ({ account, balance: this.balanceOf(account) })));
+  }
+
   /** Repeats the run with its history if that has been dropped, by asking for it. */
   needEverything(): void {
     void this.view.operations;
   }
 
   private follow(): () => boolean {
-    const keepsFailed =
+    const countsFailed =
       this.accounts.filter(isCalledDirectly).length > 1 ||
       this.accounts.some(
         (account) =>
@@ -136,7 +148,7 @@ export class Books {
       );
     const isDropped = this.view.follow?.((operation) => {
       this.recorder.file(operation);
-      if (isDropped?.() === true) this.settlement.sweep(operation.invokedAt, this.isChecked || keepsFailed);
+      if (isDropped?.() === true) this.settlement.sweep(operation.invokedAt, this.isChecked || countsFailed);
     });
     return isDropped ?? (() => false);
   }
@@ -178,11 +190,14 @@ export class Books {
       const holdings = finalHoldings(account, view, entries, fates, this.tablesOf(account));
       const held = (byAccount.get(account) ?? []).map((entry) => [entry, holdings(entry)] as const);
       const settled = this.settledOf(account);
-      const isUsed = settled.length > 0 || held.some(([, own]) => own.some((one) => one.acknowledged !== undefined));
+      const isUsed =
+        settled.some(({ state }) => state !== 'unowed') ||
+        held.some(([, own]) => own.some((one) => one.acknowledged !== undefined));
       const items = held.flatMap(([entry, own]) => itemsOf(entry, account, own, { view, fates, isUsed }));
       if (this.isHistoryDropped() && this.concernsForgotten(account, items)) this.needEverything();
       return [account, new Balance(items, settled, this.doubts)] as const;
     });
+    this.failed.addRemaining(balances.map(([account, balance]) => ({ account, balance })));
     return new Map(balances);
   }
 
@@ -190,7 +205,7 @@ export class Books {
   private settledOf(account: Account): readonly Tally[] {
     const isDown = (shard = 0): boolean => {
       if ('shards' in account) return account.shards[shard]?.rows(this.view) === undefined;
-      return 'effects' in account && account.effects !== undefined && account.effects(this.view) === undefined;
+      return hasUnreadableEffects(account, this.view);
     };
     return this.settlement
       .talliesOf(account)
@@ -201,13 +216,24 @@ export class Books {
   private concernsForgotten(account: Account, items: readonly Item[]): boolean {
     const { keepers } = account;
     const isLate = ({ entry }: Item): boolean => entry.request === undefined && this.recorder.isRequest(entry.id);
-    if ((this.isChecked || keepers !== undefined || 'queue' in account) && items.some(isLate)) return true;
+    const { hasCountedFailed } = this.settlement;
+    if ((this.isChecked || hasCountedFailed || keepers !== undefined || 'queue' in account) && items.some(isLate))
+      return true;
+    if (hasCountedFailed && (this.recorder.hasLateArrival || this.hidesEffectsOfFailed(account))) return true;
     const forgotten = this.forgottenIn(account);
     if (new Set(forgotten).size < forgotten.length) return true;
     if (keepers === undefined)
       return items.some(({ state, held }) => state === 'lost' && held !== undefined && held.fate === undefined);
     // The ledger does not see when separate keepers lose data, so it counts what they hold.
     return forgotten.length !== sum(this.settlement.talliesOf(account).map(({ count }) => count));
+  }
+
+  /** The harm of failed requests was counted on the assumption that the component can be read at the end. */
+  private hidesEffectsOfFailed(account: Account): boolean {
+    return (
+      hasUnreadableEffects(account, this.view) &&
+      this.settlement.talliesOf(account).some(({ isPromised }) => !isPromised)
+    );
   }
 
   /** Returns the effects, or the distinct messages of a log, that belong to forgotten requests. */

@@ -25,6 +25,8 @@ export interface Entry {
   /** The client's operation or, for work that a worker creates, its job. */
   request?: Operation;
   readonly calls: ReceivedCall[];
+  /** The number of its calls and commits that are in progress, or whose effect is unknown. */
+  openCalls: number;
   /** The rows of its transactions. */
   rows?: StoreWrite[];
   /** The attempts of workers to process its messages. */
@@ -33,6 +35,8 @@ export interface Entry {
   /** Its events that an event handler has finished with. */
   handled?: { readonly handler: string; readonly id: string }[];
 }
+
+export const hasFailed = ({ request }: Entry): boolean => request?.outcome === 'fail' || request?.outcome === 'info';
 
 export const isAmong = (id: string, nodes: readonly NodeRef[]): boolean => nodes.some((node) => node.id === id);
 

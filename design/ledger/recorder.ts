@@ -1,12 +1,20 @@
 /** Observes a run, and files each call, transaction and job under the request that caused it. It ignores reads. */
 import type { InTransaction, RowsResponse } from '../../models/isolation/store-protocol.ts';
 import { valueAt } from '../../sim/base/collections.ts';
-import type { CallEvent, Micros, ObservedCall, Operation, RunView, SideCall } from '../../sim/index.ts';
+import {
+  CallError,
+  type CallEvent,
+  type Micros,
+  type ObservedCall,
+  type Operation,
+  type RunView,
+  type SideCall,
+} from '../../sim/index.ts';
 import { idempotencyKeyOf, noteEvent, recordOf, requestOf, type ReceivedCall } from '../observation/received-calls.ts';
 import { clientOfRequest, requestIdOf } from '../observation/request-scope.ts';
 import type { StoreWrite } from '../observation/store-writes.ts';
 import { shardNodesOf, type Account } from './account.ts';
-import type { Entry, SideCallRecord } from './entry.ts';
+import { hasFailed, type Entry, type SideCallRecord } from './entry.ts';
 import { observedNodesOf, type Events } from './handovers.ts';
 
 /** A SQL database records each idempotency key as a row with this prefix. */
@@ -25,6 +33,8 @@ type Follower = (event: CallEvent, at: Micros, response: unknown) => void;
 
 export class Recorder {
   readonly entries = new Map<string, Entry>();
+  /** Set if a call has reached its callee after the ledger had forgotten its failed request. */
+  hasLateArrival = false;
   private readonly listener: RecorderListener;
   private readonly nodes: ReadonlySet<string>;
   private readonly followers = new WeakMap<ObservedCall, Follower>();
@@ -83,7 +93,7 @@ export class Recorder {
 
   private entry(key: string, at: Micros): Entry {
     const id = requestIdOf(key);
-    return valueAt(this.entries, id, () => ({ id, openedAt: at, touchedAt: at, calls: [] }));
+    return valueAt(this.entries, id, () => ({ id, openedAt: at, touchedAt: at, calls: [], openCalls: 0 }));
   }
 
   private touch(key: string, at: Micros): Entry {
@@ -124,8 +134,20 @@ export class Recorder {
   }
 
   private follow(call: ObservedCall, entry: Entry, record: ReceivedCall, changed?: () => void): void {
+    let isOpen = true;
+    let hasEnded = false;
+    let mayHaveEffect = false;
+    entry.openCalls++;
     this.followers.set(call, (event, at, response) => {
       noteEvent(record, event, at, response);
+      if (event === 'arrived') {
+        mayHaveEffect = true;
+        this.hasLateArrival ||= hasFailed(entry) && this.entries.get(entry.id) !== entry;
+      } else if (event === 'failed' && response instanceof CallError && response.definite) mayHaveEffect = false;
+      hasEnded ||= event === 'succeeded' || event === 'failed' || event === 'cancelled';
+      const wasOpen = isOpen;
+      isOpen = !hasEnded || (mayHaveEffect && record.repliedAt === Infinity);
+      entry.openCalls += Number(isOpen) - Number(wasOpen);
       entry.touchedAt = at;
       changed?.();
       if (event === 'replied')

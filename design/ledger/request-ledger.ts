@@ -15,7 +15,6 @@ import {
 } from '../../sim/index.ts';
 import type { Account } from './account.ts';
 import { Books, type Balance } from './books.ts';
-import { failedRequestWarnings } from './failed-requests.ts';
 import type { Timeline } from './progress.ts';
 import { ledgerWarnings, type AccountBalance } from './warnings.ts';
 
@@ -100,17 +99,16 @@ function findingsOf(
   verdicts: readonly Verdict[],
   end: Micros,
 ): AuditFindings {
-  const whole = accounts.map((account) => ({ account, balance: books.balanceOf(account) }));
-  const balances = whole.map(({ account, balance }) => ({
+  const balances = accounts.map((account) => ({
     account,
-    balance: balance.where(({ isPromised }) => isPromised),
+    balance: books.balanceOf(account).where(({ isPromised }) => isPromised),
   }));
   return {
     progress: () => books.timelinesOfWork(),
     ledger: balances
       .map(({ account, balance }) => rowOf(account, balance))
       .filter(({ acknowledged, optionalLost }) => acknowledged + optionalLost > 0),
-    warnings: [...ledgerWarnings(balances, covered, verdicts, end), ...failedRequestWarnings(whole)],
+    warnings: [...ledgerWarnings(balances, covered, verdicts, end), ...books.warningsAboutFailed()],
   };
 }
 

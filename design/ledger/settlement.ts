@@ -10,7 +10,8 @@ import { valueAt } from '../../sim/base/collections.ts';
 import type { Micros, RunView } from '../../sim/index.ts';
 import { isAcknowledged } from '../observation/received-calls.ts';
 import { shardNodesOf, type Account, type Shard } from './account.ts';
-import { jobsFrom, type Entry } from './entry.ts';
+import { callsTo, hasFailed, jobsFrom, type Entry } from './entry.ts';
+import type { FailedRequests } from './failed-requests.ts';
 import { writesOf } from './holdings.ts';
 import type { Item, Tally } from './items.ts';
 import type { Progress } from './progress.ts';
@@ -30,11 +31,23 @@ interface Tenure {
 
 const FINISHED: ReadonlySet<Tally['state']> = new Set(['done', 'optionalLost', 'unowed']);
 
+/** A failed job is left out, because it can be repeated. */
+const hasEndedInFailure = (entry: Entry): boolean =>
+  hasFailed(entry) && entry.openCalls === 0 && entry.request?.f !== 'process';
+
+/** Only the component's own records tell whether a call whose response was lost has had an effect. */
+const hasLostResponse = (entry: Entry, account: Account): boolean =>
+  'effects' in account &&
+  callsTo(entry, account.nodes).some((call) => call.repliedAt < Infinity && !isAcknowledged(call));
+
 export class Settlement {
+  /** Set once a failed request has been counted and forgotten. */
+  hasCountedFailed = false;
   private readonly view: RunView;
   private readonly entries: Map<string, Entry>;
   private readonly itemsOf: (entry: Entry) => ReadonlyMap<Account, readonly Item[]>;
   private readonly progress: Progress;
+  private readonly failed: FailedRequests;
   private readonly tallies = new Map<Account, Map<string, Tally>>();
   /** By each node of a shard. */
   private readonly tenures = new Map<string, Tenure>();
@@ -51,11 +64,13 @@ export class Settlement {
     entries: Map<string, Entry>,
     itemsOf: Settlement['itemsOf'],
     progress: Progress,
+    failed: FailedRequests,
   ) {
     this.view = view;
     this.entries = entries;
     this.itemsOf = itemsOf;
     this.progress = progress;
+    this.failed = failed;
     for (const nodes of accounts.flatMap(shardNodesOf)) {
       const tenure: Tenure = { node: '', life: 0, latest: [] };
       for (const { id } of nodes) this.tenures.set(id, tenure);
@@ -91,9 +106,10 @@ export class Settlement {
 
   /**
    * Forgets the requests that the previous sweep found finished. The history has delivered every operation that began before
-   * `knownUntil`, so no job from before that sweep can still turn up. `keepsFailed` keeps the requests whose work may still be under way.
+   * `knownUntil`, so no job from before that sweep can still turn up. Without `countsFailed`, nothing reads the requests
+   * that did not succeed, so they are dropped whatever their state.
    */
-  sweep(knownUntil: Micros, keepsFailed: boolean): void {
+  sweep(knownUntil: Micros, countsFailed: boolean): void {
     if (this.entries.size < this.sweepAt || knownUntil <= this.sweptAt) return;
     for (const [entry, items] of this.finished)
       if (entry.touchedAt < this.sweptAt && !this.pins.has(entry)) this.settle(entry, items);
@@ -101,8 +117,8 @@ export class Settlement {
     for (const entry of this.entries.values()) {
       if (entry.openedAt >= knownUntil) continue;
       if (entry.request?.outcome !== 'ok') {
-        if (!keepsFailed) this.finished.set(entry, new Map());
-        continue;
+        if (!countsFailed) this.finished.set(entry, new Map());
+        if (!countsFailed || !hasEndedInFailure(entry)) continue;
       }
       const items = this.itemsOf(entry);
       if ([...items].every(([account, own]) => this.isFinished(entry, account, own))) this.finished.set(entry, items);
@@ -116,6 +132,7 @@ export class Settlement {
     // What separate keepers hold is compared with the number of done items, so they must hold nothing else of a forgotten request.
     if (account.keepers !== undefined) return items.every(({ state }) => state === 'done');
     if (!items.every(({ state }) => FINISHED.has(state))) return false;
+    if (hasFailed(entry) && hasLostResponse(entry, account)) return false;
     if (!('queue' in account)) return true;
     const known = this.view.state<QueueState>(account.queue.node)?.known;
     return jobsFrom(entry, account.queue.node).every(({ input }) => known?.has(String(input)) === false);
@@ -123,6 +140,8 @@ export class Settlement {
 
   private settle(entry: Entry, items: ReadonlyMap<Account, readonly Item[]>): void {
     this.entries.delete(entry.id);
+    this.failed.add(entry, items);
+    this.hasCountedFailed ||= items.size > 0 && hasFailed(entry);
     for (const [account, own] of items) {
       this.progress.addItems(account, own);
       const tallies = valueAt(this.tallies, account, () => new Map());

@@ -108,3 +108,54 @@ checks: [availability >= 1%]`;
     expect(kept.ledger.some(({ lost }) => lost > 3_000)).toBe(true);
   });
 });
+
+describe('when many requests fail', () => {
+  const text = (calls, faults = '') => `question: q
+duration: 20s
+components:
+  users: { type: clients, rate: 400/s, reads: 0%, calls: api }
+  api: { type: server, cores: 4, calls: ${calls} }
+  flaky: { type: server, cores: 4, error rate: 70% }
+  a: { type: kv store }
+  b: { type: ${calls.includes('flaky') ? 'mailer, cores: 4' : 'kv store'} }
+faults: [${faults}]
+checks: [availability >= 1%]`;
+
+  /** Returns the warnings, and the number of items that the ledger has kept for the first store. */
+  function outcomeOf(design, history) {
+    let read;
+    const scenario = scenarioFrom(design);
+    const reader = (ledger) => ({
+      begin(view) {
+        read ??= ledger.read(view, 'a');
+        return () => ({});
+      },
+    });
+    const audits = ({ ledger }) => [ledger, reader(ledger)];
+    const { ledger, warnings, tallies } = run({ ...scenario, audits }, { seed: '1', history });
+    const { balance } = read();
+    return { report: [ledger, warnings, balance.acknowledged], warnings, tallies, kept: balance.items.length };
+  }
+
+  test.each([
+    ['between two components', text('[a, flaky, b]'), /^\d{4} requests took effect at a but not at b/],
+    ['after an outside effect', text('[a, b, flaky]'), /^\d{4} requests took effect at b, but/],
+    [
+      'because a store is down',
+      text('{ a: {}, b: { timeout: 100ms } }', '{ crash: b, at: 2s, for: 16s }'),
+      /^\d{4} requests took effect at a but not at b/,
+    ],
+  ])('%s, the ledger counts them and keeps only a few @slow', (_name, design, warning) => {
+    const [whole, auto] = ['keep', 'auto'].map((history) => outcomeOf(design, history));
+    expect(auto.report).toEqual(whole.report);
+    expect(auto.warnings).toEqual([expect.stringMatching(warning)]);
+    expect(auto.tallies).toBeDefined();
+    expect(auto.kept).toBeLessThan(3_000);
+  });
+
+  test('work that continues long after its request has failed is not reported as half done @slow', () => {
+    const design = text('{ a: {}, b: { timeout: 100ms, retries: 1, backoff: 14s } }', '{ crash: b, at: 1s, for: 1s }');
+    const [whole, auto] = ['keep', 'auto'].map((history) => runDesign(design, { history, reruns: false }));
+    expect([auto.ledger, auto.warnings]).toEqual([whole.ledger, whole.warnings]);
+  });
+});
