@@ -47,12 +47,15 @@ export const conflicts = (a: Footprint, b: Footprint): boolean =>
   intersects(a.writes, b.writes) ||
   intersects(b.writes, a.reads);
 
-export const isNamed = (call: GatedCall, { component, name }: Omit<CallAddress, 'nth'>): boolean =>
-  call.component === component && call.name === name;
+export const isNamed = (call: GatedCall, { component, name, digest }: Omit<CallAddress, 'nth'>): boolean =>
+  call.component === component && call.name === name && (digest === undefined || digestOf(call) === digest);
 
-export function addressOf(call: GatedCall, calls: readonly GatedCall[]): CallAddress {
+/** A worker may do its jobs in any order, so a COMMIT that `isOfJob` is identified by what it commits. */
+export function addressOf(call: GatedCall, calls: readonly GatedCall[], isOfJob = false): CallAddress {
   const { component, name } = call;
-  return { component, name, nth: calls.filter((one) => isNamed(one, call)).indexOf(call) + 1 };
+  const isAmbiguous = name === 'COMMIT' && calls.some((one) => isNamed(one, call) && one.detail !== call.detail);
+  const kind = { component, name, ...(isOfJob && isAmbiguous && { digest: digestOf(call) }) };
+  return { ...kind, nth: calls.filter((one) => isNamed(one, kind)).indexOf(call) + 1 };
 }
 
 export const callAt = (address: CallAddress, calls: readonly GatedCall[]): GatedCall | undefined =>

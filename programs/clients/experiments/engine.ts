@@ -149,5 +149,6 @@ export class ExperimentEngine extends ExploringEngine {
 function runJob(job: Job, batch: Batch, races: RaceSearch): Task {
   if (job.kind === 'pair') return races.pair(job.x, job.y);
   if (job.kind === 'cache') return searchCaches(batch, job);
-  return job.kind === 'twice' ? races.twice(job.x) : searchFaults(batch, job.x, job.kind === 'kills');
+  if (job.kind === 'same' || job.kind === 'twice') return races[job.kind](job.x);
+  return searchFaults(batch, job.x, job.kind === 'kills');
 }

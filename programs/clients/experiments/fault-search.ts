@@ -9,7 +9,8 @@ import { shapeOf } from './scripts.ts';
 export function* searchFaults(batch: Batch, { setup, step, route }: Operation, kills: boolean): Task {
   const { lab } = batch;
   const script = { setup, a: step, routes: [route] };
-  const references = new FaultReferences(lab, script, batch.comparison());
+  const comparison = batch.comparison();
+  const references = new FaultReferences(lab, script, comparison);
   const isDone = references.isDone.bind(references);
   const hasTimers = [...setup, step].some((one) => shapeOf(one) in lab.habits.timers);
   const horizons = new Set<Case['patience']>();
@@ -17,11 +18,12 @@ export function* searchFaults(batch: Batch, { setup, step, route }: Operation, k
     const execution = yield* withFault(lab, faulty, isDone);
     const found = { ...faulty, isAcknowledged: isOk(execution.exchanges[0]) };
     const finding = execution.caught && references.judge(faulty, execution);
-    if (finding === undefined || horizons.has(faulty.patience)) return [found, finding];
+    if (finding === undefined) return [found, finding];
+    const isNewHorizon = !horizons.has(faulty.patience);
     horizons.add(faulty.patience);
-    yield* references.repeat();
+    if (comparison.needsRepetition(execution) || isNewHorizon) yield* references.repeat();
     // Waiting is expensive, so only the proof allows for changes by time that the survey has not seen.
-    if (hasTimers) yield* references.collectLate(faulty, false);
+    if (hasTimers && isNewHorizon) yield* references.collectLate(faulty, false);
     return [found, references.judge(faulty, execution)];
   };
   yield* lab.prepare(script);

@@ -153,7 +153,7 @@ export class FaultReferences {
         oracle: 'fault',
         script,
         action,
-        at: addressOf(call, first.calls),
+        at: addressOf(call, first.calls, background.includes(call)),
         patience,
       }));
     });
@@ -228,10 +228,12 @@ export class FaultReferences {
     const changed = listed(comparison.factsOf(outcome, omits).map(({ change }) => change.table));
     const left = isAcknowledged || isRepeated ? '' : `, after it had changed ${changed}`;
     const fault = `${name} from ${component} ${ACTIONS[faulty.action as string]}${isRetry ? ', and was retried' : left}`;
+    // The jobs of many routes share a worker's code.
+    const loss = isWorker
+      ? `${component} loses its effect on ${cell?.table}`
+      : `${this.brokenRoute(faulty, point)} is left incomplete`;
     return {
-      cause: isRepeated
-        ? `${isWorker ? component : route} repeats its effect on ${cell?.table}`
-        : `${isWorker ? `the job of ${route}` : this.brokenRoute(faulty, point)} is left incomplete`,
+      cause: isRepeated ? `${isWorker ? component : route} repeats its effect on ${cell?.table}` : loss,
       sentence: `${route} ${told} when ${fault}: ${cell && cellText(cell, 'without the fault')}`,
       isIncomplete: !isRepeated,
       evidence: {

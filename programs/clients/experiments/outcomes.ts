@@ -81,9 +81,17 @@ export class Comparison {
   readonly unstable = new Set<string>();
   private readonly generated = new Set<string>();
   private readonly ignores: Omits;
+  private readonly checked = new Set<ServiceChange['preparedAt']>();
 
   constructor(ignores: Omits) {
     this.ignores = ignores;
+  }
+
+  /** Returns true once for each preparation of the data. Its new ids show only when the references are repeated. */
+  needsRepetition({ changes: [change] }: Outcome): boolean {
+    const isNewData = !this.checked.has(change?.preparedAt);
+    this.checked.add(change?.preparedAt);
+    return isNewData;
   }
 
   /** Learns from two repetitions of one execution. */

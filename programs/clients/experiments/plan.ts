@@ -32,6 +32,8 @@ export interface Script {
 export interface CallAddress {
   readonly component: string;
   readonly name: string;
+  /** The digest of the call, if only equal calls count. */
+  readonly digest?: number;
   readonly nth: number;
 }
 
@@ -71,11 +73,12 @@ export interface Habits {
 
 /** A piece of a batch. */
 export type Job =
-  | { readonly kind: 'twice' | 'faults' | 'kills'; readonly x: Operation }
+  | { readonly kind: 'same' | 'twice' | 'faults' | 'kills'; readonly x: Operation }
   | { readonly kind: 'pair'; readonly x: Operation; readonly y: Operation }
   | { readonly kind: 'cache'; readonly x: Operation; readonly y: Operation; readonly cachedIn?: string };
 
 export const ORACLE_OF: Readonly<Record<Job['kind'], Oracle>> = {
+  same: 'race',
   twice: 'race',
   pair: 'race',
   faults: 'fault',

@@ -32,6 +32,13 @@ const SUPPLY = /stock|qty|quantity|capacity|seats|limit|max|avail|balance/i;
 
 const acceptsBoth = ({ exchanges }: Execution): boolean => exchanges.every(isOk);
 
+const sameTwice = ({ setup, step, route }: Operation): Script => ({
+  setup,
+  a: step,
+  b: 'same',
+  routes: [route, route],
+});
+
 /** Returns versions of a step in which one number is 1. */
 const smallest = (step: SequenceStep): SequenceStep[] =>
   numbersOf(step)
@@ -48,16 +55,18 @@ export class RaceSearch {
     this.batch = batch;
   }
 
+  /** These few executions find most races, so every write gets them before any gets the others. */
+  *same(x: Operation): Task {
+    if ((yield* this.race(sameTwice(x), true)) === undefined) throw new NoVerdict('it did not succeed again');
+    for (const script of halvesOf(x)) yield* this.race(script, false);
+  }
+
   *twice(x: Operation): Task {
-    const same: Script = { setup: x.setup, a: x.step, b: 'same', routes: [x.route, x.route] };
-    const first = yield* this.race(same, true);
-    if (first === undefined) throw new NoVerdict('it did not succeed again');
-    const unlimited = acceptsBoth(first) ? [same] : [];
+    const unlimited = (yield* this.isBoundary(sameTwice(x))) ? [] : [sameTwice(x)];
     for (const script of this.variantsOf(x)) {
       const serial = yield* this.race(script, false);
       if (serial !== undefined && acceptsBoth(serial)) unlimited.push(script);
     }
-    for (const script of halvesOf(x)) yield* this.race(script, false);
     let mayRepeat = true;
     for (const script of unlimited.slice(0, MAX_BOUNDED)) {
       const isOneUser = typeof script.b !== 'object' || script.b.user === script.a.user;
@@ -116,14 +125,12 @@ export class RaceSearch {
   private *tryCases(references: RaceReferences, triesAll: boolean): Task<boolean> {
     const { batch } = this;
     const suspects: (readonly [Case, Finding])[] = [];
-    let hasLearned = false;
     for (const [side, held] of references.cases(triesAll)) {
       const execution = yield* interleaved(batch.lab, side, held);
       if (execution.caught === undefined || execution.exchanges.includes(undefined)) continue;
       batch.interleavings++;
       let finding = references.judge(side, held, execution);
-      if (finding !== undefined && !hasLearned) {
-        hasLearned = true;
+      if (finding !== undefined && references.comparison.needsRepetition(execution)) {
         yield* references.repeat();
         finding = references.judge(side, held, execution);
       }

@@ -29,9 +29,9 @@ export class RaceReferences {
   /** Those of `a` and of `b` alone. The second is absent if `b` needs the response to `a`. */
   lone: Execution[] = [];
   serial: Execution[] = [];
+  readonly comparison: Comparison;
   private readonly lab: Lab;
   private readonly script: Script;
-  private readonly comparison: Comparison;
   private readonly isSpread: boolean;
   private readonly repetitions: (readonly [() => Task<Execution>, Execution])[] = [];
   /** The first calls of jobs, whose holding gives a serial order. */

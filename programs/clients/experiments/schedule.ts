@@ -8,7 +8,8 @@ import type { CachedRead, Profile, Survey } from './survey.ts';
 
 /** For each kind of job, the number in a batch, and how rarely its batches take a turn. */
 const KINDS: Readonly<Record<Job['kind'], { readonly size: number; readonly stride: number }>> = {
-  twice: { size: 4, stride: 1 },
+  same: { size: 12, stride: 0.3 },
+  twice: { size: 4, stride: 1.5 },
   cache: { size: 10, stride: 1.2 },
   faults: { size: 4, stride: 1.4 },
   pair: { size: 14, stride: 1.6 },
@@ -84,8 +85,10 @@ export function batchesOf(
 ): ExperimentBatch[] {
   const byEffects = writes.toSorted((a, b) => Number(b.effects > 1) - Number(a.effects > 1));
   const byUpdates = writes.toSorted((a, b) => Number(b.updates.size > 0) - Number(a.updates.size > 0));
+  const untimed = byUpdates.map(({ operation }) => operation).filter(({ step }) => !step.isTimed);
   const lists: readonly (readonly Job[])[] = [
-    byUpdates.flatMap(({ operation: x }) => (x.step.isTimed ? [] : { kind: 'twice', x })),
+    untimed.map((x) => ({ kind: 'same', x })),
+    untimed.map((x) => ({ kind: 'twice', x })),
     reads.toSorted((a, b) => b.lifetime - a.lifetime).flatMap((read) => cacheJobsOf(read, writes)),
     byEffects.map(({ operation: x }) => ({ kind: 'faults', x })),
     [...duringJobs(writes, rejected), ...pairsOf(writes)],

@@ -15,6 +15,8 @@ export interface ServiceChange extends Change {
   readonly kind: ServiceState['kind'];
   /** Like `key`, but the same for an item whose preparation has been repeated. */
   readonly identity?: string | undefined;
+  /** The time at which the data was prepared. Each preparation generates other ids. */
+  readonly preparedAt?: Micros;
 }
 
 interface Snapshot {
@@ -27,6 +29,7 @@ export interface Stage extends Snapshot {
   readonly step: string;
   /** It has the values that the steps have captured. */
   readonly player: Player;
+  readonly preparedAt: Micros;
   /** The time from which the data is too old, or a timed job may change it. */
   readonly expiresAt: Micros;
   /** The identities of the items that the steps have created, by table and key. */
@@ -35,9 +38,11 @@ export interface Stage extends Snapshot {
 
 const itemOf = ({ table, key }: Change): string => `${table} ${key}`;
 
-export const changesSince = ({ states, identities }: Stage): ServiceChange[] =>
+export const changesSince = ({ states, identities, preparedAt }: Stage): ServiceChange[] =>
   states.flatMap(([{ kind }, saved]) =>
-    saved.changes().map((change) => ({ ...change, kind, identity: identities.get(itemOf(change)) ?? change.key })),
+    saved
+      .changes()
+      .map((change) => ({ ...change, kind, preparedAt, identity: identities.get(itemOf(change)) ?? change.key })),
   );
 
 export class Stages {
@@ -73,7 +78,7 @@ export class Stages {
     for (const label of missing) for (const service of this.services) yield* party.visitor(label).sessionOn(service);
     yield* settle();
     const player = new Player(this.services, [], party);
-    this.stack = [{ ...this.save(), step: '', player, expiresAt: Infinity, identities: new Map() }];
+    this.stack = [{ ...this.save(), step: '', player, preparedAt: 0, expiresAt: Infinity, identities: new Map() }];
     return party;
   }
 
@@ -96,7 +101,7 @@ export class Stages {
       const created = changesSince(stage).filter(({ before }) => before === undefined);
       for (const own of groupBy(created, ({ table }) => table).values())
         for (const [n, change] of own.entries()) identities.set(itemOf(change), `step ${this.stack.length}, item ${n}`);
-      stage = { ...this.save(), step: JSON.stringify(step), player, expiresAt, identities };
+      stage = { ...this.save(), step: JSON.stringify(step), player, preparedAt: world.now, expiresAt, identities };
       this.stack.push(stage);
     }
     return stage;
