@@ -17,6 +17,9 @@ const SCENARIO = `import { postgres } from ${JSON.stringify(resolve('programs/in
 export const all = () => ({ programs: { db: postgres({ migrations: 'schema.sql' }), app: { main: 'app.cjs' } } });`;
 const TABLE = 'create table items (id serial, token uuid default gen_random_uuid(), name text);';
 
+/** Test files share their threads, and `env` applies only to a new one, so these numbers must be unique to this file. */
+const THREADS = { cold: 101, warm: 102, corrupt: 103 };
+
 withServer(
   'a run is the same with a cold, warm or corrupt cache, and other migrations or host files are noticed @slow',
   async () => {
@@ -32,20 +35,20 @@ withServer(
       return { digest, rows: JSON.parse(lines('app')[0]) };
     };
 
-    const cold = await run(1);
+    const cold = await run(THREADS.cold);
     expect(cold.rows).toMatchObject([{ name: 'pen' }, { name: 'new' }]);
     expect([cache, ...entries()].map((path) => statSync(path).mode & 0o077)).toEqual([0, 0, 0]);
     const written = inodes();
-    expect(await run(2)).toEqual(cold);
+    expect(await run(THREADS.warm)).toEqual(cold);
     expect(inodes()).toEqual(written);
 
     for (const file of entries()) writeFileSync(file, readFileSync(file).subarray(0, 100_000));
-    expect(await run(3)).toEqual(cold);
+    expect(await run(THREADS.corrupt)).toEqual(cold);
 
-    expect((await run(3, schema('ink'))).rows[0].name).toBe('ink');
+    expect((await run(THREADS.corrupt, schema('ink'))).rows[0].name).toBe('ink');
     expect(entries()).toHaveLength(3);
 
-    expect((await run(3, `${TABLE} copy items (name) from program 'echo cap'`)).rows[0].name).toBe('cap');
+    expect((await run(THREADS.corrupt, `${TABLE} copy items (name) from program 'echo cap'`)).rows[0].name).toBe('cap');
     expect(entries()).toHaveLength(3);
   },
   300_000,
