@@ -50,6 +50,21 @@ test.each([...SERVICES, 'program'])('the gate holds, drops and loses calls to %s
   expectGate(kind),
 );
 
+async function expectHeldReply(kind, valuesOf = (values) => values) {
+  const { seen } = await run('replies', kind);
+  expect(seen).toEqual({
+    held: { result: 'pending', values: valuesOf('a') },
+    released: { result: 'ok', values: valuesOf('a') },
+    next: { result: 'ok', values: valuesOf('ab') },
+    orphaned: { result: 'no response', values: valuesOf('abc') },
+    last: { result: 'ok', values: valuesOf('abcd') },
+  });
+}
+
+test.each([...SERVICES, 'program'])('the gate holds the reply of %s, which has executed the call @slow', (kind) =>
+  expectHeldReply(kind),
+);
+
 /** Returns the values that the changes have added. The script's values are single letters. */
 function addedBy(changes) {
   const lettersOf = (row = {}) => JSON.stringify(Object.values(row)).match(/(?<=")[a-h](?=")/g) ?? [];
@@ -85,6 +100,7 @@ test.each(SERVICES)('%s saves, compares and restores its state, and declares wha
 });
 
 withGo('the gate acts on calls to a Go program', () => expectGate('go', () => ''), 300_000);
+withGo('the gate holds the reply of a Go program', () => expectHeldReply('go', () => ''), 300_000);
 
 test('the call log does not change a run with a gate, and has the outcome of each action @slow', async () => {
   const plain = await run('gates', 'redis');

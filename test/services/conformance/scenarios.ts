@@ -119,6 +119,33 @@ function* gateScript({ world, send, values, isWrite, seen }) {
   seen.cancelled = observe(last, cancelled);
 }
 
+function* replyScript({ world, send, values, isWrite, seen }) {
+  const gate = gateOf(world);
+  const observe = ({ result }) => ({ result, values: values() });
+  const trap = gate.trap('hold reply', isWrite);
+  const held = send('write/a');
+  yield;
+  seen.held = observe(held);
+  trap.release();
+  yield;
+  seen.released = observe(held);
+  const next = send('write/b');
+  yield;
+  seen.next = observe(next);
+
+  const orphan = gate.trap('hold reply', isWrite);
+  const orphaned = send('write/c');
+  yield;
+  gate.restart('app');
+  yield;
+  orphan.release();
+  yield;
+  seen.orphaned = observe(orphaned);
+  const last = send('write/d');
+  yield;
+  seen.last = observe(last);
+}
+
 function* stateScript({ world, send, values, isWrite, seen, kind }) {
   const gate = gateOf(world);
   const parts = serviceStatesIn(world).map(([, state]) => state);
@@ -241,6 +268,7 @@ function scenario(kind, script) {
 }
 
 export const gates = (kind) => scenario(kind, gateScript);
+export const replies = (kind) => scenario(kind, replyScript);
 export const states = (kind) => scenario(kind, stateScript);
 export const orders = (kind) => scenario(kind, orderScript);
 export const restarts = (kind) => scenario(kind, restartScript);
