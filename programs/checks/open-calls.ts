@@ -4,7 +4,7 @@ import { decoderFor } from '../clients/steps/conversation.ts';
 import { asHost } from '../os/base/as-host.ts';
 import type { ProgramWorld } from '../os/machine/incarnation.ts';
 import type { TappedEnd } from '../os/network/network.ts';
-import type { Call, Decoder, Expected, Messages } from '../os/protocols/decoder.ts';
+import type { Call, CallContent, Decoder, Expected, Messages } from '../os/protocols/decoder.ts';
 import { hasSessions } from './ended-run.ts';
 
 /** Most connections are never inspected, so decoding waits until about this many bytes are buffered. */
@@ -53,8 +53,10 @@ class CallTracker implements Messages {
     if ((this.size += bytes.length + CHUNK_OVERHEAD) > MAX_BUFFERED) asHost(() => this.decode());
   }
 
-  request(name: string): Call {
-    const call = { name, at: this.at, isStream: false };
+  request(name: string, _detail?: string, content?: CallContent): Call {
+    // The access of an SQL statement would keep its whole transaction in memory, and no check needs it.
+    const access = content?.words === undefined ? undefined : content.access;
+    const call = { name, access, at: this.at, isStream: false };
     this.open.add(call);
     this.hasSubscribed ||= /^([PS]?SUBSCRIBE|LISTEN)\b/.test(name);
     // This command turns Redis's replies off.

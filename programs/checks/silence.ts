@@ -3,15 +3,15 @@ import type { Micros } from '../../sim/index.ts';
 import { keyActivity } from '../hosting/key-activity.ts';
 import type { Incarnation } from '../os/machine/incarnation.ts';
 import type { Connection } from '../os/network/connection.ts';
+import type { Call } from '../os/protocols/decoder.ts';
 import { outgoingOf, programsOf, type EndedRun } from './ended-run.ts';
 import { halfOpen } from './hangs.ts';
 import { trackerOf } from './open-calls.ts';
 
-/** The names of the Redis calls that may pass work to a consumer. Queue libraries use scripts and transactions. */
-const SUPPLY = /^(EXEC (.*, )?)?(S?PUBLISH|[LR]PUSHX?|[XZ]ADD|EVAL|FCALL) /;
 const HANDSHAKE: Micros = 1_000_000;
 
-const isSupply = (connection: Connection): boolean => SUPPLY.test(trackerOf(connection)?.lastAnswered()?.name ?? '');
+const mayQueue = (call: Call | undefined): boolean => call?.access?.().mayQueue === true;
+const isSupply = (connection: Connection): boolean => mayQueue(trackerOf(connection)?.lastAnswered());
 
 /** Whether work may arrive without a further request: for an open call, after a subscription, or in another protocol. */
 function isListening(run: EndedRun, life: Incarnation, connection: Connection): boolean {
@@ -19,9 +19,7 @@ function isListening(run: EndedRun, life: Incarnation, connection: Connection): 
   const tracker = trackerOf(connection);
   const calls = tracker?.calls();
   if (server === undefined || !keyActivity.has(server) || calls === undefined) return true;
-  return (
-    !connection.usage.hasReceived || tracker?.hasSubscribed === true || calls.some(({ name }) => !SUPPLY.test(name))
-  );
+  return !connection.usage.hasReceived || tracker?.hasSubscribed === true || !calls.every(mayQueue);
 }
 
 /** Whether the program still requests work, or TCP or a timer may make it do so. */

@@ -2,13 +2,14 @@
 import type { Access } from '../../programs/os/protocols/decoder.ts';
 import { decodeBytes } from '../base/row-values.ts';
 import { COMMAND_TABLES } from './commands/all.ts';
-import { commandsOf, keyCountAt, keysOf, type Command } from './core/command.ts';
+import { ADDS, commandsOf, keyCountAt, keysOf, type Command } from './core/command.ts';
 
 const NOTHING: Access = { reads: [], writes: [] };
 /** Stands for the keys of a command that names none, such as FLUSHDB or SCAN. */
 const ANY_KEY = ['*'];
 /** The writes that store or delete a value regardless of the old one, unless they have a condition. */
 const BLIND_WRITE = /^(m?set|p?setex|hm?set|[lr]push|([xz]|pf)add|del|unlink|p?expire(at)?)$/;
+const SCRIPT = /^(eval(sha)?|fcall)(_ro)?$/;
 const CONDITION = /^(nx|xx|gt|lt|get|incr)$/i;
 
 let commands: ReadonlyMap<string, Command> | undefined;
@@ -20,7 +21,7 @@ export function findCommand([first = '', second = '']: readonly string[]): Comma
 
 function commandAccess(words: readonly string[]): Access {
   const name = words[0]?.toLowerCase() ?? '';
-  if (/^(eval(sha)?|fcall)(_ro)?$/.test(name)) {
+  if (SCRIPT.test(name)) {
     const keys = keysOf({ keys: keyCountAt(2) }, words);
     return { reads: keys, writes: name.endsWith('_ro') ? [] : keys, isOpaque: true };
   }
@@ -40,5 +41,12 @@ function commandAccess(words: readonly string[]): Access {
 export function accessOf(executed: readonly (readonly string[])[]): Access {
   const parts = executed.map(commandAccess);
   const all = (kind: 'reads' | 'writes'): string[] => [...new Set(parts.flatMap((one) => one[kind]))].map(decodeBytes);
-  return { reads: all('reads'), writes: all('writes'), ...(parts.some((one) => one.isOpaque) && { isOpaque: true }) };
+  // Queue libraries use scripts, whose commands are unknown until they run.
+  const mayQueue = executed.some(([name = '']) => [ADDS, SCRIPT].some((kind) => kind.test(name.toLowerCase())));
+  return {
+    reads: all('reads'),
+    writes: all('writes'),
+    ...(parts.some((one) => one.isOpaque) && { isOpaque: true }),
+    ...(mayQueue && { mayQueue }),
+  };
 }

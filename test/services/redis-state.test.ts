@@ -130,3 +130,10 @@ test.each([
   const { reads, writes, isOpaque } = accessOf(commands.split('; ').map((line) => line.split(' ')));
   expect([reads.join(' '), writes.join(' '), ...(isOpaque ? [true] : [])]).toEqual(expected);
 });
+
+test('additions to queues and channels, and scripts, may pass work to a consumer', () => {
+  const mayQueue = (commands) => accessOf(commands.split('; ').map((line) => line.split(' '))).mayQueue === true;
+  const queueing = ['lpush a 1', 'XADD a * b 1', 'SPUBLISH a 1', 'EVALSHA 0 0', 'INCR a; GET b; DEL c; ZADD d 1 e'];
+  const others = ['SET a rpush', 'BRPOP a 0', 'SUBSCRIBE a', 'KEYS *', 'INCR a; GET b'];
+  expect([...queueing, ...others].filter(mayQueue)).toEqual(queueing);
+});

@@ -151,9 +151,7 @@ export class Lab {
 
   /** Whether a call may hand work to a consumer outside the tables. Without idle traffic, there is no consumer. */
   mayQueue(call: GatedCall): boolean {
-    const isScript =
-      this.isToKeys(call) && (call.access.isOpaque === true || /^(EXEC|XADD|[LR]PUSH|ZADD|PUBLISH)/.test(call.name));
-    return this.habits.idle.length > 0 && (isScript || this.kindOf(call) === 'messages');
+    return this.habits.idle.length > 0 && (call.access.mayQueue === true || this.kindOf(call) === 'messages');
   }
 
   isToTables(call: GatedCall): boolean {

@@ -9,6 +9,8 @@ export interface Access {
   readonly isPending?: boolean;
   /** Set if it may also use other data, as a stored procedure does. */
   readonly isOpaque?: boolean;
+  /** Set if it may pass work to a consumer through a key or a channel. */
+  readonly mayQueue?: boolean;
 }
 
 /** The values of a request, for reports: the words of a Redis command, an SQL statement, or the id of an HTTP/2 stream. */

@@ -28,6 +28,9 @@ export interface Command {
   readonly depth: number;
 }
 
+/** The commands that add to a queue or a channel. */
+export const ADDS: RegExp = /^(s?publish|[lr]pushx?|[xz]add)$/;
+
 export const NO_KEYS: KeyPositions = [0, 0, 0];
 export const KEY: KeyPositions = [1, 1, 1];
 export const TWO_KEYS: KeyPositions = [1, 2, 1];

@@ -1,7 +1,7 @@
 /** Records which keys serve as queues and locks, also inside scripts and transactions, and across restarts and failovers. */
 import type { Hold, KeyActivity, KeyLock } from '../../../programs/hosting/key-activity.ts';
 import type { Call } from '../core/call.ts';
-import { keysOf } from '../core/command.ts';
+import { ADDS, keysOf } from '../core/command.ts';
 import type { RedisServer } from '../core/server.ts';
 import { matchesGlob } from '../protocol/glob.ts';
 
@@ -10,7 +10,6 @@ const MAX_ENTRIES = 1_000;
 /** A key counts as a lock after this many releases. */
 const MIN_RELEASES = 3;
 
-const ADDS = /^(s?publish|[lr]pushx?|[xz]add)$/;
 const TAKES = /^([ps]?subscribe|b?([lr]pop|[lz]mpop|zpopm(in|ax))|zrem|xread(group)?)$/;
 const MOVES = /^b?(rpoplpush|lmove)$/;
 
