@@ -63,6 +63,12 @@ test('the advice names the route and the field that block most others @slow', as
   expect(result.explored.find(({ route }) => route.startsWith('POST /articles')).rejection).toMatch(/^400/);
 }, 60_000);
 
+test('the advice to list steps ends once they reach the route @slow', async () => {
+  const adviceOf = async (setup) => (await run(setup, { sequences: 'explore' })).sessions[0].advice;
+  expect(await adviceOf('vouchers')).toEqual([expect.stringMatching(/POST \/redemptions.*steps/)]);
+  expect(await adviceOf('vouchersWithSteps')).toEqual([]);
+}, 60_000);
+
 test("keys, enums, seeded rows and an undocumented body come from the database's schema @slow", async () => {
   const result = await run('billing', { sequences: 'explore' });
   expect(unreached(result)).toEqual([]);

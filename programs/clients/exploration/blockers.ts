@@ -1,5 +1,5 @@
 /** Finds the rejected write that keeps most other operations from succeeding, and the field that it is rejected for. */
-import { isWrite, succeeded } from '../sessions/exchange.ts';
+import { hadEffect, isWrite, succeeded } from '../sessions/exchange.ts';
 import { messageIn } from '../sessions/summary.ts';
 import type { Explorer } from './explorer.ts';
 import { producersFor, type Operation } from './operations.ts';
@@ -25,6 +25,10 @@ function switchIn({ attempts }: Story, service: Service): Attempt | undefined {
   return isOff ? own[last] : undefined;
 }
 
+/** The load's own steps can reach an operation that the exploration has not. */
+const isReachedBySteps = ({ service, route }: Operation): boolean =>
+  service.shared.log.exchanges.some((one) => one.request.route === route.operation.route && hadEffect(one));
+
 /** Notes why operations were not sent in earnest, and the change that would help most. */
 export function explainUnreached({ operations, story }: Explorer, first: Service): void {
   const unreached = operations.filter(({ success }) => success === undefined);
@@ -38,6 +42,7 @@ export function explainUnreached({ operations, story }: Explorer, first: Service
   }
   const [worst] = unreached
     .filter(({ stage, service, route }) => stage !== 'read' && !service.shared.blocked.has(route.operation.route))
+    .filter((operation) => !isReachedBySteps(operation))
     .filter(({ attempts }) => attempts.some(({ exchange }) => exchange.status !== undefined))
     .map((operation) => ({ operation, count: blockedBy(operation, unreached) }))
     .sort(

@@ -31,3 +31,6 @@ export const withWorker = () => ({
 });
 export const forum = () => ({ programs: { api: { main: 'forum.mjs' }, users: load('api') } });
 export const trap = () => ({ programs: { api: { main: 'forum.mjs', env: { TRAP: '1' } }, users: load('api') } });
+const vouchersWith = (options) => () => ({ programs: { api: { main: 'vouchers.mjs' }, users: load('api', options) } });
+export const vouchers = vouchersWith();
+export const vouchersWithSteps = vouchersWith({ steps: [{ request: 'POST /redemptions', body: { code: 'SPRING' } }] });
