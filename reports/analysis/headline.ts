@@ -62,6 +62,13 @@ export const brief = (sentence: string, hasEvidence: boolean): string =>
     ? `${sentence.slice(0, MAX_SENTENCE).replace(/\s+\S*$/, '')} …`
     : sentence;
 
+/** Returns the sentence that explains a verdict. That of an experiment ends with its values, so it is never shortened. */
+export const sentenceOf = (verdict: Verdict, evidence: RunResult['evidence']): string =>
+  brief(
+    verdict.witness?.sentence ?? verdict.message,
+    evidence?.focus !== undefined && verdict.status === 'violated' && experimentOf(verdict) === undefined,
+  );
+
 /** Returns the leading verdict of a run and one sentence that explains it. */
 export const headline = memoize((result: RunResult): Headline => {
   const verdict = leadingVerdict(result);
@@ -77,10 +84,7 @@ export const headline = memoize((result: RunResult): Headline => {
   return {
     status: result.status,
     verdict,
-    sentence: brief(
-      witness?.sentence ?? verdict.message,
-      result.evidence?.focus !== undefined && verdict.status === 'violated',
-    ),
+    sentence: sentenceOf(verdict, result.evidence),
     ...(witness === undefined ? {} : { at: loss?.at ?? violationTime(verdict, result) ?? witness.at }),
     ...(acknowledged === undefined ? {} : { acknowledged }),
     ...(loss === undefined ? {} : { loss }),

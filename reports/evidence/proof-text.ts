@@ -1,5 +1,6 @@
 /** Formats the proof of an experiment's finding for the terminal, in about 14 lines. */
 import type { EvidenceEvent, EvidenceLane, EvidenceProof } from '../../sim/run/evidence.ts';
+import type { DifferingCell } from '../../sim/world/experiment.ts';
 import { shorten } from '../base/shorten.ts';
 import { wrap } from '../base/wrap.ts';
 import { locationOf } from './excerpts.ts';
@@ -12,7 +13,7 @@ import {
   senderText,
   VALUE_LABELS,
 } from './proof-outcome.ts';
-import { briefStatement, briefValues } from './statement-text.ts';
+import { briefRows, briefStatement, briefValues } from './statement-text.ts';
 
 type Block = readonly [label: string, lines: readonly string[]];
 
@@ -43,7 +44,7 @@ export function proofBlocks(events: readonly EvidenceEvent[], proof: EvidencePro
     ['ignore', setting ? settingLines(`if this is intended, add ${setting.place}:`, setting.line) : []],
   ];
   const room = Math.max(MIN_CALLS, MAX_LINES - [...before, ...after].flatMap(([, lines]) => lines).length);
-  return [...before, ['order', orderLines(events, room)], ...after];
+  return [...before, ['order', orderLines(events, room, experiment.cells)], ...after];
 }
 
 const settingLines = (advice: string, line: string): readonly string[] =>
@@ -55,19 +56,25 @@ function requestLine({ label, machine, request }: EvidenceLane): readonly string
   return [`${label}  ${shorten(text, TEXT_WIDTH)}  → ${status}  (${senderText(user, machine)})`];
 }
 
-function orderLines(events: readonly EvidenceEvent[], room: number): readonly string[] {
+function orderLines(
+  events: readonly EvidenceEvent[],
+  room: number,
+  cells: readonly DifferingCell[],
+): readonly string[] {
   const heaviest = events
     .filter(({ weight = 0 }) => weight > 0)
     .sort((a, b) => (b.weight ?? 0) - (a.weight ?? 0))
     .slice(0, room);
-  const rows = events
+  const lines = events
     .filter((event) => heaviest.includes(event))
     .map(({ lane = '', text, outcome, isBad, frames = [], marks = [], notes = [] }) => {
       const isShown =
         outcome !== undefined && !ROUTINE.test(outcome) && !(marks.length > 0 && outcome.startsWith('connection lost'));
-      const statement = briefStatement(text, TEXT_WIDTH);
+      const statement = briefStatement(text, TEXT_WIDTH, cells);
       const spare = Math.max(MIN_RESULT_WIDTH, TEXT_WIDTH - statement.length);
-      const result = isShown ? truncated(briefValues(outcome), spare) : '';
+      const rows = isShown ? briefRows(outcome, text, spare, cells) : '';
+      const isReduced = isShown && rows !== briefValues(outcome);
+      const result = truncated(rows, isReduced ? Math.max(spare, VALUE_WIDTH) : spare);
       const remarks = [...marks, ...notes];
       const call = [
         statement,
@@ -76,9 +83,9 @@ function orderLines(events: readonly EvidenceEvent[], room: number): readonly st
       ];
       return { lane, place: frames[0] ? locationOf(frames[0]) : '', call: call.join('  ') };
     });
-  const laneWidth = Math.max(...rows.map(({ lane }) => lane.length));
-  const placeWidth = Math.max(...rows.map(({ place }) => place.length));
-  return rows.map(({ lane, place, call }) =>
+  const laneWidth = Math.max(...lines.map(({ lane }) => lane.length));
+  const placeWidth = Math.max(...lines.map(({ place }) => place.length));
+  return lines.map(({ lane, place, call }) =>
     [lane.padEnd(laneWidth), place.padEnd(placeWidth), call].filter((cell) => cell !== '').join('  '),
   );
 }

@@ -1,5 +1,7 @@
 /** Makes the statements of a proof readable: values replace placeholders, and long lists of columns are cut first. */
+import type { DifferingCell } from '../../sim/world/experiment.ts';
 import { shorten } from '../base/shorten.ts';
+import { differingValues, withDifferingColumns } from './differing-columns.ts';
 
 const LITERAL = String.raw`'(?:[^']|'')*'`;
 const PARAMETER = new RegExp(String.raw`\$(\d+) = (${LITERAL}|[^,']*)(?:, |$)`, 'gy');
@@ -31,11 +33,22 @@ const CUTS: readonly (readonly [pattern: RegExp, replacement: string])[] = [
   [/^(insert into \S+) ?\([^()]{20,}\)/i, '$1 (…)'],
 ];
 
-export const briefStatement = (text: string, width: number): string =>
-  shorten(
-    CUTS.reduce((rest, [pattern, put]) => (rest.length > width ? rest.replace(pattern, put) : rest), briefValues(text)),
-    width,
-  );
+/** A statement that does not fit keeps the columns of `cells`. */
+export function briefStatement(text: string, width: number, cells: readonly DifferingCell[] = []): string {
+  const cut = (whole: string): string =>
+    CUTS.reduce(
+      (rest, [pattern, put]) => (rest.length > width ? rest.replace(pattern, put) : rest),
+      briefValues(whole),
+    );
+  const plain = cut(text);
+  return plain.length <= width ? plain : shorten(cut(withDifferingColumns(text, cells)), width);
+}
+
+/** Rows that do not fit are reduced to the columns of `cells`. The result can still be longer than `width`. */
+export function briefRows(result: string, statement: string, width: number, cells: readonly DifferingCell[]): string {
+  const plain = briefValues(result);
+  return plain.length <= width ? plain : (differingValues(plain, statement, cells) ?? plain);
+}
 
 /** Drops the command tag before a single row: `SELECT 1: (7)` becomes `(7)`. */
 export const briefResult = (result: string): string =>

@@ -1,5 +1,6 @@
 /** The finding of an experiment: its requests side by side in time, the data that differs, the remedy and the code. */
 import type { Evidence, EvidenceEvent, EvidenceLane, EvidenceProof } from '../../sim/run/evidence.ts';
+import type { DifferingCell } from '../../sim/world/experiment.ts';
 import { table } from '../base/html-table.ts';
 import { html, isolated, withCode, type Markup } from '../base/markup.ts';
 import { counted, instant, length } from '../base/quantity.ts';
@@ -13,7 +14,7 @@ import {
   senderText,
   VALUE_LABELS,
 } from '../evidence/proof-outcome.ts';
-import { briefStatement, briefValues } from '../evidence/statement-text.ts';
+import { briefRows, briefStatement, briefValues } from '../evidence/statement-text.ts';
 import { abridged, excerptPart, frameLinks } from './evidence-section.ts';
 
 const MAX_COLUMNS = 3;
@@ -26,7 +27,7 @@ export const proofSection = (evidence: Evidence, proof: EvidenceProof): Markup =
     <section id="evidence" aria-labelledby="evidence-title">
       <h2 id="evidence-title">Order of events</h2>
       <p>${isolated(proof.account.join(' '))}</p>
-      ${timeline(evidence.events, proof.lanes)}
+      ${timeline(evidence.events, proof)}
       ${evidence.omitted > 0 && html`<p class="quiet">The event list has ${counted(evidence.omitted, 'more call')}.</p>`}
       ${preparationPart(proof.preparation)}
     </section>
@@ -46,12 +47,12 @@ function columnsOf(lanes: readonly EvidenceLane[]): readonly (readonly EvidenceL
   return jobs.length === 0 ? columns : [...columns, jobs];
 }
 
-function timeline(events: readonly EvidenceEvent[], lanes: readonly EvidenceLane[]): Markup {
+function timeline(events: readonly EvidenceEvent[], { lanes, experiment }: EvidenceProof): Markup {
   const columns = columnsOf(lanes);
   const start = events[0]?.at ?? 0;
   const items = events.map((event) => {
     const column = columns.findIndex((own) => own.some(({ label }) => label === event.lane));
-    return eventItem(event, Math.max(0, column), start);
+    return eventItem(event, Math.max(0, column), start, experiment.cells);
   });
   return html`<div class="timeline columns-${columns.length}">
     <div class="lanes">${columns.map((own, i) => html`<div class="column-${i}">${own.map(laneHeading)}</div>`)}</div>
@@ -72,9 +73,9 @@ const laneHeading = ({ label, machine, request }: EvidenceLane): Markup =>
     }
   </p>`;
 
-function eventItem(event: EvidenceEvent, column: number, start: number): Markup {
+function eventItem(event: EvidenceEvent, column: number, start: number, cells: readonly DifferingCell[]): Markup {
   const { at, kind, lane = '', where, text, outcome, isBad, marks = [], notes = [], frames = [] } = event;
-  const brief = kind === 'call' ? briefStatement(text, TEXT_WIDTH) : text;
+  const brief = kind === 'call' ? briefStatement(text, TEXT_WIDTH, cells) : text;
   const isKey = marks.some((mark) => mark !== 'delayed');
   const hasResult = outcome !== undefined && outcome !== text.toUpperCase();
   return html`<li class="is-${kind}${isBad && ' is-bad'}${isKey && ' is-key'}">
@@ -85,7 +86,7 @@ function eventItem(event: EvidenceEvent, column: number, start: number): Markup 
       <b class="lane">${isolated(lane)}</b>
       ${marks.map((mark) => html`<strong class="tag">${mark}</strong> `)}
       <span class="what" title="${where}${brief !== text && `: ${text}`}">${abridged(brief, TEXT_WIDTH)}</span>
-      ${hasResult && html`<span class="result" title="${outcome}">→ ${abridged(briefValues(outcome), VALUE_WIDTH)}</span>`}
+      ${hasResult && html`<span class="result" title="${outcome}">→ ${abridged(briefRows(outcome, text, VALUE_WIDTH, cells), VALUE_WIDTH)}</span>`}
       ${notes.map((note) => html`<span class="note">${isolated(note)}</span>`)} ${frameLinks(frames.slice(0, 1))}
     </div>
   </li>`;

@@ -21,7 +21,7 @@ export function foundText({ finding, replayCommand }: FindingEntry, paint: Paint
   return withBar(
     [
       `${paint.bad('✗ found')} ${titleOf(finding, paint)}  ${momentText(finding)}${faults}`,
-      `    ${printable(brief(finding.message, true))}`,
+      `    ${printable(brief(finding.message, finding.experiment === undefined))}`,
       row('replay', printable(replayCommand), paint),
     ],
     paint,

@@ -1,5 +1,5 @@
 /** Lays out the summary of a run for the terminal. Every line is indented and at most 120 columns wide. */
-import { brief } from '../analysis/headline.ts';
+import { sentenceOf } from '../analysis/headline.ts';
 import { wrap } from '../base/wrap.ts';
 import type { Verdict } from '../../sim/check/core/verdict.ts';
 import type { RunResult } from '../../sim/run/result.ts';
@@ -104,8 +104,8 @@ export function checkLines({ verdicts, notApplicable = [], evidence }: RunResult
       `${INDENT}– ${shorten(printable(check), 2 * MAX_CHECK_WIDTH).padEnd(nameWidth)}  ${idle === true ? 'skipped: it received no such requests' : unmet ? 'not met in this run' : 'does not apply without faults'}`,
   );
   const evaluated = verdicts.flatMap((verdict) => {
-    const { check, status, message, witness } = verdict;
-    const sentence = brief(witness?.sentence ?? message, evidence?.focus !== undefined && status === 'violated');
+    const { check, status } = verdict;
+    const sentence = sentenceOf(verdict, evidence);
     const lines = checkTexts(verdict, sentence).flatMap((text) => wrap(printable(text), WIDTH - margin.length));
     const name = printable(check);
     const beside = name.length <= nameWidth ? lines.shift() : undefined;

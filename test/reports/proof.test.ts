@@ -1,10 +1,12 @@
 import { describe, expect, test } from '@jest/globals';
-import { leadingVerdict } from '../../reports/analysis/headline.ts';
+import { leadingVerdict, sentenceOf } from '../../reports/analysis/headline.ts';
 import { ignoreSetting } from '../../reports/evidence/proof-outcome.ts';
-import { briefStatement, withValues } from '../../reports/evidence/statement-text.ts';
+import { briefRows, briefStatement, withValues } from '../../reports/evidence/statement-text.ts';
 import { evidenceOf } from '../../reports/evidence/select.ts';
 import { evidenceLines } from '../../reports/evidence/text.ts';
 import { htmlReport, markdownReport, textReport } from '../../reports/index.ts';
+import { PLAIN } from '../../reports/formats/text.ts';
+import { foundText } from '../../reports/search/early-text.ts';
 import { parse } from 'yaml';
 import { call, proofRun, request, stepOf, timeOf } from './proof-run.ts';
 
@@ -230,4 +232,40 @@ test("keeps the table and the condition of an ORM's long statement", () => {
   const columns = ['id', 'name', 'price', 'stock'].map((name) => `"public"."Item"."${name}"`).join(', ');
   const text = `SELECT ${columns} FROM "public"."Item" WHERE "public"."Item"."id" = 7`;
   expect(briefStatement(text, 60)).toBe('SELECT … FROM "Item" WHERE "Item"."id" = 7');
+});
+
+test.each([
+  [
+    `UPDATE "accounts" SET "note" = 'a, balance = 1 where x', "balance" = least(60, 99), "name" = 'Ada' WHERE "id" = 7`,
+    'UPDATE "accounts" SET "balance" = least(60, 99), … WHERE "id" = 7',
+  ],
+  [
+    `insert into accounts (note, balance, name) values ('it''s a (long, long) note', 60, 'Ada Lovelace') returning id`,
+    'insert into accounts (balance, …) values (60, …) returning id',
+  ],
+  ["update accounts set name = 'Ada', balance = 60", "update accounts set name = 'Ada', balance = 60"],
+])('keeps the differing column of %s', (text, expected) => expect(briefStatement(text, 66, [cell])).toBe(expected));
+
+test('reduces long rows to the differing column, if the statement names it', () => {
+  const rows = "SELECT 2: (7, 'Ada, (A)', 50), (8, 'Bob', 400)";
+  const briefOf = (list, table = 'accounts') => briefRows(rows, `select ${list} from ${table} a`, 20, [cell]);
+  expect(briefOf('a.id, concat(a, b), "a"."balance" AS "a_1"')).toBe('(balance = 50, …), (balance = 400, …)');
+  expect([briefOf('*'), briefOf('a.*, balance'), briefOf('id, name, balance', 'loans')]).toEqual([rows, rows, rows]);
+});
+
+test('the terminal and the HTML report show the differing column of a long row', () => {
+  const edit = (one) =>
+    one.name === 'SELECT FROM accounts'
+      ? { ...one, text: 'select id, name, balance from accounts', result: `SELECT 1: (7, '${'x'.repeat(90)}', 50)` }
+      : one;
+  for (const text of [linesOf(race({ edit })).join('\n'), pageOf(race({ edit }))])
+    expect(text).toContain('balance = 50');
+});
+
+test('a long headline keeps its values', () => {
+  const sentence = `${'POST /deposits '.repeat(15)}: balance is 60; in either order it is 70`;
+  const verdict = leadingVerdict(race());
+  expect(sentenceOf({ ...verdict, witness: { ...verdict.witness, sentence } }, evidenceOf(race()))).toBe(sentence);
+  const finding = { property: 'p', message: sentence, seed: '1', at: 0, causes: [], experiment: { route: 'POST /' } };
+  expect(foundText({ finding, replayCommand: '' }, PLAIN)).toContain(sentence);
 });
