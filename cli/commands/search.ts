@@ -134,6 +134,7 @@ async function searchFaults(given: SearchPlan, args: Arguments, terminal: Termin
     ...announcer(plan, { files, soFar, pages: args.pages, warm: () => warmWorkers(search, plan) }, terminal),
   };
   const search: SearchRun = new SearchRun(plan, observer);
+  const overrun = watchOverrun(search, plan, terminal);
   try {
     if (!search.hasTargets && !searchesWorkload(plan))
       throw new Exit(ExitCode.nothingMatched, `no fault in the profile ${namesOf(plan)} applies to ${args.scenario}`);
@@ -157,6 +158,7 @@ async function searchFaults(given: SearchPlan, args: Arguments, terminal: Termin
     if (isOver) fleet?.forget();
     return search.interrupted ? ExitCode.interrupted : searchExitCode(file);
   } finally {
+    clearInterval(overrun);
     await search.end();
   }
 }
@@ -212,6 +214,21 @@ function printEarlyEnd(search: SearchRun, plan: SearchPlan, { resume }: Argument
   const reached = isOutOfTime ? 'reached' : 'the experiments used up their share of';
   const reason = search.interrupted ? '' : `${reached} the ${timeLimitText(plan)} (--time); `;
   err(`${reason}to continue, repeat the command with --seed ${quoted(plan.seed)} --resume`);
+}
+
+const OVERRUN_POLL_MS = 250;
+
+/** Prints a notice once shrinking has outlasted the time limit. */
+function watchOverrun(search: SearchRun, plan: SearchPlan, { err }: Terminal): NodeJS.Timeout {
+  const timer = setInterval(() => {
+    if (!search.isOutOfTime || (search.progress.shrinking ?? 0) === 0) return;
+    clearInterval(timer);
+    const budget = `up to ${counted(plan.minimiseRuns, 'run')} per failure (--budget)`;
+    err(
+      `the ${timeLimitText(plan)} (--time) does not stop shrinking, which takes ${budget}; Ctrl-C keeps the smallest example so far`,
+    );
+  }, OVERRUN_POLL_MS);
+  return timer;
 }
 
 const timeLimitText = ({ time = 0 }: SearchPlan): string =>

@@ -60,6 +60,8 @@ const TROUBLES = {
   sleeps: 'if (beats === 1) sleep(13_000)',
   // Every run takes 0.6 s.
   steady: 'if (++ticks === 1) sleep(600)',
+  // Only the investigation of the first schedule gets this far.
+  lingers: 'if (beats === 250) sleep(5_000)',
   slow: 'if (beats % 100 === 1) spin(700)',
 };
 
@@ -195,6 +197,16 @@ describe('a search', () => {
     const { out } = search('slow.ts', ...common, '--time', '700ms', '--json');
     expect((JSON.parse(out) as SearchFile).schedules).toBeLessThanOrEqual(1);
   });
+
+  test('finishes shrinking after its time is up, and says so @slow', () => {
+    const flags = ['--seed', 'a', '--jobs', '1', '--profile', 'crashes', ...RANDOM, '--schedules', '1', '--json'];
+    const timed = search('lingers.ts', ...flags, '--time', '4s');
+    const whole = search('sound.ts', ...flags);
+    const shrunk = ({ out }) => (JSON.parse(out) as SearchFile).findings.map(({ schedule }) => schedule);
+    expect(shrunk(whole)).toHaveLength(1);
+    expect(shrunk(timed)).toEqual(shrunk(whole));
+    expect([timed, whole].map(({ err }) => err.includes('--budget'))).toEqual([true, false]);
+  }, 60_000);
 
   test('does not report a slow run as a failure when it stops @slow', async () => {
     const stopped = (out: string, args: string[], signal?: NodeJS.Signals): Promise<number | null> => {
