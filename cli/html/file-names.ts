@@ -18,11 +18,12 @@ export const plainName = (scenario: string, seed: string): string => `${scenario
 
 /**
  * Returns `scenario-seed`. A run with custom parameters or faults also gets a digest of them, so that runs do not
- * overwrite each other.
+ * overwrite each other. So does a proof of its experiment, because all proofs of a search have one seed.
  */
 export function nameOfRun(result: RunResult, varied: boolean): string {
   const name = plainName(result.scenario, result.seed);
-  return varied ? `${name}-${textDigest(canonicalJson([result.params, result.schedule])).slice(0, 6)}` : name;
+  if (result.experiment !== undefined) return `${name}-${digest([result.params, result.schedule, result.experiment])}`;
+  return varied ? `${name}-${digest([result.params, result.schedule])}` : name;
 }
 
 const digest = (value: unknown): string => textDigest(canonicalJson(value)).slice(0, 6);

@@ -47,7 +47,7 @@ import { inPackage } from '../host/package-paths.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
 import { hasPrograms, recordingOf, repeatRecorded, TIMED, trialRunsOf, WHOLE, WHOLE_RUN_EVENTS } from './repeat-run.ts';
 import { sharedEngine } from './engine.ts';
-import { plainName } from './file-names.ts';
+import { nameOfRun } from './file-names.ts';
 import { type PlannedReports, relatedReports } from './related-reports.ts';
 import { sourceFor } from '../load/scenario-source.ts';
 
@@ -195,7 +195,7 @@ export function writeRunReport(folder: string, one: LoadedScenario, entry: RunEn
       `${result.scenario} is not deterministic: two runs had the digests ${result.digest} and ${recorded.digest}. ${why}`,
     );
   }
-  const { name = plainName(result.scenario, result.seed), index = 'index.html', write = writeAtomically } = place;
+  const { name = nameOfRun(result, false), index = 'index.html', write = writeAtomically } = place;
   const found = place.found?.property === headline(result).verdict?.check ? place.found : undefined;
   const isUnshrunk = place.found?.necessity?.some(({ without }) => without === 'not tested') === true;
   const needed =

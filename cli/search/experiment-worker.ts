@@ -38,7 +38,10 @@ export function runExperiment(
   }
   if (proves === undefined) return { outcome: reportOf(result) };
   const verdict = result.verdicts.find((one) => isCheckNamed(one, EXPERIMENT_CHECKS[proves.oracle]));
-  if (verdict?.status === 'held') return { outcome: {} };
+  if (verdict?.status === 'held') {
+    const harmless = verdict.witness?.facts?.['harmless'] as ExperimentOutcome['harmless'];
+    return { outcome: harmless === undefined ? {} : { harmless } };
+  }
   if (verdict?.status !== 'violated')
     return { outcome: { failure: verdict === undefined ? 'had no verdict' : `was undecided: ${verdict.message}` } };
   const finding = findingOf(result, verdict, proves);

@@ -163,6 +163,7 @@ export const experimentOutcome = v.object({
     }),
   ),
   finding: v.optional(finding),
+  harmless: v.optional(v.object({ message: v.string(), ignore: texts })),
   failure: v.optional(v.string()),
   isLost: v.optional(v.literal(true)),
 });

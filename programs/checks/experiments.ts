@@ -33,9 +33,14 @@ export function proofVerdicts(world: World, reference: EndedRun['faultless']): V
   const finding = judge(proof.execution);
   if (finding === undefined) return [{ ...base, status: 'held', message: 'the experiment showed no difference' }];
   const { sentence, excuse, evidence } = finding;
-  if (excuse !== undefined) return [{ ...base, status: 'held', message: `${sentence}. Probably harmless: ${excuse}` }];
   const operations = evidence.requests.map(({ operation }) => operation);
   const at = Math.max(...proof.execution.exchanges.map((exchange) => exchange?.end ?? 0), evidence.gate?.until ?? 0);
+  if (excuse !== undefined) {
+    const message = `${sentence}. Probably harmless: ${excuse}`;
+    // A search turns these facts into a warning.
+    const harmless = { message: `${sentence} (${excuse})`, ignore: evidence.ignore };
+    return [{ ...base, status: 'held', message, witness: { sentence: message, at, operations, facts: { harmless } } }];
+  }
   const facts = { kind: evidence.diagnosis, experiment: evidence };
   return [
     { ...base, status: 'violated', message: sentence, witness: { sentence, at, operations, subject: cause, facts } },

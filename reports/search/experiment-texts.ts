@@ -13,6 +13,15 @@ const TOPICS: Readonly<Record<Oracle, string>> = { race: 'races', fault: 'partia
 export const experimentFailures = ({ findings }: Pick<SearchSummary, 'findings'>): number =>
   findings.filter(({ experiment }) => experiment !== undefined).length;
 
+/** Returns `3 distinct failures`, and says where they were found if experiments have found any. */
+export function failuresText(summary: Pick<SearchSummary, 'findings'>): string {
+  const all = summary.findings.length;
+  const proven = experimentFailures(summary);
+  if (all === 0) return 'no failures';
+  const origins = proven === 0 ? '' : `: ${proven} in experiments, ${all - proven || 'none'} in schedules`;
+  return counted(all, 'distinct failure') + origins;
+}
+
 /** Returns the line `experiments: 412 executions, 9 writes tested, 2 failures`, or no line if there were none. */
 export function experimentCounts(summary: SearchSummary): string[] {
   if (summary.experiments === undefined) return [];
@@ -28,7 +37,10 @@ export function experimentCounts(summary: SearchSummary): string[] {
   return [`experiments: ${parts.join(', ')}`];
 }
 
-/** Returns one text for each reason: `POST /orders (races, stale caches), POST /carts (races): the search ended first`. */
+/** A route has a method and a path. A subject of one word is a table, a pattern of keys or a service. */
+const subjectText = (subject: string): string => (subject.includes(' ') ? subject : `the data in "${subject}"`);
+
+/** Returns one text for each reason: `the search ended first: POST /orders, POST /carts (races); PUT /prices (stale caches)`. */
 export function untestedTexts(
   { experiments }: SearchSummary,
   list = (subjects: readonly string[]): string => subjects.join(', '),
@@ -36,9 +48,12 @@ export function untestedTexts(
   return [...groupBy(experiments?.untested ?? [], ({ reason }) => reason)].map(([reason, gaps]) => {
     const subjects = [...groupBy(gaps, ({ subject }) => subject)].map(([subject, own]) => {
       const topics = own.flatMap(({ oracle }) => (oracle === undefined ? [] : TOPICS[oracle]));
-      return topics.length < own.length ? subject : `${subject} (${topics.join(', ')})`;
+      return { text: subjectText(subject), scope: topics.length < own.length ? '' : ` (${topics.sort().join(', ')})` };
     });
-    return `${list(subjects)}: ${reason}`;
+    const groups = [...groupBy(subjects, ({ scope }) => scope)].map(
+      ([scope, own]) => list(own.map(({ text }) => text)) + scope,
+    );
+    return `${reason}: ${groups.join('; ')}`;
   });
 }
 

@@ -7,6 +7,7 @@ import type { UndecidedReason } from '../../sim/search/undecided-reasons.ts';
 import type { SearchEntry } from './search-entry.ts';
 import { counted, exactTime, instant, length } from '../base/quantity.ts';
 import { withWritesReached } from '../analysis/writes-reached.ts';
+import { failuresText } from './experiment-texts.ts';
 
 /** Formats a fault's timing as the schedule has it: `at 4.8s for 1.2s`, or `at 4.8s`. */
 export function whenText({ fault }: Pick<NecessityRow, 'fault'>): string {
@@ -120,8 +121,8 @@ export const changedTexts = ({ changed = {} }: Pick<SearchEntry, 'changed'>): st
   Object.entries(changed).map(([name, value]) => `${name}=${value}`);
 
 /** Formats the totals of a search: `2 distinct failures`, `10 min virtual`, `412 runs to analyse failures`. */
-export const workTexts = ({ findings, virtualTime, extraRuns, experiments }: SearchSummary): string[] => [
-  findings.length === 0 ? 'no failures' : counted(findings.length, 'distinct failure'),
+export const workTexts = ({ findings, virtualTime, extraRuns, experiments }: SearchSummary): [string, ...string[]] => [
+  failuresText({ findings }),
   ...(experiments && virtualTime === 0 ? [] : [`${length(virtualTime)} virtual`]),
   ...(extraRuns === 0 ? [] : [`${counted(extraRuns, 'run')} to analyse failures`]),
 ];

@@ -3,11 +3,12 @@
  * coverage.
  */
 import { dockerTexts } from '../analysis/docker-terms.ts';
-import { experimentCounts, experimentWarningTexts, untestedTexts } from './experiment-texts.ts';
+import { experimentCounts, experimentFailures, experimentWarningTexts, untestedTexts } from './experiment-texts.ts';
 import { gapLine } from './gap-texts.ts';
 import { brief } from '../analysis/headline.ts';
 import { printable } from '../base/markup.ts';
 import { counted, length } from '../base/quantity.ts';
+import { wrap } from '../base/wrap.ts';
 import { PLAIN, type Paint, type TextOptions } from '../formats/text.ts';
 import { sessionLines } from '../summary/sessions.ts';
 import { CALL_HEADS, callRows, callTotalsText, uncoveredCalls } from './call-texts.ts';
@@ -58,11 +59,17 @@ export function searchText(entry: SearchEntry, { paint = PLAIN }: Pick<TextOptio
   lines.push(...warnings.map((text) => paint.warn(`warning: ${printable(text)}`)));
   lines.push(...reasonTexts(reasons, true).map((text) => paint.warn(`? ${printable(text)}`)));
   lines.push(...experimentLines(summary, paint));
-  lines.push(`${paint.strong(countsText(entry))}  ${paint.dim(workTexts(summary).join('  '))}`);
+  // The line about the schedules must not seem to count the failures of experiments.
+  const [failures, ...work] = workTexts(summary);
+  const isTotalApart = experimentFailures(summary) > 0;
+  const totals = isTotalApart ? work : [failures, ...work];
+  lines.push(
+    [paint.strong(countsText(entry)), ...(totals.length > 0 ? [paint.dim(totals.join('  '))] : [])].join('  '),
+  );
   const sentences: [string, readonly string[]][] = [
     ['no verdict', reasonTexts(reasons, false)],
     ['scenario limits', restrictionTexts(summary)],
-    ['not tested', gapLine(summary)],
+    [summary.experiments === undefined ? 'not tested' : 'untested faults', gapLine(summary)],
   ];
   for (const [label, texts] of sentences)
     lines.push(...texts.map((text, i) => row(i === 0 ? label : '', printable(text), paint, 15)));
@@ -73,19 +80,26 @@ export function searchText(entry: SearchEntry, { paint = PLAIN }: Pick<TextOptio
   ];
   for (const [label, texts] of rows)
     if (texts.length > 0) lines.push(row(label, printable(truncatedList(texts)), paint, 15));
+  if (isTotalApart) lines.push(`${paint.bad('✗')} ${paint.strong(failures)}`);
   return lines.join('\n');
 }
 
 /** The number of reasons for untested writes that the terminal shows. The reports list them all. */
 const MOST_REASONS = 5;
+const REASON_WIDTH = 98;
+
+/** Wraps a text, but never between a method and its path. */
+const wrapRoutes = (text: string): string[] =>
+  wrap(text.replace(/(?<=\b[A-Z]+) (?=\/)/g, '\u00a0'), REASON_WIDTH).map((line) => line.replaceAll('\u00a0', ' '));
 
 function experimentLines(summary: SearchEntry['summary'], paint: Paint): string[] {
   const all = untestedTexts(summary, truncatedList);
   const hidden = all.length - MOST_REASONS;
   const shown = hidden > 1 ? [...all.slice(0, MOST_REASONS), `and ${hidden} more reasons in the search report`] : all;
+  const lines = shown.flatMap((text) => wrapRoutes(printable(text)).map((line, i) => (i === 0 ? line : `  ${line}`)));
   return [
     ...experimentCounts(summary).map((text) => paint.strong(text)),
-    ...shown.map((text, i) => row(i === 0 ? 'not tested' : '', printable(text), paint, 15)),
+    ...lines.map((line, i) => row(i === 0 ? 'not tested' : '', line, paint, 15)),
   ];
 }
 

@@ -7,12 +7,14 @@ import { groupBy } from '../base/collections.ts';
 import type { ExperimentReport, ExperimentTask, Suspect } from '../world/experiment.ts';
 import type { Finding } from './summary.ts';
 
-/** The result of one run. A proof that did not show its violation has none of these fields. */
+/** The result of one run. A proof that showed no difference has none of these fields. */
 export interface ExperimentOutcome {
   /** From a survey or a batch. */
   readonly report?: ExperimentReport;
   /** From a proof. */
   readonly finding?: Finding;
+  /** From a proof whose difference is probably harmless, although that of its batch was not. */
+  readonly harmless?: Pick<Suspect, 'message' | 'ignore'>;
   /** Why the run has no result. It continues "the run …". */
   readonly failure?: string;
   /** Set if it has lost its worker, which can depend on the host. */

@@ -27,14 +27,16 @@ function gapsOfBatches(log: ExperimentLog, survey: ExperimentReport, owns: (batc
   });
 }
 
-/** Says why none of the suspects of a cause has become a finding. */
-function unconfirmed(log: ExperimentLog, suspects: readonly LoggedSuspect[]): Untested {
+/** Says why none of the suspects of a cause has become a finding. A harmless difference is a verdict, and no gap. */
+function unconfirmed(log: ExperimentLog, suspects: readonly LoggedSuspect[]): Untested[] {
   const { route: subject, oracle } = suspects[0] as LoggedSuspect;
   const failure = suspects.find(({ outcome }) => outcome?.failure !== undefined)?.outcome?.failure;
   if (suspects.some(({ outcome }) => outcome === undefined))
-    return { subject, reason: `a difference was not confirmed, because ${stopReason(log)}`, oracle };
-  const reason = failure === undefined ? NOT_REPEATED : `a difference was not confirmed, because the run ${failure}`;
-  return { subject, reason, oracle };
+    return [{ subject, reason: `a difference was not confirmed, because ${stopReason(log)}`, oracle }];
+  if (failure !== undefined)
+    return [{ subject, reason: `a difference was not confirmed, because the run ${failure}`, oracle }];
+  const isHarmless = suspects.some(({ outcome }) => outcome?.harmless !== undefined);
+  return isHarmless ? [] : [{ subject, reason: NOT_REPEATED, oracle }];
 }
 
 export interface ExperimentResults {
@@ -61,9 +63,13 @@ export function resultsOf(log: ExperimentLog, owns: (batch: number) => boolean):
     proven
       .filter(({ oracle }) => survey.warningsOnly.includes(oracle) === areWarnings)
       .flatMap(({ outcome }) => outcome?.finding ?? []);
-  const harmless = suspects.filter(({ isHarmless, cause }) => isHarmless && proven.every((one) => one.cause !== cause));
+  const unproven = causes.filter((_, i) => proofs[i] === undefined);
+  const harmless = [
+    ...suspects.filter(({ isHarmless, cause }) => isHarmless && proven.every((one) => one.cause !== cause)),
+    ...unproven.flat().flatMap((one) => (one.outcome?.harmless ? { ...one, ...one.outcome.harmless } : [])),
+  ];
   const untested: Untested[] = [
-    ...causes.filter((_, i) => proofs[i] === undefined).map((ofCause) => unconfirmed(log, ofCause)),
+    ...unproven.flatMap((ofCause) => unconfirmed(log, ofCause)),
     ...survey.untested,
     ...gapsOfBatches(log, survey, owns),
   ];
@@ -73,7 +79,8 @@ export function resultsOf(log: ExperimentLog, owns: (batch: number) => boolean):
       executions: reports.reduce((sum, { executions }) => sum + executions, 0),
       tested: [...new Set(reports.flatMap(({ tested }) => tested))],
       untested: distinct(untested, ({ subject, reason, oracle }) => `${subject}\n${reason}\n${oracle}`),
-      harmless: distinct(harmless, ({ cause }) => cause).map(({ route, message, ignore }) => ({
+      // One setting hides all harmless differences in the same data.
+      harmless: distinct(harmless, ({ cause, ignore }) => ignore[0] ?? cause).map(({ route, message, ignore }) => ({
         route,
         message,
         ignore,

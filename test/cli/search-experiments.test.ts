@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
@@ -86,10 +86,33 @@ test('every format has the counts, the gaps and the warnings, and no text about 
   expect(searchJunit(entry).match(/<failure/g)).toHaveLength(3);
 }, 120_000);
 
+test('the terminal wraps the gaps after their reason, and ends with the origins of the failures @slow', async () => {
+  const summary = parseSearchFile((await whole()).file, 'the search file');
+  const routes = Array.from({ length: 6 }, (_, i) => `POST /a/rather/long/path/${i} at inventory:3000`);
+  const untested = [...routes, 'order:*'].map((subject, i) => ({
+    subject,
+    reason: 'REASON',
+    oracle: i < 6 ? 'race' : 'cache',
+  }));
+  const lines = searchText({
+    summary: { ...summary, experiments: { ...summary.experiments, untested } },
+    findings: [],
+  }).split('\n');
+  const text = lines.join(' ').replace(/ +/g, ' ');
+  expect(text).toContain(`REASON: ${routes.join(', ')} (races); the data in "order:*"`);
+  expect(lines.filter((line) => line.includes('inventory') && (line.length > 120 || line.endsWith('POST')))).toEqual(
+    [],
+  );
+  expect(lines.filter((line) => line.includes('distinct'))).toEqual([lines.at(-1)]);
+  expect(lines.at(-1)).toContain('2 in experiments');
+}, 120_000);
+
 test('the repro of a proof replays, and fails a run until the bug is fixed @slow', async () => {
   await whole();
   const repro = 'whole/lab-s_x0-0.repro.json';
-  expect((await orrery(`replay ${repro}`)).runs).toContain('proof s/x stock');
+  expect((await orrery(`replay ${repro} -r html=pages`)).runs).toContain('proof s/x stock');
+  await orrery('replay whole/lab-s_x1-1.repro.json -r html=pages');
+  expect(readdirSync(join(folder, 'pages')).filter((name) => name.endsWith('.html'))).toHaveLength(2);
   expect((await orrery(`run lab.ts --faults ${repro}`)).code).toBe(1);
   expect((await orrery(`run lab.ts --faults ${repro}`, { env: { FIXED: 'stock' } })).code).toBe(0);
 }, 120_000);
@@ -125,7 +148,10 @@ test('the timeout stops only a batch that makes no progress, and the time limit 
 test('--bail stops at the first finding, warnings do not fail a search, and --profile skips experiments @slow', async () => {
   const bailed = await search('--jobs 2 --bail --out bail');
   expect([bailed.code, bailed.file.schedules, causesOf(bailed.file)]).toEqual([1, 0, ['stock']]);
-  const fixed = await search('--jobs 1 --out fixed', { env: { FIXED: 'stock,coupon' } });
+  const fixed = await search('--jobs 1 --out fixed', { env: { FIXED: 'stock,coupon', HARMLESS: 'limit 2' } });
+  const { harmless, untested } = parseSearchFile(fixed.file, 'the search file').experiments!;
+  expect(harmless).toContainEqual({ route: 'POST /orders', message: 'limit 2', ignore: ['log'] });
+  expect(untested.filter(({ reason }) => reason.includes('did not repeat'))).toHaveLength(1);
   expect([fixed.code, fixed.file.experiments?.warnings.length]).toEqual([0, 1]);
   const skipped = await search('--jobs 1 --profile crashes --out skipped');
   expect([skipped.runs, skipped.file.experiments]).toEqual([[], undefined]);

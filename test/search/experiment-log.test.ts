@@ -62,3 +62,17 @@ test.each([{}, { x: { failure: 'used up the memory of its worker' } }])(
     expect(summary).toMatchObject({ tested: [], untested: [{ reason: expect.stringMatching(/ended first|memory/) }] });
   },
 );
+
+test('a proof with a harmless difference is a warning, unless another proof of its cause fails', () => {
+  const suspect = { oracle: 'race', cause: 'a', route: 'POST /a', message: 'stock', ignore: ['stock', 'audit'] };
+  const harmless = { message: 'audit', ignore: ['audit'] };
+  const summaryAfter = (second) => {
+    const x = { report: { ...EMPTY, batches: [{ oracle: 'race', routes: ['POST /a'] }] } };
+    const x0 = { report: { ...EMPTY, suspects: [suspect, suspect] } };
+    return resultsOf({ runs: { x, x0, 'x0-0': { harmless }, 'x0-1': second }, uses: {} }, all).summary;
+  };
+  for (const second of [{}, { harmless }])
+    expect(summaryAfter(second)).toMatchObject({ harmless: [{ route: 'POST /a', ...harmless }], untested: [] });
+  expect(summaryAfter({ finding: {} })).toMatchObject({ harmless: [], untested: [] });
+  expect(summaryAfter(undefined).untested).toHaveLength(1);
+});

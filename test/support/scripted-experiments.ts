@@ -1,12 +1,12 @@
 /**
  * A scenario whose experiments have scripted results, to test how a search coordinates them. It needs a program in
- * app.cjs, and prints a line for each task. The variable FIXED lists the proofs that hold, and the batches
- * with the seeds STUCK and ENDLESS never end, without and with progress.
+ * app.cjs, and prints a line for each task. The variable FIXED lists the proofs that hold, and HARMLESS names one with a
+ * harmless difference. The batches with the seeds STUCK and ENDLESS never end, without and with progress.
  */
 export const SCRIPTED_EXPERIMENTS = `import { always, defineScenario, holds, s } from 'orrery';
 import { machines } from 'orrery/programs';
 
-const { FIXED = '', STUCK, ENDLESS } = process.env;
+const { FIXED = '', HARMLESS, STUCK, ENDLESS } = process.env;
 const CHECKS = { race: 'concurrent requests behave as if one came first', cache: 'a cache agrees with its source' };
 const EMPTY = { batches: [], warningsOnly: [], executions: 0, tested: [], untested: [], suspects: [] };
 const suspect = (cause, name = cause, oracle = 'race') =>
@@ -42,6 +42,7 @@ export default defineScenario({
       const { name, case: { oracle } } = task.plan;
       const verdict = { check: CHECKS[oracle], kind: 'always', status: 'held', message: name };
       const witness = { sentence: name, at: 0, operations: [], subject: name };
+      if (name === HARMLESS) return [{ ...verdict, witness: { ...witness, facts: { harmless: { message: name, ignore: ['log'] } } } }];
       return [REPEATABLE.includes(name) ? { ...verdict, status: 'violated', witness } : verdict];
     };
     const actor = {
