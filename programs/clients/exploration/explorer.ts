@@ -5,7 +5,7 @@
  */
 import type { Micros } from '../../../sim/index.ts';
 import type { ApiRequest } from '../openapi/api.ts';
-import { isAccount } from '../openapi/names.ts';
+import { isAccount, normalise } from '../openapi/names.ts';
 import type { Entity, Preference } from '../openapi/pool.ts';
 import type { ApiUser } from '../openapi/user.ts';
 import { sendAuthorised } from '../sessions/authorised.ts';
@@ -13,6 +13,7 @@ import { hadEffect, succeeded } from '../sessions/exchange.ts';
 import { generated, SECOND, type Session } from '../sessions/session.ts';
 import type { Shared } from '../sessions/shared.ts';
 import type { Task } from '../sessions/task.ts';
+import { isRecord } from '../sessions/template.ts';
 import { userRolesOf } from '../sessions/user-roles.ts';
 import { isKind, operationsOf, producersFor, type Operation, type Stage } from './operations.ts';
 import { STEP_PAUSE } from './player.ts';
@@ -90,6 +91,7 @@ export class Explorer {
     for (let i = 0; attempts.length < limit && operation.success === undefined; i++) {
       const attempt = yield* this.attempt(operation, visitor, i % 2 === 0 ? 'newest' : 'busiest');
       if (attempt?.exchange.status === undefined) break;
+      if (!succeeded(attempt.exchange)) yield* this.flipNamedFlag(attempt);
       if (!isDenied(attempt)) continue;
       const other = yield* this.anotherUser(operation);
       const progress = operation.service.shared.knowledge.of(operation.route.operation);
@@ -100,6 +102,24 @@ export class Explorer {
       else break;
     }
     operation.triedAt = this.writes;
+  }
+
+  /** After "the car is not listed", creates a car with the other value of `listed`. */
+  private *flipNamedFlag({ bindings, exchange, service }: Attempt): Task {
+    for (const { entity } of bindings) {
+      const creator = this.story.creatorOf(entity);
+      if (creator === undefined || !isRecord(creator.sent.body)) continue;
+      const { repairs } = creator.service.shared.knowledge.of(creator.route.operation);
+      const isNamed = (name: string): boolean =>
+        !repairs.has(normalise(name)) &&
+        normalise(exchange.body).includes(normalise(name.replace(/^is(?=[A-Z_])/, '')));
+      const [name, value] =
+        Object.entries(creator.sent.body).find(([key, one]) => typeof one === 'boolean' && isNamed(key)) ?? [];
+      if (name === undefined) continue;
+      const schema = { enum: [value !== true] };
+      repairs.set(normalise(name), { name, added: false, presence: 'required', schema, rejections: 0 });
+      return yield* this.createAnother(entity, service);
+    }
   }
 
   /** Returns a user with other rights who has not tried the operation: one of each role, or a new one beside `login`. */

@@ -1,7 +1,11 @@
-/** Its batch deletion accepts any id, its sign-up needs an optional field, and two routes switch it off. */
+/**
+ * Its batch deletion accepts any id, its sign-up needs an optional field, only a moderated board
+ * accepts topics, and two routes switch it off.
+ */
 import { integer, object, serve, text } from './serve.mjs';
 
 const posts = new Set();
+const boards = [];
 let next = 0;
 let isOff = false;
 const unlessOff = (handle) => (request) => (isOff ? [503] : handle(request));
@@ -25,5 +29,13 @@ serve({
   ],
   'POST /units': [undefined, unlessOff(() => [201, { id: 'u1' }])],
   'POST /units/{id}/readings': [undefined, unlessOff(({ key }) => [key === 'u1' ? 201 : 404])],
+  'POST /boards': [
+    object({ isModerated: { type: 'boolean' } }),
+    unlessOff(({ body }) => [201, { id: boards.push(body.isModerated) }]),
+  ],
+  'POST /boards/{id}/topics': [
+    undefined,
+    unlessOff(({ key }) => (boards[key - 1] ? [201] : [409, { message: 'The board is not moderated' }])),
+  ],
   'DELETE /flags/{id}': accepted,
 });
