@@ -7,6 +7,7 @@ import { simulate } from './simulate.ts';
 const run = (setup, experiment) => simulate('test/programs/experiments', `setups.ts#${setup}`, { experiment });
 
 const fine = { request: 'POST /fines', capture: { fine: 'id' } };
+const team = { request: 'POST /teams', body: { town: 'leeds', rated: false }, capture: { team: 'id' } };
 const sequences = Object.entries({
   'POST /rewards': [{ request: 'POST /rewards' }],
   'POST /spendings': [{ request: 'POST /spendings', body: { points: 1 } }],
@@ -17,6 +18,10 @@ const sequences = Object.entries({
   'POST /application': [{ request: 'POST /application' }],
   'POST /fines': [{ request: 'POST /fines' }],
   'POST /fines/{id}/waive': [fine, { request: 'POST /fines/{{fine}}/waive' }],
+  'POST /teams': [team],
+  'PUT /teams/{id}': [team, { request: 'PUT /teams/{{team}}', body: { town: 'leeds' } }],
+  'GET /teams/leeds': [{ request: 'GET /teams/leeds' }],
+  'POST /teams/{id}/players': [team, { request: 'POST /teams/{{team}}/players', body: { licence: 'AB1234' } }],
   'GET /changes': [{ request: 'GET /changes' }],
   'PUT /name': [{ request: 'PUT /name', body: { name: '{{new.grace}}' } }],
   'POST /tickets': [{ request: 'POST /tickets', body: { number: '{{new.abcdef}}' } }],
@@ -50,6 +55,7 @@ test('each bug is one suspect cause @slow', async () => {
   expect(causes.sort()).toEqual([
     'cache PUT /rooms/{room}',
     'cache PUT /rooms/{room}',
+    'cache PUT /teams/{id}',
     'fault POST /fines',
     'fault POST /rooms/{id}/chairs',
     'race POST /fines',
@@ -57,6 +63,7 @@ test('each bug is one suspect cause @slow', async () => {
     'race POST /rooms/{id}/key',
     'race POST /rooms/{id}/places',
     'race POST /spendings',
+    'race POST /teams/{id}/players',
   ]);
 }, 240_000);
 

@@ -8,7 +8,8 @@ import { isEffect, tableOf } from './calls.ts';
 import { backgroundOf, holdFor, stopBefore } from './interleave.ts';
 import { isOk, type Lab } from './lab.ts';
 import type { Case, Job, Operation, Script, Step } from './plan.ts';
-import { aimed, needsFirst, swapped, withFreshValues, withOtherValues } from './scripts.ts';
+import { aimed, needsFirst, swapped, withFreshValues } from './scripts.ts';
+import { withOtherValues, withOtherWords } from './values.ts';
 
 const MAX_INTERLEAVINGS = 6;
 
@@ -65,8 +66,10 @@ function* asAnotherUser(batch: Batch, { setup, step, route }: Operation): Task {
 export function* searchCaches(batch: Batch, { x, y, cachedIn }: Job & { kind: 'cache' }): Task {
   const { lab } = batch;
   if (x.route === y.route) return yield* asAnotherUser(batch, y);
-  // The more fields a write changes, the more of them can be stale.
-  for (const step of [withOtherValues(x.step), x.step]) {
+  // The more fields a write changes, the more of them can be stale. Another word may move an item to another list.
+  const other = withOtherValues(x.step);
+  const steps = [...(/^(PUT|PATCH) /.test(other.request) ? [withOtherWords(other)] : []), other, x.step];
+  for (const step of new Map(steps.map((one) => [JSON.stringify(one), one])).values()) {
     const { b, ...write } = aimed({ ...x, step }, y);
     const script: Script = { ...write, b: b as Step, read: b as Step };
     if (!(yield* lab.prepare(script))) return;

@@ -8,6 +8,7 @@ import { isWriteStep, routeOf } from '../sessions/step-resources.ts';
 import { isRecord, jsonOf } from '../sessions/template.ts';
 import type { Operation } from './plan.ts';
 import { withFreshValues } from './scripts.ts';
+import { withEachFlagFlipped } from './values.ts';
 
 const KIND_FIELD = /(type|kind|action|operation|direction|side|status|decision)$/i;
 const MAX_KINDS = 3;
@@ -86,6 +87,16 @@ export function otherKindsOf(services: readonly Service[], { route, setup, step 
     setup: step.request.startsWith('POST') ? [...setup, first] : setup,
     step: { ...rest, body: { ...body, [field?.name ?? '']: value } },
   }));
+}
+
+/** Returns versions of an operation with another flag in its request or its last step, such as `instantBooking`. */
+export function otherModesOf(operation: Operation): Operation[] {
+  const { setup, step } = operation;
+  const prepared = setup.slice(-1).flatMap(withEachFlagFlipped);
+  return [
+    ...withEachFlagFlipped(step).map((one) => ({ ...operation, step: one })),
+    ...prepared.map((one) => ({ ...operation, setup: setup.with(-1, one) })),
+  ].slice(0, MAX_KINDS);
 }
 
 /** Repeats the sign-up of the first user with a new name. It is the first of several writes that name the user. */

@@ -8,18 +8,8 @@ import { alone, inTurn } from './interleave.ts';
 import { isOk, type Execution } from './lab.ts';
 import { NoVerdict, type Case, type Operation, type Script } from './plan.ts';
 import { interleaved, RaceReferences } from './races.ts';
-import {
-  aimed,
-  halvesOf,
-  needsFirst,
-  numbersOf,
-  providersOf,
-  sharingsOf,
-  twiceWith,
-  withFreshValues,
-  withNumber,
-  type NumberField,
-} from './scripts.ts';
+import { aimed, halvesOf, needsFirst, providersOf, sharingsOf, twiceWith, withFreshValues } from './scripts.ts';
+import { numbersOf, withNewCodes, withNumber, type NumberField } from './values.ts';
 
 /** Limits such as three holds or ten seats are found by repetition, and larger ones by larger amounts. */
 const MAX_REPEATS = 24;
@@ -61,8 +51,16 @@ export class RaceSearch {
     for (const script of halvesOf(x)) yield* this.race(script, false);
   }
 
+  /** A request that is rejected as a duplicate of itself reaches a limit only with other codes. */
   *twice(x: Operation): Task {
-    const unlimited = (yield* this.isBoundary(sameTwice(x))) ? [] : [sameTwice(x)];
+    const isOnce = yield* this.isBoundary(sameTwice(x));
+    yield* this.raceVariants(x, isOnce ? [] : [sameTwice(x)]);
+    const renewed = { ...x, step: withNewCodes(x.step) };
+    if (isOnce && JSON.stringify(renewed) !== JSON.stringify(x)) yield* this.raceVariants(renewed, []);
+  }
+
+  /** `unlimited` are the scripts whose requests are known to succeed in turn. */
+  private *raceVariants(x: Operation, unlimited: Script[]): Task {
     for (const script of this.variantsOf(x)) {
       const serial = yield* this.race(script, false);
       if (serial !== undefined && acceptsBoth(serial)) unlimited.push(script);

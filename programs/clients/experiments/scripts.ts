@@ -1,22 +1,15 @@
-/** Combines and varies the steps of operations. */
+/** Combines the steps of operations into scripts. */
 import { valueLike } from '../exploration/fresh-values.ts';
 import type { SequenceStep } from '../exploration/to-steps.ts';
 import { OTHER_USER } from '../exploration/visitor.ts';
 import { isRecord, placeholdersIn } from '../sessions/template.ts';
 import { KeyedRandom } from '../../../sim/index.ts';
 import type { Operation, Script } from './plan.ts';
+import { withOtherValues } from './values.ts';
 
 type Steps = readonly SequenceStep[];
 
-/** A number in the body of a step. Amounts of money are often strings. */
-export interface NumberField {
-  readonly path: readonly string[];
-  readonly value: number;
-}
-
 const MAX_SHARINGS = 3;
-const NUMBER = /^\d{1,7}(\.\d{1,2})?$/;
-const IDENTIFIER = /(^|_)ids?$|[a-z]I[dD]s?$|phone|zip|postal|code|year|version/;
 
 /** Steps of the same shape request the same operation. A step that waits for mail has no request. */
 export const shapeOf = ({ request = '', service, body }: SequenceStep): string =>
@@ -102,17 +95,6 @@ export function providersOf({ setup, step }: Operation): SequenceStep[] {
 export const sharedSteps = (x: Operation, y: Operation): number =>
   providersOf(x).filter((step) => providersOf(y).some((other) => shapeOf(other) === shapeOf(step))).length;
 
-/** Changes the numbers, flags and free text of a request, because an example may equal the value that is stored. */
-export function withOtherValues(step: SequenceStep): SequenceStep {
-  const changed = (value: unknown): unknown => {
-    if (typeof value === 'boolean') return !value;
-    if (typeof value === 'string') return /^[A-Z][a-z]+ [\w ]+$/.test(value) ? `${value} two` : value;
-    return isRecord(value) ? Object.fromEntries(Object.entries(value).map(([key, one]) => [key, changed(one)])) : value;
-  };
-  const varied = step.body === undefined ? { ...step } : { ...step, body: changed(step.body) };
-  return numbersOf(step).reduce((own, field) => withNumber(own, field, field.value + 1), varied);
-}
-
 /**
  * Sends an operation twice. The second request shares the `shared` steps, and has its own copy of the other resources.
  * Another `user` also repeats the steps that provide no value, such as a deposit.
@@ -174,23 +156,4 @@ export function towardsOthers(x: Operation): Operation[] {
   );
   const prepared = x.setup.map((step, at) => ({ ...x, setup: x.setup.with(at, { ...step, user: OTHER_USER }) }));
   return [...(JSON.stringify(named) === JSON.stringify(x.step) ? [] : [{ ...x, step: named }]), ...prepared.reverse()];
-}
-
-export function numbersOf({ body, form }: SequenceStep): NumberField[] {
-  const visit = (value: unknown, path: readonly string[]): NumberField[] => {
-    if (typeof value === 'object' && value !== null)
-      return Object.entries(value).flatMap(([key, one]) => (IDENTIFIER.test(key) ? [] : visit(one, [...path, key])));
-    const isNumber = typeof value === 'number' || (typeof value === 'string' && NUMBER.test(value));
-    return isNumber && Number(value) >= 0 ? [{ path, value: Number(value) }] : [];
-  };
-  return [...visit(body, ['body']), ...visit(form, ['form'])];
-}
-
-export function withNumber(step: SequenceStep, { path }: NumberField, number: number): SequenceStep {
-  const replaced = (value: unknown, [key, ...rest]: readonly string[]): unknown => {
-    if (key === undefined) return typeof value === 'string' ? number.toFixed(value.split('.')[1]?.length ?? 0) : number;
-    const inner = replaced((value as Record<string, unknown>)[key], rest);
-    return Array.isArray(value) ? value.with(Number(key), inner) : { ...(value as object), [key]: inner };
-  };
-  return replaced(step, path) as SequenceStep;
 }

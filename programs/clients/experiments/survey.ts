@@ -11,12 +11,13 @@ import { statusesOf } from './findings.ts';
 import { alone, backgroundOf } from './interleave.ts';
 import { IDLE_TIME, JobWatcher } from './job-watcher.ts';
 import { isOk, type Execution, type Lab } from './lab.ts';
-import { otherKindsOf, signUpOf } from './operations.ts';
+import { otherKindsOf, otherModesOf, signUpOf } from './operations.ts';
 import { cellsOf, Comparison, type Fact, type Outcome } from './outcomes.ts';
 import { NoVerdict, type Operation } from './plan.ts';
 import { unrepeatable } from './races.ts';
 import { TIMESTAMP } from './rules.ts';
-import { after, prepares, sharedSteps, towardsOthers, withOtherValues } from './scripts.ts';
+import { after, prepares, sharedSteps, towardsOthers } from './scripts.ts';
+import { withOtherValues, withOtherWords } from './values.ts';
 
 const MAX_OTHER_USERS = 3;
 /** The number of writes that are tried in other states, and of the other writes that are sent before each. */
@@ -60,6 +61,8 @@ export class Survey {
   readonly cachedReads: CachedRead[] = [];
   private readonly batch: Batch;
   private readonly lab: Lab;
+  /** The reads that have returned an empty list, with their tables. */
+  private readonly emptyLists: (readonly [Operation, ReadonlySet<string>])[] = [];
   private watcher!: JobWatcher;
 
   constructor(batch: Batch) {
@@ -82,8 +85,10 @@ export class Survey {
       if (isWriteStep(operation.step)) yield* batch.attempt(operation.route, () => this.profileWrite(operation));
       else yield* batch.attempt(operation.route, () => this.profileRead(operation));
     for (const { operation } of this.writes.filter((one) => !one.operation.step.isTimed))
-      for (const other of otherKindsOf(lab.services, operation))
+      for (const other of [...otherKindsOf(lab.services, operation), ...otherModesOf(operation)])
         yield* batch.attempt(other.route, () => this.profileOtherKind(other));
+    for (const [operation, reads] of this.emptyLists.splice(0))
+      yield* batch.attempt(operation.route, () => this.profileFilledList(operation, reads));
     const rankOf = ({ operation }: Profile): number => operations.findIndex(({ route }) => route === operation.route);
     this.writes.sort((a, b) => rankOf(a) - rankOf(b));
     const plain = this.writes.filter(({ operation }) => !operation.step.isTimed);
@@ -113,7 +118,8 @@ export class Survey {
   }
 
   private *profileWrite(given: Operation): Task {
-    const others = [{ ...given, step: withOtherValues(given.step) }, ...towardsOthers(given).slice(0, MAX_OTHER_USERS)];
+    const varied = [withOtherValues, withOtherWords].map((vary) => ({ ...given, step: vary(given.step) }));
+    const others = [...varied, ...towardsOthers(given).slice(0, MAX_OTHER_USERS)];
     for (const operation of [given, ...others]) {
       const execution = yield* this.watcher.watch(operation);
       if (operation === given && !isOk(execution?.exchanges[0])) {
@@ -192,6 +198,15 @@ export class Survey {
     if (best !== undefined && watched !== undefined) yield* this.add(best.operation, watched, true);
   }
 
+  /** A program may not cache an empty result, and nothing in it can become stale. */
+  private *profileFilledList(read: Operation, tables: ReadonlySet<string>): Task {
+    const creation = this.writes.find(
+      ({ operation: { step }, writes }) => step.request.startsWith('POST') && intersects(writes, tables),
+    );
+    if (creation !== undefined && !prepares(creation.operation, read))
+      yield* this.profileRead(after(creation.operation, read));
+  }
+
   /** A key is a cache if the read, without it, reads other data and sets the key again. */
   private *profileRead(operation: Operation): Task {
     const { lab } = this;
@@ -223,10 +238,12 @@ export class Survey {
         footprintOf(cold.calls).writes.has(tableOf(key)) && sourceCalls(cold).length > sourceCalls(warm).length;
       if (isRefilled) lifetime = Math.max(lifetime, Math.min(timeLeft ?? 0, Number.MAX_SAFE_INTEGER));
       this.note(isRefilled ? 'volatile' : 'notCaches', [tableOf(key)]);
+      if (isRefilled) lab.learn({ notCaches: lab.habits.notCaches.filter((one) => one !== tableOf(key)) });
       for (const table of isRefilled ? footprintOf(sourceCalls(cold)).reads : []) sources.add(table);
     }
     this.note('read', sources);
     if (sources.size > 0) return void this.cachedReads.push({ operation, sources, lifetime });
+    if (warm.exchange?.body.includes('[]') === true) this.emptyLists.push([operation, footprintOf(first.calls).reads]);
     const skipped = sourceCalls(first).filter((call) => !warm.calls.some((one) => digestOf(one) === digestOf(call)));
     const [call] = skipped.filter((one) => lab.isToTables(one));
     if (call !== undefined && !skipped.some(isEffect) && footprintOf(first.calls).writes.size === 0)

@@ -159,9 +159,16 @@ export class Explorer {
   private *createAnother(entity: Entity, service: Service): Task {
     const creator = this.story.creatorOf(entity);
     const operation = this.operations.find(({ route }) => route === creator?.route);
-    if (creator !== undefined && operation?.stage === 'creation')
-      yield* this.attempt(operation, creator.visitor, 'newest', true);
-    else if (isAccount(entity.kind)) yield* this.join(OTHER_USER, service);
+    if (creator === undefined || operation?.stage !== 'creation') {
+      if (isAccount(entity.kind)) yield* this.join(OTHER_USER, service);
+      return;
+    }
+    const attempt = yield* this.attempt(operation, creator.visitor, 'newest', true);
+    const parent = creator.bindings[0]?.entity;
+    if (attempt === undefined || succeeded(attempt.exchange) || parent === undefined) return;
+    // Later writes may have used up or closed its parent too.
+    yield* this.createAnother(parent, service);
+    yield* this.attempt(operation, creator.visitor, 'newest', true);
   }
 
   private build({ route, service }: Operation, session: Session, preference: Preference): ApiRequest | undefined {

@@ -75,6 +75,28 @@ const routes = {
     const options = { method: 'POST', headers: { authorization: `Bearer ${me}` } };
     if (!(await fetch(`http://shop:3000/rooms/${id}/chairs`, options)).ok) await reject(502);
   },
+  'POST /teams': ({ body }) =>
+    sql('insert into teams (town, rated) values ($1, $2) returning id', body.town, body.rated),
+  'PUT /teams/:id': ({ id, body }) =>
+    atomically(async (tx) => {
+      const { town } = await tx('select town from teams where id = $1 for update', id);
+      await tx('update teams set town = $2 where id = $1', id, body.town);
+      await redis.del(`teams:${body.town}`, ...(isFixed ? [`teams:${town}`] : []));
+    }),
+  async 'GET /teams/leeds'() {
+    const cached = await redis.get('teams:leeds');
+    if (cached) return JSON.parse(cached);
+    const { rows } = await pool.query(`select town from teams where town = 'leeds'`);
+    if (rows.length > 0) await redis.set('teams:leeds', JSON.stringify(rows), 'EX', isFixed ? 30 : 7200);
+    return rows;
+  },
+  // Only a rated team has a limit.
+  'POST /teams/:id/players': ({ id, body }) =>
+    atomically(async (tx) => {
+      const { rated } = await tx(`select rated from teams where id = $1 ${lock}`, id);
+      if (rated && (await tx('select count(*)::int from players where team = $1', id)).count >= 2) await reject(409);
+      await tx('insert into players values ($1, $2)', body.licence, id).catch(() => reject(409));
+    }),
   'POST /fines': () => sql('insert into fines (amount) values (7) returning id'),
   'POST /fines/:id/waive': async ({ id }) =>
     (await sql(`update fines set status = 'waived' where id = $1 and status = 'open' returning id`, id)) ?? reject(409),

@@ -6,3 +6,5 @@ create table places (id serial primary key, room int not null, code text not nul
 create table fines (id serial primary key, status text not null default 'open', amount int not null, tries int not null default 0);
 create table notes (id serial primary key, body text);
 create table change_log (id serial primary key, what text);
+create table teams (id serial primary key, town text, rated boolean);
+create table players (licence text primary key, team int);

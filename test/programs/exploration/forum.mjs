@@ -6,11 +6,16 @@ import { integer, object, serve, text } from './serve.mjs';
 
 const posts = new Set();
 const boards = [];
+const topics = [];
 let next = 0;
 let isOff = false;
 const unlessOff = (handle) => (request) => (isOff ? [503] : handle(request));
 const switchOff = () => [200, { off: (isOff = true) }];
 const accepted = [undefined, unlessOff(() => [200])];
+const ending = [
+  undefined,
+  unlessOff(({ key }) => (topics[key - 1] === 'open' ? [200, { state: (topics[key - 1] = 'ended') }] : [409])),
+];
 
 serve({
   'POST /auth/register': [
@@ -35,7 +40,11 @@ serve({
   ],
   'POST /boards/{id}/topics': [
     undefined,
-    unlessOff(({ key }) => (boards[key - 1] ? [201] : [409, { message: 'The board is not moderated' }])),
+    unlessOff(({ key }) =>
+      boards[key - 1] ? [201, { id: topics.push('open') }] : [409, { message: 'The board is not moderated' }],
+    ),
   ],
+  'POST /topics/{id}/resolve': ending,
+  'POST /topics/{id}/cancel': ending,
   'DELETE /flags/{id}': accepted,
 });
