@@ -164,11 +164,12 @@ export class Explorer {
       return;
     }
     const attempt = yield* this.attempt(operation, creator.visitor, 'newest', true);
-    const parent = creator.bindings[0]?.entity;
-    if (attempt === undefined || succeeded(attempt.exchange) || parent === undefined) return;
-    // Later writes may have used up or closed its parent too.
-    yield* this.createAnother(parent, service);
-    yield* this.attempt(operation, creator.visitor, 'newest', true);
+    if (attempt === undefined || succeeded(attempt.exchange) || creator.bindings.length === 0) return;
+    // Later writes may have used up or closed the resources that it depends on too.
+    for (const { route, visitor } of this.story.slice([creator])) {
+      const creation = this.operations.find((one) => one.route === route && one.stage === 'creation');
+      if (creation !== undefined) yield* this.attempt(creation, visitor, 'newest', true);
+    }
   }
 
   private build({ route, service }: Operation, session: Session, preference: Preference): ApiRequest | undefined {

@@ -21,7 +21,7 @@ export interface Operation {
 }
 
 const ENDING =
-  /(^|_)(cancel|close|archive|disable|deactivate|suspend|block|ban|lock|freeze|reject|decline|leave|revoke|void|refund|reset|trash|un(follow|like|favou?rite|subscribe|publish|assign|link|pin|share|vote|enrol+))(_|$)/;
+  /(^|_)(cancel|close|archive|disable|deactivate|suspend|block|ban|lock|freeze|reject|decline|leave|revoke|retract|void|refund|reset|trash|un(follow|like|favou?rite|subscribe|publish|assign|link|pin|share|vote|enrol+))(_|$)/;
 
 /** These writes may switch the whole application off, and no later request could succeed. */
 const SWITCH = /\/(maintenance|shutdown|read-?only)([-_]?mode)?(\/(on|enable|start))?\/?$/i;

@@ -26,6 +26,10 @@ function captured(source: string, { body, headers = {} }: Exchange, { credential
   return read(source) ?? read(source.replace(/(?<=^|\.)\d+(?=\.|$)/g, '-1'));
 }
 
+/** A deposit, for example, may be credited only once a job has charged the card. */
+const isUnfinished = (exchange: Exchange | undefined): boolean =>
+  exchange !== undefined && (exchange.status === 202 || /"(pending|processing|queued)"/i.test(exchange.body));
+
 const isNamed = (service: Service, name = ''): boolean =>
   [hostOf(service), hostOf(service).replace(/:\d+$/, '')].includes(name);
 
@@ -61,8 +65,8 @@ export class Player {
 
   /**
    * Sends the steps from the index `from` on, with new unique values, and returns their exchanges. A step is left out
-   * if it lacks a value. After a failure, it still has those of the pass before. With `isPatient`, a rejected step to
-   * another service than the previous one's is sent again later.
+   * if it lacks a value. After a failure, it still has those of the pass before. With `isPatient`, a rejected step is
+   * sent again later if an earlier one went to another service, or has left its work to a job.
    */
   *play(from: number, isPatient: boolean): Task<(Exchange | undefined)[]> {
     this.renew(from);
@@ -72,7 +76,8 @@ export class Player {
       const service = this.serviceOf(step);
       let exchange = yield* this.send(step, at);
       const isElsewhere = this.steps.slice(0, at).some((one) => this.serviceOf(one) !== service);
-      if (isPatient && isElsewhere && [400, 404, 409, 422].includes(exchange?.status ?? 0)) {
+      const isEarly = isElsewhere || exchanges.some(isUnfinished);
+      if (isPatient && isEarly && [400, 402, 404, 409, 422].includes(exchange?.status ?? 0)) {
         yield* service.shared.transport.sleep(PROPAGATION);
         exchange = yield* this.send(step, at);
       }

@@ -15,8 +15,9 @@ import { isWriting, type Attempt } from './story.ts';
 import { StepWriter, type SequenceStep } from './to-steps.ts';
 import { hostOf, Party, type Service } from './visitor.ts';
 
-/** The number of earlier writes that are tried one at a time, and that are tried together. */
-const MAX_ADDED = { singly: 5, together: 20 };
+/** The number of earlier writes that are tried first, one at a time, and together. */
+const MAX_ADDED = { likely: 2, singly: 5, together: 20 };
+const FUNDING = /deposit|top-?up|recharge/i;
 /** After this many requests for trials, only the writes that were rejected at first are tried. */
 const PROOF_BUDGET = 120;
 /** These writes usually move money or stock, so they come first among equally deep ones. */
@@ -47,6 +48,8 @@ export class SequenceCutter {
   private readonly deadline: Micros;
   /** The attempts that have succeeded again, with no other writes than those that provide values. */
   private readonly proven = new Set<Attempt>();
+  /** The writes that other sequences have needed, such as a deposit. They are tried first. */
+  private readonly needed = new Set<Attempt>();
   private party: Party | undefined;
   private requests = 0;
 
@@ -136,11 +139,13 @@ export class SequenceCutter {
     if (isProven === true) for (const one of slice) this.proven.add(one);
     if (isProven === true) return slice;
     const related = this.relatedTo(attempt);
-    const others = [...new Set([...related, ...this.otherWrites(attempt, slice)])];
+    const earlier = this.otherWrites(attempt, slice);
+    const likely = earlier.filter((one) => this.needed.has(one) || FUNDING.test(one.route.operation.path));
+    const others = [...new Set([...likely.slice(0, MAX_ADDED.likely), ...related, ...earlier])];
     const cautious = story.slice([attempt, ...related.slice(0, MAX_ADDED.singly)]);
     if (isProven === undefined || others.length === 0) return cautious;
     for (const added of others.slice(0, MAX_ADDED.singly))
-      if (yield* this.works(story.slice([attempt, added]))) return story.slice([attempt, added]);
+      if (yield* this.works(story.slice([attempt, added]))) return this.withNeeded(attempt, [added]);
     let added = others.slice(0, MAX_ADDED.together);
     if (added.length === 1 || !(yield* this.works(story.slice([attempt, ...added])))) return cautious;
     // Delta debugging: ever smaller runs of the added writes are left out, the oldest first.
@@ -149,7 +154,12 @@ export class SequenceCutter {
         const rest = added.filter((_, at) => at < end - size || at >= end);
         if (rest.length > 0 && (yield* this.works(story.slice([attempt, ...rest])))) added = rest;
       }
-    return story.slice([attempt, ...added]);
+    return this.withNeeded(attempt, added);
+  }
+
+  private withNeeded(attempt: Attempt, added: readonly Attempt[]): Attempt[] {
+    for (const one of added) this.needed.add(one);
+    return this.explorer.story.slice([attempt, ...added]);
   }
 
   /** Returns undefined if there is no time left, or if a rate limit or an outage prevents the trial. */

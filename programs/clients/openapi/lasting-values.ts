@@ -10,6 +10,8 @@ const SUPPLY =
 const SUPPLIER = /deposit|topup|fund|recharg|stock|inventor|product/;
 const AMOUNT = /(^|_)(amount|quantity|qty)(_cents|_minor)?$/;
 const PLENTY = 1000;
+/** Flags without which other requests cannot use a resource. */
+const OFFERED = /^(is_)?(listed|open|live|bookable|in_stock|(for|on)_sale)$/;
 
 /** Returns an example with a new ending, in the characters of its old one. */
 function varied(example: string, serial: number): string {
@@ -50,6 +52,7 @@ export function lastingSchema(name: string, schema: Fields, isNested: boolean, c
     if (AMOUNT.test(words))
       return { ...own, example: progress.variant % 4 === 2 ? 1 : (example ?? (/amount/.test(words) ? 10 : 1)) };
   }
+  if (typeOf(schema) === 'boolean' && OFFERED.test(words)) return { ...own, enum: own['enum'] ?? [true, false] };
   const entries = typeOf(schema) === 'array' ? balancedEntries(schema) : undefined;
   if (entries !== undefined) return { ...own, prefixItems: entries };
   const isFree = typeof example === 'string' && !own['enum'] && !schema.format && !schema.pattern;

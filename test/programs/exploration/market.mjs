@@ -6,6 +6,7 @@ const articles = [];
 const carts = new Map();
 const orders = [];
 const wallets = [];
+const charged = new Set();
 const signedIn = (handle) => (request) => (request.user === undefined ? [401] : handle(request));
 
 const accounts = {
@@ -30,6 +31,8 @@ const accounts = {
       wallets[key - 1] ? [201, { balance: (wallets[key - 1].balance += body.amount) }] : [404],
     ),
   ],
+  'POST /charges': [undefined, signedIn(({ user }) => setTimeout(() => charged.add(user), 700) && [202])],
+  'POST /payouts': [undefined, signedIn(({ user }) => [charged.has(user) ? 201 : 409])],
   'POST /transfers': [
     object({ fromWalletId: integer, toUserId: integer, amount: integer }),
     signedIn(({ user, body: { fromWalletId, toUserId, amount } }) => {
