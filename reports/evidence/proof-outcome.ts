@@ -11,12 +11,15 @@ export interface Difference {
   readonly expected: string;
 }
 
-/** The labels of the actual value and of the allowed values. */
-export const VALUE_LABELS: Readonly<Record<Oracle, readonly [actual: string, expected: string]>> = {
+const VALUE_LABELS: Readonly<Record<Oracle, readonly [actual: string, expected: string]>> = {
   race: ['here', 'in either order'],
   fault: ['here', 'without the fault'],
   cache: ['cached', 'fresh'],
 };
+
+/** Returns the labels of the actual value and of the allowed values. */
+export const valueLabelsOf = ({ oracle, dependsOnStatuses }: ExperimentEvidence): readonly [string, string] =>
+  dependsOnStatuses === true ? ['here', 'with these statuses'] : VALUE_LABELS[oracle];
 
 /** Whether each value occurs in some allowed execution, so that only their combination is wrong. */
 export const isOnlyCombination = ({ cells }: ExperimentEvidence): boolean =>

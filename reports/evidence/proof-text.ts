@@ -11,7 +11,7 @@ import {
   ignoreSetting,
   isOnlyCombination,
   senderText,
-  VALUE_LABELS,
+  valueLabelsOf,
 } from './proof-outcome.ts';
 import { briefRows, briefStatement, briefValues } from './statement-text.ts';
 
@@ -91,7 +91,7 @@ function orderLines(
 }
 
 function differenceLines(proof: EvidenceProof): readonly string[] {
-  const [actualLabel, expectedLabel] = VALUE_LABELS[proof.experiment.oracle];
+  const [actualLabel, expectedLabel] = valueLabelsOf(proof.experiment);
   const prefix = proof.experiment.oracle === 'cache' ? `${actualLabel} ` : '';
   const lines = differencesOf(proof).map(({ name, place, actual, expected }) => {
     const subject = place === '' ? name : `${name} (${truncated(briefValues(place), PLACE_WIDTH)})`;

@@ -12,7 +12,7 @@ import {
   ignoreSetting,
   isOnlyCombination,
   senderText,
-  VALUE_LABELS,
+  valueLabelsOf,
 } from '../evidence/proof-outcome.ts';
 import { briefRows, briefStatement, briefValues } from '../evidence/statement-text.ts';
 import { abridged, excerptPart, frameLinks } from './evidence-section.ts';
@@ -117,7 +117,7 @@ function differencePart(proof: EvidenceProof): Markup | false {
     rows.length > 0 &&
     html`<section id="cells" aria-labelledby="cells-title">
       <h2 id="cells-title">What differs</h2>
-      ${table(['value', ...VALUE_LABELS[proof.experiment.oracle]], rows)}
+      ${table(['value', ...valueLabelsOf(proof.experiment)], rows)}
       ${all.length > rows.length && html`<p class="quiet">and ${all.length - rows.length} more</p>`}
       ${isOnlyCombination(proof.experiment) && html`<p>${COMBINATION_NOTE}</p>`}
     </section>`

@@ -123,7 +123,8 @@ export interface ScenarioFormat {
   readonly isCompose?: boolean;
 }
 
-const KEEP_REPRO = 'keep the repro as a regression test: orrery run fails with --faults <repro> until the bug is fixed';
+const KEEP_REPRO =
+  'keep the repro as a regression test: orrery run <file> --faults <repro> fails until the bug is fixed';
 
 /** Returns the regression test of a finding, or the reason why it has none. Older search files have neither. */
 export function regressionOf(

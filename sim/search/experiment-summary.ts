@@ -70,8 +70,8 @@ export function resultsOf(log: ExperimentLog, owns: (batch: number) => boolean):
   ];
   const untested: Untested[] = [
     ...unproven.flatMap((ofCause) => unconfirmed(log, ofCause)),
-    ...survey.untested,
     ...gapsOfBatches(log, survey, owns),
+    ...survey.untested,
   ];
   return {
     findings: findingsOf(false),

@@ -105,6 +105,8 @@ export interface ExperimentEvidence {
   }[];
   /** The statuses of those requests in each allowed execution. */
   readonly expectedStatuses: readonly (readonly number[])[];
+  /** Set if the cells are right for an order with other statuses, and expected values are those for these statuses. */
+  readonly dependsOnStatuses?: true;
   /** What the gate did. A held call continued at `until`. */
   readonly gate?: ExperimentCall & {
     readonly action: 'hold' | 'drop' | 'lose reply' | 'kill';

@@ -22,6 +22,8 @@ const sequences = Object.entries({
   'PUT /teams/{id}': [team, { request: 'PUT /teams/{{team}}', body: { town: 'leeds' } }],
   'GET /teams/leeds': [{ request: 'GET /teams/leeds' }],
   'POST /teams/{id}/players': [team, { request: 'POST /teams/{{team}}/players', body: { licence: 'AB1234' } }],
+  'PUT /absence': [{ request: 'PUT /absence' }],
+  'POST /badges': [{ request: 'POST /badges' }],
   'GET /changes': [{ request: 'GET /changes' }],
   'PUT /name': [{ request: 'PUT /name', body: { name: '{{new.grace}}' } }],
   'POST /tickets': [{ request: 'POST /tickets', body: { number: '{{new.abcdef}}' } }],
@@ -58,6 +60,7 @@ test('each bug is one suspect cause @slow', async () => {
     'cache PUT /teams/{id}',
     'fault POST /fines',
     'fault POST /rooms/{id}/chairs',
+    'race POST /badges',
     'race POST /fines',
     'race POST /rewards',
     'race POST /rooms/{id}/key',
@@ -80,6 +83,7 @@ test('the corrected version has only warnings, each with its rule @slow', async 
       'timestamp',
       'expiring-key',
       'retry-completes',
+      'event-log',
     ]),
   );
 }, 240_000);

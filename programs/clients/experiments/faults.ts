@@ -196,15 +196,16 @@ export class FaultReferences {
     return [retried, kept].some((one) => comparison.matches(one, executions, omits));
   }
 
-  /** A request may call another program's route, whose own writes the fault has separated. That route is the cause. */
-  private brokenRoute({ script, action }: Case, point: GatedCall | undefined): string {
+  /** A request may call another program's route, whose own writes the fault has separated or repeated. That is the cause. */
+  private brokenRoute({ script, action }: Case, point: GatedCall | undefined, isRepeated: boolean): string {
     const { calls } = this.first;
     const isWithin = (outer: GatedCall, { from, at }: GatedCall): boolean =>
       outer.isToProgram && outer.to === from && outer.at <= at && at <= (outer.repliedAt ?? 0);
     const outer = point && calls.findLast((call) => isWithin(call, point));
     const effects = calls.filter((call) => outer !== undefined && isEffect(call) && isWithin(outer, call));
     const firstMissing = effects.indexOf(point as GatedCall) + Number(action !== 'drop');
-    const route = firstMissing > 0 && firstMissing < effects.length ? outer?.name : script.routes[0];
+    const isInside = isRepeated || (firstMissing > 0 && firstMissing < effects.length);
+    const route = (isInside ? outer?.name : undefined) ?? script.routes[0];
     return (route as string).replace(/ at .*/, '').replace(/\{.*?\}|(?<=\/):\w+/g, '{id}');
   }
 
@@ -229,11 +230,10 @@ export class FaultReferences {
     const left = isAcknowledged || isRepeated ? '' : `, after it had changed ${changed}`;
     const fault = `${name} from ${component} ${ACTIONS[faulty.action as string]}${isRetry ? ', and was retried' : left}`;
     // The jobs of many routes share a worker's code.
-    const loss = isWorker
-      ? `${component} loses its effect on ${cell?.table}`
-      : `${this.brokenRoute(faulty, point)} is left incomplete`;
+    const culprit = isWorker ? component : this.brokenRoute(faulty, point, isRepeated);
+    const loss = isWorker ? `loses its effect on ${cell?.table}` : 'is left incomplete';
     return {
-      cause: isRepeated ? `${isWorker ? component : route} repeats its effect on ${cell?.table}` : loss,
+      cause: `${culprit} ${isRepeated ? `repeats its effect on ${cell?.table}` : loss}`,
       sentence: `${route} ${told} when ${fault}: ${cell && cellText(cell, 'without the fault')}`,
       isIncomplete: !isRepeated,
       evidence: {

@@ -9,7 +9,7 @@ import type { Case } from './plan.ts';
 
 const REMEDIES = {
   'lost update':
-    'Compute the new value in the UPDATE itself, or lock the row with SELECT … FOR UPDATE in a transaction, or check a version column.',
+    'Lock the row with SELECT … FOR UPDATE in a transaction, or check a version column. If no check depends on the value, it is enough to compute it in the UPDATE itself.',
   'check-then-insert race':
     'Add a unique constraint. If the rule counts rows or compares ranges, lock a parent row with SELECT … FOR UPDATE before the check, or use SERIALIZABLE with a retry.',
   'check-then-act race':
@@ -27,6 +27,8 @@ export interface Race {
   readonly footprints: readonly [Footprint, Footprint];
   /** Whether a serial order accepts the same requests. */
   readonly isAccepted: boolean;
+  /** The serial order that leaves this data with other statuses, if a response has misinformed its user. */
+  readonly sameData: Execution | undefined;
 }
 
 interface Blame {
@@ -81,14 +83,16 @@ function diagnose(
 }
 
 export function describeRace(lab: Lab, race: Race, cells: readonly DifferingCell[]): Finding {
-  const { held, execution, serial, lone } = race;
+  const { held, execution, serial, lone, sameData } = race;
   const { script } = held;
   const { side, write, read } = blame(race);
   const expectedStatuses = [...new Map(serial.map(statusesOf).map((one) => [one.join(), one])).values()];
   const tables = footprintOf(write ? [write] : []).writes;
   // Each value may be that of some order, and only their combination wrong.
   const wrong = cells.filter(({ actual, expected }) => !expected.includes(actual));
-  const cell = wrong.find(({ table }) => tables.has(table)) ?? wrong[0];
+  const isOverdrawn = ({ actual, expected }: DifferingCell): boolean =>
+    Number(actual) < 0 && expected.every((one) => Number(one) >= 0);
+  const cell = wrong.find(isOverdrawn) ?? wrong.find(({ table }) => tables.has(table)) ?? wrong[0];
   const inTurn = expectedStatuses.map((one) => one.join(' and ')).join(', or ');
   const statuses = `they get ${statusesOf(execution).join(' and ')}; in turn they get ${inTurn}`;
   const mixed = cells.map(({ table, column, actual }) => `${table}${column ? `.${column} is` : ' has'} ${actual}`);
@@ -101,15 +105,20 @@ export function describeRace(lab: Lab, race: Race, cells: readonly DifferingCell
   const subject =
     first === b ? `${a} ${script.b === 'same' ? 'twice' : 'in two requests'} at once` : `${b} during ${first}`;
   const users = typeof script.b === 'object' && script.b.user !== script.a.user ? ', by two users' : '';
-  const diagnosis = diagnose(lab, write, cell, race.isAccepted);
-  const [source = 'data'] = footprintOf(read ? [read] : []).reads;
+  const diagnosis = diagnose(lab, write, cell, race.isAccepted && sameData === undefined);
+  const [source = 'data'] = [...footprintOf(read ? [read] : []).reads, ...tables];
+  const damage =
+    sameData === undefined
+      ? cell && cellText(cell, 'in either order')
+      : `they get ${statusesOf(execution).join(' and ')}, but leave the data of the order in which they get ${statusesOf(sameData).join(' and ')}`;
   return {
     cause: `${side === 0 ? first : b} acts on outdated ${source}`,
     route: script.routes[side] as string,
-    sentence: `${subject}${users}: ${cell === undefined ? otherwise : cellText(cell, 'in either order')}`,
+    sentence: `${subject}${users}: ${damage ?? otherwise}`,
     evidence: {
       ...evidenceOf(held, execution),
       expectedStatuses,
+      ...(sameData && { dependsOnStatuses: true }),
       ...(write && (!race.isAccepted || cell === undefined || tables.has(cell.table)) && { staleWrite: callOf(write) }),
       ...(read && { staleRead: callOf(read) }),
       cells: cell === undefined ? cells : [cell, ...cells.filter((one) => one !== cell)],

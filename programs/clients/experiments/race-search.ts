@@ -195,16 +195,44 @@ export class RaceSearch {
     const own = isOneUser ? script.setup.slice(x.setup.length) : [];
     const { capture: _, ...step } = own.length > 0 ? (script.b as SequenceStep) : script.a;
     const rounds = Array.from({ length: MAX_REPEATS }, (_one, n) => withFreshValues([...own, step], x.setup, n + 2));
-    if (!step.request.startsWith('POST') || !(yield* lab.prepare(script))) return undefined;
+    if (!step.request.startsWith('POST')) return undefined;
+    const count = yield* this.successesOf(script, rounds);
+    const last = yield* this.afterRounds(x, script, rounds, count);
+    if (last !== undefined || isOneUser || count === Infinity) return last;
+    // One user's balance or quota may end before the stock that all users share.
+    const crowd = rounds.map((_one, n) => {
+      const { setup, b } = twiceWith(x, providersOf(x), `${OTHER_USER}${n + 2}`);
+      return withFreshValues([...setup.slice(x.setup.length), b as SequenceStep], x.setup, n + 2);
+    });
+    const served = yield* this.successesOf(script, crowd);
+    // The next restore removes these users.
+    lab.logOut();
+    return yield* this.afterRounds(x, script, crowd, served);
+  }
+
+  /** Returns the number of rounds before the first rejection, or Infinity. */
+  private *successesOf(script: Script, rounds: readonly SequenceStep[][]): Task<number> {
+    const { lab } = this.batch;
+    if (!(yield* lab.prepare(script))) return Infinity;
     const { count } = yield* lab.execute(function* () {
       for (const [n, round] of rounds.entries())
         for (const one of round) if (!isOk(yield* lab.send(one, 0, true))) return { exchanges: [], count: n };
       return { exchanges: [], count: Infinity };
-    }, lab.quietAfter(step));
+    }, lab.quietAfter(script.a));
+    return count;
+  }
+
+  /** Returns the script after all but the last of `count` successful rounds, if that makes it a boundary. */
+  private *afterRounds(
+    { setup }: Operation,
+    script: Script,
+    rounds: readonly SequenceStep[][],
+    count: number,
+  ): Task<Script | undefined> {
     if (count < 2 || count === Infinity) return undefined;
     const last = {
       ...script,
-      setup: [...x.setup, ...rounds.slice(0, count - 1).flat(), ...script.setup.slice(x.setup.length)],
+      setup: [...setup, ...rounds.slice(0, count - 1).flat(), ...script.setup.slice(setup.length)],
     };
     return (yield* this.isBoundary(last)) ? last : undefined;
   }

@@ -13,7 +13,17 @@ import { isOk, QUIET, type Execution, type Lab } from './lab.ts';
 import { NOTHING, NOW, type Comparison, type Outcome } from './outcomes.ts';
 import { NoVerdict, type Case, type Script } from './plan.ts';
 import { describeRace } from './race-finding.ts';
-import { excuseOf, expiring, LOG_TABLE, neededRules, omitsOf, SHORT_LIFE, TIMESTAMP, unreadTable } from './rules.ts';
+import {
+  eventLog,
+  excuseOf,
+  expiring,
+  LOG_TABLE,
+  neededRules,
+  omitsOf,
+  SHORT_LIFE,
+  TIMESTAMP,
+  unreadTable,
+} from './rules.ts';
 import { needsFirst, swapped } from './scripts.ts';
 
 const MAX_HOLDS = 10;
@@ -159,7 +169,8 @@ export class RaceReferences {
     if (comparison.matches(execution, allowed)) return undefined;
     const always = [LOG_TABLE, TIMESTAMP, expiring(SHORT_LIFE)];
     // If both requests got through although one had to be rejected, a second row matters even if nothing reads it.
-    const rules = allowed.length > 0 ? [...always, unreadTable(this.lab.habits)] : always;
+    const ifAccepted = [unreadTable(this.lab.habits), eventLog(footprintOf(execution.calls).writes)];
+    const rules = allowed.length > 0 ? [...always, ...ifAccepted] : always;
     const lenient = neededRules(rules, (omits) => comparison.matches(execution, allowed, omits));
     const asSerial = neededRules(rules, (omits) => comparison.matches(execution, serial, omits));
     // Two users who are both told that they have the one seat leave the data of a serial order.
@@ -170,6 +181,7 @@ export class RaceReferences {
     const candidates = allowed.length > 0 ? allowed : serial;
     const cells = differingCells(comparison, execution, candidates, excuses ? undefined : omitsOf(rules));
     const inOrder = (one: Execution): Execution => (side === 0 ? one : reversed(one));
+    const twin = excuses ? undefined : serial.find((one) => comparison.matches(execution, [one], omitsOf(rules)));
     const race = {
       held,
       execution: inOrder(execution),
@@ -177,6 +189,7 @@ export class RaceReferences {
       lone: lone[side] as Execution,
       footprints: [this.footprintOfOther(1 - side), this.footprintOfOther(side)] as const,
       isAccepted: alike.length > 0,
+      sameData: alike.length > 0 && twin !== undefined ? inOrder(twin) : undefined,
     };
     return { ...describeRace(this.lab, race, cells), excuse: excuses && excuseOf(excuses) };
   }

@@ -18,6 +18,8 @@ export const SHORT_LIFE: Micros = 600 * SECOND;
 /** The effects of jobs are compared, and not the records of the libraries that run them. */
 export const JOB_QUEUE = /^(bull|bq|asynq):|^(pgboss|graphile_worker)\.|^river_/;
 const LOG = /audit|(^|[_.])logs?$|[a-z]Logs?$|activit(y|ies)|analytics|metrics/i;
+const EVENTS = /(^|[_.])(events?|history)$/i;
+const STATISTICS = /(^|[_.])stat(s|istics)?(_|$)/i;
 const ATTEMPTS = /attempt|retr(y|ies)|tries|error|(locked|leased?|claimed)_?(by|at|until)|worker/i;
 
 /** `names` are tables, or columns such as `products.views`. */
@@ -34,6 +36,14 @@ export const LOG_TABLE: Leniency = {
   reason: 'the table is named like a log',
   omits: ({ kind, table }) => kind === 'tables' && LOG.test(table),
 };
+
+/** `written` are the tables that statements name. A trigger may count the events in another. */
+export const eventLog = (written: ReadonlySet<string>): Leniency => ({
+  name: 'event-log',
+  reason: 'only the new rows of a history of events differ',
+  omits: ({ kind, table, before }) =>
+    kind === 'tables' && (EVENTS.test(table) ? before === undefined : STATISTICS.test(table) && !written.has(table)),
+});
 
 export const unreadTable = ({ read }: Habits): Leniency => ({
   name: 'unread-table',

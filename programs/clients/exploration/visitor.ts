@@ -15,7 +15,10 @@ export interface Service {
 
 type PartyOptions = Pick<SessionOptions, 'sendsOnce' | 'skipsSteps'>;
 
-/** The label of a second user. Any other label is a role that the sign-up offers. The first user has none. */
+/**
+ * The label of a second user, and with a number that of a further one. Any other label is a role that the sign-up
+ * offers. The first user has none.
+ */
 export const OTHER_USER = 'other';
 
 export const hostOf = ({ shared }: Service): string => (shared.settings.targets[0] as URL).host;
@@ -36,7 +39,11 @@ export class Visitor {
   constructor(services: readonly Service[], label: string | undefined, options: PartyOptions) {
     this.services = services;
     this.label = label;
-    this.options = { ...options, isNewUser: label !== undefined, role: label === OTHER_USER ? undefined : label };
+    this.options = {
+      ...options,
+      isNewUser: label !== undefined,
+      role: label?.replace(/\d+$/, '') === OTHER_USER ? undefined : label,
+    };
   }
 
   get openSessions(): Session[] {

@@ -97,6 +97,14 @@ const routes = {
       if (rated && (await tx('select count(*)::int from players where team = $1', id)).count >= 2) await reject(409);
       await tx('insert into players values ($1, $2)', body.licence, id).catch(() => reject(409));
     }),
+  // A member can afford two of the five badges.
+  'POST /badges': ({ me }) =>
+    atomically(async (tx) => {
+      if ((await tx('select points from members where id = $1 for update', me)).points < 15) await reject(402);
+      if ((await tx(`select stock from badges ${lock}`)).stock < 1) await reject(409);
+      await tx('update members set points = points - 15 where id = $1', me);
+      await tx('update badges set stock = stock - 1');
+    }),
   'POST /fines': () => sql('insert into fines (amount) values (7) returning id'),
   'POST /fines/:id/waive': async ({ id }) =>
     (await sql(`update fines set status = 'waived' where id = $1 and status = 'open' returning id`, id)) ?? reject(409),
@@ -132,6 +140,16 @@ const routes = {
       await tx('update members set address_id = $2 where id = $1', me, id);
     });
     await sql('update members set has_applied = true where id = $1 and address_id in (select id from addresses)', me);
+  },
+  async 'PUT /absence'({ me }) {
+    const { is_away: wasAway } = await sql(
+      'select is_away, (select count(*) from events) from members where id = $1',
+      me,
+    );
+    await atomically(async (tx) => {
+      await tx('update members set is_away = true where id = $1', me);
+      if (!wasAway) await tx(`insert into events values ('left')`);
+    });
   },
   async 'POST /tickets'({ body }) {
     if (tickets.has(body.number)) await reject(409);
