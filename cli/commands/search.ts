@@ -223,7 +223,7 @@ function watchOverrun(search: SearchRun, plan: SearchPlan, { err }: Terminal): N
   const timer = setInterval(() => {
     if (!search.isOutOfTime || (search.progress.shrinking ?? 0) === 0) return;
     clearInterval(timer);
-    const budget = `up to ${counted(plan.minimiseRuns, 'run')} per failure (--budget)`;
+    const budget = `up to ${counted(plan.minimiseRuns, 'run')} per failure (--budget), plus those that verify it`;
     err(
       `the ${timeLimitText(plan)} (--time) does not stop shrinking, which takes ${budget}; Ctrl-C keeps the smallest example so far`,
     );
