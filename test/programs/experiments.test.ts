@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { Comparison } from '../../programs/clients/experiments/outcomes.ts';
+import { aimed } from '../../programs/clients/experiments/scripts.ts';
 import { checkSettingsFrom } from '../../programs/checks/options.ts';
 import { EXPERIMENT_CHECKS } from '../../sim/world/experiment.ts';
 import { simulate } from './simulate.ts';
@@ -24,6 +25,10 @@ const sequences = Object.entries({
   'POST /teams/{id}/players': [team, { request: 'POST /teams/{{team}}/players', body: { licence: 'AB1234' } }],
   'PUT /absence': [{ request: 'PUT /absence' }],
   'POST /badges': [{ request: 'POST /badges' }],
+  'POST /loans/{id}/approval': [
+    { request: 'POST /loans', capture: { loan: 'id' } },
+    { request: 'POST /loans/{{loan}}/approval' },
+  ],
   'GET /changes': [{ request: 'GET /changes' }],
   'PUT /name': [{ request: 'PUT /name', body: { name: '{{new.grace}}' } }],
   'POST /tickets': [{ request: 'POST /tickets', body: { number: '{{new.abcdef}}' } }],
@@ -62,6 +67,7 @@ test('each bug is one suspect cause @slow', async () => {
     'fault POST /rooms/{id}/chairs',
     'race POST /badges',
     'race POST /fines',
+    'race POST /loans/{id}/approval',
     'race POST /rewards',
     'race POST /rooms/{id}/key',
     'race POST /rooms/{id}/places',
@@ -127,6 +133,14 @@ test('checks that are turned off get no batch, and programs without a service ge
     untested: expect.arrayContaining([expect.anything()]),
   });
 }, 120_000);
+
+test('a request is aimed at the latest of the resources that another has prepared', () => {
+  const create = (name) => ({ request: 'POST /rooms', capture: { [name]: 'id' } });
+  const x = { route: 'x', setup: [create('old'), create('room')], step: { request: 'PUT /rooms/{{room}}' } };
+  const { setup, b } = aimed(x, { route: 'y', setup: [create('room')], step: { request: 'GET /rooms/{{room}}' } });
+  const name = /\{\{(.*)\}\}/.exec(b.request)[1];
+  expect(setup.map(({ capture }) => name in capture)).toEqual([false, true]);
+});
 
 const START = Date.parse('2030-01-01T00:00:00Z');
 const inserted = (second, ...rows) => ({

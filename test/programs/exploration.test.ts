@@ -31,6 +31,7 @@ test('a sequence has the writes that it needs without naming them, and no others
   const checkout = await sequenceOf('POST /checkout');
   expect(requestsOf(checkout)).toEqual(['POST /articles', 'POST /cart/lines', 'POST /checkout']);
   expect(checkout.steps[0]).toMatchObject({ user: 'seller', capture: { articleId: 'art_no' } });
+  expect((await sequenceOf('POST /gifts')).steps).toMatchObject([{ body: { recipientEmail: '{{other.email}}' } }]);
   expect(requestsOf(await sequenceOf('POST /payouts'))).toEqual(['POST /charges', 'POST /payouts']);
   expect(requestsOf(await sequenceOf('POST /transfers'))).toEqual([
     'POST /wallets',

@@ -1,7 +1,9 @@
 /** Chooses the pairs of requests to race: the same one twice, on other resources, by two users, and at a boundary. */
+import { groupBy } from '../../../sim/base/collections.ts';
 import type { SequenceStep } from '../exploration/to-steps.ts';
 import { OTHER_USER } from '../exploration/visitor.ts';
 import type { Task } from '../sessions/task.ts';
+import { placeholdersIn } from '../sessions/template.ts';
 import type { Batch } from './batch.ts';
 import type { Finding } from './findings.ts';
 import { alone, inTurn } from './interleave.ts';
@@ -28,6 +30,13 @@ const sameTwice = ({ setup, step, route }: Operation): Script => ({
   b: 'same',
   routes: [route, route],
 });
+
+const secondOf = ({ a, b }: Script): SequenceStep => (typeof b === 'object' ? b : a);
+
+const resourcesOf = (step: SequenceStep): string =>
+  placeholdersIn(step)
+    .filter((name) => !name.startsWith('new.'))
+    .join();
 
 /** Returns versions of a step in which one number is 1. */
 const smallest = (step: SequenceStep): SequenceStep[] =>
@@ -65,11 +74,14 @@ export class RaceSearch {
       const serial = yield* this.race(script, false);
       if (serial !== undefined && acceptsBoth(serial)) unlimited.push(script);
     }
-    let mayRepeat = true;
-    for (const script of unlimited.slice(0, MAX_BOUNDED)) {
-      const isOneUser = typeof script.b !== 'object' || script.b.user === script.a.user;
-      const boundaries = yield* this.boundariesOf(x, script, mayRepeat || !isOneUser);
-      mayRepeat &&= !isOneUser;
+    // One user repeats the request once on the same resources, and once on new ones.
+    const repeated = new Set<boolean>();
+    const kinds = groupBy(unlimited, (script) => `${secondOf(script).user} ${resourcesOf(secondOf(script))}`);
+    for (const script of [...kinds.values()].slice(0, MAX_BOUNDED).map(([first]) => first as Script)) {
+      const isOneUser = secondOf(script).user === script.a.user;
+      const hasOwn = resourcesOf(secondOf(script)) !== resourcesOf(script.a);
+      const boundaries = yield* this.boundariesOf(x, script, !isOneUser || !repeated.has(hasOwn));
+      if (isOneUser) repeated.add(hasOwn);
       for (const boundary of boundaries) yield* this.race(boundary, false);
     }
   }

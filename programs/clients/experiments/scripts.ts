@@ -59,8 +59,10 @@ export function aimed(x: Operation, given: Operation, suffix?: string): Script {
   const setup = [...x.setup];
   const unmatched = new Set(x.setup.keys());
   let a = x.step;
-  for (const step of y.setup) {
-    const twin = [...unmatched].find((at) => isTwin(setup[at] as SequenceStep, step));
+  for (const [index, step] of y.setup.entries()) {
+    // If `x` creates more such resources than `y`, it acts on the latest.
+    const needed = y.setup.slice(index).filter((one) => isTwin(one, step)).length;
+    const [twin] = [...unmatched].filter((at) => isTwin(setup[at] as SequenceStep, step)).slice(-needed);
     if (twin !== undefined) {
       unmatched.delete(twin);
       setup[twin] = withCaptures(setup[twin] as SequenceStep, step);

@@ -92,6 +92,7 @@ export class Explorer {
       const attempt = yield* this.attempt(operation, visitor, i % 2 === 0 ? 'newest' : 'busiest');
       if (attempt?.exchange.status === undefined) break;
       if (!succeeded(attempt.exchange)) yield* this.flipNamedFlag(attempt);
+      if (!succeeded(attempt.exchange)) yield* this.addressOtherUser(attempt);
       if (!isDenied(attempt)) continue;
       const other = yield* this.anotherUser(operation);
       const progress = operation.service.shared.knowledge.of(operation.route.operation);
@@ -120,6 +121,17 @@ export class Explorer {
       repairs.set(normalise(name), { name, added: false, presence: 'required', schema, rejections: 0 });
       return yield* this.createAnother(entity, service);
     }
+  }
+
+  /** After "user not found", the request's e-mail address becomes that of a second user. */
+  private *addressOtherUser({ sent, exchange, service, route }: Attempt): Task {
+    const { repairs } = service.shared.knowledge.of(route.operation);
+    const name = Object.keys(isRecord(sent.body) ? sent.body : {}).find((one) => /e-?mail$/i.test(one));
+    const isUnknown = exchange.status === 404 || /not found|unknown|no such|not exist/i.test(exchange.body);
+    if (name === undefined || !isUnknown || repairs.get(normalise(name))?.schema['enum'] !== undefined) return;
+    const other = yield* this.join(OTHER_USER, service);
+    const schema = { enum: [other.valueOf('email')] };
+    if (other.isLoggedIn) repairs.set(normalise(name), { name, added: false, schema, rejections: 0 });
   }
 
   /** Returns a user with other rights who has not tried the operation: one of each role, or a new one beside `login`. */

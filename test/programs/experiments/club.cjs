@@ -105,6 +105,15 @@ const routes = {
       await tx('update members set points = points - 15 where id = $1', me);
       await tx('update badges set stock = stock - 1');
     }),
+  'POST /loans': ({ me }) => sql('insert into loans (member) values ($1) returning id', me),
+  // Approving a loan again is harmless, and a member may have two.
+  'POST /loans/:id/approval': ({ id, me }) =>
+    atomically(async (tx) => {
+      await tx(`select from members where id = $1 ${lock}`, me);
+      const others = 'select count(*)::int from loans where member = $1 and is_approved and id <> $2';
+      if ((await tx(others, me, id)).count >= 2) await reject(409);
+      await tx('update loans set is_approved = true where id = $1', id);
+    }),
   'POST /fines': () => sql('insert into fines (amount) values (7) returning id'),
   'POST /fines/:id/waive': async ({ id }) =>
     (await sql(`update fines set status = 'waived' where id = $1 and status = 'open' returning id`, id)) ?? reject(409),

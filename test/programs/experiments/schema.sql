@@ -11,3 +11,4 @@ create table teams (id serial primary key, town text, rated boolean);
 create table players (licence text primary key, team int);
 create table badges (id serial primary key, stock int);
 insert into badges (stock) values (5);
+create table loans (id serial primary key, member int, is_approved boolean);

@@ -31,6 +31,13 @@ const accounts = {
       wallets[key - 1] ? [201, { balance: (wallets[key - 1].balance += body.amount) }] : [404],
     ),
   ],
+  'POST /gifts': [
+    object({ recipientEmail: { type: 'string', format: 'email' } }),
+    signedIn(({ user, body }) => {
+      const id = users.findIndex(({ email }) => email === body.recipientEmail) + 1;
+      return [id === 0 || String(id) === user ? 404 : 201];
+    }),
+  ],
   'POST /charges': [undefined, signedIn(({ user }) => setTimeout(() => charged.add(user), 700) && [202])],
   'POST /payouts': [undefined, signedIn(({ user }) => [charged.has(user) ? 201 : 409])],
   'POST /transfers': [
