@@ -74,16 +74,9 @@ export class RaceSearch {
       const serial = yield* this.race(script, false);
       if (serial !== undefined && acceptsBoth(serial)) unlimited.push(script);
     }
-    // One user repeats the request once on the same resources, and once on new ones.
-    const repeated = new Set<boolean>();
     const kinds = groupBy(unlimited, (script) => `${secondOf(script).user} ${resourcesOf(secondOf(script))}`);
-    for (const script of [...kinds.values()].slice(0, MAX_BOUNDED).map(([first]) => first as Script)) {
-      const isOneUser = secondOf(script).user === script.a.user;
-      const hasOwn = resourcesOf(secondOf(script)) !== resourcesOf(script.a);
-      const boundaries = yield* this.boundariesOf(x, script, !isOneUser || !repeated.has(hasOwn));
-      if (isOneUser) repeated.add(hasOwn);
-      for (const boundary of boundaries) yield* this.race(boundary, false);
-    }
+    for (const [script] of [...kinds.values()].slice(0, MAX_BOUNDED))
+      for (const boundary of yield* this.boundariesOf(x, script as Script)) yield* this.race(boundary, false);
   }
 
   /** A lock on one resource can hide a race between two, as when two orders use one balance. */
@@ -153,7 +146,7 @@ export class RaceSearch {
   }
 
   /** Returns versions of a script in which each request succeeds alone, but the second fails after the first. */
-  private *boundariesOf(x: Operation, script: Script, mayRepeat: boolean): Task<Script[]> {
+  private *boundariesOf(x: Operation, script: Script): Task<Script[]> {
     const found: Script[] = [];
     const large = yield* this.largestAmount(x);
     if (large !== undefined) {
@@ -167,7 +160,7 @@ export class RaceSearch {
       if (yield* this.isBoundary(scaled)) found.push(scaled);
     }
     const scarce = yield* this.scarce(x, script);
-    const last = mayRepeat && scarce === undefined ? yield* this.lastRepetition(x, script) : undefined;
+    const last = scarce === undefined ? yield* this.lastRepetition(x, script) : undefined;
     return [...found, ...[scarce, last].filter((one) => one !== undefined)];
   }
 
