@@ -56,8 +56,8 @@ test('each cause is proven in one run, which also gives its repro and its report
     tested: ['POST /orders', 'POST /coupons', 'PUT /prices'],
     untested: [
       { subject: 'POST /orders', reason: expect.stringContaining('did not repeat') },
-      { subject: 'kafka' },
       { subject: 'POST /refunds', oracle: 'fault', reason: expect.stringContaining('out of tea') },
+      { subject: 'kafka' },
     ],
     harmless: [{ ignore: ['audit'] }],
     warnings: [{ experiment: { cause: 'price' } }],
