@@ -88,7 +88,7 @@ export function searchText(entry: SearchEntry, { paint = PLAIN }: Pick<TextOptio
 const MOST_REASONS = 5;
 const REASON_WIDTH = 98;
 
-/** Wraps a text, but never between a method and its path. */
+/** Wraps a string, but never between a method and its path. */
 const wrapRoutes = (text: string): string[] =>
   wrap(text.replace(/(?<=\b[A-Z]+) (?=\/)/g, '\u00a0'), REASON_WIDTH).map((line) => line.replaceAll('\u00a0', ' '));
 

@@ -50,7 +50,7 @@ export const conflicts = (a: Footprint, b: Footprint): boolean =>
 export const isNamed = (call: GatedCall, { component, name, digest }: Omit<CallAddress, 'nth'>): boolean =>
   call.component === component && call.name === name && (digest === undefined || digestOf(call) === digest);
 
-/** A worker may do its jobs in any order, so a COMMIT that `isOfJob` is identified by what it commits. */
+/** A worker may do its jobs in any order, so a job's COMMIT is also identified by the last write before it. */
 export function addressOf(call: GatedCall, calls: readonly GatedCall[], isOfJob = false): CallAddress {
   const { component, name } = call;
   const isAmbiguous = name === 'COMMIT' && calls.some((one) => isNamed(one, call) && one.detail !== call.detail);

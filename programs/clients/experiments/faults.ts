@@ -196,7 +196,10 @@ export class FaultReferences {
     return [retried, kept].some((one) => comparison.matches(one, executions, omits));
   }
 
-  /** A request may call another program's route, whose own writes the fault has separated or repeated. That is the cause. */
+  /**
+   * Returns the route to blame. If the fault has separated or repeated the writes of a route that this request calls in
+   * another program, it is that route, so that all its callers share one finding.
+   */
   private brokenRoute({ script, action }: Case, point: GatedCall | undefined, isRepeated: boolean): string {
     const { calls } = this.first;
     const isWithin = (outer: GatedCall, { from, at }: GatedCall): boolean =>

@@ -72,7 +72,10 @@ export const ATTEMPT_COUNT: Leniency = {
 
 const REFERENCE = /(_id|[a-z]I[dD])$/;
 
-/** Omits the new rows to which a failed attempt has pointed an existing row, and from which its retry has turned it. */
+/**
+ * Omits the rows that a retry has replaced. For example, a failed checkout inserts an address and stores its id in the
+ * cart. The retry inserts another address and overwrites that id, so the cart no longer refers to the first one.
+ */
 export function replacedByRetry(attempt: Outcome, retried: Outcome): Omits {
   const replaced = attempt.changes.flatMap(({ table, key, before, after }) => {
     const final = retried.changes.find((one) => one.table === table && one.key === key)?.after;
