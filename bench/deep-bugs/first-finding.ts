@@ -1,6 +1,6 @@
 /** Searches a scenario as `orrery search` does without `--profile`, until the first finding. */
 import { nemesisOf, readParams, type Scenario, type SearchOutcome, type SearchStrategy } from '../../sim/index.ts';
-import { MixedSearch } from '../../sim/search/mixed-search.ts';
+import { MixedSearch } from '../../sim/search/strategies/mixed-search.ts';
 
 export interface FindingOptions {
   readonly seed: string;

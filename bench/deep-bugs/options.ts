@@ -1,7 +1,7 @@
 /** The options of `npm run bench:bugs`. */
 import { parseArgs } from 'node:util';
 import { ConfigError, oneOf, type Scenario, type SearchStrategy } from '../../sim/index.ts';
-import { SEARCH_STRATEGIES } from '../../sim/search/strategy.ts';
+import { SEARCH_STRATEGIES } from '../../sim/search/strategies/strategy.ts';
 import { DEEP_BUGS } from './index.ts';
 
 export interface Options {

@@ -38,7 +38,7 @@ export const soundDesigns = (): readonly SoundDesign[] =>
  * and unused code do not affect it.
  */
 export async function codeOf(name: string): Promise<string> {
-  const contents = `export { default } from ${JSON.stringify(scenarioFile(name))}; export { MixedSearch } from './sim/search/mixed-search.ts';`;
+  const contents = `export { default } from ${JSON.stringify(scenarioFile(name))}; export { MixedSearch } from './sim/search/strategies/mixed-search.ts';`;
   const program = await bundled({
     stdin: { contents, resolveDir: inPackage('.'), loader: 'ts' },
     platform: 'neutral',

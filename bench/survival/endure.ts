@@ -1,7 +1,7 @@
 /** Runs one search of a correct design in a worker thread. */
 import { createHash } from 'node:crypto';
 import { nemesisOf, type SearchOutcome } from '../../sim/index.ts';
-import { MixedSearch } from '../../sim/search/mixed-search.ts';
+import { MixedSearch } from '../../sim/search/strategies/mixed-search.ts';
 import { bundledScenarios } from '../../scenarios/index.ts';
 import { REACTIVE, SAMPLE, SEED, type SurvivalResult, type Task } from './ledger.ts';
 

@@ -1,6 +1,6 @@
 /** Parsers for argument values that several commands share. Each throws ConfigError for an invalid value. */
 import { ConfigError, parseDuration, type TraceOptions } from '../../sim/index.ts';
-import { FULL_BUDGET } from '../../sim/search/shrink-budget.ts';
+import { FULL_BUDGET } from '../../sim/search/trials/shrink-budget.ts';
 import { nameOnCommandLine } from '../load/command-text.ts';
 import { resolveScenarios, type LoadedScenario } from '../load/load-scenario.ts';
 

@@ -1,7 +1,7 @@
 /** The options of `orrery search` and `orrery merge`. */
 import type { Argv } from 'yargs';
 import { PROFILES } from '../../sim/faults/nemesis/profiles.ts';
-import { SEARCH_STRATEGIES, type SearchStrategy } from '../../sim/search/strategy.ts';
+import { SEARCH_STRATEGIES, type SearchStrategy } from '../../sim/search/strategies/strategy.ts';
 import {
   flag,
   jobsOption,

@@ -10,7 +10,7 @@ import {
   type NemesisProfile,
   type Scenario,
 } from '../../sim/index.ts';
-import { defaultBudget } from '../../sim/search/shrink-budget.ts';
+import { defaultBudget } from '../../sim/search/trials/shrink-budget.ts';
 import { durationText, ms } from '../../sim/base/time.ts';
 import { asValidated } from '../../programs/os/base/validated.ts';
 import { counted } from '../../reports/base/quantity.ts';

@@ -2,7 +2,7 @@
  * Implements `Workers` by sending tasks to a fleet instead of local threads. After the user interrupts the search, the
  * remaining work runs locally, so that shutdown never waits for the fleet or an unavailable broker.
  */
-import type { ExperimentRequest } from '../../sim/search/experiment-log.ts';
+import type { ExperimentRequest } from '../../sim/search/results/experiment-log.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import type { Uses } from '../load/uses.ts';
 import { differencesText } from '../search/code-digest.ts';

@@ -2,8 +2,8 @@
 import * as v from 'valibot';
 import { parseRepro, parseSchedule } from '../../sim/index.ts';
 import { recordOf } from '../../sim/base/record-schema.ts';
-import { proofName, type ExperimentRequest } from '../../sim/search/experiment-log.ts';
-import { runSeedOf, SEARCH_STRATEGIES } from '../../sim/search/strategy.ts';
+import { proofName, type ExperimentRequest } from '../../sim/search/results/experiment-log.ts';
+import { runSeedOf, SEARCH_STRATEGIES } from '../../sim/search/strategies/strategy.ts';
 import type { Repeated } from '../search/double-run.ts';
 import {
   code,

@@ -10,7 +10,7 @@ import {
   type Scenario,
   type TraceOptions,
 } from '../../sim/index.ts';
-import { TrialRuns } from '../../sim/search/trial-runs.ts';
+import { TrialRuns } from '../../sim/search/trials/trial-runs.ts';
 import { chooseRecordingWindow } from '../../reports/analysis/recording.ts';
 import { focusOn, withCallLog } from '../../programs/os/base/explained.ts';
 

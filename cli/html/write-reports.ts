@@ -19,9 +19,9 @@ import {
 } from '../../sim/index.ts';
 import { readParams } from '../../sim/run/params.ts';
 import { isStatedByStep } from '../../sim/run/resolve-steps.ts';
-import { isSafetyFailure, necessityOf } from '../../sim/search/necessity.ts';
-import { Timing } from '../../sim/search/timing.ts';
-import { trialOf } from '../../sim/search/trial-runs.ts';
+import { isSafetyFailure, necessityOf } from '../../sim/search/shrinking/necessity.ts';
+import { Timing } from '../../sim/search/shrinking/timing.ts';
+import { trialOf } from '../../sim/search/trials/trial-runs.ts';
 import {
   headline,
   htmlReport,

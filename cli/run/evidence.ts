@@ -10,8 +10,8 @@ import {
   type Scenario,
 } from '../../sim/index.ts';
 import { withoutFault } from '../../sim/faults/core/schedule.ts';
-import { livenessStart } from '../../sim/search/liveness-start.ts';
-import type { NecessityRow } from '../../sim/search/necessity.ts';
+import { livenessStart } from '../../sim/search/trials/liveness-start.ts';
+import type { NecessityRow } from '../../sim/search/shrinking/necessity.ts';
 import { leadingVerdict } from '../../reports/analysis/headline.ts';
 import { selectEvidence, type PassingRun } from '../../reports/evidence/select.ts';
 import { isDebugged } from '../host/run-thread.ts';

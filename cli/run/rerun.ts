@@ -1,8 +1,8 @@
 /** Repeats a finished run to explain it. */
 import { parseSchedule, replayOptionsOf, reproOf, run } from '../../sim/index.ts';
 import type { RunOptions, RunResult, Scenario } from '../../sim/index.ts';
-import { trialOf } from '../../sim/search/trial-runs.ts';
-import type { Trial } from '../../sim/search/trial.ts';
+import { trialOf } from '../../sim/search/trials/trial-runs.ts';
+import type { Trial } from '../../sim/search/trials/trial.ts';
 import { trialRunsOf } from '../html/repeat-run.ts';
 
 /** Returns undefined if the run ends with an error, which must not hide the failure that is being explained. */

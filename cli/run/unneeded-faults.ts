@@ -4,7 +4,7 @@
  */
 import { parseSchedule, type RunResult, type Scenario, type Verdict } from '../../sim/index.ts';
 import { withoutFault, type FaultSchedule } from '../../sim/faults/core/schedule.ts';
-import { isProgress } from '../../sim/search/trial.ts';
+import { isProgress } from '../../sim/search/trials/trial.ts';
 import { leadingVerdict } from '../../reports/analysis/headline.ts';
 import { violationTime } from '../../reports/analysis/violation-time.ts';
 import { hasPrograms } from '../html/repeat-run.ts';

@@ -1,6 +1,6 @@
 /**
  * Runs the experiments that precede the fault schedules of a search: the survey, its batches, and the proofs of their
- * suspects. The log determines which runs are needed (sim/search/experiment-log.ts). This class only keeps the workers
+ * suspects. The log determines which runs are needed (sim/search/results/experiment-log.ts). This class only keeps the workers
  * busy with them until they are done or must stop.
  */
 import { setMaxListeners } from 'node:events';
@@ -11,8 +11,8 @@ import {
   wantedRuns,
   type ExperimentLog,
   type ExperimentRequest,
-} from '../../sim/search/experiment-log.ts';
-import { resultsOf, type ExperimentResults } from '../../sim/search/experiment-summary.ts';
+} from '../../sim/search/results/experiment-log.ts';
+import { resultsOf, type ExperimentResults } from '../../sim/search/results/experiment-summary.ts';
 import type { SearchProgressInfo } from '../../reports/index.ts';
 import { LostWorker } from '../host/watchdog.ts';
 import { conflictingUses } from '../load/uses.ts';

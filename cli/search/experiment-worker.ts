@@ -11,9 +11,9 @@ import {
 } from '../../sim/index.ts';
 import { witnessTime } from '../../sim/base/witness-time.ts';
 import { isCheckNamed } from '../../sim/check/core/check-id.ts';
-import type { ExperimentOutcome, ExperimentRequest } from '../../sim/search/experiment-log.ts';
-import { subjectSignature } from '../../sim/search/signature.ts';
-import { violationKind } from '../../sim/search/violation-kind.ts';
+import type { ExperimentOutcome, ExperimentRequest } from '../../sim/search/results/experiment-log.ts';
+import { subjectSignature } from '../../sim/search/trials/signature.ts';
+import { violationKind } from '../../sim/search/trials/violation-kind.ts';
 import { EXPERIMENT_CHECKS } from '../../sim/world/experiment.ts';
 import { evidenceLines } from '../../reports/evidence/text.ts';
 import { isComposeFile } from '../compose/files.ts';

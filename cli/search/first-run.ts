@@ -10,7 +10,7 @@ import { counted } from '../../reports/base/quantity.ts';
 import { sessionLines, sessionsHeadline } from '../../reports/summary/sessions.ts';
 import { resolveLimits } from '../../sim/faults/nemesis/limits.ts';
 import { ConfigError, nemesisOf } from '../../sim/index.ts';
-import { NO_COVERAGE, type Coverage } from '../../sim/search/coverage.ts';
+import { NO_COVERAGE, type Coverage } from '../../sim/search/coverage/coverage.ts';
 import { nextStepLine, setUpProblemsOf, type FirstRun } from '../compose/next-step.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { checkWritable, readText, writeAtomically } from '../host/files.ts';

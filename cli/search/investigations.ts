@@ -1,6 +1,6 @@
 /** The intermediate and complete results of the investigations of a search. */
 import type { Finding } from '../../sim/index.ts';
-import type { Examined, FailedSchedule, Wanted } from '../../sim/search/findings.ts';
+import type { Examined, FailedSchedule, Wanted } from '../../sim/search/results/findings.ts';
 import type { SearchProgressInfo } from '../../reports/index.ts';
 import { failureKey, type InvestigationNote } from './search-task.ts';
 

@@ -1,9 +1,9 @@
 /** Reproduces and shrinks the failures of a search that ran elsewhere. */
 import { availableParallelism } from 'node:os';
 import { profileNamed, type Finding } from '../../sim/index.ts';
-import type { Examined, Wanted } from '../../sim/search/findings.ts';
-import { MixedSearch } from '../../sim/search/mixed-search.ts';
-import { strategyOf } from '../../sim/search/summary.ts';
+import type { Examined, Wanted } from '../../sim/search/results/findings.ts';
+import { MixedSearch } from '../../sim/search/strategies/mixed-search.ts';
+import { strategyOf } from '../../sim/search/results/summary.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
 import { notMinimised, unshrunkFinding } from './lost-schedule.ts';
 import type { SearchFile } from './search-file.ts';

@@ -10,10 +10,10 @@ import {
   type SearchSpace,
   type Trial,
 } from '../../sim/index.ts';
-import type { Wanted } from '../../sim/search/findings.ts';
-import { causesOf } from '../../sim/search/signature.ts';
-import { outcomeFrom } from '../../sim/search/search.ts';
-import { ENDS_WITHOUT_ERROR } from '../../sim/search/trial.ts';
+import type { Wanted } from '../../sim/search/results/findings.ts';
+import { causesOf } from '../../sim/search/trials/signature.ts';
+import { outcomeFrom } from '../../sim/search/strategies/search.ts';
+import { ENDS_WITHOUT_ERROR } from '../../sim/search/trials/trial.ts';
 import type { LostWorker } from '../host/watchdog.ts';
 import type { Investigation, ScheduleJson } from './search-task.ts';
 

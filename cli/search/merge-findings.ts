@@ -3,7 +3,7 @@
  * order and reuses the shards' investigations. It also investigates the failures that an unsharded search would have
  * investigated but no shard did.
  */
-import { Findings, type Examined, type Wanted } from '../../sim/search/findings.ts';
+import { Findings, type Examined, type Wanted } from '../../sim/search/results/findings.ts';
 import type { SearchFile } from './search-file.ts';
 import { failuresIn, type ShardRecord } from './shard-record.ts';
 

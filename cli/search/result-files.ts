@@ -6,7 +6,7 @@ import { rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Finding } from '../../sim/index.ts';
 import type { FindingEntry } from '../../reports/index.ts';
-import { strategyOf } from '../../sim/search/summary.ts';
+import { strategyOf } from '../../sim/search/results/summary.ts';
 import { changedParams, commandFor, nameOnCommandLine, replayCommandFor } from '../load/command-text.ts';
 import { quoted } from '../host/shell-quote.ts';
 import { writeAtomically } from '../host/files.ts';

@@ -10,7 +10,7 @@ import {
   type SearchSummary,
 } from '../../sim/index.ts';
 import { recordOf } from '../../sim/base/record-schema.ts';
-import { SEARCH_STRATEGIES } from '../../sim/search/strategy.ts';
+import { SEARCH_STRATEGIES } from '../../sim/search/strategies/strategy.ts';
 import { safeFileName } from '../html/file-names.ts';
 import { movedSource } from '../load/scenario-source.ts';
 import type { DeterminismReport } from './determinism-guard.ts';

@@ -6,7 +6,7 @@ import type { Code } from './code-digest.ts';
 import type { SearchSetting } from './search-task.ts';
 import type { Workers } from './workers.ts';
 import type { RequestSequence } from '../../sim/world/request-sequence.ts';
-import type { Coverage } from '../../sim/search/coverage.ts';
+import type { Coverage } from '../../sim/search/coverage/coverage.ts';
 
 export interface Shard {
   readonly number: number;

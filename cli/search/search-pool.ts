@@ -1,5 +1,5 @@
 /** A pool of local threads that implements `Workers`. */
-import type { ExperimentRequest } from '../../sim/search/experiment-log.ts';
+import type { ExperimentRequest } from '../../sim/search/results/experiment-log.ts';
 import type { FindingEntry } from '../../reports/index.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { startProgramsThread, startThread } from '../host/run-thread.ts';

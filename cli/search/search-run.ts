@@ -2,16 +2,16 @@
  * Coordinates one search across several workers.
  *
  * Schedules are sent out in batches, and their results are processed in schedule order. Failures are investigated
- * concurrently (sim/search/findings.ts). The result depends only on how many schedules ran, not on the number or the
+ * concurrently (sim/search/results/findings.ts). The result depends only on how many schedules ran, not on the number or the
  * speed of the workers. If the search stops early, batches that come after a gap are discarded.
  */
 import { topologyOf, type Finding, type SearchOutcome, type SearchSummary } from '../../sim/index.ts';
-import { Findings, type FailedSchedule, type Wanted } from '../../sim/search/findings.ts';
-import type { Investigated } from '../../sim/search/investigate.ts';
-import { withExperiments } from '../../sim/search/experiment-summary.ts';
-import { groupFindings } from '../../sim/search/summary.ts';
-import { MixedSearch } from '../../sim/search/mixed-search.ts';
-import { emptySummary, Tally } from '../../sim/search/tally.ts';
+import { Findings, type FailedSchedule, type Wanted } from '../../sim/search/results/findings.ts';
+import type { Investigated } from '../../sim/search/results/investigate.ts';
+import { withExperiments } from '../../sim/search/results/experiment-summary.ts';
+import { groupFindings } from '../../sim/search/results/summary.ts';
+import { MixedSearch } from '../../sim/search/strategies/mixed-search.ts';
+import { emptySummary, Tally } from '../../sim/search/results/tally.ts';
 import type { SearchProgressInfo } from '../../reports/index.ts';
 import { verifyProbes, type Checkpoint, type SearchState } from './checkpoint.ts';
 import { ExperimentRun, type ExperimentObserver } from './experiment-run.ts';

@@ -2,7 +2,7 @@
 import * as v from 'valibot';
 import { recordOf } from '../../sim/base/record-schema.ts';
 import { experimentSchema } from '../../sim/run/sequences-schema.ts';
-import { CALL_FAILURES, CALL_STATUSES } from '../../sim/search/call-coverage.ts';
+import { CALL_FAILURES, CALL_STATUSES } from '../../sim/search/coverage/call-coverage.ts';
 
 const WHOLE = 'an integer of at least 0';
 export const count = v.pipe(v.number(WHOLE), v.safeInteger(WHOLE), v.minValue(0, WHOLE));

@@ -9,8 +9,8 @@ import type {
   SearchStrategy,
 } from '../../sim/index.ts';
 import type { FirstRun } from '../compose/next-step.ts';
-import { proofName, type ExperimentOutcome, type ExperimentRequest } from '../../sim/search/experiment-log.ts';
-import type { Wanted } from '../../sim/search/findings.ts';
+import { proofName, type ExperimentOutcome, type ExperimentRequest } from '../../sim/search/results/experiment-log.ts';
+import type { Wanted } from '../../sim/search/results/findings.ts';
 import type { FindingEntry } from '../../reports/index.ts';
 import type { StrategyChoice } from '../args/order-options.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';

@@ -17,11 +17,11 @@ import {
 import { inOwnTurn } from '../../programs/node/realm/own-turn.ts';
 import { reachingTheHost } from '../../programs/node/realm/host-resources.ts';
 import { withSharedBaseline } from '../../sim/run/shared-baseline.ts';
-import { sharedRuns } from '../../sim/search/investigate.ts';
-import { MixedSearch } from '../../sim/search/mixed-search.ts';
-import type { PilotProgress } from '../../sim/search/reactive.ts';
-import { outcomeFrom } from '../../sim/search/search.ts';
-import { attempt, optionsOf, type Attempt } from '../../sim/search/trial.ts';
+import { sharedRuns } from '../../sim/search/results/investigate.ts';
+import { MixedSearch } from '../../sim/search/strategies/mixed-search.ts';
+import type { PilotProgress } from '../../sim/search/strategies/reactive.ts';
+import { outcomeFrom } from '../../sim/search/strategies/search.ts';
+import { attempt, optionsOf, type Attempt } from '../../sim/search/trials/trial.ts';
 import type { FindingEntry } from '../../reports/index.ts';
 import { messageOf } from '../host/error-location.ts';
 import { Exit } from '../host/exit-codes.ts';
@@ -50,7 +50,7 @@ import {
 import { runsPrograms } from './search-plan.ts';
 import type { Heartbeat } from '../host/watchdog.ts';
 import { withLocatedWarnings } from './route-warnings.ts';
-import { sequencesFor } from '../../sim/search/choose-sequences.ts';
+import { sequencesFor } from '../../sim/search/strategies/choose-sequences.ts';
 
 /** The settings and the heartbeat of the current task. */
 let setting: SearchSetting;

@@ -5,8 +5,8 @@
 import * as v from 'valibot';
 import { canonicalJson } from '../../sim/index.ts';
 import { recordOf } from '../../sim/base/record-schema.ts';
-import { joinedLogs, type ExperimentLog } from '../../sim/search/experiment-log.ts';
-import type { Examined, FailedSchedule } from '../../sim/search/findings.ts';
+import { joinedLogs, type ExperimentLog } from '../../sim/search/results/experiment-log.ts';
+import type { Examined, FailedSchedule } from '../../sim/search/results/findings.ts';
 import type { Uses } from '../load/uses.ts';
 import type { Code } from './code-digest.ts';
 import { code, count, experimentOutcome, finding, uses } from './search-schema.ts';

@@ -2,7 +2,7 @@
  * The interface of the workers that run a search: local threads (search-pool.ts) or a fleet of machines
  * (../fleet/fleet-workers.ts).
  */
-import type { ExperimentRequest } from '../../sim/search/experiment-log.ts';
+import type { ExperimentRequest } from '../../sim/search/results/experiment-log.ts';
 import type { Repeated } from './double-run.ts';
 import type {
   Experimented,

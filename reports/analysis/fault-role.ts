@@ -1,7 +1,7 @@
 /** Describes the role of a fault in a failure. */
 import { isActiveAtFailure, type Headline } from './headline.ts';
 import type { FaultOutcome } from '../../sim/run/result.ts';
-import type { NecessityRow } from '../../sim/search/necessity.ts';
+import type { NecessityRow } from '../../sim/search/shrinking/necessity.ts';
 
 export interface FaultRole {
   readonly inForce: boolean;

@@ -1,5 +1,5 @@
 /** The input of every reporter: the result of a run, or the error that prevented it. */
-import type { NecessityRow } from '../../sim/search/necessity.ts';
+import type { NecessityRow } from '../../sim/search/shrinking/necessity.ts';
 import type { Repro } from '../../sim/run/repro.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import type { RegressionText } from '../base/regression-block.ts';

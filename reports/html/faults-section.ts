@@ -2,7 +2,7 @@
 import { framedTable, numeric } from '../base/html-table.ts';
 import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
 import { faultRole, necessityTitle, roleTitle, withoutLabel } from '../analysis/fault-role.ts';
-import type { NecessityRow } from '../../sim/search/necessity.ts';
+import type { NecessityRow } from '../../sim/search/shrinking/necessity.ts';
 import { headline, type Headline } from '../analysis/headline.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';
 import { FAULT_HUES } from './page-data.ts';

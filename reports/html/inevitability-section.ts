@@ -1,6 +1,6 @@
 /** The report section that shows the probability of the failure when all randomness after a given time is resampled. */
 import { framedTable, numeric } from '../base/html-table.ts';
-import type { Inevitability } from '../../sim/search/inevitability.ts';
+import type { Inevitability } from '../../sim/search/results/inevitability.ts';
 import { html, type Markup } from '../base/markup.ts';
 import { counted, instant, roundedPercent } from '../base/quantity.ts';
 

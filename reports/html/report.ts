@@ -6,8 +6,8 @@
  * embedded data. If the simulator and the scenario are embedded, the report replays the run and compares the digests.
  */
 import type { RunResult } from '../../sim/run/result.ts';
-import type { Inevitability } from '../../sim/search/inevitability.ts';
-import type { NecessityRow } from '../../sim/search/necessity.ts';
+import type { Inevitability } from '../../sim/search/results/inevitability.ts';
+import type { NecessityRow } from '../../sim/search/shrinking/necessity.ts';
 import type { TraceOptions } from '../../sim/trace/trace.ts';
 import { chartsOf } from '../analysis/charts.ts';
 import { documentOf } from './document.ts';

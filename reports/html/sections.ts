@@ -3,7 +3,7 @@
  * browser after a replay.
  */
 import type { RunResult } from '../../sim/run/result.ts';
-import type { NecessityRow } from '../../sim/search/necessity.ts';
+import type { NecessityRow } from '../../sim/search/shrinking/necessity.ts';
 import { checksSection } from './checks-section.ts';
 import { environmentSection } from './environment-section.ts';
 import { faultsSection } from './faults-section.ts';

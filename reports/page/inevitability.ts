@@ -2,7 +2,7 @@
  * The inevitability pane. It resamples the run from several times before the failure, and charts how often it still
  * fails.
  */
-import type { Inevitability, InevitabilityPoint } from '../../sim/search/inevitability.ts';
+import type { Inevitability, InevitabilityPoint } from '../../sim/search/results/inevitability.ts';
 import type { Plan } from '../analysis/plan.ts';
 import { instant } from '../base/quantity.ts';
 import type { PageData } from '../html/page-data.ts';

@@ -1,7 +1,7 @@
 /** Replays the recorded run in the browser, reports whether the digest matches, and then enables what-if editing. */
 import type { Repro } from '../../sim/run/repro.ts';
-import type { Inevitability } from '../../sim/search/inevitability.ts';
-import type { NecessityRow } from '../../sim/search/necessity.ts';
+import type { Inevitability } from '../../sim/search/results/inevitability.ts';
+import type { NecessityRow } from '../../sim/search/shrinking/necessity.ts';
 import type { TraceOptions } from '../../sim/trace/trace.ts';
 import type { PageData } from '../html/page-data.ts';
 import type { Sections } from '../html/sections.ts';

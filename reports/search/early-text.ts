@@ -1,5 +1,5 @@
 /** Formats the notices that a search prints while it runs. A bar in the margin sets them apart from its final report. */
-import type { Finding } from '../../sim/search/summary.ts';
+import type { Finding } from '../../sim/search/results/summary.ts';
 import { brief } from '../analysis/headline.ts';
 import { printable } from '../base/markup.ts';
 import { counted } from '../base/quantity.ts';

@@ -1,6 +1,6 @@
 /** Formats the experiments of a search. The terminal, Markdown, JUnit and HTML reports share these texts. */
 import { groupBy } from '../../sim/base/collections.ts';
-import type { SearchSummary } from '../../sim/search/summary.ts';
+import type { SearchSummary } from '../../sim/search/results/summary.ts';
 import type { Oracle } from '../../sim/world/experiment.ts';
 import { counted } from '../base/quantity.ts';
 import { ignoreSetting } from '../evidence/proof-outcome.ts';

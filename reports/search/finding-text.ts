@@ -1,9 +1,9 @@
 /** Formats the parts of a finding. The terminal, Markdown and HTML reports share them. */
 import { withoutLabel } from '../analysis/fault-role.ts';
-import type { Divergence } from '../../sim/search/determinism.ts';
-import type { NecessityRow } from '../../sim/search/necessity.ts';
-import type { Finding, SearchSummary } from '../../sim/search/summary.ts';
-import type { UndecidedReason } from '../../sim/search/undecided-reasons.ts';
+import type { Divergence } from '../../sim/search/trials/determinism.ts';
+import type { NecessityRow } from '../../sim/search/shrinking/necessity.ts';
+import type { Finding, SearchSummary } from '../../sim/search/results/summary.ts';
+import type { UndecidedReason } from '../../sim/search/coverage/undecided-reasons.ts';
 import type { SearchEntry } from './search-entry.ts';
 import { counted, exactTime, instant, length } from '../base/quantity.ts';
 import { withWritesReached } from '../analysis/writes-reached.ts';

@@ -1,5 +1,5 @@
 /** Describes the random draws that an exploration of event orders did not explore. */
-import type { OrderSummary } from '../../sim/search/explore-orders.ts';
+import type { OrderSummary } from '../../sim/search/orders/explore-orders.ts';
 import { grouped } from '../base/quantity.ts';
 import { truncatedList } from './text-rows.ts';
 

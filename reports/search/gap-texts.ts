@@ -1,7 +1,7 @@
 /** Formats the coverage gaps of a search: the kinds of fault that never affected a component. */
 import { groupBy } from '../../sim/base/collections.ts';
-import type { UnexercisedCell } from '../../sim/search/coverage.ts';
-import type { SearchSummary } from '../../sim/search/summary.ts';
+import type { UnexercisedCell } from '../../sim/search/coverage/coverage.ts';
+import type { SearchSummary } from '../../sim/search/results/summary.ts';
 import { counted } from '../base/quantity.ts';
 import { faultNoun, targetText } from './finding-text.ts';
 

@@ -1,5 +1,5 @@
 /** Renders the inevitability curve of a finding as static SVG and as a table. */
-import type { Inevitability } from '../../sim/search/inevitability.ts';
+import type { Inevitability } from '../../sim/search/results/inevitability.ts';
 import { html, type Markup } from '../base/markup.ts';
 import { noReturnText, POINT_HEADS, pointCells, spanText } from './inevitability-text.ts';
 import { table } from '../base/html-table.ts';

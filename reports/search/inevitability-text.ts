@@ -1,5 +1,5 @@
 /** Describes when a failure became inevitable, as text and as a sparkline. */
-import type { Inevitability, InevitabilityPoint } from '../../sim/search/inevitability.ts';
+import type { Inevitability, InevitabilityPoint } from '../../sim/search/results/inevitability.ts';
 import { instant, roundedPercent } from '../base/quantity.ts';
 
 const BARS = ['▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'] as const;

@@ -1,6 +1,6 @@
 /** Formats the parts of an exploration of event orders. The terminal, Markdown and HTML reports share them. */
-import type { OrderFinding } from '../../sim/search/order-finding.ts';
-import type { OrderSummary } from '../../sim/search/explore-orders.ts';
+import type { OrderFinding } from '../../sim/search/orders/order-finding.ts';
+import type { OrderSummary } from '../../sim/search/orders/explore-orders.ts';
 import { counted, grouped, instant, length } from '../base/quantity.ts';
 import { fixedDrawsText } from './fixed-draws.ts';
 import type { OrderReport } from './order-entry.ts';

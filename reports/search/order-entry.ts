@@ -1,5 +1,5 @@
-import type { OrderFinding } from '../../sim/search/order-finding.ts';
-import type { OrderSummary } from '../../sim/search/explore-orders.ts';
+import type { OrderFinding } from '../../sim/search/orders/order-finding.ts';
+import type { OrderSummary } from '../../sim/search/orders/explore-orders.ts';
 
 /** The result of an exploration of event orders. */
 export interface OrderReport extends OrderSummary {

@@ -1,5 +1,5 @@
 /** The lines in which the terminal, Markdown and HTML reports of a search list the faults that the scenario excludes. */
-import type { SearchSummary } from '../../sim/search/summary.ts';
+import type { SearchSummary } from '../../sim/search/results/summary.ts';
 
 export const RESTRICTIONS_TITLE = 'Excluded by the scenario';
 

@@ -1,5 +1,5 @@
-import type { Divergence } from '../../sim/search/determinism.ts';
-import type { Finding, SearchSummary } from '../../sim/search/summary.ts';
+import type { Divergence } from '../../sim/search/trials/determinism.ts';
+import type { Finding, SearchSummary } from '../../sim/search/results/summary.ts';
 
 /** A fault search to report. */
 export interface SearchEntry {

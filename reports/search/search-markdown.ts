@@ -3,7 +3,7 @@ import { dockerTexts } from '../analysis/docker-terms.ts';
 import { experimentCounts, experimentWarningTexts, UNTESTED_TITLE, untestedTexts } from './experiment-texts.ts';
 import { gapTexts } from './gap-texts.ts';
 import { withoutLabel } from '../analysis/fault-role.ts';
-import type { Finding } from '../../sim/search/summary.ts';
+import type { Finding } from '../../sim/search/results/summary.ts';
 import { withTiming } from '../analysis/fault-window.ts';
 import { regressionMarkdown } from '../base/regression-block.ts';
 import { CALL_HEADS, callRows, callTotalsText, uncoveredCalls } from './call-texts.ts';

@@ -2,19 +2,19 @@
 export {
   /** @deprecated Use `livenessStart`. */
   livenessStart as owedSince,
-} from './liveness-start.ts';
+} from './trials/liveness-start.ts';
 export {
   /** @deprecated Use `evenlySpacedInstants`. */
   evenlySpacedInstants as evenly,
-} from './inevitability.ts';
+} from './results/inevitability.ts';
 export type {
   /** @deprecated Use `StrategyState`. */
   StrategyState as Course,
-} from './order-strategy.ts';
+} from './orders/order-strategy.ts';
 export type {
   /** @deprecated Use `FaultReach`. */
   FaultReach as Reach,
-} from './coverage.ts';
+} from './coverage/coverage.ts';
 export {
   /** @deprecated Use `replayOrder`. */
   replayOrder as following,

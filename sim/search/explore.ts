@@ -1,11 +1,17 @@
 /** A complete fault search: runs fault schedules, shrinks and groups the failures, and summarises the results. */
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import type { Scenario } from '../run/scenario.ts';
-import { Findings } from './findings.ts';
-import { investigate } from './investigate.ts';
-import { SEARCH_OPTIONS, SearchSpace, searchSchedules, type SearchOptions, type SearchOutcome } from './search.ts';
-import type { Finding, SearchSummary } from './summary.ts';
-import { emptySummary, Tally } from './tally.ts';
+import { Findings } from './results/findings.ts';
+import { investigate } from './results/investigate.ts';
+import {
+  SEARCH_OPTIONS,
+  SearchSpace,
+  searchSchedules,
+  type SearchOptions,
+  type SearchOutcome,
+} from './strategies/search.ts';
+import type { Finding, SearchSummary } from './results/summary.ts';
+import { emptySummary, Tally } from './results/tally.ts';
 
 /** The options of `explore`. */
 export interface ExploreOptions extends SearchOptions {

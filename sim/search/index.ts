@@ -12,10 +12,10 @@ export {
   type Coverage,
   type FaultReach,
   type UnexercisedCell,
-} from './coverage.ts';
-export type { CallCoverage, CallFailure, CallResult } from './call-coverage.ts';
-export type { UndecidedReason } from './undecided-reasons.ts';
-export { checkDeterminism, firstDivergence, type Divergence, type EventText } from './determinism.ts';
+} from './coverage/coverage.ts';
+export type { CallCoverage, CallFailure, CallResult } from './coverage/call-coverage.ts';
+export type { UndecidedReason } from './coverage/undecided-reasons.ts';
+export { checkDeterminism, firstDivergence, type Divergence, type EventText } from './trials/determinism.ts';
 export { explore, type ExploreOptions, type SearchEvent } from './explore.ts';
 export {
   evenlySpacedInstants,
@@ -23,27 +23,27 @@ export {
   type Inevitability,
   type InevitabilityOptions,
   type InevitabilityPoint,
-} from './inevitability.ts';
-export { investigate, type InvestigateOptions, type Investigated } from './investigate.ts';
-export { minimise, type Minimised, type MinimiseOptions } from './minimise.ts';
-export { livenessStart } from './liveness-start.ts';
-export { necessity, type NecessityOptions, type NecessityRow } from './necessity.ts';
-export { exhaustive, type ExhaustiveOptions } from './exhaustive-orders.ts';
+} from './results/inevitability.ts';
+export { investigate, type InvestigateOptions, type Investigated } from './results/investigate.ts';
+export { minimise, type Minimised, type MinimiseOptions } from './shrinking/minimise.ts';
+export { livenessStart } from './trials/liveness-start.ts';
+export { necessity, type NecessityOptions, type NecessityRow } from './shrinking/necessity.ts';
+export { exhaustive, type ExhaustiveOptions } from './orders/exhaustive-orders.ts';
 export {
   exploreOrders,
   searchOrders,
   type ExploreOrdersOptions,
   type OrderOutcome,
   type OrderSummary,
-} from './explore-orders.ts';
-export type { OrderFinding } from './order-finding.ts';
-export { pct, pctBound, type PctOptions } from './pct.ts';
-export { randomOrder, type RandomOrderOptions } from './random-order.ts';
-export type { Chooser, StrategyState, Explored, Strategy } from './order-strategy.ts';
-export { searchSchedules, SearchSpace, type SearchOptions, type SearchOutcome } from './search.ts';
-export type { SearchStrategy } from './strategy.ts';
-export type { RegressionTest } from './regression.ts';
-export type { SearchRestrictions } from './restrictions.ts';
+} from './orders/explore-orders.ts';
+export type { OrderFinding } from './orders/order-finding.ts';
+export { pct, pctBound, type PctOptions } from './orders/pct.ts';
+export { randomOrder, type RandomOrderOptions } from './orders/random-order.ts';
+export type { Chooser, StrategyState, Explored, Strategy } from './orders/order-strategy.ts';
+export { searchSchedules, SearchSpace, type SearchOptions, type SearchOutcome } from './strategies/search.ts';
+export type { SearchStrategy } from './strategies/strategy.ts';
+export type { RegressionTest } from './shrinking/regression.ts';
+export type { SearchRestrictions } from './strategies/restrictions.ts';
 export {
   mergeSummaries,
   SEARCH_SCHEMA_VERSION,
@@ -52,10 +52,10 @@ export {
   type Finding,
   type SearchSummary,
   type Trigger,
-} from './summary.ts';
+} from './results/summary.ts';
 export type { Aftermath } from '../run/aftermath.ts';
-export { ENDS_WITHOUT_ERROR, type ErrorText, type Trial } from './trial.ts';
-export { wilson, type Proportion } from './wilson.ts';
+export { ENDS_WITHOUT_ERROR, type ErrorText, type Trial } from './trials/trial.ts';
+export { wilson, type Proportion } from './results/wilson.ts';
 export {
   replayOrder,
   orderRules,

@@ -23,8 +23,8 @@ import { RandomStream } from '../random/stream.ts';
 import { pilotRun } from '../run/pilot.ts';
 import type { Scenario } from '../run/scenario.ts';
 import type { NemesisOf } from '../run/topology-of.ts';
-import { endOf } from '../search/anchors.ts';
-import { StepNames } from '../search/step-names.ts';
+import { endOf } from '../search/shrinking/anchors.ts';
+import { StepNames } from '../search/shrinking/step-names.ts';
 import type { Node } from '../world/node.ts';
 import type { NodeStep } from '../world/steps.ts';
 

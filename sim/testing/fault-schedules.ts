@@ -8,7 +8,7 @@ import { knownTargets } from '../faults/core/targets.ts';
 import { parseSchedule, scheduleJson, type FaultSchedule } from '../faults/core/schedule.ts';
 import type { Scenario } from '../run/scenario.ts';
 import { nemesisOf, type NemesisOf } from '../run/topology-of.ts';
-import { reactiveTurns } from '../search/mixed-search.ts';
+import { reactiveTurns } from '../search/strategies/mixed-search.ts';
 import { aimedSchedule, type AimedSchedule } from './aimed-schedule.ts';
 import type { Arbitrary } from './arbitrary.ts';
 import { fewerFaults, milder } from './shrink-schedule.ts';

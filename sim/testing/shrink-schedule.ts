@@ -11,7 +11,7 @@ import type { FaultStep } from '../faults/kinds/step.ts';
 import { allowsKinds } from '../faults/nemesis/limits.ts';
 import { TAKES_DOWN } from '../faults/nemesis/targeted-arena.ts';
 import type { NemesisOf } from '../run/topology-of.ts';
-import { weakerThan } from '../search/weaken.ts';
+import { weakerThan } from '../search/shrinking/weaken.ts';
 
 /** Yields the empty list, each half, and then the list without each single item. */
 export function* fewer<T>(planned: readonly T[]): Generator<readonly T[]> {

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { mergeFindings } from '../../cli/search/merge-findings.ts';
 import { FailureLog, joinedRecords, type ShardRecord } from '../../cli/search/shard-record.ts';
 import type { Finding } from '../../sim/index.ts';
-import { Findings, type Examined, type FailedSchedule, type Wanted } from '../../sim/search/findings.ts';
+import { Findings, type Examined, type FailedSchedule, type Wanted } from '../../sim/search/results/findings.ts';
 
 const CAUSES = ['crash@store', 'pause@store', 'partition@client+store', 'slow@client'];
 

@@ -9,8 +9,8 @@ import { runCommand } from '../../cli/search/result-files.ts';
 import { mergeSearchFiles, parseSearchFile, type SearchFile } from '../../cli/search/search-file.ts';
 import { Heartbeat } from '../../cli/host/watchdog.ts';
 import { canonicalJson, defineScenario, holds, profileNamed, SearchSpace, textDigest } from '../../sim/index.ts';
-import { MixedSearch } from '../../sim/search/mixed-search.ts';
-import { emptySummary } from '../../sim/search/tally.ts';
+import { MixedSearch } from '../../sim/search/strategies/mixed-search.ts';
+import { emptySummary } from '../../sim/search/results/tally.ts';
 import { attempt } from '../support/attempt-command.ts';
 
 const BIN = resolve('dist/cli/orrery.js');

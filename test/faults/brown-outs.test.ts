@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { brownOut, defineActor, defineScenario, holds, nemesisOf, profileNamed, run } from '../../sim/index.ts';
-import { weakerThan } from '../../sim/search/weaken.ts';
+import { weakerThan } from '../../sim/search/shrinking/weaken.ts';
 
 function scenarioOf(options, seen = { writes: 0, errors: 0, sampled: [] }) {
   const store = defineActor({

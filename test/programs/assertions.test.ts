@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { always, sometimes, unreachable } from '../../programs/assert/index.ts';
 import { crash, violates } from '../../sim/index.ts';
 import { compareExpectation } from '../../sim/run/expectation-outcome.ts';
-import { coverageOf, mergeCoverage, neverFired } from '../../sim/search/coverage.ts';
+import { coverageOf, mergeCoverage, neverFired } from '../../sim/search/coverage/coverage.ts';
 import { temporaryProjects } from './project.ts';
 import { simulate } from './simulate.ts';
 

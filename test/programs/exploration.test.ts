@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { isEdited, parseSequenceFile, sequenceFileText } from '../../cli/search/sequence-file.ts';
 import { valueLike } from '../../programs/clients/exploration/fresh-values.ts';
 import { KeyedRandom } from '../../sim/index.ts';
-import { sequencesFor } from '../../sim/search/choose-sequences.ts';
+import { sequencesFor } from '../../sim/search/strategies/choose-sequences.ts';
 import { simulate } from './simulate.ts';
 
 const run = (setup, options) =>

@@ -6,7 +6,7 @@ import { effectOf } from '../../programs/clients/sessions/step-resources.ts';
 import { capture, fill } from '../../programs/clients/sessions/template.ts';
 import { urlOn } from '../../programs/clients/sessions/transport.ts';
 import { httpLoad } from '../../programs/index.ts';
-import { mergeSessions } from '../../sim/search/session-coverage.ts';
+import { mergeSessions } from '../../sim/search/coverage/session-coverage.ts';
 
 const url = new URL('http://api:3000/auth/login');
 const message = (html) => ({ to: ['user1abcd@example.com'], subject: '', text: '', html });

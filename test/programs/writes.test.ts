@@ -4,7 +4,7 @@ import { outcomeDetail } from '../../reports/analysis/outcome.ts';
 import { verdictHeader } from '../../reports/html/verdict-header.ts';
 import { endStep } from '../../reports/steps/symptom-steps.ts';
 import { pause } from '../../sim/index.ts';
-import { mergeSessions } from '../../sim/search/session-coverage.ts';
+import { mergeSessions } from '../../sim/search/coverage/session-coverage.ts';
 import { simulate } from './simulate.ts';
 
 const run = (setup, options) => simulate('test/programs/writes', `setups.ts#${setup}`, { duration: '2s', ...options });

@@ -4,7 +4,7 @@ import { kvStore } from '../../models/index.ts';
 import { serviceNames } from '../../reports/exports/spans/service-names.ts';
 import { mapOf, summariseRun } from '../../reports/index.ts';
 import { ConfigError, crash, defineScenario, holds, run, schedule, topologyOf } from '../../sim/index.ts';
-import { componentCauses } from '../../sim/search/signature.ts';
+import { componentCauses } from '../../sim/search/trials/signature.ts';
 import { runDesign } from '../support/run-design.ts';
 
 const SHOP = `duration: 3s

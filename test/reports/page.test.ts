@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { gzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { htmlReport, markdownReport, stepsOf, suiteIndex } from '../../reports/index.ts';
-import type { NecessityRow } from '../../sim/search/necessity.ts';
+import type { NecessityRow } from '../../sim/search/shrinking/necessity.ts';
 import { pageAssets } from '../support/page-assets.ts';
 import { base64 } from '../../reports/base/base64.ts';
 import { escapeMarkup } from '../../reports/base/markup.ts';

@@ -1,7 +1,7 @@
 /** Correct designs that end a run with a backlog hold, and report the backlog as pending. */
 import { expect, test } from '@jest/globals';
 import { bandwidth, nemesisOf, pause, run, s, trafficSpike, type Fault, type Scenario } from '../../sim/index.ts';
-import { restrictionsOf } from '../../sim/search/restrictions.ts';
+import { restrictionsOf } from '../../sim/search/strategies/restrictions.ts';
 import { bundledScenarios } from '../../scenarios/index.ts';
 
 const named = (name: string): Scenario => bundledScenarios.find((one) => one.name === name) as Scenario;

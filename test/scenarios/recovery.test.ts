@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import { nemesisOf, parseSchedule, run, s, type RunResult, type Scenario } from '../../sim/index.ts';
 import { GOODPUT_RECOVERS } from '../../sim/check/goodput.ts';
 import { RandomStream } from '../../sim/random/stream.ts';
-import { freezeOutsideCore } from '../../sim/search/quorum-core.ts';
+import { freezeOutsideCore } from '../../sim/search/strategies/quorum-core.ts';
 import { bundledScenarios } from '../../scenarios/index.ts';
 
 const named = (name: string): Scenario => bundledScenarios.find((one) => one.name === name) as Scenario;

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { parseSchedule, s } from '../../sim/index.ts';
-import { runSeedOf } from '../../sim/search/strategy.ts';
+import { runSeedOf } from '../../sim/search/strategies/strategy.ts';
 import { simulate } from '../programs/simulate.ts';
 
 async function drill(index, { limits = {}, profile = 'mixed', roles = ['echo', 'call'] } = {}) {

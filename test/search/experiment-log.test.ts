@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { joinedLogs, ownsBatch, wantedRuns } from '../../sim/search/experiment-log.ts';
-import { resultsOf } from '../../sim/search/experiment-summary.ts';
+import { joinedLogs, ownsBatch, wantedRuns } from '../../sim/search/results/experiment-log.ts';
+import { resultsOf } from '../../sim/search/results/experiment-summary.ts';
 import '../support/property-seed.ts';
 
 const EMPTY = { batches: [], warningsOnly: [], executions: 0, tested: [], untested: [], suspects: [] };

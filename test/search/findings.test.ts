@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Finding, Investigated, SearchOutcome } from '../../sim/index.ts';
-import { Findings } from '../../sim/search/findings.ts';
+import { Findings } from '../../sim/search/results/findings.ts';
 
 describe('the failures of a search', () => {
   const crash = [{ id: 'F1', kind: 'crash', node: 'n1', at: '1s', for: '1s' }];

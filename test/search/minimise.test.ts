@@ -39,8 +39,8 @@ import {
   type Scenario,
   type Trial,
 } from '../../sim/index.ts';
-import { TrialRuns } from '../../sim/search/trial-runs.ts';
-import { removeUnnecessaryFaults } from '../../sim/search/unnecessary-faults.ts';
+import { TrialRuns } from '../../sim/search/trials/trial-runs.ts';
+import { removeUnnecessaryFaults } from '../../sim/search/shrinking/unnecessary-faults.ts';
 import { ALONE, BOTH_DOWN, pair, unlucky } from './toy-designs.ts';
 
 const trialOf = (faults: readonly Fault[], params: Trial['params'] = { nodes: 6 }): Trial => ({

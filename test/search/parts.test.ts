@@ -6,13 +6,13 @@ import { crash, isolate, partition, pause } from '../../sim/faults/constructors/
 import { healedAt, parseSchedule, schedule, scheduleJson } from '../../sim/faults/core/schedule.ts';
 import { knownTargets } from '../../sim/faults/core/targets.ts';
 import { RandomStream } from '../../sim/random/stream.ts';
-import { smallestAccepted } from '../../sim/search/bisect.ts';
-import { ddmin } from '../../sim/search/ddmin.ts';
-import { pruned } from '../../sim/search/minimise-world.ts';
-import { coverOf, freezeOutsideCore } from '../../sim/search/quorum-core.ts';
-import { causesOf } from '../../sim/search/signature.ts';
-import { weakerThan } from '../../sim/search/weaken.ts';
-import { wilson } from '../../sim/search/wilson.ts';
+import { smallestAccepted } from '../../sim/search/shrinking/bisect.ts';
+import { ddmin } from '../../sim/search/shrinking/ddmin.ts';
+import { pruned } from '../../sim/search/shrinking/minimise-world.ts';
+import { coverOf, freezeOutsideCore } from '../../sim/search/strategies/quorum-core.ts';
+import { causesOf } from '../../sim/search/trials/signature.ts';
+import { weakerThan } from '../../sim/search/shrinking/weaken.ts';
+import { wilson } from '../../sim/search/results/wilson.ts';
 import { anyFault } from '../faults/arbitraries.ts';
 
 const NODES = ['a', 'b', 'c'];

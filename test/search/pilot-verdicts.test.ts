@@ -17,9 +17,9 @@ import {
 } from '../../sim/index.ts';
 import { readParams } from '../../sim/run/params.ts';
 import { evaluatedPilotRun } from '../../sim/run/pilot-verdicts.ts';
-import { reactorOf } from '../../sim/search/reactive.ts';
-import { outcomeFrom } from '../../sim/search/search.ts';
-import { attempt } from '../../sim/search/trial.ts';
+import { reactorOf } from '../../sim/search/strategies/reactive.ts';
+import { outcomeFrom } from '../../sim/search/strategies/search.ts';
+import { attempt } from '../../sim/search/trials/trial.ts';
 
 const ticker = defineActor({
   role: 'server',

@@ -4,7 +4,7 @@ import { parseSearchFile } from '../../cli/search/search-file.ts';
 import { searchMarkdown, searchPage, searchText } from '../../reports/index.ts';
 import { restrictionTexts } from '../../reports/search/restriction-texts.ts';
 import { defineScenario, holds, profileNamed, s, type NemesisLimits, type SearchSummary } from '../../sim/index.ts';
-import { emptySummary } from '../../sim/search/tally.ts';
+import { emptySummary } from '../../sim/search/results/tally.ts';
 
 const ROLES = { web1: 'web', web2: 'web', db: 'store', ann: 'client' };
 

@@ -14,11 +14,11 @@ import {
   schedule,
   SearchSpace,
 } from '../../sim/index.ts';
-import { Findings } from '../../sim/search/findings.ts';
-import { outcomeFrom } from '../../sim/search/search.ts';
-import { groupFindings } from '../../sim/search/summary.ts';
-import { emptySummary } from '../../sim/search/tally.ts';
-import { attempt } from '../../sim/search/trial.ts';
+import { Findings } from '../../sim/search/results/findings.ts';
+import { outcomeFrom } from '../../sim/search/strategies/search.ts';
+import { groupFindings } from '../../sim/search/results/summary.ts';
+import { emptySummary } from '../../sim/search/results/tally.ts';
+import { attempt } from '../../sim/search/trials/trial.ts';
 import { parse } from 'valibot';
 import { designOf } from '../design/run-design.ts';
 

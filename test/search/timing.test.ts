@@ -9,7 +9,7 @@ import { rowText } from '../../reports/analysis/row-text.ts';
 import { readerOf } from '../../reports/analysis/trace-reader.ts';
 import walAckBeforeFsync from '../../scenarios/wal.ts';
 import * as orrery from '../../sim/index.ts';
-import { FaultBounds } from '../../sim/search/fault-bounds.ts';
+import { FaultBounds } from '../../sim/search/shrinking/fault-bounds.ts';
 
 const { crash, investigate, parseSchedule, pause, profileNamed, run, schedule, SearchSpace } = orrery;
 

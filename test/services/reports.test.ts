@@ -15,8 +15,8 @@ import {
   SIMULATION_GAP,
 } from '../../sim/index.ts';
 import { explore, minimise } from '../../sim/search/index.ts';
-import { mergeReasons } from '../../sim/search/undecided-reasons.ts';
-import { violationKind } from '../../sim/search/violation-kind.ts';
+import { mergeReasons } from '../../sim/search/coverage/undecided-reasons.ts';
+import { violationKind } from '../../sim/search/trials/violation-kind.ts';
 import { simulate } from '../programs/simulate.ts';
 
 const ledger = (name, options) => simulate('test/services/reports', `ledger.ts#${name}`, options);

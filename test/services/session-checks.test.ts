@@ -3,11 +3,11 @@ import { readFileSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { locatedWarnings } from '../../reports/evidence/sources.ts';
-import { signatureOf } from '../../sim/search/signature.ts';
-import { violationKind } from '../../sim/search/violation-kind.ts';
+import { signatureOf } from '../../sim/search/trials/signature.ts';
+import { violationKind } from '../../sim/search/trials/violation-kind.ts';
 import { temporaryProjects } from '../programs/project.ts';
 import { simulate } from '../programs/simulate.ts';
-import { mergeCoverage, NO_COVERAGE } from '../../sim/search/coverage.ts';
+import { mergeCoverage, NO_COVERAGE } from '../../sim/search/coverage/coverage.ts';
 
 const FOLDER = resolve('test/services/session-checks');
 const LINES = readFileSync(join(FOLDER, 'app.cjs'), 'utf8').split('\n');

@@ -4,8 +4,8 @@
  */
 import type { Step } from '../../../sim/run/report-step.ts';
 import type { Status } from '../../../sim/check/core/verdict.ts';
-import type { InevitabilityPoint } from '../../../sim/search/inevitability.ts';
-import type { NecessityRow } from '../../../sim/search/necessity.ts';
+import type { InevitabilityPoint } from '../../../sim/search/results/inevitability.ts';
+import type { NecessityRow } from '../../../sim/search/shrinking/necessity.ts';
 import type { TraceOptions } from '../../../sim/trace/trace.ts';
 import type { Repro } from '../../../sim/run/repro.ts';
 import type { RunDifference } from '../../analysis/first-difference.ts';

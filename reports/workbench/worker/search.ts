@@ -11,9 +11,9 @@ import {
   type RunResult,
   type Scenario,
 } from '../../../sim/index.ts';
-import { minimiseFaultsOnly } from '../../../sim/search/minimise.ts';
-import { SearchSpace } from '../../../sim/search/search.ts';
-import { failuresOf, optionsOf } from '../../../sim/search/trial.ts';
+import { minimiseFaultsOnly } from '../../../sim/search/shrinking/minimise.ts';
+import { SearchSpace } from '../../../sim/search/strategies/search.ts';
+import { failuresOf, optionsOf } from '../../../sim/search/trials/trial.ts';
 import { componentsOf, controlNodes } from '../../base/components.ts';
 import { withUnits } from '../../base/quantity.ts';
 import { unusedNodes } from '../../map/map-nodes.ts';

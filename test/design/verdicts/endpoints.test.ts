@@ -17,7 +17,7 @@ import {
   schedule,
   topologyOf,
 } from '../../../sim/index.ts';
-import { singlePointOf } from '../../../sim/search/single-point.ts';
+import { singlePointOf } from '../../../sim/search/results/single-point.ts';
 import { runDesign, scenarioFrom, statuses, verdictOf } from './run-design.ts';
 
 const shop = ({ rate = 60, pay = 5, call = '{}', bank = 1, faults = '', checks = 'recovery within 2s' } = {}) => `

@@ -1,0 +1,154 @@
+/**
+ * Search coverage: the situations that a search has and has not exercised.
+ *
+ * It consists of plain counts, so shards can be merged in any order and grouping. It counts faults by kind, role and
+ * phase, `sometimes` checks that held, faults without effect, and operations completed under each mix of faults.
+ */
+import { byName } from '../../base/by-name.ts';
+import { parseSchedule } from '../../faults/core/schedule.ts';
+import { FAULT_FAMILIES, type FaultFamily } from '../../faults/nemesis/family.ts';
+import type { RunResult } from '../../run/result.ts';
+import { mergeCalls, type CallCoverage } from './call-coverage.ts';
+import { familyOf } from '../trials/families.ts';
+import { mapMerged, type Counts } from './merge.ts';
+import type { SessionSummary } from '../../run/session-summary.ts';
+import { mergeSessions } from './session-coverage.ts';
+import { mergeReasons, type UndecidedReason } from './undecided-reasons.ts';
+import { mergeRouteWarnings, type SearchedWarning } from './route-warnings.ts';
+
+/** The number of faults planned for a role in a phase, and the number of those that had an effect. */
+export type Cell = Counts<'planned' | 'felt'>;
+
+/** Counts of the situations that the runs of a search exercised. */
+export interface Coverage {
+  readonly schedules: number;
+  /** The total virtual time of all runs, in µs. */
+  readonly virtualTime: number;
+  /** Fault counts by fault kind, target role, and the target's phase when the fault started or ended. */
+  readonly cells: Readonly<Record<string, Readonly<Record<string, Readonly<Record<string, Cell>>>>>>;
+  /** For each role and phase, the number of runs in which it was observed. */
+  readonly phases: Readonly<Record<string, Readonly<Record<string, number>>>>;
+  /** For each `sometimes` check, the number of runs and the number in which it held. */
+  readonly sometimes: Readonly<Record<string, Counts<'runs' | 'held'>>>;
+  /** For each check, the number of runs in which it had nothing to evaluate. */
+  readonly unjudged: Readonly<Record<string, number>>;
+  /** The reasons why runs were undecided or not evaluated. Absent if there are none. */
+  readonly reasons?: readonly UndecidedReason[];
+  /** The calls of a systematic search, and the ways in which it has failed them. Absent for other strategies. */
+  readonly calls?: readonly CallCoverage[];
+  /** The operations that each load generator with sessions reached. */
+  readonly sessions?: readonly SessionSummary[];
+  /** The problems of routes that fail no run, such as server errors without a fault. */
+  readonly routeWarnings?: readonly SearchedWarning[];
+  /** For each fault kind, the number of faults planned and the number that had no effect. */
+  readonly faults: Readonly<Record<string, Counts<'planned' | 'ineffective'>>>;
+  /**
+   * For each mix of fault families (`crash+partition`, `none`), the number of runs, started operations and successful
+   * operations.
+   */
+  readonly mixes: Readonly<Record<string, Counts<'runs' | 'begun' | 'ok'>>>;
+}
+
+/** The coverage of zero runs. */
+export const NO_COVERAGE: Coverage = {
+  schedules: 0,
+  virtualTime: 0,
+  cells: {},
+  phases: {},
+  sometimes: {},
+  unjudged: {},
+  faults: {},
+  mixes: {},
+};
+
+/** Adds two coverages. The operation is associative and commutative, and NO_COVERAGE is its identity. */
+export function mergeCoverage(a: Coverage, b: Coverage): Coverage {
+  const { reasons: first = [], calls: callsOfA, sessions: ofA = [], routeWarnings: inA = [], ...countsOfA } = a;
+  const { reasons: second = [], calls: callsOfB, sessions: ofB = [], routeWarnings: inB = [], ...countsOfB } = b;
+  return {
+    ...mapMerged(countsOfA, countsOfB),
+    ...(first.length + second.length > 0 && { reasons: mergeReasons([...first, ...second]) }),
+    ...(ofA.length + ofB.length > 0 && { sessions: mergeSessions([...ofA, ...ofB]) }),
+    ...(inA.length + inB.length > 0 && { routeWarnings: mergeRouteWarnings([...inA, ...inB]) }),
+    ...((callsOfA ?? callsOfB) && { calls: mergeCalls([...(callsOfA ?? []), ...(callsOfB ?? [])]) }),
+  };
+}
+
+/** Returns the coverage of one run. `unjudged` names the checks that had nothing to evaluate. */
+export function coverageOf(result: RunResult, unevaluated: readonly string[] = []): Coverage {
+  const planned = parseSchedule(result.schedule);
+  const cells = byName<Record<string, Record<string, Cell>>>();
+  const faults = byName<Counts<'planned' | 'ineffective'>>();
+  for (const { id, effects, struck = [] } of result.faults) {
+    const kind = planned.find((fault) => fault.id === id)?.kind ?? id;
+    const { planned: before, ineffective } = faults[kind] ?? { planned: 0, ineffective: 0 };
+    faults[kind] = { planned: before + 1, ineffective: ineffective + (effects === 0 ? 1 : 0) };
+    for (const { role, phase } of struck) {
+      const phases = ((cells[kind] ??= byName())[role] ??= byName());
+      const cell = phases[phase] ?? { planned: 0, felt: 0 };
+      phases[phase] = { planned: cell.planned + 1, felt: cell.felt + (effects === 0 ? 0 : 1) };
+    }
+  }
+  const phases = byName<Record<string, number>>();
+  for (const { role, phase } of result.phases ?? []) (phases[role] ??= byName())[phase] = 1;
+  const sometimes = byName<Counts<'runs' | 'held'>>();
+  for (const { check, kind, status } of result.verdicts) {
+    if (kind === 'sometimes') sometimes[check] = { runs: 1, held: status === 'held' ? 1 : 0 };
+  }
+  for (const { check, unmet } of result.notApplicable ?? []) if (unmet) sometimes[check] = { runs: 1, held: 0 };
+  const families = new Set(planned.map(familyOf));
+  const mix = FAULT_FAMILIES.filter((family) => families.has(family)).join('+');
+  const ok = result.operations.filter(({ outcome }) => outcome === 'ok').length;
+  return {
+    schedules: 1,
+    virtualTime: result.engine.reached,
+    cells,
+    phases,
+    sometimes,
+    unjudged: Object.fromEntries(unevaluated.map((check) => [check, 1])),
+    ...(result.sessions && { sessions: mergeSessions(result.sessions) }),
+    faults,
+    mixes: { [mix === '' ? 'none' : mix]: { runs: 1, begun: result.operations.length, ok } },
+  };
+}
+
+/** A coverage gap: a fault family that could have affected a role in an observed phase, but never did. */
+export interface UnexercisedCell {
+  readonly family: FaultFamily;
+  readonly role: string;
+  readonly phase: string;
+}
+
+/** For each role, the fault families that a search can inject into it. */
+export type FaultReach = Readonly<Record<string, readonly FaultFamily[]>>;
+
+/** Returns the coverage gaps of the families in `reach`, sorted by family, role and phase. */
+export function unexercised(coverage: Coverage, reach: FaultReach): readonly UnexercisedCell[] {
+  const felt = new Set<string>();
+  for (const [kind, roles] of Object.entries(coverage.cells)) {
+    for (const [role, phases] of Object.entries(roles)) {
+      for (const [phase, cell] of Object.entries(phases)) {
+        if (cell.felt > 0) felt.add(`${familyOf({ kind } as never)}\n${role}\n${phase}`);
+        // A torn write is drawn with a crash, but it affects the disk.
+        if (cell.felt > 0 && kind === 'torn-write') felt.add(`disk\n${role}\n${phase}`);
+      }
+    }
+  }
+  return FAULT_FAMILIES.flatMap((family) =>
+    Object.keys(coverage.phases)
+      .toSorted()
+      .filter((role) => reach[role]?.includes(family) === true)
+      .flatMap((role) =>
+        Object.keys(coverage.phases[role] ?? {})
+          .toSorted()
+          .map((phase) => ({ family, role, phase })),
+      )
+      .filter(({ role, phase }) => !felt.has(`${family}\n${role}\n${phase}`)),
+  );
+}
+
+/** Returns the sorted names of the `sometimes` checks that held in no run of the search. */
+export const neverFired = ({ sometimes }: Coverage): readonly string[] =>
+  Object.keys(sometimes)
+    .filter((name) => sometimes[name]?.held === 0)
+    .sort();

@@ -1,0 +1,39 @@
+/** Counts the reasons why the runs of a search had no verdict. */
+import type { Verdict } from '../../check/core/verdict.ts';
+
+export interface UndecidedReason {
+  /** The message of one such run. Messages that differ only in their numbers count as one reason. */
+  readonly text: string;
+  readonly runs: number;
+  /** Set if the reason is a gap in the simulation. */
+  readonly isGap?: true;
+}
+
+const MAX_REASONS = 32;
+const MAX_LENGTH = 1_000;
+
+const keyOf = ({ text, isGap }: UndecidedReason): string =>
+  `${isGap ? 0 : 1}${text.replace(/\d[\d.]*(us|ms|s)?/g, '#')}`;
+
+/** Returns the reasons of one run. A gap explains all of its undecided verdicts. */
+export function reasonsOf(undecided: readonly Verdict[]): readonly UndecidedReason[] {
+  const gaps = undecided.filter(({ gap }) => gap !== undefined);
+  const reasons = (gaps.length > 0 ? gaps : undecided).map(({ message, gap }) => ({
+    text: (gap ?? message.replace(/^not evaluated: /, '')).slice(0, MAX_LENGTH),
+    runs: 1,
+    ...(gap === undefined ? {} : { isGap: true as const }),
+  }));
+  return mergeReasons(reasons).map((reason) => ({ ...reason, runs: 1 }));
+}
+
+/** Adds up equal reasons. It keeps those that sort first, so the result does not depend on the merge order. */
+export function mergeReasons(reasons: readonly UndecidedReason[]): readonly UndecidedReason[] {
+  const merged = new Map<string, UndecidedReason>();
+  for (const reason of reasons) {
+    const key = keyOf(reason);
+    const { text = reason.text, runs = 0 } = merged.get(key) ?? {};
+    merged.set(key, { ...reason, text: text < reason.text ? text : reason.text, runs: runs + reason.runs });
+  }
+  const keys = [...merged.keys()].sort().slice(0, MAX_REASONS);
+  return keys.map((key) => merged.get(key) as UndecidedReason);
+}

@@ -1,0 +1,100 @@
+/** Derives the findings of a search's experiments, their warnings and their gaps from the log. */
+import { groupBy } from '../../base/collections.ts';
+import type { ExperimentReport } from '../../world/experiment.ts';
+import { candidatesOf, SURVEY, suspectsIn, type ExperimentLog, type LoggedSuspect } from './experiment-log.ts';
+import type { ExperimentSummary, Finding, SearchSummary } from './summary.ts';
+
+type Untested = ExperimentSummary['untested'][number];
+
+const NOT_REPEATED = "a difference did not repeat in a fresh run; a program's memory may have caused it";
+
+const stopReason = ({ stopped = 'the search ended first' }: ExperimentLog): string => stopped;
+
+const distinct = <T>(values: readonly T[], keyOf: (value: T) => string): T[] =>
+  [...groupBy(values, keyOf).values()].map(([first]) => first as T);
+
+/** Returns the routes of the batches that have no report, and the subjects that the others could not test. */
+function gapsOfBatches(log: ExperimentLog, survey: ExperimentReport, owns: (batch: number) => boolean): Untested[] {
+  return survey.batches.flatMap(({ oracle, routes }, batch) => {
+    const { report, failure } = log.runs[`x${batch}`] ?? {};
+    if (report !== undefined) return report.untested.map((gap) => ({ ...gap, oracle }));
+    const notRun = owns(batch) ? stopReason(log) : 'left to another shard';
+    return routes.map((subject) => ({
+      subject,
+      reason: failure === undefined ? notRun : `the run ${failure}`,
+      oracle,
+    }));
+  });
+}
+
+/** Says why none of the suspects of a cause has become a finding. A harmless difference is a verdict, and no gap. */
+function unconfirmed(log: ExperimentLog, suspects: readonly LoggedSuspect[]): Untested[] {
+  const { route: subject, oracle } = suspects[0] as LoggedSuspect;
+  const failure = suspects.find(({ outcome }) => outcome?.failure !== undefined)?.outcome?.failure;
+  if (suspects.some(({ outcome }) => outcome === undefined))
+    return [{ subject, reason: `a difference was not confirmed, because ${stopReason(log)}`, oracle }];
+  if (failure !== undefined)
+    return [{ subject, reason: `a difference was not confirmed, because the run ${failure}`, oracle }];
+  const isHarmless = suspects.some(({ outcome }) => outcome?.harmless !== undefined);
+  return isHarmless ? [] : [{ subject, reason: NOT_REPEATED, oracle }];
+}
+
+export interface ExperimentResults {
+  /** In the order of their suspects. */
+  readonly findings: readonly Finding[];
+  readonly summary: ExperimentSummary;
+}
+
+/** `owns` tells the batches of the shards that the log covers. */
+export function resultsOf(log: ExperimentLog, owns: (batch: number) => boolean): ExperimentResults {
+  const { report: survey, failure } = log.runs[SURVEY] ?? {};
+  if (survey === undefined) {
+    const reason = failure === undefined ? stopReason(log) : `the run that plans the experiments ${failure}`;
+    const untested = [{ subject: 'all writes', reason }];
+    return { findings: [], summary: { executions: 0, tested: [], untested, harmless: [], warnings: [] } };
+  }
+  const batches = [...survey.batches.keys()];
+  const reports = [survey, ...batches.flatMap((batch) => log.runs[`x${batch}`]?.report ?? [])];
+  const suspects = suspectsIn(log, batches);
+  const causes = candidatesOf(suspects);
+  const proofs = causes.map((ofCause) => ofCause.find(({ outcome }) => outcome?.finding !== undefined));
+  const proven = suspects.filter((suspect) => proofs.includes(suspect));
+  const findingsOf = (areWarnings: boolean): Finding[] =>
+    proven
+      .filter(({ oracle }) => survey.warningsOnly.includes(oracle) === areWarnings)
+      .flatMap(({ outcome }) => outcome?.finding ?? []);
+  const unproven = causes.filter((_, i) => proofs[i] === undefined);
+  const harmless = [
+    ...suspects.filter(({ isHarmless, cause }) => isHarmless && proven.every((one) => one.cause !== cause)),
+    ...unproven.flat().flatMap((one) => (one.outcome?.harmless ? { ...one, ...one.outcome.harmless } : [])),
+  ];
+  const untested: Untested[] = [
+    ...unproven.flatMap((ofCause) => unconfirmed(log, ofCause)),
+    ...gapsOfBatches(log, survey, owns),
+    ...survey.untested,
+  ];
+  return {
+    findings: findingsOf(false),
+    summary: {
+      executions: reports.reduce((sum, { executions }) => sum + executions, 0),
+      tested: [...new Set(reports.flatMap(({ tested }) => tested))],
+      untested: distinct(untested, ({ subject, reason, oracle }) => `${subject}\n${reason}\n${oracle}`),
+      // One setting hides all harmless differences in the same data.
+      harmless: distinct(harmless, ({ cause, ignore }) => ignore[0] ?? cause).map(({ route, message, ignore }) => ({
+        route,
+        message,
+        ignore,
+      })),
+      warnings: findingsOf(true),
+    },
+  };
+}
+
+/** Replaces the experiments of a summary and their findings. It has none if the scenario gave them nothing to do. */
+export function withExperiments<T extends SearchSummary>(summary: T, results: ExperimentResults | undefined): T {
+  if (results === undefined) return summary;
+  const { executions, tested, untested } = results.summary;
+  const findings = [...results.findings, ...summary.findings.filter(({ experiment }) => experiment === undefined)];
+  const isEmpty = executions + tested.length + untested.length === 0;
+  return { ...summary, findings, ...(!isEmpty && { experiments: results.summary }) };
+}

@@ -1,0 +1,233 @@
+/** Shrinks and explains one violation of one schedule, to produce the finding that a search reports. */
+import { isCheckNamed } from '../../check/core/check-id.ts';
+import { checkOptions, type OptionFields } from '../../base/options.ts';
+import { witnessTime } from '../../base/witness-time.ts';
+import type { Verdict } from '../../check/core/verdict.ts';
+import { parseSchedule, scheduleJson, type FaultSchedule } from '../../faults/core/schedule.ts';
+import { reproOf } from '../../run/repro.ts';
+import { topologyOf } from '../../run/topology-of.ts';
+import { evenlySpacedInstants, inevitability, type Inevitability } from './inevitability.ts';
+import { shrink, type Minimised } from '../shrinking/minimise.ts';
+import { isSafetyFailure, type NecessityRow } from '../shrinking/necessity.ts';
+import { answerOf } from '../trials/oracle.ts';
+import { RegressionTests } from '../shrinking/regression.ts';
+import { removeUnnecessaryFaults } from '../shrinking/unnecessary-faults.ts';
+import type { SearchOutcome, SearchSpace } from '../strategies/search.ts';
+import { defaultBudget, onlyRemovesFaults } from '../trials/shrink-budget.ts';
+import { causesOf, signatureOf } from '../trials/signature.ts';
+import { describeSloFailure, FullLoadRuns, hasSlo, recoveryOf, withoutBystanders } from './slo-finding.ts';
+import type { Finding } from './summary.ts';
+import { Timing } from '../shrinking/timing.ts';
+import { TrialRuns, type RecentRuns, type Repeat } from '../trials/trial-runs.ts';
+import type { ErrorText, Trial } from '../trials/trial.ts';
+import { NOT_RECOVERED, violationKind } from '../trials/violation-kind.ts';
+
+/** The options of `investigate`. */
+export interface InvestigateOptions {
+  /**
+   * The maximum number of runs for shrinking. 0 disables shrinking.
+   * @defaultValue `300`, or `30` for programs, whose fault times and load only a larger budget shrinks.
+   */
+  readonly minimiseRuns?: number | undefined;
+  /**
+   * The number of reseeded runs at each of 9 instants, to estimate when the failure became inevitable. 0 skips this
+   * analysis.
+   * @defaultValue `0`
+   */
+  readonly futures?: number | undefined;
+  /**
+   * Called before each run. Return true to stop early.
+   * @defaultValue Never stops early.
+   */
+  readonly stop?: (() => boolean) | undefined;
+  /**
+   * Formats an error that ends a run, for the finding's message.
+   * @defaultValue The error's message.
+   */
+  readonly errorText?: ErrorText | undefined;
+  /**
+   * Receives the finding as soon as a run has shown it, and again whenever shrinking improves it. Each has a repro,
+   * but no necessity table, and its `minimising.ended` is `stopped`.
+   * @defaultValue Only the final finding is returned.
+   */
+  readonly progress?: ((best: Finding) => void) | undefined;
+  /**
+   * Does the run that confirms the finding, so that the caller can record it for a report.
+   * @internal
+   */
+  readonly repeat?: Repeat | undefined;
+}
+
+const INVESTIGATE_OPTIONS: OptionFields<InvestigateOptions> = {
+  minimiseRuns: true,
+  futures: true,
+  stop: true,
+  errorText: true,
+  progress: true,
+  repeat: true,
+};
+
+/** The result of `investigate`. */
+export interface Investigated {
+  /** The finding. Absent if the violation could not be reproduced. */
+  readonly finding?: Finding;
+  /** The number of runs used, or 0 if there is no finding. */
+  readonly runs: number;
+}
+
+const INSTANTS = 9;
+const NEEDS_REQUESTS = "its faults need the repro's requests, which pasted faults cannot set";
+
+/** The runs of the schedule that was investigated last. Its other violations need many of the same ones. */
+const lastRuns = new WeakMap<SearchSpace, { readonly seed: string; readonly recent: RecentRuns }>();
+
+/** Returns a runner that shares its results with the investigations of the schedule that has this seed. */
+export function sharedRuns(space: SearchSpace, seed: string, repeat?: Repeat): TrialRuns {
+  const last = lastRuns.get(space);
+  const recent: RecentRuns = last?.seed === seed ? last.recent : new Map();
+  lastRuns.set(space, { seed, recent });
+  return new TrialRuns(space.scenario, recent, repeat);
+}
+
+/**
+ * Shrinks a failing schedule while it still violates `property`, and determines which faults are necessary. The result
+ * does not depend on other checks that the run violates, or on earlier findings.
+ */
+export function investigate(
+  space: SearchSpace,
+  outcome: SearchOutcome,
+  property: string,
+  options: InvestigateOptions = {},
+): Investigated {
+  checkOptions(options, INVESTIGATE_OPTIONS, 'investigate');
+  const { scenario, safetyOnly, nemesis } = space;
+  const { minimiseRuns: budget = defaultBudget(nemesis.topology), futures = 0, stop = () => false } = options;
+  const { errorText = ({ message }) => message, progress } = options;
+  const isQuick = budget > 0 && onlyRemovesFaults(nemesis.topology, budget);
+  const limits = { budget, ...(isQuick && { onlyRemoves: true as const }) };
+  const keepsAll = (): boolean => budget === 0 || stop();
+  const runs = sharedRuns(space, outcome.seed, options.repeat);
+  const fullLoad = new FullLoadRuns(runs);
+  const drawn = { seed: outcome.seed, params: space.params, faults: parseSchedule(outcome.schedule) };
+  const operations = runs.of(drawn).result?.operations.length ?? 0;
+  const findingOf = (minimised: Minimised, table: readonly NecessityRow[] = [], future?: Inevitability): Finding =>
+    describe(space, outcome, property, { minimised, table, future, errorText, limits, operations });
+  const staysDown = outcome.ways[outcome.violated.indexOf(property)] === NOT_RECOVERED;
+  const start = staysDown && !keepsAll() ? withoutBystanders(drawn, property, fullLoad) : drawn;
+  const report = (best: Minimised): void => progress?.(findingOf(best));
+  const found =
+    budget === 0
+      ? unshrunk(runs, drawn, property, safetyOnly)
+      : shrink(runs, start, { property, safetyOnly, stop, ...limits, progress: report });
+  if (found === undefined) return { runs: 0 };
+  if (budget === 0) report({ ...found, ended: 'stopped' });
+  const evaluation = { property, safetyOnly, way: found.result && violationKind(found.result, property) };
+  const ignoresHealing = isQuick && isSafetyFailure(found.result, property);
+  const { minimised, table } = removeUnnecessaryFaults(runs, found, { ...evaluation, ignoresHealing }, keepsAll);
+  const { trial, result } = minimised;
+  const verdict = result?.verdicts.find((one) => isCheckNamed(one, property));
+  // Pasted faults would meet generated requests instead of these, so stating them by steps is not worth its runs.
+  const hasOwnRequests = result?.sequences !== undefined;
+  // An SLO failure has been shrunk to its threshold, where any change can remove it.
+  const isTimed = !keepsAll() && verdict?.kind !== 'slo' && !(isQuick && hasOwnRequests);
+  const timing = isTimed ? new Timing(scenario, trial, evaluation, runs) : undefined;
+  const obstacle = budget === 0 ? 'shrinking is turned off' : hasOwnRequests ? NEEDS_REQUESTS : undefined;
+  const regression =
+    obstacle ?? new RegressionTests(runs, evaluation).find({ drawn, shrunk: trial, timing, isQuick, budget }, stop);
+  const at = verdict?.witness?.at;
+  const instants = evenlySpacedInstants(at === undefined || at <= 0 ? nemesis.topology.end : at, INSTANTS);
+  const redrawn = { property, safetyOnly, instants, samples: futures, stop };
+  const future = futures === 0 ? undefined : inevitability(scenario, trial, redrawn);
+  const finding = {
+    ...findingOf(minimised, timing?.explained(table) ?? table, future),
+    ...(typeof regression === 'string' ? { noRegression: regression } : { regression }),
+    ...serviceImpact(space, outcome, property, { minimised, fullLoad, isThorough: !keepsAll() }),
+  };
+  // Without shrinking, the runs only produce and verify the repro.
+  return { finding, runs: (budget === 0 ? 0 : runs.count) + (future?.runs ?? 0) };
+}
+
+function unshrunk(runs: TrialRuns, trial: Trial, property: string, safetyOnly: boolean): Minimised | undefined {
+  const shown = runs.of(trial);
+  if (answerOf(shown, property, safetyOnly) !== 'same' || !runs.repeats(trial, shown)) return undefined;
+  return { trial, ...shown, runs: runs.count, steps: {}, ended: 'budget' };
+}
+
+/** Returns the faults that remain after shrinking, as they were generated. */
+const remainingOf = ({ schedule }: SearchOutcome, { trial }: Minimised): FaultSchedule =>
+  parseSchedule(schedule).filter(({ id }) => trial.faults.some((fault) => fault.id === id));
+
+interface ImpactInputs {
+  readonly minimised: Minimised;
+  readonly fullLoad: FullLoadRuns;
+  /** Whether there is time for further runs. */
+  readonly isThorough: boolean;
+}
+
+/** Returns the fields that findings have in a scenario with SLOs. */
+function serviceImpact(
+  { nemesis: { topology }, params }: SearchSpace,
+  outcome: SearchOutcome,
+  property: string,
+  { minimised, fullLoad, isThorough }: ImpactInputs,
+): Partial<Finding> {
+  const { trial, result } = minimised;
+  if (result === undefined) return {};
+  const verdict = result.verdicts.find((one) => isCheckNamed(one, property));
+  if (verdict?.kind === 'slo') {
+    const drawn = remainingOf(outcome, minimised);
+    return describeSloFailure({ trial, result, verdict, drawn, topology }, fullLoad, isThorough);
+  }
+  if (!isThorough || !hasSlo(result) || trial.faults.length === 0) return {};
+  // Shrinking has reduced the load and perhaps the nodes, which recovery depends on.
+  const whole = { seed: trial.seed, params, faults: trial.faults };
+  const loaded = fullLoad.of(whole, whole.faults).result;
+  return loaded === undefined ? {} : { recovery: recoveryOf(whole, loaded, fullLoad) };
+}
+
+interface Evidence {
+  readonly minimised: Minimised;
+  readonly table: readonly NecessityRow[];
+  readonly future: Inevitability | undefined;
+  readonly errorText: ErrorText;
+  readonly limits: Pick<Finding['minimising'], 'budget' | 'onlyRemoves'>;
+  /** The number of client operations before shrinking. */
+  readonly operations: number;
+}
+
+function describe(
+  { scenario, nemesis }: SearchSpace,
+  outcome: SearchOutcome,
+  property: string,
+  { minimised, table, future, errorText, limits, operations }: Evidence,
+): Finding {
+  const { trial, result, thrown, runs, steps, ended } = minimised;
+  const way = result && violationKind(result, property);
+  const verdict: Verdict | undefined = result?.verdicts.find((one) => isCheckNamed(one, property));
+  const at = result && verdict?.witness && witnessTime(verdict.witness, result);
+  const load = { from: operations, to: result?.operations.length ?? operations };
+  const isReduced = (trial.limited ?? trial.sequences ?? steps.nodes) !== undefined && load.to < load.from;
+  return {
+    property,
+    ...(way === undefined || way === '' ? {} : { way }),
+    signature: signatureOf(
+      { property, way: way ?? '' },
+      verdict,
+      trial.faults,
+      topologyOf(scenario, trial.params).nodes,
+    ),
+    message: verdict?.message ?? (thrown && errorText(thrown)) ?? property,
+    ...(at === undefined ? {} : { at }),
+    count: 1,
+    index: outcome.index,
+    seed: outcome.seed,
+    drawn: outcome.schedule,
+    schedule: scheduleJson(trial.faults),
+    causes: causesOf(remainingOf(outcome, minimised), nemesis.topology.nodes),
+    ...(result === undefined ? { broken: { seed: trial.seed, params: trial.params } } : {}),
+    minimising: { runs, steps, ended, ...limits, ...(isReduced && { load }) },
+    necessity: table,
+    ...(future === undefined ? {} : { inevitability: future }),
+    ...(result === undefined ? {} : { repro: reproOf(result) }),
+  };
+}

@@ -1,0 +1,119 @@
+/** Describes the failure of an SLO: how mild its faults are, whether the system recovers, and what it is grouped with. */
+import { GOODPUT_RECOVERS } from '../../check/goodput.ts';
+import type { Verdict } from '../../check/core/verdict.ts';
+import { isInstantaneous } from '../../base/instantaneous-faults.ts';
+import { faultText, scheduleJson, type FaultSchedule } from '../../faults/core/schedule.ts';
+import type { NemesisTopology } from '../../faults/nemesis/topology.ts';
+import { aftermathOf, finalSuccessRate, isOverloaded, type Aftermath } from '../../run/aftermath.ts';
+import type { RunResult } from '../../run/result.ts';
+import { affectedNodes, componentCauses, componentOf } from '../trials/signature.ts';
+import { singlePointOf } from './single-point.ts';
+import type { FaultSeverity, Finding, Trigger } from './summary.ts';
+import type { TrialRuns } from '../trials/trial-runs.ts';
+import { failuresOf, keyOf, type Attempt, type Trial } from '../trials/trial.ts';
+import { NOT_RECOVERED } from '../trials/violation-kind.ts';
+
+/** Runs trials at the scenario's full load, each at most once. */
+export class FullLoadRuns {
+  private readonly runs: TrialRuns;
+  private readonly known = new Map<string, Attempt>();
+
+  constructor(runs: TrialRuns) {
+    this.runs = runs;
+  }
+
+  of({ seed, params }: Pick<Trial, 'seed' | 'params'>, faults: FaultSchedule): Attempt {
+    const trial = { seed, params, faults };
+    const outcome = this.known.get(keyOf(trial)) ?? this.runs.of(trial);
+    this.known.set(keyOf(trial), outcome);
+    return outcome;
+  }
+}
+
+/** Returns true if the scenario has an SLO besides the default recovery check. */
+export const hasSlo = ({ verdicts }: RunResult): boolean =>
+  verdicts.some(({ kind, check }) => kind === 'slo' && check !== GOODPUT_RECOVERS);
+
+/** Returns true if the run ends about as badly without its faults, which therefore are not the cause. */
+function collapsesAnyway(trial: Trial, result: RunResult, runs: FullLoadRuns): boolean {
+  const baseline = runs.of(trial, []).result;
+  return baseline !== undefined && isOverloaded(baseline) && 2 * finalSuccessRate(result) >= finalSuccessRate(baseline);
+}
+
+/**
+ * Returns the trial from which to shrink a failure to recover. Shrinking preserves that kind of failure, which needs a
+ * fault, so it would blame a harmless fault for a system that collapses under its own load.
+ */
+export function withoutBystanders(trial: Trial, property: string, runs: FullLoadRuns): Trial {
+  if (!failuresOf(runs.of(trial, []), false).includes(property)) return trial;
+  const { result } = runs.of(trial, trial.faults);
+  return result !== undefined && collapsesAnyway(trial, result, runs) ? { ...trial, faults: [] } : trial;
+}
+
+/** Returns whether and when the system recovered from the faults of a trial. `result` is its run at full load. */
+export function recoveryOf(trial: Trial, result: RunResult, runs: FullLoadRuns): Aftermath {
+  const aftermath = aftermathOf(result);
+  return aftermath.status === 'not recovered' && collapsesAnyway(trial, result, runs)
+    ? { status: 'undecided', reason: 'goodput falls without the faults too' }
+    : aftermath;
+}
+
+export interface SloFailure {
+  /** The shrunk trial. */
+  readonly trial: Trial;
+  readonly result: RunResult;
+  readonly verdict: Verdict;
+  /** The remaining faults, as they were generated. */
+  readonly drawn: FaultSchedule;
+  readonly topology: NemesisTopology;
+}
+
+type SloFields = Pick<Finding, 'signature' | 'recovery' | 'singlePointOfFailure' | 'severity' | 'triggers'>;
+
+/** Returns the fields that a finding has if its check is an SLO. It looks for a single point of failure only if `probes`. */
+export function describeSloFailure(failure: SloFailure, runs: FullLoadRuns, probes: boolean): SloFields {
+  const { trial, result, verdict, topology } = failure;
+  const { faults } = trial;
+  const { check: property } = verdict;
+  const trigger = triggerOf(failure);
+  const common = { severity: trigger.severity, triggers: [trigger] };
+  if (faults.length === 0) return { ...common, signature: `${property} · no fault` };
+  const recovery = recoveryOf(trial, result, runs);
+  if (recovery.status === 'not recovered')
+    return { ...common, recovery, signature: `${NOT_RECOVERED} · ${componentsOf(faults, topology).join('+')}` };
+  // Redundancy is not the remedy for a slow recovery from a fault that has ended.
+  const isSlowRecovery = verdict.measured?.metric === 'recovery time' && faults.every(({ stays }) => stays !== true);
+  const runWith = (others: FaultSchedule, seed = trial.seed): Attempt => runs.of({ ...trial, seed }, others);
+  const node = probes && !isSlowRecovery ? singlePointOf({ trial, property, topology, runWith }) : undefined;
+  return node === undefined
+    ? { ...common, recovery, signature: `${property} · ${componentCauses(faults, topology.nodes).join(', ')}` }
+    : { ...common, recovery, singlePointOfFailure: node, signature: `single point of failure · ${node}` };
+}
+
+/** Returns the components that faults hit. Clients are listed only if the faults hit nothing else. */
+function componentsOf(faults: FaultSchedule, { nodes }: NemesisTopology): readonly string[] {
+  const hit = faults.flatMap((fault) => affectedNodes(fault, nodes));
+  const servers = hit.filter(({ role }) => role !== 'client');
+  return [...new Set((servers.length > 0 ? servers : hit).map(componentOf))].sort();
+}
+
+function triggerOf({ trial: { seed, faults }, verdict, drawn, topology }: SloFailure): Trigger {
+  // Shrinking can change the kind of a fault, but other schedules contain it as it was generated.
+  const causes = faults.flatMap((fault) =>
+    componentCauses([fault], topology.nodes, drawn.find(({ id }) => id === fault.id)?.kind),
+  );
+  return {
+    property: verdict.check,
+    causes: [...new Set(causes)].sort(),
+    seed,
+    schedule: scheduleJson(faults),
+    texts: faults.map(faultText),
+    severity: severityOf(faults, topology),
+  };
+}
+
+const severityOf = (faults: FaultSchedule, { nodes, end }: NemesisTopology): FaultSeverity => ({
+  faults: faults.length,
+  durationUs: faults.reduce((sum, fault) => sum + (isInstantaneous(fault.kind) ? 0 : (fault.for ?? end - fault.at)), 0),
+  nodes: new Set(faults.flatMap((fault) => affectedNodes(fault, nodes))).size,
+});

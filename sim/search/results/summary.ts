@@ -1,0 +1,274 @@
+/** The result of a search, as plain, versioned data. The summaries of shards can be merged. */
+import { ConfigError } from '../../base/errors.ts';
+import { canonicalJson } from '../../base/json.ts';
+import type { Aftermath } from '../../run/aftermath.ts';
+import type { Repro } from '../../run/repro.ts';
+import type { Oracle } from '../../world/experiment.ts';
+import {
+  mergeCoverage,
+  neverFired,
+  unexercised,
+  type Coverage,
+  type FaultReach,
+  type UnexercisedCell,
+} from '../coverage/coverage.ts';
+import type { Inevitability } from './inevitability.ts';
+import type { Minimised } from '../shrinking/minimise.ts';
+import type { NecessityRow } from '../shrinking/necessity.ts';
+import type { SearchRestrictions } from '../strategies/restrictions.ts';
+import type { SearchStrategy } from '../strategies/strategy.ts';
+import type { RegressionTest } from '../shrinking/regression.ts';
+import type { Trial } from '../trials/trial.ts';
+
+/** The version of the summary's schema. It is incremented when a field changes its meaning. */
+export const SEARCH_SCHEMA_VERSION = 1;
+
+type Schedule = readonly Readonly<Record<string, unknown>>[];
+
+/** The size of a set of faults. Fewer faults are milder, then a shorter total duration, then fewer nodes. */
+export interface FaultSeverity {
+  readonly faults: number;
+  /** The sum of their durations, in µs. A fault that never heals lasts until the end of the run. */
+  readonly durationUs: number;
+  /** The number of nodes that they affect. */
+  readonly nodes: number;
+}
+
+/** The mildest faults of some kinds that were found to violate an SLO. With `seed`, they repeat the violation. */
+export interface Trigger {
+  /** The name of the violated check. */
+  readonly property: string;
+  /** The generated fault kinds, each with a component that it affects: `crash on web`. */
+  readonly causes: readonly string[];
+  readonly seed: string;
+  readonly schedule: Schedule;
+  /** A one-line description of each fault of `schedule`. */
+  readonly texts: readonly string[];
+  readonly severity: FaultSeverity;
+}
+
+/** A distinct failure, represented by its smallest example. */
+export interface Finding {
+  /** The name of the violated check. */
+  readonly property: string;
+  /** The kind of violation, if the check distinguishes kinds. */
+  readonly way?: string;
+  /** A key that is equal for duplicates of the same failure. */
+  readonly signature: string;
+  /** A one-sentence description of the violation in the shrunk run. */
+  readonly message: string;
+  /** The time of the violation, in µs. Absent if the run ended with an error. */
+  readonly at?: number;
+  /**
+   * Set if an experiment has found it: its kind, its cause and route, and the positions of its batch and of the difference
+   * in that batch. It has no schedule, so `count` and `index` are 0.
+   */
+  readonly experiment?: {
+    readonly oracle: Oracle;
+    readonly cause: string;
+    readonly route: string;
+    readonly batch: number;
+    readonly suspect: number;
+  };
+  /** The number of schedules with this failure. */
+  readonly count: number;
+  /** The index of the schedule that the example comes from. `seed` is the seed of that run. */
+  readonly index: number;
+  readonly seed: string;
+  /** The schedule as it was generated. `schedule` is the shrunk version. */
+  readonly drawn: Schedule;
+  readonly schedule: Schedule;
+  /** Set if a reactive schedule ended its worker's process, and its faults were lost. Both schedules are then empty. */
+  readonly faultsUnknown?: true;
+  /** The kinds and target roles of the generated faults that remain after shrinking. */
+  readonly causes: readonly string[];
+  /** The seed and parameters of the shrunk run, if it ends with an error and therefore has no repro. */
+  readonly broken?: Pick<Trial, 'seed' | 'params'>;
+  readonly minimising: Pick<Minimised, 'runs' | 'steps' | 'ended'> & {
+    /** The maximum number of runs for shrinking: 0 if it was turned off. Absent before release 0.4.0. */
+    readonly budget?: number;
+    /** Set if shrinking only removed faults, and left their times and the load as generated. */
+    readonly onlyRemoves?: true;
+    /** The number of client operations before and after shrinking, if it has reduced the load. */
+    readonly load?: { readonly from: number; readonly to: number };
+  };
+  readonly necessity: readonly NecessityRow[];
+  /** The faults as a test that a run has verified. They are stated by steps if their timing matters. */
+  readonly regression?: RegressionTest;
+  /** The reason why `regression` is absent. */
+  readonly noRegression?: string;
+  readonly inevitability?: Inevitability;
+  /** The verified repro of the shrunk run. Absent if the failure is an error that ends the run. */
+  readonly repro?: Repro;
+  /** Whether and when goodput recovered from the shrunk faults, at full load. Only scenarios with SLOs have it. */
+  readonly recovery?: Aftermath;
+  /** The size of the shrunk faults. Only the failure of an SLO has it. */
+  readonly severity?: FaultSeverity;
+  /** The node without redundancy that the faults hit. The finding then stands for all SLO failures that it causes. */
+  readonly singlePointOfFailure?: string;
+  /** All checks and fault kinds that the failure of an SLO stands for, including this example, mildest first. */
+  readonly triggers?: readonly Trigger[];
+}
+
+/** The results of the experiments that precede the schedules of `orrery search`, other than their findings. */
+export interface ExperimentSummary {
+  /** The number of executions from a saved state. */
+  readonly executions: number;
+  /** The routes whose executions were compared. */
+  readonly tested: readonly string[];
+  /** The routes, services and tables that got no verdict. `oracle` is set if that concerns only one kind of experiment. */
+  readonly untested: readonly { readonly subject: string; readonly reason: string; readonly oracle?: Oracle }[];
+  /** The differences that are probably harmless, with the values for the setting `ignore` that hide them. */
+  readonly harmless: readonly {
+    readonly route: string;
+    readonly message: string;
+    readonly ignore: readonly string[];
+  }[];
+  /** The confirmed differences that do not fail the search, because the scenario lists its own checks. */
+  readonly warnings: readonly Finding[];
+}
+
+/** The result of a fault search: counts, findings and coverage. */
+export interface SearchSummary {
+  readonly schemaVersion: typeof SEARCH_SCHEMA_VERSION;
+  /** The engine's version. */
+  readonly version: string;
+  readonly scenario: string;
+  readonly question: string;
+  readonly seed: string;
+  readonly profile: string;
+  /** How the schedules were generated. Summaries from before release 0.3.0 do not have it, which means `random`. */
+  readonly strategy?: SearchStrategy;
+  readonly params: Readonly<Record<string, unknown>>;
+  /** The number of schedules that were run. The following fields count them by status. */
+  readonly schedules: number;
+  readonly held: number;
+  readonly violated: number;
+  readonly undecided: number;
+  /** The number of schedules in which a check had nothing to evaluate and all others held. */
+  readonly unjudged: number;
+  readonly broke: number;
+  /** The total virtual time of all schedules, in µs. */
+  readonly virtualTime: number;
+  readonly events: number;
+  /** The number of runs spent on shrinking and on necessity tables. */
+  readonly extraRuns: number;
+  /**
+   * The distinct failures. Those of experiments come first, then those from which the system does not recover, then those of
+   * checks other than SLOs, in order of schedule index, then SLO failures, mildest first, and last single points of failure.
+   */
+  readonly findings: readonly Finding[];
+  /** Absent if the search had no experiments to run. */
+  readonly experiments?: ExperimentSummary;
+  /** The indices of failing schedules that did not fail again, which indicates non-determinism. */
+  readonly notReproduced: readonly number[];
+  readonly coverage: Coverage;
+  /** For each role, the fault families that could target it. */
+  readonly reach: FaultReach;
+  /** For each role whose nodes all declare a component, those components. Search files from before release 0.5.0 do not have it. */
+  readonly components?: Readonly<Record<string, readonly string[]>>;
+  /** The profiles and faults that the scenario excludes. Search files from before release 0.3.0 do not have it. */
+  readonly restrictions?: SearchRestrictions;
+  readonly gaps: {
+    readonly cells: readonly UnexercisedCell[];
+    /** The `sometimes` checks that never held. */
+    readonly sometimes: readonly string[];
+  };
+}
+
+export const strategyOf = ({ strategy = 'random' }: Pick<SearchSummary, 'strategy'>): SearchStrategy => strategy;
+
+export const gapsOf = (coverage: Coverage, reach: FaultReach): SearchSummary['gaps'] => ({
+  cells: unexercised(coverage, reach),
+  sometimes: neverFired(coverage),
+});
+
+/**
+ * Merges the summaries of two disjoint shards of a search.
+ * @throws ConfigError if they belong to different searches.
+ */
+export function mergeSummaries(a: SearchSummary, b: SearchSummary): SearchSummary {
+  for (const field of ['schemaVersion', 'version', 'scenario', 'seed', 'profile', 'params'] as const) {
+    if (canonicalJson(a[field]) !== canonicalJson(b[field])) {
+      throw new ConfigError(
+        `summary.${field}`,
+        b[field],
+        `the same value as in the other summary, ${canonicalJson(a[field])}`,
+      );
+    }
+  }
+  if (strategyOf(a) !== strategyOf(b)) {
+    const expected = `"${strategyOf(a)}", as in the other summary; run all shards with the same strategy`;
+    throw new ConfigError('summary.strategy', strategyOf(b), expected);
+  }
+  const coverage = mergeCoverage(a.coverage, b.coverage);
+  return {
+    ...a,
+    schedules: a.schedules + b.schedules,
+    held: a.held + b.held,
+    violated: a.violated + b.violated,
+    undecided: a.undecided + b.undecided,
+    unjudged: a.unjudged + b.unjudged,
+    broke: a.broke + b.broke,
+    virtualTime: a.virtualTime + b.virtualTime,
+    events: a.events + b.events,
+    extraRuns: a.extraRuns + b.extraRuns,
+    findings: groupFindings([...a.findings, ...b.findings]),
+    notReproduced: [...a.notReproduced, ...b.notReproduced].sort((x, y) => x - y),
+    coverage,
+    gaps: gapsOf(coverage, a.reach),
+  };
+}
+
+/**
+ * Merges findings with the same signature, keeping the smallest example and adding the counts. The result is in the
+ * order of `SearchSummary.findings`.
+ */
+export function groupFindings(findings: readonly Finding[]): readonly Finding[] {
+  const groups = new Map<string, Finding>();
+  for (const finding of findings) {
+    const known = groups.get(finding.signature);
+    if (known === undefined) groups.set(finding.signature, finding);
+    else {
+      const smaller = compareFindings(finding, known) < 0 ? finding : known;
+      groups.set(finding.signature, {
+        ...smaller,
+        count: known.count + finding.count,
+        ...(smaller.triggers && { triggers: mergedTriggers([...(known.triggers ?? []), ...(finding.triggers ?? [])]) }),
+      });
+    }
+  }
+  return [...groups.values()].sort(
+    (x, y) =>
+      rankOf(x) - rankOf(y) || compareSeverity(x, y) || x.index - y.index || (x.signature < y.signature ? -1 : 1),
+  );
+}
+
+function rankOf({ recovery, severity, singlePointOfFailure }: Finding): number {
+  if (recovery?.status === 'not recovered') return severity === undefined ? 1 : 0;
+  if (severity === undefined) return 2;
+  return singlePointOfFailure === undefined ? 3 : 4;
+}
+
+type Sized = Pick<Finding, 'severity'>;
+
+const compareSeverity = ({ severity: a }: Sized, { severity: b }: Sized): number =>
+  a === undefined || b === undefined ? 0 : a.faults - b.faults || a.durationUs - b.durationUs || a.nodes - b.nodes;
+
+/** Keeps the mildest trigger for each check and set of causes. */
+function mergedTriggers(triggers: readonly Trigger[]): readonly Trigger[] {
+  const sorted = triggers.toSorted((a, b) => compareSeverity(a, b) || (canonicalJson(a) < canonicalJson(b) ? -1 : 1));
+  const keys = sorted.map(({ property, causes }) => canonicalJson([property, causes]));
+  return sorted.filter((_, i) => keys.indexOf(keys[i] as string) === i);
+}
+
+/**
+ * Orders findings by severity, number of faults, JSON length, index and check. A total order makes the chosen example independent
+ * of the merge order.
+ */
+const compareFindings = (a: Finding, b: Finding): number =>
+  compareSeverity(a, b) ||
+  a.schedule.length - b.schedule.length ||
+  canonicalJson(a.schedule).length - canonicalJson(b.schedule).length ||
+  a.index - b.index ||
+  (a.property < b.property ? -1 : 1);

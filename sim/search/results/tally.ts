@@ -1,0 +1,126 @@
+/** Accumulates the outcomes of a search's schedules. */
+import { groupBy } from '../../base/collections.ts';
+import { byName } from '../../base/by-name.ts';
+import { FAULT_FAMILIES } from '../../faults/nemesis/family.ts';
+import { resolveLimits } from '../../faults/nemesis/limits.ts';
+import type { NemesisProfile } from '../../faults/nemesis/profile.ts';
+import type { Scenario } from '../../run/scenario.ts';
+import { VERSION } from '../../run/version.ts';
+import { mergeCoverage, NO_COVERAGE, type FaultReach } from '../coverage/coverage.ts';
+import type { Findings } from './findings.ts';
+import { restrictionsOf } from '../strategies/restrictions.ts';
+import { SearchSpace, type SearchOutcome } from '../strategies/search.ts';
+import type { SearchStrategy } from '../strategies/strategy.ts';
+import { gapsOf, SEARCH_SCHEMA_VERSION, type SearchSummary } from './summary.ts';
+
+export class Tally {
+  coverage = NO_COVERAGE;
+  virtualTime = 0;
+  readonly counts = { held: 0, violated: 0, undecided: 0, unjudged: 0, broke: 0 };
+  private events = 0;
+
+  get schedules(): number {
+    return this.coverage.schedules;
+  }
+
+  add({ status, virtualTime, events, coverage }: SearchOutcome): void {
+    this.counts[status]++;
+    this.virtualTime += virtualTime;
+    this.events += events;
+    this.coverage = mergeCoverage(this.coverage, coverage);
+  }
+
+  /** Continues from the totals of an earlier summary. */
+  restore({ held, violated, undecided, unjudged, broke, virtualTime, events, coverage }: SearchSummary): void {
+    Object.assign(this.counts, { held, violated, undecided, unjudged, broke });
+    this.virtualTime = virtualTime;
+    this.events = events;
+    this.coverage = coverage;
+  }
+
+  /** Returns the summary so far. `empty` is the result of `emptySummary`. */
+  summary(empty: SearchSummary, findings: Findings): SearchSummary {
+    return {
+      ...empty,
+      schedules: this.schedules,
+      ...this.counts,
+      virtualTime: this.virtualTime,
+      events: this.events,
+      extraRuns: findings.runs,
+      findings: findings.found,
+      notReproduced: findings.notReproduced,
+      coverage: this.coverage,
+      gaps: gapsOf(this.coverage, empty.reach),
+    };
+  }
+}
+
+/**
+ * Returns the summary of a search before its first schedule.
+ * @throws ConfigError if the seed, a parameter or a limit is invalid.
+ */
+export function emptySummary(
+  scenario: Scenario,
+  seed: string,
+  params: Readonly<Record<string, unknown>> | undefined,
+  profiles: readonly NemesisProfile[],
+  strategy: SearchStrategy = 'alternate',
+): SearchSummary {
+  const spaces = profiles.map(
+    (profile) => new SearchSpace(scenario, { seed, profile, count: 0, ...(params === undefined ? {} : { params }) }),
+  );
+  const [first] = spaces as [SearchSpace, ...SearchSpace[]];
+  const reaches = spaces.map(reachOf);
+  const reach = byName<FaultReach[string]>();
+  for (const role of Object.keys(reaches[0] ?? {})) {
+    reach[role] = FAULT_FAMILIES.filter((family) => reaches.some((one) => one[role]?.includes(family)));
+  }
+  return {
+    schemaVersion: SEARCH_SCHEMA_VERSION,
+    version: VERSION,
+    scenario: scenario.name,
+    question: scenario.question,
+    seed,
+    profile: profiles.map(({ name }) => name).join('+'),
+    strategy,
+    params: first.params,
+    schedules: 0,
+    held: 0,
+    violated: 0,
+    undecided: 0,
+    unjudged: 0,
+    broke: 0,
+    virtualTime: 0,
+    events: 0,
+    extraRuns: 0,
+    findings: [],
+    notReproduced: [],
+    coverage: NO_COVERAGE,
+    reach,
+    components: componentsByRole(first),
+    restrictions: restrictionsOf(first.nemesis, profiles),
+    gaps: gapsOf(NO_COVERAGE, reach),
+  };
+}
+
+function componentsByRole({ nemesis }: SearchSpace): NonNullable<SearchSummary['components']> {
+  const components = byName<readonly string[]>();
+  for (const [role, nodes] of groupBy(nemesis.topology.nodes, (node) => node.role)) {
+    const names = nodes.flatMap(({ component }) => component ?? []);
+    if (names.length === nodes.length) components[role] = [...new Set(names)];
+  }
+  return components;
+}
+
+/** Returns, for each role, the fault families that the profile and the limits allow. */
+function reachOf({ nemesis, options: { profile } }: SearchSpace): FaultReach {
+  const { roles, families } = resolveLimits(nemesis.limits, nemesis.topology, profile.unrestricted);
+  const drawn = FAULT_FAMILIES.filter(
+    (family) => profile.families.includes(family) && (families?.includes(family) ?? true),
+  );
+  const reach = byName<readonly (typeof drawn)[number][]>();
+  for (const { role } of nemesis.topology.nodes) {
+    reach[role] ??= drawn.filter((family) => roles[role]?.includes(family) ?? true);
+  }
+  return reach;
+}

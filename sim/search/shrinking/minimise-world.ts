@@ -1,0 +1,141 @@
+/** Shrinking steps that remove client operations, nodes and network jitter. */
+import { ConfigError } from '../../base/errors.ts';
+import { ms } from '../../base/time.ts';
+import { parseFault, type Fault } from '../../faults/core/fault.ts';
+import type { FaultSchedule } from '../../faults/core/schedule.ts';
+import { checkTargets, knownTargets, type KnownTargets } from '../../faults/core/targets.ts';
+import { readParams } from '../../run/params.ts';
+import type { RunResult } from '../../run/result.ts';
+import type { Scenario } from '../../run/scenario.ts';
+import { topologyOf } from '../../run/topology-of.ts';
+import { smallestAccepted } from './bisect.ts';
+import { ddmin } from './ddmin.ts';
+import type { ShrinkState } from './shrink-state.ts';
+import type { Trial } from '../trials/trial.ts';
+
+const TRIES = 5;
+
+/**
+ * Removes the operations after the failure, then all operations of unneeded clients. `shown` is a failing run, which
+ * supplies the clients and times.
+ */
+export function withholdOperations(m: ShrinkState, shown: RunResult): void {
+  const { operations } = shown;
+  const last = operations.at(-1);
+  if (last === undefined) return;
+  const limited = (): NonNullable<Trial['limited']> => m.trial.limited ?? {};
+  const high = Math.min(limited().before ?? Infinity, last.invokedAt + 1);
+  const stopAt = (before: number): boolean => m.accept('operations', { ...m.trial, limited: { ...limited(), before } });
+  if (stopAt(high)) stopEarlier(m.trial, (operations[0] ?? last).invokedAt + 1, high, stopAt);
+  const clients = [...new Set(operations.map(({ client }) => nodeOf(client)))];
+  const silent = new Set(Object.keys(limited().perClient ?? {}));
+  const talking = clients.filter((client) => !silent.has(client));
+  ddmin(talking, (needed) => {
+    const perClient = Object.fromEntries(
+      clients.filter((client) => !needed.includes(client)).map((client) => [client, 0]),
+    );
+    return m.accept('operations', { ...m.trial, limited: { ...limited(), perClient } });
+  });
+}
+
+/**
+ * Moves the cut-off for operations earlier. Those after the last fault are rarely needed, so it tries that range first.
+ */
+function stopEarlier({ faults }: Trial, low: number, high: number, stopAt: (before: number) => boolean): void {
+  const halving = { tries: TRIES, grain: ms(10) };
+  const lastFault = Math.max(low, Math.min(faults.at(-1)?.at ?? 0, high));
+  if (smallestAccepted(lastFault, high, stopAt, halving) === lastFault)
+    smallestAccepted(low, lastFault, stopAt, halving);
+}
+
+/** Removes the request sequences that the failure does not need. At least one stays. `shown` is a failing run, which lists them. */
+export function dropSequences(m: ShrinkState, shown: RunResult): void {
+  const { sequences = shown.sequences } = m.trial;
+  if (typeof sequences !== 'object') return;
+  ddmin(sequences, (kept) => kept.length > 0 && m.accept('operations', { ...m.trial, sequences: kept }));
+}
+
+/** Returns the node of a client name, which may have a session suffix. */
+const nodeOf = (client: string): string => client.split('/')[0] as string;
+
+/** Lowers the parameters that set the number of nodes. Removed nodes are also removed from the faults' targets. */
+export function removeNodes(m: ShrinkState): void {
+  for (const name of sizesOf(m.scenario, m.trial.params)) {
+    const size = m.trial.params[name] as number;
+    smallestAccepted(Math.min(1, size), size, (n) => acceptSize(m, name, n), { tries: TRIES });
+  }
+}
+
+function acceptSize(m: ShrinkState, name: string, size: number): boolean {
+  try {
+    const params = readParams(m.scenario.params, { ...m.trial.params, [name]: size });
+    const known = knownTargets(topologyOf(m.scenario, params).nodes);
+    const smaller: Trial = { ...m.trial, params, faults: pruned(m.trial.faults, known) };
+    return m.accept(
+      'nodes',
+      smaller.limited === undefined ? smaller : { ...smaller, limited: limitsOf(smaller.limited, known) },
+    );
+  } catch (error) {
+    // The value is out of bounds, or the scenario cannot be built with it.
+    if (error instanceof ConfigError) return false;
+    throw error;
+  }
+}
+
+function limitsOf(
+  { perClient, ...rest }: NonNullable<Trial['limited']>,
+  { nodes }: KnownTargets,
+): NonNullable<Trial['limited']> {
+  if (perClient === undefined) return rest;
+  return {
+    ...rest,
+    perClient: Object.fromEntries(Object.entries(perClient).filter(([client]) => nodes.includes(client))),
+  };
+}
+
+/** Returns the names of the count parameters that reduce the number of nodes when decremented. */
+function sizesOf(scenario: Scenario, params: Trial['params']): string[] {
+  const all = topologyOf(scenario, params).nodes.length;
+  return Object.entries(scenario.params).flatMap(([name, { kind }]) => {
+    if (kind !== 'count') return [];
+    try {
+      const fewer = readParams(scenario.params, { ...params, [name]: (params[name] as number) - 1 });
+      return topologyOf(scenario, fewer).nodes.length < all ? [name] : [];
+    } catch (error) {
+      if (error instanceof ConfigError) return [];
+      throw error;
+    }
+  });
+}
+
+/** Adapts a schedule to a smaller world: drops the names of missing nodes, and faults that have no target left. */
+export function pruned(faults: FaultSchedule, known: KnownTargets): FaultSchedule {
+  return faults.flatMap((fault) => {
+    try {
+      const left = parseFault(prunedFault(fault, new Set(known.nodes)), fault.id);
+      checkTargets(left, fault.id, known);
+      return [left];
+    } catch (error) {
+      if (error instanceof ConfigError) return [];
+      throw error;
+    }
+  });
+}
+
+function prunedFault(fault: Fault, nodes: ReadonlySet<string>): Record<string, unknown> {
+  const there = (name: string): boolean => name === '*' || nodes.has(name);
+  const left: Record<string, unknown> = { ...fault };
+  for (const field of ['nodes', 'from', 'to']) {
+    const names = left[field];
+    if (Array.isArray(names)) left[field] = (names as string[]).filter(there);
+  }
+  if ('groups' in fault)
+    left['groups'] = fault.groups.map((group) => group.filter(there)).filter((group) => group.length > 0);
+  if ('pairs' in fault) left['pairs'] = fault.pairs.filter((pair) => pair.every(there));
+  return left;
+}
+
+/** Tries to fix every message's latency at its mean. */
+export function flattenNoise(m: ShrinkState): void {
+  if (m.trial.noise === undefined) m.accept('noise', { ...m.trial, noise: 'nominal' });
+}

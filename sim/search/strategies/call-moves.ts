@@ -1,0 +1,85 @@
+/** The faults that a drill aims at one call between a program and its server. */
+import type { Micros } from '../../base/time.ts';
+import {
+  clog,
+  connectionReset,
+  crash,
+  kill,
+  partitionPartial,
+  pause,
+  splitWrites,
+  terminate,
+} from '../../faults/constructors/index.ts';
+import type { Fault } from '../../faults/core/fault.ts';
+import type { FaultFamily } from '../../faults/nemesis/family.ts';
+
+/** The request is in flight, the response is in flight, or the client has just read the response. */
+export type Moment = 'request' | 'response' | 'done';
+
+interface Aim {
+  readonly client: string;
+  readonly server: string;
+  readonly at: Micros;
+  readonly length: Micros;
+}
+
+export interface CallMove {
+  readonly family: FaultFamily;
+  /** The end that goes down. If absent, the fault is on the link. */
+  readonly downs?: 'client' | 'server';
+  readonly moments: readonly Moment[];
+  /** Whether it starts a while after the step, when TCP has no unacknowledged data that would reveal a dead peer. */
+  readonly isDelayed?: true;
+  /** Whether calls continue during it, so that the next stage need not wait for its end. */
+  readonly overlaps?: true;
+  make(aim: Aim): Fault;
+}
+
+const onServer = ({ server, at, length }: Aim) => ({ node: server, at, for: length });
+const onClient = ({ client, at, length }: Aim) => ({ node: client, at, for: length });
+const toServer = ({ client, server, at, length }: Aim) => ({ from: [client], to: [server], at, for: length });
+const toClient = ({ client, server, at, length }: Aim) => ({ from: [server], to: [client], at, for: length });
+const reset = ({ client, server, at }: Aim): Fault => connectionReset({ from: [client], to: [server], at });
+
+export const CALL_MOVES = {
+  loseRequest: { family: 'loss', moments: ['request'], make: reset },
+  loseResponse: { family: 'loss', moments: ['response'], make: reset },
+  resetIdle: { family: 'loss', moments: ['done'], isDelayed: true, make: reset },
+  breakResponse: {
+    family: 'loss',
+    overlaps: true,
+    moments: ['response'],
+    make: (aim) => splitWrites({ ...toClient(aim), reset: true }),
+  },
+  holdRequest: { family: 'clog', moments: ['request'], make: (aim) => clog(toServer(aim)) },
+  holdResponse: { family: 'clog', moments: ['response'], make: (aim) => clog(toClient(aim)) },
+  cut: {
+    family: 'partition',
+    moments: ['request', 'response'],
+    make: ({ client, server, at, length }) => partitionPartial({ pairs: [[client, server]], at, for: length }),
+  },
+  stopServer: {
+    family: 'crash',
+    downs: 'server',
+    moments: ['request', 'done'],
+    make: (aim) => terminate(onServer(aim)),
+  },
+  killServer: { family: 'crash', downs: 'server', moments: ['request'], make: (aim) => kill(onServer(aim)) },
+  crashServer: {
+    family: 'crash',
+    downs: 'server',
+    moments: ['request', 'done'],
+    isDelayed: true,
+    make: (aim) => crash(onServer(aim)),
+  },
+  pauseServer: { family: 'pause', downs: 'server', moments: ['request'], make: (aim) => pause(onServer(aim)) },
+  killClient: { family: 'crash', downs: 'client', moments: ['response'], make: (aim) => kill(onClient(aim)) },
+  pauseWork: {
+    family: 'pause',
+    downs: 'client',
+    moments: ['done'],
+    isDelayed: true,
+    make: (aim) => pause(onClient(aim)),
+  },
+  pauseClient: { family: 'pause', downs: 'client', moments: ['response', 'done'], make: (aim) => pause(onClient(aim)) },
+} as const satisfies Readonly<Record<string, CallMove>>;

@@ -1,0 +1,300 @@
+/**
+ * Carries out a drill. It learns the distinct calls while the run shows them, and aims each stage at one that has had the
+ * fewest faults. A stage waits for a call, so a client that is stuck gets no further fault that could release it.
+ */
+import { valueAt } from '../../base/collections.ts';
+import type { Micros } from '../../base/time.ts';
+import { splitWrites } from '../../faults/constructors/index.ts';
+import type { LiveFaults } from '../../faults/inject/live-faults.ts';
+import { Arena } from '../../faults/nemesis/arena.ts';
+import { idsOf } from '../../faults/nemesis/generator.ts';
+import { allowsKinds } from '../../faults/nemesis/limits.ts';
+import type { Setting } from '../../faults/nemesis/targeted-arena.ts';
+import type { NemesisNode } from '../../faults/nemesis/topology.ts';
+import type { RandomStream } from '../../random/stream.ts';
+import type { Pilot } from '../../run/pilot.ts';
+import type { Node } from '../../world/node.ts';
+import type { Action, NodeStep } from '../../world/steps.ts';
+import { CALL_MOVES, type CallMove, type Moment } from './call-moves.ts';
+import type { Sequence, Stage } from './drills.ts';
+import { serviceOf } from './observed-calls.ts';
+import { WriteGaps } from './write-gaps.ts';
+
+/** One moment of a distinct call, with the nodes of its latest occurrence. */
+interface Point {
+  readonly moment: Moment;
+  /** The client's group and the server. */
+  readonly link: string;
+  readonly isRead: boolean;
+  readonly firstAt: Micros;
+  lastAt: Micros;
+  client: Node;
+  server: Node;
+  faults: number;
+  /** Whether it has occurred on a connection that was no longer new. */
+  isRoutine: boolean;
+}
+
+/** The move of a stage, and the point for which it has been waiting since `at`. */
+interface Choice {
+  readonly move: CallMove;
+  readonly wanted: Point;
+  readonly at: Micros;
+}
+
+/** The range of a delayed move's delay. It starts above the delay of a TCP acknowledgement. */
+const DELAY = [50_000, 250_000] as const;
+/** The longest time for which a stage waits for the call that it has chosen. */
+const MAX_PATIENCE: Micros = 2_000_000;
+/** Calls within this time belong to one burst, such as a handshake. */
+const HANDSHAKE_TIME: Micros = 50_000;
+
+export class DrillPilot implements Pilot {
+  readonly until: Micros;
+  readonly most: number;
+  isDone = false;
+  private readonly setting: Setting;
+  private readonly arena: Arena;
+  private readonly random: RandomStream;
+  private readonly splits: boolean;
+  private readonly stages: Stage[];
+  private readonly points = new Map<string, Point>();
+  /** The links on which calls have been sent, as `client server`. */
+  private readonly links = new Set<string>();
+  /** The time of each connection's first call. */
+  private readonly connections = new Map<object, Micros>();
+  private readonly writeGaps = new WriteGaps();
+  private readonly usedGaps = new Set<string>();
+  private readonly patience: Micros;
+  /** The earliest start of the next stage. */
+  private readyAt: Micros;
+  /** The time for which a stage waits for a client without routine calls, and the end of that wait. */
+  private readonly silence: Micros;
+  private deadline: Micros;
+  /** Whether calls have begun to repeat, which shows that the programs have finished starting. */
+  private isWarm = false;
+  private learnedAt: Micros = 0;
+  private choice: Choice | undefined;
+  private previous: Pick<Point, 'client' | 'server'> | undefined;
+
+  constructor(setting: Setting, { stages, lateness, splits }: Sequence, random: RandomStream) {
+    const { topology, limits, profile } = setting;
+    this.setting = setting;
+    this.arena = new Arena(topology, limits, profile.unrestricted);
+    this.random = random;
+    this.splits = splits;
+    this.stages = [...stages];
+    this.most = Math.min(profile.maxFaults, limits.maxFaults ?? Infinity);
+    this.until = limits.heal - limits.minDuration - 1;
+    const idle = Math.max(
+      0.15,
+      1 - stages.reduce((sum, { move, share = 0 }) => sum + ('overlaps' in CALL_MOVES[move] ? 0 : share), 0),
+    );
+    this.patience = Math.min(MAX_PATIENCE, Math.floor((idle * (limits.heal - limits.begin)) / stages.length));
+    this.readyAt = limits.begin + this.gap() + Math.floor(lateness * idle * (limits.heal - limits.begin));
+    this.silence = Math.ceil((limits.heal - limits.begin) / 12);
+    this.deadline = this.readyAt + this.silence;
+  }
+
+  /** Split writes do not hinder a correct program, so they can accompany the stages. */
+  begin(live: LiveFaults): void {
+    const { limits, profile } = this.setting;
+    if (
+      !this.splits ||
+      this.stages.length >= this.most ||
+      !profile.families.includes('loss') ||
+      !this.arena.offers('loss')
+    )
+      return;
+    const machines = idsOf(this.arena.targets('loss').filter(({ hasProcess }) => hasProcess === true));
+    if (machines.length < 2 || !allowsKinds(limits, [{ kind: 'split-writes' }])) return;
+    live.add(splitWrites({ id: 'F1', from: machines, to: machines, at: limits.begin, for: limits.maxDuration }));
+  }
+
+  step({ at, node, actions }: NodeStep, live: LiveFaults): void {
+    for (const action of actions) {
+      const point = this.observe(at, node, action);
+      const [stage] = this.stages;
+      const writes = stage?.isBetweenWrites && this.writeGaps.observe(node, action);
+      if (point === undefined || at < this.readyAt || at > this.until || live.faults.length >= this.most) continue;
+      if (stage && writes && !this.usedGaps.has(writes) && this.allows(CALL_MOVES[stage.move], point)) {
+        this.usedGaps.add(writes);
+        this.inject(CALL_MOVES[stage.move], point, at + 1, live);
+      }
+      const choice = (this.choice ??= this.chooseNext(at));
+      if (choice !== undefined && this.isDue(point, choice, at)) this.inject(choice.move, point, at + 1, live);
+    }
+    this.isDone = this.stages.length === 0 || live.faults.length >= this.most;
+  }
+
+  /** A client that only listens, as to a stream or in a blocking read, may never make another call. */
+  idle(next: Micros, live: LiveFaults): boolean {
+    const { deadline } = this;
+    const count = live.faults.length;
+    if (next < deadline || deadline > this.until || count >= this.most) return false;
+    this.deadline = next + this.silence;
+    const choice = (this.choice ??= this.chooseNext(deadline));
+    if (choice?.wanted.isRoutine === false) this.inject(choice.move, choice.wanted, deadline, live);
+    return live.faults.length > count;
+  }
+
+  private observe(at: Micros, node: Node, { verb, name, peer, call, body }: Action): Point | undefined {
+    if (peer === undefined || peer === node) return undefined;
+    const isOutgoing = verb !== 'receives' && verb !== 'resumes';
+    const [from, to] = isOutgoing ? [node, peer] : [peer, node];
+    // A message that a server pushes counts as a response.
+    const isResponse =
+      call === undefined ? this.links.has(`${to.id} ${from.id}`) : verb !== 'sends' && verb !== 'receives';
+    const [client, server] = isResponse ? [to, from] : [from, to];
+    if (serviceOf(client) !== undefined || (!isResponse && !isOutgoing)) return undefined;
+    if (!isResponse) this.links.add(`${client.id} ${server.id}`);
+    const moment = isResponse ? (isOutgoing ? 'response' : 'done') : 'request';
+    // The size distinguishes a poll with results from an empty one.
+    const size = moment === 'response' && typeof body === 'string' ? Math.clz32(body.length) : 0;
+    const link = `${this.described(client).group ?? client.id} ${server.id}`;
+    const key = [link, verb, name, call?.detail, size].join(' ');
+    const point = valueAt(this.points, key, (): Point => ({
+      moment,
+      link,
+      isRead: call?.access?.().writes.length === 0,
+      firstAt: at,
+      lastAt: at,
+      client,
+      server,
+      faults: 0,
+      isRoutine: false,
+    }));
+    const openedAt = call?.connection === undefined ? 0 : valueAt(this.connections, call.connection, () => at);
+    point.isRoutine ||= at - openedAt > HANDSHAKE_TIME;
+    if (point.firstAt === at) this.learnedAt = at;
+    this.isWarm = this.previous !== undefined || (at - this.learnedAt > HANDSHAKE_TIME && !this.isLoad(point));
+    return Object.assign(point, { lastAt: at, client, server });
+  }
+
+  /** Returns whether the next stage starts at this point. */
+  private isDue(point: Point, { move, wanted, at }: Choice, now: Micros): boolean {
+    const { previous, patience, random } = this;
+    if (!this.allows(move, point) || (this.isLoad(point) && !this.isLoad(wanted))) return false;
+    if (point.moment !== wanted.moment && !move.moments.includes(point.moment)) return now >= at + 2 * this.silence;
+    const { follows } = this.stages[0] as Stage;
+    if (now >= at + (follows === undefined && point.link === wanted.link ? patience : Math.max(patience, this.silence)))
+      return true;
+    if (follows === 'reconnect' && previous !== undefined)
+      return (
+        point.client === previous.client &&
+        point.server === previous.server &&
+        random.chance(point.faults === 0 ? 0.9 : 0.5)
+      );
+    return point === wanted || this.isNearEnd(now);
+  }
+
+  /** Skips the stages that the limits allow on none of the calls so far. */
+  private chooseNext(now: Micros): Choice | undefined {
+    const { begin, heal } = this.setting.limits;
+    if (this.stages[0]?.isBetweenWrites) return undefined;
+    if (this.points.size === 0 || (!this.isWarm && now < begin + (heal - begin) / 5)) return undefined;
+    for (; this.stages.length > 0; this.stages.shift()) {
+      const choice = this.choose(now);
+      if (choice !== undefined) return choice;
+    }
+    return undefined;
+  }
+
+  private choose(at: Micros): Choice | undefined {
+    const own: CallMove = CALL_MOVES[(this.stages[0] as Stage).move];
+    // If the limits exclude the move, another fault of the server has a similar effect on the client.
+    const similar: CallMove = own.family === 'loss' ? CALL_MOVES.killServer : CALL_MOVES.pauseServer;
+    for (const move of own.downs === 'client' ? [own] : [own, similar]) {
+      let points = [...this.points.values()].filter((one) => this.allows(move, one));
+      if (points.length === 0) continue;
+      const prefer = (test: (point: Point) => boolean): void => {
+        if (points.some(test)) points = points.filter(test);
+      };
+      prefer((one) => !this.isLoad(one));
+      // A handshake or a program's start does not come again by itself.
+      prefer(({ isRoutine }) => isRoutine);
+      prefer(({ lastAt }) => lastAt > at / 3);
+      prefer(({ moment }) => move.moments.includes(moment));
+      const chosen = this.random.pick([...new Set(points.map(({ link }) => link))]);
+      prefer(({ link }) => link === chosen);
+      // The lost response to a write leaves the client in doubt.
+      if (this.random.chance(0.75)) prefer(({ moment, isRead }) => moment === 'response' && !isRead);
+      const fewest = points.reduce((least, { faults }) => Math.min(least, faults), Infinity);
+      prefer(({ faults }) => faults === fewest);
+      return { move, wanted: this.random.pick(points), at };
+    }
+    return undefined;
+  }
+
+  private inject(move: CallMove, point: Point, from: Micros, live: LiveFaults): void {
+    const { begin, heal, minDuration, maxDuration } = this.setting.limits;
+    const { client, server } = point;
+    const { move: name, share: given = 0, follows } = this.stages[0] as Stage;
+    const share = 'overlaps' in CALL_MOVES[name] && !move.overlaps ? 0 : given;
+    const at = from + (move.isDelayed && follows === undefined ? this.random.between(...DELAY) : 0);
+    const left = heal - at - (this.stages.length > 1 ? 2 * this.silence : 0);
+    const length = Math.min(
+      Math.max(minDuration, Math.min(Math.floor(share * (heal - begin)), left)),
+      maxDuration,
+      heal - at,
+    );
+    if (length < minDuration || (move.downs !== undefined && !this.mayGoDown(point[move.downs]))) return;
+    const fault = move.make({ client: client.id, server: server.id, at, length });
+    live.add({ ...fault, id: `F${live.faults.length + 1}` });
+    point.faults++;
+    this.previous = { client, server };
+    this.choice = undefined;
+    this.stages.shift();
+    const [next] = this.stages;
+    this.readyAt =
+      at +
+      (move.overlaps ? 0 : (fault.for ?? 0)) +
+      1 +
+      (next?.follows === undefined && !this.isNearEnd(at + length) ? this.gap() : 0);
+    this.deadline = this.readyAt + this.silence;
+    if (next?.follows === 'end' && live.faults.length < this.most && this.allows(CALL_MOVES[next.move], point))
+      this.inject(CALL_MOVES[next.move], point, this.readyAt, live);
+  }
+
+  private allows({ family, downs, make }: CallMove, point: Point): boolean {
+    const { arena, setting } = this;
+    const { client, server } = point;
+    const targets = arena.targets(family);
+    const hit = (downs === undefined ? [client, server] : [point[downs]]).map((node) => this.described(node));
+    return (
+      setting.profile.families.includes(family) &&
+      arena.offers(family) &&
+      hit.every(
+        (node) =>
+          node.hasProcess === true && targets.includes(node) && (downs === undefined || arena.mayBeDown(node.role) > 0),
+      ) &&
+      (setting.limits.kinds === undefined ||
+        allowsKinds(setting.limits, [make({ client: client.id, server: server.id, at: 1, length: 1 })]))
+    );
+  }
+
+  /** Stages do not overlap, but a node of an earlier one may still be stopping or booting. */
+  private mayGoDown(node: Node): boolean {
+    const isDown = (one: Node): boolean => one.status === 'restarting' || one.isStopping;
+    const others = node.world.nodes.filter((one) => one !== node && one.role === node.role && isDown(one));
+    return others.length < this.arena.mayBeDown(node.role);
+  }
+
+  /** Near the end of the time for faults, a stage that waits might never start. */
+  private isNearEnd(time: Micros): boolean {
+    return time >= this.until - 3 * this.silence;
+  }
+
+  private isLoad({ client }: Point): boolean {
+    return this.setting.limits.spare.has(client.id);
+  }
+
+  private described({ index }: Node): NemesisNode {
+    return this.setting.topology.nodes[index] as NemesisNode;
+  }
+
+  /** Samples the time in which the programs recover between two stages. */
+  private gap(): Micros {
+    return Math.floor(this.patience * (0.1 + 0.4 * this.random.next()));
+  }
+}

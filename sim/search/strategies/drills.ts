@@ -1,0 +1,135 @@
+/**
+ * Drills are sequences of severe faults on the calls of programs. A search tries each before it repeats one.
+ *
+ * A leak, a duplicate or an uncaught error stays visible, so a drill has many faults. A later fault can release a stuck
+ * client, so the drills end in different ways. A restart erases a client's broken state, so few of them kill it.
+ */
+import { Arena } from '../../faults/nemesis/arena.ts';
+import type { NemesisProfile } from '../../faults/nemesis/profile.ts';
+import type { Setting } from '../../faults/nemesis/targeted-arena.ts';
+import type { RandomStream } from '../../random/stream.ts';
+import { CALL_MOVES } from './call-moves.ts';
+
+export interface Stage {
+  readonly move: keyof typeof CALL_MOVES;
+  /** The fault's length, as a share of the time for faults. The default is the shortest length. */
+  readonly share?: number;
+  /**
+   * Keeps the link of the previous fault. `reconnect` aims at one of the first calls after it,
+   * and `end` starts as it ends.
+   */
+  readonly follows?: 'reconnect' | 'end';
+  /** Whether it waits for the gap between two durable writes of a request, and for another pair than earlier stages. */
+  readonly isBetweenWrites?: true;
+}
+
+export interface Sequence {
+  readonly stages: readonly Stage[];
+  /** The share of the time without faults that passes before the first stage. */
+  readonly lateness: number;
+  /** Whether writes are split throughout, if the limits allow another fault. */
+  readonly splits: boolean;
+}
+
+/** The way in which the primary of a replicated service fails. */
+type Failover = 'pause' | 'crash';
+type Drill = readonly Stage[] | Failover;
+
+const times = (count: number, ...stages: Stage[]): Stage[] => Array.from({ length: count }, () => stages).flat();
+
+/** The first drills cover the commonest triggers: resets, a late response, a restart, and a long silence. */
+const drills = (): readonly Drill[] => [
+  [
+    { move: 'loseResponse' },
+    ...times(2, { move: 'loseRequest', follows: 'reconnect' }),
+    { move: 'breakResponse', share: 0.1 },
+    { move: 'holdResponse', share: 0.3 },
+    { move: 'stopServer', share: 1 },
+  ],
+  'pause',
+  [
+    { move: 'crashServer', share: 0.8 },
+    { move: 'killServer', share: 1, follows: 'end' },
+  ],
+  [
+    { move: 'killClient' },
+    { move: 'pauseWork', share: 0.3 },
+    { move: 'holdResponse', share: 0.3 },
+    { move: 'crashServer', share: 0.1 },
+  ],
+  [{ move: 'killServer', share: 1 }],
+  [
+    { move: 'loseRequest' },
+    ...times(2, { move: 'loseRequest', follows: 'reconnect' }),
+    ...times(5, { move: 'breakResponse', share: 0.1 }),
+  ],
+  times(8, { move: 'killClient' }),
+  [
+    { move: 'killServer', share: 0.35 },
+    { move: 'crashServer', share: 0.3 },
+  ],
+  times(4, { move: 'loseResponse' }, { move: 'loseRequest' }),
+  [
+    { move: 'pauseWork', share: 0.4 },
+    { move: 'pauseClient', share: 0.4 },
+  ],
+  [{ move: 'cut', share: 1 }],
+  'crash',
+  [
+    { move: 'loseRequest' },
+    { move: 'pauseServer', share: 0.6, follows: 'end' },
+    { move: 'crashServer', follows: 'end' },
+  ],
+  [
+    { move: 'loseRequest' },
+    { move: 'breakResponse', share: 0.2, follows: 'end' },
+    ...times(3, { move: 'resetIdle' }, { move: 'loseRequest', follows: 'reconnect' }),
+  ],
+  times(3, { move: 'stopServer', share: 0.05 }, { move: 'killServer', follows: 'reconnect' }),
+  times(2, { move: 'holdRequest', share: 0.2 }, { move: 'holdResponse', share: 0.2 }),
+];
+
+/** With sessions, whose checks see partial writes, one drill in this many interrupts requests between their writes. */
+const GAP_PERIOD = 4;
+
+/** Returns the profiles that take turns for drills: the widest, and those that add moves. */
+export function drillTurns(profiles: readonly NemesisProfile[]): readonly NemesisProfile[] {
+  const movesOf = ({ families }: NemesisProfile) =>
+    Object.values(CALL_MOVES).filter(({ family }) => families.includes(family));
+  const widest = profiles.toSorted((a, b) => movesOf(b).length - movesOf(a).length);
+  const turns = widest.filter((profile, i) => {
+    const covered = widest
+      .slice(0, i)
+      .flatMap((one) => (one.unrestricted === profile.unrestricted ? movesOf(one) : []));
+    return movesOf(profile).some((move) => !covered.includes(move));
+  });
+  return turns.length > 0 ? turns : profiles;
+}
+
+/** Returns a drill without the stages that the setting excludes. After the first round, starts, lengths and endings vary. */
+export function drillAt(
+  turn: number,
+  { topology, limits, profile }: Setting,
+  random: RandomStream,
+): Sequence | Failover {
+  const arena = new Arena(topology, limits, profile.unrestricted);
+  const families = profile.families.filter((family) => arena.offers(family));
+  const seeksGaps = families.includes('loss') && topology.nodes.some(({ hasSessions }) => hasSessions === true);
+  if (seeksGaps && turn % GAP_PERIOD === 0)
+    return { stages: times(8, { move: 'loseRequest', isBetweenWrites: true }), lateness: 0, splits: false };
+  const k = seeksGaps ? turn - Math.ceil(turn / GAP_PERIOD) : turn;
+  const possible = drills().flatMap((drill): Drill[] => {
+    if (typeof drill === 'string')
+      return families.includes(drill) && arena.failoverTargets(drill).length > 0 ? [drill] : [];
+    const stages = drill.filter(({ move }) => families.includes(CALL_MOVES[move].family));
+    return stages.length > 0 ? [stages] : [];
+  });
+  const drill = possible[k] ?? (possible.length === 0 ? [] : random.pick(possible));
+  if (typeof drill === 'string') return drill;
+  if (k < possible.length || drill.length === 0) return { stages: drill, lateness: 0, splits: k < 2 };
+  const count = random.pick([drill.length, random.between(1, drill.length)]);
+  const stages = drill
+    .slice(0, count)
+    .map((stage) => ({ ...stage, share: (stage.share ?? 0) * random.pick([0.1, 0.3, 1, 1, 2]) }));
+  return { stages, lateness: 0.8 * random.next(), splits: random.chance(0.3) };
+}

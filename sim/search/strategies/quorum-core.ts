@@ -1,0 +1,106 @@
+/**
+ * Two-phase liveness testing. First any faults may occur. Then a quorum *core* heals, the remaining faults become
+ * permanent, and the core must make progress.
+ *
+ * A restricted profile generates faults that all end well before the run does. This module makes some of them permanent
+ * (`stays`), provided that they affect only a minority of each role or group, and no client. All other nodes form the
+ * core. It has healed when the last temporary fault ends. That time is the run's `healedAt`, from which liveness checks count.
+ * The schedule encodes all of this, so a repro needs no extra field.
+ */
+import { guarded } from '../../base/guarded.ts';
+import type { Fault } from '../../faults/core/fault.ts';
+import type { FaultSchedule } from '../../faults/core/schedule.ts';
+import { nodesInside } from '../../faults/core/targets.ts';
+import type { NemesisLimits } from '../../faults/nemesis/limits.ts';
+import type { NemesisNode, NemesisTopology } from '../../faults/nemesis/topology.ts';
+import type { RandomStream } from '../../random/stream.ts';
+
+/** Clients observe the required progress, so they all belong to the core. */
+const CLIENT = 'client';
+
+/**
+ * Makes faults permanent on one random minority that the schedule affects. Half of all schedules are left unchanged.
+ */
+export function freezeOutsideCore(
+  planned: FaultSchedule,
+  { nodes }: NemesisTopology,
+  { maxConcurrentDown = 'minority', mustHeal = [] }: Pick<NemesisLimits, 'maxConcurrentDown' | 'mustHeal'>,
+  random: RandomStream,
+): FaultSchedule {
+  if (random.chance(0.5)) return planned;
+  const coverIfLasting = (fault: Fault): readonly string[] | undefined =>
+    mustHeal.includes(fault.kind) ? undefined : coverOf(fault, nodes);
+  const most = maxConcurrentDown === 'minority' ? Infinity : maxConcurrentDown;
+  const minorities = planned.flatMap((fault) => {
+    const hit = coverIfLasting(fault);
+    return hit !== undefined && isMinority(hit, nodes, most) ? [hit] : [];
+  });
+  if (minorities.length === 0) return planned;
+  const outside = new Set(random.pick(minorities));
+  const mayStay = planned.filter((fault) => coverIfLasting(fault)?.every((id) => outside.has(id)) === true);
+  const first = random.pick(mayStay);
+  const staying = new Set(mayStay.filter((fault) => fault === first || random.chance(0.5)));
+  const isExcluded = (): boolean => mustHeal.some((rule) => typeof rule === 'function' && rule([...staying]));
+  if (guarded('nemesis.limits.mustHeal', isExcluded)) return planned;
+  return planned.map((fault) => (staying.has(fault) ? frozen(fault) : fault));
+}
+
+function frozen(fault: Fault): Fault {
+  const { for: _, ...rest } = fault;
+  return { ...rest, stays: true } as Fault;
+}
+
+function isMinority(hit: readonly string[], nodes: readonly NemesisNode[], most: number): boolean {
+  const affected = nodes.filter(({ id }) => hit.includes(id));
+  if (affected.length === 0 || affected.some(({ role }) => role === CLIENT)) return false;
+  return affected.every(({ role, group }) => {
+    const members = nodes.filter((node) => node.role === role && node.group === group);
+    const lost = members.filter(({ id }) => hit.includes(id)).length;
+    return lost <= Math.min(most, Math.ceil(members.length / 2) - 1);
+  });
+}
+
+/**
+ * Returns the smallest set of nodes such that the fault affects only those nodes and their links. Returns undefined if
+ * the fault cannot be made permanent.
+ */
+export function coverOf(fault: Fault, nodes: readonly NemesisNode[]): readonly string[] | undefined {
+  if (fault.for === undefined) return undefined;
+  switch (fault.kind) {
+    case 'traffic-spike':
+    case 'hot-key':
+      return undefined;
+    case 'partition':
+    case 'flapping':
+      return smallSides(fault.groups, nodes);
+    case 'partition-partial':
+      return [...new Set(fault.pairs.map(([a]) => a))];
+    case 'zone-outage':
+    case 'region-outage':
+      return nodesInside(fault, nodes).map(({ id }) => id);
+    case 'correlated':
+    case 'noisy-neighbour':
+    case 'breakdowns':
+      return fault.nodes;
+    case 'bad-version':
+      return fault.nodes === '*' ? undefined : fault.nodes;
+    case 'clog':
+      return fault.nodes ?? smallerEnd(fault.from ?? '*', fault.to ?? '*');
+    default:
+      return 'node' in fault ? [fault.node] : smallerEnd(fault.from, fault.to);
+  }
+}
+
+/** Returns the nodes of all groups except the largest. */
+function smallSides(groups: readonly (readonly string[])[], nodes: readonly NemesisNode[]): readonly string[] {
+  const named = new Set(groups.flat());
+  const rest = nodes.flatMap(({ id }) => (named.has(id) ? [] : [id]));
+  const sides = groups.map((group) => (group[0] === '*' ? rest : group));
+  const largest = sides.reduce((most, side) => (side.length > most.length ? side : most), []);
+  return sides.filter((side) => side !== largest).flat();
+}
+
+function smallerEnd(from: '*' | readonly string[], to: '*' | readonly string[]): readonly string[] | undefined {
+  if (from === '*') return to === '*' ? undefined : to;
+  return to === '*' || from.length <= to.length ? from : to;
+}

@@ -1,0 +1,350 @@
+/**
+ * Fault search: runs successive schedules, each with its own seed, without recording traces.
+ *
+ * Run k depends only on the scenario, seed, profile, strategy, parameters and k. A search can therefore be split across workers
+ * and machines in any way, and any run can be repeated. This module reads no clock: a caller with a time limit passes a
+ * `stop` function.
+ */
+import { wholeNumber } from '../../base/numbers.ts';
+import { checkOptions, type OptionFields } from '../../base/options.ts';
+import { ConfigError } from '../../base/errors.ts';
+import { canonicalJson } from '../../base/json.ts';
+import { oneOf } from '../../base/one-of.ts';
+import type { Micros } from '../../base/time.ts';
+import { schedule, scheduleJson, type FaultSchedule } from '../../faults/core/schedule.ts';
+import { resolveLimits } from '../../faults/nemesis/limits.ts';
+import type { NemesisProfile } from '../../faults/nemesis/profile.ts';
+import { readParams } from '../../run/params.ts';
+import { evaluatedPilotRun } from '../../run/pilot-verdicts.ts';
+import { pilotRun, type Pilot } from '../../run/pilot.ts';
+import { RandomStream } from '../../random/stream.ts';
+import type { Scenario } from '../../run/scenario.ts';
+import { nemesisOf, type NemesisOf } from '../../run/topology-of.ts';
+import type { World } from '../../world/world.ts';
+import { coverageOf, NO_COVERAGE, type Coverage } from '../coverage/coverage.ts';
+import { DrillPilot } from './drill-pilot.ts';
+import { drillAt } from './drills.ts';
+import { withProgramFaults } from './program-faults.ts';
+import { freezeOutsideCore } from './quorum-core.ts';
+import { reactorOf, type PilotProgress } from './reactive.ts';
+import { hasPrograms } from '../trials/shrink-budget.ts';
+import { runSeedOf, SEARCH_STRATEGIES, turnOf, type SearchStrategy, type Turn } from './strategy.ts';
+import { SystematicPlan } from './systematic.ts';
+import { attempt, failuresOf, undecidedIn, unevaluatedIn, type Attempt, type Trial } from '../trials/trial.ts';
+import { reasonsOf } from '../coverage/undecided-reasons.ts';
+import { violationKind } from '../trials/violation-kind.ts';
+
+/** The options of a fault search. */
+export interface SearchOptions {
+  /** The seed from which every schedule and every run's seed derive. */
+  readonly seed: string;
+  /** The fault profile from which schedules are generated. */
+  readonly profile: NemesisProfile;
+  /**
+   * How schedules are generated: `random` without looking at the run, `reactive` just after rare steps of the run, or
+   * each in turn, with drills for programs. With `random`, a seed gives the schedules of versions before 0.3.0. `systematic` fails each distinct
+   * call once in each way that the profile's families allow, and then ends.
+   * @defaultValue `'alternate'`
+   */
+  readonly strategy?: SearchStrategy;
+  /**
+   * The scenario's parameter values.
+   * @defaultValue The scenario's defaults.
+   */
+  readonly params?: Readonly<Record<string, unknown>>;
+  /**
+   * The index of the first schedule.
+   * @defaultValue `0`
+   */
+  readonly from?: number;
+  /**
+   * The number of schedules.
+   * @defaultValue No limit: the search runs until it is stopped.
+   */
+  readonly count?: number;
+  /**
+   * The step between indices. Shard i of n starts at i and steps by n.
+   * @defaultValue `1`
+   */
+  readonly step?: number;
+  /**
+   * Whether half of the schedules leave some faults permanent outside a quorum core. If false, every fault of a healing
+   * profile heals.
+   * @defaultValue `true`
+   */
+  readonly freeze?: boolean;
+}
+
+export const SEARCH_OPTIONS: OptionFields<SearchOptions> = {
+  seed: 'a string that seeds all randomness',
+  profile: 'a profile, such as profileNamed("crashes")',
+  strategy: true,
+  params: true,
+  from: true,
+  count: true,
+  step: true,
+  freeze: true,
+};
+
+/** The outcome of one schedule, as plain data. */
+export interface SearchOutcome {
+  readonly index: number;
+  readonly seed: string;
+  /** The fault schedule, in the format that `parseSchedule` reads. */
+  readonly schedule: readonly Readonly<Record<string, unknown>>[];
+  /**
+   * `unjudged` means that a check had nothing to evaluate and all others held. `broke` means that the run ended with an
+   * error.
+   */
+  readonly status: 'held' | 'violated' | 'undecided' | 'unjudged' | 'broke';
+  /** The names of the violated checks, among those that the search evaluates. */
+  readonly violated: readonly string[];
+  /** The kind of violation for each of them, or '' if the check has no distinct kinds. */
+  readonly ways: readonly string[];
+  /** The names of the checks that were inconclusive. `unjudged` lists those that had nothing to evaluate. */
+  readonly undecided: readonly string[];
+  readonly unjudged: readonly string[];
+  /** The message of the error that ended the run. */
+  readonly error?: string;
+  readonly virtualTime: Micros;
+  readonly events: number;
+  /** The ids of the faults that had no effect. */
+  readonly ineffective: readonly string[];
+  /** The run's digest, or '' if it ended with an error. */
+  readonly digest: string;
+  readonly operations: { readonly begun: number; readonly ok: number };
+  readonly coverage: Coverage;
+}
+
+/** The share of reactive schedules that may get permanent faults. It is small, because their bugs tend to need recoveries. */
+const REACTIVE_FREEZES = 0.25;
+
+/** One in this many schedules takes no shortcut. It is a prime, so that the sample covers all profiles that take turns. */
+const SAMPLE_PERIOD = 53;
+
+interface Evaluating {
+  readonly progress?: PilotProgress | undefined;
+  /** If false, only the outcomes of the sample have a digest. */
+  readonly needsDigest: boolean;
+  /** Called if a pilot run and its rerun differ. The outcome is the rerun's. */
+  readonly diverged?: () => void;
+  /** Reruns a failed pilot run with a digest, so that the caller can keep the result for its investigation. */
+  readonly confirm?: (trial: Trial) => Attempt;
+  /** Receives a failed run of programs. It is too expensive to repeat here, and its investigation confirms it. */
+  readonly keep?: (trial: Trial, failed: Attempt) => void;
+}
+
+/** A pilot, and the function that turns its faults into a schedule. */
+interface Piloting {
+  readonly reactor: (Pilot & { readonly most: number }) | undefined;
+  readonly complete: (target: FaultSchedule) => FaultSchedule;
+}
+
+const screening = (scenario: Scenario): Scenario => ({
+  ...scenario,
+  build(context) {
+    (context.world as World).isScreening = true;
+    return scenario.build(context);
+  },
+});
+
+/** Generates the trials of a search. */
+export class SearchSpace {
+  readonly scenario: Scenario;
+  readonly options: SearchOptions;
+  readonly nemesis: NemesisOf;
+  readonly params: Readonly<Record<string, unknown>>;
+  #plan: SystematicPlan | undefined;
+
+  /** @throws ConfigError if a parameter is invalid. */
+  constructor(scenario: Scenario, options: SearchOptions) {
+    if (options.seed === '') throw new ConfigError('seed', options.seed, 'a non-empty string');
+    oneOf(options.strategy ?? 'alternate', SEARCH_STRATEGIES, 'strategy');
+    this.scenario = scenario;
+    this.options = options;
+    this.params = readParams(scenario.params, options.params);
+    this.nemesis = nemesisOf(scenario, this.params);
+  }
+
+  /** True if faults need not heal under this profile, so that only safety is checked. */
+  get safetyOnly(): boolean {
+    return this.options.profile.unrestricted;
+  }
+
+  /** The number of schedules: Infinity, except in a systematic search, where the first use takes a pilot run. */
+  get size(): number {
+    return this.plan?.size ?? Infinity;
+  }
+
+  /** Returns the seed of the run with this index, such as `<seed>/k` for random schedule k. */
+  seedAt(index: number): string {
+    const { seed, strategy = 'alternate' } = this.options;
+    return runSeedOf(seed, strategy, index, this.hasDrills);
+  }
+
+  /** @internal */
+  turnAt(index: number): Turn {
+    return turnOf(this.options.strategy ?? 'alternate', index, this.hasDrills);
+  }
+
+  /**
+   * Returns the trial with this index. The result is deterministic. A reactive or systematic schedule can take a pilot
+   * run, which passes its faults to `progress` whenever they change.
+   * @throws ConfigError if the index is not below `size`.
+   */
+  trial(index: number, progress?: PilotProgress): Trial {
+    const { source, k } = this.turnAt(index);
+    const run = { seed: this.seedAt(index), params: this.params };
+    if (this.plan !== undefined) {
+      const faults = this.plan.faultsAt(index, progress);
+      if (faults === undefined)
+        throw new ConfigError('index', index, `an integer below ${this.size}, the search's size`);
+      return { ...run, faults };
+    }
+    if (source === 'random') return { ...run, faults: this.drawn(this.options.seed, k) };
+    const { reactor, complete } = this[source](k);
+    return { ...run, faults: complete(reactor ? schedule(pilotRun(this.scenario, run, reactor, progress)) : []) };
+  }
+
+  /** Runs the schedule with this index. `progress` receives the faults of its pilot run, and then the final ones. */
+  outcome(index: number, progress?: PilotProgress): SearchOutcome {
+    return this.evaluate(index, { progress, needsDigest: true });
+  }
+
+  /**
+   * Like `outcome`. The verdicts of a reactive schedule come from its pilot run, unless it fails or is in the sample.
+   * @internal
+   */
+  evaluate(index: number, { progress, needsDigest, diverged, confirm, keep }: Evaluating): SearchOutcome {
+    const { source, k } = this.turnAt(index);
+    const isSampled = k % SAMPLE_PERIOD === 0;
+    const isKept = keep !== undefined && hasPrograms(this.nemesis.topology);
+    const scenario = needsDigest || isSampled || isKept ? this.scenario : screening(this.scenario);
+    const run = { seed: this.seedAt(index), params: this.params };
+    const pilot = source === 'random' ? undefined : this[source](k);
+    const piloted = pilot?.reactor && evaluatedPilotRun(scenario, run, pilot.reactor, pilot.complete, progress);
+    const trial = piloted === undefined ? this.trial(index, progress) : { ...run, faults: piloted.faults };
+    progress?.(trial.faults);
+    const first = piloted?.result && outcomeFrom(index, trial, piloted, this.safetyOnly);
+    if (first !== undefined && first.status !== 'violated' && !isSampled) return first;
+    const rerun = (first?.status === 'violated' && (isKept ? piloted : confirm?.(trial))) || attempt(scenario, trial);
+    const second = outcomeFrom(index, trial, rerun, this.safetyOnly);
+    if (isKept && second.violated.length > 0) keep(trial, rerun);
+    const outcome = first === undefined || scenario === this.scenario ? second : { ...second, digest: first.digest };
+    if (first !== undefined && canonicalJson(first) !== canonicalJson(outcome)) diverged?.();
+    return this.plan?.complete(outcome) ?? outcome;
+  }
+
+  private get hasDrills(): boolean {
+    return this.nemesis.topology.nodes.some(({ hasSockets }) => hasSockets === true);
+  }
+
+  private drill(k: number): Piloting {
+    const { seed, profile, freeze = true } = this.options;
+    const { topology, limits } = this.nemesis;
+    const random = new RandomStream(seed, `drill/${profile.name}/${k}`);
+    const setting = { topology, profile, limits: resolveLimits(limits, topology, profile.unrestricted) };
+    const drill = drillAt(k, setting, random);
+    const complete = (target: FaultSchedule): FaultSchedule =>
+      target.length > 0 ? target : this.drawn(`${seed}/d`, k);
+    if (typeof drill !== 'string')
+      return { reactor: drill.stages.length > 0 ? new DrillPilot(setting, drill, random) : undefined, complete };
+    const options = {
+      topology,
+      limits,
+      freeze,
+      profile: { ...profile, families: [drill] },
+      recovery: this.scenario.recovery,
+    };
+    return { reactor: undefined, complete: () => complete(withProgramFaults([], options, () => random)) };
+  }
+
+  private reactive(k: number): Piloting {
+    const { seed, profile } = this.options;
+    const random = new RandomStream(seed, `reactive/${profile.name}/${k}`);
+    const complete = (target: FaultSchedule): FaultSchedule => {
+      // Some families, such as zone outages, have no aimed moves, and some systems take no steps.
+      if (target.length === 0) return this.drawn(`${seed}/r`, k);
+      if (!random.chance(REACTIVE_FREEZES)) return target;
+      // A fault that ends before another one starts must keep its length, or the later one would miss its step.
+      const lastStart = target.at(-1)?.at ?? 0;
+      const open = target.filter((fault) => fault.at + (fault.for ?? 0) > lastStart);
+      const frozen = this.frozen(open, random);
+      return target.map((fault) => frozen[open.indexOf(fault)] ?? fault);
+    };
+    return { reactor: reactorOf(this.nemesis, profile, random), complete };
+  }
+
+  private get plan(): SystematicPlan | undefined {
+    const { strategy, profile } = this.options;
+    if (strategy !== 'systematic') return undefined;
+    return (this.#plan ??= new SystematicPlan(this, profile, { seed: this.seedAt(0), params: this.params }));
+  }
+
+  private drawn(seed: string, k: number): FaultSchedule {
+    const { profile, freeze = true } = this.options;
+    const stream = (name: string): RandomStream => new RandomStream(seed, `${name}/${profile.name}/${k}`);
+    const faults = this.frozen(this.nemesis.draw(profile, seed, k), stream('core'));
+    return withProgramFaults(faults, { ...this.nemesis, profile, freeze, recovery: this.scenario.recovery }, stream);
+  }
+
+  private frozen(faults: FaultSchedule, random: RandomStream): FaultSchedule {
+    if (this.safetyOnly || this.options.freeze === false) return faults;
+    return freezeOutsideCore(faults, this.nemesis.topology, this.nemesis.limits, random);
+  }
+}
+
+/**
+ * Runs fault schedules and yields the outcome of each. It calls `stop` before each run.
+ * @throws ConfigError if an option is invalid.
+ */
+export function* searchSchedules(
+  scenario: Scenario,
+  options: SearchOptions,
+  stop: () => boolean = () => false,
+): Generator<SearchOutcome, void, void> {
+  checkOptions(options, SEARCH_OPTIONS, 'searchSchedules');
+  const { from = 0, count = Infinity, step = 1 } = options;
+  wholeNumber(from, 'from', { min: 0 });
+  wholeNumber(step, 'step');
+  const space = new SearchSpace(scenario, options);
+  for (let done = 0; done < count && !stop() && from + done * step < space.size; done++)
+    yield space.outcome(from + done * step);
+}
+
+/** Converts the attempt of a trial into a search outcome. */
+export function outcomeFrom(index: number, trial: Trial, outcome: Attempt, safetyOnly: boolean): SearchOutcome {
+  const { result, error } = outcome;
+  const violated = failuresOf(outcome, safetyOnly);
+  const unjudged = unevaluatedIn(outcome, safetyOnly);
+  const undecided = undecidedIn(outcome, safetyOnly).filter((name) => !unjudged.includes(name));
+  const operations = result?.operations ?? [];
+  const open = [...undecided, ...unjudged];
+  const reasons = reasonsOf(result?.verdicts.filter(({ check }) => open.includes(check)) ?? []);
+  const coverage = result === undefined ? { ...NO_COVERAGE, schedules: 1 } : coverageOf(result, unjudged);
+  const routeWarnings = result?.routeWarnings?.map((one) => ({ ...one, index, seed: result.seed }));
+  return {
+    index,
+    seed: trial.seed,
+    schedule: scheduleJson(trial.faults),
+    status: result === undefined ? 'broke' : statusOf({ violated, undecided, unjudged }),
+    violated,
+    ways: violated.map((property) => (result === undefined ? '' : violationKind(result, property))),
+    undecided,
+    unjudged,
+    ...(error === undefined ? {} : { error }),
+    virtualTime: result?.engine.reached ?? 0,
+    events: result?.engine.events ?? 0,
+    ineffective: result?.faults.flatMap(({ id, effects }) => (effects === 0 ? [id] : [])) ?? [],
+    digest: result?.digest ?? '',
+    operations: { begun: operations.length, ok: operations.filter(({ outcome: how }) => how === 'ok').length },
+    coverage: { ...coverage, ...(reasons.length > 0 && { reasons }), ...(routeWarnings && { routeWarnings }) },
+  };
+}
+
+function statusOf(names: Pick<SearchOutcome, 'violated' | 'undecided' | 'unjudged'>): SearchOutcome['status'] {
+  const { violated, undecided, unjudged } = names;
+  if (violated.length > 0) return 'violated';
+  if (undecided.length > 0) return 'undecided';
+  return unjudged.length > 0 ? 'unjudged' : 'held';
+}
