@@ -1,11 +1,14 @@
 /**
  * Measures how soon the default search finds bugs from the public trackers of npm packages.
  *
- * Usage: npm run bench:real-bugs -- [options] [case | tuning | held-out]...
+ * Usage: npm run bench:real-bugs -- [options] [case | shallow | deep | tuning | held-out]...
+ * A class and a half together select the cases that are in both.
  * - `--seeds <a,b>`: the seeds, `1,2,3,4,5` by default. The fixed version uses the first.
- * - `--most <n>`: the maximum number of schedules per search, 200 by default.
- * - `--base <folder>`: another built copy of Orrery to compare with.
+ * - `--most <n>`: the budget of schedules per search, 150 by default. A miss counts as the whole budget.
+ * - `--base <a,b>`: the folders of other built copies of Orrery to compare with.
  * - `--parts <a,b>`: some of `affected`, `fixed` and `base`. All by default.
+ * - `--findings <symptom|all>`: `all` also lists the failures of the affected version that come before its bug, at
+ *   the cost of a second search. The default is `symptom`. The fixed version is always searched for all failures.
  * - `--results <folder>`: keeps each search's result, and reuses it while the build and the case are unchanged.
  *
  * It exits with 1 if a fixed version has a finding, and with 2 for an invalid option.
@@ -16,10 +19,10 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { ConfigError } from '../../sim/base/errors.ts';
 import { oneOf } from '../../sim/base/one-of.ts';
-import { HALVES, readCases, type Case } from './cases.ts';
+import { CLASSES, HALVES, readCases, selectCases, type Case } from './cases.ts';
 import { measureOrReuse } from './results.ts';
-import { measure, type Measurement, type Search } from './search.ts';
-import { halfTable } from './table.ts';
+import { FINDINGS, measure, type Measurement, type Search } from './search.ts';
+import { groupTable, type Row } from './table.ts';
 
 const PARTS = ['affected', 'fixed', 'base'] as const;
 type Part = (typeof PARTS)[number];
@@ -29,35 +32,42 @@ interface Options {
   readonly cases: readonly Case[];
   readonly seeds: readonly string[];
   readonly parts: readonly string[];
+  readonly findings: Search['findings'];
   readonly most: number;
-  readonly base: string;
+  readonly bases: readonly string[];
   readonly results: string | undefined;
 }
 
 function readOptions(): Options {
   const text = { type: 'string' } as const;
-  const options = { seeds: text, most: text, base: text, parts: text, results: text };
+  const options = { seeds: text, most: text, base: text, parts: text, findings: text, results: text };
   const { values, positionals: names } = parseArgs({ options, allowPositionals: true });
-  const { seeds = '1,2,3,4,5', most = '200', base, results } = values;
-  const all = readCases();
-  for (const name of names) oneOf(name, [...HALVES, ...all.map((bug) => bug.name)], 'case');
+  const { seeds = '1,2,3,4,5', most = '150', base, results } = values;
+  const cases = selectCases(readCases(), names);
   const parts = values.parts?.split(',') ?? PARTS.filter((part) => part !== 'base' || base !== undefined);
   for (const part of parts) oneOf(part, PARTS, '--parts');
-  if (parts.includes('base') && (base === undefined || !existsSync(join(base, 'dist/cli/orrery.js'))))
-    throw new ConfigError('--base', base, 'the folder of a built copy of Orrery');
+  const findings = oneOf((values.findings ?? 'symptom') as Search['findings'], FINDINGS, '--findings');
+  const bases = parts.includes('base') ? (base ?? '').split(',') : [];
+  for (const folder of bases)
+    if (folder === '' || !existsSync(join(folder, 'dist/cli/orrery.js')))
+      throw new ConfigError('--base', folder, 'the folder of a built copy of Orrery');
   if (!/^[1-9]\d*$/.test(most)) throw new ConfigError('--most', most, 'a positive integer');
-  const cases = all.filter(({ name, half }) => names.length === 0 || names.includes(name) || names.includes(half));
-  return { cases, seeds: seeds.split(','), parts, most: Number(most), base: resolve(base ?? ''), results };
+  return { cases, seeds: seeds.split(','), parts, findings, most: Number(most), bases, results };
 }
 
-function measurePart(bug: Case, part: Part, { seeds, parts, most, base, results }: Options): Measurement[] {
+function measurePart(bug: Case, part: Part, build: string, options: Options): Measurement[] {
+  const { seeds, parts, findings, most, results } = options;
   if (!parts.includes(part)) return [];
   const isFixed = part === 'fixed';
+  const subject = isFixed
+    ? ({ version: part, findings: 'all' } as const)
+    : ({ version: 'affected', findings } as const);
+  const label = part === 'base' ? `base ${build}` : part;
   return (isFixed ? seeds.slice(0, 1) : seeds).map((seed) => {
-    const search: Search = { build: part === 'base' ? base : ROOT, version: isFixed ? part : 'affected', seed, most };
+    const search: Search = { build: resolve(build), ...subject, seed, most };
     const result = results === undefined ? measure(bug, search) : measureOrReuse(bug, search, results);
     const { schedules, seconds, found, others } = result;
-    process.stderr.write(`${bug.name}, ${part}, seed ${seed}: ${schedules} schedules, ${seconds.toFixed(1)} s\n`);
+    process.stderr.write(`${bug.name}, ${label}, seed ${seed}: ${schedules} schedules, ${seconds.toFixed(1)} s\n`);
     if (found !== undefined) process.stderr.write(`  found: ${found}\n`);
     for (const other of others) process.stderr.write(`  other finding: ${other}\n`);
     if (isFixed && others.length > 0) process.exitCode = 1;
@@ -65,19 +75,21 @@ function measurePart(bug: Case, part: Part, { seeds, parts, most, base, results 
   });
 }
 
+const measureCase = (bug: Case, options: Options): Row => ({
+  name: bug.name,
+  affected: measurePart(bug, 'affected', ROOT, options),
+  fixed: measurePart(bug, 'fixed', ROOT, options),
+  bases: options.bases.map((build) => measurePart(bug, 'base', build, options)),
+});
+
 try {
   const options = readOptions();
-  for (const half of HALVES) {
-    const rows = options.cases
-      .filter((bug) => bug.half === half)
-      .map((bug) => ({
-        name: bug.name,
-        affected: measurePart(bug, 'affected', options),
-        fixed: measurePart(bug, 'fixed', options),
-        base: measurePart(bug, 'base', options),
-      }));
-    if (rows.length > 0) process.stdout.write(`\n${halfTable(half, rows)}`);
-  }
+  for (const depth of CLASSES)
+    for (const half of HALVES) {
+      const cases = options.cases.filter((bug) => bug.class === depth && bug.half === half);
+      const rows = cases.map((bug) => measureCase(bug, options));
+      if (rows.length > 0) process.stdout.write(`\n${groupTable(`${depth}, ${half}`, rows, options)}`);
+    }
 } catch (error) {
   const { code, message } = error as NodeJS.ErrnoException;
   if (!(error instanceof ConfigError) && !code?.startsWith('ERR_PARSE_ARGS')) throw error;

@@ -6,10 +6,14 @@ import { join } from 'node:path';
 import type { SearchSummary } from '../../sim/index.ts';
 import type { Case } from './cases.ts';
 
+export const FINDINGS = ['symptom', 'all'] as const;
+
 export interface Search {
   /** The root folder of a built copy of Orrery. */
   readonly build: string;
   readonly version: 'affected' | 'fixed';
+  /** With `symptom`, the search ignores all failures but the case's bug. */
+  readonly findings: (typeof FINDINGS)[number];
   readonly seed: string;
   readonly most: number;
 }
@@ -29,7 +33,7 @@ const TIMED = '"$@"; code=$?; times >&3; exit $code';
 const secondsIn = (times: string): number =>
   [...times.matchAll(/(\d+)m([\d.]+)s/g)].reduce((sum, [, min, sec]) => sum + 60 * Number(min) + Number(sec), 0);
 
-function searchOnce(bug: Case, { build, version, seed, most }: Search, only: 'all' | 'symptom'): Measurement {
+function searchOnce(bug: Case, { build, version, findings: only, seed, most }: Search): Measurement {
   const out = mkdtempSync(join(tmpdir(), 'orrery-real-bugs-'));
   const command = [process.execPath, join(build, 'dist/cli/orrery.js'), 'search', 'scenario.mjs', '--json'];
   command.push(`--seed=${seed}`, `--schedules=${most}`, '--jobs=1', '--no-shrink', '--pages=quick', `--out=${out}`);
@@ -56,8 +60,8 @@ function searchOnce(bug: Case, { build, version, seed, most }: Search, only: 'al
 
 /** If another failure of the affected version comes first, the search is repeated for the symptom alone. */
 export function measure(bug: Case, search: Search): Measurement {
-  const first = searchOnce(bug, search, 'all');
-  if (search.version === 'fixed' || first.others.length === 0) return first;
-  const second = searchOnce(bug, search, 'symptom');
+  const first = searchOnce(bug, search);
+  if (search.version === 'fixed' || search.findings === 'symptom' || first.others.length === 0) return first;
+  const second = searchOnce(bug, { ...search, findings: 'symptom' });
   return { ...second, others: [...new Set([...first.others, ...second.others])] };
 }

@@ -1,51 +1,89 @@
-/** Formats the results of one half of the cases. */
+/** Formats the results of a group of cases: one half of one class. */
 import { geometricMean, median } from '../base/statistics.ts';
 import { columns } from '../columns.ts';
 import type { Measurement } from './search.ts';
 
-/** The searches of one case. `affected` and `base` have one per seed. A part that was not measured is empty. */
+/** One search per seed. It is empty if the part was not measured. */
+type Searches = readonly Measurement[];
+
 export interface Row {
   readonly name: string;
-  readonly affected: readonly Measurement[];
-  readonly base: readonly Measurement[];
-  readonly fixed: readonly Measurement[];
+  readonly affected: Searches;
+  readonly fixed: Searches;
+  /** The searches of each base build, in the order of `Setup.bases`. */
+  readonly bases: readonly Searches[];
 }
 
-/** A miss counts as infinite, so the median is finite only if most seeds find the bug. */
-const medianOf = (searches: readonly Measurement[], field: 'schedules' | 'seconds'): number =>
-  searches.length === 0 ? Infinity : median(searches.map((one) => (one.found === undefined ? Infinity : one[field])));
+interface Setup {
+  /** The budget of schedules per search. */
+  readonly most: number;
+  readonly bases: readonly string[];
+}
 
-const isFound = (searches: readonly Measurement[]): boolean => medianOf(searches, 'schedules') < Infinity;
+interface Cost {
+  readonly schedules: number;
+  readonly seconds: number;
+}
 
-function cellsOf(searches: readonly Measurement[]): string[] {
+/** A miss costs the whole budget. If another finding ended the search early, its time is extrapolated. */
+const costOf = ({ found, schedules, seconds }: Measurement, most: number): Cost =>
+  found === undefined ? { schedules: most, seconds: (seconds * most) / schedules } : { schedules, seconds };
+
+const combine = (costs: readonly Cost[], summarise: (values: number[]) => number): Cost => ({
+  schedules: summarise(costs.map(({ schedules }) => schedules)),
+  seconds: summarise(costs.map(({ seconds }) => seconds)),
+});
+
+function medianCost(searches: Searches, most: number): Cost {
+  const costs = searches.map((search) => costOf(search, most));
+  return combine(costs, median);
+}
+
+const countFinds = (searches: Searches): number => searches.filter(({ found }) => found !== undefined).length;
+
+/** A build finds a bug if most seeds do. */
+const isFound = (searches: Searches): boolean => 2 * countFinds(searches) > searches.length;
+
+function cellsOf(searches: Searches, most: number): string[] {
   if (searches.length === 0) return ['', '', ''];
-  const seeds = `${searches.filter(({ found }) => found !== undefined).length}/${searches.length}`;
-  if (!isFound(searches)) return [seeds, 'missed', ''];
-  return [seeds, String(medianOf(searches, 'schedules')), medianOf(searches, 'seconds').toFixed(1)];
+  const { schedules, seconds } = medianCost(searches, most);
+  return [`${countFinds(searches)}/${searches.length}`, String(schedules), seconds.toFixed(1)];
 }
 
-function totalsOf(rows: readonly Row[]): string[] {
-  const lines = (['affected', 'base'] as const).flatMap((part) => {
-    const measured = rows.map((row) => row[part]).filter((searches) => searches.length > 0);
-    const build = part === 'base' ? 'The base' : 'This build';
-    return measured.length === 0 ? [] : [`${build} finds ${measured.filter(isFound).length} of ${measured.length}.\n`];
-  });
-  const both = rows.filter(({ affected, base }) => isFound(affected) && isFound(base));
-  if (both.length === 0) return lines;
-  const ratio = (field: 'schedules' | 'seconds'): string =>
-    geometricMean(both.map(({ affected, base }) => medianOf(affected, field) / medianOf(base, field))).toFixed(2);
-  const ratios = `${ratio('schedules')} × the base's schedules, ${ratio('seconds')} × its processor time`;
-  return [...lines, `Geometric mean of the ${both.length} that both find: ${ratios}.\n`];
+function totalsOf(rows: readonly Row[], { most, bases }: Setup): string[] {
+  const meanOf = (searchesOf: (row: Row) => readonly Searches[]): Cost => {
+    const cheapest = (row: Row): Cost => {
+      const costs = searchesOf(row).map((searches) => medianCost(searches, most));
+      return combine(costs, (values) => Math.min(...values));
+    };
+    return combine(rows.map(cheapest), geometricMean);
+  };
+  const own = rows.every(({ affected }) => affected.length > 0) ? meanOf((row) => [row.affected]) : undefined;
+  const lineOf = (build: string, searchesOf: (row: Row) => readonly Searches[], compared?: Cost): string => {
+    const { schedules, seconds } = meanOf(searchesOf);
+    const finds = rows.filter((row) => searchesOf(row).some(isFound)).length;
+    const mean = `${schedules.toFixed(1)} schedules and ${seconds.toFixed(1)} s`;
+    const line = `${build} finds ${finds} of ${rows.length}, with a geometric mean of ${mean}.`;
+    if (compared === undefined) return `${line}\n`;
+    const scheduleRatio = (compared.schedules / schedules).toFixed(2);
+    const timeRatio = (compared.seconds / seconds).toFixed(2);
+    return `${line} This build needs ${scheduleRatio} × its schedules and ${timeRatio} × its time.\n`;
+  };
+  return [
+    ...(own === undefined ? [] : [lineOf('This build', (row) => [row.affected])]),
+    ...bases.map((base, i) => lineOf(base, (row) => row.bases.slice(i, i + 1), own)),
+    ...(bases.length > 1 ? [lineOf('The best base of each case', (row) => row.bases, own)] : []),
+  ];
 }
 
-export function halfTable(half: string, rows: readonly Row[]): string {
-  const baseHead = rows.some(({ base }) => base.length > 0) ? ['base: seeds', 'schedules', 'CPU s'] : [];
-  const body = rows.map(({ name, affected, base, fixed }) => [
+export function groupTable(group: string, rows: readonly Row[], setup: Setup): string {
+  const baseHeads = setup.bases.flatMap((base) => [`${base}: seeds`, 'schedules', 'CPU s']);
+  const body = rows.map(({ name, affected, bases, fixed }) => [
     name,
-    ...cellsOf(affected),
+    ...cellsOf(affected, setup.most),
     fixed.map(({ others, schedules }) => `${others.length} in ${schedules}`).join(', '),
-    ...cellsOf(base),
+    ...bases.flatMap((searches) => cellsOf(searches, setup.most)),
   ]);
-  const head = [half, 'seeds', 'schedules', 'CPU s', 'findings if fixed', ...baseHead];
-  return columns([head, ...body], new Set([0])) + totalsOf(rows).join('');
+  const head = [group, 'seeds', 'schedules', 'CPU s', 'findings if fixed', ...baseHeads];
+  return columns([head, ...body], new Set([0])) + totalsOf(rows, setup).join('');
 }

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
-import { readCases } from '../../bench/real-bugs/cases.ts';
-import { halfTable } from '../../bench/real-bugs/table.ts';
+import { readCases, selectCases } from '../../bench/real-bugs/cases.ts';
+import { groupTable } from '../../bench/real-bugs/table.ts';
 
 test('the lock file has both versions of every case', () => {
   const { packages } = JSON.parse(readFileSync('bench/real-bugs/package-lock.json', 'utf8'));
@@ -10,17 +10,48 @@ test('the lock file has both versions of every case', () => {
       expect(packages).toHaveProperty([`node_modules/${bug.package}-${version}`, 'version'], version);
 });
 
-const MISS = 200;
-const searches = (...counts: number[]) =>
-  counts.map((schedules) => ({ schedules, seconds: 2, found: schedules === MISS ? undefined : 'bug', others: [] }));
+test.each([
+  [[], 'abcd'],
+  [['deep'], 'cd'],
+  [['held-out'], 'bd'],
+  [['deep', 'tuning'], 'c'],
+  [['deep', 'tuning', 'b'], 'bc'],
+  [['a', 'd'], 'ad'],
+])('the names %j select the cases %s', (names, expected) => {
+  const template = readCases()[0]!;
+  const all = [
+    { ...template, name: 'a', class: 'shallow', half: 'tuning' },
+    { ...template, name: 'b', class: 'shallow', half: 'held-out' },
+    { ...template, name: 'c', class: 'deep', half: 'tuning' },
+    { ...template, name: 'd', class: 'deep', half: 'held-out' },
+  ] as const;
+  expect(selectCases(all, names).map(({ name }) => name)).toEqual([...expected]);
+});
 
-test('misses count in the median, and the mean covers only the cases that both builds find', () => {
-  const table = halfTable('tuning', [
-    { name: 'a', affected: searches(2, 10, MISS), base: searches(10, 10, 10), fixed: [] },
-    { name: 'b', affected: searches(5, 5, 5), base: searches(20, 20, 20), fixed: [] },
-    { name: 'c', affected: searches(1, 1, 1), base: searches(90, MISS, MISS), fixed: [] },
-  ]);
-  expect(table).toMatch(/^a +2\/3 +10 /m);
-  expect(table).toMatch(/^c .* 1\/3 +missed$/m);
-  expect(table).toMatch(/ 2 .* 0\.50 × .* 1\.00 ×/);
+const MISS = 100;
+const searches = (...counts: number[]) =>
+  counts.map((schedules) => ({
+    schedules,
+    seconds: schedules / 2,
+    found: schedules === MISS ? undefined : 'bug',
+    others: [],
+  }));
+
+test('a miss counts as the whole budget, and every case counts in each mean', () => {
+  const rows = [
+    { name: 'a', affected: searches(2, 4, MISS), bases: [searches(4, 4, 4), searches(9, MISS, MISS)], fixed: [] },
+    { name: 'b', affected: searches(1, 1, 1), bases: [searches(MISS, MISS, MISS), searches(25, 25, 25)], fixed: [] },
+  ];
+  const table = groupTable('deep', rows, { most: MISS, bases: ['one', 'two'] });
+  expect(table).toMatch(/^a +2\/3 +4 +2\.0 +3\/3 +4 +2\.0 +1\/3 +100 +50\.0$/m);
+  expect(table).toMatch(/^This build .* 2 of 2.* 2\.0 .* 1\.0 s/m);
+  expect(table).toMatch(/^one .* 1 of 2.* 20\.0 .* 0\.10 × .* 0\.10 ×/m);
+  expect(table).toMatch(/^two .* 1 of 2.* 50\.0 .* 0\.04 × .* 0\.04 ×/m);
+  expect(table).toMatch(/ best .* 2 of 2.* 10\.0 .* 0\.20 × .* 0\.20 ×/m);
+});
+
+test('a search that another finding ends early costs the whole budget', () => {
+  const stopped = [{ schedules: 10, seconds: 3, others: ['another failure'] }];
+  const rows = [{ name: 'a', affected: [], bases: [stopped], fixed: [] }];
+  expect(groupTable('deep', rows, { most: MISS, bases: ['one'] })).toMatch(/^a +0\/1 +100 +30\.0$/m);
 });

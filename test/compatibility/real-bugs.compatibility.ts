@@ -6,7 +6,7 @@ test.each(['node-redis-2032', 'node-redis-2632'])(
   'the default search finds %s, and nothing in the fixed version',
   (name) => {
     const bug = readCases().find((one) => one.name === name)!;
-    const search = { build: process.cwd(), seed: '1' };
+    const search = { build: process.cwd(), findings: 'all', seed: '1' } as const;
     const affected = measure(bug, { ...search, version: 'affected', most: 100 });
     expect(affected.found).toBeDefined();
     const most = Math.max(10, affected.schedules);
