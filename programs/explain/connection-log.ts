@@ -14,24 +14,29 @@ const MAX_BYTES = 4_096;
 const BINARY = /[^\t\n\r -\xff]/;
 /** The message with which a PostgreSQL client asks for the responses so far. */
 const FLUSH = 'H\0\0\0\x04';
+/** The result of a one-way message that its receiver has read. */
+const DELIVERED = 'delivered';
 const utf8 = new TextDecoder();
 
 /** Returns the text of a message without its HTTP headers, or undefined if it is binary. */
 function readable(bytes: string): string | undefined {
   const [, line, headers = '', body = bytes] = /^(.*HTTP\/1\.[01].*)((?:\r\n.+)*)\r\n\r\n([^]*)/.exec(bytes) ?? [];
   const content = /chunked/i.test(headers) ? body.replace(/(?:^|\r\n)[\da-f]+\r\n/gi, '') : body;
-  const text = BINARY.test(content) ? '' : utf8.decode(Uint8Array.from(content, (one) => one.charCodeAt(0)));
-  return shortened(`${line?.replace(/HTTP\/1\.[01]/, '') ?? ''} ${text}`.replace(/\s+/g, ' ').trim()) || undefined;
+  const isBinary = BINARY.test(content) || /^HTTP\S+ 101\b/.test(bytes);
+  const text = isBinary ? '' : utf8.decode(Uint8Array.from(content, (one) => one.charCodeAt(0)));
+  return oneLine(`${line?.replace(/HTTP\/1\.[01]/, '') ?? ''} ${text}`) || undefined;
 }
+
+const oneLine = (text: string): string => shortened(text.replace(/\s+/g, ' ').trim());
 
 const appended = (bytes: string, more: string): string => bytes + more.slice(0, MAX_BYTES - bytes.length);
 
 /** A call in an unknown protocol counts as a write, and so does one that only calls a function. */
-function accessOf({ name, access }: Call): Pick<ProgramCall, 'access'> {
+function accessOf({ name, access, text, isControl }: Call): Pick<ProgramCall, 'access'> {
   const { reads, writes, isOpaque }: Access = access?.() ?? {
     reads: [],
     writes: [],
-    isOpaque: name.startsWith('TCP '),
+    isOpaque: name.startsWith('TCP ') || (text !== undefined && !isControl),
   };
   if (writes.length > 0 || (isOpaque && reads.length === 0)) return { access: 'write' };
   return reads.length > 0 ? { access: 'read' } : {};
@@ -52,6 +57,10 @@ export class ConnectionLog {
   /** The statement that postgres.js has prepared, and will execute once the server has described it. */
   private prepared: { readonly statement: string; readonly context: Context } | undefined;
   private failed: readonly LoggedCall[] = [];
+  /** The messages that end when they are read, with their senders. */
+  private readonly oneWay = new Map<LoggedCall, MachineLog>();
+  /** Why the client can no longer read, once it cannot. */
+  private loss: readonly [outcome: 'reset' | 'abandoned', reason: string | undefined] | undefined;
 
   constructor(client: MachineLog, server: MachineLog['node'], { port, peerPort }: TappedEnd) {
     this.client = client;
@@ -82,11 +91,15 @@ export class ConnectionLog {
       },
       read: (bytes) => {
         tap.read(bytes);
-        const isPartial = actions.length === 0 && this.pending.size === 1;
+        const pushes = this.take(actions.filter(({ verb }) => verb === 'receives'));
+        for (const call of pushes) this.received(call, this.client);
+        const isPartial = actions.length === 0 && this.pending.size === 1 && !this.conversation.isWebSocket;
         if (isPartial) for (const { data } of this.pending) data.hasPartialResponse = true;
-        const calls = isPartial ? [...this.pending] : this.take(actions).map((call) => this.answer(call));
+        const responses = this.take(actions).filter((call) => !pushes.includes(call));
+        const calls = isPartial ? [...this.pending] : responses.map((call) => this.answer(call));
         if (this.pending.size === 0 && !calls.some((call) => this.rejected.has(call))) this.rejectPrepared(bytes);
-        this.resume(calls);
+        if (calls.length > 0 || pushes.length === 0) this.resume(calls);
+        else this.thread?.async.deliver({ parent: onlyOf(pushes), opener: this.opener });
       },
       failed: (error) => {
         this.fail('reset', UV_ERRORS.get(error)?.[0]);
@@ -105,7 +118,11 @@ export class ConnectionLog {
       wrote: (bytes) => {
         tap.wrote(bytes);
         if (!server.isService) written = appended(written, bytes);
-        for (const action of actions) this.reply(server, action, actions.length > 1 ? '' : written);
+        const isSole = actions.filter(({ verb }) => verb !== 'sends').length === 1;
+        for (const action of actions) {
+          if (action.verb === 'sends') this.push(server, action.call as Call | undefined);
+          else this.reply(server, action, isSole ? written : '');
+        }
         if (actions.splice(0).length > 0) written = '';
       },
       read: (bytes) => {
@@ -113,10 +130,7 @@ export class ConnectionLog {
         const calls = this.take(actions);
         // A handler starts when the headers have arrived.
         const parent = onlyOf(calls.length === 0 && this.unread.size === 1 ? [...this.unread] : calls);
-        for (const call of calls) {
-          call.data.receivedAt = server.now;
-          this.unread.delete(call);
-        }
+        for (const call of calls) this.received(call, server);
         server.main?.async.deliver({ parent });
         if (parent !== undefined) server.go?.received(parent);
       },
@@ -126,6 +140,42 @@ export class ConnectionLog {
 
   private take(actions: Action[]): LoggedCall[] {
     return actions.splice(0).flatMap(({ call }) => (call && this.calls.get(call)) ?? []);
+  }
+
+  private received(call: LoggedCall, receiver: MachineLog): void {
+    call.data.receivedAt = receiver.now;
+    this.unread.delete(call);
+    const sender = this.oneWay.get(call);
+    this.oneWay.delete(call);
+    if (sender === undefined) return;
+    // It counts even if its sender has closed the connection or exited meanwhile.
+    sender.open.delete(call);
+    delete call.data.reason;
+    this.pending.delete(call);
+    Object.assign(call.data, { outcome: 'answered', endedAt: receiver.now, result: DELIVERED });
+  }
+
+  /** A WebSocket message that responds to no request is a call of the server. */
+  private push(server: MachineLog, decoded: Call | undefined): void {
+    if (decoded?.text === undefined || server.isService) return;
+    const { name, text } = decoded;
+    const place = { to: this.client.node.id, session: this.place.session };
+    const call = server.begin(
+      { kind: 'request', ...place, name, ...accessOf(decoded), text: oneLine(text) },
+      server.running?.async.capture() ?? {},
+    );
+    this.calls.set(decoded, call);
+    this.oneWay.set(call, server);
+    if (this.loss !== undefined) server.out(() => this.losePushes());
+  }
+
+  private losePushes(): void {
+    const [outcome, reason] = this.loss ?? [];
+    for (const [call, sender] of this.oneWay) {
+      if (sender === this.client) continue;
+      this.oneWay.delete(call);
+      sender.end(call, 'reset', outcome === 'reset' ? reason : undefined);
+    }
   }
 
   private prepare(bytes: string, handle: object | undefined): void {
@@ -151,12 +201,13 @@ export class ConnectionLog {
     const { name, words, statement } = decoded;
     const { running } = this.client;
     const { context = {}, promise } = running?.drivers.requesterOf(handle, decoded) ?? {};
+    const known = statement ?? decoded.text;
     const text =
-      statement === undefined
+      known === undefined
         ? readable(
             words?.reduce((all, word) => appended(all, BINARY.test(word) ? ' (binary)' : ` ${word}`), '') ?? bytes,
           )
-        : shortened(statement.replace(/\s+/g, ' ').trim());
+        : oneLine(known);
     const call = this.client.begin(
       { kind: 'request', ...this.place, name, ...accessOf(decoded), ...(text !== undefined && { text }) },
       context,
@@ -168,15 +219,17 @@ export class ConnectionLog {
     this.calls.set(decoded, call);
     this.pending.add(call);
     this.unread.add(call);
+    if (decoded.isOneWay === true) this.oneWay.set(call, this.client);
   }
 
-  private reply(server: MachineLog, { call: decoded, verb }: Action, bytes: string): void {
+  private reply(server: MachineLog, { call: decoded, verb, text }: Action, bytes: string): void {
     const call = decoded && this.calls.get(decoded);
     if (call === undefined) return;
     if (verb === 'rejects') this.rejected.add(call);
     const context = server.running?.async.capture();
     const frame = context?.stack?.directFrames.find(isUsers);
-    const result = readable(bytes);
+    const result = text === undefined ? readable(bytes) : oneLine(text);
+    if (call.data.result === DELIVERED) this.awaitResponse(call);
     server.out(() =>
       Object.assign(
         call.data,
@@ -185,6 +238,15 @@ export class ConnectionLog {
         result && { result },
       ),
     );
+  }
+
+  /** Reopens a message that counted as one-way until the server responded to it. */
+  private awaitResponse(call: LoggedCall): void {
+    delete call.data.endedAt;
+    call.data.outcome = 'unanswered';
+    this.client.open.add(call);
+    this.pending.add(call);
+    if (this.loss !== undefined) this.fail(...this.loss);
   }
 
   private answer(call: LoggedCall): LoggedCall {
@@ -199,6 +261,8 @@ export class ConnectionLog {
   }
 
   private fail(outcome: 'reset' | 'abandoned', reason: string | undefined): void {
+    this.loss ??= [outcome, reason];
+    this.losePushes();
     if (this.pending.size === 0) return;
     this.failed = [...this.pending];
     this.pending.clear();

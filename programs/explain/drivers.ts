@@ -135,7 +135,7 @@ export class Drivers {
   }
 
   /** Returns the code that asked for the request that `handle` is writing. */
-  requesterOf(handle: object | undefined, { words = [], stream, statement }: CallContent): Requester {
+  requesterOf(handle: object | undefined, { words = [], stream, statement, text }: CallContent): Requester {
     if (stream !== undefined) return { context: this.contextOfStream(handle, stream) };
     const query = handle && statement && this.queries.find(handle, statement, 'execute');
     if (query) return { context: this.async.stateOf(query)?.created ?? {}, promise: query };
@@ -145,9 +145,10 @@ export class Drivers {
     while (command !== undefined && this.async.stateOf(command.promise)?.isResolved) command = waiting.shift();
     if (waiting.length === 0) this.commands.delete(key);
     if (command !== undefined) return command;
-    const socket = get(handle, asyncInternals().hooks.symbols.owner_symbol);
-    const request = socket && (get(socket, '_httpMessage') ?? this.sockets.get(socket)?.());
-    const known = request && this.requests.get(request);
+    // The socket of a WebSocket message may still refer to the request of the handshake.
+    const socket = text === undefined ? get(handle, asyncInternals().hooks.symbols.owner_symbol) : undefined;
+    const contextOf = (request: object | undefined): Context | undefined => request && this.requests.get(request);
+    const known = socket && (contextOf(get(socket, '_httpMessage')) ?? contextOf(this.sockets.get(socket)?.()));
     if (known !== undefined) return { context: known };
     const context = this.async.capture();
     const { stack, activation = context } = context;

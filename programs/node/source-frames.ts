@@ -14,7 +14,7 @@ import { ifReadable, pathFrom } from '../os/base/host-paths.ts';
 
 /** These packages only pass on the calls of others. */
 const DRIVERS =
-  /^(?:pg(?:-pool|-protocol|-cursor)?|postgres|ioredis|iovalkey|redis(?:-parser)?|kafkajs|aws-sdk|undici|node-fetch|axios|follow-redirects|standard-as-callback|tslib|graceful-fs|@(?:redis|aws-sdk|aws|smithy|grpc|opentelemetry)\/.*)$/;
+  /^(?:pg(?:-pool|-protocol|-cursor)?|postgres|ioredis|iovalkey|redis(?:-parser)?|kafkajs|aws-sdk|undici|ws|engine\.io(?:-client|-parser)?|node-fetch|axios|follow-redirects|standard-as-callback|tslib|graceful-fs|@(?:redis|aws-sdk|aws|smithy|grpc|opentelemetry)\/.*)$/;
 const CONTEXT_LINES = 3;
 const MAX_LINE = 200;
 

@@ -52,6 +52,8 @@ export interface Action {
   readonly name: string;
   /** The real name, if `name` has a masked secret. A fault can wait for either. */
   readonly unmasked?: string;
+  /** Another verb and name for which a fault can wait, such as `TCP 8080` for a WebSocket message. */
+  readonly alias?: Pick<Action, 'verb' | 'name'> | undefined;
   /** The node at the other end of a message. */
   readonly peer: Node | undefined;
   /** Absent for a one-way message. */

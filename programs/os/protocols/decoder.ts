@@ -22,6 +22,19 @@ export interface CallContent {
   readonly describe?: (() => string) | undefined;
   /** Without it, the call uses no data. */
   readonly access?: (() => Access) | undefined;
+  /** The text of a WebSocket message, which its bytes do not show. */
+  readonly text?: string;
+  /** Set for a WebSocket message without data of the application, such as a ping. */
+  readonly isControl?: boolean | undefined;
+  /** Set if no response is expected. One may still come. */
+  readonly isOneWay?: boolean;
+}
+
+export interface WebSocketUpgrade {
+  /** The target of the handshake's request. */
+  readonly target: string;
+  /** The bytes that the server has written after its response. */
+  readonly rest: string;
 }
 
 /** A request. Its response refers to the same object. */
@@ -37,14 +50,14 @@ export type Expected = 'response' | 'stream' | 'nothing';
 /** Receives the messages that a write has completed. */
 export interface Messages {
   request(name: string, detail?: string, content?: CallContent): Call;
-  /** `isServerError` is given for HTTP: whether the status is 5xx, or a gRPC status that corresponds to it. */
-  response(call: Call, isError: boolean, isServerError?: boolean): void;
+  /** `isServerError` is given for HTTP: whether the status is 5xx, or a gRPC status that corresponds to it. `text` is given for WebSocket. */
+  response(call: Call, isError: boolean, isServerError?: boolean, text?: string): void;
   /** Reports a change in what the client waits for. At first, it is a response. */
   expects?(call: Call, expected: Expected): void;
   /** Reports a message that gets no response. */
-  message(name: string): void;
+  message(name: string, content?: CallContent): void;
   /** Reports that the rest of the connection has another protocol. */
-  upgraded(): void;
+  upgraded(webSocket?: WebSocketUpgrade): void;
 }
 
 /** Gets what each end writes. It may throw if the bytes are malformed. */

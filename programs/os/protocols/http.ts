@@ -55,6 +55,7 @@ class Head implements HttpRequest {
 type Framing = number | 'chunked';
 
 const CHUNKED = /\r\ntransfer-encoding:.*chunked/i;
+const WEBSOCKET = /\r\nupgrade:\s*websocket\b/i;
 const LENGTH = /\r\ncontent-length:(.*)/i;
 
 const framingOf = ({ text }: Head): Framing | undefined => {
@@ -66,7 +67,7 @@ const framingOf = ({ text }: Head): Framing | undefined => {
 
 /** Splits one direction of a connection into messages. */
 class MessageReader {
-  private readonly unread = new Unread();
+  readonly unread = new Unread();
   private readonly began: (head: Head) => Framing;
   private readonly ended: (head: Head) => void;
   private head: Head | undefined;
@@ -142,17 +143,17 @@ export function httpDecoder(
     },
     (head) => void (latest.call = messages.request(nameOf(head), undefined, { access: () => accessOf(head) })),
   );
-  const responses = new MessageReader(
+  const responses: MessageReader = new MessageReader(
     (head) => {
       const status = Number(head.words[1]);
-      const method = pending[0]?.head.method;
+      const { method, target = '' } = pending[0]?.head ?? {};
       const isUpgrade = status === 101 || (method === 'CONNECT' && status < 300);
       if (!isUpgrade && (status < 200 || status === 204 || status === 304 || method === 'HEAD')) return 0;
       const framing = isUpgrade ? undefined : framingOf(head);
       const call = pending[0]?.call;
       if (framing === undefined) respond(status);
       if (call !== undefined && typeof framing !== 'number') messages.expects?.(call, 'stream');
-      if (isUpgrade) messages.upgraded();
+      if (isUpgrade) messages.upgraded(WEBSOCKET.test(head.text) ? { target, rest: responses.unread.text } : undefined);
       return framing ?? Infinity;
     },
     ({ words }) => (Number(words[1]) >= 200 ? respond(Number(words[1])) : undefined),

@@ -29,9 +29,11 @@ export const isByNode = ({ node, role }: FaultStep, step: NodeStep): boolean =>
 export function matcherOf(wanted: FaultStep): (step: NodeStep) => Action | undefined {
   const verb = verbOf(wanted);
   const name = wanted[verb] as string;
-  const matches = (action: Action): boolean =>
+  const isWanted = (action: Pick<Action, 'verb' | 'name' | 'unmasked'>): boolean =>
     action.verb === verb &&
-    (isNamed(action.name, name) || (action.unmasked !== undefined && isNamed(action.unmasked, name))) &&
+    (isNamed(action.name, name) || (action.unmasked !== undefined && isNamed(action.unmasked, name)));
+  const matches = (action: Action): boolean =>
+    (isWanted(action) || (action.alias !== undefined && isWanted(action.alias))) &&
     isAmong(action.peer?.id, wanted.peer);
   return (step) => (isByNode(wanted, step) ? step.actions.find(matches) : undefined);
 }
