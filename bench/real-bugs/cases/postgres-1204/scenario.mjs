@@ -15,7 +15,7 @@ export default realBug(bug, {
       world,
       {
         db: postgres({ migrations: 'schema.sql' }),
-        api: { main: 'api.cjs', alias },
+        api: { main: 'api.mjs', alias },
         users: httpLoad({ url: 'http://api', rate: '20/s', until: '6s', requests }),
       },
       options,

@@ -1,6 +1,6 @@
-const { createServer } = require('node:http');
-const { setTimeout: sleep } = require('node:timers/promises');
-const postgres = require('postgres');
+import { createServer } from 'node:http';
+import { setTimeout as sleep } from 'node:timers/promises';
+import postgres from 'postgres';
 
 const sql = postgres('postgres://postgres@db/postgres', { max: 3, connect_timeout: 3 });
 // The affected version has another bug: it throws from a timer when it writes to a closed connection.
