@@ -11,6 +11,7 @@ import type { MachineLog } from './machine-log.ts';
 import type { ThreadLog } from './thread-log.ts';
 
 const MAX_BYTES = 4_096;
+const MAX_OBJECTS = 16;
 const BINARY = /[^\t\n\r -\xff]/;
 /** The message with which a PostgreSQL client asks for the responses so far. */
 const FLUSH = 'H\0\0\0\x04';
@@ -32,14 +33,15 @@ const oneLine = (text: string): string => shortened(text.replace(/\s+/g, ' ').tr
 const appended = (bytes: string, more: string): string => bytes + more.slice(0, MAX_BYTES - bytes.length);
 
 /** A call in an unknown protocol counts as a write, and so does one that only calls a function. */
-function accessOf({ name, access, text, isControl }: Call): Pick<ProgramCall, 'access'> {
+function accessOf({ name, access, text, isControl }: Call): Pick<ProgramCall, 'access' | 'objects'> {
   const { reads, writes, isOpaque }: Access = access?.() ?? {
     reads: [],
     writes: [],
     isOpaque: name.startsWith('TCP ') || (text !== undefined && !isControl),
   };
-  if (writes.length > 0 || (isOpaque && reads.length === 0)) return { access: 'write' };
-  return reads.length > 0 ? { access: 'read' } : {};
+  const objects = [...new Set([...writes, ...reads])].slice(0, MAX_OBJECTS).map(shortened);
+  if (objects.length === 0) return isOpaque ? { access: 'write' } : {};
+  return { access: writes.length > 0 ? 'write' : 'read', objects };
 }
 
 export class ConnectionLog {

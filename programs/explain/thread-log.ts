@@ -125,6 +125,7 @@ export class ThreadLog implements ThreadObserver {
     const event = {
       ...this.eventOf(kind, context, frames),
       message: shortened(messageOf(error)),
+      ...this.handlerOf(kind),
       ...(owner && { isErrorEvent: true as const }),
       ...(owner && this.drivers.hasCheckedOutClientFailed && { isCheckedOut: true as const }),
     };
@@ -154,6 +155,13 @@ export class ThreadLog implements ThreadObserver {
       event: this.eventOf('exit', context, context.stack?.frames ?? []),
       suspect: handled === undefined ? this.suspectOf(context) : handled.suspect,
     };
+  }
+
+  /** A rejection for which the program has no handler becomes an uncaught exception. */
+  private handlerOf(kind: NonNullable<ProcessEvent['handler']>): Pick<ProcessEvent, 'handler'> {
+    const { process } = this.thread;
+    const handler = ([kind, 'uncaughtException'] as const).find((event) => process.listenerCount(event) > 0);
+    return handler === undefined ? {} : { handler };
   }
 
   private eventOf(kind: ProcessEvent['kind'], context: Context, frames: readonly SourceFrame[]): ProcessEvent {

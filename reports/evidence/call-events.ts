@@ -45,7 +45,8 @@ function outcomeOf(call: ProgramCall, { result }: CallGraph): string {
 
 /** The start of a script or of a long `WITH` query does not show what it does, so its name comes first. */
 function requestText(call: ProgramCall): string {
-  const text = oneLine(textOf(call));
+  // The whole hash of a script would displace its keys.
+  const text = oneLine(textOf(call)).replace(/^(evalsha\w* \w{7})\w{33}\b/i, '$1');
   return /^(with|eval)\b/i.test(text) && text.length > LONG_TEXT ? `${call.name}: ${text}` : text;
 }
 

@@ -1,6 +1,7 @@
 /** Selects the uncaught errors, exits, restarts and error output that belong to the evidence. */
 import type { Micros } from '../../sim/base/time.ts';
 import type { EvidenceEvent } from '../../sim/run/evidence.ts';
+import type { ProcessEvent } from '../../sim/trace/call-log.ts';
 import { exitsOf } from '../analysis/program-exits.ts';
 import { errorLinesIn } from '../analysis/stderr-excerpt.ts';
 import { untabbed } from '../base/markup.ts';
@@ -8,8 +9,8 @@ import { counted, instant } from '../base/quantity.ts';
 import { startsMessage } from '../log/message-start.ts';
 import { oneLine } from '../services/request-text.ts';
 import { framesOf } from './call-events.ts';
-import { indexBy } from './call-graph.ts';
-import { SLOW, type Scope } from './suspects.ts';
+import { indexBy, type CallGraph } from './call-graph.ts';
+import { isTolerated, SLOW, type Scope } from './suspects.ts';
 
 /** The maximum number of events of each kind. */
 const MAX_EVENTS = 3;
@@ -29,20 +30,29 @@ const distinct = (events: readonly EvidenceEvent[]): EvidenceEvent[] =>
 const few = (events: readonly EvidenceEvent[]): EvidenceEvent[] =>
   distinct(events).filter((_, i, all) => i < MAX_EVENTS - 1 || i === all.length - 1);
 
+function problemOf({ kind, handler, isErrorEvent }: ProcessEvent): string {
+  if (handler !== undefined) return `the ${handler} handler received`;
+  if (isErrorEvent) return "no listener for an 'error' event";
+  return `nothing handled the ${kind === 'unhandledRejection' ? 'rejection' : 'error'}`;
+}
+
+/** An error that the program tolerates is listed, because it can have cut work short, but is not marked as a failure. */
+function errorEvent(event: ProcessEvent, graph: CallGraph): EvidenceEvent | undefined {
+  const { kind, at, node, message = '', failedCall } = event;
+  if (kind === 'start' || kind === 'exit' || kind === 'assertion') return undefined;
+  if (event.damage) return { at, kind: 'error', where: node, text: event.damage.text, isBad: true };
+  const call = graph.get(failedCall);
+  const text = `${problemOf(event)}: ${oneLine(message)}`;
+  const notes = call === undefined ? [] : [`from ${call.name}, sent at ${instant(call.at)}`];
+  if (isTolerated(event, graph)) return { at, kind: 'error', where: node, text, notes, frames: framesOf(graph, event) };
+  if (event.isCheckedOut) notes.push(OWN_LISTENER);
+  if ((event.userFrame ?? call?.userFrame) === undefined) notes.push('its stack has no line of the application');
+  return { at, kind: 'error', where: node, text, isBad: true, notes, frames: framesOf(graph, event, 2) };
+}
+
 export function processEvents({ graph, until, faults, verdict }: Scope): readonly EvidenceEvent[] {
   const logged = (graph.result.callLog?.events ?? []).filter(({ at }) => at <= until);
-  const errors = logged.flatMap((event): EvidenceEvent[] => {
-    const { kind, at, node, message = '', failedCall } = event;
-    if (kind === 'start' || kind === 'exit' || kind === 'assertion') return [];
-    if (event.damage) return [{ at, kind: 'error', where: node, text: event.damage.text, isBad: true }];
-    const [call, what] = [graph.get(failedCall), kind === 'unhandledRejection' ? 'rejection' : 'error'];
-    const problem = event.isErrorEvent ? "no listener for an 'error' event" : `nothing handled the ${what}`;
-    const text = `${problem}: ${oneLine(message)}`;
-    const notes = call === undefined ? [] : [`from ${call.name}, sent at ${instant(call.at)}`];
-    if (event.isCheckedOut) notes.push(OWN_LISTENER);
-    if ((event.userFrame ?? call?.userFrame) === undefined) notes.push('its stack has no line of the application');
-    return [{ at, kind: 'error', where: node, text, isBad: true, notes, frames: framesOf(graph, event, 2) }];
-  });
+  const errors = logged.flatMap((event) => errorEvent(event, graph) ?? []);
   const exits = exitsOf(graph.result).flatMap(({ at, node, code, text }): EvidenceEvent[] => {
     if (at > until) return [];
     const isExplained = logged.some(

@@ -16,8 +16,10 @@ import { differenceAt } from './difference.ts';
 import { lastingEffect } from './lasting-effect.ts';
 import { outputNear, processEvents } from './process-events.ts';
 import { proofEvidence } from './proof-evidence.ts';
-import { isNetworkError, SLOW, suspectsOf, type Scope, type Suspect } from './suspects.ts';
+import { leadingCalls, rankedCalls } from './ranking.ts';
+import { isNetworkError, suspectsOf, type Scope } from './suspects.ts';
 import { sourceOf } from './sources.ts';
+import type { Suspect } from './tiers.ts';
 
 /** A run of the same scenario and seed in which the check holds. */
 export interface PassingRun {
@@ -29,10 +31,6 @@ export interface PassingRun {
 const MAX_CALLS = 9;
 const MAX_OPERATIONS = 3;
 const MAX_FAULTS = 5;
-/** Calls that are this much lighter than the heaviest are left out, even if there is room. */
-const WEIGHT_RANGE = 32;
-/** The same for the comparison with a passing run, because a fault also changes flows that do not matter. */
-const COMPARED_RANGE = 10;
 /** A flow that a violation has cut short can continue for this long in the passing run, in µs. */
 const AFTERMATH: Micros = 10_000_000;
 /** The order of simultaneous events, with causes first. */
@@ -61,20 +59,18 @@ export function selectEvidence(
   const isOfRequest = verdict.witness?.source?.operations !== undefined;
   const hanging = verdict.witness?.facts?.kind === 'half-open connection' ? source?.call : undefined;
   const suspects: readonly Suspect[] = hanging
-    ? [{ call: hanging, weight: 100 }]
+    ? [{ call: hanging, tier: 'direct' }]
     : isOfRequest
       ? suspectsOfRequests(scope)
       : suspectsOf(scope);
-  const compared = causesAmong(withFlows(suspects, graph, COMPARED_RANGE).slice(0, MAX_CALLS), scope);
+  const compared = causesAmong(leadingCalls(suspects, scope).slice(0, MAX_CALLS), scope);
   // A passing run would only show that the connection did not fail.
   const isCompared = compared.length > 0 && !(crash !== undefined && isNetworkError(crash));
   const passing = isCompared ? (successfulRequest(scope) ?? runPassing?.(scope.until + AFTERMATH)) : undefined;
   const { difference, effect } = compare(compared, scope, passing);
   const cause = suspects.find(({ isCause }) => isCause)?.call;
   const key = cause ?? effect?.cause ?? compared.find((call) => framesOf(graph, call).length > 0);
-  const related = [
-    ...new Set([...(effect ? [effect.cause, effect.call] : []), ...withFlows(suspects, graph, WEIGHT_RANGE)]),
-  ];
+  const related = [...new Set([...(effect ? [effect.cause, effect.call] : []), ...rankedCalls(suspects, scope)])];
   const shown = related.slice(0, MAX_CALLS).sort((a, b) => a.id - b.id);
   const notesOf = (call: ProgramCall): string[] =>
     [effect, ...suspects].flatMap((suspect) => (suspect?.call === call ? (suspect.note ?? []) : [])).slice(0, 1);
@@ -100,7 +96,7 @@ export function selectEvidence(
       ? [...source.frames, ...(source.call && hasFailed(source.call) ? framesOf(graph, source.call) : [])]
       : [
           ...framesOf(graph, cause ?? {}),
-          ...processes.flatMap(({ frames = [] }) => frames),
+          ...processes.flatMap(({ isBad, frames = [] }) => (isBad ? frames : [])),
           ...framesOf(graph, key ?? {}),
           ...(difference?.frames ?? []),
         ];
@@ -149,7 +145,7 @@ function causesAmong(calls: readonly ProgramCall[], { graph, verdict, operations
 const suspectsOfRequests = ({ graph, operations }: Scope): readonly Suspect[] =>
   operations.flatMap(({ id }, i): Suspect[] => {
     const { call } = sourceOf(graph, { operations: [id] });
-    return call === undefined ? [] : [i === 0 ? { call, weight: 100, isCause: true } : { call, weight: 76 }];
+    return call === undefined ? [] : [i === 0 ? { call, tier: 'direct', isCause: true } : { call, tier: 'suspicious' }];
   });
 
 /** Returns the operations that a violation names, and the time at which its evidence ends. */
@@ -177,26 +173,6 @@ function scopeOf(result: RunResult, verdict: Verdict): Scope {
         : kind === 'always' && event.message !== undefined),
   );
   return { graph, verdict, until, calls, faults, operations, crash };
-}
-
-/** Adds the calls that led to each suspect and those that followed from it. Returns all, heaviest first. */
-function withFlows(suspects: readonly Suspect[], graph: CallGraph, range: number): readonly ProgramCall[] {
-  const weighted = suspects.flatMap(({ call, weight }) => {
-    const parent = graph.get(call.parent);
-    const isNear = (other: ProgramCall): boolean =>
-      call.parent !== undefined || (call.at - endOf(other) < SLOW && other.at - endOf(call) < 4 * SLOW);
-    const sides = [graph.before(call).toReversed(), graph.after(call), graph.causedBy(call).toReversed()];
-    const neighbours = sides.flatMap((side) =>
-      side.filter(isNear).map((other, i) => ({
-        call: other,
-        weight: weight - (other.userFrame === undefined ? 22 + 6 * i : 10 + 2 * i),
-      })),
-    );
-    return [{ call, weight }, ...(parent === undefined ? [] : [{ call: parent, weight: weight - 9 }]), ...neighbours];
-  });
-  const least = (suspects[0]?.weight ?? 0) - range;
-  const heavy = weighted.filter(({ weight }) => weight >= least).sort((a, b) => b.weight - a.weight);
-  return [...new Set(heavy.map(({ call }) => call))];
 }
 
 const operationEvent = (operation: Operation, witness: Witness | undefined): EvidenceEvent => ({

@@ -8,6 +8,10 @@ import { faultKind, isTransient } from '../analysis/fault-window.ts';
 import { counted, instant } from '../base/quantity.ts';
 import { hasLockWait, isStuck } from '../services/request-text.ts';
 import { endOf, indexBy, hasFailed, isRead, isWrite, objectOf, siteOf, textOf, type CallGraph } from './call-graph.ts';
+import { otherParties } from './conflicts.ts';
+import { hasChanged } from './overlap.ts';
+import { sharedTransaction } from './shared-transactions.ts';
+import { byTier, type Suspect, type Tier } from './tiers.ts';
 
 export interface Scope {
   readonly graph: CallGraph;
@@ -21,15 +25,6 @@ export interface Scope {
   readonly operations: readonly Operation[];
   /** The exit of a process, if the violation is its uncaught error. */
   readonly crash: ProcessEvent | undefined;
-}
-
-export interface Suspect {
-  readonly call: ProgramCall;
-  /** From 0 to 100. The heaviest events are shown. */
-  readonly weight: number;
-  readonly note?: string;
-  /** Set if the call is nearer to the cause than an error that follows from it. */
-  readonly isCause?: true;
 }
 
 /** A call that takes longer, in µs, is slow. */
@@ -50,33 +45,44 @@ const HANGS_AND_LEAKS = new Set<unknown>([
 
 export const isNetworkError = ({ message = '' }: ProcessEvent): boolean => NETWORK_ERROR.test(message);
 
-/** Returns the suspects, heaviest first. A call can occur several times. */
+/** Whether the program's own handler received an uncaught error, and the process did not exit soon afterwards. */
+export const isTolerated = ({ handler, node, at }: ProcessEvent, { result }: CallGraph): boolean =>
+  handler !== undefined &&
+  !result.callLog?.events.some(
+    (exit) => exit.kind === 'exit' && exit.node === node && exit.code !== 0 && exit.at >= at && exit.at - at < 4 * SLOW,
+  );
+
+/** Returns the suspects by tier and, within a tier, in the order of the rules. A call can occur several times. */
 export function suspectsOf(scope: Scope): readonly Suspect[] {
   const { graph, verdict, calls, until, crash } = scope;
   if (verdict.gap !== undefined) {
     const received = calls.filter(({ to }) => verdict.witness?.nodes?.includes(to));
-    return received.slice(-1).map((call) => ({ call, weight: 90 }));
+    return received.slice(-1).map((call) => ({ call, tier: 'direct' }));
   }
   if (crash !== undefined && isNetworkError(crash)) return failuresBefore(crash, scope);
-  const errors = (graph.result.callLog?.events ?? []).filter(({ at, message }) => at <= until && message !== undefined);
-  const assertions = graph.result.callLog?.events.filter(({ check }) => check === verdict.check) ?? [];
-  const fatal = [...assertions, ...errors].flatMap(
+  const events = graph.result.callLog?.events ?? [];
+  const errors = events.filter(({ at, message }) => at <= until && message !== undefined);
+  const fatal = errors.filter((error) => !isTolerated(error, graph));
+  const lastCalls = [...events.filter(({ check }) => check === verdict.check), ...fatal].flatMap(
     ({ failedCall, previous, parent }) => graph.get(failedCall ?? previous ?? parent) ?? [],
   );
   // An invariant that fails at an uncaught error, and an SLO, are not about data.
-  const isAboutData = verdict.kind !== 'slo' && errors.at(-1)?.at !== until;
+  const isAboutData = verdict.kind !== 'slo' && fatal.at(-1)?.at !== until;
   const isAboutWrites = isAboutData && !verdict.witness?.subject && !HANGS_AND_LEAKS.has(verdict.witness?.facts?.kind);
   const found = [
-    ...perSite([...new Set(fatal)], 92),
     ...damagedWrites(scope),
-    ...ofOperations(scope),
-    ...perSite(unanswered(scope), 88),
+    ...perSite([...new Set(lastCalls)], 'direct'),
+    ...(isAboutWrites ? [...sharedTransaction(scope), ...racingWrites(scope)] : []),
     ...lastingErrors(scope),
+    ...perSite(unanswered(scope), 'anomaly'),
+    ...ofOperations(scope),
     ...scope.faults.flatMap((fault) => hitBy(fault, scope)),
-    ...(isAboutWrites ? [...repeatedWrites(scope), ...racingWrites(scope), ...writesOfCheckedKeys(scope)] : []),
+    ...(isAboutWrites ? [...repeatedWrites(scope), ...writesOfCheckedKeys(scope)] : []),
+    ...perSite([...new Set(errors.flatMap(({ failedCall }) => graph.get(failedCall) ?? []))], 'suspicious'),
   ];
   if (found.length === 0 && isAboutData) found.push(...lastResort(scope));
-  return [...found, ...rareResponses(scope)].sort((a, b) => b.weight - a.weight);
+  const suspects = byTier([...found, ...rareResponses(scope)]);
+  return isAboutWrites ? byTier([...suspects, ...otherParties(suspects, scope)]) : suspects;
 }
 
 /** Calls that succeeded, and those of an earlier process, do not explain why a process died of a network error. */
@@ -89,9 +95,9 @@ function failuresBefore({ node, at, failedCall }: ProcessEvent, { graph, calls }
   return [
     ...perSite(
       own.filter(({ id }) => id === failedCall),
-      92,
+      'direct',
     ),
-    ...perSite(broken.reverse(), 66),
+    ...perSite(broken.reverse(), 'suspicious'),
   ];
 }
 
@@ -100,27 +106,38 @@ function rareResponses({ graph, calls, faults, until }: Scope): Suspect[] {
   const requests = (graph.result.serviceRequests?.requests ?? []).filter(({ at, rare }) => rare && at <= until);
   return [...indexBy(requests.reverse(), ({ rare }) => rare?.replace(/\d+/g, '')).values()].flatMap(([request]) => {
     const call = calls.findLast(({ session, at }) => session === request.session && at <= request.at);
-    return call === undefined ? [] : { call, weight: faults.length === 0 ? 85 : 71 };
+    return call === undefined ? [] : { call, tier: faults.length === 0 ? 'anomaly' : 'suspicious' };
   });
 }
 
-/** Calls of the user's code weigh more than a package's housekeeping. Generated load that never arrived is a mere symptom. */
-function bonus({ userFrame, packageFrame, parent, operation, receivedAt }: ProgramCall): number {
-  if (operation !== undefined && (userFrame ?? packageFrame ?? parent ?? receivedAt) === undefined) return -16;
-  return (userFrame === undefined ? 0 : 4) + ((parent ?? operation) === undefined ? 0 : 2);
+/** Whether a call is generated load that never arrived. */
+const isUndelivered = ({ userFrame, packageFrame, parent, operation, receivedAt }: ProgramCall): boolean =>
+  operation !== undefined && (userFrame ?? packageFrame ?? parent ?? receivedAt) === undefined;
+
+/** The tests that order the calls of one rule. The first test that only one of two calls passes decides. */
+const PREFERENCES: readonly ((call: ProgramCall) => boolean)[] = [
+  (call) => !isUndelivered(call),
+  ({ kind }) => kind !== 'connect',
+  ({ userFrame }) => userFrame !== undefined,
+  ({ parent, operation }) => (parent ?? operation) !== undefined,
+];
+
+function byPreference(a: ProgramCall, b: ProgramCall): number {
+  const prefers = PREFERENCES.find((test) => test(a) !== test(b));
+  return prefers === undefined ? 0 : prefers(a) ? -1 : 1;
 }
 
 /** Keeps the first call of each statement and outcome, and counts the others. */
-function perSite(calls: readonly ProgramCall[], weight: number): Suspect[] {
+function perSite(calls: readonly ProgramCall[], tier: Tier): Suspect[] {
   return [...indexBy(calls, (call) => `${siteOf(call)} ${call.outcome}`).values()]
+    .sort(([a], [b]) => byPreference(a, b))
+    .slice(0, MAX_SITES)
     .map(([call, ...others]) => ({
       call,
-      weight: weight + bonus(call) - (call.kind === 'connect' ? 8 : 0),
+      // Load that never arrived is a mere symptom.
+      tier: isUndelivered(call) ? 'suspicious' : tier,
       ...(others.length > 0 && hasFailed(call) && { note: `and ${counted(others.length, 'similar call')}` }),
-    }))
-    .sort((a, b) => b.weight - a.weight)
-    .slice(0, MAX_SITES)
-    .map((suspect, rank) => ({ ...suspect, weight: suspect.weight - 3 * rank }));
+    }));
 }
 
 /** Returns the calls that the named operations caused, and the writes that their reads saw. */
@@ -128,24 +145,25 @@ function ofOperations({ graph, operations, verdict }: Scope): Suspect[] {
   return operations.flatMap(({ id, outcome }) => {
     const own = graph.calls.filter(({ operation }) => operation === id);
     const reads = verdict.kind === 'history' ? own.filter((call) => isRead(call) && !hasFailed(call)).slice(-2) : [];
-    const sources = reads.flatMap((read) => {
+    const sources = reads.flatMap((read): Suspect | [] => {
       const object = objectOf(read);
       const isSource = (call: ProgramCall): boolean =>
         call.at < read.at && call.to === read.to && isWrite(call) && objectOf(call) === object;
       const call = object === undefined ? undefined : graph.calls.findLast(isSource);
       return call === undefined
         ? []
-        : { call, weight: 84, note: `the last write before the read at ${instant(read.at)}` };
+        : { call, tier: 'involved', note: `the last write before the read at ${instant(read.at)}` };
     });
     // An operation that succeeded has overcome its failed calls, or has ignored them.
-    return [...perSite(own.filter(hasFailed), outcome === 'ok' ? 81 : 87), ...perSite(own, 80), ...sources];
+    const failed = perSite(own.filter(hasFailed), outcome === 'ok' ? 'involved' : 'anomaly');
+    return [...failed, ...perSite(own, 'involved'), ...sources];
   });
 }
 
 /** Returns the last write to each damaged file. A program can name the file by a relative path. */
 function damagedWrites({ graph, calls, until }: Scope): Suspect[] {
   const events = (graph.result.callLog?.events ?? []).filter(({ at, damage }) => damage && at <= until);
-  return events.slice(0, MAX_SITES).flatMap(({ at, node, damage }) => {
+  return events.slice(0, MAX_SITES).flatMap(({ at, node, damage }): Suspect | [] => {
     const isOfFile = (call: ProgramCall): boolean =>
       `/${damage?.path}`.endsWith(`/${textOf(call).split(/[ /]/).at(-1)}`);
     const call = calls.findLast((one) => one.kind === 'file' && one.from === node && one.at < at && isOfFile(one));
@@ -157,7 +175,8 @@ function damagedWrites({ graph, calls, until }: Scope): Suspect[] {
         event.at >= at &&
         event.at - at < SLOW,
     );
-    return call === undefined ? [] : { call, weight: isFatal ? 96 : 82, ...(isFatal && { isCause: true as const }) };
+    if (call === undefined) return [];
+    return isFatal ? { call, tier: 'direct', isCause: true } : { call, tier: 'involved' };
   });
 }
 
@@ -187,7 +206,7 @@ function lastingErrors({ graph, calls, faults, verdict }: Scope): Suspect[] {
       const isRecent = own.slice(-3).includes(last);
       if (!isRecent || others.length < 2 || call.at < began || own[0].at >= began) return [];
       const note = `and ${counted(others.length, 'more time')} until ${instant(last.at)}, after the faults have healed`;
-      return [{ call, weight: 89 + bonus(call), note }];
+      return [{ call, tier: 'anomaly', note }];
     })
     .slice(0, MAX_SITES);
 }
@@ -219,18 +238,21 @@ function hitBy(fault: FaultOutcome, { graph, calls, verdict, operations }: Scope
     .slice(files.findLastIndex(({ name }) => /^f(data)?sync/.test(name)) + 1)
     .filter(({ operation }) => operations.some(({ id, outcome }) => id === operation && outcome === 'ok'));
   const onlyDelays = broken.length === 0 && delayed.length > 0;
-  const isOpen = ({ parent }: ProgramCall): boolean => (graph.get(parent)?.repliedAt ?? NEVER) > fault.at;
+  // A package's setup, such as a subscription, also ends without a further call.
+  const isOpen = (call: ProgramCall): boolean =>
+    (graph.get(call.parent)?.repliedAt ?? NEVER) > fault.at &&
+    ((call.parent ?? call.userFrame) !== undefined || isWrite(call));
   return [
-    ...unsynced.slice(-1).map((call) => ({ call, weight: 90, isCause: true as const })),
-    ...perSite(files.reverse(), 78),
+    ...unsynced.slice(-1).map((call): Suspect => ({ call, tier: 'anomaly', isCause: true })),
+    ...perSite(followUps, 'anomaly'),
     ...unfinishedHandlers(fault, own, graph),
-    ...perSite(followUps, 88),
-    ...perSite(partial, 78),
-    ...perSite(inDoubt, 72),
-    ...perSite(broken, 66),
-    ...perSite(delayed, 58),
-    ...perSite(cutShort.filter(isOpen), 70).slice(0, 2),
-    ...perSite(onlyDelays ? [] : recent.filter(isWrite).slice(0, 1), broken.length === 0 ? 60 : 50),
+    ...perSite(files.reverse(), 'involved'),
+    ...perSite(partial, 'involved'),
+    ...perSite(inDoubt, 'suspicious'),
+    ...perSite(cutShort.filter(isOpen), 'suspicious').slice(0, 2),
+    ...perSite(broken, 'suspicious'),
+    ...perSite(delayed, 'nearby'),
+    ...perSite(onlyDelays ? [] : recent.filter(isWrite).slice(0, 1), 'nearby'),
   ];
 }
 
@@ -243,7 +265,7 @@ function unfinishedHandlers(fault: FaultOutcome, calls: readonly ProgramCall[], 
   const last = answered.findLast(({ at, name }) => at <= fault.at && names.has(name));
   return last === undefined || continues(last)
     ? []
-    : [{ call: last, weight: 84, note: 'the work that usually follows the response is missing' }];
+    : [{ call: last, tier: 'anomaly', note: 'the work that usually follows the response is missing' }];
 }
 
 /** Writes that reached their server. A package's own writes are left out, because polls and heartbeats repeat. */
@@ -262,46 +284,47 @@ function repeatedWrites(scope: Scope): Suspect[] {
     const groups = [...indexBy(writes, (call) => call.text && `${call.to} ${call.text}`).values()];
     const isBoot = groups.length === 1 && writes[0].at < SLOW && !hasFailed(writes[0]);
     if (isBoot || writes.length > 3 * groups.length) return [];
-    const pairs = groups.flatMap(([first, second, ...rest]) =>
-      second ? { first, second, rest, weight: repeatWeight(first, second, scope) } : [],
-    );
-    return pairs
-      .filter(({ weight }) => weight > 0)
-      .sort((a, b) => b.weight - a.weight)
-      .slice(0, 1);
+    const pairs = groups.flatMap(([first, second, ...rest]) => {
+      const tier = second && repeatTier(first, second, scope);
+      return second && tier ? { first, second, rest, tier } : [];
+    });
+    return byTier(pairs).slice(0, 1);
   });
-  return repeats
-    .sort((a, b) => b.weight - a.weight)
+  return byTier(repeats)
     .slice(0, 2)
-    .flatMap(({ first, second, rest, weight }) => [
-      { call: first, weight },
+    .flatMap(({ first, second, rest, tier }) => [
+      { call: first, tier },
       {
         call: second,
-        weight: weight - 8,
+        tier,
         note: `repeats the write of ${instant(first.at)}${rest.length === 0 ? '' : `, and ${counted(rest.length, 'more time')} after this`}`,
       },
     ]);
 }
 
-function repeatWeight(first: ProgramCall, second: ProgramCall, { faults, operations }: Scope): number {
+/** Returns undefined if the calls only look like a repetition. */
+function repeatTier(first: ProgramCall, second: ProgramCall, { faults, operations }: Scope): Tier | undefined {
   // The polls of a package differ only in a timestamp, so those of one instant are equal.
   const isPoll = first.packageFrame !== undefined && first.parent === undefined && second.at - first.at < INSTANT;
-  if (isPoll && !hasFailed(first)) return 0;
-  const spansFault = faults.some(({ at, until = NEVER }) => first.at <= until && second.at >= at);
+  if ((isPoll || !hasChanged(first)) && !hasFailed(first)) return undefined;
   // Another result suggests that the server recognised the repetition.
   const isRecognised = !hasFailed(first) && first.result !== second.result;
   // Truncated texts can differ in the part that was cut.
-  if (isRecognised && textOf(first).includes('…')) return 0;
-  return (faults.length === 0 || spansFault ? 86 : 64) - (isRecognised ? 6 : 0) - (operations.length > 0 ? 16 : 0);
+  if (isRecognised && textOf(first).includes('…')) return undefined;
+  const spansFault = faults.some(({ at, until = NEVER }) => first.at <= until && second.at >= at);
+  if (faults.length > 0 && !spansFault) return 'nearby';
+  // The operations that a check names say more than a pattern elsewhere in the run.
+  if (operations.length > 0) return 'suspicious';
+  return isRecognised ? 'involved' : 'anomaly';
 }
 
 /** Finds two flows that both read the same value, and then both wrote. */
 function racingWrites(scope: Scope): Suspect[] {
   const { graph } = scope;
-  const weight = scope.operations.length === 0 ? 90 : 74;
+  const tier: Tier = scope.operations.length === 0 ? 'anomaly' : 'suspicious';
   const updates = ownWrites(scope).flatMap((write) => {
     const read = graph.before(write).findLast((call) => isRead(call) && objectOf(call) === objectOf(write));
-    return read === undefined || hasFailed(read) ? [] : { read, write };
+    return read === undefined || hasFailed(read) || !hasChanged(write) ? [] : { read, write };
   });
   for (const group of indexBy(updates, ({ read }) => `${read.to} ${textOf(read)} ${read.result}`).values()) {
     for (const [i, second] of group.entries()) {
@@ -313,8 +336,8 @@ function racingWrites(scope: Scope): Suspect[] {
       });
       if (first === undefined) continue;
       const note = `follows its read of ${instant(second.read.at)}, which did not see the write of ${instant(first.write.at)}`;
-      const others = [second.read, first.read, first.write].map((call) => ({ call, weight }));
-      return [...others, { call: second.write, weight, note }];
+      const others = [second.read, first.read, first.write].map((call) => ({ call, tier }));
+      return [...others, { call: second.write, tier, note }];
     }
   }
   return [];
@@ -328,7 +351,7 @@ function writesOfCheckedKeys({ verdict, calls }: Scope): Suspect[] {
     const isSpecific = keys.length === 1 || new Set(own.map(objectOf)).size === 1;
     return own.filter((call) => keys.includes(objectOf(call)) && (isSpecific || hasFailed(call)));
   });
-  return perSite(writes, 60).map((suspect) => ({ ...suspect, note: 'writes a key that the check read' }));
+  return perSite(writes, 'nearby').map((suspect) => ({ ...suspect, note: 'writes a key that the check read' }));
 }
 
 /** Returns failed calls, lock waits and the last write of each statement. */
@@ -337,5 +360,5 @@ function lastResort(scope: Scope): Suspect[] {
   const wait = graph.result.serviceRequests?.requests.find(hasLockWait);
   const blocked = calls.filter((call) => wait && call.session === wait.session && call.at <= wait.at).slice(-1);
   const failed = calls.filter((call) => hasFailed(call) && call.outcome !== 'unanswered');
-  return [...perSite([...failed, ...blocked], 70), ...perSite(ownWrites(scope).toReversed(), 68)];
+  return [...perSite([...failed, ...blocked], 'suspicious'), ...perSite(ownWrites(scope).toReversed(), 'nearby')];
 }

@@ -6,6 +6,8 @@ const END = /\b(?:COMMIT|ROLLBACK)\b(?! TO)/;
 
 export const isControl = ({ name }: ProgramCall): boolean => /^(?:BEGIN|START|COMMIT|ROLLBACK)\b[^;]*$/.test(name);
 
+export const isEnd = ({ name }: ProgramCall): boolean => END.test(name);
+
 /** Returns, for each call within a transaction, all calls of that transaction. */
 export function transactionsOf(calls: readonly ProgramCall[]): ReadonlyMap<ProgramCall, readonly ProgramCall[]> {
   const open = new Map<string | undefined, ProgramCall[]>();
@@ -16,7 +18,7 @@ export function transactionsOf(calls: readonly ProgramCall[]): ReadonlyMap<Progr
     if (members === undefined) continue;
     members.push(call);
     transactions.set(call, members);
-    if (END.test(call.name)) open.delete(call.session);
+    if (isEnd(call)) open.delete(call.session);
   }
   return transactions;
 }

@@ -54,6 +54,8 @@ export interface ProgramCall extends Origin {
   readonly name: string;
   /** Whether the call writes data, or only reads it. It is absent if the call uses no data, as with BEGIN or PING. */
   readonly access?: 'read' | 'write';
+  /** The first few tables, keys, routes or files that it reads or writes. */
+  readonly objects?: readonly string[];
   /** The request and the response with their values, truncated. */
   readonly text?: string;
   readonly result?: string;
@@ -82,6 +84,8 @@ export interface ProcessEvent extends Origin {
   readonly node: string;
   /** The error, without its stack trace. An exit has it if an uncaught error ended the process. */
   readonly message?: string;
+  /** The event of `process` through which the program's own handler received the error. */
+  readonly handler?: 'uncaughtException' | 'unhandledRejection';
   /** Set if the error is an `error` event without a listener. */
   readonly isErrorEvent?: true;
   /** Set if the emitter is a pg client that is checked out, whose errors its pool does not receive. */

@@ -1,0 +1,98 @@
+/** The evidence of a violation shows the other party of a conflict, and no bystander. */
+import { readFileSync } from 'node:fs';
+import { describe, expect, test } from '@jest/globals';
+import { overlaps } from '../../reports/evidence/overlap.ts';
+import { simulate } from '../programs/simulate.ts';
+
+const FOLDER = 'test/services/evidence';
+const SOURCE = readFileSync(`${FOLDER}/conflicts.cjs`, 'utf8').split('\n');
+const markOf = (frame) => /\/\/ (\w+)$/.exec(SOURCE[frame?.line - 1] ?? '')?.[1];
+
+/** `steps` has the machine and the mark of each call from a marked line. */
+async function explain(name) {
+  const options = { duration: '2s', record: true, explain: true, evidence: true };
+  const { events, focus } = (await simulate(FOLDER, `conflicts.ts#${name}`, options)).evidence;
+  const marked = events.filter(({ kind, frames }) => kind === 'call' && markOf(frames?.[0]));
+  const steps = marked.map(({ where, frames }) => `${where.split(' ')[0]} ${markOf(frames[0])}`);
+  return { events, steps, focus: markOf(focus), step: (step) => marked[steps.lastIndexOf(step)] };
+}
+
+describe('the other party @slow', () => {
+  test('is the process that took an expired lock, without its failed attempts', async () => {
+    const { steps, step } = await explain('lease#lock:1');
+    expect(steps).toEqual(['slow acquire', 'rival acquire', 'slow verify']);
+    expect(step('rival acquire').outcome).toBe('OK');
+    expect((await explain('lease#lock:2')).steps).toEqual(['slow acquire', 'slow verify']);
+  });
+
+  test('is the worker that got the same job, with the call that requeued it', async () => {
+    const { steps } = await explain('requeued');
+    expect(steps.filter((step) => !step.endsWith('look'))).toEqual([
+      'slow fetch',
+      'rival fetch',
+      'boss requeue',
+      'rival complete',
+      'slow complete',
+    ]);
+  });
+
+  test('is the instance that updated the same row, and not another row', async () => {
+    expect((await explain('bank#1')).steps).toEqual(['a balance', 'b balance', 'a deposit', 'b deposit']);
+    expect((await explain('bank#2')).steps).toEqual(['b balance', 'b deposit']);
+  });
+
+  test('is the request whose ROLLBACK undid a statement', async () => {
+    const { steps, step } = await explain('rolledBack#1050');
+    expect(steps).toEqual(['app begin', 'app open', 'app end']);
+    expect(step('app end').notes[0]).toMatch(/GET \/rollback.*GET \/open\/4/);
+    expect((await explain('rolledBack#1200')).steps).toEqual(['app open']);
+  });
+
+  test('is the request whose COMMIT stored half of a transaction, and not the error that a handler received', async () => {
+    const { events, step, focus } = await explain('committed');
+    expect(step('app close')).toBeDefined();
+    expect(step('app end')).toMatchObject({ outcome: 'COMMIT', isKey: true });
+    expect(step('app end').notes[0]).toMatch(/GET \/commit.*GET \/fail\/3/);
+    expect(events.filter(({ kind }) => kind === 'error').map(({ isBad }) => isBad)).toEqual([undefined]);
+    expect(focus).toBe('end');
+  });
+});
+
+test.each([
+  ['uncaughtException', 'wrong', undefined],
+  ['unhandledRejection', 'wrong', undefined],
+  ['uncaughtException 1', 'reject', true],
+])('an error is blamed only if its handler exits: %s @slow', async (args, mark, isBad) => {
+  const { events, focus } = await explain(`tolerant#${args}`);
+  const error = events.find(({ kind }) => kind === 'error');
+  expect(error.text).toContain(args.split(' ')[0]);
+  expect([focus, error.isBad]).toEqual([mark, isBad]);
+});
+
+test.each([
+  ['SELECT n FROM t WHERE id = $1 [$1 = 7]', 'UPDATE t SET n = $1 WHERE "t"."id" = $2 [$1 = 1, $2 = 7]', true],
+  ['SELECT n FROM t WHERE id = $1 [$1 = 7]', 'UPDATE t SET n = $1 WHERE id = $2 [$1 = 7, $2 = 8]', false],
+  ["SELECT n FROM t WHERE org = 1 AND id = 'a'", "DELETE FROM t WHERE org = 1 AND id = 'b'", false],
+  ['SELECT n FROM t WHERE id IN (1, 2)', 'DELETE FROM t WHERE id = 2', true],
+  ['SELECT n FROM t WHERE id = 1 OR id = 2', 'DELETE FROM t WHERE id = 1', true],
+  ['SELECT sum(n) FROM t', 'INSERT INTO t VALUES (1)', true],
+  ["SELECT 1 FROM t WHERE name = 'ann'", "INSERT INTO t VALUES ($1) [$1 = 'ann']", true],
+  ["SELECT 1 FROM t WHERE name = 'ann'", "INSERT INTO t VALUES ($1) [$1 = 'bob']", false],
+  ["INSERT INTO t VALUES ('ann', 1)", "INSERT INTO t VALUES ('bob', 1)", false],
+  ['HGET h a', 'HSET h b a', false],
+  ['HGET h a', 'HSET h b 1 a 2', true],
+  ['HGETALL h', 'HSET h b 1', true],
+  ['SISMEMBER done 7', 'EVAL abc 1 done 8', false],
+  ['GET /files/1', 'PUT /files/2', false],
+  ['GET /files/1?fresh', 'PUT /files/1', true],
+])('%s and %s overlap: %s', (first, second, expected) => {
+  const [a, b] = [first, second].map((text) => ({
+    name: text,
+    text,
+    to: 'db',
+    outcome: 'answered',
+    receivedAt: 0,
+    access: /^(SELECT|H?GET|SISM)/.test(text) ? 'read' : 'write',
+  }));
+  expect([overlaps(a, b), overlaps(b, a)]).toEqual([expected, expected]);
+});

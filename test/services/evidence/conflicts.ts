@@ -1,0 +1,53 @@
+/** Programs in which two parties conflict, and variants in which they do not. */
+import { finalState, postgres, redis } from '../../../programs/index.ts';
+
+const app = (...args) => ({ main: 'conflicts.cjs', args });
+const db = () => postgres({ migrations: 'accounts.sql' });
+
+/** The first worker outlives its lock. The second asks for `key`, and the third for another one. */
+export const lease = (key) => ({
+  programs: {
+    cache: redis(),
+    slow: app('lease', '500', '400', 'lock:1'),
+    rival: app('lease', '600', '10', key),
+    bystander: app('lease', '650', '10', 'lock:3'),
+  },
+});
+
+/** Two instances each add to an account, while a third request adds to another. */
+export const bank = (account) => ({
+  programs: {
+    db: db(),
+    a: app('bank'),
+    b: app('bank'),
+    user: app('visitor', '1000 http://a/1/10', '1020 http://a/3/7', `1040 http://b/${account}/5`),
+  },
+  checks: ({ db }) => [db.noRows('no deposit is lost', 'select id from accounts where id = 1 and balance <> 15')],
+});
+
+const sharing = (...visits) => ({
+  programs: { db: db(), app: app('shared'), user: app('visitor', ...visits) },
+  checks: ({ db }) => [db.noRows('the accounts exist', 'select count(*) from accounts having count(*) < 5')],
+});
+
+/** A request inserts a row at `at`, on the connection on which another has a transaction from 1 s to 1.1 s. */
+export const rolledBack = (at) => sharing('1000 http://app/rollback', `${at} http://app/open/4`);
+
+/** A request abandons its transaction after an error, but another on the same connection has committed it. */
+export const committed = () => sharing('950 http://app/commit', '1000 http://app/fail/3');
+
+/** The first worker is so slow that its job is requeued. */
+export const requeued = () => ({
+  programs: { cache: redis(), slow: app('worker', '100'), rival: app('worker', '200'), boss: app('supervisor') },
+});
+
+export const saves = (delay) => ({ programs: { app: delay === undefined ? app('saves') : app('saves', delay) } });
+
+export const takeover = () => ({
+  programs: { app: app('takeover'), user: app('visitor', '1000 http://app/200', '1010 http://app/50') },
+});
+
+export const tolerant = (args) => ({
+  programs: { cache: redis(), app: app('tolerant', ...args.split(' ')) },
+  checks: ({ cache }) => [finalState('the state is right', () => cache.get('state') === 'right' || 'wrong')],
+});
