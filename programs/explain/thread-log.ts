@@ -65,6 +65,18 @@ export class ThreadLog implements ThreadObserver {
     this.drivers.loaded(file, exports);
   }
 
+  bind<T>(act: () => T): () => T {
+    const context = this.async.capture();
+    return () => {
+      const restore = this.async.resume(context);
+      try {
+        return act();
+      } finally {
+        restore();
+      }
+    };
+  }
+
   turnEnded(): void {
     this.async.turnEnded();
     this.drivers.turnEnded();

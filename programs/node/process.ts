@@ -4,6 +4,7 @@ import type { Program } from '../os/base/program.ts';
 import type { TimeoutState, Wait } from '../os/base/timeout.ts';
 import { timeoutIn } from './process/timeouts.ts';
 import { SourceLines } from './runtime/source-lines.ts';
+import { ThreadPool } from './runtime/thread-pool.ts';
 import type { ProcessServices, StandardInput, Thread, ThreadStart } from './runtime/thread.ts';
 import { ExitCause } from '../os/machine/exit-cause.ts';
 import type { MachineProcess, Platform } from '../os/machine/host.ts';
@@ -17,6 +18,11 @@ const IGNORED: ReadonlySet<string> = new Set(['SIGCHLD', 'SIGCONT', 'SIGURG', 'S
 /** The number of writes to stdout after which an abandoned program is considered to be in an endless loop. */
 const MAX_LATE_WRITES = 1_000;
 
+/** A process counts as loading for at most this long after its start, in microseconds. */
+const MAX_LOADING = 1_000_000;
+/** It also does for this long after a job, which covers the immediates between two jobs. */
+const LOADING_GAP = 50;
+
 export class ProgramProcess implements MachineProcess, ProcessServices {
   readonly program: Program;
   readonly pid: number;
@@ -29,6 +35,8 @@ export class ProgramProcess implements MachineProcess, ProcessServices {
   readonly cause: ExitCause = new ExitCause();
   readonly stdin: StandardInput = { unread: '' };
   readonly sourceLines: SourceLines = new SourceLines();
+  readonly pool: ThreadPool = new ThreadPool(() => this.main.process.env);
+  private readonly startedAt: number;
   private lateWrites = 0;
   private readonly platform: Platform;
   private readonly workers = new Set<ProgramThread>();
@@ -39,6 +47,7 @@ export class ProgramProcess implements MachineProcess, ProcessServices {
     this.platform = platform;
     this.program = program;
     this.pid = pid;
+    this.startedAt = platform.host.monotonic();
     this.output = new Output(
       platform.host,
       program,
@@ -55,6 +64,12 @@ export class ProgramProcess implements MachineProcess, ProcessServices {
 
   get isEvaluating(): boolean {
     return this.main.isEvaluating;
+  }
+
+  get isLoading(): boolean {
+    const { now } = this.main.loop;
+    if (now - this.startedAt > MAX_LOADING || this.exitCode !== undefined) return false;
+    return this.pool.isBusy || now - this.pool.completedAt < LOADING_GAP;
   }
 
   start(): void {

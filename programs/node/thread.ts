@@ -6,6 +6,7 @@ import { EventLoop } from '../os/base/event-loop.ts';
 import { currentMachine, turn, viewOf } from './realm/turn.ts';
 import type { Program } from '../os/base/program.ts';
 import type { Feature, Library, ProcessObject, ProcessServices, Thread, ThreadStart } from './runtime/thread.ts';
+import type { PoolJob } from './runtime/thread-pool.ts';
 import { unwindsBeforeExit } from './threads/family.ts';
 import { makeBuiltins } from './builtins.ts';
 import { featuresOf } from './features.ts';
@@ -30,6 +31,7 @@ export class ProgramThread implements Thread {
   readonly isMain: boolean;
   readonly isBuiltIn: boolean;
   readonly loop: EventLoop;
+  readonly poolTiming: Thread['poolTiming'];
   readonly process: ProcessObject;
   readonly library: Library;
   readonly builtin: (request: string) => unknown;
@@ -57,7 +59,8 @@ export class ProgramThread implements Thread {
     this.program = start.program;
     this.isMain = isMain;
     this.isBuiltIn = start.program.builtIn !== undefined;
-    this.loop = new EventLoop(platform.tasks, (act) => this.turn(act));
+    this.poolTiming = this.isBuiltIn ? undefined : platform.host.poolTiming;
+    this.loop = new EventLoop(platform.tasks, (act) => this.turn(act), this.poolTiming !== undefined);
     this.process = processObjectOf(this);
     this.globals['process'] = this.process;
     this.globals['orrery'] = platform.host.api;
@@ -86,6 +89,10 @@ export class ProgramThread implements Thread {
     if (this.deferredExit !== undefined) this.resumeExit(this.deferredExit);
     if (this.broken !== undefined) throw this.broken;
     this.platform.network.settle();
+  }
+
+  submit(job: PoolJob): void {
+    this.owner.pool.submit(this, job);
   }
 
   /** Ends the thread if its event loop is empty and stays so after `beforeExit`. */
@@ -135,7 +142,7 @@ export class ProgramThread implements Thread {
       else if (process.auxiliaryCaptures.some((handles) => handles(error) === true)) return;
       else if (!process.emit('uncaughtException', error, origin)) this.end(UNCAUGHT, { error });
     } catch (second) {
-      if (second !== EXIT) this.finish(HANDLER_FAILED, { error: second });
+      if (second !== EXIT) this.leave(HANDLER_FAILED, { error: second });
     }
   }
 
@@ -181,7 +188,7 @@ export class ProgramThread implements Thread {
   /** Emits `exit`, whose listeners can change the code or fail. */
   private end(code: number, failure?: { readonly error: unknown }): void {
     const { process } = this;
-    if (this.hasEnded || this.isExiting) return this.finish(code, failure);
+    if (this.hasEnded || this.isExiting) return this.leave(code, failure);
     this.isExiting = true;
     if (failure !== undefined) process.exitCode = code;
     Object.assign(process, { _exiting: true });
@@ -190,13 +197,20 @@ export class ProgramThread implements Thread {
     } catch (error) {
       if (failure === undefined) this.uncaught(error);
     }
-    this.finish(Number(process.exitCode ?? code), failure);
+    this.leave(Number(process.exitCode ?? code), failure);
+  }
+
+  /** Unlike a signal, an exit lets the jobs on the thread pool take effect. */
+  private leave(code: number, failure?: { readonly error: unknown }): void {
+    this.owner.pool.drain(this);
+    this.finish(code, failure);
   }
 
   private finish(code: number, failure?: { readonly error: unknown }): void {
     if (this.hasEnded) return;
     this.hasEnded = true;
     this.loop.stop();
+    this.owner.pool.abandon(this);
     for (const release of this.releases.splice(0)) release();
     this.start.ended(code & 0xff, failure);
   }

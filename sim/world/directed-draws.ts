@@ -7,12 +7,17 @@ export interface Draw {
   readonly size: number;
   /** The value that the seed gives. */
   readonly sampled: number;
+  /** Whether the draw orders events, so that it is a decision even if random values are not explored. */
+  readonly isOrder: boolean;
   /** Describes the draw with one value in place of the sampled one: `ctx.random of n1: int(8) gives 3 instead of 5`. */
   text(value: number): string;
 }
 
 /** The streams whose draws can be decisions: `ctx.random`, and the choice of the unsynced writes that survive a crash. */
 const OPEN = /^node\/(.+)$|^disk\/(.+)\/crash$/s;
+
+/** The streams that decide which of the overlapping jobs on a program's thread pool comes first. */
+const THREAD_POOL = /^thread-pool\/(.+)\/(immediate|stall)$/s;
 
 /** The generator of latencies, which the director replaces. PendingEvents reports the exceptions. */
 const LATENCIES = 'net';
@@ -46,6 +51,9 @@ export function directedDraws(
 }
 
 function sourceOf(name: string): string | undefined {
+  const [, machine, choice] = THREAD_POOL.exec(name) ?? [];
+  if (machine !== undefined)
+    return `whether a job on the thread pool of ${machine} ${choice === 'stall' ? 'stalls' : 'finishes at once'}`;
   const [, node, disk] = OPEN.exec(name) ?? [];
   if (node !== undefined) return `ctx.random of ${node}`;
   return disk === undefined ? undefined : `the unsynced writes that survive a crash of ${disk}`;
@@ -59,6 +67,7 @@ function openStream(
   fixed: () => void,
 ): void {
   const { next, int, between, chance, pick } = RandomStream.prototype;
+  const isOrder = THREAD_POOL.test(stream.name);
   /** True while one of the original methods runs, which call each other. */
   let isSampling = false;
 
@@ -74,7 +83,7 @@ function openStream(
     }
     if (size === 1) return sampled;
     const text = (value: number): string => `${source}: ${call} gives ${show(value)} instead of ${show(sampled)}`;
-    const value = decide({ size, sampled, text });
+    const value = decide({ size, sampled, text, isOrder });
     if (value === undefined) fixed();
     return value ?? sampled;
   }

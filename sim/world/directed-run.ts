@@ -125,9 +125,9 @@ export class DirectedRun implements Position {
   }
 
   /** Returns the value of a random draw, or undefined if the draw is not a decision. */
-  private draw({ size, sampled, text }: Draw): number | undefined {
+  private draw({ size, sampled, text, isOrder }: Draw): number | undefined {
     const { randomValues = 0, choices } = this.rules;
-    if (!this.isRunning || size > randomValues || this.choices >= choices) return undefined;
+    if (!this.isRunning || (size > randomValues && !isOrder) || this.choices >= choices) return undefined;
     const others = Array.from({ length: size }, (_, value) => value).filter((value) => value !== sampled);
     const values = [sampled, ...others];
     const alternatives = values.map((value): Alternative => {

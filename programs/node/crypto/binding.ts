@@ -1,6 +1,6 @@
 /**
  * Replaces `internalBinding('crypto')`. Deterministic operations stay in OpenSSL. Operations that would use its random
- * numbers take them from the machine's seeded stream instead, and no job uses the thread pool.
+ * numbers take them from the machine's seeded stream instead, and no job uses the host's thread pool.
  */
 import { noteHmacKey } from '../../os/base/signing-secrets.ts';
 import type { Thread } from '../runtime/thread.ts';

@@ -1,9 +1,10 @@
 /**
- * Replaces the job classes of the `crypto` binding. Node runs an asynchronous job on its thread pool. Here it runs at
- * once, and its result is delivered in a later event.
+ * Replaces the job classes of the `crypto` binding. An asynchronous job computes its result at the call, where Node
+ * copies its arguments, and then spends its time on the simulated thread pool.
  */
 import type { AsyncResource } from 'node:async_hooks';
 import type { Thread } from '../runtime/thread.ts';
+import { costOf } from './costs.ts';
 import { native } from './native.ts';
 import { operationError, webCall } from './web-jobs.ts';
 import { asHost } from '../../os/base/as-host.ts';
@@ -56,22 +57,29 @@ export function jobClass(thread: Thread, name: string, job: Job): unknown {
     declare ondone: (...outcome: Outcome) => void;
     readonly #mode: number;
     readonly #work: Work;
+    readonly #cost: number;
 
     constructor(mode: number, ...args: never[]) {
       this.#mode = mode;
       const web = mode === native().kCryptoJobWebCrypto ? webCall(name, args) : undefined;
       const work = job(...((web?.args ?? args) as never[]));
+      this.#cost = mode === native().kCryptoJobSync ? 0 : costOf(name, args);
       this.#work = web === undefined ? work : () => web.convert(work() as never);
     }
 
     run(): Outcome | Promise<unknown> | undefined {
-      const outcome = outcomeOf(this.#work);
-      if (this.#mode === native().kCryptoJobSync) return outcome;
+      if (this.#mode === native().kCryptoJobSync) return outcomeOf(this.#work);
+      // This job writes to the program's own buffer.
+      let outcome = name === 'RandomBytesJob' ? undefined : outcomeOf(this.#work);
       const Resource = thread.library('async_hooks')['AsyncResource'] as typeof AsyncResource;
       const resource = new Resource(resourceTypeOf(name), { requireManualDestroy: true });
-      thread.loop.after(1, () => {
-        resource.runInAsyncScope(() => this.ondone(...outcome));
-        resource.emitDestroy();
+      thread.submit({
+        cost: this.#cost,
+        work: () => void (outcome ??= outcomeOf(this.#work)),
+        done: () => {
+          resource.runInAsyncScope(() => this.ondone(...(outcome as Outcome)));
+          resource.emitDestroy();
+        },
       });
       if (this.#mode !== native().kCryptoJobWebCrypto) return undefined;
       return new Promise((resolve, reject) => {

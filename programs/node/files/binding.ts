@@ -7,7 +7,7 @@ import { Directory, type Inode } from '../../os/files/inode.ts';
 import { bytesOf, encode, textOf } from '../../os/files/names.ts';
 import { copyFile, makeDirectories, makeTemporaryDirectory, removeTree } from '../../os/files/operations.ts';
 import { checkAccess } from '../../os/files/paths.ts';
-import { FSReqCallback, Requests, USE_PROMISES, type Request } from './requests.ts';
+import { copyingPaths, FSReqCallback, Requests, USE_PROMISES, type Request } from './requests.ts';
 import { statFieldsOf } from '../../os/files/stats.ts';
 import type { SystemCalls } from '../../os/files/system-calls.ts';
 import type { Syncable } from '../../os/files/volume.ts';
@@ -29,11 +29,8 @@ export function fsBinding(thread: Thread, calls: SystemCalls): object {
   const validate = thread.library('internal/validators')['validateInt32'] as (...given: unknown[]) => void;
   const parts: Parts = { thread, calls, requests, checkFd: (fd) => validate(fd, 'fd', 0) };
   return likeNative({
-    ...opening(parts),
+    ...copyingPaths({ ...opening(parts), ...status(parts), ...attributes(parts), ...entries(parts) }),
     ...transfers(parts),
-    ...status(parts),
-    ...attributes(parts),
-    ...entries(parts),
     ...copyBinding(thread),
     ...wholeFileJobs(thread),
     FSReqCallback,
@@ -56,7 +53,7 @@ function opening({ thread, calls, requests, checkFd }: Parts): object {
   const sync = (syscall: string) => (fd: number, request: Request) => {
     checkFd(fd);
     const toSync = (): Syncable => descriptors.syncable(fd);
-    return requests.run(request, [syscall], () => requests.changed(syscall, fd), toSync);
+    return requests.run(request, [syscall], () => requests.changed(syscall, fd), { toSync });
   };
   return {
     FileHandle,
@@ -93,40 +90,45 @@ const positionOf = (given: unknown): number =>
   typeof given === 'bigint' || Number.isSafeInteger(given) ? Number(given) : -1;
 
 function transfers({ calls: { descriptors }, requests, checkFd }: Parts): object {
-  const write = (fd: number, bytes: Uint8Array, position: unknown, request: Request): unknown => {
+  const write = (fd: number, parts: readonly Uint8Array[], position: unknown, request: Request): unknown => {
     checkFd(fd);
     const work = (): number => {
+      const bytes = parts.length === 1 ? (parts[0] as Uint8Array) : Buffer.concat(parts);
       const size = descriptors.write(fd, bytes, typeof position === 'number' ? positionOf(position) : -1);
       requests.changed('write', fd);
       return size;
     };
-    return requests.run(request, ['write'], work, () =>
-      descriptors.get(fd).syncs ? descriptors.syncable(fd) : undefined,
-    );
+    return requests.run(request, ['write'], work, {
+      toSync: () => (descriptors.get(fd).syncs ? descriptors.syncable(fd) : undefined),
+      bytes: parts.reduce((sum, part) => sum + part.length, 0),
+    });
   };
   return {
     read(fd: number, view: ArrayBufferView, offset: number, length: number, position: unknown, request: Request) {
       checkFd(fd);
       const target = viewOf(view).subarray(offset, offset + length);
-      return requests.run(request, ['read'], () => descriptors.read(fd, target, positionOf(position)));
+      return requests.run(request, ['read'], () => descriptors.read(fd, target, positionOf(position)), {
+        bytes: length,
+      });
     },
     readBuffers(fd: number, views: readonly ArrayBufferView[], position: unknown, request: Request) {
       checkFd(fd);
       const at = positionOf(position);
+      const targets = views.map(viewOf);
       return requests.run(request, ['read'], () => {
-        if (views.length === 0) fail('EINVAL');
-        return views.reduce((done, view) => done + descriptors.read(fd, viewOf(view), at < 0 ? at : at + done), 0);
+        if (targets.length === 0) fail('EINVAL');
+        return targets.reduce((done, target) => done + descriptors.read(fd, target, at < 0 ? at : at + done), 0);
       });
     },
     writeBuffer(fd: number, view: ArrayBufferView, offset: number | null, length: unknown, at: unknown, to: Request) {
       const rest = viewOf(view).subarray(offset ?? 0);
-      return write(fd, typeof length === 'number' ? rest.subarray(0, length) : rest, at, to);
+      return write(fd, [typeof length === 'number' ? rest.subarray(0, length) : rest], at, to);
     },
     writeBuffers: (fd: number, views: readonly ArrayBufferView[], position: unknown, request: Request) =>
-      write(fd, Buffer.concat(views.map(viewOf)), position, request),
+      write(fd, views.map(viewOf), position, request),
     writeString(fd: number, text: string, position: unknown, encoding: unknown, request: Request) {
       const isKnown = typeof encoding === 'string' && Buffer.isEncoding(encoding);
-      return write(fd, Buffer.from(text, isKnown ? encoding : 'utf8'), position, request);
+      return write(fd, [Buffer.from(text, isKnown ? encoding : 'utf8')], position, request);
     },
     ftruncate(fd: number, size: number, request: Request) {
       checkFd(fd);

@@ -3,7 +3,7 @@ import type { Thread } from '../runtime/thread.ts';
 import { likeNative, type Path } from '../../os/files/errno.ts';
 import type { Directory } from '../../os/files/inode.ts';
 import { encode } from '../../os/files/names.ts';
-import { Requests, type Request } from './requests.ts';
+import { copyingPaths, Requests, type Request } from './requests.ts';
 import type { SystemCalls } from '../../os/files/system-calls.ts';
 import { direntTypeOf } from './stats.ts';
 
@@ -36,5 +36,5 @@ export function directoryBinding(thread: Thread, calls: SystemCalls): object {
 
   const opendir = (path: Path, _encoding?: unknown, request?: Request): unknown =>
     requests.run(request, ['opendir', path], () => new DirHandle(calls.opendir(path)));
-  return likeNative({ DirHandle, opendir, opendirSync: opendir });
+  return likeNative(copyingPaths({ DirHandle, opendir, opendirSync: opendir }));
 }

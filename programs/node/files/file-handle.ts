@@ -4,7 +4,7 @@ import { bindingOf } from '../realm/internals.ts';
 import type { Thread } from '../runtime/thread.ts';
 import type { Descriptors } from '../../os/files/descriptors.ts';
 import { attempt, Errno } from '../../os/files/errno.ts';
-import { LATENCY, USE_PROMISES, type Requests } from './requests.ts';
+import { USE_PROMISES, type Requests } from './requests.ts';
 
 interface StreamState {
   readonly streamBaseState: Int32Array;
@@ -53,7 +53,7 @@ export function fileHandleClass(thread: Thread, descriptors: Descriptors, reques
     }
     readStart(): number {
       this.#isReading = true;
-      if (!this.#isScheduled) thread.loop.after(LATENCY, () => this.#resource.runInAsyncScope(() => this.#read()));
+      if (!this.#isScheduled) thread.submit({ done: () => this.#resource.runInAsyncScope(() => this.#read()) });
       this.#isScheduled = true;
       return 0;
     }

@@ -1,18 +1,13 @@
 /**
  * Runs a call of the binding in the style that Node's library asks for: synchronously, with a callback or as a promise.
- * An asynchronous call takes effect at once and completes in a later event.
+ * An asynchronous call is a job on the thread pool.
  */
 import { AsyncResource } from 'node:async_hooks';
+import type { Wait } from '../runtime/thread-pool.ts';
 import type { Thread } from '../runtime/thread.ts';
 import { attempt, Errno, systemError, type Call, type Path } from '../../os/files/errno.ts';
 import { OPEN_FLAGS } from '../../os/base/linux.ts';
 import type { Syncable, Volume } from '../../os/files/volume.ts';
-
-/**
- * The time of a trip through the thread pool, in microseconds. It is short, so that a server that reads its files at
- * start-up listens before the first connection request arrives.
- */
-export const LATENCY = 1;
 
 export const USE_PROMISES = Symbol('fs_use_promises_symbol');
 
@@ -20,7 +15,7 @@ export const USE_PROMISES = Symbol('fs_use_promises_symbol');
 export class FSReqCallback {
   oncomplete: Settle | undefined;
 
-  /** A call takes effect at once, so it is always too late to cancel it. */
+  /** Like `uv_cancel` for a job that has started, it has no effect. */
   cancel(): void {}
 }
 
@@ -32,6 +27,16 @@ export type Request = FSReqCallback | typeof USE_PROMISES | undefined;
 
 type Settle = (error: Error | null, result?: unknown) => void;
 
+interface Extras {
+  /** It is called after the work. If it returns a file, the call includes an fsync of it. */
+  readonly toSync?: () => Syncable | undefined;
+  /** The amount of data that the call copies. */
+  readonly bytes?: number;
+}
+
+/** The speed of a copy to or from the page cache. */
+const BYTES_PER_MICROSECOND = 2_000;
+
 export class Requests {
   private readonly thread: Thread;
   private readonly volume: Volume;
@@ -42,8 +47,7 @@ export class Requests {
     this.volume = volume;
   }
 
-  /** `toSync` is called after `work`. If it returns a file, the call includes an fsync of it. */
-  run(request: Request, call: Call, work: () => unknown, toSync?: () => Syncable | undefined): unknown {
+  run(request: Request, call: Call, work: () => unknown, { toSync, bytes = 0 }: Extras = {}): unknown {
     this.thread.assertRunning();
     if (request === undefined) {
       return this.now(call, () => {
@@ -53,15 +57,23 @@ export class Requests {
         return result;
       });
     }
-    const result = attempt(work);
-    const file = result instanceof Errno ? undefined : attempt(() => toSync?.());
-    const outcome = file instanceof Errno ? file : result;
+    let outcome: unknown;
+    const perform = (): Wait | undefined => {
+      outcome = attempt(work);
+      const file = outcome instanceof Errno ? undefined : attempt(() => toSync?.());
+      if (file instanceof Errno) outcome = file;
+      if (file instanceof Errno || file === undefined) return undefined;
+      return (resume) =>
+        this.volume.sync(file, (isDurable) => {
+          if (!isDurable) outcome = new Errno('EIO');
+          resume();
+        });
+    };
     const start = (pending: FSReqCallback | FSReqPromise, settle: Settle): void =>
-      this.complete(pending, file instanceof Errno ? undefined : file, (isDurable) => {
-        const failure = isDurable ? outcome : new Errno('EIO');
-        if (failure instanceof Errno) settle(withoutFrames(systemError(failure, call)));
-        else if (result === undefined) settle(null);
-        else settle(null, result);
+      this.submit(pending, bytes / BYTES_PER_MICROSECOND, perform, () => {
+        if (outcome instanceof Errno) settle(withoutFrames(systemError(outcome, call)));
+        else if (outcome === undefined) settle(null);
+        else settle(null, outcome);
       });
     if (request !== USE_PROMISES) return start(request, (...given) => request.oncomplete?.(...given));
     return new Promise((resolve, reject) =>
@@ -93,19 +105,32 @@ export class Requests {
     return result;
   }
 
-  private complete(pending: object, toSync: Syncable | undefined, done: (isDurable: boolean) => void): void {
-    const { loop } = this.thread;
+  private submit(pending: object, cost: number, work: () => Wait | undefined, settle: () => void): void {
+    const { thread } = this;
     const type = pending instanceof FSReqPromise ? 'FSREQPROMISE' : 'FSREQCALLBACK';
     const resource = new AsyncResource(type, { requireManualDestroy: true });
-    const finish = (isDurable: boolean): void => {
-      loop.hold(pending, false);
-      resource.runInAsyncScope(done, undefined, isDurable);
+    const done = (): void => {
+      thread.loop.hold(pending, false);
+      resource.runInAsyncScope(settle);
       resource.emitDestroy();
     };
-    loop.hold(pending, true);
-    if (toSync === undefined) loop.after(LATENCY, () => finish(true));
-    else this.volume.sync(toSync, (isDurable) => loop.after(0, () => finish(isDurable)));
+    thread.loop.hold(pending, true);
+    thread.submit({ cost, work, done });
   }
+}
+
+/** Node copies a path at the call, so the program may reuse its buffer. The data of a read or a write is not copied. */
+export function copyingPaths(functions: object): object {
+  const copy = (given: unknown): unknown => (given instanceof Uint8Array ? Buffer.from(given) : given);
+  const wrap =
+    (call: (...args: unknown[]) => unknown) =>
+    (...args: unknown[]): unknown =>
+      call(...args.map(copy));
+  // Classes have capitalised names.
+  const isPlain = (name: string, value: unknown): boolean => typeof value === 'function' && /^[a-z]/.test(name);
+  return Object.fromEntries(
+    Object.entries(functions).map(([name, value]) => [name, isPlain(name, value) ? wrap(value) : value]),
+  );
 }
 
 /** The error of an asynchronous call is created where no JavaScript is running. */

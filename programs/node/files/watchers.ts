@@ -7,7 +7,6 @@ import { attempt, Errno, type Path } from '../../os/files/errno.ts';
 import type { Watcher } from '../../os/files/inode.ts';
 import { bytesOf, encode } from '../../os/files/names.ts';
 import { Access, checkAccess } from '../../os/files/paths.ts';
-import { LATENCY } from './requests.ts';
 import { statFieldsOf } from '../../os/files/stats.ts';
 import type { SystemCalls } from '../../os/files/system-calls.ts';
 import { arrayOf, STAT_FIELDS } from './stats.ts';
@@ -86,7 +85,7 @@ export function eventBinding(thread: Thread, calls: SystemCalls): object {
           if (unread === own) unread = undefined;
           this.report(0, event, encode(name, encoding));
         };
-        thread.loop.after(LATENCY, deliver, false);
+        thread.loop.nextPoll(deliver);
         if (node.store !== undefined) calls.volume.storage.wake?.();
       };
       (node.watchers ??= new Set()).add(watcher);
@@ -128,7 +127,7 @@ export function statWatcherClass(thread: Thread, calls: SystemCalls): new (isBig
         if (status === statusBefore && !differs) return;
         const values = arrayOf([...fields, ...before], this.#isBigInt);
         // The first result is known at once, but is reported in a later event like any other.
-        thread.loop.after(LATENCY, () => this.report(status, values), false);
+        thread.loop.nextPoll(() => this.report(status, values));
       };
       this.begin(() => thread.loop.cancel(task));
       poll();

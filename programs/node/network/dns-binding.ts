@@ -11,9 +11,6 @@ interface CaresWrap {
   readonly DNS_ORDER_IPV6_FIRST: number;
 }
 
-/** A lookup runs in the thread pool, so it outlasts the current iteration of the event loop. In microseconds. */
-const LOOKUP_TIME = 10;
-
 /** The common entries of /etc/services. */
 const SERVICES: Readonly<Record<number, string>> = {
   21: 'ftp',
@@ -52,7 +49,7 @@ export function dnsBinding(sockets: Sockets): object {
   const given = { ...bindingOf<CaresWrap>('cares_wrap'), AI_V4MAPPED: 8, AI_ALL: 16, AI_ADDRCONFIG: 32 };
   const later = (request: Request, type: string, ...results: unknown[]): number => {
     request.dispatch(type);
-    thread.loop.after(LOOKUP_TIME, () => request.complete(...results));
+    thread.submit({ isLookup: true, done: () => request.complete(...results) });
     return 0;
   };
   return {

@@ -17,11 +17,6 @@ export interface TimerCounts {
   readonly timeoutInfo: Int32Array;
 }
 
-/**
- * The duration of a loop iteration in microseconds. It is not zero, so that polling with setImmediate lets time
- * advance.
- */
-const ROUND = 1;
 /** The fields of `immediateInfo`. */
 const IMMEDIATES = 0;
 export const IMMEDIATE_REFS = 1;
@@ -49,6 +44,9 @@ export function timersBinding(thread: Thread): TimersBinding {
   };
   const fire = (): void => {
     firedAt = timer?.due ?? firedAt;
+    // Even an overdue timer waits for the immediates and close callbacks of the current iteration.
+    const { iterationEnd } = loop;
+    if (iterationEnd !== undefined) return void (timer = loop.at(Math.max(iterationEnd, firedAt), fire));
     timer = undefined;
     // A negative result means that only unreferenced timers remain.
     let next = 0;
@@ -70,9 +68,9 @@ export function timersBinding(thread: Thread): TimersBinding {
     if (isReferenced && immediate?.isReferenced === true) return;
     loop.cancel(immediate);
     immediate = undefined;
-    if (isReferenced) immediate = loop.after(ROUND, check);
+    if (isReferenced) immediate = loop.check(check);
     else if (immediateInfo[IMMEDIATES] !== 0)
-      immediate = loop.after(Math.max(ROUND, 999 - (loop.now % 1_000)), check, false);
+      immediate = loop.after(Math.max(1, 999 - (loop.now % 1_000)), check, false);
   };
   const binding = {
     ...given,

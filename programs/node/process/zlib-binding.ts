@@ -1,4 +1,4 @@
-/** Replaces `internalBinding('zlib')`. An asynchronous write runs in a later event instead of on the thread pool. */
+/** Replaces `internalBinding('zlib')`. An asynchronous write runs synchronously, when its simulated job completes. */
 import type { AsyncResource } from 'node:async_hooks';
 import { bindingOf } from '../realm/internals.ts';
 import type { Thread } from '../runtime/thread.ts';
@@ -14,16 +14,19 @@ type StreamClass = new (...args: unknown[]) => Stream;
 
 const STREAMS = ['Zlib', 'BrotliEncoder', 'BrotliDecoder', 'ZstdCompress', 'ZstdDecompress'];
 
+/** A typical speed, by the size of the input. */
+const BYTES_PER_MICROSECOND = 100;
+
 export function zlibBinding(thread: Thread): object {
   const given = bindingOf<Readonly<Record<string, StreamClass>>>('zlib');
   const own = STREAMS.flatMap((name) =>
-    given[name] === undefined ? [] : [[name, withoutThreadPool(given[name], thread)] as const],
+    given[name] === undefined ? [] : [[name, onSimulatedPool(given[name], thread)] as const],
   );
   return { ...given, ...Object.fromEntries(own) };
 }
 
-function withoutThreadPool(given: StreamClass, { loop, library }: Thread): StreamClass {
-  const Resource = library('async_hooks')['AsyncResource'] as typeof AsyncResource;
+function onSimulatedPool(given: StreamClass, thread: Thread): StreamClass {
+  const Resource = thread.library('async_hooks')['AsyncResource'] as typeof AsyncResource;
   return class extends given {
     readonly #context = new Resource('ZLIB');
     #written: (() => void) | undefined;
@@ -36,7 +39,9 @@ function withoutThreadPool(given: StreamClass, { loop, library }: Thread): Strea
     }
     write(...args: unknown[]): void {
       this.#isWriting = true;
-      loop.after(1, () => this.#context.runInAsyncScope(() => this.#work(args)));
+      const [_flush, _input, _offset, length] = args;
+      const cost = Number(length) / BYTES_PER_MICROSECOND;
+      thread.submit({ cost, done: () => this.#context.runInAsyncScope(() => this.#work(args)) });
     }
     /** Closing waits for a pending write, as in Node. */
     override close(): void {

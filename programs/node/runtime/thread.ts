@@ -6,8 +6,10 @@ import type { EventEmitter } from 'node:events';
 import type { EventLoop } from '../../os/base/event-loop.ts';
 import type { RealmMachine } from '../realm/turn.ts';
 import type { ThreadObserver } from '../../os/base/observer.ts';
+import type { PoolTiming } from '../../os/base/pool-timing.ts';
 import type { Program } from '../../os/base/program.ts';
 import type { SourceLines } from './source-lines.ts';
+import type { PoolJob, ThreadPool } from './thread-pool.ts';
 import type { MachineServices } from '../../os/base/machine-services.ts';
 
 export type Exports = Readonly<Record<string, unknown>>;
@@ -38,6 +40,7 @@ export interface ProcessServices {
   readonly pid: number;
   readonly stdin: StandardInput;
   readonly sourceLines: SourceLines;
+  readonly pool: ThreadPool;
   /** Writes text to descriptor 1 or 2. */
   write(fd: 1 | 2, text: string): void;
   /** Sends a signal to the process. Its handlers run in a later turn. */
@@ -67,6 +70,8 @@ export interface Thread extends RealmMachine {
   readonly isMain: boolean;
   readonly observer: ThreadObserver | undefined;
   readonly loop: EventLoop;
+  /** Absent for the simulator's own clients and in old repros. Jobs then take effect at the call, and take a fixed time. */
+  readonly poolTiming: PoolTiming | undefined;
   readonly process: ProcessObject;
   readonly library: Library;
   readonly hasEnded: boolean;
@@ -78,6 +83,8 @@ export interface Thread extends RealmMachine {
   binding(name: string): object;
   /** Runs a callback in this thread, followed by its ticks and promise jobs. Inside a turn of this thread, it only calls `act`. */
   turn(act: () => void): void;
+  /** Runs a job on the process's thread pool. */
+  submit(job: PoolJob): void;
   /** Reads the monotonic clock for the program's own code, which ends the run if it busy-waits. */
   readClock(): number;
   /** Emits `exit` and ends the thread. For the main thread, that ends the process. */

@@ -82,7 +82,7 @@ class Scheduler {
     this.perform(request, finished);
   }
 
-  /** Runs a request in a later event. The addon waits for a locked database on another thread, and this retries. */
+  /** Runs a request on the thread pool. The addon waits for a locked database on another thread, and this retries. */
   perform(request: Request, finished: () => void): void {
     const { target, callback, done = () => callback?.call(target, null) } = request;
     const finish = (report: () => void): void => {
@@ -109,7 +109,7 @@ class Scheduler {
       finish(() => done(result));
     };
     this.pending++;
-    this.thread.loop.after(1, () => attempt(0));
+    this.thread.submit({ done: () => attempt(0) });
   }
 
   use(): Connection {

@@ -1,4 +1,5 @@
 /** The addons of argon2 and @node-rs/argon2. */
+import { argon2Cost } from '../crypto/costs.ts';
 import type { Thread } from '../runtime/thread.ts';
 import { bufferOf, napiError, syncAndAsync, unpaddedBase64, withCallback, withPromise } from './calls.ts';
 import { getsLowCost, LOW_COST, nextSalt, passwordHash, type Argon2Input } from '../../os/passwords/hashing.ts';
@@ -56,10 +57,16 @@ export function argon2Options(thread: Thread, input: unknown, options?: HashOpti
   };
 }
 
+const timeOf = ({ m, t }: Pick<Argon2Input, 'm' | 't'>): number => argon2Cost(m, t);
+const positionalTime = (_password: unknown, _salt: unknown, { memoryCost, timeCost }: Costs): number =>
+  argon2Cost(memoryCost, timeCost);
+
 /** Before version 0.40, the addon takes a callback. The oldest versions also read its constants. */
 export const argon2Addon = (thread: Thread): object => ({
   hash: (...args: unknown[]) =>
-    (args.length === 1 ? withPromise(thread, hashOf) : withCallback(thread, positionalHash))(...args),
+    (args.length === 1 ? withPromise(thread, hashOf, timeOf) : withCallback(thread, positionalHash, positionalTime))(
+      ...args,
+    ),
   version: 0x13,
   names: { ...NAMES },
   types: { argon2d: 0, argon2i: 1, argon2id: 2 },
@@ -103,6 +110,12 @@ function parseOptions(stored: unknown): object {
   return { algorithm, version: Number(version === 0x13), memoryCost, timeCost, parallelism, ...lengths };
 }
 
+const RUST_COSTS = { m: 19_456, t: 2 } as const;
+
+const rustTime = (_password: unknown, options?: RustOptions | null): number =>
+  argon2Cost(options?.memoryCost ?? RUST_COSTS.m, options?.timeCost ?? RUST_COSTS.t);
+const RUST_TIMES = { hash: rustTime, hashRaw: rustTime, verify: (stored: unknown) => timeOf(parse(stored)) };
+
 export function rustArgon2Addon(thread: Thread): object {
   const inputOf = (password: unknown, options?: RustOptions | null): Argon2Input => ({
     type: options?.algorithm ?? 2,
@@ -111,8 +124,8 @@ export function rustArgon2Addon(thread: Thread): object {
     salt: options?.salt ?? nextSalt(thread),
     secret: options?.secret ?? EMPTY,
     data: EMPTY,
-    m: options?.memoryCost ?? 19_456,
-    t: options?.timeCost ?? 2,
+    m: options?.memoryCost ?? RUST_COSTS.m,
+    t: options?.timeCost ?? RUST_COSTS.t,
     p: options?.parallelism ?? 1,
     hashLength: options?.outputLen ?? 32,
   });
@@ -127,6 +140,6 @@ export function rustArgon2Addon(thread: Thread): object {
     Algorithm: { Argon2d: 0, Argon2i: 1, Argon2id: 2 },
     Version: { V0x10: 0, V0x13: 1 },
     parseOptions,
-    ...syncAndAsync(thread, { hash, hashRaw, verify }),
+    ...syncAndAsync(thread, { hash, hashRaw, verify }, RUST_TIMES),
   };
 }

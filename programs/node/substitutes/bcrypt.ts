@@ -1,6 +1,14 @@
 /** The addons of bcrypt and @node-rs/bcrypt, and the inner loop of bcryptjs. */
 import type { Thread } from '../runtime/thread.ts';
-import { bufferOf, napiError, syncAndAsync, unpaddedBase64, withCallback, type Callback } from './calls.ts';
+import {
+  bufferOf,
+  napiError,
+  onEventLoop,
+  syncAndAsync,
+  unpaddedBase64,
+  withCallback,
+  type Callback,
+} from './calls.ts';
 import { getsLowCost, LOW_COST, nextSalt, passwordHash } from '../../os/passwords/hashing.ts';
 
 const ALPHANUMERIC = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789';
@@ -50,6 +58,12 @@ function openBsdHash(password: unknown, salt: string): string | undefined {
   return setting && hashWith(password, setting, setting.version !== '2b');
 }
 
+/** A real hash takes this many microseconds for each of its 2^cost rounds. */
+const ROUND_TIME = 60;
+const timeOf = (cost: number): number => ROUND_TIME * 2 ** Math.trunc(cost);
+/** The second argument is a salt or a hash, unless the call only generates a salt. */
+const timeByHash = (_password: unknown, hash: unknown): number => timeOf(parse(String(hash), /^2/)?.cost ?? 0);
+
 const OPEN_BSD = {
   gen_salt: (minor: string, rounds: number, salt: Uint8Array): string =>
     format({ version: `2${minor}`, cost: Math.min(31, Math.max(4, rounds & 0xff)), salt }),
@@ -65,7 +79,7 @@ export const bcryptAddon = (thread: Thread): object => ({
   ...Object.fromEntries(
     Object.entries(OPEN_BSD).flatMap(([name, work]) => [
       [`${name}_sync`, work],
-      [name, withCallback(thread, work)],
+      [name, withCallback(thread, work, timeByHash)],
     ]),
   ),
   get_rounds(hash: string): number {
@@ -107,7 +121,13 @@ export function rustBcryptAddon(thread: Thread, isVersion1: boolean): object {
       throw napiError('password must not exceed 72 bytes');
     return hashWith(password, settingOf(cost, salt, isVersion1 ? '2y' : version));
   };
-  return { BCRYPT_API_VERSION: 2, DEFAULT_COST, parseOptions, ...syncAndAsync(thread, { genSalt, hash, verify }) };
+  const costs = { hash: (_password: unknown, cost?: number) => timeOf(cost ?? DEFAULT_COST), verify: timeByHash };
+  return {
+    BCRYPT_API_VERSION: 2,
+    DEFAULT_COST,
+    parseOptions,
+    ...syncAndAsync(thread, { genSalt, hash, verify }, costs),
+  };
 }
 
 export function bcryptjsCore(thread: Thread): object {
@@ -118,6 +138,6 @@ export function bcryptjsCore(thread: Thread): object {
     costFor,
     salt: (length: number) => nextSalt(thread, length),
     crypt: (key: number[], salt: number[], cost: number, done?: Callback) =>
-      done === undefined ? crypt(key, salt, cost) : withCallback(thread, crypt)(key, salt, cost, done),
+      done === undefined ? crypt(key, salt, cost) : onEventLoop(thread, crypt)(key, salt, cost, done),
   };
 }

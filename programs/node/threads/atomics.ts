@@ -59,9 +59,10 @@ function runOthers(thread: Thread, isDone: () => boolean, runsJobs: boolean, unt
   let count = 0;
   for (let round = 0; threads.size > 1 && !isDone(); round++) {
     const before = count;
-    whileSuspended(thread, () => {
+    const runAhead = (): void => {
       while (count < MAX_CALLBACKS && !isDone() && thread.loop.runAhead(loops(), until)) count++;
-    });
+    };
+    whileSuspended(thread, () => thread.owner.pool.whileBlocked(thread, runAhead));
     if (isDone() || !runsJobs || (round > 0 && count === before)) return;
     runPromiseJobs();
   }

@@ -6,7 +6,6 @@ import type { Thread } from '../runtime/thread.ts';
 import { refusal } from '../runtime/unsupported.ts';
 import { clone, detach } from './clone.ts';
 import { CLOSED, Endpoint, type Message } from './endpoint.ts';
-import { LATENCY } from './family.ts';
 
 type Hooks = Record<symbol, ((...args: unknown[]) => void) | undefined>;
 type Symbols = Readonly<Record<'oninit' | 'handle_onclose' | 'messaging_transfer_symbol', symbol>>;
@@ -132,7 +131,7 @@ export class Port {
   private schedule(): void {
     if (this.pending !== undefined || this.state !== 'open' || !this.isReadable) return;
     const deliver = (): void => this.deliver(Math.min(MAX_BATCH, this.endpoint?.inbox.length ?? 0));
-    this.pending = this.thread.loop.after(LATENCY, deliver, false);
+    this.pending = this.thread.loop.nextPoll(deliver);
   }
 
   /** Each message has its own turn. The next one is scheduled first, because a listener can throw. */

@@ -7,6 +7,8 @@ export interface Task {
   readonly act: () => void;
   /** Whether the task runs before the poll phase of a loop iteration, as timers do. */
   readonly isEarly: boolean;
+  /** Whether the task runs after the poll phase, as immediates and close callbacks do. */
+  readonly isLate?: boolean;
   /** Whether its loop stays alive until it has run. */
   readonly isReferenced: boolean;
   readonly loop: EventLoop;
@@ -15,8 +17,11 @@ export interface Task {
 /** After this many callbacks at one instant, the program is considered stuck. */
 const MOST_AT_ONCE = 100_000;
 
-/** The duration of the poll phase in microseconds. It is longer than the delivery of a loopback segment. */
-const POLL = 3;
+/** The duration of a loop iteration in microseconds. It is not zero, so that polling with immediates lets time advance. */
+const ITERATION = 1;
+
+/** The duration of the poll phase without `keepsPhases`. It is longer than the delivery of a loopback segment. */
+const LEGACY_POLL = 3;
 
 export class TaskQueue {
   /** Returns the time on the machine's monotonic clock, in microseconds. */
@@ -42,6 +47,12 @@ export class TaskQueue {
     if (place === this.tasks.length) this.tasks.push(task);
     else if (place === 0) this.tasks.unshift(task);
     else this.tasks.splice(place, 0, task);
+  }
+
+  /** Returns the position before all tasks that are due at `due` or later. */
+  positionOf(due: number): number {
+    const place = this.tasks.findIndex((task) => task.due >= due);
+    return place < 0 ? this.tasks.length : place;
   }
 
   /** Returns false if the task was not pending. */
@@ -81,6 +92,14 @@ export class TaskQueue {
 export class EventLoop {
   /** Whether the poll phase of this iteration is still to come. */
   isBeforePoll = true;
+  /** The number of pending jobs on the thread pool. They keep the loop alive. */
+  requests = 0;
+  /** Whether the phases keep libuv's order. It is false in the repros of 0.4.0 and earlier, which keep their own. */
+  readonly keepsPhases: boolean;
+  private isAfterPoll = false;
+  /** The pending check phase, and whether it belongs to the current iteration rather than the next. */
+  private checkPhase: { readonly task: Task; readonly isCurrent: boolean } | undefined;
+  private closePhase: Task | undefined;
   private readonly queue: TaskQueue;
   private readonly turn: (act: () => void) => void;
   private readonly holders = new Set<object>();
@@ -89,7 +108,8 @@ export class EventLoop {
   private isStopped = false;
 
   /** `turn` runs one callback, with its ticks and promise jobs. */
-  constructor(queue: TaskQueue, turn: (act: () => void) => void) {
+  constructor(queue: TaskQueue, turn: (act: () => void) => void, keepsPhases = false) {
+    this.keepsPhases = keepsPhases;
     this.queue = queue;
     this.turn = turn;
   }
@@ -101,7 +121,18 @@ export class EventLoop {
 
   /** Whether a referenced task is pending or a handle holds the loop. Otherwise its thread ends, as in libuv. */
   get isAlive(): boolean {
-    return this.referenced > 0 || this.holders.size > 0;
+    return this.referenced > 0 || this.requests > 0 || this.holders.size > 0;
+  }
+
+  /** The microseconds until the loop can notice I/O that is ready now. A poll phase does not see what its callbacks start. */
+  get untilPoll(): number {
+    return this.isBeforePoll || (this.isAfterPoll && this.keepsPhases) ? 0 : ITERATION;
+  }
+
+  /** The time of the check or close phase that must precede the next timers, if one is pending. */
+  get iterationEnd(): number | undefined {
+    if (!this.keepsPhases) return undefined;
+    return this.checkPhase?.isCurrent === true ? this.checkPhase.task.due : this.closePhase?.due;
   }
 
   /** The handles and requests that keep the loop alive. */
@@ -125,6 +156,11 @@ export class EventLoop {
     return this.put({ due: this.now, act, isEarly: this.isBeforePoll, isReferenced: true, loop: this });
   }
 
+  /** Schedules `act` for the next poll phase, like I/O that is ready now. It does not keep the loop alive. */
+  nextPoll(act: () => void): Task {
+    return this.after(this.keepsPhases ? this.untilPoll : ITERATION, act, false);
+  }
+
   /** Schedules a timer callback. It does not keep the loop alive: use `hold` for that. */
   at(due: number, act: () => void): Task {
     return this.put({ due, act, isEarly: true, isReferenced: false, loop: this });
@@ -137,22 +173,44 @@ export class EventLoop {
     return task;
   }
 
+  /** Schedules `act` as the next check phase, which runs the immediates. */
+  check(act: () => void): Task {
+    const task = this.endIteration(act);
+    this.checkPhase = { task, isCurrent: !this.isAfterPoll };
+    return task;
+  }
+
+  /** The end of an iteration precedes the other tasks of its instant, which belong to the next iteration. */
+  private endIteration(act: () => void): Task {
+    const task = { due: this.now + ITERATION, act, isEarly: false, isLate: true, isReferenced: true, loop: this };
+    return this.put(task, this.keepsPhases ? this.queue.positionOf(task.due) : undefined);
+  }
+
   /**
    * Schedules a close callback for the end of the iteration. The last handle to close is notified first, as in libuv.
    */
   close(done: () => void): void {
     this.closing.push(done);
     if (this.closing.length > 1) return;
-    this.after(this.isBeforePoll ? POLL : 0, () => {
-      const now = this.closing.reverse();
-      this.closing = [];
-      // Each callback runs as a separate event, before all other tasks.
-      for (const [i, act] of now.entries())
-        this.put({ due: this.now, act, isEarly: false, isReferenced: true, loop: this }, i);
-    });
+    if (this.keepsPhases) this.scheduleClosePhase();
+    else this.after(this.isBeforePoll ? LEGACY_POLL : 0, () => this.runClosePhase());
+  }
+
+  /** If a check phase is pending, the close phase follows that instead. */
+  private scheduleClosePhase(): void {
+    this.closePhase = this.endIteration(() => (this.checkPhase ? this.scheduleClosePhase() : this.runClosePhase()));
+  }
+
+  /** Each callback runs as a separate event, before all other tasks. */
+  private runClosePhase(): void {
+    this.cancel(this.closePhase);
+    this.closePhase = undefined;
+    for (const [i, act] of this.closing.splice(0).reverse().entries())
+      this.put({ due: this.now, act, isEarly: false, isLate: true, isReferenced: true, loop: this }, i);
   }
 
   cancel(task: Task | undefined): void {
+    if (task === this.checkPhase?.task) this.checkPhase = undefined;
     if (task !== undefined && this.queue.remove(task) && task.isReferenced) this.referenced--;
   }
 
@@ -173,8 +231,12 @@ export class EventLoop {
   /** Called by the queue. */
   perform(task: Task): void {
     if (task.isReferenced) this.referenced--;
+    const isCheckPhase = task === this.checkPhase?.task;
+    if (isCheckPhase) this.checkPhase = undefined;
     this.isBeforePoll = task.isEarly;
+    this.isAfterPoll = task.isLate === true;
     this.turn(task.act);
-    this.isBeforePoll = false;
+    this.isBeforePoll = this.isAfterPoll = false;
+    if (isCheckPhase && this.closePhase !== undefined) this.runClosePhase();
   }
 }

@@ -1,5 +1,6 @@
 /** What every runtime can use of its machine. */
 import type { MachineObserver } from './observer.ts';
+import type { PoolTiming } from './pool-timing.ts';
 import type { Recorder } from './recorder.ts';
 import type { Settings } from './settings.ts';
 
@@ -13,6 +14,8 @@ export interface MachineServices {
   readonly settings: Settings;
   readonly recorder: Recorder;
   readonly observer?: MachineObserver | undefined;
+  /** Absent in the repros of 0.4.0 and earlier. */
+  readonly poolTiming?: PoolTiming | undefined;
   /** The clocks in microseconds: `monotonic` since boot, and `wall` since 1970. */
   monotonic(): number;
   wall(): number;

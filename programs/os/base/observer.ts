@@ -11,6 +11,8 @@ export interface ThreadObserver {
   /** Called after a module of Node, or a CommonJS file, has been evaluated. */
   loaded(file: string, exports: unknown): void;
   turnEnded(): void;
+  /** Returns a function whose effects are attributed to the code that is running now. */
+  bind<T>(act: () => T): () => T;
   /** Called when the stack trace of an error is formatted. */
   formatted(error: Error, sites: readonly (readonly [string, number, number, string | null])[]): void;
   /** `promise` is given for an unhandled rejection. */

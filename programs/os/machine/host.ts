@@ -53,6 +53,8 @@ export interface MachineProcess {
   readonly cause: { readonly error: string | undefined; explain(now: number): string | undefined };
   /** Whether the main module is still in a top-level `await`. */
   readonly isEvaluating: boolean;
+  /** Whether it has just started, and is waiting for its thread pool. */
+  readonly isLoading?: boolean;
   /** Maps the positions in a stack trace from compiled code to its source. */
   readonly sourceLines?: { restore(text: string): string };
   start(): void;

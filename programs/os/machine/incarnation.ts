@@ -8,6 +8,7 @@ import { programOperation, type Recorder } from '../base/recorder.ts';
 import type { TrafficWatcher } from '../network/network.ts';
 import { sizeOf, type Segment } from '../network/segment.ts';
 import { activityListeners } from '../base/activity.ts';
+import { PoolTiming } from '../base/pool-timing.ts';
 import type { Program } from '../base/program.ts';
 import type { Settings } from '../base/settings.ts';
 import { CaughtRefusals } from './caught-refusals.ts';
@@ -23,7 +24,10 @@ import { UnknownHosts } from './unknown-hosts.ts';
 /** All programs of one `machines()` call. */
 export interface ProgramWorld {
   /** Identifies the run. Its time is true time, which can differ from a machine's clock. */
-  readonly world: Pick<World, 'now' | 'legacyPrograms' | 'cleanUps' | 'named'>;
+  readonly world: Pick<
+    World,
+    'now' | 'seed' | 'legacyPrograms' | 'legacyTiming' | 'legacyBehaviour' | 'cleanUps' | 'named'
+  >;
   readonly programs: Readonly<Record<string, Program>>;
   readonly runtime: Runtime;
   readonly addresses: Addresses;
@@ -39,6 +43,9 @@ export interface ProgramWorld {
 export const WAKE = 'event loop';
 const LINES = 30;
 const MAX_REFUSAL_WARNINGS = 3;
+
+const poolTimingOf = (world: ProgramWorld['world'], machine: string): PoolTiming | undefined =>
+  world.legacyTiming || world.legacyBehaviour ? undefined : new PoolTiming(world.seed, machine, () => world.now);
 
 export class Incarnation implements Host {
   readonly name: string;
@@ -56,6 +63,8 @@ export class Incarnation implements Host {
   readonly machine: Machine;
   /** Shared by all incarnations of this node. */
   readonly startUps: StartUpLog;
+  /** Shared by all incarnations of this node. */
+  readonly poolTiming: PoolTiming | undefined;
   /** Shared by all incarnations of this node. */
   readonly exits: ExitLog;
   /** Shared by all incarnations of this node. */
@@ -102,6 +111,7 @@ export class Incarnation implements Host {
     this.refusals = previous?.refusals ?? new CaughtRefusals();
     this.unknownHosts = previous?.unknownHosts ?? new UnknownHosts();
     this.substitutions = previous?.substitutions ?? new Set();
+    this.poolTiming = previous?.poolTiming ?? poolTimingOf(cluster.world, this.name);
     this.gap = previous?.gap;
     previous?.machine.process?.release?.();
     this.byAddress = Object.fromEntries(

@@ -15,6 +15,8 @@ import { runFileStep } from './file-steps.ts';
 import type { Host, MachineProcess, Platform } from './host.ts';
 
 const FIRST_PID = 1000;
+/** The interval at which a packet that waits for a loading process is tried again, in microseconds. */
+const RETRY = 100;
 
 export class Machine implements Platform {
   readonly host: Host;
@@ -94,9 +96,20 @@ export class Machine implements Platform {
   }
 
   receive(segment: Segment): void {
-    this.network.receive(segment);
+    this.deliver(segment);
     this.network.settle();
     this.wake();
+  }
+
+  /**
+   * All machines boot at the same instant, and a server may read its files before it listens. A packet for a closed port
+   * is delayed meanwhile, so that the seeded time of those reads does not decide whether the first request is refused.
+   */
+  private deliver(segment: Segment): void {
+    const { network } = this;
+    if (this.process?.isLoading === true && network.isForClosedPort(segment))
+      network.loop.after(RETRY, () => this.deliver(segment));
+    else network.receive(segment);
   }
 
   /** Adds text to the standard input of a program that `hasInput`. It is lost if no process is running. */

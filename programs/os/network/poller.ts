@@ -4,7 +4,9 @@
  */
 import type { EventLoop } from '../base/event-loop.ts';
 
-/** The delays in microseconds that allow time for the immediates and close callbacks of the current iteration. */
+/** The delay in microseconds that allows time for the immediates and close callbacks of the current iteration. */
+const NEXT_ITERATION = 1;
+/** The same for a loop without `keepsPhases`. */
 const AFTER_POLL = 2;
 const AFTER_EARLY_POLL = 4;
 
@@ -21,8 +23,9 @@ export class Poller {
   /** Calls `poll` once in the next poll phase of `loop`, outside any turn. */
   schedule(poll: () => void, loop: EventLoop): void {
     if (this.ready.size === 0) {
-      const delay = this.gap ?? (loop.isBeforePoll ? 0 : 1);
-      this.kernel.after(delay, () => this.run(delay === 0 ? AFTER_EARLY_POLL : AFTER_POLL));
+      const delay = this.gap ?? loop.untilPoll;
+      const gap = loop.keepsPhases ? NEXT_ITERATION : delay === 0 ? AFTER_EARLY_POLL : AFTER_POLL;
+      this.kernel.after(delay, () => this.run(gap));
     }
     this.ready.add(poll);
   }

@@ -87,6 +87,11 @@ export class NetworkStack implements Network {
     (segment.kind === 'datagram' ? this.udp : this.tcp).receive(segment);
   }
 
+  /** Whether a segment is a connection request or a datagram for a port without a socket. */
+  isForClosedPort({ kind, to }: Segment): boolean {
+    return kind === 'connect' ? ![...this.tcp.ports].includes(to) : kind === 'datagram' && !this.udp.bound.has(to);
+  }
+
   /** Called after each turn and each segment. */
   settle(): void {
     this.tcp.settle();
