@@ -86,6 +86,7 @@ export function inStartOrder(
       ...process,
       start: (state, ctx) => (hasStarted ? process.start(state, ctx) : start(state, ctx)),
       resetConnections: (...args) => (hasStarted ? (process.resetConnections?.(...args) ?? 0) : 0),
+      closeConnection: (...args) => hasStarted && process.closeConnection?.(...args) === true,
       signal(state, name, ctx) {
         if (hasStarted) return process.signal(state, name, ctx);
         ctx.cancelTimer(TIMER);

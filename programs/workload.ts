@@ -36,7 +36,10 @@ import(${JSON.stringify(`./${encodeURIComponent(basename(adapter))}`)})
 ${NO_SOURCE}
 `;
 
-const driving = ({ driver }: Role, run: Pick<Client, 'plan' | 'now' | 'unique' | 'contention'>): Recording => ({
+const driving = (
+  { driver }: Role,
+  run: Pick<Client, 'plan' | 'now' | 'unique' | 'contention' | 'hasBursts'>,
+): Recording => ({
   module(file, exports, recorder) {
     if (!file.endsWith(ENTRY)) return;
     let isRestarting = run.now() > 0;
@@ -69,7 +72,8 @@ function programsOf(options: WorkloadOptions, plan: Plan, folder: string, world:
   const main = adapter + ENTRY;
   let last = 0;
   const contention = { hasTokens: false, hasOverrun: false, heldUntil: 0 };
-  const run = { plan, contention, now: () => world.now, unique: () => ++last };
+  const hasBursts = !world.legacyBehaviour && !world.legacyTiming;
+  const run = { plan, contention, hasBursts, now: () => world.now, unique: () => ++last };
   const programOf = (role: Role): ProgramOptions => {
     if (Object.hasOwn(options.machines, role.name))
       throw new ConfigError('workload.machines', role.name, 'another name, because the workload adds this machine');

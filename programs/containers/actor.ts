@@ -67,6 +67,7 @@ export function inContainer(
       grace: stopGrace,
       start: (state, ctx) => start(state, ctx, () => process.start(state, ctx)),
       resetConnections: (...args) => (isOff ? 0 : (process.resetConnections?.(...args) ?? 0)),
+      closeConnection: (...args) => !isOff && process.closeConnection?.(...args) === true,
       signal(state, name, ctx) {
         // As after `docker restart`, the policy's count starts over.
         restarts = 0;

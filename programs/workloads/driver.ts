@@ -22,6 +22,8 @@ export interface Client {
   readonly plan: Plan;
   readonly adapter: Adapter;
   readonly contention: Contention;
+  /** False for the repros of earlier releases. */
+  readonly hasBursts: boolean;
   readonly begin: Recorder['begin'];
   /** Returns the time of the run, which restarts and clock faults do not affect. */
   now(): Micros;
@@ -38,6 +40,9 @@ const LOAD_FROM = s(1);
 const WORK_MS = 200;
 const MAX_ALONE = s(2);
 const POLL_MS = 20;
+/** The number of operations in a burst, and the number of intervals from one burst to the next. */
+const BURST = 3;
+const BURST_PERIOD = 8;
 
 /** SETNX and Lua scripts refuse with 0. A blocking `acquire` need not return anything, unless its other grants are values. */
 const isRefusal = ({ contention }: Client, result: unknown): boolean =>
@@ -69,14 +74,34 @@ async function call(
   }
 }
 
-/** Repeats `step` in the load phase and the final phase. The timer also keeps the process alive. */
-async function repeat(client: Client, step: (n: number) => unknown): Promise<void> {
+function msUntilBurst({ plan, now, hasBursts }: Client): number {
+  const period = BURST_PERIOD * plan.interval;
+  // A timer can fire up to a millisecond early, and must not find its own burst again.
+  const at = (Math.floor((now() + ms(1)) / period) + 1) * period;
+  return hasBursts && at > LOAD_FROM && at < plan.loadUntil ? (at - now()) / 1_000 : Infinity;
+}
+
+/**
+ * Repeats `step` in the load phase and the final phase. The timer also keeps the process alive. In the load phase, all
+ * clients have bursts at the same times, in which each starts `burstSize()` steps at once.
+ */
+async function repeat(
+  client: Client,
+  step: (n: number, isInBurst: boolean) => unknown,
+  burstSize = (): number => BURST,
+): Promise<void> {
   const { interval, loadUntil, finalFrom, finalUntil } = client.plan;
+  let size = 1;
   for (let n = 0; ;) {
     const now = client.now();
     const isActive = (now >= LOAD_FROM && now < loadUntil) || (now >= finalFrom && now < finalUntil);
-    if (isActive) await step(n++);
-    await client.sleep((isActive ? interval / 1_000 : 500) * (0.5 + client.random()));
+    if (isActive)
+      await (size === 1 ? step(n++, false) : Promise.all(Array.from({ length: size }, () => step(n++, true))));
+    // A burst takes the place of the following steps, so the rate stays about the same.
+    const pause = (isActive ? (size * interval) / 1_000 : 500) * (0.5 + client.random());
+    const wait = msUntilBurst(client);
+    await client.sleep(Math.min(wait, pause));
+    size = wait <= pause ? burstSize() : 1;
   }
 }
 
@@ -129,7 +154,8 @@ async function overrunLease({ plan, contention, now, sleep }: Client): Promise<b
   return true;
 }
 
-async function useLock(client: Client): Promise<void> {
+/** `grants` collects the first two distinct grants of this process. */
+async function useLock(client: Client, grants: Set<unknown>, isInBurst: boolean): Promise<void> {
   const { contention, plan } = client;
   const expiry = client.now() + plan.lease;
   if (client.now() < (contention.aloneUntil ?? 0)) return;
@@ -138,14 +164,23 @@ async function useLock(client: Client): Promise<void> {
   contention.aloneUntil = 0;
   if (granted === undefined) return;
   contention.hasTokens ||= granted.result !== undefined;
+  if (grants.size < 2) grants.add(granted.result);
   contention.heldUntil = Math.min(expiry, client.now() + ms(WORK_MS));
   await work(client, 'hold', granted.result === undefined ? NO_GRANT : undefined);
   // A fault can delay the first grant until after a refusal.
   if (isRefusal(client, granted.result)) return;
-  const isLate = plan.lease < Infinity && (await overrunLease(client));
+  const isLate = plan.lease < Infinity && !isInBurst && (await overrunLease(client));
   await call(client, { f: 'release', essential: true }, granted.result);
   // If the late release has freed the successor's lock, this attempt succeeds.
-  if (isLate) await useLock(client);
+  if (isLate) await useLock(client, grants, false);
 }
 
-export const contend: Driver = (client) => repeat(client, () => useLock(client));
+/**
+ * An adapter that keeps its grant in a variable supports one holder per process. A machine therefore starts several
+ * attempts at once only if its grants differ, and `release` takes one.
+ */
+export const contend: Driver = (client) => {
+  const grants = new Set<unknown>();
+  const burstSize = (): number => (grants.size > 1 && client.adapter['release']?.length !== 0 ? BURST : 1);
+  return repeat(client, (_n, isInBurst) => useLock(client, grants, isInBurst), burstSize);
+};

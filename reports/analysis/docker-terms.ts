@@ -47,6 +47,10 @@ const MEANINGS: readonly Meaning[] = [
     text: () => 'a reset of TCP connections, while all containers keep running. To reproduce it: ss --kill',
   },
   {
+    kinds: /^connection-close$/,
+    text: () => 'one connection that a proxy or an idle timeout closes. pg_terminate_backend and CLIENT KILL are close',
+  },
+  {
     kinds: /^(?:slow|noisy-neighbour)$/,
     text: (of) => `an overloaded host${of}. docker update --cpus is close`,
   },

@@ -5,6 +5,7 @@ const EFFECTS: ReadonlyMap<unknown, 'transient' | 'permanent'> = new Map([
   ['rolling-restart', 'transient'],
   ['bit-rot', 'transient'],
   ['connection-reset', 'transient'],
+  ['connection-close', 'transient'],
   ['destroy', 'permanent'],
 ]);
 

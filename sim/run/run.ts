@@ -52,7 +52,7 @@ import { assertConserved } from '../world/conservation.ts';
 import { isEngineEvent, withEventContext, currentEventText } from '../world/event-text.ts';
 import { measureFigures } from '../world/node-metrics.ts';
 import type { World } from '../world/world.ts';
-import { worldOf } from './world-of.ts';
+import { varyTiming, worldOf } from './world-of.ts';
 import type { WorldOptions } from '../world/world-options.ts';
 import type { ChosenOrder, Director } from '../world/director.ts';
 import { DirectedRun } from '../world/directed-run.ts';
@@ -247,6 +247,7 @@ function simulate(
   const recovery = new RequiredRecovery(scenario, world, declared, healed, end);
   const checks = applicableChecks(recovery.checks, planned.length > 0);
   const steady = guarded('steadyState', () => scenario.steadyState?.(context));
+  varyTiming(world, options, checks);
   const board = new CheckRunner(world, spanOf(planned, end, options.owedFrom), checks, steadyStateRules(steady));
   const audits = guarded('audits', () =>
     (scenario.audits?.(context) ?? [])

@@ -24,6 +24,8 @@ export interface NemesisOf {
   readonly limits: NemesisLimits;
   /** The fault profiles under which the scenario's checks are expected to apply. */
   readonly profiles: readonly NemesisProfile[];
+  /** @internal The load generators of programs whose rate a drill may raise. No other fault affects them. */
+  readonly loadGenerators?: readonly string[];
   /** Generates fault schedule number `k` for `seed`. The result is deterministic. */
   draw(profile: NemesisProfile, seed: string, k: number): FaultSchedule;
 }
@@ -84,6 +86,7 @@ export function nemesisOf(scenario: Scenario, given?: Readonly<Record<string, un
     topology,
     limits,
     profiles,
+    loadGenerators: generators.filter((id) => own.spare?.includes(id) !== true),
     draw: (profile, seed, k) => generateSchedule(topology, profile, limits, scheduleStream(seed, profile, k)),
   };
 }

@@ -1,8 +1,9 @@
 /** Lists the caveats about the verdicts of a run. */
-import type { Micros } from '../base/time.ts';
+import { durationText, type Micros } from '../base/time.ts';
 import { setUpWarnings } from '../check/core/set-up-problems.ts';
 import type { Verdict } from '../check/core/verdict.ts';
 import type { FaultSchedule } from '../faults/core/schedule.ts';
+import { MAX_READ_DELAY } from '../world/varied-timing.ts';
 import type { World } from '../world/world.ts';
 import type { RequiredRecovery } from './required-recovery.ts';
 
@@ -20,5 +21,9 @@ export function warningsOf(
   if (recovery.unjudged !== undefined) warnings.push(`recovery was not evaluated: ${recovery.unjudged}`);
   for (const { id, at, after } of planned)
     if (at >= end && after === undefined) warnings.push(`${id} begins after the end of the run`);
+  if (world.variedTiming !== undefined)
+    warnings.push(
+      `this seed varies the timing: some data is read up to ${durationText(MAX_READ_DELAY)} late, and load comes in bursts`,
+    );
   return [...warnings, ...setUpWarnings(world)];
 }

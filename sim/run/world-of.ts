@@ -1,12 +1,24 @@
 /** Creates the empty world of a run. */
 import { ConfigError } from '../base/errors.ts';
+import type { Check } from '../check/core/check.ts';
 import type { Limits } from '../kernel/limits.ts';
 import { seedFor, type Streams } from '../random/seed-key.ts';
 import type { Trace } from '../trace/trace.ts';
+import { VariedTiming } from '../world/varied-timing.ts';
 import type { WorldOptions } from '../world/world-options.ts';
 import { World } from '../world/world.ts';
 
 type Options = Omit<WorldOptions, 'trace' | 'maxPending'> & { readonly streams?: Streams };
+
+/** The seeds of this form, such as `1/t0` or `1/tr4`, vary the timing. A seed is thus all that a rerun needs. */
+const VARIED_SEED = /\/t[a-z]?\d+$/;
+
+/** Varies the timing of programs if the seed asks for it. An SLO is about the usual timing, so its scenario keeps that. */
+export function varyTiming(world: World, { seed, noise }: Options, checks: readonly Check[]): void {
+  if (!VARIED_SEED.test(seed) || noise === 'nominal' || world.legacyBehaviour || world.legacyTiming) return;
+  const hasPrograms = world.nodes.some(({ actor }) => actor.spec.process?.closeConnection !== undefined);
+  if (hasPrograms && checks.every(({ kind }) => kind !== 'slo')) world.variedTiming = new VariedTiming(world.seed);
+}
 
 export function worldOf(options: Options, trace: Trace | undefined, { maxPending }: Limits): World {
   const { seed, noise, operations, traffic = trace !== undefined, streams = 2, legacyPrograms, legacyTiming } = options;

@@ -81,6 +81,12 @@ export interface ProcessHandlers<S> {
    */
   resetConnections?(state: S, isAffected: (peer: string) => boolean, ctx: Context<S>): number;
   /**
+   * Handles a `connection-close` fault: closes one connection from a client that `isAffected` selects by name, and
+   * returns whether there was one.
+   * @internal
+   */
+  closeConnection?(state: S, isAffected: (client: string) => boolean, ctx: Context<S>): boolean;
+  /**
    * Called when the process has exited by itself. Returns whether the node's supervisor, if any, may restart it.
    * @internal
    */

@@ -77,6 +77,18 @@ export function resetSockets(world: World, applies: (from: Node, to: Node) => bo
   return count;
 }
 
+/** Makes each server close one of the connections that it has accepted on the matching links. Returns their number. */
+export function closeSockets(world: World, applies: (client: Node, server: Node) => boolean): number {
+  let count = 0;
+  for (const node of world.nodes) {
+    const { process } = node.actor.spec;
+    if (process?.closeConnection === undefined || (node.status !== 'up' && node.status !== 'paused')) continue;
+    const isAffected = (client: string): boolean => applies(world.named(client), node);
+    act(world, node, (state) => void (process.closeConnection?.(state, isAffected, node.ctx) === true && count++));
+  }
+  return count;
+}
+
 /** Runs a step outside the handling of a message or timer. */
 function act(world: World, node: Node, step: (state: unknown) => void): void {
   world.steps?.touch(node);

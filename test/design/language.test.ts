@@ -244,7 +244,7 @@ expect: { broken: [latency] }
 describe('the language', () => {
   test('has every fault type of the engine, except those for programs', () => {
     // No component handles signals, so SIGTERM would bypass a server's `drain`. Designs restart servers with a `release`.
-    const signals = ['kill', 'terminate', 'rolling-restart', 'failover', 'split-writes'];
+    const signals = ['kill', 'terminate', 'rolling-restart', 'failover', 'split-writes', 'connection-close'];
     expect([...FAULT_TYPES.map(({ kind }) => kind), ...signals].toSorted()).toEqual([...FAULT_KINDS].toSorted());
   });
 

@@ -86,6 +86,7 @@ const SHAPES: Record<FaultKind, Shape> = {
   isolate: { required: { node } },
   clog: { required: { from: nodesOrAll }, optional: { to: nodesOrAll } },
   'connection-reset': { optional: ends, instant: true },
+  'connection-close': { optional: ends, instant: true },
   'split-writes': { optional: { ...ends, reset: fc.boolean() } },
   'link-delay': {
     required: { extra: distribution },

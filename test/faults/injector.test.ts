@@ -16,8 +16,9 @@ import { at, OBSERVABLE_FAULTS, lasts, statusOf, withPending } from './observabl
 const gone = ['a', 'b', 'c'].map((node) => plan.destroy({ at: '10ms', node }));
 
 describe('the effect of a fault', () => {
-  // Only programs have byte streams, so test/programs/split-writes.test.ts covers that kind.
-  test.each(FAULT_KINDS.filter((kind) => kind !== 'split-writes'))('is counted if there is one: %s', (kind) => {
+  // Only programs have byte streams, so test/programs covers these kinds.
+  const kinds = FAULT_KINDS.filter((kind) => kind !== 'split-writes' && kind !== 'connection-close');
+  test.each(kinds)('is counted if there is one: %s', (kind) => {
     const fault = { ...OBSERVABLE_FAULTS[kind], id: 'it' };
     const links = kind === 'connection-reset' ? ({ transport: 'stream' } as const) : {};
     const { counts, injector } = runUnder(kind === 'torn-write' ? [fault, withPending] : [fault], { links });

@@ -32,6 +32,7 @@ export const OBSERVABLE_FAULTS: Record<FaultKind, Fault> = {
   isolate: plan.isolate({ ...lasts, node: 'a' }),
   clog: plan.clog({ ...lasts, from: 'a', to: 'b' }),
   'connection-reset': plan.connectionReset({ at: '110.5ms', from: 'a', to: 'b' }),
+  'connection-close': plan.connectionClose({ at: '110.5ms', from: 'a', to: 'b' }),
   'split-writes': plan.splitWrites(lasts),
   'link-delay': plan.linkDelay({ ...lasts, from: 'a', to: 'b', extra: '5ms' }),
   jitter: plan.jitter({ ...lasts, from: 'a', to: 'b', extra: uniform('1ms', '40ms') }),

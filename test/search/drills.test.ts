@@ -1,11 +1,14 @@
 import { expect, test } from '@jest/globals';
 import { parseSchedule, s } from '../../sim/index.ts';
-import { runSeedOf } from '../../sim/search/strategies/strategy.ts';
+import { runSeedOf, turnOf } from '../../sim/search/strategies/strategy.ts';
 import { simulate } from '../programs/simulate.ts';
 
-async function drill(index, { limits = {}, profile = 'mixed', roles = ['echo', 'call'] } = {}) {
+const indexOfDrill = (k) =>
+  [...Array(100).keys()].filter((index) => turnOf('alternate', index, true).source === 'drill')[k];
+
+async function drill(k, { limits = {}, profile = 'mixed', roles = ['echo', 'call'] } = {}) {
   const [server, client] = roles.map((role) => ({ main: 'app.cjs', args: [role] }));
-  const generated = { strategy: 'alternate', profile, index, limits };
+  const generated = { strategy: 'alternate', profile, index: indexOfDrill(k), limits };
   const { outcome, digest, states } = await simulate(
     'test/search/drills',
     { server, client },
@@ -15,11 +18,31 @@ async function drill(index, { limits = {}, profile = 'mixed', roles = ['echo', '
   return { faults: parseSchedule(outcome.schedule), facts: states.client.facts };
 }
 
-test('only programs get drills, and they still get every random and reactive schedule', () => {
-  const seeds = (hasPrograms) => Array.from({ length: 42 }, (_, i) => runSeedOf('1', 'alternate', i, hasPrograms));
+const sourcesOf = (from, count) => Array.from({ length: count }, (_, i) => turnOf('alternate', from + i, true).source);
+const shareOf = (source, sources) => sources.filter((one) => one === source).length / sources.length;
+
+test('only programs get drills, and every source has its schedules in order, each with its own seed', () => {
+  const seeds = (hasPrograms) => Array.from({ length: 500 }, (_, i) => runSeedOf('1', 'alternate', i, hasPrograms));
   expect(seeds(false).slice(0, 4)).toEqual(['1/0', '1/r0', '1/1', '1/r1']);
-  expect(seeds(true).filter((seed) => !seed.includes('d'))).toEqual(seeds(false).slice(0, 20));
-  expect(new Set(seeds(true)).size).toBe(42);
+  expect(new Set(seeds(true)).size).toBe(500);
+  const counts = {};
+  for (let i = 0; i < 500; i++) {
+    const { source, k } = turnOf('alternate', i, true);
+    expect(k).toBe(counts[source] ?? 0);
+    counts[source] = k + 1;
+  }
+});
+
+test('a search of programs starts without a fault, and a drill comes at most twice as late as its number', () => {
+  expect(sourcesOf(0, 3)).toEqual(['faultless', 'drill', 'faultless']);
+  for (let k = 0; k < 12; k++) expect(indexOfDrill(k) + 1).toBeLessThanOrEqual(2 * (k + 1));
+});
+
+test('drills give way to reactive and random schedules', () => {
+  const later = sourcesOf(40, 500);
+  expect(shareOf('drill', sourcesOf(0, 30))).toBeGreaterThan(0.5);
+  expect(shareOf('drill', later)).toBeLessThan(0.2);
+  expect(shareOf('reactive', later) + shareOf('random', later)).toBeGreaterThan(0.7);
 });
 
 test('the first drills break the handshake of a reconnection and outlast a retry budget @slow', async () => {

@@ -3,7 +3,7 @@
  * `client` of `orrery/models`: an operation keeps its intended start time even if it starts late, so there is no
  * coordinated omission, and random values are keyed by the number of the request.
  */
-import { KeyedRandom, NEVER, SimulationError, type Context, type Micros } from '../../../sim/index.ts';
+import { KeyedRandom, NEVER, SimulationError, type Context, type Micros, type World } from '../../../sim/index.ts';
 import type { Ending } from '../../os/base/recorder.ts';
 import { isWithheld } from '../../os/machine/sessions.ts';
 import type { Thread } from '../../node/runtime/thread.ts';
@@ -70,14 +70,17 @@ export class Generator {
   }
 
   private arrivalsFrom(begin: Micros): void {
-    const { arrivals, from } = this.options.workload;
+    const { arrivals, from, until } = this.options.workload;
     const { ctx, random, progress } = this;
     const state = arrivals.init();
+    const timing = (this.thread.machine.run as World).variedTiming;
     const next = (after: number): void => {
       const draws = random.gaps.at(progress.gaps++);
       const due = after + arrivals.gap(state, { after, from, factor: ctx.load.rate, draws, shared: random.shared });
-      this.whenDue(Math.round(due), () => {
-        progress.backlog.push(Math.round(due));
+      const isEarly = after > begin && due < until && timing?.joinsBurst(ctx.self.id) === true;
+      const at = isEarly ? this.thread.loop.now : Math.round(due);
+      this.whenDue(at, () => {
+        progress.backlog.push(at);
         this.sendBacklog();
         next(due);
       });

@@ -54,6 +54,7 @@ export function programActor(
       signal: (state, name, ctx) => hosted(ctx).signal(state, name),
       start: (state, ctx) => hosted(ctx).start(state),
       resetConnections: (state, isAffected, ctx) => hosted(ctx).resetConnections(state, isAffected),
+      closeConnection: (state, isAffected, ctx) => hosted(ctx).closeConnection(state, isAffected),
     },
     on: Object.fromEntries(SEGMENT_KINDS.map((kind) => [kind, take])),
     timers: { [WAKE]: (state, ctx) => hosted(ctx).wake(state) },

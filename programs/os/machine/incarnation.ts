@@ -209,6 +209,18 @@ export class Incarnation implements Host {
     return affected.length;
   }
 
+  /** Closes the accepted connection that was used last, so that a fault right after a call affects that call's session. */
+  closeConnection(state: ProgramState, isAffected: (client: string) => boolean): boolean {
+    const { network } = this.machine;
+    const connection = [...network.tcp.connections]
+      .filter((one) => one.isInUse && !one.isLocal && !one.usage.isClient)
+      .filter(({ peer }) => isAffected(network.nameOf(peer) as string))
+      .toSorted((a, b) => a.usage.usedAt - b.usage.usedAt)
+      .at(-1);
+    if (connection !== undefined) this.force(state, () => connection.injectClose());
+    return connection !== undefined;
+  }
+
   wake(state: ProgramState): void {
     this.armed = undefined;
     this.step(state, (machine) => machine.wake());

@@ -10,31 +10,13 @@ import type { Task } from '../base/event-loop.ts';
 import type { Ends } from './address.ts';
 import { ByteQueue } from './byte-queue.ts';
 import { DelayedAck } from './delayed-ack.ts';
+import { Inbox } from './inbox.ts';
 import { KeepAlive, type Probed, type Probing } from './keep-alive.ts';
 import { LossRecovery, type Piece, type Sender } from './loss-recovery.ts';
 import type { ByteStream, Network, Tap } from './network.ts';
 import { MSS, type Draft, type Segment, type SegmentKind } from './segment.ts';
+import * as defaults from './tcp-defaults.ts';
 import { ConnectionUsage } from './usage.ts';
-
-/** The maximum segment size, as with segmentation offload. */
-const MAX_SEGMENT = 64 * 1024;
-/** Half of the initial window limits the size of a packet on the loopback device. */
-const LOOPBACK_MSS = 32 * 1024;
-const SEND_BUFFER = 4 * 1024 * 1024;
-const RECEIVE_BUFFER = 6 * 1024 * 1024;
-/** This fixed limit replaces congestion control. */
-const MAX_IN_FLIGHT = 1024 * 1024;
-/** tcp_syn_retries: an unanswered attempt ends after 127 s. */
-const OPENING = { first: 1_000_000, retries: 6 };
-/** tcp_retries2: a connection without acknowledgements fails after about 15 minutes. */
-const OPEN = { first: 200_000, retries: 15 };
-/** tcp_orphan_retries: after the program has closed the socket, it fails after about 100 s. */
-const ORPHANED = { first: 200_000, retries: 8 };
-const LONGEST_WAIT = 120_000_000;
-/** tcp_fin_timeout: how long a closed socket waits for the peer's FIN. */
-const FIN_WAIT = 60_000_000;
-/** The longest wait for the rest of a write that a fault has split. */
-const SPLIT_DELAY = 2_000;
 
 const lengthOf = (data: string | undefined): number => data?.length ?? 1;
 
@@ -83,7 +65,7 @@ export class Connection implements Ends, ByteStream, Probed, Sender {
   private nextSeq = 0;
   private ackedSeq = 0;
   /** The end of the peer's window. It never moves back, so reordering does not affect it. */
-  private sendLimit = RECEIVE_BUFFER;
+  private sendLimit = defaults.RECEIVE_BUFFER;
   /** The end of the data that was in flight at the last retransmission timeout, if there is no `recovery`. */
   private recoverySeq = 0;
   private usesNagle: boolean;
@@ -92,12 +74,12 @@ export class Connection implements Ends, ByteStream, Probed, Sender {
 
   private expected = 0;
   private readonly early = new Map<number, Segment>();
-  private readonly inbox = new ByteQueue();
-  /** The number of bytes at the end of `inbox` that a split withholds from the program. */
-  private withheld = 0;
+  private readonly inbox: Inbox;
   /** The end of the window that was last announced to the peer. */
-  private receiveLimit = RECEIVE_BUFFER;
+  private receiveLimit = defaults.RECEIVE_BUFFER;
   private peerEnded = false;
+  /** Whether a fault has closed the connection at this end. */
+  private isShut = false;
   private delayedAck: DelayedAck | undefined;
   /** The fields of the same names for the next segment. */
   private sack: number | undefined;
@@ -107,6 +89,7 @@ export class Connection implements Ends, ByteStream, Probed, Sender {
   constructor(table: ConnectionTable, ends: Ends, tag: number, peerTag?: number) {
     this.table = table;
     this.network = table.network;
+    this.inbox = new Inbox(this.network.loop, this);
     this.address = ends.address;
     this.port = ends.port;
     this.peer = ends.peer;
@@ -124,7 +107,7 @@ export class Connection implements Ends, ByteStream, Probed, Sender {
   }
 
   get isInUse(): boolean {
-    return this.state === 'open' && !this.isOrphan && !this.peerEnded;
+    return this.state === 'open' && !this.isOrphan && !this.peerEnded && !this.isShut;
   }
 
   /** Whether retransmission or keep-alive will notice that the peer is gone. */
@@ -139,8 +122,9 @@ export class Connection implements Ends, ByteStream, Probed, Sender {
   }
 
   get isReadable(): boolean {
-    if (this.withheld > 0) return this.inbox.size > this.withheld;
-    return this.inbox.size > 0 || this.peerEnded || this.state === 'closed';
+    const { size, withheld } = this.inbox;
+    if (withheld > 0) return size > withheld;
+    return size > 0 || this.peerEnded || this.isShut || this.state === 'closed';
   }
 
   get isWritable(): boolean {
@@ -148,20 +132,21 @@ export class Connection implements Ends, ByteStream, Probed, Sender {
   }
 
   private get sendSpace(): number {
-    return SEND_BUFFER - this.unsent.size - (this.nextSeq - this.ackedSeq);
+    return defaults.SEND_BUFFER - this.unsent.size - (this.nextSeq - this.ackedSeq);
   }
 
   /** As on Linux, data that arrived before a reset can still be read. */
   read(limit: number): string | number {
     if (this.inbox.size === 0) {
-      const error = (this.peerEnded ? 0 : this.takeError()) || uv('EOF');
+      const error = (this.peerEnded || this.isShut ? 0 : this.takeError()) || uv('EOF');
       this.tap?.failed?.(error);
       return error;
     }
-    const bytes = this.inbox.take(Math.min(limit, this.inbox.size - this.withheld));
+    const bytes = this.inbox.take(Math.min(limit, this.inbox.size - this.inbox.withheld));
     const announced = this.receiveLimit - this.expected;
-    const growth = RECEIVE_BUFFER - this.inbox.size - announced;
-    if (announced < RECEIVE_BUFFER / 2 && growth >= MAX_SEGMENT && !this.peerEnded) this.table.owing.add(this);
+    const growth = defaults.RECEIVE_BUFFER - this.inbox.size - announced;
+    if (announced < defaults.RECEIVE_BUFFER / 2 && growth >= defaults.MAX_SEGMENT && !this.peerEnded)
+      this.table.owing.add(this);
     return bytes;
   }
 
@@ -288,6 +273,7 @@ export class Connection implements Ends, ByteStream, Probed, Sender {
   private take(segment: Segment): void {
     const { kind, seq = 0 } = segment;
     if (this.isOrphan && kind === 'data' && seq >= this.expected) return this.reset();
+    if (this.isShut && kind === 'data' && seq >= this.expected) return this.sever();
     if (!this.delaysAck(segment)) this.table.owing.add(this);
     if (seq < this.expected) return;
     if (seq > this.expected && this.recovery !== undefined) this.sack = seq;
@@ -309,14 +295,9 @@ export class Connection implements Ends, ByteStream, Probed, Sender {
       this.sever();
       return false;
     }
-    this.inbox.push(data);
-    const rest = data.length - (split?.offset ?? data.length);
-    if (rest > 0 && this.withheld === 0)
-      this.network.loop.after(SPLIT_DELAY, () => {
-        this.withheld = 0;
-        this.onReady?.();
-      });
-    this.withheld = rest;
+    const delay = this.network.readDelay();
+    if (delay > 0) this.inbox.postpone(delay);
+    this.inbox.receive(data, split?.offset ?? data.length);
     return true;
   }
 
@@ -330,7 +311,7 @@ export class Connection implements Ends, ByteStream, Probed, Sender {
   // Sending.
 
   private get mss(): number {
-    return this.isLocal ? LOOPBACK_MSS : MSS;
+    return this.isLocal ? defaults.LOOPBACK_MSS : MSS;
   }
 
   /** At the end of a turn, sends an acknowledgement unless another segment has carried it. */
@@ -350,7 +331,7 @@ export class Connection implements Ends, ByteStream, Probed, Sender {
     this.delayedAck?.sent(kind === 'data');
     this.table.owing.delete(this);
     const { address: source, port: from, peerPort: to, expected: ack, tag } = this;
-    const window = RECEIVE_BUFFER - this.inbox.size;
+    const window = defaults.RECEIVE_BUFFER - this.inbox.size;
     const segment: Draft = { source, kind, from, to, ack, window, tag };
     this.receiveLimit = ack + window;
     if (this.peerTag !== undefined) segment.peerTag = this.peerTag;
@@ -371,13 +352,13 @@ export class Connection implements Ends, ByteStream, Probed, Sender {
     // After a timeout, Linux sends nothing new until the retransmission is acknowledged.
     if (this.backoff > 0 && this.flying.length > 0 && this.recovery !== undefined) return;
     const { unsent } = this;
-    const limit = Math.min(this.sendLimit, this.ackedSeq + MAX_IN_FLIGHT);
-    while (unsent.size > 0 && this.nextSeq + Math.min(unsent.size, MAX_SEGMENT) <= limit) {
-      const partial = unsent.size > MAX_SEGMENT ? 0 : unsent.size % this.mss;
+    const limit = Math.min(this.sendLimit, this.ackedSeq + defaults.MAX_IN_FLIGHT);
+    while (unsent.size > 0 && this.nextSeq + Math.min(unsent.size, defaults.MAX_SEGMENT) <= limit) {
+      const partial = unsent.size > defaults.MAX_SEGMENT ? 0 : unsent.size % this.mss;
       // Nagle's algorithm, in Minshall's variant: at most one partial packet is unacknowledged.
       const held = this.usesNagle && this.partialSeq > this.ackedSeq && this.fin === 'no' ? partial : 0;
       if (held === unsent.size) break;
-      this.launch(unsent.take(Math.min(unsent.size - held, MAX_SEGMENT)));
+      this.launch(unsent.take(Math.min(unsent.size - held, defaults.MAX_SEGMENT)));
       if (partial > held) this.partialSeq = this.nextSeq;
     }
     if (this.fin === 'queued' && unsent.size === 0) {
@@ -423,16 +404,17 @@ export class Connection implements Ends, ByteStream, Probed, Sender {
     const { loop } = this.network;
     if (this.timer !== undefined) return;
     if (this.isIdle) {
-      if (this.isOrphan) this.timer = loop.after(FIN_WAIT, () => this.remove());
+      if (this.isOrphan) this.timer = loop.after(defaults.FIN_WAIT, () => this.remove());
       return;
     }
     // Within a machine, only a full backlog drops segments.
     if (this.isLocal && !this.isConnecting) return;
-    const { first, retries } = this.state !== 'open' ? OPENING : this.isOrphan ? ORPHANED : OPEN;
+    const { first, retries } =
+      this.state !== 'open' ? defaults.OPENING : this.isOrphan ? defaults.ORPHANED : defaults.OPEN;
     const { now } = loop;
     if (this.backoff === 0) this.waitingSince = now;
     const left = this.userTimeout === 0 ? Infinity : Math.max(0, this.waitingSince + this.userTimeout - now);
-    const wait = Math.min(LONGEST_WAIT, first * 2 ** this.backoff, left);
+    const wait = Math.min(defaults.LONGEST_WAIT, first * 2 ** this.backoff, left);
     this.timer = loop.after(wait, () => {
       this.timer = undefined;
       // A tail loss probe does not count as a timeout.
@@ -470,6 +452,13 @@ export class Connection implements Ends, ByteStream, Probed, Sender {
   injectReset(): void {
     this.error = uv(this.peerEnded ? 'EPIPE' : 'ECONNRESET');
     this.remove();
+    this.network.loop.soon(() => this.onReady?.());
+  }
+
+  /** Closes the connection as a proxy does: the program and the peer both read the end of the stream. */
+  injectClose(): void {
+    this.isShut = true;
+    this.end();
     this.network.loop.soon(() => this.onReady?.());
   }
 

@@ -84,6 +84,8 @@ export interface Network {
   transmit(peer: string, segment: Segment): void;
   /** Returns how a fault splits `length` bytes that arrive from another machine, if one does. */
   split(peer: string, length: number): Split | undefined;
+  /** Returns the microseconds for which the data that arrives now stays unread. It is 0 unless the run varies its timing. */
+  readDelay(): number;
   /** Delivers the segments that this machine has sent to itself. */
   flush(): void;
   /** Reports a likely mistake in the scenario, once per boot. */

@@ -24,6 +24,7 @@ export interface NetworkCard {
   /** The active `split-writes` faults. */
   readonly splitters: World['network']['splitters'];
   readonly watcher: TrafficWatcher | undefined;
+  readDelay(): number;
   /** The kernel's timers. Their callbacks run outside any thread. */
   readonly loop: EventLoop;
   /** Returns the time of the run in microseconds, which can differ from the machine's clock. */
@@ -158,6 +159,10 @@ export class NetworkStack implements Network {
       first ??= split;
     }
     return first;
+  }
+
+  readDelay(): number {
+    return this.card.readDelay();
   }
 
   private passesMiddlebox(peer: string, segment: Segment): boolean {

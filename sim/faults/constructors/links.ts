@@ -29,6 +29,15 @@ export const clog = (fault: ClogOptions): FaultOf<'clog'> => plan('clog', fault)
  */
 export const connectionReset = (fault: InstantOnLinks): FaultOf<'connection-reset'> => plan('connection-reset', fault);
 
+/**
+ * Cleanly closes one TCP connection that a program on `from` has opened to `to`, as a proxy, an idle timeout or an
+ * administrator does: `connectionClose({ at: '3s', from: 'app', to: 'db' })`.
+ *
+ * Each server in `to` loses the connection that it has used last, and keeps its others. Both ends read the data that has
+ * been sent so far, and then the end of the stream. The messages of actors are not affected.
+ */
+export const connectionClose = (fault: InstantOnLinks): FaultOf<'connection-close'> => plan('connection-close', fault);
+
 export interface SplitWritesOptions extends TimedOnLinks {
   /**
    * Breaks the connection at the first split on each link. The receiver reads the first part, and both ends get

@@ -89,6 +89,8 @@ function textOf(fault: Fault, names: Names): string {
       return fault.nodes === undefined ? `clog ${way(fault)}` : `clog ${some(fault.nodes)}`;
     case 'connection-reset':
       return `reset connections ${some(fault.from)} ↔ ${some(fault.to)}`;
+    case 'connection-close':
+      return `close one connection ${way(fault)}`;
     case 'split-writes':
       return `${fault.reset === true ? 'reset inside a write' : 'split writes'} ${way(fault)}`;
     case 'link-delay':
@@ -133,6 +135,7 @@ type LinkFault = {
     | 'partition-one-way'
     | 'partition-partial'
     | 'connection-reset'
+    | 'connection-close'
     | 'split-writes'
     | 'node-bandwidth'
     | 'link-delay'

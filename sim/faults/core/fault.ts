@@ -3,8 +3,8 @@
  * shrunk.
  *
  * `at` is the start time and `for` the duration. Without `for`, a fault lasts until the end of the run. `restart`,
- * `destroy`, `rolling-restart`, `bit-rot` and `connection-reset` are instantaneous. Durations are integer microseconds, and the parser
- * also accepts strings such as "250ms". `after` and `until` name steps of nodes, and stand for `at` and `for` until a run resolves them.
+ * `destroy`, `rolling-restart`, `bit-rot`, `connection-reset` and `connection-close` are instantaneous. Durations are
+ * integer microseconds, and the parser also accepts strings such as "250ms". `after` and `until` name steps of nodes, and stand for `at` and `for` until a run resolves them.
  */
 import * as v from 'valibot';
 import { ConfigError } from '../../base/errors.ts';

@@ -60,8 +60,8 @@ export const withoutFault = (planned: FaultSchedule, id: string): FaultSchedule 
  * Returns the time at which the last fault that starts before `end` has healed, or 0 without faults.
  *
  * It returns undefined if a fault lasts beyond `end`. That includes every fault without `for`, a `crash` that does not
- * restart, and `destroy`. `restart`, `bit-rot` and `connection-reset` heal immediately. A fault marked `stays` need not
- * heal, and counts from its start.
+ * restart, and `destroy`. `restart`, `bit-rot`, `connection-reset` and `connection-close` heal immediately. A fault
+ * marked `stays` need not heal, and counts from its start.
  */
 export function healedAt(planned: FaultSchedule, end: Micros): Micros | undefined {
   let healed: Micros = 0;

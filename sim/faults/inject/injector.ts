@@ -189,6 +189,7 @@ export class Injector {
       case 'flapping':
       case 'clog':
       case 'connection-reset':
+      case 'connection-close':
       case 'split-writes':
       case 'link-delay':
       case 'jitter':

@@ -5,7 +5,7 @@ import { RandomStream } from '../../random/stream.ts';
 import { breakConnections } from '../../world/broken-connection.ts';
 import type { Condition, Disturbance } from '../../world/link.ts';
 import type { Node } from '../../world/node.ts';
-import { resetSockets } from '../../world/process.ts';
+import { closeSockets, resetSockets } from '../../world/process.ts';
 import type { FaultOf } from '../core/fault.ts';
 import type { ActiveFault } from './active-fault.ts';
 
@@ -101,7 +101,7 @@ const disturbanceOf = (fault: LinkFault): Disturbance => {
 type LinkFault = FaultOf<'link-delay' | 'jitter' | 'loss' | 'duplicate' | 'reorder' | 'bandwidth'>;
 type NetworkFault =
   | LinkFault
-  | FaultOf<'connection-reset' | 'split-writes' | 'node-bandwidth'>
+  | FaultOf<'connection-reset' | 'connection-close' | 'split-writes' | 'node-bandwidth'>
   | FaultOf<'partition' | 'partition-one-way' | 'partition-partial' | 'flapping' | 'clog'>;
 
 export function injectNetworkFault(fault: NetworkFault, force: ActiveFault): void {
@@ -126,6 +126,9 @@ export function injectNetworkFault(fault: NetworkFault, force: ActiveFault): voi
       force.effect.count += breakConnections(force.world, applies) + resetSockets(force.world, applies);
       return;
     }
+    case 'connection-close':
+      force.effect.count += closeSockets(force.world, between(fault.from, fault.to));
+      return;
     case 'split-writes':
       splitWrites(fault, force);
       return;

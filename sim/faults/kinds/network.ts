@@ -56,6 +56,9 @@ export type SplitWritesFault = Lasting &
 /** The data of a `connectionReset` fault. */
 export type ConnectionResetFault = Momentary & OnLinks & { readonly kind: 'connection-reset' };
 
+/** The data of a `connectionClose` fault. */
+export type ConnectionCloseFault = Momentary & OnLinks & { readonly kind: 'connection-close' };
+
 /** The data of a `linkDelay` fault. */
 export type LinkDelayFault = Lasting &
   OnLinks & {
@@ -124,6 +127,7 @@ export type NetworkFault =
   | IsolateFault
   | ClogFault
   | ConnectionResetFault
+  | ConnectionCloseFault
   | SplitWritesFault
   | LinkDelayFault
   | JitterFault

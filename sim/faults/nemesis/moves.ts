@@ -3,6 +3,7 @@ import { ms, s } from '../../base/time.ts';
 import {
   clockStep,
   clog,
+  connectionClose,
   connectionReset,
   crash,
   duplicate,
@@ -82,7 +83,12 @@ const generated = (family: FaultFamily, weight: number, applies = (_arena: Targe
   },
 });
 
-const reset = onLink('loss', 2, 'out', (link, arena) => connectionReset({ at: arena.at, ...link }));
+/** For programs, some resets are the clean close of one connection. Either end can be its server. */
+const reset = onLink('loss', 2, 'out', (link, { at, node, random }) => {
+  if (node.hasSockets !== true || random.chance(0.6)) return connectionReset({ at, ...link });
+  const ends = [...link.from, ...link.to];
+  return connectionClose({ at, from: ends, to: ends });
+});
 
 const CLOCK_STEPS = [ms(100), ms(500), s(2), s(10)] as const;
 

@@ -76,6 +76,8 @@ const connectionReset = v.strictObject({
   to: linkEnd,
 });
 
+const connectionClose = v.strictObject({ ...connectionReset.entries, kind: v.literal('connection-close') });
+
 const linkDelay = v.pipe(
   v.strictObject({
     kind: v.literal('link-delay'),
@@ -130,6 +132,7 @@ export const networkFaults = [
   isolate,
   clog,
   connectionReset,
+  connectionClose,
   linkDelay,
   jitter,
   loss,

@@ -139,6 +139,7 @@ export function fewerTargets(fault: Fault, nodes: readonly string[]): Fault[] {
     }
     case 'partition-one-way':
     case 'connection-reset':
+    case 'connection-close':
     case 'split-writes':
     case 'link-delay':
     case 'jitter':

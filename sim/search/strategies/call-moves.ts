@@ -2,6 +2,7 @@
 import type { Micros } from '../../base/time.ts';
 import {
   clog,
+  connectionClose,
   connectionReset,
   crash,
   kill,
@@ -32,6 +33,8 @@ export interface CallMove {
   readonly isDelayed?: true;
   /** Whether calls continue during it, so that the next stage need not wait for its end. */
   readonly overlaps?: true;
+  /** Whether it prefers a write in an open transaction. */
+  readonly seeksTransaction?: true;
   make(aim: Aim): Fault;
 }
 
@@ -40,11 +43,19 @@ const onClient = ({ client, at, length }: Aim) => ({ node: client, at, for: leng
 const toServer = ({ client, server, at, length }: Aim) => ({ from: [client], to: [server], at, for: length });
 const toClient = ({ client, server, at, length }: Aim) => ({ from: [server], to: [client], at, for: length });
 const reset = ({ client, server, at }: Aim): Fault => connectionReset({ from: [client], to: [server], at });
+const close = ({ client, server, at }: Aim): Fault => connectionClose({ from: [client], to: [server], at });
 
 export const CALL_MOVES = {
   loseRequest: { family: 'loss', moments: ['request'], make: reset },
   loseResponse: { family: 'loss', moments: ['response'], make: reset },
   resetIdle: { family: 'loss', moments: ['done'], isDelayed: true, make: reset },
+  closeSession: {
+    family: 'loss',
+    moments: ['response'],
+    seeksTransaction: true,
+    make: close,
+  },
+  closeOnRequest: { family: 'loss', moments: ['done', 'request'], make: close },
   breakResponse: {
     family: 'loss',
     overlaps: true,

@@ -17,6 +17,7 @@ import type { Node } from '../../world/node.ts';
 import type { Action, NodeStep } from '../../world/steps.ts';
 import { CALL_MOVES, type CallMove, type Moment } from './call-moves.ts';
 import type { Sequence, Stage } from './drills.ts';
+import { FILL_TIME, LoadSurge } from './load-surge.ts';
 import { serviceOf } from './observed-calls.ts';
 import { WriteGaps } from './write-gaps.ts';
 
@@ -26,6 +27,7 @@ interface Point {
   /** The client's group and the server. */
   readonly link: string;
   readonly isRead: boolean;
+  readonly isInTransaction: boolean;
   readonly firstAt: Micros;
   lastAt: Micros;
   client: Node;
@@ -64,6 +66,7 @@ export class DrillPilot implements Pilot {
   /** The time of each connection's first call. */
   private readonly connections = new Map<object, Micros>();
   private readonly writeGaps = new WriteGaps();
+  private readonly surge: LoadSurge;
   private readonly usedGaps = new Set<string>();
   private readonly patience: Micros;
   /** The earliest start of the next stage. */
@@ -77,11 +80,17 @@ export class DrillPilot implements Pilot {
   private choice: Choice | undefined;
   private previous: Pick<Point, 'client' | 'server'> | undefined;
 
-  constructor(setting: Setting, { stages, lateness, splits }: Sequence, random: RandomStream) {
+  constructor(
+    setting: Setting,
+    { stages, lateness, splits }: Sequence,
+    random: RandomStream,
+    loadGenerators: readonly string[] = [],
+  ) {
     const { topology, limits, profile } = setting;
     this.setting = setting;
     this.arena = new Arena(topology, limits, profile.unrestricted);
     this.random = random;
+    this.surge = new LoadSurge(setting, loadGenerators);
     this.splits = splits;
     this.stages = [...stages];
     this.most = Math.min(profile.maxFaults, limits.maxFaults ?? Infinity);
@@ -111,7 +120,9 @@ export class DrillPilot implements Pilot {
     live.add(splitWrites({ id: 'F1', from: machines, to: machines, at: limits.begin, for: limits.maxDuration }));
   }
 
-  step({ at, node, actions }: NodeStep, live: LiveFaults): void {
+  step(step: NodeStep, live: LiveFaults): void {
+    const { at, node, actions } = step;
+    this.surge.observe(step);
     for (const action of actions) {
       const point = this.observe(at, node, action);
       const [stage] = this.stages;
@@ -157,6 +168,7 @@ export class DrillPilot implements Pilot {
       moment,
       link,
       isRead: call?.access?.().writes.length === 0,
+      isInTransaction: call?.access?.().isPending === true,
       firstAt: at,
       lastAt: at,
       client,
@@ -179,6 +191,7 @@ export class DrillPilot implements Pilot {
     const { follows } = this.stages[0] as Stage;
     if (now >= at + (follows === undefined && point.link === wanted.link ? patience : Math.max(patience, this.silence)))
       return true;
+    if (move.seeksTransaction && wanted.isInTransaction && (!point.isInTransaction || point.isRead)) return false;
     if (follows === 'reconnect' && previous !== undefined)
       return (
         point.client === previous.client &&
@@ -215,6 +228,7 @@ export class DrillPilot implements Pilot {
       prefer(({ isRoutine }) => isRoutine);
       prefer(({ lastAt }) => lastAt > at / 3);
       prefer(({ moment }) => move.moments.includes(moment));
+      if (move.seeksTransaction) prefer(({ isInTransaction, isRead }) => isInTransaction && !isRead);
       const chosen = this.random.pick([...new Set(points.map(({ link }) => link))]);
       prefer(({ link }) => link === chosen);
       // The lost response to a write leaves the client in doubt.
@@ -229,18 +243,20 @@ export class DrillPilot implements Pilot {
   private inject(move: CallMove, point: Point, from: Micros, live: LiveFaults): void {
     const { begin, heal, minDuration, maxDuration } = this.setting.limits;
     const { client, server } = point;
-    const { move: name, share: given = 0, follows } = this.stages[0] as Stage;
+    const { move: name, share: given = 0, follows, fillsPool } = this.stages[0] as Stage;
     const share = 'overlaps' in CALL_MOVES[name] && !move.overlaps ? 0 : given;
     const at = from + (move.isDelayed && follows === undefined ? this.random.between(...DELAY) : 0);
     const left = heal - at - (this.stages.length > 1 ? 2 * this.silence : 0);
     const length = Math.min(
-      Math.max(minDuration, Math.min(Math.floor(share * (heal - begin)), left)),
+      Math.max(minDuration, Math.min(fillsPool ? FILL_TIME : Math.floor(share * (heal - begin)), left)),
       maxDuration,
       heal - at,
     );
     if (length < minDuration || (move.downs !== undefined && !this.mayGoDown(point[move.downs]))) return;
     const fault = move.make({ client: client.id, server: server.id, at, length });
     live.add({ ...fault, id: `F${live.faults.length + 1}` });
+    const spike = fillsPool && live.faults.length + 1 < this.most ? this.surge.spike(at, length) : undefined;
+    if (spike !== undefined) live.add({ ...spike, id: `F${live.faults.length + 1}` });
     point.faults++;
     this.previous = { client, server };
     this.choice = undefined;

@@ -21,6 +21,8 @@ export interface Stage {
   readonly follows?: 'reconnect' | 'end';
   /** Whether it waits for the gap between two durable writes of a request, and for another pair than earlier stages. */
   readonly isBetweenWrites?: true;
+  /** Whether the load rises during the fault, so that requests queue for the client's connections when it ends. */
+  readonly fillsPool?: true;
 }
 
 export interface Sequence {
@@ -59,6 +61,11 @@ const drills = (): readonly Drill[] => [
   ],
   [{ move: 'killServer', share: 1 }],
   [
+    { move: 'holdResponse', fillsPool: true },
+    ...times(3, { move: 'closeSession', follows: 'reconnect' }),
+    ...times(3, { move: 'closeSession' }),
+  ],
+  [
     { move: 'loseRequest' },
     ...times(2, { move: 'loseRequest', follows: 'reconnect' }),
     ...times(5, { move: 'breakResponse', share: 0.1 }),
@@ -86,6 +93,7 @@ const drills = (): readonly Drill[] => [
     ...times(3, { move: 'resetIdle' }, { move: 'loseRequest', follows: 'reconnect' }),
   ],
   times(3, { move: 'stopServer', share: 0.05 }, { move: 'killServer', follows: 'reconnect' }),
+  times(4, { move: 'closeOnRequest' }, { move: 'closeSession', follows: 'reconnect' }),
   times(2, { move: 'holdRequest', share: 0.2 }, { move: 'holdResponse', share: 0.2 }),
 ];
 

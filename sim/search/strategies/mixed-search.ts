@@ -24,7 +24,8 @@ export class MixedSearch {
     this.options =
       options.strategy === 'systematic' ? { ...options, profiles: [combinedProfile(options.profiles)] } : options;
     const { profiles } = this.options;
-    this.turns = { random: profiles, reactive: reactiveTurns(profiles), drill: drillTurns(profiles) };
+    const drill = drillTurns(profiles);
+    this.turns = { random: profiles, reactive: reactiveTurns(profiles), drill, faultless: drill };
   }
 
   /** Returns the space of the profile whose turn it is at this index. */

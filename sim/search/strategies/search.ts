@@ -179,12 +179,12 @@ export class SearchSpace {
   /** Returns the seed of the run with this index, such as `<seed>/k` for random schedule k. */
   seedAt(index: number): string {
     const { seed, strategy = 'alternate' } = this.options;
-    return runSeedOf(seed, strategy, index, this.hasDrills);
+    return runSeedOf(seed, strategy, index, this.hasSockets);
   }
 
   /** @internal */
   turnAt(index: number): Turn {
-    return turnOf(this.options.strategy ?? 'alternate', index, this.hasDrills);
+    return turnOf(this.options.strategy ?? 'alternate', index, this.hasSockets);
   }
 
   /**
@@ -235,20 +235,27 @@ export class SearchSpace {
     return this.plan?.complete(outcome) ?? outcome;
   }
 
-  private get hasDrills(): boolean {
+  private get hasSockets(): boolean {
     return this.nemesis.topology.nodes.some(({ hasSockets }) => hasSockets === true);
+  }
+
+  private faultless(): Piloting {
+    return { reactor: undefined, complete: () => [] };
   }
 
   private drill(k: number): Piloting {
     const { seed, profile, freeze = true } = this.options;
-    const { topology, limits } = this.nemesis;
+    const { topology, limits, loadGenerators } = this.nemesis;
     const random = new RandomStream(seed, `drill/${profile.name}/${k}`);
     const setting = { topology, profile, limits: resolveLimits(limits, topology, profile.unrestricted) };
     const drill = drillAt(k, setting, random);
     const complete = (target: FaultSchedule): FaultSchedule =>
       target.length > 0 ? target : this.drawn(`${seed}/d`, k);
     if (typeof drill !== 'string')
-      return { reactor: drill.stages.length > 0 ? new DrillPilot(setting, drill, random) : undefined, complete };
+      return {
+        reactor: drill.stages.length > 0 ? new DrillPilot(setting, drill, random, loadGenerators) : undefined,
+        complete,
+      };
     const options = {
       topology,
       limits,

@@ -27,6 +27,7 @@ const FAMILIES: Readonly<Record<FaultKind, FaultFamily>> = {
   jitter: 'delay',
   loss: 'loss',
   'connection-reset': 'loss',
+  'connection-close': 'loss',
   'split-writes': 'loss',
   duplicate: 'duplicate',
   reorder: 'reorder',

@@ -1,0 +1,42 @@
+/**
+ * Varies the timing of programs without a fault, as a busy machine does, so that their operations overlap and
+ * interleave. Without it, a call takes about a millisecond, and two operations rarely meet in so short a time.
+ */
+import { valueAt } from '../base/collections.ts';
+import type { Micros } from '../base/time.ts';
+import { RandomStream } from '../random/stream.ts';
+
+/** A late read waits for the next multiple of one of these, so reads on different connections often resume together. */
+const GRIDS: readonly Micros[] = [2_000, 4_000, 8_000, 16_000, 32_000, 64_000];
+export const MAX_READ_DELAY = GRIDS.at(-1) as Micros;
+/** The probability that a load generator sends a request together with the previous one. */
+const BURST_CHANCE = 0.4;
+
+export class VariedTiming {
+  private readonly seed: string;
+  /** The probability of a late read. Some races need one among punctual reads, and others need many. */
+  private readonly lateChance: number;
+  private readonly streams = new Map<string, RandomStream>();
+
+  constructor(seed: string) {
+    this.seed = seed;
+    this.lateChance = new RandomStream(seed, 'timing').pick([0.15, 0.3, 0.6]);
+  }
+
+  /** Returns the time for which the data that arrives at this machine now stays unread. */
+  readDelay(machine: string, now: Micros): Micros {
+    const random = this.streamOf(machine);
+    if (!random.chance(this.lateChance)) return 0;
+    const grid = random.pick(GRIDS);
+    return grid - (now % grid);
+  }
+
+  /** Returns whether this load generator sends its next request early, together with the previous one. */
+  joinsBurst(machine: string): boolean {
+    return this.streamOf(machine).chance(BURST_CHANCE);
+  }
+
+  private streamOf(machine: string): RandomStream {
+    return valueAt(this.streams, machine, () => new RandomStream(this.seed, `timing/${machine}`));
+  }
+}
