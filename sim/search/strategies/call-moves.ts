@@ -5,7 +5,9 @@ import {
   connectionClose,
   connectionReset,
   crash,
+  diskFull,
   kill,
+  linkDelay,
   partitionPartial,
   pause,
   splitWrites,
@@ -14,8 +16,11 @@ import {
 import type { Fault } from '../../faults/core/fault.ts';
 import type { FaultFamily } from '../../faults/nemesis/family.ts';
 
-/** The request is in flight, the response is in flight, or the client has just read the response. */
-export type Moment = 'request' | 'response' | 'done';
+/**
+ * The request is in flight, the response is in flight, the client has just read the response, or a program has just
+ * changed a file. For a `write`, the program is both the client and the server.
+ */
+export type Moment = 'request' | 'response' | 'done' | 'write';
 
 interface Aim {
   readonly client: string;
@@ -37,6 +42,9 @@ export interface CallMove {
   readonly seeksTransaction?: true;
   make(aim: Aim): Fault;
 }
+
+/** It keeps several calls in flight, and lets new ones start during a handshake. */
+const SLOW_LINK: Micros = 300_000;
 
 const onServer = ({ server, at, length }: Aim) => ({ node: server, at, for: length });
 const onClient = ({ client, at, length }: Aim) => ({ node: client, at, for: length });
@@ -64,6 +72,12 @@ export const CALL_MOVES = {
   },
   holdRequest: { family: 'clog', moments: ['request'], make: (aim) => clog(toServer(aim)) },
   holdResponse: { family: 'clog', moments: ['response'], make: (aim) => clog(toClient(aim)) },
+  slowResponses: {
+    family: 'delay',
+    overlaps: true,
+    moments: ['request', 'response', 'done'],
+    make: (aim) => linkDelay({ ...toClient(aim), extra: SLOW_LINK }),
+  },
   cut: {
     family: 'partition',
     moments: ['request', 'response'],
@@ -75,7 +89,7 @@ export const CALL_MOVES = {
     moments: ['request', 'done'],
     make: (aim) => terminate(onServer(aim)),
   },
-  killServer: { family: 'crash', downs: 'server', moments: ['request'], make: (aim) => kill(onServer(aim)) },
+  killServer: { family: 'crash', downs: 'server', moments: ['request', 'write'], make: (aim) => kill(onServer(aim)) },
   crashServer: {
     family: 'crash',
     downs: 'server',
@@ -84,7 +98,7 @@ export const CALL_MOVES = {
     make: (aim) => crash(onServer(aim)),
   },
   pauseServer: { family: 'pause', downs: 'server', moments: ['request'], make: (aim) => pause(onServer(aim)) },
-  killClient: { family: 'crash', downs: 'client', moments: ['response'], make: (aim) => kill(onClient(aim)) },
+  killClient: { family: 'crash', downs: 'client', moments: ['response', 'write'], make: (aim) => kill(onClient(aim)) },
   pauseWork: {
     family: 'pause',
     downs: 'client',
@@ -93,4 +107,6 @@ export const CALL_MOVES = {
     make: (aim) => pause(onClient(aim)),
   },
   pauseClient: { family: 'pause', downs: 'client', moments: ['response', 'done'], make: (aim) => pause(onClient(aim)) },
+  crashWriter: { family: 'crash', downs: 'client', moments: ['write', 'done'], make: (aim) => crash(onClient(aim)) },
+  fillDisk: { family: 'disk', downs: 'client', moments: ['write'], make: (aim) => diskFull(onClient(aim)) },
 } as const satisfies Readonly<Record<string, CallMove>>;

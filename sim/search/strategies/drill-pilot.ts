@@ -2,7 +2,6 @@
  * Carries out a drill. It learns the distinct calls while the run shows them, and aims each stage at one that has had the
  * fewest faults. A stage waits for a call, so a client that is stuck gets no further fault that could release it.
  */
-import { valueAt } from '../../base/collections.ts';
 import type { Micros } from '../../base/time.ts';
 import { splitWrites } from '../../faults/constructors/index.ts';
 import type { LiveFaults } from '../../faults/inject/live-faults.ts';
@@ -15,27 +14,11 @@ import type { RandomStream } from '../../random/stream.ts';
 import type { Pilot } from '../../run/pilot.ts';
 import type { Node } from '../../world/node.ts';
 import type { Action, NodeStep } from '../../world/steps.ts';
-import { CALL_MOVES, type CallMove, type Moment } from './call-moves.ts';
+import { CALL_MOVES, type CallMove } from './call-moves.ts';
+import { CallPoints, HANDSHAKE_TIME, type Point } from './call-points.ts';
 import type { Sequence, Stage } from './drills.ts';
 import { FILL_TIME, LoadSurge } from './load-surge.ts';
-import { serviceOf } from './observed-calls.ts';
 import { WriteGaps } from './write-gaps.ts';
-
-/** One moment of a distinct call, with the nodes of its latest occurrence. */
-interface Point {
-  readonly moment: Moment;
-  /** The client's group and the server. */
-  readonly link: string;
-  readonly isRead: boolean;
-  readonly isInTransaction: boolean;
-  readonly firstAt: Micros;
-  lastAt: Micros;
-  client: Node;
-  server: Node;
-  faults: number;
-  /** Whether it has occurred on a connection that was no longer new. */
-  isRoutine: boolean;
-}
 
 /** The move of a stage, and the point for which it has been waiting since `at`. */
 interface Choice {
@@ -48,8 +31,6 @@ interface Choice {
 const DELAY = [50_000, 250_000] as const;
 /** The longest time for which a stage waits for the call that it has chosen. */
 const MAX_PATIENCE: Micros = 2_000_000;
-/** Calls within this time belong to one burst, such as a handshake. */
-const HANDSHAKE_TIME: Micros = 50_000;
 
 export class DrillPilot implements Pilot {
   readonly until: Micros;
@@ -59,12 +40,10 @@ export class DrillPilot implements Pilot {
   private readonly arena: Arena;
   private readonly random: RandomStream;
   private readonly splits: boolean;
+  private readonly focus: number | undefined;
+  private focusedLink: string | undefined;
   private readonly stages: Stage[];
-  private readonly points = new Map<string, Point>();
-  /** The links on which calls have been sent, as `client server`. */
-  private readonly links = new Set<string>();
-  /** The time of each connection's first call. */
-  private readonly connections = new Map<object, Micros>();
+  private readonly points: CallPoints;
   private readonly writeGaps = new WriteGaps();
   private readonly surge: LoadSurge;
   private readonly usedGaps = new Set<string>();
@@ -82,7 +61,7 @@ export class DrillPilot implements Pilot {
 
   constructor(
     setting: Setting,
-    { stages, lateness, splits }: Sequence,
+    { stages, lateness, splits, focus }: Sequence,
     random: RandomStream,
     loadGenerators: readonly string[] = [],
   ) {
@@ -90,8 +69,10 @@ export class DrillPilot implements Pilot {
     this.setting = setting;
     this.arena = new Arena(topology, limits, profile.unrestricted);
     this.random = random;
+    this.points = new CallPoints(topology);
     this.surge = new LoadSurge(setting, loadGenerators);
     this.splits = splits;
+    this.focus = focus;
     this.stages = [...stages];
     this.most = Math.min(profile.maxFaults, limits.maxFaults ?? Infinity);
     this.until = limits.heal - limits.minDuration - 1;
@@ -145,53 +126,31 @@ export class DrillPilot implements Pilot {
     if (next < deadline || deadline > this.until || count >= this.most) return false;
     this.deadline = next + this.silence;
     const choice = (this.choice ??= this.chooseNext(deadline));
-    if (choice?.wanted.isRoutine === false) this.inject(choice.move, choice.wanted, deadline, live);
+    if (choice !== undefined && (!choice.wanted.isRoutine || this.isOutage))
+      this.inject(choice.move, choice.wanted, deadline, live);
     return live.faults.length > count;
   }
 
-  private observe(at: Micros, node: Node, { verb, name, peer, call, body }: Action): Point | undefined {
-    if (peer === undefined || peer === node) return undefined;
-    const isOutgoing = verb !== 'receives' && verb !== 'resumes';
-    const [from, to] = isOutgoing ? [node, peer] : [peer, node];
-    // A message that a server pushes counts as a response.
-    const isResponse =
-      call === undefined ? this.links.has(`${to.id} ${from.id}`) : verb !== 'sends' && verb !== 'receives';
-    const [client, server] = isResponse ? [to, from] : [from, to];
-    if (serviceOf(client) !== undefined || (!isResponse && !isOutgoing)) return undefined;
-    if (!isResponse) this.links.add(`${client.id} ${server.id}`);
-    const moment = isResponse ? (isOutgoing ? 'response' : 'done') : 'request';
-    // The size distinguishes a poll with results from an empty one.
-    const size = moment === 'response' && typeof body === 'string' ? Math.clz32(body.length) : 0;
-    const link = `${this.described(client).group ?? client.id} ${server.id}`;
-    const key = [link, verb, name, call?.detail, size].join(' ');
-    const point = valueAt(this.points, key, (): Point => ({
-      moment,
-      link,
-      isRead: call?.access?.().writes.length === 0,
-      isInTransaction: call?.access?.().isPending === true,
-      firstAt: at,
-      lastAt: at,
-      client,
-      server,
-      faults: 0,
-      isRoutine: false,
-    }));
-    const openedAt = call?.connection === undefined ? 0 : valueAt(this.connections, call.connection, () => at);
-    point.isRoutine ||= at - openedAt > HANDSHAKE_TIME;
+  private observe(at: Micros, node: Node, action: Action): Point | undefined {
+    const point = this.points.observe(at, node, action);
+    if (point === undefined) return undefined;
     if (point.firstAt === at) this.learnedAt = at;
     this.isWarm = this.previous !== undefined || (at - this.learnedAt > HANDSHAKE_TIME && !this.isLoad(point));
-    return Object.assign(point, { lastAt: at, client, server });
+    return point;
   }
 
   /** Returns whether the next stage starts at this point. */
   private isDue(point: Point, { move, wanted, at }: Choice, now: Micros): boolean {
     const { previous, patience, random } = this;
     if (!this.allows(move, point) || (this.isLoad(point) && !this.isLoad(wanted))) return false;
+    if (this.focus !== undefined && point.link !== wanted.link) return false;
     if (point.moment !== wanted.moment && !move.moments.includes(point.moment)) return now >= at + 2 * this.silence;
     const { follows } = this.stages[0] as Stage;
     if (now >= at + (follows === undefined && point.link === wanted.link ? patience : Math.max(patience, this.silence)))
       return true;
     if (move.seeksTransaction && wanted.isInTransaction && (!point.isInTransaction || point.isRead)) return false;
+    // One update of a file takes several writes, and each should get its share of faults.
+    if (point.moment === 'write' && random.chance(0.6)) return false;
     if (follows === 'reconnect' && previous !== undefined)
       return (
         point.client === previous.client &&
@@ -205,7 +164,8 @@ export class DrillPilot implements Pilot {
   private chooseNext(now: Micros): Choice | undefined {
     const { begin, heal } = this.setting.limits;
     if (this.stages[0]?.isBetweenWrites) return undefined;
-    if (this.points.size === 0 || (!this.isWarm && now < begin + (heal - begin) / 5)) return undefined;
+    if (this.points.all.size === 0 || (!this.isWarm && !this.isOutage && now < begin + (heal - begin) / 5))
+      return undefined;
     for (; this.stages.length > 0; this.stages.shift()) {
       const choice = this.choose(now);
       if (choice !== undefined) return choice;
@@ -218,17 +178,23 @@ export class DrillPilot implements Pilot {
     // If the limits exclude the move, another fault of the server has a similar effect on the client.
     const similar: CallMove = own.family === 'loss' ? CALL_MOVES.killServer : CALL_MOVES.pauseServer;
     for (const move of own.downs === 'client' ? [own] : [own, similar]) {
-      let points = [...this.points.values()].filter((one) => this.allows(move, one));
+      let points = [...this.points.all.values()].filter((one) => this.allows(move, one));
       if (points.length === 0) continue;
       const prefer = (test: (point: Point) => boolean): void => {
         if (points.some(test)) points = points.filter(test);
       };
       prefer((one) => !this.isLoad(one));
+      if (move.seeksTransaction) prefer(({ isInTransaction, isRead }) => isInTransaction && !isRead);
+      if (this.focus !== undefined) {
+        prefer(({ client }) => !client.hasExited);
+        const links = [...new Set(points.map(({ link }) => link))];
+        this.focusedLink ??= links[this.focus % links.length];
+        prefer(({ link }) => link === this.focusedLink);
+      }
       // A handshake or a program's start does not come again by itself.
       prefer(({ isRoutine }) => isRoutine);
       prefer(({ lastAt }) => lastAt > at / 3);
       prefer(({ moment }) => move.moments.includes(moment));
-      if (move.seeksTransaction) prefer(({ isInTransaction, isRead }) => isInTransaction && !isRead);
       const chosen = this.random.pick([...new Set(points.map(({ link }) => link))]);
       prefer(({ link }) => link === chosen);
       // The lost response to a write leaves the client in doubt.
@@ -268,13 +234,20 @@ export class DrillPilot implements Pilot {
       1 +
       (next?.follows === undefined && !this.isNearEnd(at + length) ? this.gap() : 0);
     this.deadline = this.readyAt + this.silence;
-    if (next?.follows === 'end' && live.faults.length < this.most && this.allows(CALL_MOVES[next.move], point))
-      this.inject(CALL_MOVES[next.move], point, this.readyAt, live);
+    const isAttached = next?.follows === 'end' || next?.follows === 'during';
+    if (!isAttached || live.faults.length >= this.most || !this.allows(CALL_MOVES[next.move], point)) return;
+    this.inject(
+      CALL_MOVES[next.move],
+      point,
+      next.follows === 'end' ? this.readyAt : at + Math.ceil(0.9 * length),
+      live,
+    );
   }
 
   private allows({ family, downs, make }: CallMove, point: Point): boolean {
     const { arena, setting } = this;
     const { client, server } = point;
+    if (point.moment === 'write' ? downs === undefined : family === 'disk') return false;
     const targets = arena.targets(family);
     const hit = (downs === undefined ? [client, server] : [point[downs]]).map((node) => this.described(node));
     return (
@@ -294,6 +267,11 @@ export class DrillPilot implements Pilot {
     const isDown = (one: Node): boolean => one.status === 'restarting' || one.isStopping;
     const others = node.world.nodes.filter((one) => one !== node && one.role === node.role && isDown(one));
     return others.length < this.arena.mayBeDown(node.role);
+  }
+
+  /** Whether the drill is one outage that should be as long as possible, and so cannot wait long for a call. */
+  private get isOutage(): boolean {
+    return this.previous === undefined && this.stages[0]?.share === 1;
   }
 
   /** Near the end of the time for faults, a stage that waits might never start. */

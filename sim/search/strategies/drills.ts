@@ -16,9 +16,9 @@ export interface Stage {
   readonly share?: number;
   /**
    * Keeps the link of the previous fault. `reconnect` aims at one of the first calls after it,
-   * and `end` starts as it ends.
+   * `during` starts shortly before it ends, and `end` starts as it ends.
    */
-  readonly follows?: 'reconnect' | 'end';
+  readonly follows?: 'reconnect' | 'during' | 'end';
   /** Whether it waits for the gap between two durable writes of a request, and for another pair than earlier stages. */
   readonly isBetweenWrites?: true;
   /** Whether the load rises during the fault, so that requests queue for the client's connections when it ends. */
@@ -31,6 +31,8 @@ export interface Sequence {
   readonly lateness: number;
   /** Whether writes are split throughout, if the limits allow another fault. */
   readonly splits: boolean;
+  /** If set, all stages are on one link: the one with this number, modulo the number of links. */
+  readonly focus?: number;
 }
 
 /** The way in which the primary of a replicated service fails. */
@@ -61,24 +63,32 @@ const drills = (): readonly Drill[] => [
   ],
   [{ move: 'killServer', share: 1 }],
   [
-    { move: 'holdResponse', fillsPool: true },
-    ...times(3, { move: 'closeSession', follows: 'reconnect' }),
-    ...times(3, { move: 'closeSession' }),
+    { move: 'pauseWork', share: 0.45 },
+    { move: 'pauseClient', share: 0.4 },
   ],
   [
     { move: 'loseRequest' },
     ...times(2, { move: 'loseRequest', follows: 'reconnect' }),
     ...times(5, { move: 'breakResponse', share: 0.1 }),
   ],
+  [
+    { move: 'slowResponses', share: 0.8 },
+    ...times(2, { move: 'loseResponse' }, { move: 'loseResponse', follows: 'reconnect' }),
+    { move: 'loseRequest' },
+    { move: 'pauseServer', share: 0.3, follows: 'reconnect' },
+  ],
+  [
+    { move: 'holdResponse', fillsPool: true },
+    ...times(3, { move: 'closeSession', follows: 'reconnect' }),
+    ...times(3, { move: 'closeSession' }),
+  ],
   times(8, { move: 'killClient' }),
+  times(2, ...times(3, { move: 'loseResponse' }), { move: 'loseRequest' }),
+  times(4, { move: 'holdResponse', share: 0.08 }, { move: 'loseRequest', follows: 'during' }),
+  [...times(2, { move: 'fillDisk', share: 0.1 }), ...times(6, { move: 'crashWriter' })],
   [
     { move: 'killServer', share: 0.35 },
     { move: 'crashServer', share: 0.3 },
-  ],
-  times(4, { move: 'loseResponse' }, { move: 'loseRequest' }),
-  [
-    { move: 'pauseWork', share: 0.4 },
-    { move: 'pauseClient', share: 0.4 },
   ],
   [{ move: 'cut', share: 1 }],
   'crash',
@@ -97,6 +107,9 @@ const drills = (): readonly Drill[] => [
   times(2, { move: 'holdRequest', share: 0.2 }, { move: 'holdResponse', share: 0.2 }),
 ];
 
+/** The first drills spread over all links. The others stay on one, because a deep bug needs several faults there. */
+const SPREAD_DRILLS = 6;
+
 /** With sessions, whose checks see partial writes, one drill in this many interrupts requests between their writes. */
 const GAP_PERIOD = 4;
 
@@ -112,6 +125,15 @@ export function drillTurns(profiles: readonly NemesisProfile[]): readonly Nemesi
     return movesOf(profile).some((move) => !covered.includes(move));
   });
   return turns.length > 0 ? turns : profiles;
+}
+
+/** Repeats a random pair of moves, of which the second hits the recovery from the first. */
+function pairedStages(families: NemesisProfile['families'], random: RandomStream): Stage[] {
+  const moves = (Object.keys(CALL_MOVES) as Stage['move'][]).filter((move) =>
+    families.includes(CALL_MOVES[move].family),
+  );
+  const stage = (): Stage => ({ move: random.pick(moves), share: random.pick([0, 0.03, 0.1, 0.25]) });
+  return times(4, stage(), { ...stage(), follows: random.pick(['reconnect', 'reconnect', 'end'] as const) });
 }
 
 /** Returns a drill without the stages that the setting excludes. After the first round, starts, lengths and endings vary. */
@@ -134,10 +156,13 @@ export function drillAt(
   });
   const drill = possible[k] ?? (possible.length === 0 ? [] : random.pick(possible));
   if (typeof drill === 'string') return drill;
-  if (k < possible.length || drill.length === 0) return { stages: drill, lateness: 0, splits: k < 2 };
+  if (k < SPREAD_DRILLS && k < possible.length) return { stages: drill, lateness: 0, splits: k < 2 };
+  if (k < possible.length || drill.length === 0) return { stages: drill, lateness: 0, splits: false, focus: k };
+  if (random.chance(0.5))
+    return { stages: pairedStages(families, random), lateness: 0.3 * random.next(), splits: false, focus: k };
   const count = random.pick([drill.length, random.between(1, drill.length)]);
   const stages = drill
     .slice(0, count)
     .map((stage) => ({ ...stage, share: (stage.share ?? 0) * random.pick([0.1, 0.3, 1, 1, 2]) }));
-  return { stages, lateness: 0.8 * random.next(), splits: random.chance(0.3) };
+  return { stages, lateness: 0.8 * random.next(), splits: random.chance(0.3), focus: k };
 }

@@ -35,7 +35,7 @@ const MODEL_PHASES: readonly Phase[] = [{ sources: ['random', 'reactive'], round
 const PROGRAM_PHASES: readonly Phase[] = [
   { sources: ['faultless', 'drill'], rounds: 2 },
   { sources: ['drill', 'drill', 'drill', 'drill', 'faultless'], rounds: 1 },
-  { sources: ['drill', 'reactive', 'drill', 'drill', 'random'], rounds: 5 },
+  { sources: ['drill', 'reactive', 'drill', 'drill', 'random'], rounds: 6 },
   {
     sources: [
       'faultless',
