@@ -27,6 +27,8 @@ export interface SearchArguments extends OrderArguments {
   /** It is absent for a command that cannot resume. */
   readonly resume?: boolean;
   readonly bail: boolean;
+  /** Whether known findings are accepted. They are if it is absent. */
+  readonly known?: boolean;
   readonly profile?: readonly string[] | undefined;
   readonly strategy?: SearchStrategy | undefined;
   readonly param?: readonly string[] | undefined;
@@ -58,6 +60,11 @@ export const searchOptions = <T>(command: Argv<T>) =>
     })
     .option('param', PARAM)
     .option('bail', flag('Stop at the first failure'))
+    .option('known', {
+      type: 'boolean',
+      default: true,
+      describe: 'Accept the findings in the nearest orrery.known.yaml; --no-known reports them as failures',
+    })
     .option('shrink', {
       alias: ['minimise', 'minimize'],
       type: 'boolean',

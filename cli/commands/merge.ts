@@ -80,7 +80,10 @@ async function asOneSearch(
     terminal.err(`investigated ${more} more ${more === 1 ? 'failure' : 'failures'} to match an unsharded search`);
   const source = one === undefined ? {} : sourceFor(one, folder);
   const owns = (batch: number): boolean => file.parts.some((part) => ownsBatch(part, batch));
-  const merged = withExperiments({ ...file, ...found }, record.experiments && resultsOf(record.experiments, owns));
+  const merged = withExperiments(
+    { ...file, ...found },
+    record.experiments && resultsOf(record.experiments, owns, file.known?.entries),
+  );
   const whole = withRepros(merged, (repro) => ('file' in repro ? repro : { ...repro, ...source }));
   const isWhole = file.parts.length === file.parts[0]?.of;
   return isWhole ? whole : { ...whole, record };

@@ -14,6 +14,7 @@ import {
   experimentOrigin,
   experimentOutcome,
   finding,
+  identities,
   schedule,
   uses,
 } from '../search/search-schema.ts';
@@ -100,6 +101,7 @@ const announcement = v.strictObject({
     strategy: v.optional(v.picklist(SEARCH_STRATEGIES)),
     needsDigests: v.optional(v.boolean()),
     sequences: v.optional(sequencesSchema),
+    known: identities,
   }),
   way: v.string(),
   limit: v.optional(v.number()),
@@ -139,6 +141,7 @@ const outcome = v.strictObject({
   status: v.picklist(['held', 'violated', 'undecided', 'unjudged', 'broke']),
   violated: texts,
   ways: texts,
+  known: v.optional(v.array(count)),
   undecided: texts,
   unjudged: texts,
   error: v.optional(v.string()),

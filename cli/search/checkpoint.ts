@@ -6,6 +6,7 @@ import { existsSync } from 'node:fs';
 import * as v from 'valibot';
 import { canonicalJson, ConfigError } from '../../sim/index.ts';
 import { recordOf } from '../../sim/base/record-schema.ts';
+import { haveSameEntries } from '../../sim/search/known/known-finding.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { readJson } from '../host/files.ts';
 import { LostWorker } from '../host/watchdog.ts';
@@ -65,6 +66,7 @@ export function readCheckpoint(path: string, plan: SearchPlan): Checkpoint {
     ...(minimiseRuns === plan.minimiseRuns ? [] : ['--budget or --no-shrink']),
     ...(futures === plan.futures ? [] : [`--futures (was ${futures})`]),
     ...(canonicalJson(sequences) === canonicalJson(plan.sequences ?? []) ? [] : ['request sequences']),
+    ...(haveSameEntries(checkpoint.known, plan.known) ? [] : ['known findings']),
     ...(code === undefined ? [] : differences(code, plan.code ?? codeOf(plan.one))),
   ]);
   return checkpoint;

@@ -61,7 +61,7 @@ export class ExperimentRun {
   }
 
   get results(): ExperimentResults | undefined {
-    return this.log && resultsOf(this.log, this.owns);
+    return this.log && resultsOf(this.log, this.owns, this.plan.known?.entries);
   }
 
   /** Whether the search ends here because of `--bail`. */

@@ -12,6 +12,7 @@ import {
 import { witnessTime } from '../../sim/base/witness-time.ts';
 import { isCheckNamed } from '../../sim/check/core/check-id.ts';
 import type { ExperimentOutcome, ExperimentRequest } from '../../sim/search/results/experiment-log.ts';
+import { violationName } from '../../sim/search/known/known-finding.ts';
 import { subjectSignature } from '../../sim/search/trials/signature.ts';
 import { violationKind } from '../../sim/search/trials/violation-kind.ts';
 import { EXPERIMENT_CHECKS } from '../../sim/world/experiment.ts';
@@ -74,5 +75,6 @@ function findingOf(result: RunResult, verdict: Verdict, origin: NonNullable<Find
     minimising: { runs: 0, steps: {}, ended: 'done' },
     necessity: [],
     repro: reproOf(result),
+    identities: [{ check: property, violation: violationName(origin.cause) }],
   };
 }

@@ -8,6 +8,7 @@ import type { LoadedScenario } from '../load/load-scenario.ts';
 import { notMinimised, unshrunkFinding } from './lost-schedule.ts';
 import type { SearchFile } from './search-file.ts';
 import { SearchPool } from './search-pool.ts';
+import { knownSetting } from './search-task.ts';
 import { compareRun } from './shard-code.ts';
 import type { ShardRecord } from './shard-record.ts';
 import { LostWorker } from '../host/watchdog.ts';
@@ -69,6 +70,7 @@ export class Investigator {
       profiles: this.profiles,
       strategy,
       sequences,
+      ...knownSetting(this.options.search.known),
       stop,
     };
     return new SearchPool(setting, availableParallelism());

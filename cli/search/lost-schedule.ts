@@ -10,6 +10,8 @@ import {
   type SearchSpace,
   type Trial,
 } from '../../sim/index.ts';
+import type { FindingIdentity } from '../../sim/search/known/known-finding.ts';
+import { triagedLoss } from '../../sim/search/known/triage.ts';
 import type { Wanted } from '../../sim/search/results/findings.ts';
 import { causesOf } from '../../sim/search/trials/signature.ts';
 import { outcomeFrom } from '../../sim/search/strategies/search.ts';
@@ -29,14 +31,19 @@ interface Loss {
 }
 
 /** Returns the outcome and the finding for a schedule whose run killed or hung its worker. */
-export function lostSchedule(space: SearchSpace, index: number, { message: why, schedule }: Loss): Lost {
+export function lostSchedule(
+  space: SearchSpace,
+  index: number,
+  { message: why, schedule }: Loss,
+  known: readonly FindingIdentity[] = [],
+): Lost {
   const property = `${ENDS_WITHOUT_ERROR}: it ${why.replace(/ within .*/, '')}`;
   const trial = trialOf(space, index, schedule);
   const finding = asDrawn(space, trial, { index, property }, `it ${why}, so its worker was terminated`);
   return {
-    outcome: outcomeFrom(index, trial, { error: why, broken: property }, space.safetyOnly),
+    outcome: triagedLoss(outcomeFrom(index, trial, { error: why, broken: property }, space.safetyOnly), known),
     // Failures with the same reason form one finding, regardless of their faults.
-    finding: { ...finding, causes: [] },
+    finding: { ...finding, causes: [], identities: [{ check: property }] },
   };
 }
 

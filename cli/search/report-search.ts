@@ -77,7 +77,7 @@ function printSearch(entry: SearchEntry, file: SearchFile, reporters: readonly R
 
 /**
  * Returns the exit code. Non-determinism takes precedence, because it invalidates the search. Any violation counts
- * next, even one that the scenario expects.
+ * next, even one that the scenario expects, unless it is a known finding.
  */
 export function searchExitCode({
   schedules,
@@ -90,10 +90,11 @@ export function searchExitCode({
   determinism,
   parts,
   findings,
+  known,
 }: SearchFile): ExitCode {
   if (notReproduced.length > 0 || (determinism?.diverged.length ?? 0) > 0) return ExitCode.diverged;
   if (violated + broke + experimentFailures({ findings }) > 0) return ExitCode.violated;
-  if (undecided > 0 || (unjudged > 0 && held === 0)) return ExitCode.undecided;
+  if (undecided > 0 || (unjudged > 0 && held + (known?.schedules ?? 0) === 0)) return ExitCode.undecided;
   if (parts.some(({ interrupted = false }) => interrupted)) return ExitCode.interrupted;
   return schedules === 0 ? ExitCode.nothingMatched : ExitCode.asExpected;
 }

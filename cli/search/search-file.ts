@@ -14,7 +14,7 @@ import { SEARCH_STRATEGIES } from '../../sim/search/strategies/strategy.ts';
 import { safeFileName } from '../html/file-names.ts';
 import { movedSource } from '../load/scenario-source.ts';
 import type { DeterminismReport } from './determinism-guard.ts';
-import { count, coverage, divergence, experimentSummary, finding } from './search-schema.ts';
+import { count, coverage, divergence, experimentSummary, finding, knownSummary } from './search-schema.ts';
 import { joinedRecords, shardRecord, type ShardRecord } from './shard-record.ts';
 
 export interface SearchFile extends SearchSummary {
@@ -70,6 +70,7 @@ const schema = v.looseObject({
   events: count,
   extraRuns: count,
   findings: v.array(finding),
+  known: v.optional(knownSummary),
   experiments: v.optional(experimentSummary),
   notReproduced: v.array(count),
   coverage,

@@ -6,6 +6,7 @@ import type { Code } from './code-digest.ts';
 import type { SearchSetting } from './search-task.ts';
 import type { Workers } from './workers.ts';
 import type { RequestSequence } from '../../sim/world/request-sequence.ts';
+import type { KnownSummary } from '../../sim/search/known/known-finding.ts';
 import type { Coverage } from '../../sim/search/coverage/coverage.ts';
 
 export interface Shard {
@@ -46,6 +47,8 @@ export interface SearchPlan {
   /** The request sequences that the schedules replay, and the coverage of the run that has found them. */
   readonly sequences?: readonly RequestSequence[] | undefined;
   readonly explored?: Coverage | undefined;
+  /** The scenario's known findings, if the project has a file of them. */
+  readonly known?: KnownSummary | undefined;
   /** Whether experiments precede the schedules. */
   readonly hasExperiments?: boolean;
   /** Identifies the code, if the search is a shard or uses a fleet. */

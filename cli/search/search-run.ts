@@ -22,7 +22,14 @@ import { runsPrograms, shareOf, type SearchPlan } from './search-plan.ts';
 import { SearchPool } from './search-pool.ts';
 import { FailureLog, failuresIn, type ShardRecord } from './shard-record.ts';
 import { withoutSparedRoles } from './spared-roles.ts';
-import { failureKey, Stop, type InvestigationNote, type ScheduleJson, type SearchSetting } from './search-task.ts';
+import {
+  failureKey,
+  knownSetting,
+  Stop,
+  type InvestigationNote,
+  type ScheduleJson,
+  type SearchSetting,
+} from './search-task.ts';
 import { LostWorker } from '../host/watchdog.ts';
 import type { Workers } from './workers.ts';
 
@@ -53,7 +60,7 @@ export const NO_DIGEST = '-';
 
 export class SearchRun implements Interruptible {
   readonly setting: SearchSetting;
-  readonly tally = new Tally();
+  readonly tally: Tally;
   readonly findings: Findings;
   readonly experiments: ExperimentRun;
   /** The failures, recorded for `orrery merge` and `--resume`. */
@@ -117,14 +124,12 @@ export class SearchRun implements Interruptible {
     const { seed, params, profiles, strategy } = plan;
     this.plan = plan;
     this.observer = observer;
+    this.tally = new Tally(plan.known);
     this.empty = emptySummary(scenario, seed, params, profiles, strategy);
     this.mixed = new MixedSearch(scenario, { seed, params, profiles, strategy });
     this.stopFlag = new Int32Array(new SharedArrayBuffer(4));
     this.nodes = topologyOf(scenario, params).nodes;
-    this.findings = new Findings({
-      nodes: this.nodes,
-      minimised: plan.minimiseRuns > 0,
-    });
+    this.findings = new Findings({ nodes: this.nodes, minimised: plan.minimiseRuns > 0 });
     this.setting = {
       scenario: scenario.name,
       ...(bundle === undefined || file === undefined ? {} : { source: { bundle, file } }),
@@ -134,6 +139,7 @@ export class SearchRun implements Interruptible {
       strategy,
       ...(plan.needsDigests === true && { needsDigests: true }),
       ...(plan.sequences && { sequences: plan.sequences }),
+      ...knownSetting(plan.known),
       stop: this.stopFlag.buffer,
     };
     // Only one shard counts the exploration, so that merged shards equal a whole search.
@@ -376,7 +382,8 @@ export class SearchRun implements Interruptible {
   private lostOutcome(index: number, error: LostWorker): SearchOutcome {
     this.lostIndices.add(index);
     if (error.isSlow) return slowSchedule(this.mixed.spaceAt(index), index, error);
-    const { outcome, finding } = lostSchedule(this.mixed.spaceAt(index), index, error);
+    const { outcome, finding } = lostSchedule(this.mixed.spaceAt(index), index, error, this.setting.known);
+    if (outcome.violated.length === 0) return outcome;
     this.lost.set(index, finding);
     this.observer.lose(finding);
     return outcome;
@@ -478,7 +485,7 @@ export class SearchRun implements Interruptible {
     } catch (error) {
       if (error instanceof LostWorker) {
         const { best, runs = 0 } = this.investigations.running.get(failureKey(wanted)) ?? {};
-        if (this.isAborted && best !== undefined) return this.answer(wanted, { finding: best, runs });
+        if (isUrgent && best !== undefined) return this.answer(wanted, { finding: best, runs });
         if (!isUrgent) return this.investigate(wanted, schedule, true);
         const finding = unshrunkFinding(this.mixed.spaceAt(wanted.index), wanted, { message: error.message, schedule });
         this.answer(wanted, { finding, runs: 0 });

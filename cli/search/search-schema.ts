@@ -79,6 +79,23 @@ export const experimentOrigin = v.object({
   suspect: count,
 });
 
+const identityFields = { check: v.string(), violation: v.optional(v.string()), faults: v.optional(texts) };
+export const identities = v.optional(v.array(v.object(identityFields)));
+
+export const knownSummary = v.object({
+  file: v.optional(v.string()),
+  schedules: count,
+  entries: v.array(
+    v.object({
+      scenario: v.string(),
+      ...identityFields,
+      reason: v.string(),
+      count,
+      inExperiment: v.optional(v.literal(true)),
+    }),
+  ),
+});
+
 export const finding = v.looseObject({
   property: v.string(),
   signature: v.string(),
@@ -125,6 +142,7 @@ export const finding = v.looseObject({
     }),
   ),
   repro: v.optional(v.unknown()),
+  identities,
   recovery: v.optional(
     v.variant('status', [
       v.object({ status: v.literal('recovered'), timeUs: count }),

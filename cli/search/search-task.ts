@@ -10,6 +10,8 @@ import type {
 } from '../../sim/index.ts';
 import type { FirstRun } from '../compose/next-step.ts';
 import { proofName, type ExperimentOutcome, type ExperimentRequest } from '../../sim/search/results/experiment-log.ts';
+import { identityOf, type FindingIdentity, type KnownSummary } from '../../sim/search/known/known-finding.ts';
+import type { TriagedOutcome } from '../../sim/search/known/triage.ts';
 import type { Wanted } from '../../sim/search/results/findings.ts';
 import type { FindingEntry } from '../../reports/index.ts';
 import type { StrategyChoice } from '../args/order-options.ts';
@@ -42,9 +44,15 @@ export interface SearchSetting {
   readonly needsDigests?: boolean | undefined;
   /** The request sequences of which each schedule replays some. */
   readonly sequences?: readonly RequestSequence[] | undefined;
+  /** The scenario's known findings. */
+  readonly known?: readonly FindingIdentity[] | undefined;
   /** A shared integer that holds the stop level (see Stop). */
   readonly stop: SharedArrayBuffer;
 }
+
+/** Returns the setting for known findings. It omits their reasons, which do not affect any run. */
+export const knownSetting = (known: KnownSummary | undefined): Pick<SearchSetting, 'known'> =>
+  known?.entries.length ? { known: known.entries.map(identityOf) } : {};
 
 /** The stop levels of a search. Each level includes the lower ones. */
 export const Stop = {
@@ -127,7 +135,7 @@ export interface Observed {
 }
 
 export interface Schedules extends Observed {
-  readonly outcomes: readonly SearchOutcome[];
+  readonly outcomes: readonly TriagedOutcome[];
   /** The wall-clock time, in milliseconds. */
   readonly took: number;
 }

@@ -17,6 +17,7 @@ import {
 import { inOwnTurn } from '../../programs/node/realm/own-turn.ts';
 import { reachingTheHost } from '../../programs/node/realm/host-resources.ts';
 import { withSharedBaseline } from '../../sim/run/shared-baseline.ts';
+import { triaged } from '../../sim/search/known/triage.ts';
 import { sharedRuns } from '../../sim/search/results/investigate.ts';
 import { MixedSearch } from '../../sim/search/strategies/mixed-search.ts';
 import type { PilotProgress } from '../../sim/search/strategies/reactive.ts';
@@ -185,28 +186,33 @@ function runSchedules(loaded: Scenario, { indices, again = false }: Batch): Sche
     const confirm = (trial: Trial): Attempt => sharedRuns(space, trial.seed).of(trial);
     const keep = (trial: Trial, failed: Attempt): void => sharedRuns(space, trial.seed).add(trial, failed);
     if (index >= space.size) return [];
-    return withLocatedWarnings(space.evaluate(index, { ...evaluating, confirm, keep }), space);
+    const outcome = withLocatedWarnings(space.evaluate(index, { ...evaluating, confirm, keep }), space);
+    return triaged(outcome, space, sharedRuns(space, outcome.seed), setting.known ?? [], ({ faults }) => {
+      pulse.beat();
+      publish(faults);
+    });
   });
   return { outcomes, took: performance.now() - began };
 }
 
 function lookInto(loaded: Scenario, inquiry: InvestigationRequest): Investigation {
   const { index, property, schedule, minimiseRuns, futures } = inquiry;
-  const stop = (): boolean => stopped() && minimiseRuns > 0;
-  if (stop()) return { begun: false, runs: 0 };
+  if (stopped() && minimiseRuns > 0) return { begun: false, runs: 0 };
   pulse.beginSchedule();
   const space = searchOf(loaded).spaceAt(index);
   const trial = trialAt(space, index, schedule);
   publish(trial.faults);
   const drawn = sharedRuns(space, trial.seed).of(trial);
   const outcome = outcomeFrom(index, trial, drawn, space.safetyOnly);
-  if (!outcome.violated.includes(property)) return { begun: true, runs: 0 };
+  // A failure that a known finding has masked shows only in a rerun.
+  if (!outcome.violated.includes(property) && setting.known === undefined) return { begun: true, runs: 0 };
   // An investigation that has timed out is repeated without shrinking. Its recording may have been the cause.
   const isRecorded = runsPrograms(setting.source ?? {}) && (minimiseRuns > 0 || explain !== undefined);
   const investigated = investigate(space, outcome, property, {
     minimiseRuns,
     futures,
-    stop,
+    stop: stopped,
+    known: setting.known,
     errorText: textOf,
     progress: (best) => post({ best }),
     repeat: isRecorded ? (earlier) => recordAgain(earlier, loaded) : undefined,

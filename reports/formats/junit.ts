@@ -20,6 +20,8 @@ export interface JunitCase {
   readonly elapsedMs?: number | undefined;
   /** The reason why the case did not pass, if it did not. */
   readonly problem?: JunitProblem | undefined;
+  /** The reason why the case counts as skipped, if it does. */
+  readonly skipped?: string | undefined;
   readonly facts: readonly string[];
 }
 
@@ -45,24 +47,26 @@ export const junitReport = (entries: readonly ReportEntry[], suite = 'orrery'): 
 export function junitDocument(cases: readonly JunitCase[], suite: string): string {
   const count = (element: string): number => cases.filter(({ problem }) => problem?.element === element).length;
   const time = seconds(cases.reduce((sum, one) => sum + (one.elapsedMs ?? 0), 0));
+  const skipped = cases.filter((one) => one.skipped !== undefined).length;
   const counts = `tests="${cases.length}" failures="${count('failure')}" errors="${count('error')}" time="${time}"`;
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<testsuites name="${xml(suite)}" ${counts}>`,
-    `  <testsuite name="${xml(suite)}" ${counts}>`,
+    `  <testsuite name="${xml(suite)}" ${counts}${skipped === 0 ? '' : ` skipped="${skipped}"`}>`,
     ...cases.map((one) => testCase(one, suite)),
     '  </testsuite>',
     '</testsuites>',
   ].join('\n');
 }
 
-function testCase({ name, elapsedMs, problem, facts }: JunitCase, suite: string): string {
+function testCase({ name, elapsedMs, problem, skipped, facts }: JunitCase, suite: string): string {
   const lines = [`    <testcase name="${xml(name)}" classname="${xml(suite)}" time="${seconds(elapsedMs)}">`];
   if (problem !== undefined) {
     const { element, message, type } = problem;
     const body = problem.lines.map(xml).join('\n');
     lines.push(`      <${element} message="${xml(message)}" type="${type}">${body}</${element}>`);
   }
+  if (skipped !== undefined) lines.push(`      <skipped message="${xml(skipped)}"/>`);
   lines.push(`      <system-out>${facts.map(xml).join('\n')}</system-out>`);
   lines.push('    </testcase>');
   return lines.join('\n');

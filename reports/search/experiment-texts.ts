@@ -4,6 +4,7 @@ import type { SearchSummary } from '../../sim/search/results/summary.ts';
 import type { Oracle } from '../../sim/world/experiment.ts';
 import { counted } from '../base/quantity.ts';
 import { ignoreSetting } from '../evidence/proof-outcome.ts';
+import { hasOccurred } from './known-texts.ts';
 import type { SearchEntry } from './search-entry.ts';
 
 export const UNTESTED_TITLE = 'Not tested by experiments';
@@ -14,12 +15,13 @@ export const experimentFailures = ({ findings }: Pick<SearchSummary, 'findings'>
   findings.filter(({ experiment }) => experiment !== undefined).length;
 
 /** Returns `3 distinct failures`, and says where they were found if experiments have found any. */
-export function failuresText(summary: Pick<SearchSummary, 'findings'>): string {
+export function failuresText(summary: Pick<SearchSummary, 'findings' | 'known'>): string {
   const all = summary.findings.length;
   const proven = experimentFailures(summary);
-  if (all === 0) return 'no failures';
+  const hasKnown = summary.known?.entries.some(hasOccurred) === true;
+  if (all === 0) return hasKnown ? 'no new failures' : 'no failures';
   const origins = proven === 0 ? '' : `: ${proven} in experiments, ${all - proven || 'none'} in schedules`;
-  return counted(all, 'distinct failure') + origins;
+  return counted(all, hasKnown ? 'new failure' : 'distinct failure') + origins;
 }
 
 /** Returns the line `experiments: 412 executions, 9 writes tested, 2 failures`, or no line if there were none. */

@@ -68,7 +68,7 @@ export const withoutText = ({ without }: NecessityRow): string =>
 export const momentText = ({ at }: Finding): string => (at === undefined ? 'ended with an error' : `at ${instant(at)}`);
 
 /** The most runs that `minimising.runs` counts for a failure that was only reproduced and verified. */
-const BESIDE = 3;
+const BESIDE = 4;
 
 /** Says what shrinking left undone, and whether it reduced the load. Returns undefined if there is nothing to note. */
 export function endedText({ minimising }: Finding): string | undefined {
@@ -95,10 +95,11 @@ function effortText({ ended, runs, steps = {}, budget, onlyRemoves }: Finding['m
 
 /** Formats the counts of verdicts: `20 schedules: 11 held, 9 violated`. */
 export function countsText({ summary, extent }: Pick<SearchEntry, 'summary' | 'extent'>): string {
-  const { schedules, held, violated, undecided, unjudged, broke } = summary;
+  const { schedules, held, violated, undecided, unjudged, broke, known } = summary;
   const parts = [
     held > 0 ? `${held} held` : '',
     violated > 0 ? `${violated} violated` : '',
+    known?.schedules ? `${known.schedules} with only known findings` : '',
     undecided > 0 ? `${undecided} undecided` : '',
     unjudged > 0 ? `${unjudged} not evaluated` : '',
     broke > 0 ? `${broke} ended with an error` : '',
@@ -121,8 +122,14 @@ export const changedTexts = ({ changed = {} }: Pick<SearchEntry, 'changed'>): st
   Object.entries(changed).map(([name, value]) => `${name}=${value}`);
 
 /** Formats the totals of a search: `2 distinct failures`, `10 min virtual`, `412 runs to analyse failures`. */
-export const workTexts = ({ findings, virtualTime, extraRuns, experiments }: SearchSummary): [string, ...string[]] => [
-  failuresText({ findings }),
+export const workTexts = ({
+  findings,
+  virtualTime,
+  extraRuns,
+  experiments,
+  known,
+}: SearchSummary): [string, ...string[]] => [
+  failuresText({ findings, ...(known && { known }) }),
   ...(experiments && virtualTime === 0 ? [] : [`${length(virtualTime)} virtual`]),
   ...(extraRuns === 0 ? [] : [`${counted(extraRuns, 'run')} to analyse failures`]),
 ];

@@ -22,6 +22,7 @@ import {
 } from './finding-text.ts';
 import { barsOf, noReturnText, POINT_HEADS, pointCells, spanText } from './inevitability-text.ts';
 import { code, codeBlock, md } from '../base/markdown-text.ts';
+import { acceptanceOf, knownTexts, knownTitle } from './known-texts.ts';
 import { regressionOf } from './regression-text.ts';
 import { RESTRICTIONS_TITLE, restrictionTexts } from './restriction-texts.ts';
 import type { FindingEntry, SearchEntry } from './search-entry.ts';
@@ -45,7 +46,8 @@ export function searchMarkdown(entry: SearchEntry): string {
       ...(changed.length === 0 ? [] : [`- parameters: ${changed.map(code).join(', ')}`]),
     ].join('\n'),
     listPart('No verdict', noVerdictTexts(summary.coverage.reasons)),
-    ...findings.map(findingPart),
+    ...findings.map((one) => findingPart(one, summary)),
+    listPart(md(knownTitle(summary)), knownTexts(summary)),
     listPart('Warnings', [...experimentWarningTexts(entry), ...routeWarningTexts(entry)]),
     listPart(UNTESTED_TITLE, untestedTexts(summary)),
     ...callParts(summary.coverage),
@@ -57,7 +59,11 @@ export function searchMarkdown(entry: SearchEntry): string {
   return `${parts.filter((part) => part !== '').join('\n\n')}\n`;
 }
 
-function findingPart({ finding, replayCommand, page, evidence = [], ...format }: FindingEntry): string {
+function findingPart(
+  { finding, replayCommand, page, evidence = [], ...format }: FindingEntry,
+  summary: SearchEntry['summary'],
+): string {
+  const accept = acceptanceOf(finding, summary);
   const test = regressionOf(finding, format);
   const note = endedText(finding);
   const recovery = recoveryText(finding);
@@ -81,6 +87,7 @@ function findingPart({ finding, replayCommand, page, evidence = [], ...format }:
     ...futureLines(finding),
     ...(rows.length === 0 ? [] : ['', '| id | fault | when | without it |', '| --- | --- | --- | --- |', ...rows]),
     ...(test === undefined ? [] : ['', regressionMarkdown(test)]),
+    ...(accept === undefined ? [] : ['', `To accept it, ${md(accept.advice)}:`, '', codeBlock(accept.lines)]),
   ].join('\n');
 }
 

@@ -30,6 +30,7 @@ import {
   workTexts,
 } from './finding-text.ts';
 import { inevitabilitySection } from './inevitability-section.ts';
+import { acceptanceOf, knownTexts, knownTitle } from './known-texts.ts';
 import { regressionOf } from './regression-text.ts';
 import { RESTRICTIONS_TITLE, restrictionTexts } from './restriction-texts.ts';
 import type { FindingEntry, SearchEntry } from './search-entry.ts';
@@ -45,7 +46,8 @@ export function searchPage(entry: SearchEntry, { style }: Pick<PageAssets, 'styl
   const { scenario, question, seed, profile, strategy = 'random' } = summary;
   const changed = changedTexts(entry);
   const failed = findings.length > 0 || summary.notReproduced.length > 0;
-  const isUndecided = summary.undecided > 0 || (summary.unjudged > 0 && summary.held === 0);
+  const isUndecided =
+    summary.undecided > 0 || (summary.unjudged > 0 && summary.held + (summary.known?.schedules ?? 0) === 0);
   const warnings = noVerdictTexts(summary.coverage.reasons);
   const counts = [...experimentCounts(summary), countsText(entry)];
   const body = html`<header class="verdict is-${failed ? 'violated' : isUndecided ? 'undecided' : 'held'}">
@@ -62,7 +64,8 @@ export function searchPage(entry: SearchEntry, { style }: Pick<PageAssets, 'styl
       ${determinismNote(entry)}
     </header>
     <main class="search">
-      ${findings.map(findingSection)}
+      ${findings.map((one, i) => findingSection(one, i, summary))}
+      ${listSection('known', printable(knownTitle(summary)), knownTexts(summary))}
       ${listSection('warnings', 'Warnings', [...experimentWarningTexts(entry), ...routeWarningTexts(entry)])}
       ${listSection('untested', UNTESTED_TITLE, untestedTexts(summary))} ${sessionsSection(summary.coverage.sessions)}
       ${listSection('restrictions', RESTRICTIONS_TITLE, restrictionTexts(summary))}
@@ -89,7 +92,12 @@ function determinismNote({ summary: { notReproduced }, determinism }: SearchEntr
 const remark = (text: string | undefined): Markup | false =>
   text !== undefined && html`<span class="remark">${isolated(text)}</span>`;
 
-function findingSection({ finding, replayCommand, page, evidence = [], ...format }: FindingEntry, i: number): Markup {
+function findingSection(
+  { finding, replayCommand, page, evidence = [], ...format }: FindingEntry,
+  i: number,
+  summary: SearchSummary,
+): Markup {
+  const accept = acceptanceOf(finding, summary);
   const source = evidence.find(([label]) => label === 'source')?.[1];
   const test = regressionOf(finding, format);
   const note = endedText(finding);
@@ -121,6 +129,11 @@ function findingSection({ finding, replayCommand, page, evidence = [], ...format
     ${inevitabilitySection(finding.inevitability)}
     <p class="replay"><code>${isolated(replayCommand)}</code></p>
     ${test !== undefined && regressionMarkup(test)}
+    ${
+      accept !== undefined &&
+      html`<p class="quiet">To accept it, ${isolated(accept.advice)}:</p>
+        ${accept.lines.map((line) => html`<p class="replay"><code>${isolated(line)}</code></p>`)}`
+    }
   </section>`;
 }
 

@@ -31,6 +31,7 @@ import {
   workTexts,
 } from './finding-text.ts';
 import { barsOf, noReturnText, spanText } from './inevitability-text.ts';
+import { acceptanceOf, hasOccurred, knownName, knownOccurrence } from './known-texts.ts';
 import { restrictionTexts } from './restriction-texts.ts';
 import type { FindingEntry, SearchEntry } from './search-entry.ts';
 import { truncatedList, row } from './text-rows.ts';
@@ -41,7 +42,8 @@ import { routeWarningTexts } from './route-warnings.ts';
 export function searchText(entry: SearchEntry, { paint = PLAIN }: Pick<TextOptions, 'paint'> = {}): string {
   const { summary, findings, unexamined = 0 } = entry;
   const { notReproduced } = summary;
-  const lines = findings.flatMap((finding) => findingLines(finding, paint));
+  const lines = findings.flatMap((one) => [...findingLines(one, paint), ...acceptLines(one, summary, paint)]);
+  lines.push(...knownLines(summary, paint));
   if (unexamined > 0)
     lines.push(paint.warn(`! ${counted(unexamined, 'more failure')} not analysed, because the search ended first`));
   if (notReproduced.length > 0) {
@@ -154,6 +156,25 @@ function findingLines(
   lines.push(row('replay', printable(replayCommand), paint));
   if (pagePath !== undefined) lines.push(row('report', printable(pagePath), paint));
   return lines;
+}
+
+function acceptLines({ finding }: FindingEntry, summary: SearchEntry['summary'], paint: Paint): string[] {
+  const { advice, lines = [] } = acceptanceOf(finding, summary) ?? {};
+  if (advice === undefined) return [];
+  return [
+    row('accept', paint.dim(`${printable(advice)}:`), paint),
+    ...lines.map((line) => row('', printable(line), paint)),
+  ];
+}
+
+function knownLines(summary: SearchEntry['summary'], paint: Paint): string[] {
+  return (summary.known?.entries ?? []).flatMap((entry) => {
+    const occurrence = (hasOccurred(entry) ? paint.dim : paint.warn)(knownOccurrence(entry, summary));
+    return [
+      `${paint.warn('- known')} ${printable(knownName(entry))}  ${occurrence}`,
+      row('reason', printable(entry.reason.replaceAll(/\s+/g, ' ')), paint),
+    ];
+  });
 }
 
 /** The number of a finding's other triggers that the terminal shows. The reports list them all. */

@@ -1,15 +1,11 @@
 /** A complete fault search: runs fault schedules, shrinks and groups the failures, and summarises the results. */
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import type { Scenario } from '../run/scenario.ts';
+import { noneOccurred, parseKnownFindings, type KnownFinding } from './known/known-finding.ts';
+import { triaged, type TriagedOutcome } from './known/triage.ts';
 import { Findings } from './results/findings.ts';
-import { investigate } from './results/investigate.ts';
-import {
-  SEARCH_OPTIONS,
-  SearchSpace,
-  searchSchedules,
-  type SearchOptions,
-  type SearchOutcome,
-} from './strategies/search.ts';
+import { investigate, sharedRuns } from './results/investigate.ts';
+import { SEARCH_OPTIONS, SearchSpace, searchSchedules, type SearchOptions } from './strategies/search.ts';
 import type { Finding, SearchSummary } from './results/summary.ts';
 import { emptySummary, Tally } from './results/tally.ts';
 
@@ -31,6 +27,11 @@ export interface ExploreOptions extends SearchOptions {
    * @defaultValue `false`
    */
   readonly bail?: boolean;
+  /**
+   * Accepted findings, as in `orrery.known.yaml`. The search continues past them, and counts them in `known`.
+   * @defaultValue `[]`
+   */
+  readonly known?: readonly KnownFinding[];
 }
 
 const EXPLORE_OPTIONS: OptionFields<ExploreOptions> = {
@@ -38,11 +39,12 @@ const EXPLORE_OPTIONS: OptionFields<ExploreOptions> = {
   minimiseRuns: true,
   futures: true,
   bail: true,
+  known: true,
 };
 
 /** A progress event of `explore`. */
 export type SearchEvent =
-  | { readonly kind: 'schedule'; readonly outcome: SearchOutcome }
+  | { readonly kind: 'schedule'; readonly outcome: TriagedOutcome }
   /** A new, distinct failure, after shrinking. */
   | { readonly kind: 'finding'; readonly finding: Finding };
 
@@ -57,22 +59,24 @@ export function* explore(
   stop: () => boolean = () => false,
 ): Generator<SearchEvent, SearchSummary, void> {
   checkOptions(options, EXPLORE_OPTIONS, 'explore');
-  const { minimiseRuns, futures, bail = false, ...searched } = options;
+  const { minimiseRuns, futures, bail = false, known: given = [], ...searched } = options;
+  const known = parseKnownFindings(given, 'explore.known').filter((entry) => entry.scenario === scenario.name);
   const { seed, params, profile, strategy } = searched;
   const empty = emptySummary(scenario, seed, params, [profile], strategy);
   const space = new SearchSpace(scenario, searched);
   const findings = new Findings({ nodes: space.nemesis.topology.nodes, minimised: minimiseRuns !== 0 });
-  const tally = new Tally();
-  for (const outcome of searchSchedules(scenario, searched, stop)) {
+  const tally = new Tally(known.length > 0 ? noneOccurred(known) : undefined);
+  for (const drawn of searchSchedules(scenario, searched, stop)) {
+    const outcome = triaged(drawn, space, sharedRuns(space, drawn.seed), known);
     tally.add(outcome);
     findings.add(outcome);
     yield { kind: 'schedule', outcome };
-    const known = new Set(findings.found.map(({ signature }) => signature));
+    const seen = new Set(findings.found.map(({ signature }) => signature));
     for (let [next] = findings.wanted(1, false); next !== undefined; [next] = findings.wanted(1, false)) {
-      findings.answer(next, investigate(space, outcome, next.property, { minimiseRuns, futures, stop }));
-      const fresh = findings.found.find(({ signature }) => !known.has(signature));
+      findings.answer(next, investigate(space, outcome, next.property, { minimiseRuns, futures, stop, known }));
+      const fresh = findings.found.find(({ signature }) => !seen.has(signature));
       if (fresh === undefined) continue;
-      known.add(fresh.signature);
+      seen.add(fresh.signature);
       yield { kind: 'finding', finding: fresh };
       if (bail) return tally.summary(empty, findings);
     }

@@ -25,6 +25,8 @@ export {
   type InevitabilityPoint,
 } from './results/inevitability.ts';
 export { investigate, type InvestigateOptions, type Investigated } from './results/investigate.ts';
+export type { FindingIdentity, KnownFinding, KnownSummary } from './known/known-finding.ts';
+export type { TriagedOutcome } from './known/triage.ts';
 export { minimise, type Minimised, type MinimiseOptions } from './shrinking/minimise.ts';
 export { livenessStart } from './trials/liveness-start.ts';
 export { necessity, type NecessityOptions, type NecessityRow } from './shrinking/necessity.ts';

@@ -9,7 +9,7 @@ import { parseSchedule } from '../../faults/core/schedule.ts';
 import { FAULT_FAMILIES, type FaultFamily } from '../../faults/nemesis/family.ts';
 import type { RunResult } from '../../run/result.ts';
 import { mergeCalls, type CallCoverage } from './call-coverage.ts';
-import { familyOf } from '../trials/families.ts';
+import { effectOf, familyOf } from '../trials/families.ts';
 import { mapMerged, type Counts } from './merge.ts';
 import type { SessionSummary } from '../../run/session-summary.ts';
 import { mergeSessions } from './session-coverage.ts';
@@ -24,7 +24,10 @@ export interface Coverage {
   readonly schedules: number;
   /** The total virtual time of all runs, in µs. */
   readonly virtualTime: number;
-  /** Fault counts by fault kind, target role, and the target's phase when the fault started or ended. */
+  /**
+   * Fault counts by fault kind, target role, and the target's phase when the fault started or ended. A correlated fault
+   * or an outage also counts as the crash, pause or isolation that it causes.
+   */
   readonly cells: Readonly<Record<string, Readonly<Record<string, Readonly<Record<string, Cell>>>>>>;
   /** For each role and phase, the number of runs in which it was observed. */
   readonly phases: Readonly<Record<string, Readonly<Record<string, number>>>>;
@@ -80,14 +83,16 @@ export function coverageOf(result: RunResult, unevaluated: readonly string[] = [
   const cells = byName<Record<string, Record<string, Cell>>>();
   const faults = byName<Counts<'planned' | 'ineffective'>>();
   for (const { id, effects, struck = [] } of result.faults) {
-    const kind = planned.find((fault) => fault.id === id)?.kind ?? id;
+    const fault = planned.find((one) => one.id === id);
+    const kind = fault?.kind ?? id;
     const { planned: before, ineffective } = faults[kind] ?? { planned: 0, ineffective: 0 };
     faults[kind] = { planned: before + 1, ineffective: ineffective + (effects === 0 ? 1 : 0) };
+    for (const counted of new Set([kind, fault === undefined ? kind : effectOf(fault)])) {
     for (const { role, phase } of struck) {
-      const phases = ((cells[kind] ??= byName())[role] ??= byName());
+      const phases = ((cells[counted] ??= byName())[role] ??= byName());
       const cell = phases[phase] ?? { planned: 0, felt: 0 };
       phases[phase] = { planned: cell.planned + 1, felt: cell.felt + (effects === 0 ? 0 : 1) };
-    }
+    }}
   }
   const phases = byName<Record<string, number>>();
   for (const { role, phase } of result.phases ?? []) (phases[role] ??= byName())[phase] = 1;

@@ -1,6 +1,7 @@
 /** Derives the findings of a search's experiments, their warnings and their gaps from the log. */
 import { groupBy } from '../../base/collections.ts';
 import type { ExperimentReport } from '../../world/experiment.ts';
+import { isAbout, type FindingIdentity } from '../known/known-finding.ts';
 import { candidatesOf, SURVEY, suspectsIn, type ExperimentLog, type LoggedSuspect } from './experiment-log.ts';
 import type { ExperimentSummary, Finding, SearchSummary } from './summary.ts';
 
@@ -43,10 +44,16 @@ export interface ExperimentResults {
   /** In the order of their suspects. */
   readonly findings: readonly Finding[];
   readonly summary: ExperimentSummary;
+  /** The positions of the known findings that have occurred. */
+  readonly known?: readonly number[];
 }
 
 /** `owns` tells the batches of the shards that the log covers. */
-export function resultsOf(log: ExperimentLog, owns: (batch: number) => boolean): ExperimentResults {
+export function resultsOf(
+  log: ExperimentLog,
+  owns: (batch: number) => boolean,
+  entries: readonly FindingIdentity[] = [],
+): ExperimentResults {
   const { report: survey, failure } = log.runs[SURVEY] ?? {};
   if (survey === undefined) {
     const reason = failure === undefined ? stopReason(log) : `the run that plans the experiments ${failure}`;
@@ -59,9 +66,12 @@ export function resultsOf(log: ExperimentLog, owns: (batch: number) => boolean):
   const causes = candidatesOf(suspects);
   const proofs = causes.map((ofCause) => ofCause.find(({ outcome }) => outcome?.finding !== undefined));
   const proven = suspects.filter((suspect) => proofs.includes(suspect));
+  const entryFor = ({ outcome, cause }: LoggedSuspect): number =>
+    entries.findIndex((entry) => !entry.faults?.length && isAbout(entry, [outcome?.finding?.property ?? ''], cause));
+  const known = proven.map(entryFor).filter((position) => position >= 0);
   const findingsOf = (areWarnings: boolean): Finding[] =>
     proven
-      .filter(({ oracle }) => survey.warningsOnly.includes(oracle) === areWarnings)
+      .filter((one) => entryFor(one) < 0 && survey.warningsOnly.includes(one.oracle) === areWarnings)
       .flatMap(({ outcome }) => outcome?.finding ?? []);
   const unproven = causes.filter((_, i) => proofs[i] === undefined);
   const harmless = [
@@ -75,6 +85,7 @@ export function resultsOf(log: ExperimentLog, owns: (batch: number) => boolean):
   ];
   return {
     findings: findingsOf(false),
+    ...(known.length > 0 && { known }),
     summary: {
       executions: reports.reduce((sum, { executions }) => sum + executions, 0),
       tested: [...new Set(reports.flatMap(({ tested }) => tested))],
@@ -96,5 +107,12 @@ export function withExperiments<T extends SearchSummary>(summary: T, results: Ex
   const { executions, tested, untested } = results.summary;
   const findings = [...results.findings, ...summary.findings.filter(({ experiment }) => experiment === undefined)];
   const isEmpty = executions + tested.length + untested.length === 0;
-  return { ...summary, findings, ...(!isEmpty && { experiments: results.summary }) };
+  const known = summary.known && {
+    ...summary.known,
+    entries: summary.known.entries.map((one, i) => ({
+      ...one,
+      ...(results.known?.includes(i) && { inExperiment: true }),
+    })),
+  };
+  return { ...summary, findings, ...(known && { known }), ...(!isEmpty && { experiments: results.summary }) };
 }

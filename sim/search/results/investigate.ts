@@ -6,6 +6,9 @@ import type { Verdict } from '../../check/core/verdict.ts';
 import { parseSchedule, scheduleJson, type FaultSchedule } from '../../faults/core/schedule.ts';
 import { reproOf } from '../../run/repro.ts';
 import { topologyOf } from '../../run/topology-of.ts';
+import { identify } from '../known/identify.ts';
+import { identityKey, type FindingIdentity } from '../known/known-finding.ts';
+import { Triage } from '../known/triage.ts';
 import { evenlySpacedInstants, inevitability, type Inevitability } from './inevitability.ts';
 import { shrink, type Minimised } from '../shrinking/minimise.ts';
 import { isSafetyFailure, type NecessityRow } from '../shrinking/necessity.ts';
@@ -56,6 +59,11 @@ export interface InvestigateOptions {
    * @internal
    */
   readonly repeat?: Repeat | undefined;
+  /**
+   * The scenario's known findings. The investigation starts from the rerun that they do not explain.
+   * @internal
+   */
+  readonly known?: readonly FindingIdentity[] | undefined;
 }
 
 const INVESTIGATE_OPTIONS: OptionFields<InvestigateOptions> = {
@@ -65,6 +73,7 @@ const INVESTIGATE_OPTIONS: OptionFields<InvestigateOptions> = {
   errorText: true,
   progress: true,
   repeat: true,
+  known: true,
 };
 
 /** The result of `investigate`. */
@@ -100,6 +109,27 @@ export function investigate(
   options: InvestigateOptions = {},
 ): Investigated {
   checkOptions(options, INVESTIGATE_OPTIONS, 'investigate');
+  const { known = [], stop } = options;
+  if (known.length === 0) return analyse(space, outcome, property, options);
+  const drawn = { seed: outcome.seed, params: space.params, faults: parseSchedule(outcome.schedule) };
+  const { open } = new Triage(space, sharedRuns(space, outcome.seed), known, stop).visit(drawn);
+  const { trial, way = '' } = open.get(property) ?? {};
+  if (trial === undefined) return { runs: 0 };
+  const rerun = { ...outcome, schedule: scheduleJson(trial.faults), violated: [property], ways: [way] };
+  const answer = analyse(space, rerun, property, options);
+  const [identity] = answer.finding?.identities ?? [];
+  const hasSlipped = identity !== undefined && known.some((entry) => identityKey(entry) === identityKey(identity));
+  if (!hasSlipped || options.minimiseRuns === 0) return answer;
+  // Shrinking has turned the failure into a known one, for example by changing the load.
+  return { ...analyse(space, rerun, property, { ...options, minimiseRuns: 0 }), runs: answer.runs };
+}
+
+function analyse(
+  space: SearchSpace,
+  outcome: SearchOutcome,
+  property: string,
+  options: InvestigateOptions,
+): Investigated {
   const { scenario, safetyOnly, nemesis } = space;
   const { minimiseRuns: budget = defaultBudget(nemesis.topology), futures = 0, stop = () => false } = options;
   const { errorText = ({ message }) => message, progress } = options;
@@ -113,11 +143,11 @@ export function investigate(
   const findingOf = (minimised: Minimised, table: readonly NecessityRow[] = [], future?: Inevitability): Finding =>
     describe(space, outcome, property, { minimised, table, future, errorText, limits, operations });
   const staysDown = outcome.ways[outcome.violated.indexOf(property)] === NOT_RECOVERED;
-  const start = staysDown && !keepsAll() ? withoutBystanders(drawn, property, fullLoad) : drawn;
+  const start = staysDown && !stop() ? withoutBystanders(drawn, property, fullLoad) : drawn;
   const report = (best: Minimised): void => progress?.(findingOf(best));
   const found =
     budget === 0
-      ? unshrunk(runs, drawn, property, safetyOnly)
+      ? unshrunk(runs, start, { property, safetyOnly, stop })
       : shrink(runs, start, { property, safetyOnly, stop, ...limits, progress: report });
   if (found === undefined) return { runs: 0 };
   if (budget === 0) report({ ...found, ended: 'stopped' });
@@ -138,19 +168,33 @@ export function investigate(
   const instants = evenlySpacedInstants(at === undefined || at <= 0 ? nemesis.topology.end : at, INSTANTS);
   const redrawn = { property, safetyOnly, instants, samples: futures, stop };
   const future = futures === 0 ? undefined : inevitability(scenario, trial, redrawn);
-  const finding = {
+  const finding: Finding = {
     ...findingOf(minimised, timing?.explained(table) ?? table, future),
     ...(typeof regression === 'string' ? { noRegression: regression } : { regression }),
     ...serviceImpact(space, outcome, property, { minimised, fullLoad, isThorough: !keepsAll() }),
   };
+  const identity = identify(sharedRuns(space, outcome.seed), minimised, { ...finding, safetyOnly, stop });
   // Without shrinking, the runs only produce and verify the repro.
-  return { finding, runs: (budget === 0 ? 0 : runs.count) + (future?.runs ?? 0) };
+  return {
+    finding: { ...finding, ...(identity && { identities: [identity] }) },
+    runs: (budget === 0 ? 0 : runs.count) + (future?.runs ?? 0),
+  };
 }
 
-function unshrunk(runs: TrialRuns, trial: Trial, property: string, safetyOnly: boolean): Minimised | undefined {
+/** Verifies a failure. It keeps all faults, unless the same failure occurs without any. */
+function unshrunk(
+  runs: TrialRuns,
+  drawn: Trial,
+  { property, safetyOnly, stop }: { readonly property: string; readonly safetyOnly: boolean; stop(): boolean },
+): Minimised | undefined {
+  const first = runs.of(drawn);
+  if (answerOf(first, property, safetyOnly) !== 'same') return undefined;
+  const way = first.result && violationKind(first.result, property);
+  const faultless = { ...drawn, faults: [] };
+  const needsNone = !stop() && answerOf(runs.of(faultless), property, safetyOnly, way) === 'same';
+  const trial = needsNone ? faultless : drawn;
   const shown = runs.of(trial);
-  if (answerOf(shown, property, safetyOnly) !== 'same' || !runs.repeats(trial, shown)) return undefined;
-  return { trial, ...shown, runs: runs.count, steps: {}, ended: 'budget' };
+  return runs.repeats(trial, shown) ? { trial, ...shown, runs: runs.count, steps: {}, ended: 'budget' } : undefined;
 }
 
 /** Returns the faults that remain after shrinking, as they were generated. */

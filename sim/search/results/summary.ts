@@ -12,6 +12,13 @@ import {
   type FaultReach,
   type UnexercisedCell,
 } from '../coverage/coverage.ts';
+import {
+  addOccurrences,
+  distinctIdentities,
+  haveSameEntries,
+  type FindingIdentity,
+  type KnownSummary,
+} from '../known/known-finding.ts';
 import type { Inevitability } from './inevitability.ts';
 import type { Minimised } from '../shrinking/minimise.ts';
 import type { NecessityRow } from '../shrinking/necessity.ts';
@@ -108,6 +115,8 @@ export interface Finding {
   readonly singlePointOfFailure?: string;
   /** All checks and fault kinds that the failure of an SLO stands for, including this example, mildest first. */
   readonly triggers?: readonly Trigger[];
+  /** The entries that accept it as a known finding. Absent if its analysis was interrupted. */
+  readonly identities?: readonly FindingIdentity[];
 }
 
 /** The results of the experiments that precede the schedules of `orrery search`, other than their findings. */
@@ -158,6 +167,8 @@ export interface SearchSummary {
    * checks other than SLOs, in order of schedule index, then SLO failures, mildest first, and last single points of failure.
    */
   readonly findings: readonly Finding[];
+  /** The accepted findings, which are not in `findings`. `violated` and `broke` count only schedules with other ones. */
+  readonly known?: KnownSummary;
   /** Absent if the search had no experiments to run. */
   readonly experiments?: ExperimentSummary;
   /** The indices of failing schedules that did not fail again, which indicates non-determinism. */
@@ -201,9 +212,14 @@ export function mergeSummaries(a: SearchSummary, b: SearchSummary): SearchSummar
     const expected = `"${strategyOf(a)}", as in the other summary; run all shards with the same strategy`;
     throw new ConfigError('summary.strategy', strategyOf(b), expected);
   }
+  if (!haveSameEntries(a.known, b.known)) {
+    const expected = 'the entries of the other summary; run all shards with the same known findings';
+    throw new ConfigError('summary.known', b.known?.entries ?? [], expected);
+  }
   const coverage = mergeCoverage(a.coverage, b.coverage);
   return {
     ...a,
+    ...(a.known && { known: addOccurrences(a.known, b.known) }),
     schedules: a.schedules + b.schedules,
     held: a.held + b.held,
     violated: a.violated + b.violated,
@@ -231,8 +247,10 @@ export function groupFindings(findings: readonly Finding[]): readonly Finding[] 
     if (known === undefined) groups.set(finding.signature, finding);
     else {
       const smaller = compareFindings(finding, known) < 0 ? finding : known;
+      const identities = distinctIdentities([...(known.identities ?? []), ...(finding.identities ?? [])]);
       groups.set(finding.signature, {
         ...smaller,
+        ...(identities.length > 0 && { identities }),
         count: known.count + finding.count,
         ...(smaller.triggers && { triggers: mergedTriggers([...(known.triggers ?? []), ...(finding.triggers ?? [])]) }),
       });

@@ -7,9 +7,11 @@ import type { NemesisProfile } from '../../faults/nemesis/profile.ts';
 import type { Scenario } from '../../run/scenario.ts';
 import { VERSION } from '../../run/version.ts';
 import { mergeCoverage, NO_COVERAGE, type FaultReach } from '../coverage/coverage.ts';
+import { addOccurrences, type KnownSummary } from '../known/known-finding.ts';
+import type { TriagedOutcome } from '../known/triage.ts';
 import type { Findings } from './findings.ts';
 import { restrictionsOf } from '../strategies/restrictions.ts';
-import { SearchSpace, type SearchOutcome } from '../strategies/search.ts';
+import { SearchSpace } from '../strategies/search.ts';
 import type { SearchStrategy } from '../strategies/strategy.ts';
 import { gapsOf, SEARCH_SCHEMA_VERSION, type SearchSummary } from './summary.ts';
 
@@ -18,20 +20,33 @@ export class Tally {
   virtualTime = 0;
   readonly counts = { held: 0, violated: 0, undecided: 0, unjudged: 0, broke: 0 };
   private events = 0;
+  private known: KnownSummary | undefined;
+
+  /** `known` has the entries to which outcomes refer. */
+  constructor(known?: KnownSummary) {
+    this.known = known;
+  }
 
   get schedules(): number {
     return this.coverage.schedules;
   }
 
-  add({ status, virtualTime, events, coverage }: SearchOutcome): void {
-    this.counts[status]++;
+  add({ status, virtualTime, events, coverage, violated, undecided, known = [] }: TriagedOutcome): void {
+    const isAccepted = known.length > 0 && violated.length === 0;
+    if (!isAccepted) this.counts[status]++;
+    else if (undecided.length > 0) this.counts.undecided++;
+    if (this.known !== undefined && known.length > 0) {
+      const entries = this.known.entries.map((entry, i) => ({ ...entry, count: Number(known.includes(i)) }));
+      this.known = addOccurrences(this.known, { schedules: Number(isAccepted && undecided.length === 0), entries });
+    }
     this.virtualTime += virtualTime;
     this.events += events;
     this.coverage = mergeCoverage(this.coverage, coverage);
   }
 
   /** Continues from the totals of an earlier summary. */
-  restore({ held, violated, undecided, unjudged, broke, virtualTime, events, coverage }: SearchSummary): void {
+  restore({ held, violated, undecided, unjudged, broke, virtualTime, events, coverage, known }: SearchSummary): void {
+    this.known &&= addOccurrences(this.known, known);
     Object.assign(this.counts, { held, violated, undecided, unjudged, broke });
     this.virtualTime = virtualTime;
     this.events = events;
@@ -48,6 +63,7 @@ export class Tally {
       events: this.events,
       extraRuns: findings.runs,
       findings: findings.found,
+      ...(this.known && { known: this.known }),
       notReproduced: findings.notReproduced,
       coverage: this.coverage,
       gaps: gapsOf(this.coverage, empty.reach),

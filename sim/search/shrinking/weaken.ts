@@ -27,7 +27,8 @@ const frame = ({ id, at, for: length, stays }: Fault) => ({
   ...(stays === undefined ? {} : { stays }),
 });
 
-function otherKinds(fault: Fault, nodes: readonly string[]): Fault[] {
+/** Returns the weaker faults of other kinds or modes. */
+export function otherKinds(fault: Fault, nodes: readonly string[]): Fault[] {
   const common = frame(fault);
   switch (fault.kind) {
     case 'destroy':

@@ -54,3 +54,9 @@ const FAMILIES: Readonly<Record<FaultKind, FaultFamily>> = {
 };
 
 export const familyOf = ({ kind }: Pick<Fault, 'kind'>): FaultFamily => FAMILIES[kind];
+
+/** Returns the kind of fault that each affected node experiences: `crash` for a correlated crash or a zone outage. */
+export function effectOf(fault: Fault): FaultKind {
+  if (fault.kind === 'correlated') return fault.mode;
+  return fault.kind === 'zone-outage' || fault.kind === 'region-outage' ? fault.mode : fault.kind;
+}

@@ -1,0 +1,46 @@
+/** Finds and reads the file in which a project lists its known findings. */
+import { existsSync } from 'node:fs';
+import { dirname, join, relative, resolve } from 'node:path';
+import { isSeq, parseDocument, type Node } from 'yaml';
+import { dataOfYaml } from '../../models/base/yaml-data.ts';
+import { KNOWN_FILE } from '../../reports/search/known-texts.ts';
+import {
+  noneOccurred,
+  parseKnownFindings,
+  type KnownFinding,
+  type KnownSummary,
+} from '../../sim/search/known/known-finding.ts';
+import { readText } from '../host/files.ts';
+import { findUp } from '../host/find-up.ts';
+import type { LoadedScenario } from '../load/load-scenario.ts';
+
+const NAMES = [KNOWN_FILE, KNOWN_FILE.replace(/yaml$/, 'yml')];
+
+/** @throws ConfigError with the line of the entry if the file is invalid. */
+export function parseKnownFile(given: string, path: string): KnownFinding[] {
+  // An entry that is copied from a terminal is indented, and its neighbours may not be.
+  const text = given
+    .replace(/^\ufeff/, '')
+    .replaceAll(/\r\n?/g, '\n')
+    .replaceAll(/^[ \t]+(?=- \{ scenario: )/gm, '');
+  const data = dataOfYaml(text, path) ?? [];
+  const { contents } = parseDocument(text, { logLevel: 'silent' });
+  const lineOf = (i: number): number =>
+    text.slice(0, isSeq<Node>(contents) ? (contents.items[i]?.range?.[0] ?? 0) : 0).split('\n').length;
+  return parseKnownFindings(data, path, (i) => `${path}:${lineOf(i)}`);
+}
+
+/**
+ * Returns the entries for a scenario from the nearest file at or above its folder, or else the working directory.
+ * @throws ConfigError if the file is invalid.
+ */
+export function readKnownFindings({ file, scenario }: LoadedScenario): KnownSummary | undefined {
+  const folder = findUp(dirname(resolve(file ?? KNOWN_FILE)), NAMES) ?? findUp(process.cwd(), NAMES);
+  if (folder === undefined) return undefined;
+  const path = relative('.', NAMES.map((name) => join(folder, name)).find(existsSync) as string);
+  const entries = parseKnownFile(readText(path, 'file of known findings'), path);
+  return noneOccurred(
+    entries.filter((entry) => entry.scenario === scenario.name),
+    path,
+  );
+}

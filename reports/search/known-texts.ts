@@ -1,0 +1,60 @@
+/** Formats the known findings of a search, and the entries that accept new ones. All its reports share these texts. */
+import type { FindingIdentity, KnownSummary } from '../../sim/search/known/known-finding.ts';
+import type { Finding, SearchSummary } from '../../sim/search/results/summary.ts';
+import { counted } from '../base/quantity.ts';
+
+export const KNOWN_FILE = 'orrery.known.yaml';
+
+const fileOf = ({ known }: SearchSummary): string => known?.file ?? KNOWN_FILE;
+
+export const knownTitle = (summary: SearchSummary): string => `Known findings in ${fileOf(summary)}`;
+
+/** Names an entry: `each job runs once (duplicate), with crash on worker`. */
+export function knownName({ check, violation, faults }: FindingIdentity): string {
+  const kind = violation === undefined || violation === 'unclassified' ? '' : ` (${violation})`;
+  if (faults === undefined) return check + kind;
+  return `${check}${kind}, ${faults.length === 0 ? 'without a fault' : `with ${faults.join(' + ')}`}`;
+}
+
+type Entry = KnownSummary['entries'][number];
+
+export const hasOccurred = ({ count, inExperiment }: Entry): boolean => count > 0 || inExperiment === true;
+
+/** Says how often an entry occurred. A search samples schedules, so it cannot tell that a bug is fixed. */
+export function knownOccurrence(entry: Entry, { schedules, experiments }: SearchSummary): string {
+  if (entry.count > 0) return `occurred in ${entry.count} of ${counted(schedules, 'schedule')}`;
+  if (entry.inExperiment) return 'occurred in an experiment';
+  return `did not occur in ${counted(schedules, 'schedule')}${experiments ? ' or the experiments' : ''}`;
+}
+
+/** Returns a line for each entry. */
+export const knownTexts = (summary: SearchSummary): string[] =>
+  (summary.known?.entries ?? []).map(
+    (entry) => `${knownName(entry)}: ${knownOccurrence(entry, summary)}. Reason: ${entry.reason}`,
+  );
+
+/** Quotes a string unless YAML certainly reads it as that string. */
+function scalar(text: string): string {
+  if (/^[a-z][\w ./-]*\w$/i.test(text) && !/^(true|false|null)$/i.test(text)) return text;
+  return JSON.stringify(text).replaceAll(
+    /[\p{C}\p{Zl}\p{Zp}\ufffd]/gu,
+    (char) => `\\U${(char.codePointAt(0) as number).toString(16).padStart(8, '0')}`,
+  );
+}
+
+/** Returns the instruction and the YAML lines that accept a finding. The empty reason is an error until it is filled in. */
+export function acceptanceOf(
+  { identities = [] }: Finding,
+  summary: SearchSummary,
+): { readonly advice: string; readonly lines: readonly string[] } | undefined {
+  const lines = identities.map(({ check, violation, faults }) => {
+    const fields = [
+      `scenario: ${scalar(summary.scenario)}`,
+      `check: ${scalar(check)}`,
+      ...(violation === undefined ? [] : [`violation: ${scalar(violation)}`]),
+      ...(faults === undefined ? [] : [`faults: [${faults.map(scalar).join(', ')}]`]),
+    ];
+    return `- { ${fields.join(', ')}, reason: "" }`;
+  });
+  return lines.length === 0 ? undefined : { advice: `add this to ${fileOf(summary)}, with a reason`, lines };
+}

@@ -1,0 +1,138 @@
+/** Known findings: the failures that a team has accepted, so that a search fails only for other ones. */
+import { ConfigError } from '../../base/errors.ts';
+import { canonicalJson } from '../../base/json.ts';
+import { hint } from '../../base/nearest.ts';
+import { parseFaultPattern } from './fault-pattern.ts';
+
+/** Identifies a finding in a way that does not depend on the seed, on shrinking or on source lines. */
+export interface FindingIdentity {
+  /** The title or id of the violated check. */
+  readonly check: string;
+  /**
+   * The kind of violation, as the search prints it.
+   * @defaultValue Any kind.
+   */
+  readonly violation?: string;
+  /**
+   * The faults that the failure needs together, such as `crash on db`. An empty list stands for a failure that also
+   * occurs without any fault.
+   * @defaultValue The failure is accepted whatever causes it.
+   */
+  readonly faults?: readonly string[];
+}
+
+/** An accepted finding. */
+export interface KnownFinding extends FindingIdentity {
+  /** The name of the scenario. */
+  readonly scenario: string;
+  /** Why the finding is accepted. */
+  readonly reason: string;
+}
+
+/** The known findings of a search's scenario, and how often they occurred. */
+export interface KnownSummary {
+  /** The file that lists them. */
+  readonly file?: string;
+  /** The number of schedules that had known findings and no other failure. */
+  readonly schedules: number;
+  /** `count` is the number of schedules with the finding. `inExperiment` is set if an experiment has shown it. */
+  readonly entries: readonly (KnownFinding & { readonly count: number; readonly inExperiment?: true })[];
+}
+
+/** The `violation` of a check that does not say how it was violated. */
+const UNCLASSIFIED = 'unclassified';
+
+/** Returns the `violation` for a kind of violation. It is one line, so that it survives an editor. */
+export const violationName = (way: string): string =>
+  way
+    .replaceAll(/[\s\p{C}]+/gu, ' ')
+    .replace(/^: /, '')
+    .trim() || UNCLASSIFIED;
+
+/** `names` are the title and the id of the violated check. */
+export const isAbout = ({ check, violation }: FindingIdentity, names: readonly string[], way: string): boolean =>
+  names.includes(check) && (violation === undefined || violationName(violation) === violationName(way));
+
+/** Returns the fields that determine what an entry accepts. */
+export const identityOf = ({ check, violation, faults }: FindingIdentity): FindingIdentity => ({
+  check,
+  ...(violation !== undefined && { violation }),
+  ...(faults && { faults }),
+});
+
+/** Returns a key that is equal for entries that accept the same findings. */
+export const identityKey = (entry: FindingIdentity): string =>
+  canonicalJson({ ...identityOf(entry), ...(entry.faults && { faults: entry.faults.toSorted() }) });
+
+/** Returns the distinct identities, in an order that does not depend on the given one. */
+export const distinctIdentities = (all: readonly FindingIdentity[]): FindingIdentity[] =>
+  [...new Map(all.map((one) => [identityKey(one), one]))].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, one]) => one);
+
+const TEXTS = {
+  scenario: 'the name of a scenario',
+  check: 'the name of a check',
+  violation: 'the kind of violation that the search prints; omit the key to accept every kind',
+  reason: 'the reason why this finding is accepted, such as a link to its ticket',
+};
+const KEYS = ['scenario', 'check', 'violation', 'faults', 'reason'];
+
+function parseEntry(value: unknown, where: string): KnownFinding {
+  if (typeof value !== 'object' || value === null || Array.isArray(value))
+    throw new ConfigError(where, value, `an entry with the keys ${KEYS.join(', ')}`);
+  const given = value as Readonly<Record<string, unknown>>;
+  const unknown = Object.keys(given).find((key) => !KEYS.includes(key));
+  if (unknown !== undefined)
+    throw new ConfigError(where, unknown, `one of the keys ${KEYS.join(', ')}${hint(unknown, KEYS)}`);
+  const text = (key: keyof typeof TEXTS): string => {
+    const part = given[key];
+    if (typeof part === 'string' && part.trim() !== '') return part.trim();
+    const advice = typeof part === 'number' || typeof part === 'boolean' ? ', as a string in quotes' : '';
+    throw new ConfigError(`${where}: ${key}`, part, TEXTS[key] + advice);
+  };
+  const { violation, faults } = given;
+  return {
+    scenario: text('scenario'),
+    check: text('check'),
+    ...(violation !== undefined && { violation: text('violation') }),
+    ...(faults !== undefined && { faults: parseFaults(faults, `${where}: faults`) }),
+    reason: text('reason'),
+  };
+}
+
+function parseFaults(value: unknown, field: string): string[] {
+  if (!Array.isArray(value))
+    throw new ConfigError(field, value, 'a list such as [crash on db], or [] for a failure that needs no fault');
+  for (const pattern of value) parseFaultPattern(pattern, field);
+  return (value as string[]).map((pattern) => pattern.trim().replaceAll(/\s+/g, ' '));
+}
+
+/**
+ * Validates a list of known findings. `placeOf` names an entry in errors.
+ * @throws ConfigError if it is invalid.
+ */
+export function parseKnownFindings(
+  value: unknown,
+  where: string,
+  placeOf = (i: number): string => `${where}[${i}]`,
+): KnownFinding[] {
+  if (!Array.isArray(value)) throw new ConfigError(where, value, 'a list of entries, as a search prints them');
+  return value.map((entry, i) => parseEntry(entry, placeOf(i)));
+}
+
+/** Returns the summary before any run. */
+export const noneOccurred = (entries: readonly KnownFinding[], file?: string): KnownSummary => ({
+  ...(file !== undefined && { file }),
+  schedules: 0,
+  entries: entries.map((entry) => ({ ...entry, count: 0 })),
+});
+
+/** Returns whether two searches have accepted the same findings. Their reasons may differ. */
+export const haveSameEntries = (a: KnownSummary | undefined, b: KnownSummary | undefined): boolean =>
+  (a?.entries ?? []).map(identityKey).join() === (b?.entries ?? []).map(identityKey).join();
+
+/** Adds the occurrences of `b`, which has the same entries. */
+export const addOccurrences = (a: KnownSummary, b: KnownSummary | undefined): KnownSummary => ({
+  ...a,
+  schedules: a.schedules + (b?.schedules ?? 0),
+  entries: a.entries.map((entry, i) => ({ ...entry, count: entry.count + (b?.entries[i]?.count ?? 0) })),
+});

@@ -1,0 +1,179 @@
+/**
+ * Separates the known findings of a failing schedule from its other failures, by experiment.
+ *
+ * A schedule that has the faults of an entry runs again without them. The entry explains the violation only if that
+ * makes it disappear. Each rerun is triaged in turn, so another cause of the same check is reported from a schedule
+ * that lacks the known trigger, and shrinking cannot lead back to it. So is a failure that the known one has masked,
+ * for example by ending the run.
+ *
+ * The result depends only on the trial and the entries, and therefore not on workers or shards. A bug that needs the
+ * faults of an entry, and violates its check in the same way, cannot be told apart from it.
+ */
+import { ConfigError } from '../../base/errors.ts';
+import { checkIdOf } from '../../check/core/check-id.ts';
+import type { Fault } from '../../faults/core/fault.ts';
+import { parseSchedule } from '../../faults/core/schedule.ts';
+import { Reanchoring } from '../shrinking/reanchor.ts';
+import { otherKinds } from '../shrinking/weaken.ts';
+import type { SearchOutcome, SearchSpace } from '../strategies/search.ts';
+import { answerOf, Oracle } from '../trials/oracle.ts';
+import type { TrialRuns } from '../trials/trial-runs.ts';
+import { failuresOf, keyOf, type Trial } from '../trials/trial.ts';
+import { violationKind } from '../trials/violation-kind.ts';
+import { matches, parseFaultPattern, withoutPattern, type FaultPattern } from './fault-pattern.ts';
+import { isAbout, type FindingIdentity } from './known-finding.ts';
+
+/** The outcome of a schedule. `violated` and `ways` list only its new failures. */
+export interface TriagedOutcome extends SearchOutcome {
+  /** The positions of the scenario's known findings that have occurred. Absent if none has. */
+  readonly known?: readonly number[];
+}
+
+interface Violation {
+  readonly property: string;
+  readonly way: string;
+  readonly trial: Trial;
+}
+
+export class Triage {
+  /** The positions of the entries that have occurred. */
+  readonly occurred = new Set<number>();
+  /** For each check, the first violation that no entry explains. */
+  readonly open = new Map<string, Violation>();
+  private readonly space: SearchSpace;
+  private readonly runs: TrialRuns;
+  private readonly entries: readonly FindingIdentity[];
+  private readonly beforeRun: (trial: Trial) => void;
+  private readonly visited = new Set<string>();
+
+  constructor(
+    space: SearchSpace,
+    runs: TrialRuns,
+    entries: readonly FindingIdentity[],
+    beforeRun: (trial: Trial) => void = () => undefined,
+  ) {
+    this.space = space;
+    this.runs = runs;
+    this.entries = entries;
+    this.beforeRun = beforeRun;
+  }
+
+  /** Triages every violation of a trial. */
+  visit(trial: Trial): this {
+    if (this.visited.has(keyOf(trial))) return this;
+    this.visited.add(keyOf(trial));
+    const shown = this.runs.of(trial);
+    const { result } = shown;
+    const reruns = failuresOf(shown, this.space.safetyOnly).flatMap((property) => {
+      const violation = { property, way: result === undefined ? '' : violationKind(result, property), trial };
+      const verdict = result?.verdicts.find(({ check }) => check === property);
+      const next = this.open.has(property)
+        ? []
+        : this.explain(violation, [property, checkIdOf(verdict ?? { check: property })]);
+      if (next === undefined) this.open.set(property, violation);
+      return next ?? [];
+    });
+    for (const rerun of reruns) this.visit(rerun);
+    return this;
+  }
+
+  /** Returns the reruns that remain to be triaged, or undefined if no entry applies. */
+  private explain(violation: Violation, names: readonly string[]): readonly Trial[] | undefined {
+    const candidates = [...this.entries.entries()]
+      .filter(([, entry]) => isAbout(entry, names, violation.way))
+      .sort(([, a], [, b]) => (a.faults?.length ?? -1) - (b.faults?.length ?? -1));
+    for (const weakens of [false, true]) {
+      for (const [position, { faults }] of candidates) {
+        try {
+          const reruns = this.test(
+            violation,
+            position,
+            faults?.map((text) => parseFaultPattern(text, 'faults')),
+            weakens,
+          );
+          if (reruns !== undefined) return reruns;
+        } catch (error) {
+          // The remaining faults are no valid schedule, so nothing shows that the entry is the cause.
+          if (!(error instanceof ConfigError)) throw error;
+        }
+      }
+    }
+    return undefined;
+  }
+
+  private test(
+    violation: Violation,
+    position: number,
+    patterns: readonly FaultPattern[] | undefined,
+    weakens: boolean,
+  ): readonly Trial[] | undefined {
+    const { nodes } = this.space.nemesis.topology;
+    const reruns: Trial[] = [];
+    if (patterns?.length === 0) {
+      reruns.push({ ...violation.trial, faults: [] });
+      if (!this.repeats(violation, reruns[0] as Trial)) return undefined;
+    }
+    const trial = weakens ? this.weakened(violation.trial, patterns ?? []) : violation.trial;
+    if (patterns?.some((pattern) => !trial.faults.some((fault) => matches(pattern, fault, nodes)))) return undefined;
+    if (weakens && !this.repeats(violation, trial)) return undefined;
+    for (const pattern of patterns ?? []) {
+      const rest = { ...trial, faults: withoutPattern(trial.faults, pattern, nodes) };
+      const failing = this.repeats(violation, rest) ? rest : this.realigned({ ...violation, trial }, rest);
+      if (failing !== undefined) return [failing];
+      reruns.push(rest);
+    }
+    this.occurred.add(position);
+    return reruns;
+  }
+
+  private repeats({ property, way }: Violation, trial: Trial): boolean {
+    this.beforeRun(trial);
+    return answerOf(this.runs.of(trial), property, this.space.safetyOnly, way) === 'same';
+  }
+
+  /** Removing a fault shifts later steps. Returns `rest` with its aimed faults moved along, if it then fails too. */
+  private realigned({ property, way, trial }: Violation, rest: Trial): Trial | undefined {
+    const stop = (): boolean => {
+      this.beforeRun(rest);
+      return false;
+    };
+    const oracle = new Oracle(this.runs, { property, way, safetyOnly: this.space.safetyOnly, budget: Infinity, stop });
+    return rest.faults.length === 0 ? undefined : new Reanchoring(oracle, trial).retry(trial, rest, ['exact']);
+  }
+
+  /** An entry has the kinds that shrinking leaves, such as a pause for a crash. Gives the trial's faults those kinds. */
+  private weakened(trial: Trial, patterns: readonly FaultPattern[]): Trial {
+    const { nodes } = this.space.nemesis.topology;
+    const ids = nodes.map(({ id }) => id);
+    const formsOf = (fault: Fault): Fault[] => [fault, ...otherKinds(fault, ids).flatMap(formsOf)];
+    const isNamed = (fault: Fault): boolean => patterns.some((pattern) => matches(pattern, fault, nodes));
+    return { ...trial, faults: trial.faults.map((fault) => formsOf(fault).find(isNamed) ?? fault) };
+  }
+}
+
+/** Moves the known findings of an outcome from `violated` to `known`, and adds the failures that they have masked. */
+export function triaged(
+  outcome: SearchOutcome,
+  space: SearchSpace,
+  runs: TrialRuns,
+  entries: readonly FindingIdentity[],
+  beforeRun?: (trial: Trial) => void,
+): TriagedOutcome {
+  if (outcome.violated.length === 0 || entries.length === 0) return outcome;
+  const trial = { seed: outcome.seed, params: space.params, faults: parseSchedule(outcome.schedule) };
+  const { open, occurred } = new Triage(space, runs, entries, beforeRun).visit(trial);
+  // The failure did not repeat. Its investigation reports that.
+  if (open.size + occurred.size === 0) return outcome;
+  return {
+    ...outcome,
+    violated: [...open.keys()],
+    ways: [...open.values()].map(({ way }) => way),
+    ...(occurred.size > 0 && { known: [...occurred].sort((a, b) => a - b) }),
+  };
+}
+
+/** Triages a schedule that has killed or hung its worker. It cannot run again, so only an entry without faults applies. */
+export function triagedLoss(outcome: SearchOutcome, entries: readonly FindingIdentity[]): TriagedOutcome {
+  const position = entries.findIndex((entry) => entry.faults === undefined && isAbout(entry, outcome.violated, ''));
+  return position < 0 ? outcome : { ...outcome, violated: [], ways: [], known: [position] };
+}

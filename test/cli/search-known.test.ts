@@ -1,0 +1,134 @@
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { afterAll, expect, test } from '@jest/globals';
+import type { SearchFile } from '../../cli/search/search-file.ts';
+import { acceptanceOf } from '../../reports/search/known-texts.ts';
+import { SCRIPTED_EXPERIMENTS } from '../support/scripted-experiments.ts';
+
+const root = mkdtempSync(join(tmpdir(), 'orrery-known-'));
+afterAll(() => rmSync(root, { recursive: true, force: true }));
+
+/** Creates a project whose scenario files are in a folder below its known findings. */
+function project(name: string, files: Record<string, string>) {
+  const cwd = join(root, name);
+  mkdirSync(join(cwd, 'src'), { recursive: true });
+  for (const [path, text] of Object.entries(files)) writeFileSync(join(cwd, 'src', path), text);
+  const accepted = new Set<string>();
+  return {
+    orrery(line: string) {
+      const args = [resolve('dist/cli/orrery.js'), ...line.split(' '), '--json', '--pages', 'quick'];
+      const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd, encoding: 'utf8' });
+      return { status, stderr, file: JSON.parse(stdout || '{}') as SearchFile };
+    },
+    accept(file: SearchFile, reason = 'T-1') {
+      for (const line of acceptanceOf(file.findings[0]!, file)!.lines) accepted.add(line);
+      writeFileSync(
+        join(cwd, 'orrery.known.yaml'),
+        [...accepted].join('\n').replaceAll('reason: ""', `reason: "${reason}"`),
+      );
+    },
+  };
+}
+
+const triggersOf = ({ findings }: SearchFile) => findings.flatMap(({ identities = [] }) => identities[0]?.faults ?? []);
+
+// Both processors repeat their work after a crash.
+const DESIGN = `question: Is each order processed once?
+duration: 8s
+components:
+  customers: { type: clients, rate: 10/s, until: 4s, calls: orders }
+  orders: { type: partitioned log }
+  billing: { type: log processor, source: orders, service time: 80ms, commit: after }
+  shipping: { type: log processor, source: orders, service time: 80ms, commit: after }
+checks:
+  effects: exactly once
+`;
+
+test('a design with two bugs behind one check fails until both are accepted, also in shards @slow', () => {
+  const { orrery, accept } = project('design', { 'shop.yaml': DESIGN });
+  const search = 'search src/shop.yaml --seed 1 --profile crashes --schedules 12 --no-shrink';
+  const first = orrery(`${search} --jobs 1 --bail`).file;
+  accept(first, '');
+  expect(orrery(search)).toMatchObject({ status: 2, stderr: expect.stringContaining('orrery.known.yaml:1: reason') });
+  accept(first);
+  const second = orrery(`${search} --jobs 2`);
+  expect(second.status).toBe(1);
+  expect([...triggersOf(first), ...triggersOf(second.file)].sort()).toEqual(['crash on billing', 'crash on shipping']);
+
+  for (const shard of [1, 2]) orrery(`${search} --jobs 1 --shard ${shard}/2 --out shards`);
+  const merged = orrery('merge shards/shop-1-crashes-1of2.search.json shards/shop-1-crashes-2of2.search.json').file;
+  expect([merged.known, merged.violated, triggersOf(merged)]).toEqual([
+    second.file.known,
+    second.file.violated,
+    triggersOf(second.file),
+  ]);
+
+  accept(second.file);
+  expect(orrery(`${search} --jobs 1 --resume`)).toMatchObject({ status: 2, stderr: expect.stringContaining('known') });
+  expect(orrery(`${search} --jobs 1 --bail`)).toMatchObject({ status: 0, file: { schedules: 12, findings: [] } });
+  expect(orrery(`${search} --jobs 1 --bail --no-known`).status).toBe(1);
+}, 240_000);
+
+// The client sends a job again if its connection breaks, and also if the store is slow to answer.
+const PROGRAM = {
+  'jobs.ts': `import { always, defineScenario, holds } from 'orrery';
+import { machines } from 'orrery/programs';
+export default defineScenario({
+  name: 'jobs', question: 'Is each job stored once?', duration: '8s', recovery: false, expect: holds(),
+  build: ({ world }) => machines(world, { store: { main: 'store.cjs' }, app: { main: 'app.cjs' } }),
+  checks: () => [always('once', ({ nodes }) => nodes.every(({ state }) => !state?.facts?.twice) || 'a job is stored twice')],
+  nemesis: { profiles: ['network', 'pauses'], limits: { kinds: ['connection-reset', 'pause'] } },
+});`,
+  'store.cjs': `const seen = new Set();
+require('node:net').createServer((socket) => socket.on('error', () => {}).on('data', (job) => {
+  if (seen.has(String(job))) orrery.publish({ twice: true });
+  seen.add(String(job));
+  setTimeout(() => socket.end('ok'), 150);
+})).listen(80);`,
+  'app.cjs': `function send(job) {
+  const socket = require('node:net').connect(80, 'store', () => socket.write(String(job)));
+  const slow = setTimeout(() => { socket.destroy(); send(job); }, 500);
+  socket.on('error', () => { clearTimeout(slow); setTimeout(send, 50, job); });
+  socket.on('data', () => { clearTimeout(slow); socket.destroy(); send(job + 1); });
+}
+setTimeout(send, 200, 1);`,
+};
+
+test('a program that repeats a job after a reset and after a pause is searched past each of them @slow', () => {
+  const { orrery, accept } = project('program', PROGRAM);
+  const triggers: string[] = [];
+  for (;;) {
+    const { status, file } = orrery('search src/jobs.ts --seed 1 --schedules 16 --jobs 1 --bail');
+    if (status === 0) break;
+    expect(triggersOf(file)).toHaveLength(1);
+    expect(triggers).not.toContain(triggersOf(file)[0]);
+    triggers.push(...triggersOf(file));
+    accept(file);
+  }
+  expect(triggers).toEqual(expect.arrayContaining(['connection-reset between app and store', 'pause on store']));
+  const other = orrery('search src/jobs.ts --seed 2 --schedules 16 --jobs 1 --no-shrink');
+  expect(other).toMatchObject({ status: 0, file: { findings: [] } });
+  expect(other.file.known!.schedules).toBeGreaterThan(0);
+}, 240_000);
+
+test('--bail continues past an accepted finding of an experiment @slow', () => {
+  const { orrery, accept } = project('lab', {
+    'lab.ts': SCRIPTED_EXPERIMENTS,
+    'app.cjs': 'setInterval(() => {}, 60_000);',
+  });
+  const search = () => orrery('search src/lab.ts --seed s --schedules 1 --jobs 1 --bail');
+  for (const cause of ['stock', 'coupon']) {
+    const { status, file } = search();
+    expect([status, ...file.findings.map(({ experiment }) => experiment?.cause)]).toEqual([1, cause]);
+    accept(file);
+  }
+  const { status, file } = search();
+  expect([status, file.schedules, ...file.known!.entries.map(({ inExperiment }) => inExperiment)]).toEqual([
+    0,
+    1,
+    true,
+    true,
+  ]);
+}, 240_000);
