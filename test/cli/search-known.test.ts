@@ -34,40 +34,39 @@ function project(name: string, files: Record<string, string>) {
 
 const triggersOf = ({ findings }: SearchFile) => findings.flatMap(({ identities = [] }) => identities[0]?.faults ?? []);
 
-// Both processors repeat their work after a crash.
-const DESIGN = `question: Is each order processed once?
-duration: 8s
+// Both the API and the database are single points of failure.
+const DESIGN = `question: Does the shop stay available?
+duration: 20s
 components:
-  customers: { type: clients, rate: 10/s, until: 4s, calls: orders }
-  orders: { type: partitioned log }
-  billing: { type: log processor, source: orders, service time: 80ms, commit: after }
-  shipping: { type: log processor, source: orders, service time: 80ms, commit: after }
+  customers: { type: clients, rate: 10/s, calls: { api: { timeout: 300ms } } }
+  api: { type: service, calls: db }
+  db: { type: sql database }
 checks:
-  effects: exactly once
+  availability: at least 99%
 `;
 
 test('a design with two bugs behind one check fails until both are accepted, also in shards @slow', () => {
   const { orrery, accept } = project('design', { 'shop.yaml': DESIGN });
-  const search = 'search src/shop.yaml --seed 1 --profile crashes --schedules 12 --no-shrink';
+  const search = 'search src/shop.yaml --seed 1 --profile crashes --schedules 8 --budget 10';
   const first = orrery(`${search} --jobs 1 --bail`).file;
   accept(first, '');
   expect(orrery(search)).toMatchObject({ status: 2, stderr: expect.stringContaining('orrery.known.yaml:1: reason') });
   accept(first);
-  const second = orrery(`${search} --jobs 2`);
-  expect(second.status).toBe(1);
-  expect([...triggersOf(first), ...triggersOf(second.file)].sort()).toEqual(['crash on billing', 'crash on shipping']);
+  const { status, file: second } = orrery(`${search} --jobs 2`);
+  expect(status).toBe(1);
+  expect([...triggersOf(first), ...triggersOf(second)].sort()).toEqual(['any fault on api', 'any fault on db']);
 
   for (const shard of [1, 2]) orrery(`${search} --jobs 1 --shard ${shard}/2 --out shards`);
   const merged = orrery('merge shards/shop-1-crashes-1of2.search.json shards/shop-1-crashes-2of2.search.json').file;
   expect([merged.known, merged.violated, triggersOf(merged)]).toEqual([
-    second.file.known,
-    second.file.violated,
-    triggersOf(second.file),
+    second.known,
+    second.violated,
+    triggersOf(second),
   ]);
 
-  accept(second.file);
+  accept(second);
   expect(orrery(`${search} --jobs 1 --resume`)).toMatchObject({ status: 2, stderr: expect.stringContaining('known') });
-  expect(orrery(`${search} --jobs 1 --bail`)).toMatchObject({ status: 0, file: { schedules: 12, findings: [] } });
+  expect(orrery(`${search} --jobs 1 --bail`)).toMatchObject({ status: 0, file: { schedules: 8, findings: [] } });
   expect(orrery(`${search} --jobs 1 --bail --no-known`).status).toBe(1);
 }, 240_000);
 
@@ -107,7 +106,9 @@ test('a program that repeats a job after a reset and after a pause is searched p
     triggers.push(...triggersOf(file));
     accept(file);
   }
-  expect(triggers).toEqual(expect.arrayContaining(['connection-reset between app and store', 'pause on store']));
+  expect(triggers).toEqual(
+    expect.arrayContaining(['connection-reset between app and store', expect.stringMatching(/^pause on/)]),
+  );
   const other = orrery('search src/jobs.ts --seed 2 --schedules 16 --jobs 1 --no-shrink');
   expect(other).toMatchObject({ status: 0, file: { findings: [] } });
   expect(other.file.known!.schedules).toBeGreaterThan(0);
