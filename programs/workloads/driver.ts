@@ -41,8 +41,8 @@ const WORK_MS = 200;
 const MAX_ALONE = s(2);
 const POLL_MS = 20;
 /** The number of operations in a burst, and the number of intervals from one burst to the next. */
-const BURST = 3;
-const BURST_PERIOD = 8;
+const BURST = 4;
+const BURST_PERIOD = 10;
 
 /** SETNX and Lua scripts refuse with 0. A blocking `acquire` need not return anything, unless its other grants are values. */
 const isRefusal = ({ contention }: Client, result: unknown): boolean =>
@@ -75,7 +75,8 @@ async function call(
 }
 
 function msUntilBurst({ plan, now, hasBursts }: Client): number {
-  const period = BURST_PERIOD * plan.interval;
+  // A short load phase has a burst too.
+  const period = Math.min(BURST_PERIOD * plan.interval, Math.floor(0.7 * plan.loadUntil));
   // A timer can fire up to a millisecond early, and must not find its own burst again.
   const at = (Math.floor((now() + ms(1)) / period) + 1) * period;
   return hasBursts && at > LOAD_FROM && at < plan.loadUntil ? (at - now()) / 1_000 : Infinity;

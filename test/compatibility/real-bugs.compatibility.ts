@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { readCases } from '../../bench/real-bugs/cases.ts';
 import { measure } from '../../bench/real-bugs/search.ts';
 
-test.each(['node-redis-2032', 'node-redis-2632'])(
+test.each(['node-redis-2032', 'postgres-1204', 'write-file-atomic-22'])(
   'the default search finds %s, and nothing in the fixed version',
   (name) => {
     const bug = readCases().find((one) => one.name === name)!;

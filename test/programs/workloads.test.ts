@@ -7,7 +7,7 @@ import { amountOf, counterChecks } from '../../programs/workloads/counter.ts';
 import { crash, nemesisOf, pause, s } from '../../sim/index.ts';
 import { temporaryProjects } from './project.ts';
 
-const ADAPTER = `const { BUG } = process.env;
+const ADAPTER = `const { BUG = '' } = process.env;
 const ask = (...words) => new Promise((resolve, reject) => {
   const socket = require('net').connect(6379, 'cache').on('error', reject);
   let data = '';
@@ -48,6 +48,7 @@ module.exports = BUG === 'empty' ? {} : {
     if (grant === 'OK' || BUG !== 'eternal') await ask('DEL', 'lock');
   },
   add: async (n) => {
+    if (BUG === 'read and write') return ask('SET', 'x', Number(await ask('GET', 'x')) + n);
     if (/outage/.test(BUG) && process.uptime() < 4) {
       if (Math.random() < 0.4) setTimeout(() => ask('INCRBY', 'x', n), Math.random() * 2000);
       throw new Error(BUG);
@@ -58,7 +59,13 @@ module.exports = BUG === 'empty' ? {} : {
   },
   write: (value) => ask('SET', 'x', value),
   read: () => (BUG === 'stale' ? (cached ??= ask('GET', 'x')) : ask('GET', 'x')),
-};`;
+};
+if (BUG.startsWith('tokens')) {
+  const attempt = () => ask('SET', 'lock', 1, 'NX').then((grant) => grant && ++offset);
+  const shared = () => (cached ??= attempt().finally(() => (cached = undefined)));
+  module.exports.acquire = BUG === 'tokens' ? attempt : shared;
+  module.exports.release = BUG.endsWith('stored') ? () => ask('DEL', 'lock') : (token) => ask('DEL', 'lock');
+}`;
 
 const CASES = [
   ['queue', 'none', { delivery: 'exactly-once' }, []],
@@ -85,8 +92,13 @@ const CASES = [
   ['lock', 'mute', {}, ['at most one client holds the lock']],
   ['lock', 'short', {}, ['at most one client holds the lock']],
   ['lock', 'short', { lease: '19ms' }, []],
+  ['lock', 'tokens', { load: '12s' }, []],
+  ['lock', 'tokens, shared attempt', { load: '12s' }, ['at most one client holds the lock']],
+  ['lock', 'tokens, shared attempt, stored', { load: '12s' }, []],
   ['counter', 'none', {}, []],
   ['counter', 'twice', {}, ['linearizable counter', 'reads are sums of distinct adds']],
+  ['counter', 'read and write', {}, ['linearizable counter', 'reads are sums of distinct adds']],
+  ['counter', 'read and write', { instances: 1 }, ['linearizable counter', 'reads are sums of distinct adds']],
   ['counter', 'outage', { interval: '50ms' }, []],
   ['counter', 'outage, duplicate', { interval: '200ms' }, ['reads are sums of distinct adds']],
   ['counter', 'dies', {}, ['no program dies of an uncaught error']],

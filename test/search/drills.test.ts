@@ -63,6 +63,29 @@ test('a client that only listens gets faults without making a call @slow', async
 });
 
 test.each([
+  [{}, true],
+  [{ spare: ['users'] }, false],
+  [{ families: ['clog', 'loss', 'crash', 'pause'] }, false],
+])(
+  'with the limits %j, a drill closes connections that requests wait for, and raises the load: %s @slow',
+  async (limits, rises) => {
+    const generated = { strategy: 'alternate', profile: 'mixed', index: indexOfDrill(7), limits };
+    const { outcome, states } = await simulate('test/search/drills', 'setups.ts#pool', { duration: '10s', generated });
+    const kinds = outcome.schedule.map(({ kind }) => kind);
+    expect(kinds).toContain('connection-close');
+    expect(kinds.includes('traffic-spike')).toBe(rises);
+    expect(states.api.facts.mostWaitingAtClose > 10).toBe(rises);
+  },
+);
+
+test('a program without calls is killed at its writes @slow', async () => {
+  const generated = { strategy: 'alternate', profile: 'mixed', index: indexOfDrill(0) };
+  const app = { main: 'app.cjs', args: ['save'] };
+  const { states } = await simulate('test/search/drills', { app }, { duration: '10s', generated });
+  expect(Object.keys(states.app.files)).toContainEqual(expect.stringContaining('torn'));
+});
+
+test.each([
   [{ limits: { spare: ['client'] } }, (fault) => !JSON.stringify(fault).includes('client')],
   [{ limits: { kinds: ['pause'] } }, ({ kind }) => kind === 'pause'],
   [{ profile: 'network' }, ({ node }) => node === undefined],
@@ -73,7 +96,7 @@ test.each([
     (fault) => fault.at >= s(3) && fault.at + (fault.for ?? 0) <= s(4),
   ],
 ])('drills stay within %j @slow', async (options, isAllowed) => {
-  for (const index of [0, 1, 7, 14]) {
+  for (const index of [0, 1, 7, 14, 25]) {
     const { faults } = await drill(index, options);
     if (index < 2) expect(faults).not.toEqual([]);
     expect(faults.filter(isAllowed)).toEqual(faults);

@@ -126,8 +126,7 @@ export class DrillPilot implements Pilot {
     if (next < deadline || deadline > this.until || count >= this.most) return false;
     this.deadline = next + this.silence;
     const choice = (this.choice ??= this.chooseNext(deadline));
-    if (choice !== undefined && (!choice.wanted.isRoutine || this.isOutage))
-      this.inject(choice.move, choice.wanted, deadline, live);
+    if (choice?.wanted.isRoutine === false) this.inject(choice.move, choice.wanted, deadline, live);
     return live.faults.length > count;
   }
 
@@ -164,8 +163,7 @@ export class DrillPilot implements Pilot {
   private chooseNext(now: Micros): Choice | undefined {
     const { begin, heal } = this.setting.limits;
     if (this.stages[0]?.isBetweenWrites) return undefined;
-    if (this.points.all.size === 0 || (!this.isWarm && !this.isOutage && now < begin + (heal - begin) / 5))
-      return undefined;
+    if (this.points.all.size === 0 || (!this.isWarm && now < begin + (heal - begin) / 5)) return undefined;
     for (; this.stages.length > 0; this.stages.shift()) {
       const choice = this.choose(now);
       if (choice !== undefined) return choice;
@@ -211,7 +209,9 @@ export class DrillPilot implements Pilot {
     const { client, server } = point;
     const { move: name, share: given = 0, follows, fillsPool } = this.stages[0] as Stage;
     const share = 'overlaps' in CALL_MOVES[name] && !move.overlaps ? 0 : given;
-    const at = from + (move.isDelayed && follows === undefined ? this.random.between(...DELAY) : 0);
+    const spike = fillsPool && live.faults.length + 2 < this.most ? this.surge.spike(from) : undefined;
+    const delay = move.isDelayed && follows === undefined ? this.random.between(...DELAY) : 0;
+    const at = from + (spike?.for === undefined ? delay : spike.for - FILL_TIME);
     const left = heal - at - (this.stages.length > 1 ? 2 * this.silence : 0);
     const length = Math.min(
       Math.max(minDuration, Math.min(fillsPool ? FILL_TIME : Math.floor(share * (heal - begin)), left)),
@@ -221,7 +221,6 @@ export class DrillPilot implements Pilot {
     if (length < minDuration || (move.downs !== undefined && !this.mayGoDown(point[move.downs]))) return;
     const fault = move.make({ client: client.id, server: server.id, at, length });
     live.add({ ...fault, id: `F${live.faults.length + 1}` });
-    const spike = fillsPool && live.faults.length + 1 < this.most ? this.surge.spike(at, length) : undefined;
     if (spike !== undefined) live.add({ ...spike, id: `F${live.faults.length + 1}` });
     point.faults++;
     this.previous = { client, server };
@@ -267,11 +266,6 @@ export class DrillPilot implements Pilot {
     const isDown = (one: Node): boolean => one.status === 'restarting' || one.isStopping;
     const others = node.world.nodes.filter((one) => one !== node && one.role === node.role && isDown(one));
     return others.length < this.arena.mayBeDown(node.role);
-  }
-
-  /** Whether the drill is one outage that should be as long as possible, and so cannot wait long for a call. */
-  private get isOutage(): boolean {
-    return this.previous === undefined && this.stages[0]?.share === 1;
   }
 
   /** Near the end of the time for faults, a stage that waits might never start. */

@@ -1,7 +1,7 @@
 /** Raises the load for a moment, by as much as it takes to fill a connection pool of a usual size. */
 import type { Micros } from '../../base/time.ts';
 import { trafficSpike } from '../../faults/constructors/index.ts';
-import type { Fault } from '../../faults/core/fault.ts';
+import type { FaultOf } from '../../faults/core/fault.ts';
 import { allowsKinds } from '../../faults/nemesis/limits.ts';
 import type { Setting } from '../../faults/nemesis/targeted-arena.ts';
 import type { NodeStep } from '../../world/steps.ts';
@@ -14,6 +14,7 @@ const MAX_FACTOR = 50;
 
 export class LoadSurge {
   private readonly generators: readonly string[];
+  private readonly limits: Setting['limits'];
   private requests = 0;
   private firstAt: Micros = 0;
 
@@ -21,6 +22,7 @@ export class LoadSurge {
     const isAllowed =
       [profile.families, limits.families, limits.roles['client']].every((list) => list?.includes('load') ?? true) &&
       allowsKinds(limits, [{ kind: 'traffic-spike' }]);
+    this.limits = limits;
     this.generators = isAllowed ? generators : [];
   }
 
@@ -30,11 +32,18 @@ export class LoadSurge {
     this.requests += actions.filter(({ verb }) => verb === 'sends').length;
   }
 
-  /** Returns the spike, or undefined if the limits exclude it or the usual load is high enough. */
-  spike(at: Micros, length: Micros): Fault | undefined {
+  /**
+   * Returns a spike that starts at `at`, or undefined if the limits exclude it or the usual load is high enough. It is
+   * longer than `FILL_TIME` by the usual time between two requests, because the next request is already scheduled.
+   */
+  spike(at: Micros): FaultOf<'traffic-spike'> | undefined {
     if (this.requests === 0) return undefined;
-    const usual = (this.requests * length) / (at - this.firstAt);
-    const factor = Math.min(MAX_FACTOR, Math.floor(REQUESTS / usual));
-    return factor < 2 ? undefined : trafficSpike({ nodes: this.generators, at, for: length, factor });
+    const gap = Math.ceil((at - this.firstAt) / Math.max(1, this.requests - 1));
+    const factor = Math.min(MAX_FACTOR, Math.floor((REQUESTS * gap) / FILL_TIME));
+    const length = FILL_TIME + gap;
+    const { heal, minDuration, maxDuration } = this.limits;
+    // The faults that it prepares need time too.
+    if (factor < 2 || at + length + FILL_TIME > heal || length < minDuration || length > maxDuration) return undefined;
+    return trafficSpike({ nodes: this.generators, at, for: length, factor });
   }
 }

@@ -42,8 +42,8 @@ export interface SearchOptions {
   readonly profile: NemesisProfile;
   /**
    * How schedules are generated: `random` without looking at the run, `reactive` just after rare steps of the run, or
-   * each in turn, with drills for programs. With `random`, a seed gives the schedules of versions before 0.3.0. `systematic` fails each distinct
-   * call once in each way that the profile's families allow, and then ends.
+   * each in turn, with fault-free schedules and drills for programs. With `random`, a seed gives the schedules of versions
+   * before 0.3.0. `systematic` fails each distinct call once in each way that the profile's families allow, and then ends.
    * @defaultValue `'alternate'`
    */
   readonly strategy?: SearchStrategy;

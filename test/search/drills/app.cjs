@@ -1,4 +1,5 @@
-// A server that echoes lines or streams them, and a client that reconnects.
+// A server that echoes lines or streams them, a client that reconnects, a proxy with a pool, and a writer of files.
+const fs = require('node:fs');
 const net = require('node:net');
 const http = require('node:http');
 
@@ -23,7 +24,31 @@ function connect(failures) {
   });
 }
 
+function proxy() {
+  const agent = new http.Agent({ keepAlive: true, maxSockets: 5 });
+  const seen = new WeakSet();
+  let mostWaitingAtClose = 0;
+  const onEnd = () => {
+    mostWaitingAtClose = Math.max(mostWaitingAtClose, Object.values(agent.requests).flat().length);
+    orrery.publish({ mostWaitingAtClose });
+  };
+  const forward = (_, response) =>
+    http
+      .get('http://server/', { agent }, (answer) => answer.pipe(response))
+      .on('socket', (socket) => seen.has(socket) || seen.add(socket.on('end', onEnd)))
+      .on('error', () => response.end());
+  http.createServer(forward).listen(80);
+}
+
+function save() {
+  if (fs.existsSync('state') && fs.statSync('state').size === 0) fs.writeFileSync('torn', 'yes');
+  setInterval(() => fs.writeFile('state', 'value', ignore), 100);
+}
+
 const roles = {
+  proxy,
+  save,
+  respond: () => http.createServer((_, response) => response.end('ok')).listen(80),
   echo: () => net.createServer((socket) => socket.on('error', ignore).pipe(socket)).listen(7),
   call: () => connect(0),
   stream: () => http.createServer((_, response) => response.write('open\n')).listen(80),

@@ -1,0 +1,10 @@
+import { httpLoad } from '../../../programs/index.ts';
+import { latencySlo } from '../../../sim/index.ts';
+
+const programs = {
+  store: { main: 'app.cjs', args: ['store'] },
+  users: httpLoad({ url: 'http://store/add', rate: '10/s', until: '4s' }),
+};
+
+export const load = () => ({ programs });
+export const loadWithSlo = () => ({ programs, checks: [latencySlo({ within: '10ms' })] });

@@ -1,0 +1,49 @@
+import { expect, test } from '@jest/globals';
+import { simulate } from './simulate.ts';
+
+const FOLDER = 'test/programs/timing';
+const program = (...args) => ({ main: 'app.cjs', args });
+
+async function count(update, options) {
+  const programs = { store: program('store'), one: program(update, '0'), two: program(update, '20') };
+  const { states, digest, warnings } = await simulate(FOLDER, programs, { duration: '4s', ...options });
+  return { total: states.store.facts.total, slowest: states.one.facts.slowest, digest, warnings };
+}
+
+test('the first schedule of a search has no fault, and shows a race that the usual timing hides', async () => {
+  const generated = { strategy: 'alternate', profile: 'mixed', index: 0 };
+  expect((await count('racy')).total).toBe(20);
+  const varied = await count('racy', { generated });
+  expect(varied.total).toBeLessThan(20);
+  expect((await count('racy', { seed: '1/tn0', faults: [] })).digest).toBe(varied.digest);
+});
+
+test('late reads lose nothing and stay within their bound, and the result says that they were late', async () => {
+  const usual = await count('atomic');
+  const { total, slowest, warnings } = await count('atomic', { seed: '1/tn0' });
+  expect(total).toBe(20);
+  expect(slowest).toBeGreaterThan(2 * usual.slowest);
+  expect(slowest).toBeLessThan(2 * 64 + usual.slowest);
+  expect(warnings).toHaveLength(usual.warnings.length + 1);
+});
+
+test.each([{ legacyBehaviour: true }, { noise: 'nominal' }, { seed: '1/team0' }])(
+  'the timing is the usual one with %j',
+  async (options) => {
+    const { total, slowest } = await count('racy', { seed: '1/tn0', ...options });
+    expect(total).toBe(20);
+    expect(slowest).toBeLessThan(10);
+  },
+);
+
+test.each([
+  ['load', true],
+  ['loadWithSlo', false],
+])('%s keeps its rate, and comes in bursts: %s', async (setup, hasBursts) => {
+  const { operations } = await simulate(FOLDER, `setups.ts#${setup}`, { seed: '1/tn0' });
+  const starts = new Set(operations.map(({ invokedAt }) => invokedAt));
+  expect(starts.size < operations.length).toBe(hasBursts);
+  expect(operations.length).toBeGreaterThan(18);
+  expect(operations.length).toBeLessThan(42);
+  expect(operations.every(({ outcome }) => outcome === 'ok')).toBe(true);
+});
