@@ -5,7 +5,17 @@ import { parentPort } from 'node:worker_threads';
 import { withEvidence } from '../../cli/run/evidence.ts';
 import { runExplained } from '../../cli/run/service-requests.ts';
 import { inOwnTurn, machinesIn } from '../../programs/index.ts';
-import { defineScenario, holds, profileNamed, run, runWithSpans, schedule, SearchSpace } from '../../sim/index.ts';
+import {
+  defineScenario,
+  exploreOrders,
+  holds,
+  profileNamed,
+  randomOrder,
+  run,
+  runWithSpans,
+  schedule,
+  SearchSpace,
+} from '../../sim/index.ts';
 import { pilotRun } from '../../sim/run/pilot.ts';
 
 function simulate({
@@ -19,6 +29,7 @@ function simulate({
   spans,
   explain,
   evidence,
+  randomOrders,
   ...options
 }) {
   let nodes = [];
@@ -53,6 +64,7 @@ function simulate({
   return {
     ...(evidence ? withEvidence(result, scenario) : result),
     pilot,
+    orders: randomOrders && exploreOrders(scenario, randomOrder({ runs: randomOrders }), { seed: '1' }),
     outcome: generated?.strategy && space.evaluate(generated.index, { needsDigest: true }),
     trail: trailOf(built),
     states: Object.fromEntries(nodes.map(({ id, state }) => [id, state])),

@@ -38,6 +38,7 @@ function ask({ thread = 0, env, ...request }) {
  * `env` (further variables of a new thread), and `generated: { profile, index, limits }`, which runs a
  * schedule of a search. If that has a `strategy`, `outcome` is the search's own result.
  * With `watch`, a pilot run comes first: `pilot.steps` are its steps, and `pilot.trail` should equal `trail`.
+ * With `randomOrders`, `orders` is the summary of that many random orders.
  * The result also has `states`, the last state of each machine, and `lines(node)`, its output.
  */
 export async function simulate(folder, programs, options = {}) {

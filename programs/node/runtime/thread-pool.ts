@@ -154,7 +154,7 @@ export class ThreadPool {
       else finish();
     };
     const isAtOnce = isInCall && times.effect === 0;
-    if (isAtOnce) proceed(loop.untilPoll);
+    if (isAtOnce) proceed(Math.max(loop.untilPoll, times.finish));
     else if (entry.work === undefined) loop.after(Math.max(1, times.effect + times.finish), finish);
     else loop.after(Math.max(1, times.effect), () => proceed(times.finish));
   }
@@ -172,7 +172,7 @@ export class ThreadPool {
     const planned = this.polls.get(thread) ?? -Infinity;
     const at = planned >= loop.now ? planned : loop.now + wakeUp;
     this.polls.set(thread, at);
-    loop.after(at - loop.now, () => {
+    loop.result(at, () => {
       this.pending.delete(entry);
       this.completedAt = loop.now;
       loop.requests--;

@@ -131,7 +131,8 @@ export class Port {
   private schedule(): void {
     if (this.pending !== undefined || this.state !== 'open' || !this.isReadable) return;
     const deliver = (): void => this.deliver(Math.min(MAX_BATCH, this.endpoint?.inbox.length ?? 0));
-    this.pending = this.thread.loop.nextPoll(deliver);
+    const { loop } = this.thread;
+    this.pending = loop.isInResult ? loop.after(0, deliver, false) : loop.nextPoll(deliver);
   }
 
   /** Each message has its own turn. The next one is scheduled first, because a listener can throw. */

@@ -9,6 +9,8 @@ export interface Task {
   readonly isEarly: boolean;
   /** Whether the task runs after the poll phase, as immediates and close callbacks do. */
   readonly isLate?: boolean;
+  /** Whether the task reports a result of the thread pool. */
+  readonly isResult?: boolean;
   /** Whether its loop stays alive until it has run. */
   readonly isReferenced: boolean;
   readonly loop: EventLoop;
@@ -96,6 +98,8 @@ export class EventLoop {
   requests = 0;
   /** Whether the phases keep libuv's order. It is false in the repros of 0.4.0 and earlier, which keep their own. */
   readonly keepsPhases: boolean;
+  /** Whether a callback of the thread pool is running. The same poll phase checks the message ports afterwards. */
+  isInResult = false;
   private isAfterPoll = false;
   /** The pending check phase, and whether it belongs to the current iteration rather than the next. */
   private checkPhase: { readonly task: Task; readonly isCurrent: boolean } | undefined;
@@ -159,6 +163,11 @@ export class EventLoop {
   /** Schedules `act` for the next poll phase, like I/O that is ready now. It does not keep the loop alive. */
   nextPoll(act: () => void): Task {
     return this.after(this.keepsPhases ? this.untilPoll : ITERATION, act, false);
+  }
+
+  /** Schedules the callback of a job on the thread pool. */
+  result(due: number, act: () => void): Task {
+    return this.put({ due, act, isEarly: false, isResult: true, isReferenced: true, loop: this });
   }
 
   /** Schedules a timer callback. It does not keep the loop alive: use `hold` for that. */
@@ -235,8 +244,9 @@ export class EventLoop {
     if (isCheckPhase) this.checkPhase = undefined;
     this.isBeforePoll = task.isEarly;
     this.isAfterPoll = task.isLate === true;
+    this.isInResult = task.isResult === true;
     this.turn(task.act);
-    this.isBeforePoll = this.isAfterPoll = false;
+    this.isBeforePoll = this.isAfterPoll = this.isInResult = false;
     if (isCheckPhase && this.closePhase !== undefined) this.runClosePhase();
   }
 }

@@ -32,13 +32,15 @@ const STEPS: readonly Range[] = [
 
 /** A stall stands for a thread that the kernel has preempted, or for a slow device. */
 const STALL: Range = { least: 256, doublings: 6 };
-const STALL_CHANCES: readonly number[] = [0.002, 0.03, 0.15, 0.4];
-/** Stalls add up to at most this share of the elapsed time, plus a burst in microseconds. */
+const STALL_CHANCES: readonly number[] = [0.002, 0.05, 0.3, 0.6];
+/** Some job is stalled for at most this share of the elapsed time, plus a burst in microseconds. */
 const STALL_SHARE = 0.5;
 const STALL_BURST = 50_000;
 
-/** The chance that a job is done before the event loop goes on, as when its thread preempts the caller. */
-const IMMEDIATE_CHANCE = 0.1;
+/** The chance that a job takes effect at once, as when its thread preempts the caller. */
+const IMMEDIATE_CHANCE = 0.15;
+/** Such a job finishes within this many iterations of a busy event loop, which take 1 µs each. */
+const IMMEDIATE_ITERATIONS = 3;
 /** The chance that a thread is interrupted between its effect and its signal. */
 const INTERRUPT_CHANCE = 0.25;
 /** The chance that the event loop wakes up late enough to collect further results. */
@@ -59,6 +61,7 @@ export class PoolTiming {
   private profile: { readonly step: Range; readonly stallChance: number } | undefined;
   private budget = STALL_BURST;
   private refilledAt = 0;
+  private stalledUntil = 0;
 
   /** `now` returns the time of the run in microseconds. */
   constructor(seed: string, machine: string, now: () => number) {
@@ -80,7 +83,8 @@ export class PoolTiming {
     });
     const happens = (stream: RandomStream, p: number): boolean => (overlaps ? stream.chance(p) : stream.next() < p);
     const work = durationOf(cost);
-    if (happens(this.immediate, IMMEDIATE_CHANCE)) return { effect: work, finish: 0, wakeUp: 0 };
+    if (happens(this.immediate, IMMEDIATE_CHANCE))
+      return { effect: work, finish: random.int(IMMEDIATE_ITERATIONS), wakeUp: 0 };
     const stall = happens(this.stalls, stallChance) ? this.stall() : 0;
     const isInterrupted = random.next() < INTERRUPT_CHANCE;
     // Equal computations differ by up to a quarter.
@@ -97,8 +101,10 @@ export class PoolTiming {
     this.budget = Math.min(STALL_BURST, this.budget + (now - this.refilledAt) * STALL_SHARE);
     this.refilledAt = now;
     const stall = this.within(STALL);
-    if (stall > this.budget) return 0;
-    this.budget -= stall;
+    const added = Math.max(0, now + stall - Math.max(now, this.stalledUntil));
+    if (added > this.budget) return 0;
+    this.budget -= added;
+    this.stalledUntil = Math.max(this.stalledUntil, now + stall);
     return stall;
   }
 
