@@ -93,6 +93,10 @@ test('a response goes to the message that shares its values, and only if the ser
     'sends | WS | WS {"n":3}',
     'sends | WS | WS {"news":3}',
   ]);
+  expect(decoded(texts('>{"to":{"n":1}}', '>add tea', '>other', '<added tea', '<[[1]]')).slice(3)).toEqual([
+    'replies | WS | WS add tea | added tea',
+    'replies | WS | WS {"to":{"n":1}} | [[1]]',
+  ]);
   expect(decoded(texts('>{"id":1,"method":"add"}', '<{"id":7,"type":"user-17"}'))).toEqual([
     'sends | WS add | WS {"id":1,"method":"add"}',
     'sends | WS * | WS {"id":7,"type":"user-17"}',

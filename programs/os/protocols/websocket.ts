@@ -18,7 +18,7 @@ interface Described {
   readonly asks?: string | undefined;
   readonly answers?: string | undefined;
   readonly isError?: boolean;
-  /** Set if the pairing must be inferred: the values at the top level of JSON. */
+  /** Set if the pairing must be inferred: the values in JSON, or the words of other text. */
   readonly values?: readonly unknown[];
   readonly id?: unknown;
 }
@@ -31,6 +31,7 @@ interface Waiting {
 /** Longer messages are not parsed, and only their start is kept. */
 const MAX_PARSED = 65_536;
 const MAX_HEX = 16;
+const MAX_VALUES = 32;
 /** Most old messages without a response are one-way, so only the latest ones are candidates. */
 const MAX_WAITING = 64;
 /** The fields that usually hold the type of a JSON message. */
@@ -49,12 +50,24 @@ function parsed(text: string): Readonly<Record<string, unknown>> {
   }
 }
 
+/** Returns the first strings and numbers, outermost first. */
+function valuesIn(json: object): readonly unknown[] {
+  const queue: unknown[] = [json];
+  const values: unknown[] = [];
+  for (const value of queue) {
+    if (typeof value === 'string' || typeof value === 'number') values.push(value);
+    else if (typeof value === 'object' && value !== null) queue.push(...Object.values(value).slice(0, MAX_VALUES));
+    if (values.length === MAX_VALUES) break;
+  }
+  return values;
+}
+
 function describeText(text: string): Described {
   const json = parsed(text);
   const isType = (value: unknown): value is string => typeof value === 'string' && /^[\w./:-]{1,64}$/.test(value);
   // Text protocols such as STOMP start with a command in capitals.
   const type = [...TYPE_FIELDS, '0'].map((field) => json[field]).find(isType) ?? /^[A-Z]{2,12}(?=\s|$)/.exec(text)?.[0];
-  const values = Object.values(json).filter((value) => typeof value === 'string' || typeof value === 'number');
+  const values = Object.keys(json).length > 0 ? valuesIn(json) : [text, ...text.split(/\s+/, MAX_VALUES)];
   const isError = Boolean(json.error) || type?.toLowerCase() === 'error';
   return { type: maskedKey(type ?? ''), text, values, id: json.id, isError };
 }
