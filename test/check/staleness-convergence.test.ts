@@ -1,4 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
+import fc from 'fast-check';
+import { canonicalJson } from '../../sim/base/json.ts';
+import { firstValueDifference } from '../../sim/check/core/value-difference.ts';
 import { checkStaleness, checkVersionsBehind } from '../../sim/check/consistency/bounded-staleness.ts';
 import { checkConvergence, checkStrongConvergence } from '../../sim/check/consistency/convergence.ts';
 import { checkRegister } from '../../sim/check/linearizability/linearizable-register.ts';
@@ -123,7 +126,7 @@ describe('eventual convergence', () => {
       elements,
     );
 
-  test('different states are shown side by side', () => {
+  test('different states are reported with their replicas', () => {
     const { status, message, witness } = checkConvergence(
       [
         { replica: 'n1', state: [1] },
@@ -135,9 +138,46 @@ describe('eventual convergence', () => {
     );
     expect(status).toBe('violated');
     expect(message).toBe(
-      'at 9.0000 s, after the system became quiescent, 2 different states remained: n1, n3: [1] · n2: [1,2]',
+      '`[1]` is missing (length 1) on n1 and n3, and 2 (length 2) on n2: 2 different states remained at 9.0000 s, after the system became quiescent',
     );
     expect(witness?.nodes).toEqual(['n1', 'n2']);
+  });
+
+  const compare = (...states) =>
+    checkConvergence(
+      states.map((state, i) => ({ replica: `n${i + 1}`, state })),
+      [],
+      s(9),
+    );
+  const padding = 'x'.repeat(200);
+
+  test.each([
+    [{ total: 7 }, { total: 8 }, '`z.total` is 7 on n1, and 8 on n2'],
+    [{ rows: [{ 'a b': null }] }, { rows: [{}] }, '`z.rows[0]["a b"]` is null on n1, and missing on n2'],
+    [[1, 2, 3], [1, 3], '`z[1]` is 2 (length 3) on n1, and 3 (length 2) on n2'],
+    [`${padding}a${padding}`, `${padding}b`, 'xxxaxxx'],
+    [new Set([1, 2]), new Set([2]), '`z.has(1)` is true on n1, and false on n2'],
+    [new Set([1, 2]), new Set([2, 1]), '`[...z][0]` is 1 on n1, and 2 on n2 (only the order differs)'],
+    [new Map([['k', { n: 1 }]]), new Map([['k', { n: '1' }]]), '`z.get("k").n` is 1 on n1, and "1" on n2'],
+    [[], {}, '`z` is [] on n1, and {} on n2'],
+  ])('the first difference is named after any amount of equal data: %#', (first, second, expected) => {
+    expect(compare({ padding, z: first }, { padding, z: second }).message).toContain(expected);
+  });
+
+  test('different values never get the same text', () => {
+    const value = fc.anything({ withMap: true, withSet: true, maxDepth: 3, key: fc.constantFrom('a', 'Set', 'Map') });
+    const property = fc.property(value, value, (first, second) => {
+      const jsons = [first, second].map((z) => canonicalJson({ padding, z }));
+      fc.pre(jsons[0] !== jsons[1]);
+      expect(new Set(firstValueDifference(jsons).texts).size).toBe(2);
+    });
+    fc.assert(property, { seed: 1, numRuns: 300 });
+  });
+
+  test('a replica needs a name, and states that are all undefined do not agree', () => {
+    expect(() => checkConvergence([{ replica: undefined, state: 1 }], [], s(9))).toThrow('states[0].replica');
+    expect(compare(undefined, undefined).status).toBe('undecided');
+    expect(compare(undefined, 1).status).toBe('violated');
   });
 
   test('the counts of acknowledged, indeterminate and failed additions are reported', () => {

@@ -10,15 +10,18 @@
  * 2011): two replicas that have received the same set of updates are in the same state, at any time.
  */
 import { groupBy } from '../../base/collections.ts';
+import { ConfigError } from '../../base/errors.ts';
 import { canonicalJson, valueText } from '../../base/json.ts';
 import { instantText, type Micros } from '../../base/time.ts';
 import type { Operation } from '../../history/operation.ts';
+import { firstValueDifference } from '../core/value-difference.ts';
 import type { Witness } from '../core/verdict.ts';
 import type { ConsistencyResult } from './consistency-witness.ts';
 import { operationWithInterval } from './format-operation.ts';
 
 /** The final state of one replica. */
 export interface ReplicaState {
+  /** The replica's name, such as the id of its node. */
   readonly replica: string;
   /** The replica's state, as plain data. Two replicas agree if their canonical JSON is equal. */
   readonly state: unknown;
@@ -52,12 +55,17 @@ export function checkConvergence(
 ): ConsistencyResult {
   if (states.length === 0)
     return { status: 'undecided', message: 'no replica was left to compare at the end of the run', steps: 0 };
+  for (const [i, one] of states.entries()) checkReplicaState(one, `converges: states[${i}]`);
+  if (states.every(({ state }) => state === undefined))
+    return {
+      status: 'undecided',
+      message: 'the state of every replica is undefined, so nothing was compared',
+      steps: 0,
+    };
   const groups = [...groupBy(states, ({ state }) => canonicalJson(state))];
   if (groups.length > 1) {
-    const texts = groups.map(
-      ([text, replicas]) => `${replicas.map(({ replica }) => replica).join(', ')}: ${cut(text)}`,
-    );
-    const sentence = `at ${instantText(at)}, after the system became quiescent, ${groups.length} different states remained: ${texts.join(' · ')}`;
+    const difference = differenceText(states.map(({ replica, state }) => [replica, canonicalJson(state)]));
+    const sentence = `${difference}: ${groups.length} different states remained at ${instantText(at)}, after the system became quiescent`;
     const nodes = groups.map(([, replicas]) => (replicas[0] as ReplicaState).replica);
     const witness = {
       sentence,
@@ -86,6 +94,27 @@ export function checkConvergence(
     facts: { ...books, wrong: books.wrong.kind },
   };
   return { status: 'violated', message: `${sentence}; ${message}`, steps: 0, witness };
+}
+
+function checkReplicaState(given: ReplicaState, where: string): void {
+  const example = '{ replica: node.id, state }';
+  if (typeof given !== 'object' || given === null) throw new ConfigError(where, given, `an object such as ${example}`);
+  if (given.replica === '' || !['string', 'number'].includes(typeof given.replica))
+    throw new ConfigError(`${where}.replica`, given.replica, `the name of the replica, as in ${example}`);
+}
+
+const joined = (items: readonly string[], last: string): string =>
+  items.length < 2 ? items.join('') : `${items.slice(0, -1).join(', ')}${last}${items.at(-1)}`;
+
+/** Formats the first difference, such as: `total` is 40 on n1 and n3, and 41 on n2. */
+function differenceText(states: readonly (readonly [replica: string, json: string])[]): string {
+  const { path, texts, note } = firstValueDifference(states.map(([, json]) => json));
+  const rows = states.map(([replica], i) => ({ replica, text: texts[i] }));
+  const parts = [...groupBy(rows, ({ text }) => text)].map(([text, same]) => {
+    const names = same.map(({ replica }) => replica);
+    return `${text} on ${joined(names, ' and ')}`;
+  });
+  return `${path === '' ? 'the state' : `\`${path}\``} is ${joined(parts, ', and ')}${note === undefined ? '' : ` (${note})`}`;
 }
 
 const cut = (text: string): string => (text.length > 80 ? `${text.slice(0, 79)}…` : text);
@@ -214,7 +243,8 @@ function differing(first: DeliveredState, second: DeliveredState): Witness {
     first.replica === second.replica
       ? `${second.replica} changed its state without a delivery`
       : `${first.replica} and ${second.replica} had been delivered the same updates and differed`;
-  const sentence = `${who}: ${cut(first.state)} at ${instantText(first.at)}, ${cut(second.state)} at ${instantText(second.at)}, both after ${cut(first.delivered)}`;
+  const { path, texts } = firstValueDifference([first.state, second.state]);
+  const sentence = `${who}: ${path && `\`${path}\` was `}${texts[0]} at ${instantText(first.at)}, ${texts[1]} at ${instantText(second.at)}, both after ${cut(first.delivered)}`;
   return {
     sentence,
     at: second.at,
