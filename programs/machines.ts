@@ -192,6 +192,7 @@ function addMachines(
       ...containers.nodeOf(name, node),
       actor: { ...own, ...groupOf(name) },
     });
+    world.named(name).address = addresses[name];
     world.named(name).nameOfFile = (log, isExact) => {
       const path = cluster.running.get(name)?.storage.paths?.get(log);
       return isExact === true && path !== undefined ? path : maskedPath(path ?? log);

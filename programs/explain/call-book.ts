@@ -28,8 +28,29 @@ export const shortened = (text: string): string =>
 export const isUsers = (frame: SourceFrame): boolean => frame.package === undefined;
 
 /** Whether a line only passes on a call whose name is in a variable, as in `return client[name](args)`. */
-const isForwarding = ({ excerpt, line }: SourceFrame): boolean =>
+const callsByName = ({ excerpt, line }: SourceFrame): boolean =>
   /\breturn [\w.]+(?:\[\w+\]\(|\(\w*[nN]ame\w*, (?:\.{3})?args\))/.test(excerpt?.lines[line - excerpt.firstLine] ?? '');
+
+/** Returns the nearest line of the user. Instead of a helper that sends what it is given, it returns the helper's caller. */
+export function userFrameOf(frames: readonly SourceFrame[]): SourceFrame | undefined {
+  return frames.find((frame, i) => {
+    const caller = frames[i + 1];
+    return isUsers(frame) && (frame.forwards === undefined || caller === undefined || !isUsers(caller));
+  });
+}
+
+/**
+ * Returns the line of the package that has issued a call. A package that starts with a function that it was given is a
+ * wrapper such as `promisify`, unless no other package has called it: then it may be a library with its own wrapper.
+ */
+function packageFrameOf(frames: readonly SourceFrame[]): SourceFrame | undefined {
+  const end = frames.findIndex(isUsers);
+  const inner = end < 0 ? frames : frames.slice(0, end);
+  const isInWrapper = (frame: SourceFrame): boolean =>
+    inner.find((one) => one.package === frame.package)?.forwards === 'function';
+  const own = inner.filter((frame) => frame.forwards !== 'function' && !callsByName(frame));
+  return own.find((frame) => !isInWrapper(frame)) ?? own[0] ?? (end < 0 ? frames[0] : undefined);
+}
 
 export const onlyOf = <T>(list: readonly T[] | undefined): T | undefined => (list?.length === 1 ? list[0] : undefined);
 
@@ -51,15 +72,16 @@ export class CallBook {
     return this.frames[userFrame ?? packageFrame ?? -1];
   }
 
-  originOf(context: Context, frames: readonly SourceFrame[] = context.stack?.frames ?? []): Origin {
+  /** The line of an error is the one that has thrown it, even in a helper. */
+  originOf(context: Context, frames: readonly SourceFrame[] = context.stack?.frames ?? [], isThrown = false): Origin {
     const { operation, parent } = causeOf(context, frames);
-    const user = frames.find(isUsers);
-    const first = frames.find((frame) => frame === user || !isForwarding(frame)) ?? frames[0];
+    const user = isThrown ? frames.find(isUsers) : userFrameOf(frames);
+    const issuer = packageFrameOf(frames);
     const previous = frames.length === 0 ? undefined : onlyOf(context.previous)?.data;
     const origin = {
       userFrame: user && this.indexOf(user),
-      packageFrame: first && first !== user ? this.indexOf(first) : undefined,
-      stack: first && frames.map((frame) => this.indexOf(frame)),
+      packageFrame: issuer && this.indexOf(issuer),
+      stack: frames[0] && frames.map((frame) => this.indexOf(frame)),
       operation: operation?.id ?? parent?.data.operation,
       parent: parent?.data.id,
       previous: previous && (isRoutine(previous) ? previous.previous : previous.id),

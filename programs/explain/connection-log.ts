@@ -6,7 +6,7 @@ import type { Tap, TappedEnd } from '../os/network/network.ts';
 import type { Access, Call } from '../os/protocols/decoder.ts';
 import type { Context } from './async-context.ts';
 import type { AsyncStack } from './async-stack.ts';
-import { isUsers, onlyOf, shortened, type LoggedCall } from './call-book.ts';
+import { onlyOf, shortened, userFrameOf, type LoggedCall } from './call-book.ts';
 import type { MachineLog } from './machine-log.ts';
 import type { ThreadLog } from './thread-log.ts';
 
@@ -229,7 +229,7 @@ export class ConnectionLog {
     if (call === undefined) return;
     if (verb === 'rejects') this.rejected.add(call);
     const context = server.running?.async.capture();
-    const frame = context?.stack?.directFrames.find(isUsers);
+    const frame = userFrameOf(context?.stack?.directFrames ?? []);
     const result = text === undefined ? readable(bytes) : oneLine(text);
     if (call.data.result === DELIVERED) this.awaitResponse(call);
     server.out(() =>

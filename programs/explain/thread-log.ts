@@ -88,7 +88,7 @@ export class ThreadLog implements ThreadObserver {
       // An error handler's own error says less than the one that it wraps.
       if (call.thrownAt === this.now() && call.data.thrown?.userFrame !== undefined) continue;
       call.thrownAt = this.now();
-      call.data.thrown = { ...this.book.originOf({}, frames), message: shortened(message) };
+      call.data.thrown = { ...this.book.originOf({}, frames, true), message: shortened(message) };
     }
   }
 
@@ -177,7 +177,7 @@ export class ThreadLog implements ThreadObserver {
   }
 
   private eventOf(kind: ProcessEvent['kind'], context: Context, frames: readonly SourceFrame[]): ProcessEvent {
-    return { kind, at: this.now(), node: this.thread.machine.name, ...this.book.originOf(context, frames) };
+    return { kind, at: this.now(), node: this.thread.machine.name, ...this.book.originOf(context, frames, true) };
   }
 
   /** A call that failed some time ago is the cause only if the error names its failure. */

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { SourceMap, type SourceMapPayload, type SourceMapping } from 'node:module';
 import { dirname, resolve } from 'node:path/posix';
 import type { SourceFrame } from '../../sim/trace/call-log.ts';
+import { forwardingAt } from './forwarding.ts';
 import { fileOf } from './modules/sources.ts';
 import { cached } from './project/file-view.ts';
 import { isTypeScript } from './project/tsconfig.ts';
@@ -14,7 +15,11 @@ import { ifReadable, pathFrom } from '../os/base/host-paths.ts';
 
 /** These packages only pass on the calls of others. */
 const DRIVERS =
-  /^(?:pg(?:-pool|-protocol|-cursor)?|postgres|ioredis|iovalkey|redis(?:-parser)?|kafkajs|aws-sdk|undici|ws|engine\.io(?:-client|-parser)?|node-fetch|axios|follow-redirects|standard-as-callback|tslib|graceful-fs|@(?:redis|aws-sdk|aws|smithy|grpc|opentelemetry)\/.*)$/;
+  /^(?:pg(?:-pool|-protocol|-cursor)?|postgres|ioredis|iovalkey|redis(?:-parser)?|kafkajs|aws-sdk|undici|ws|engine\.io(?:-client|-parser)?|node-fetch|axios|follow-redirects|standard-as-callback|graceful-fs|@(?:redis|aws-sdk|aws|smithy|grpc|opentelemetry)\/.*)$/;
+/** These packages implement promises or async functions. Their schedulers would fill a stack, as Node's would. */
+const RUNTIMES =
+  /^(?:bluebird|q|asap|when|rsvp|lie|promise|es6-promise|promise-polyfill|co|core-js(?:-pure)?|regenerator-runtime|babel-runtime|@babel\/runtime(?:-corejs\d)?|@swc\/helpers|tslib|zone\.js)$/;
+const isHidden = (owner = ''): boolean => DRIVERS.test(owner) || RUNTIMES.test(owner);
 const CONTEXT_LINES = 3;
 const MAX_LINE = 200;
 
@@ -57,7 +62,7 @@ export class SourceFrames {
     if (text === undefined) return undefined;
     const path = fileOf(name) ?? name;
     const owner = packageOf(path);
-    if (!path.startsWith('/') || DRIVERS.test(owner ?? '')) return undefined;
+    if (!path.startsWith('/') || isHidden(owner)) return undefined;
     // A package is shown as it is installed, because that is the file that the user can open.
     const mapped = owner === undefined ? ifReadable(() => this.bySourceMap(path, text)) : undefined;
     if (mapped !== undefined) return mapped;
@@ -106,16 +111,18 @@ export class SourceFrames {
   private frame(path: string, all: readonly string[], line: number, column: number): SourceFrame | undefined {
     const { mounts, seenFrom } = this.thread.program;
     const owner = packageOf(path);
-    if (DRIVERS.test(owner ?? '')) return undefined;
+    if (isHidden(owner)) return undefined;
     const file =
       owner === undefined
         ? pathFrom(seenFrom, mounts.toHost(path))
         : (path.split(`/node_modules/${owner}/`).at(-1) as string);
+    const forwards = forwardingAt(all, line, column);
     return {
       file,
       line,
       column,
       ...(owner !== undefined && { package: owner }),
+      ...(forwards !== undefined && { forwards }),
       ...(Boolean(all[line - 1]) && { excerpt: excerptOf(all, line) }),
     };
   }

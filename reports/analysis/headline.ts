@@ -6,6 +6,7 @@ import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
 import type { ExperimentEvidence } from '../../sim/world/experiment.ts';
 import { lossesOf, type Loss } from './data-loss.ts';
 import { violationTime } from './violation-time.ts';
+import { locationOf } from '../base/source-location.ts';
 import { counted, instant, length } from '../base/quantity.ts';
 import { memoize } from '../base/memoize.ts';
 
@@ -63,11 +64,29 @@ export const brief = (sentence: string, hasEvidence: boolean): string =>
     : sentence;
 
 /** Returns the sentence that explains a verdict. That of an experiment ends with its values, so it is never shortened. */
-export const sentenceOf = (verdict: Verdict, evidence: RunResult['evidence']): string =>
+const sentenceOf = (verdict: Verdict, evidence: RunResult['evidence']): string =>
   brief(
     verdict.witness?.sentence ?? verdict.message,
     evidence?.focus !== undefined && verdict.status === 'violated' && experimentOf(verdict) === undefined,
   );
+
+/** Adds a source line such as `api.js:18` to a sentence that does not name it. */
+export const withSourceLine = (sentence: string, place: string | undefined): string =>
+  place === undefined ||
+  sentence
+    .split(place)
+    .slice(1)
+    .some((rest) => !/^\d/.test(rest))
+    ? sentence
+    : `${sentence} (near ${place})`;
+
+/** Returns the sentence of a verdict. That of the leading violation has the source line of the run's evidence. */
+export function locatedSentence(result: RunResult, verdict: Verdict | undefined = leadingVerdict(result)): string {
+  if (verdict === undefined) return headline(result).sentence;
+  const focus =
+    verdict.status === 'violated' && verdict === leadingVerdict(result) ? result.evidence?.focus : undefined;
+  return withSourceLine(sentenceOf(verdict, result.evidence), focus && locationOf(focus));
+}
 
 /** Returns the leading verdict of a run and one sentence that explains it. */
 export const headline = memoize((result: RunResult): Headline => {

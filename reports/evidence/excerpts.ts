@@ -1,14 +1,12 @@
 /** Selects and orders the source code that the HTML and Markdown reports show with the evidence. */
 import type { Evidence, EvidenceFrame } from '../../sim/run/evidence.ts';
 import { untabbed } from '../base/markup.ts';
+import { locationOf } from '../base/source-location.ts';
 
 export interface Excerpt {
   readonly location: string;
   readonly lines: readonly { readonly number: number; readonly text: string; readonly isMarked: boolean }[];
 }
-
-export const locationOf = ({ file, line, package: name }: EvidenceFrame): string =>
-  `${file}:${line}${name === undefined ? '' : ` (${name})`}`;
 
 /** Returns each location once: first the focus, then those of marked calls, uncaught errors, failed calls and the difference. */
 export function excerptsOf({ events, difference, focus }: Evidence): readonly Excerpt[] {

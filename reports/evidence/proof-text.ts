@@ -3,7 +3,7 @@ import type { EvidenceEvent, EvidenceLane, EvidenceProof } from '../../sim/run/e
 import type { DifferingCell } from '../../sim/world/experiment.ts';
 import { shorten } from '../base/shorten.ts';
 import { wrap } from '../base/wrap.ts';
-import { locationOf } from './excerpts.ts';
+import { locationOf } from '../base/source-location.ts';
 import {
   capitalised,
   COMBINATION_NOTE,

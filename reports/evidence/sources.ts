@@ -84,10 +84,14 @@ function callsOfThrower({ result }: CallGraph, calls: readonly ProgramCall[], th
 const callsNext = ({ code, line }: EvidenceFrame): boolean =>
   /^\s*(?:return |await )*next\(\);?\s*$/.test(code?.lines[line - code.first] ?? '');
 
-const ownFramesOf = (graph: CallGraph, origins: readonly (Origin | undefined)[]): readonly EvidenceFrame[] =>
-  framesOf(graph, origins.find((one) => one?.userFrame !== undefined) ?? {}).filter(
-    (frame, i) => frame.package === undefined && (i === 0 || !callsNext(frame)),
+function ownFramesOf(graph: CallGraph, origins: readonly (Origin | undefined)[]): readonly EvidenceFrame[] {
+  const { userFrame, stack = [] } = origins.find((one) => one?.userFrame !== undefined) ?? {};
+  if (userFrame === undefined) return [];
+  // The frames of a helper come before the user's line, and are not its callers.
+  return framesOf(graph, { userFrame, stack: stack.slice(stack.indexOf(userFrame)) }).filter(
+    (frame, i) => i === 0 || !callsNext(frame),
   );
+}
 
 /** Earlier calls on a pooled connection belong to other code, unless they are in the same transaction. */
 function sourceOnLink(graph: CallGraph, { from, to, key }: NonNullable<CallReference['link']>, until: number): Source {

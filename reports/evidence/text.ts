@@ -6,7 +6,8 @@ import { printable, untabbed } from '../base/markup.ts';
 import { counted, instant } from '../base/quantity.ts';
 import { shorten } from '../base/shorten.ts';
 import { experimentOf } from '../analysis/headline.ts';
-import { excerptOf, locationOf } from './excerpts.ts';
+import { locationOf } from '../base/source-location.ts';
+import { excerptOf } from './excerpts.ts';
 import { proofBlocks } from './proof-text.ts';
 import { selectEvidence } from './select.ts';
 import { witnessTable } from '../services/witness-rows.ts';
@@ -108,5 +109,5 @@ function sourceLines(frame: EvidenceFrame): readonly string[] {
       ({ text, number, isMarked }) =>
         `${isMarked ? '>' : ' '} ${String(number).padStart(width)} | ${shorten(text, CODE_WIDTH)}`,
     );
-  return near.length < 2 ? [] : [location, ...near];
+  return [location, ...(near.length < 2 ? [] : near)];
 }

@@ -3,7 +3,7 @@
  * that had no effect.
  */
 import { isAsExpected, isBroken, nameOf, type ReportEntry, seedOf } from './entry.ts';
-import { headline } from '../analysis/headline.ts';
+import { locatedSentence } from '../analysis/headline.ts';
 import { printable } from '../base/markup.ts';
 import { formatOutcome } from '../analysis/outcome.ts';
 
@@ -20,7 +20,7 @@ export function githubReport(entries: readonly ReportEntry[]): string {
 function errorOf(entry: ReportEntry): string[] {
   if (isAsExpected(entry)) return [];
   const title = isBroken(entry) ? 'error' : formatOutcome(entry.result);
-  const sentence = isBroken(entry) ? entry.error : headline(entry.result).sentence;
+  const sentence = isBroken(entry) ? entry.error : locatedSentence(entry.result);
   const message = [sentence, `seed ${seedOf(entry)}`, `replay: ${entry.replayCommand}`].map(printable).join('\n');
   return [`::error title=${inProperty(`${nameOf(entry)}: ${title}`)}::${inMessage(message)}`];
 }

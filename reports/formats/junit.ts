@@ -4,7 +4,7 @@
  * `system-out`.
  */
 import { isAsExpected, isBroken, nameOf, type ReportEntry, seedOf } from './entry.ts';
-import { headline } from '../analysis/headline.ts';
+import { headline, locatedSentence } from '../analysis/headline.ts';
 import { escapeMarkup } from '../base/markup.ts';
 import { formatOutcome } from '../analysis/outcome.ts';
 import { faultWindow } from '../analysis/fault-window.ts';
@@ -90,7 +90,8 @@ function problemOf(entry: ReportEntry): JunitProblem {
   if (isBroken(entry))
     return { element: 'error', message: entry.error, type: 'error', lines: [`replay: ${entry.replayCommand}`] };
   const { result, replayCommand } = entry;
-  const { sentence, verdict } = headline(result);
+  const { verdict } = headline(result);
+  const sentence = locatedSentence(result);
   const body = [
     formatOutcome(result),
     ...(verdict === undefined ? [] : [`${verdict.check}: ${verdict.status}`]),

@@ -2,7 +2,7 @@
 import { faultRole, withoutLabel } from '../analysis/fault-role.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import type { RunEntry } from './entry.ts';
-import { failureInstants, headline } from '../analysis/headline.ts';
+import { failureInstants, headline, locatedSentence } from '../analysis/headline.ts';
 import { explainOperations } from '../analysis/operation-explanation.ts';
 import { formatResponse, formatRequest } from '../analysis/operation-text.ts';
 import { clipped, inScript, printable } from '../base/markup.ts';
@@ -57,13 +57,13 @@ export function markdownReport({ result, replayCommand, necessity, regression, r
 
 function verdictPart(result: RunResult, replayCommand: string): string {
   const summary = headline(result);
-  const { status, verdict, sentence } = summary;
+  const { status, verdict } = summary;
   // `held` alone would look like a success.
   const title = outcomeOf(result) === 'unexpected pass' ? 'unexpected pass' : status;
   return [
     `# ${title}: ${md(result.scenario)}${verdict === undefined ? '' : ` · ${md(verdict.check)}`}`,
     '',
-    md(sentence),
+    md(locatedSentence(result)),
     '',
     ...(result.title === undefined ? [] : [`- title: ${md(result.title)}`]),
     ...(result.experiment === undefined ? [`- question: ${md(result.question)}`] : []),

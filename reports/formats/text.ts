@@ -5,7 +5,7 @@
 import { violationReason } from '../steps/witness-steps.ts';
 import { printable, untabbed } from '../base/markup.ts';
 import { type BrokenEntry, isAsExpected, isBroken, nameOf, type ReportEntry, type RunEntry } from './entry.ts';
-import { sentenceOf, experimentOf, failureText, headline } from '../analysis/headline.ts';
+import { locatedSentence, experimentOf, failureText, headline } from '../analysis/headline.ts';
 import { maelstromMetrics } from '../analysis/maelstrom-metrics.ts';
 import { nodeMetricRows, UNKNOWN } from '../analysis/node-metrics-table.ts';
 import { outcomeDetail, outcomeOf } from '../analysis/outcome.ts';
@@ -133,7 +133,7 @@ function checkRows({ result }: RunEntry, paint: Paint): Row[] {
   const others = result.verdicts.filter((verdict) => verdict.status !== 'held' && verdict !== reported.verdict);
   return [reported.verdict, ...others].flatMap((verdict): Row[] => {
     const at = verdict === reported.verdict && reported.at !== undefined ? ` ${failureText(reported)}`.trimEnd() : '';
-    const sentence = sentenceOf(verdict, result.evidence);
+    const sentence = locatedSentence(result, verdict);
     const [first = '', ...facts] = checkTexts(verdict, sentence).map(printable);
     return [
       [verdict.status, paint.strong(printable(verdict.check)) + at],

@@ -2,7 +2,8 @@
 import type { Evidence, EvidenceDifference, EvidenceEvent, EvidenceFrame } from '../../sim/run/evidence.ts';
 import { html, isolated, untabbed, type Markup } from '../base/markup.ts';
 import { counted, instant } from '../base/quantity.ts';
-import { excerptsOf, locationOf, type Excerpt } from '../evidence/excerpts.ts';
+import { locationOf } from '../base/source-location.ts';
+import { excerptsOf, type Excerpt } from '../evidence/excerpts.ts';
 
 /** The maximum number of excerpts that are expanded at first. */
 const EXPANDED = 2;

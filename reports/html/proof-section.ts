@@ -4,7 +4,8 @@ import type { DifferingCell } from '../../sim/world/experiment.ts';
 import { table } from '../base/html-table.ts';
 import { html, isolated, withCode, type Markup } from '../base/markup.ts';
 import { counted, instant, length } from '../base/quantity.ts';
-import { excerptsOf, locationOf } from '../evidence/excerpts.ts';
+import { locationOf } from '../base/source-location.ts';
+import { excerptsOf } from '../evidence/excerpts.ts';
 import {
   capitalised,
   COMBINATION_NOTE,

@@ -1,7 +1,7 @@
 /** The report header: the scenario's title and question, and the leading verdict. */
 import type { RunResult } from '../../sim/run/result.ts';
 import { failureText, headline } from '../analysis/headline.ts';
-import { locationOf } from '../evidence/excerpts.ts';
+import { locationOf } from '../base/source-location.ts';
 import type { HtmlOptions } from './report.ts';
 import { clipped, html, isolated, type Markup } from '../base/markup.ts';
 import { withUnits } from '../base/quantity.ts';

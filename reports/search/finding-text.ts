@@ -4,7 +4,7 @@ import type { Divergence } from '../../sim/search/trials/determinism.ts';
 import type { NecessityRow } from '../../sim/search/shrinking/necessity.ts';
 import type { Finding, SearchSummary } from '../../sim/search/results/summary.ts';
 import type { UndecidedReason } from '../../sim/search/coverage/undecided-reasons.ts';
-import type { SearchEntry } from './search-entry.ts';
+import type { FindingEntry, SearchEntry } from './search-entry.ts';
 import { counted, exactTime, instant, length } from '../base/quantity.ts';
 import { withWritesReached } from '../analysis/writes-reached.ts';
 import { failuresText } from './experiment-texts.ts';
@@ -21,6 +21,10 @@ export function headingText({ property, recovery, singlePointOfFailure, experime
   if (singlePointOfFailure !== undefined) return `single point of failure ${singlePointOfFailure}: ${property}`;
   return recovery?.status === 'not recovered' ? `does not recover: ${property}` : property;
 }
+
+/** Returns the most relevant source line of a finding, such as `api.js:18`. */
+export const sourceLineOf = (evidence: FindingEntry['evidence']): string | undefined =>
+  evidence?.find(([label]) => label === 'source')?.[1];
 
 /** Says whether and when the system recovered. Returns undefined if that was not measured. */
 export function recoveryText({ recovery, schedule }: Finding): string | undefined {

@@ -1,7 +1,16 @@
 /** Writes a search as JUnit XML: a test case for the search as a whole, one for each distinct failure, and one for each known finding. */
+import { withSourceLine } from '../analysis/headline.ts';
 import { junitDocument, type JunitCase, type JunitProblem } from '../formats/junit.ts';
 import { experimentCounts, experimentFailures, experimentWarningTexts, untestedTexts } from './experiment-texts.ts';
-import { countsText, headingText, noVerdictTexts, seedText, whenText, workTexts } from './finding-text.ts';
+import {
+  countsText,
+  headingText,
+  noVerdictTexts,
+  seedText,
+  sourceLineOf,
+  whenText,
+  workTexts,
+} from './finding-text.ts';
 import { acceptanceOf, hasOccurred, knownName, knownOccurrence } from './known-texts.ts';
 import type { FindingEntry, SearchEntry } from './search-entry.ts';
 
@@ -39,14 +48,15 @@ function problemOf(entry: SearchEntry): JunitProblem | undefined {
   return { element: 'failure', message, type, lines: noVerdictTexts(coverage.reasons) };
 }
 
-function caseOf({ summary }: SearchEntry, { finding, replayCommand }: FindingEntry): JunitCase {
+function caseOf({ summary }: SearchEntry, { finding, replayCommand, evidence }: FindingEntry): JunitCase {
+  const message = withSourceLine(finding.message, sourceLineOf(evidence));
   const faults = finding.necessity.map((fault) => `fault ${fault.id}: ${fault.text}, ${whenText(fault)}`);
-  const lines = [finding.message, ...faults, `replay: ${replayCommand}`];
+  const lines = [message, ...faults, `replay: ${replayCommand}`];
   const accept = acceptanceOf(finding, summary);
   if (accept !== undefined) lines.push(`to accept it, ${accept.advice}:`, ...accept.lines);
   return {
     name: `${summary.scenario}: ${headingText(finding)}`,
-    problem: { element: 'failure', message: finding.message, type: 'violated', lines },
+    problem: { element: 'failure', message, type: 'violated', lines },
     facts: [`seed: ${seedText(finding)}`],
   };
 }

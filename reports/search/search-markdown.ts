@@ -19,7 +19,9 @@ import {
   notEvaluatedTexts,
   whenText,
   workTexts,
+  sourceLineOf,
 } from './finding-text.ts';
+import { withSourceLine } from '../analysis/headline.ts';
 import { barsOf, noReturnText, POINT_HEADS, pointCells, spanText } from './inevitability-text.ts';
 import { code, codeBlock, md } from '../base/markdown-text.ts';
 import { acceptanceOf, knownTexts, knownTitle } from './known-texts.ts';
@@ -74,7 +76,7 @@ function findingPart(
   return [
     `## ${md(headingText(finding))}`,
     '',
-    md(finding.message),
+    md(withSourceLine(finding.message, sourceLineOf(evidence))),
     '',
     `- ${occurrenceText(finding)}`,
     ...(recovery === undefined ? [] : [`- recovery: ${md(recovery)}`]),

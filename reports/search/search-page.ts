@@ -25,6 +25,7 @@ import {
   noVerdictTexts,
   recoveryText,
   seedText,
+  sourceLineOf,
   targetText,
   whenText,
   workTexts,
@@ -98,7 +99,7 @@ function findingSection(
   summary: SearchSummary,
 ): Markup {
   const accept = acceptanceOf(finding, summary);
-  const source = evidence.find(([label]) => label === 'source')?.[1];
+  const source = sourceLineOf(evidence);
   const test = regressionOf(finding, format);
   const note = endedText(finding);
   const recovery = recoveryText(finding);

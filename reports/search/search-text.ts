@@ -5,7 +5,7 @@
 import { dockerTexts } from '../analysis/docker-terms.ts';
 import { experimentCounts, experimentFailures, experimentWarningTexts, untestedTexts } from './experiment-texts.ts';
 import { gapLine } from './gap-texts.ts';
-import { brief } from '../analysis/headline.ts';
+import { brief, withSourceLine } from '../analysis/headline.ts';
 import { printable } from '../base/markup.ts';
 import { counted, length } from '../base/quantity.ts';
 import { wrap } from '../base/wrap.ts';
@@ -29,6 +29,7 @@ import {
   whenText,
   withoutText,
   workTexts,
+  sourceLineOf,
 } from './finding-text.ts';
 import { barsOf, noReturnText, spanText } from './inevitability-text.ts';
 import { acceptanceOf, hasOccurred, knownName, knownOccurrence } from './known-texts.ts';
@@ -116,14 +117,8 @@ function findingLines(
     momentText(finding),
   ];
   const lines = [`${paint.bad('✗')} ${head.join('  ')}  ${paint.dim(originText(finding))}`];
-  lines.push(
-    `    ${printable(
-      brief(
-        message,
-        evidence.some(([label]) => label === 'source'),
-      ),
-    )}`,
-  );
+  const source = sourceLineOf(evidence);
+  lines.push(`    ${printable(withSourceLine(brief(message, source !== undefined), source))}`);
   const width = Math.max(0, ...necessity.map(({ id, text }) => printable(`${id} ${text}`).length));
   const shrink = shrinkText(finding);
   for (const [i, fault] of necessity.entries()) {

@@ -1,5 +1,5 @@
 /** Lays out the summary of a run for the terminal. Every line is indented and at most 120 columns wide. */
-import { sentenceOf } from '../analysis/headline.ts';
+import { locatedSentence } from '../analysis/headline.ts';
 import { wrap } from '../base/wrap.ts';
 import type { Verdict } from '../../sim/check/core/verdict.ts';
 import type { RunResult } from '../../sim/run/result.ts';
@@ -94,7 +94,8 @@ function shorten(name: string, width: number): string {
 }
 
 /** Lists each check with its measured value, and explains every check that did not hold. */
-export function checkLines({ verdicts, notApplicable = [], evidence }: RunResult, paint: Paint): readonly string[] {
+export function checkLines(result: RunResult, paint: Paint): readonly string[] {
+  const { verdicts, notApplicable = [] } = result;
   const lengths = [...verdicts, ...notApplicable].map(({ check }) => printable(check).length);
   const nameWidth = Math.max(0, ...lengths.filter((length) => length <= MAX_CHECK_WIDTH));
   const margin = ' '.repeat(INDENT.length + nameWidth + 4);
@@ -105,7 +106,7 @@ export function checkLines({ verdicts, notApplicable = [], evidence }: RunResult
   );
   const evaluated = verdicts.flatMap((verdict) => {
     const { check, status } = verdict;
-    const sentence = sentenceOf(verdict, evidence);
+    const sentence = locatedSentence(result, verdict);
     const lines = checkTexts(verdict, sentence).flatMap((text) => wrap(printable(text), WIDTH - margin.length));
     const name = printable(check);
     const beside = name.length <= nameWidth ? lines.shift() : undefined;

@@ -24,6 +24,7 @@ import type { Check, FaultlessRun } from '../check/core/check.ts';
 import { undecidedIfFaultsMissed } from '../check/core/not-evaluated.ts';
 import type { Rerun, Verdict } from '../check/core/verdict.ts';
 import { validateChecks } from '../check/core/validation.ts';
+import { withClearMessage } from './clear-messages.ts';
 import { faultOutcome, nodeOutcome, printedBy } from './outcomes.ts';
 import { steadyStateRules } from '../check/steady-state/steady-state.ts';
 import type { Audit } from './audit.ts';
@@ -306,7 +307,7 @@ export function evaluate(scenario: Scenario, world: World, options: RunOptions, 
         ...setUpVerdicts(world, planned[0]?.at),
       ],
       world,
-    ),
+    ).map((verdict) => withClearMessage(verdict, world)),
   });
   return world.mask?.(result) ?? result;
 }

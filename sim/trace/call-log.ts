@@ -10,15 +10,17 @@ export interface SourceFrame {
   /** Absent for the user's own files. */
   readonly package?: string;
   readonly function?: string;
+  /** Set if the line only calls a function, or only sends data, that a caller has passed. */
+  readonly forwards?: 'function' | 'data';
   /** The surrounding lines. `firstLine` is the number of `lines[0]`. */
   readonly excerpt?: { readonly firstLine: number; readonly lines: readonly string[] };
 }
 
 /** Where an action came from. Frames are indices into `CallLog.frames`. A field that is not known is absent. */
 export interface Origin {
-  /** The nearest frame in the user's own files. */
+  /** The nearest frame in the user's own files. A helper that only forwards its arguments is skipped. */
   readonly userFrame?: number;
-  /** The frame of the package that issued the action, such as a job queue. Drivers that only pass it on are skipped. */
+  /** The frame of the package that issued the action, such as a job queue. Drivers and wrappers that only pass it on are skipped. */
   readonly packageFrame?: number;
   /** The frames that led to the action, innermost first, without Node's and the drivers'. */
   readonly stack?: readonly number[];

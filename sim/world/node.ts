@@ -159,6 +159,8 @@ export class Node {
   connections: Connections | undefined = undefined;
   /** Present on a program's machine, which reports its own steps. Returns a disk log's path, masked unless `isExact`. */
   nameOfFile: ((log: string, isExact?: boolean) => string) | undefined = undefined;
+  /** The IP address of a machine. Messages show the node's id instead. */
+  address: string | undefined = undefined;
   private lifecycle: Lifecycle = 'up';
   private isWatched = false;
   /** True if arriving messages can be handled immediately: the node is up, not slow, and has no per-message cost. */

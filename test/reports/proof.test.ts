@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { leadingVerdict, sentenceOf } from '../../reports/analysis/headline.ts';
+import { leadingVerdict, locatedSentence } from '../../reports/analysis/headline.ts';
 import { ignoreSetting } from '../../reports/evidence/proof-outcome.ts';
 import { briefRows, briefStatement, withValues } from '../../reports/evidence/statement-text.ts';
 import { evidenceOf } from '../../reports/evidence/select.ts';
@@ -265,7 +265,8 @@ test('the terminal and the HTML report show the differing column of a long row',
 test('a long headline keeps its values', () => {
   const sentence = `${'POST /deposits '.repeat(15)}: balance is 60; in either order it is 70`;
   const verdict = leadingVerdict(race());
-  expect(sentenceOf({ ...verdict, witness: { ...verdict.witness, sentence } }, evidenceOf(race()))).toBe(sentence);
+  const result = { ...race(), evidence: evidenceOf(race()) };
+  expect(locatedSentence(result, { ...verdict, witness: { ...verdict.witness, sentence } })).toBe(sentence);
   const finding = { property: 'p', message: sentence, seed: '1', at: 0, causes: [], experiment: { route: 'POST /' } };
   expect(foundText({ finding, replayCommand: '' }, PLAIN)).toContain(sentence);
 });
