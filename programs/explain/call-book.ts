@@ -56,6 +56,8 @@ export const onlyOf = <T>(list: readonly T[] | undefined): T | undefined => (lis
 
 export class CallBook {
   focus: StackFocus | undefined;
+  /** The machine and the absolute path of each file that a program has changed. */
+  readonly changedFiles: Set<string> = new Set();
   private calls: Draft<ProgramCall>[] = [];
   private readonly events: { readonly event: ProcessEvent; readonly suspect: LoggedCall | undefined }[] = [];
   private readonly frames: SourceFrame[] = [];
@@ -129,7 +131,8 @@ export class CallBook {
 const known = (origin: { readonly [K in keyof Origin]?: Origin[K] | undefined }): Origin =>
   Object.fromEntries(Object.entries(origin).filter(([, value]) => value !== undefined));
 
-const isRoutine = ({ kind, outcome }: ProgramCall): boolean => kind === 'connect' && outcome === 'answered';
+const isRoutine = ({ kind, outcome, access }: ProgramCall): boolean =>
+  (kind === 'connect' || (kind === 'file' && access === undefined)) && outcome === 'answered';
 
 function causeOf(
   { operation, parent, activation, isTentative }: Context,

@@ -3,7 +3,7 @@ import { SERVICE_NAME, type World } from '../../sim/index.ts';
 import type { ProgramCall } from '../../sim/trace/call-log.ts';
 import { currentMachine } from '../node/realm/turn.ts';
 import type { Thread } from '../node/runtime/thread.ts';
-import type { MachineObserver, ObservedGo, ObservedOperation, ThreadObserver } from '../os/base/observer.ts';
+import type { FileUse, MachineObserver, ObservedGo, ObservedOperation, ThreadObserver } from '../os/base/observer.ts';
 import { maskedPath } from '../os/protocols/masks.ts';
 import type { Context } from './async-context.ts';
 import type { CallBook, LoggedCall } from './call-book.ts';
@@ -89,15 +89,42 @@ export class MachineLog implements MachineObserver {
     return this.running?.beganOperation(id);
   }
 
-  changedFile(syscall: string, paths: readonly string[]): void {
-    const context = this.running?.async.capture();
-    if (context === undefined) return;
+  /** Reads are logged only for files that the machine has changed, which leaves out its modules and assets. */
+  usedFile({ syscall, access, paths, files, result }: FileUse): (() => void) | undefined {
+    const { running, node } = this;
+    const { changedFiles } = this.book;
+    const keys = files.map((file) => `${node.id} ${file}`);
+    if (running === undefined || (access === 'read' && !keys.some((key) => changedFiles.has(key)))) return undefined;
+    if (access === 'write') for (const key of keys) changedFiles.add(key);
     const name = `${syscall} ${maskedPath(paths.at(-1) ?? '')}`;
+    const text = [syscall, ...paths].join(' ');
+    // Only a rename also changes its source.
+    const objects = syscall === 'rename' ? files.toReversed() : files.slice(-1);
     const call = this.begin(
-      { kind: 'file', to: this.node.id, name, access: 'write', text: [syscall, ...paths].join(' ') },
-      context,
+      { kind: 'file', to: node.id, name, access, objects, text, ...(result !== undefined && { result }) },
+      running.async.capture(),
     );
     this.out(() => this.end(call, 'answered'));
+    return () => this.deliver(call, running);
+  }
+
+  skippedFileCall(): (() => void) | undefined {
+    const { running, node } = this;
+    if (running === undefined) return undefined;
+    const fields = { kind: 'file', at: this.now, from: node.id, to: node.id, name: '' } as const;
+    const call = this.book.draft(fields, running.async.capture());
+    call.data.outcome = 'answered';
+    return () => this.deliver(call, running);
+  }
+
+  /** Makes the running callback a continuation of a file call. */
+  private deliver(call: LoggedCall, { async }: ThreadLog): void {
+    call.noticedAt = this.now;
+    call.data.endedAt = this.now;
+    const context = { ...async.current, previous: [call] };
+    // The turn's context also reaches promises behind a `finally`, which Node uses to close a file.
+    async.deliver(context);
+    async.current = context;
   }
 
   /** `whole` is the request with all its values, for the log. */

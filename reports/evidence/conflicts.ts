@@ -5,7 +5,7 @@
 import type { Micros } from '../../sim/base/time.ts';
 import type { ProgramCall } from '../../sim/trace/call-log.ts';
 import { instant } from '../base/quantity.ts';
-import { indexBy, isRead, siteOf, type CallGraph } from './call-graph.ts';
+import { endOf, indexBy, isRead, siteOf, type CallGraph } from './call-graph.ts';
 import { hasChanged, overlaps, storesOf } from './overlap.ts';
 import type { Scope } from './suspects.ts';
 import type { Suspect } from './tiers.ts';
@@ -17,9 +17,12 @@ const MAX_VICTIMS = 4;
 /** The number of earlier calls that are searched for the one from which a call follows. */
 const MAX_ANCESTORS = 50;
 
+/** A call that follows a response within this time, in µs, can be a reaction to it. */
+const SAME_TURN = 1_000;
+
 type Finding = Pick<Suspect, 'call' | 'note'>;
 
-/** The writes of other parties to one key, row or file, after the victim's first use of it. */
+/** The writes of other parties to one key, row or file that the victim's flow uses. */
 interface Conflict {
   readonly store: string;
   readonly own: readonly [ProgramCall, ...ProgramCall[]];
@@ -30,8 +33,32 @@ interface Conflict {
 const effectOf = ({ repliedAt, receivedAt, at }: ProgramCall): Micros => repliedAt ?? receivedAt ?? at;
 const byEffect = (a: ProgramCall, b: ProgramCall): number => effectOf(a) - effectOf(b) || a.id - b.id;
 
-const flowOf = (call: ProgramCall, { graph, until }: Scope): readonly ProgramCall[] =>
-  [...graph.before(call), call, ...graph.after(call)].filter(({ at }) => at <= until);
+/** Whether a call waited for work, such as a job. */
+const isFetch = (call: ProgramCall, graph: CallGraph): boolean =>
+  graph.requestOf(call)?.waits?.some(({ isLock }) => !isLock) === true;
+
+/** A library's own promises can hide which response a call follows. The last one about the same key then stands in. */
+function predecessorOf(call: ProgramCall, { calls }: Scope): ProgramCall | undefined {
+  if ((call.previous ?? call.parent) !== undefined || call.session === undefined) return undefined;
+  return calls.findLast(
+    (other) =>
+      other.session === call.session &&
+      endOf(other) <= call.at &&
+      call.at - endOf(other) < SAME_TURN &&
+      storesOf(other).some((store) => storesOf(call).includes(store)),
+  );
+}
+
+function flowOf(call: ProgramCall, scope: Scope): readonly ProgramCall[] {
+  const { graph, until } = scope;
+  const before = graph.before(call);
+  const hidden = predecessorOf(before[0] ?? call, scope);
+  const earlier = hidden === undefined ? [] : [...graph.before(hidden), hidden];
+  const flow = [...earlier, ...before, call, ...graph.after(call)].filter(({ at }) => at <= until);
+  // Calls before the wait for a job belong to other work.
+  const fetch = flow.findLastIndex((one) => one.id <= call.id && isFetch(one, graph));
+  return flow.slice(Math.max(0, fetch));
+}
 
 function follows(later: ProgramCall, earlier: ProgramCall, graph: CallGraph): boolean {
   let call: ProgramCall | undefined = later;
@@ -58,12 +85,14 @@ function conflictsOf({ call: victim, tier }: Suspect, scope: Scope): readonly Co
   const flow = flowOf(victim, scope);
   // The flow that violated the check relied on its data until then.
   const end = tier === 'direct' ? until : Math.max(...flow.map(effectOf));
+  // It can also have been overtaken before its first use of a key, as when it was paused after it had taken a job.
+  const start = tier === 'direct' ? flow[0] : undefined;
   const uses = flow.flatMap((call) => storesOf(call).map((store) => ({ call, store })));
   const conflicts = [...indexBy(uses, ({ store }) => store)].flatMap(([store, [{ call: first }, ...later]]) => {
     const own: Conflict['own'] = [first, ...later.map(({ call }) => call)];
     const rivals = changesOf(store, scope).filter(
       (call) =>
-        byEffect(first, call) < 0 &&
+        byEffect(start ?? first, call) < 0 &&
         effectOf(call) <= end &&
         !flow.includes(call) &&
         otherPartyOf(call, victim, graph) !== undefined &&
@@ -74,10 +103,12 @@ function conflictsOf({ call: victim, tier }: Suspect, scope: Scope): readonly Co
     return rivals.length > 0 && isRelevant ? { store, own, rivals } : [];
   });
   conflicts.reverse();
-  // The flow acted on outdated data if it came back to a key after the other party's write.
-  const cameBack = ({ own, rivals }: Conflict): boolean =>
-    rivals.some((rival) => own.some((call) => byEffect(rival, call) < 0));
-  const [main, ...others] = new Set([...conflicts.filter(cameBack), ...conflicts]);
+  // The flow acted on outdated data if it used a key both before and after the other party's write.
+  const usedAfter = conflicts.filter(({ own, rivals }) =>
+    rivals.some((rival) => own.some((call) => byEffect(rival, call) < 0)),
+  );
+  const usedAround = usedAfter.filter(({ own, rivals }) => rivals.some((rival) => byEffect(own[0], rival) < 0));
+  const [main, ...others] = new Set([...usedAround, ...usedAfter, ...conflicts]);
   if (main === undefined) return [];
   // Another key matters if the same party wrote it too, as with the lock that should have guarded the first.
   const rivalFlows = main.rivals.slice(-1).flatMap((rival) => flowOf(rival, scope));
@@ -88,15 +119,21 @@ function conflictsOf({ call: victim, tier }: Suspect, scope: Scope): readonly Co
   return [main, ...related.slice(0, 1)];
 }
 
-/** Returns the write that ended the wait of a blocking call, such as the one that put a job back into its queue. */
-function wakerOf(call: ProgramCall, scope: Scope): readonly Finding[] {
-  if (scope.graph.requestOf(call)?.waits === undefined) return [];
-  const waker = storesOf(call)
-    .flatMap((store) => changesOf(store, scope))
-    .find((other) => other.session !== call.session && effectOf(other) === effectOf(call));
-  return waker === undefined
-    ? []
-    : [{ call: waker, note: `ends the wait of the ${call.name.split(' ')[0]} of ${instant(call.at)}` }];
+/**
+ * Returns the write that gave a job to its second consumer: the one that ended its wait, or else the last one that used
+ * all keys of the fetch, as moving a job back into its queue does.
+ */
+function requeueOf(fetch: ProgramCall, first: ProgramCall, scope: Scope): readonly Finding[] {
+  const stores = storesOf(fetch);
+  const [queue = ''] = stores;
+  const writes = changesOf(queue, scope).filter(
+    (call) => siteOf(call) !== siteOf(fetch) && byEffect(first, call) < 0 && effectOf(call) <= effectOf(fetch),
+  );
+  const name = `the ${fetch.name.split(' ')[0]} of ${instant(fetch.at)}`;
+  const waker = writes.findLast((call) => isFetch(fetch, scope.graph) && effectOf(call) === effectOf(fetch));
+  if (waker !== undefined) return [{ call: waker, note: `ends the wait of ${name}` }];
+  const call = writes.findLast((one) => stores.every((store) => storesOf(one).includes(store)));
+  return call === undefined ? [] : [{ call, note: `the last write to the keys of ${name}` }];
 }
 
 /** Returns the steps that succeeded alike in both flows, as when both got the same job or lock. */
@@ -111,9 +148,14 @@ function commonSteps(victim: ProgramCall, rival: ProgramCall, scope: Scope): rea
         storesOf(one).some((store) => storesOf(call).includes(store)) &&
         overlaps(one, call),
     );
-    return twin === undefined ? [] : [{ call: twin }, { call }, ...wakerOf(call, scope)];
+    if (twin === undefined) return [];
+    const isJob = [twin, call].some((one) => isFetch(one, scope.graph));
+    return [{ call: twin }, { call }, ...(isJob ? requeueOf(call, twin, scope) : [])];
   });
 }
+
+const nameOf = (store: string, { kind }: ProgramCall): string =>
+  kind === 'file' ? store.slice(store.lastIndexOf('/') + 1) : store;
 
 /** Shows the first and the last write of the other parties, between the victim's own calls. */
 function describe({ store, own, rivals }: Conflict, scope: Scope): readonly Finding[] {
@@ -121,11 +163,11 @@ function describe({ store, own, rivals }: Conflict, scope: Scope): readonly Find
   const shown = [...new Set([...rivals.slice(0, 1), ...rivals.slice(-1)])];
   const notes = shown.map((call) => {
     const party = otherPartyOf(call, first, scope.graph) ?? 'another task';
-    const used = own.findLast((one) => byEffect(one, call) < 0) ?? first;
+    const used = own.findLast((one) => byEffect(one, call) < 0);
     const owner = call.from === first.from ? 'the call' : `${first.from}'s call`;
-    return `${party} writes ${store} after ${owner} of ${instant(used.at)}`;
+    return `${party} writes ${nameOf(store, call)} ${used ? 'after' : 'before'} ${owner} of ${instant((used ?? first).at)}`;
   });
-  if (notes[1] === notes[0]) notes[1] = `writes ${store} again`;
+  if (notes[1] === notes[0]) notes[1] = 'writes it again';
   if (rivals.length > shown.length) notes[1] += `, the last of ${rivals.length} such writes`;
   return [
     ...shown.map((call, i) => ({ call, note: notes[i] as string })),
@@ -145,15 +187,16 @@ function lastWrites(victim: ProgramCall, scope: Scope): readonly Finding[] {
   const lost = writes.at(-2);
   const isConcurrent =
     lost !== undefined &&
+    (last.kind === 'file' || last.session !== lost.session) &&
     otherPartyOf(last, lost, graph) !== undefined &&
     [...graph.before(last), last].some((call) => call.at <= effectOf(lost) && !follows(lost, call, graph));
   if (isConcurrent) {
-    const note = `takes effect at ${instant(effectOf(last))}, after the concurrent write of ${instant(lost.at)}`;
+    const note = `takes effect after the concurrent write of ${instant(lost.at)}`;
     return [{ call: last, note }, { call: lost }];
   }
   const party = otherPartyOf(last, victim, graph);
   if (party === undefined) return [];
-  const note = `the last write to ${store} before the call of ${instant(victim.at)}`;
+  const note = `the last write to ${nameOf(store, last)} before the call of ${instant(victim.at)}`;
   return [{ call: last, note }, ...commonSteps(victim, last, scope)];
 }
 

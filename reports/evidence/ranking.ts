@@ -52,7 +52,7 @@ export function leadingCalls(suspects: readonly Suspect[], scope: Scope): readon
 
 /**
  * Returns the calls in the order in which they get a place. The context of a tier follows the suspects of the next
- * tier, so that one long handler does not displace them. The calls of packages come last.
+ * tier, so that one long handler does not displace them. The neighbours of the first tier in packages come last.
  */
 export function rankedCalls(suspects: readonly Suspect[], scope: Scope): readonly ProgramCall[] {
   // If a call explains the violation, weak suspects only distract, even if there is room for them.
@@ -65,7 +65,7 @@ export function rankedCalls(suspects: readonly Suspect[], scope: Scope): readonl
     const calls = callsOfTier(tier, suspects, scope);
     ranked.push(...calls.suspects, ...context);
     context = isExplained && tier === 'suspicious' ? [] : calls.context;
-    if (last.length === 0) last.push(...calls.packageContext);
+    if (tier === suspects[0]?.tier) last.push(...calls.packageContext);
   }
   return [...new Set([...ranked, ...context, ...last])];
 }

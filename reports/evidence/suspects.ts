@@ -5,11 +5,13 @@ import type { Operation } from '../../sim/history/operation.ts';
 import type { FaultOutcome } from '../../sim/run/result.ts';
 import type { ProcessEvent, ProgramCall } from '../../sim/trace/call-log.ts';
 import { faultKind, isTransient } from '../analysis/fault-window.ts';
+import { clipped } from '../base/markup.ts';
 import { counted, instant } from '../base/quantity.ts';
-import { hasLockWait, isStuck } from '../services/request-text.ts';
+import { hasLockWait, isStuck, oneLine } from '../services/request-text.ts';
 import { endOf, indexBy, hasFailed, isRead, isWrite, objectOf, siteOf, textOf, type CallGraph } from './call-graph.ts';
 import { otherParties } from './conflicts.ts';
-import { hasChanged } from './overlap.ts';
+import { hasChanged, storesOf } from './overlap.ts';
+import { resendOf } from './resends.ts';
 import { sharedTransaction } from './shared-transactions.ts';
 import { byTier, type Suspect, type Tier } from './tiers.ts';
 
@@ -35,6 +37,9 @@ const INSTANT = 10_000;
 const MAX_SITES = 4;
 /** The number of recent writes of one statement with which a write is compared. */
 const MAX_RIVALS = 8;
+/** A shorter value can occur in a call by chance. */
+const MIN_DISTINCTIVE = 6;
+const MAX_QUOTE = 40;
 /** The kinds of hangs and leaks that the default checks report. */
 const HANGS_AND_LEAKS = new Set<unknown>([
   'half-open connection',
@@ -71,7 +76,7 @@ export function suspectsOf(scope: Scope): readonly Suspect[] {
   const isAboutWrites = isAboutData && !verdict.witness?.subject && !HANGS_AND_LEAKS.has(verdict.witness?.facts?.kind);
   const found = [
     ...damagedWrites(scope),
-    ...perSite([...new Set(lastCalls)], 'direct'),
+    ...perSite(lastCalls.length > 0 ? [...new Set(lastCalls)] : triggers(scope), 'direct'),
     ...(isAboutWrites ? [...sharedTransaction(scope), ...racingWrites(scope)] : []),
     ...lastingErrors(scope),
     ...perSite(unanswered(scope), 'anomaly'),
@@ -83,6 +88,17 @@ export function suspectsOf(scope: Scope): readonly Suspect[] {
   if (found.length === 0 && isAboutData) found.push(...lastResort(scope));
   const suspects = byTier([...found, ...rareResponses(scope)]);
   return isAboutWrites ? byTier([...suspects, ...otherParties(suspects, scope)]) : suspects;
+}
+
+/** An invariant fails at the event that changes the state: the arrival of a response, or a request's effect on a server. */
+function triggers({ verdict, calls, until, crash }: Scope): readonly ProgramCall[] {
+  if (verdict.kind !== 'always' || crash !== undefined) return [];
+  const isTrigger = (call: ProgramCall): boolean =>
+    !hasFailed(call) && (endOf(call) === until || (isWrite(call) && call.repliedAt === until));
+  // The log has the start of reading a file, but not the end.
+  const isRecentRead = (call: ProgramCall): boolean => call.kind === 'file' && isRead(call) && until - call.at < SLOW;
+  const call = calls.findLast(isTrigger) ?? calls.slice(-1).find(isRecentRead);
+  return call === undefined ? [] : [call];
 }
 
 /** Calls that succeeded, and those of an earlier process, do not explain why a process died of a network error. */
@@ -142,8 +158,10 @@ function perSite(calls: readonly ProgramCall[], tier: Tier): Suspect[] {
 
 /** Returns the calls that the named operations caused, and the writes that their reads saw. */
 function ofOperations({ graph, operations, verdict }: Scope): Suspect[] {
-  return operations.flatMap(({ id, outcome }) => {
+  return operations.flatMap((named) => {
+    const { id, outcome } = named;
     const own = graph.calls.filter(({ operation }) => operation === id);
+    if (own.length === 0) return carrierOf(named, graph);
     const reads = verdict.kind === 'history' ? own.filter((call) => isRead(call) && !hasFailed(call)).slice(-2) : [];
     const sources = reads.flatMap((read): Suspect | [] => {
       const object = objectOf(read);
@@ -160,13 +178,23 @@ function ofOperations({ graph, operations, verdict }: Scope): Suspect[] {
   });
 }
 
+/** A library can queue an operation and send it later. Only a distinctive input then identifies its call. */
+function carrierOf({ input, invokedAt }: Operation, { calls }: CallGraph): Suspect[] {
+  if (typeof input !== 'string' || input.length < MIN_DISTINCTIVE) return [];
+  const call = calls.find((one) => one.at >= invokedAt && isWrite(one) && textOf(one).includes(input));
+  const note = `the first call with ${clipped(oneLine(input), MAX_QUOTE)}`;
+  return call === undefined ? [] : [{ call, tier: 'involved', note, isComplete: true }];
+}
+
 /** Returns the last write to each damaged file. A program can name the file by a relative path. */
 function damagedWrites({ graph, calls, until }: Scope): Suspect[] {
   const events = (graph.result.callLog?.events ?? []).filter(({ at, damage }) => damage && at <= until);
   return events.slice(0, MAX_SITES).flatMap(({ at, node, damage }): Suspect | [] => {
     const isOfFile = (call: ProgramCall): boolean =>
       `/${damage?.path}`.endsWith(`/${textOf(call).split(/[ /]/).at(-1)}`);
-    const call = calls.findLast((one) => one.kind === 'file' && one.from === node && one.at < at && isOfFile(one));
+    const call = calls.findLast(
+      (one) => one.kind === 'file' && isWrite(one) && one.from === node && one.at < at && isOfFile(one),
+    );
     const isFatal = graph.result.callLog?.events.some(
       (event) =>
         event.node === node &&
@@ -182,6 +210,10 @@ function damagedWrites({ graph, calls, until }: Scope): Suspect[] {
 
 const touches = ({ nodes }: FaultOutcome, { from, to }: ProgramCall): boolean =>
   nodes.length === 0 || nodes.includes(from) || nodes.includes(to);
+
+/** Whether a fault affects only links, and so cannot stop a program between two calls. */
+const isOnLinks = ({ id }: FaultOutcome, { result }: CallGraph): boolean =>
+  (result.schedule as readonly { readonly id?: unknown }[]).some((fault) => fault.id === id && 'from' in fault);
 
 /** Leaves out the calls that the end of the run cut short, and long polls that no fault has disturbed. */
 const unanswered = ({ graph, calls, faults }: Scope): readonly ProgramCall[] =>
@@ -212,7 +244,8 @@ function lastingErrors({ graph, calls, faults, verdict }: Scope): Suspect[] {
 }
 
 /** Returns the calls that a fault broke or delayed, and the last ones of its machines before it. */
-function hitBy(fault: FaultOutcome, { graph, calls, verdict, operations }: Scope): Suspect[] {
+function hitBy(fault: FaultOutcome, scope: Scope): Suspect[] {
+  const { graph, calls, verdict, operations } = scope;
   const end = fault.until ?? (isTransient(faultKind(fault, graph.result)) ? fault.at : NEVER);
   const own = calls.filter((call) => touches(fault, call));
   const during = own.filter((call) => endOf(call) >= fault.at && call.at - SLOW <= end);
@@ -228,10 +261,11 @@ function hitBy(fault: FaultOutcome, { graph, calls, verdict, operations }: Scope
   // The handler has done only a part of its work.
   const partial = broken.filter((call) => call.parent !== undefined && graph.before(call).some(isWrite));
   const cutShort = recent.filter(
-    (call) => fault.nodes.includes(call.from) && graph.after(call).every(({ at }) => at > fault.at),
+    (call) =>
+      !isOnLinks(fault, graph) && fault.nodes.includes(call.from) && graph.after(call).every(({ at }) => at > fault.at),
   );
   const files = own.filter(
-    ({ kind, at, from }) => kind === 'file' && at <= fault.at && fault.lostWritesOn?.includes(from),
+    (call) => call.kind === 'file' && isWrite(call) && call.at <= fault.at && fault.lostWritesOn?.includes(call.from),
   );
   // The check misses an acknowledged operation whose file was not synced before the crash.
   const unsynced = files
@@ -241,13 +275,14 @@ function hitBy(fault: FaultOutcome, { graph, calls, verdict, operations }: Scope
   // A package's setup, such as a subscription, also ends without a further call.
   const isOpen = (call: ProgramCall): boolean =>
     (graph.get(call.parent)?.repliedAt ?? NEVER) > fault.at &&
-    ((call.parent ?? call.userFrame) !== undefined || isWrite(call));
+    ((call.parent ?? call.userFrame) !== undefined || (isWrite(call) && storesOf(call).length > 0));
   return [
     ...unsynced.slice(-1).map((call): Suspect => ({ call, tier: 'anomaly', isCause: true })),
     ...perSite(followUps, 'anomaly'),
+    ...resendOf(inDoubt, scope),
     ...unfinishedHandlers(fault, own, graph),
     ...perSite(files.reverse(), 'involved'),
-    ...perSite(partial, 'involved'),
+    ...perSite(partial, operations.length === 0 ? 'involved' : 'suspicious'),
     ...perSite(inDoubt, 'suspicious'),
     ...perSite(cutShort.filter(isOpen), 'suspicious').slice(0, 2),
     ...perSite(broken, 'suspicious'),
@@ -258,14 +293,23 @@ function hitBy(fault: FaultOutcome, { graph, calls, verdict, operations }: Scope
 
 /** Finds a request that was answered before a fault, but lacks the calls that such requests make after their response. */
 function unfinishedHandlers(fault: FaultOutcome, calls: readonly ProgramCall[], graph: CallGraph): Suspect[] {
-  const answered = calls.filter((call) => fault.nodes.includes(call.to) && !hasFailed(call));
-  const continues = (call: ProgramCall): boolean =>
-    graph.causedBy(call).some(({ at }) => at >= (call.repliedAt ?? NEVER));
-  const names = new Set(answered.filter(continues).map(({ name }) => name));
-  const last = answered.findLast(({ at, name }) => at <= fault.at && names.has(name));
-  return last === undefined || continues(last)
-    ? []
-    : [{ call: last, tier: 'anomaly', note: 'the work that usually follows the response is missing' }];
+  const answered = calls.filter(
+    (call) => fault.nodes.includes(call.to) && !hasFailed(call) && call.repliedAt !== undefined,
+  );
+  /** The time from the response to the handler's last call, which is negative if no call followed. */
+  const delayOf = (call: ProgramCall): Micros => (graph.causedBy(call).at(-1)?.at ?? -1) - (call.repliedAt ?? NEVER);
+  const unfinished = [...indexBy(answered, ({ name, to }) => `${to} ${name}`).values()].flatMap((requests) => {
+    const last = requests.findLast(({ at }) => at <= fault.at);
+    const delays = requests.map(delayOf).filter((delay) => delay >= 0);
+    if (last === undefined || delayOf(last) >= 0 || delays.length === 0) return [];
+    // A fault cannot have prevented work that was due long before it.
+    return delays.some((delay) => fault.at - last.at <= delay + SLOW) ? last : [];
+  });
+  const note = 'the work that usually follows the response is missing';
+  return unfinished
+    .sort((a, b) => b.at - a.at)
+    .slice(0, 1)
+    .map((call) => ({ call, tier: 'anomaly', note }));
 }
 
 /** Writes that reached their server. A package's own writes are left out, because polls and heartbeats repeat. */

@@ -41,7 +41,7 @@ export interface Origin {
  */
 export type CallOutcome = 'answered' | 'error' | 'reset' | 'abandoned' | 'unanswered';
 
-/** A request that a program sent, a connection attempt that did not succeed, or a change to a file. */
+/** A request that a program sent, a connection attempt that did not succeed, or a call on a file that it has changed. */
 export interface ProgramCall extends Origin {
   /** Ids increase with time. They are not indices, because the log omits calls. */
   readonly id: number;

@@ -25,8 +25,8 @@ describe('the other party @slow', () => {
     expect((await explain('lease#lock:2')).steps).toEqual(['slow acquire', 'slow verify']);
   });
 
-  test('is the worker that got the same job, with the call that requeued it', async () => {
-    const { steps } = await explain('requeued');
+  test.each(['assert', 'publish'])('is the worker that got the same job after it was requeued: %s', async (mode) => {
+    const { steps } = await explain(`requeued#${mode}`);
     expect(steps.filter((step) => !step.endsWith('look'))).toEqual([
       'slow fetch',
       'rival fetch',
@@ -39,6 +39,24 @@ describe('the other party @slow', () => {
   test('is the instance that updated the same row, and not another row', async () => {
     expect((await explain('bank#1')).steps).toEqual(['a balance', 'b balance', 'a deposit', 'b deposit']);
     expect((await explain('bank#2')).steps).toEqual(['b balance', 'b deposit']);
+  });
+
+  test('is the task whose rename overtook another, unless the saves were serial', async () => {
+    const [racing, serial] = [await explain('saves#100'), await explain('saves')];
+    const renames = ({ events }) => events.filter(({ text }) => /^rename (old|new)/.test(text));
+    expect(renames(racing).map(({ text, notes }) => [text, notes.length])).toEqual([
+      ['rename new.tmp state', 1],
+      ['rename old.tmp state', 0],
+    ]);
+    expect(racing.steps.at(-1)).toBe('app load');
+    expect(renames(serial).at(-1)).toMatchObject({ text: 'rename old.tmp state' });
+    expect(renames(serial).flatMap(({ notes }) => notes)).toEqual([]);
+  });
+
+  test('is the request that replaced a lock file after it was inspected', async () => {
+    const { steps } = await explain('takeover');
+    expect(steps.slice(-4)).toEqual(['app remove', 'app take', 'app remove', 'app take']);
+    expect(steps[0]).toBe('app inspect');
   });
 
   test('is the request whose ROLLBACK undid a statement', async () => {
@@ -56,6 +74,14 @@ describe('the other party @slow', () => {
     expect(events.filter(({ kind }) => kind === 'error').map(({ isBad }) => isBad)).toEqual([undefined]);
     expect(focus).toBe('end');
   });
+});
+
+test('a resend is shown with what it adds, and the next write is no resend @slow', async () => {
+  const { steps, step } = await explain('batcher#merge');
+  expect(steps).toEqual(['app send', 'app flush']);
+  expect(step('app flush').notes[0]).toContain('second');
+  const { events } = await explain('batcher#next');
+  expect(events.flatMap(({ notes = [] }) => notes).filter((note) => note.includes('resends'))).toEqual([]);
 });
 
 test.each([

@@ -25,7 +25,7 @@ interface Parts {
 }
 
 export function fsBinding(thread: Thread, calls: SystemCalls): object {
-  const requests = new Requests(thread, calls.volume);
+  const requests = new Requests(thread, calls);
   const validate = thread.library('internal/validators')['validateInt32'] as (...given: unknown[]) => void;
   const parts: Parts = { thread, calls, requests, checkFd: (fd) => validate(fd, 'fd', 0) };
   return likeNative({
@@ -53,17 +53,17 @@ function opening({ thread, calls, requests, checkFd }: Parts): object {
   const sync = (syscall: string) => (fd: number, request: Request) => {
     checkFd(fd);
     const toSync = (): Syncable => descriptors.syncable(fd);
-    return requests.run(request, [syscall], () => requests.changed(syscall, fd), { toSync });
+    return requests.run(request, [syscall], () => requests.reports.changed(syscall, fd), { toSync });
   };
   return {
     FileHandle,
     open: (path: Path, flags: number, mode: number, request: Request) =>
-      requests.run(request, ['open', path], () => requests.opened(calls.open(path, flags, mode), path, flags)),
+      requests.run(request, ['open', path], () => requests.reports.opened(calls.open(path, flags, mode), path, flags)),
     openFileHandle: (path: Path, flags: number, mode: number, request: Request) =>
       requests.run(
         request,
         ['open', path],
-        () => new FileHandle(requests.opened(calls.open(path, flags, mode), path, flags)),
+        () => new FileHandle(requests.reports.opened(calls.open(path, flags, mode), path, flags)),
       ),
     close(fd: number, request: Request) {
       checkFd(fd);
@@ -72,12 +72,15 @@ function opening({ thread, calls, requests, checkFd }: Parts): object {
     fsync: sync('fsync'),
     fdatasync: sync('fdatasync'),
     readFileUtf8: (file: Path | number, flags: number) =>
-      using(file, flags, 0o666, 'read', (fd) => descriptors.readAll(fd).toString()),
+      using(file, flags, 0o666, 'read', (fd) => {
+        requests.reports.read(file);
+        return descriptors.readAll(fd).toString();
+      }),
     writeFileUtf8: (file: Path | number, text: string, flags: number, mode: number) =>
       using(file, flags, mode, 'write', (fd) => {
         if (text === '') return;
         descriptors.writeAll(fd, Buffer.from(text));
-        requests.changed('write', file);
+        requests.reports.changed('write', file);
         if (descriptors.get(fd).syncs) volume.syncNow(descriptors.syncable(fd));
       }),
   };
@@ -95,7 +98,7 @@ function transfers({ calls: { descriptors }, requests, checkFd }: Parts): object
     const work = (): number => {
       const bytes = parts.length === 1 ? (parts[0] as Uint8Array) : Buffer.concat(parts);
       const size = descriptors.write(fd, bytes, typeof position === 'number' ? positionOf(position) : -1);
-      requests.changed('write', fd);
+      requests.reports.changed('write', fd);
       return size;
     };
     return requests.run(request, ['write'], work, {
@@ -225,10 +228,22 @@ function attributes({ calls, requests, checkFd }: Parts): object {
 }
 
 function entries({ thread, calls, requests }: Parts): object {
+  const change = (
+    request: Request,
+    call: readonly [string, Path] | readonly [string, Path, Path],
+    work: () => void,
+  ): unknown =>
+    requests.run(request, call, () => {
+      work();
+      requests.reports.changed(...(call as readonly [string, Path]));
+    });
   return {
     mkdir: (path: Path, mode: number, isRecursive: boolean, request: Request) =>
       requests.run(request, ['mkdir', path], () => {
-        if (!isRecursive) return calls.mkdir(path, mode);
+        if (!isRecursive) {
+          calls.mkdir(path, mode);
+          return requests.reports.changed('mkdir', path);
+        }
         const first = makeDirectories(calls, path, mode);
         return first === undefined ? undefined : textOf(first);
       }),
@@ -239,26 +254,18 @@ function entries({ thread, calls, requests }: Parts): object {
           encoding,
         ),
       ),
-    rmdir: (path: Path, request: Request) => requests.run(request, ['rmdir', path], () => calls.rmdir(path)),
-    unlink: (path: Path, request: Request) =>
-      requests.run(request, ['unlink', path], () => {
-        calls.unlink(path);
-        requests.changed('unlink', path);
-      }),
+    rmdir: (path: Path, request: Request) => change(request, ['rmdir', path], () => calls.rmdir(path)),
+    unlink: (path: Path, request: Request) => change(request, ['unlink', path], () => calls.unlink(path)),
     rmSync: (path: Path, _retries: number, isRecursive: boolean) =>
       requests.now(['rm', path], () => removeTree(calls, path, isRecursive)),
     rename: (from: Path, to: Path, request: Request) =>
-      requests.run(request, ['rename', from, to], () => {
-        calls.rename(from, to);
-        requests.changed('rename', from, to);
-      }),
-    link: (from: Path, to: Path, request: Request) =>
-      requests.run(request, ['link', from, to], () => calls.link(from, to)),
+      change(request, ['rename', from, to], () => calls.rename(from, to)),
+    link: (from: Path, to: Path, request: Request) => change(request, ['link', from, to], () => calls.link(from, to)),
     symlink: (target: Path, path: Path, _type: unknown, request: Request) =>
-      requests.run(request, ['symlink', target, path], () => calls.symlink(target, path)),
+      change(request, ['symlink', target, path], () => calls.symlink(target, path)),
     copyFile(from: Path, to: Path, given: unknown, request: Request) {
       const flags = modeOf(given);
-      return requests.run(request, ['copyfile', from, to], () => copyFile(calls, from, to, flags));
+      return change(request, ['copyfile', from, to], () => copyFile(calls, from, to, flags));
     },
   };
 }

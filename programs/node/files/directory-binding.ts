@@ -8,7 +8,7 @@ import type { SystemCalls } from '../../os/files/system-calls.ts';
 import { direntTypeOf } from './stats.ts';
 
 export function directoryBinding(thread: Thread, calls: SystemCalls): object {
-  const requests = new Requests(thread, calls.volume);
+  const requests = new Requests(thread, calls);
 
   class DirHandle {
     readonly #directory: Directory;

@@ -5,9 +5,10 @@
 import { AsyncResource } from 'node:async_hooks';
 import type { Wait } from '../runtime/thread-pool.ts';
 import type { Thread } from '../runtime/thread.ts';
-import { attempt, Errno, systemError, type Call, type Path } from '../../os/files/errno.ts';
-import { OPEN_FLAGS } from '../../os/base/linux.ts';
+import { attempt, Errno, systemError, type Call } from '../../os/files/errno.ts';
+import type { SystemCalls } from '../../os/files/system-calls.ts';
 import type { Syncable, Volume } from '../../os/files/volume.ts';
+import { FileReports } from './file-reports.ts';
 
 export const USE_PROMISES = Symbol('fs_use_promises_symbol');
 
@@ -38,11 +39,12 @@ interface Extras {
 const BYTES_PER_MICROSECOND = 2_000;
 
 export class Requests {
+  readonly reports: FileReports;
   private readonly thread: Thread;
   private readonly volume: Volume;
-  private readonly paths = new Map<number, Path>();
 
-  constructor(thread: Thread, volume: Volume) {
+  constructor(thread: Thread, { volume, cwd }: SystemCalls) {
+    this.reports = new FileReports(thread, cwd);
     this.thread = thread;
     this.volume = volume;
   }
@@ -58,8 +60,10 @@ export class Requests {
       });
     }
     let outcome: unknown;
+    let onResult: (() => void) | undefined;
     const perform = (): Wait | undefined => {
-      outcome = attempt(work);
+      outcome = this.reports.watch(call, work);
+      onResult = this.reports.onResult ?? this.thread.machine.observer?.skippedFileCall();
       const file = outcome instanceof Errno ? undefined : attempt(() => toSync?.());
       if (file instanceof Errno) outcome = file;
       if (file instanceof Errno || file === undefined) return undefined;
@@ -71,6 +75,7 @@ export class Requests {
     };
     const start = (pending: FSReqCallback | FSReqPromise, settle: Settle): void =>
       this.submit(pending, bytes / BYTES_PER_MICROSECOND, perform, () => {
+        onResult?.();
         if (outcome instanceof Errno) settle(withoutFrames(systemError(outcome, call)));
         else if (outcome === undefined) settle(null);
         else settle(null, outcome);
@@ -81,26 +86,10 @@ export class Requests {
     );
   }
 
-  /** Notes the path of a new descriptor for the machine's observer, and returns the descriptor. */
-  opened(fd: number, path: Path, flags: number): number {
-    if (this.thread.observer === undefined) return fd;
-    this.paths.set(fd, path);
-    if ((flags & OPEN_FLAGS.O_TRUNC) !== 0) this.changed('truncate', fd);
-    return fd;
-  }
-
-  /** Reports a successful change to the machine's observer. */
-  changed(syscall: string, ...files: readonly (Path | number)[]): void {
-    const { observer } = this.thread.machine;
-    if (observer === undefined) return;
-    const paths = files.map((file) => (typeof file === 'number' ? this.paths.get(file) : file));
-    if (!paths.includes(undefined)) observer.changedFile(syscall, paths.map(String));
-  }
-
   /** Runs a synchronous call. */
   now<T>(call: Call, work: () => T): T {
     this.thread.assertRunning();
-    const result = attempt(work);
+    const result = this.reports.watch(call, work);
     if (result instanceof Errno) throw systemError(result, call);
     return result;
   }

@@ -38,13 +38,27 @@ export interface ObservedGo {
   stack(): readonly GoFrame[];
 }
 
+/** A file call, at the time of its effect. */
+export interface FileUse {
+  readonly syscall: string;
+  readonly access: 'read' | 'write';
+  /** The paths as the program gave them, and as absolute paths. */
+  readonly paths: readonly string[];
+  readonly files: readonly string[];
+  /** The code of an error that answers a question, such as `ENOENT`. */
+  readonly result?: string;
+}
+
 export interface MachineObserver {
   observeGo(program: ObservedGo): Pick<ThreadObserver, 'exiting'>;
   started(): void;
   exited(code: number, hasCrashed: boolean, signal: string | undefined): void;
   foundDamage(path: string, isTorn: boolean): void;
   beganOperation(id: number): ObservedOperation | undefined;
-  changedFile(syscall: string, paths: readonly string[]): void;
+  /** If the call is logged, returns a function to call when the program gets its result asynchronously. */
+  usedFile(use: FileUse): (() => void) | undefined;
+  /** The same for an asynchronous call that is not logged, such as `close`. It still links the calls around it. */
+  skippedFileCall(): (() => void) | undefined;
   /** Call it in the first turn of a Node thread. */
   observe(thread: object): ThreadObserver | undefined;
 }

@@ -22,12 +22,14 @@ export interface Caller {
 export class SystemCalls {
   readonly volume: Volume;
   readonly descriptors: Descriptors;
+  readonly cwd: () => string;
   private readonly paths: Paths;
   private readonly umask: () => number;
 
   constructor(volume: Volume, { descriptors, cwd, umask }: Caller) {
     this.volume = volume;
     this.descriptors = descriptors;
+    this.cwd = cwd;
     this.paths = new Paths(volume, cwd);
     this.umask = umask;
   }

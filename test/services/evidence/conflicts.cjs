@@ -49,14 +49,16 @@ const programs = {
       await client.query(action); // end
     });
   },
-  async worker(delay) {
+  async worker(delay, mode) {
     const redis = connectRedis();
     await sleep(Number(delay));
     const job = await redis.brpoplpush('waiting', 'active', 0); // fetch
     await redis.hgetall(`job:${job}`); // look
     await sleep(delay === '100' ? 1000 : 10);
     await redis.hset(`job:${job}`, 'state', 'done'); // complete
-    always((await redis.sadd('done', job)) === 1, 'a job completes once');
+    const isRepeated = (await redis.sadd('done', job)) === 0;
+    if (mode === 'publish') orrery.publish({ isRepeated });
+    else always(!isRepeated, 'a job completes once');
   },
   async supervisor() {
     const redis = connectRedis();
@@ -87,6 +89,14 @@ const programs = {
       await fs.mkdir('lock'); // take
       always(++holders === 1, 'the lock has one holder');
     });
+  },
+  async batcher(mode) {
+    const redis = new (require('ioredis'))('redis://cache', { autoResendUnfulfilledCommands: false });
+    redis.on('error', () => {});
+    await sleep(500);
+    redis.rpush('log', 'first').catch(() => {}); // send
+    await sleep(500);
+    await redis.rpush('log', ...(mode === 'merge' ? ['first', 'second'] : ['second'])); // flush
   },
   async tolerant(event, code) {
     const redis = connectRedis();

@@ -1,5 +1,6 @@
 /** Programs in which two parties conflict, and variants in which they do not. */
 import { finalState, postgres, redis } from '../../../programs/index.ts';
+import { always } from '../../../sim/index.ts';
 
 const app = (...args) => ({ main: 'conflicts.cjs', args });
 const db = () => postgres({ migrations: 'accounts.sql' });
@@ -37,8 +38,21 @@ export const rolledBack = (at) => sharing('1000 http://app/rollback', `${at} htt
 export const committed = () => sharing('950 http://app/commit', '1000 http://app/fail/3');
 
 /** The first worker is so slow that its job is requeued. */
-export const requeued = () => ({
-  programs: { cache: redis(), slow: app('worker', '100'), rival: app('worker', '200'), boss: app('supervisor') },
+export const requeued = (mode) => ({
+  programs: {
+    cache: redis(),
+    slow: app('worker', '100', mode),
+    rival: app('worker', '200', mode),
+    boss: app('supervisor'),
+  },
+  checks: [always('no job is repeated', (view) => !view.state('slow')?.facts.isRepeated)],
+});
+
+/** The response to the first of two writes is lost. */
+export const batcher = (mode) => ({
+  programs: { cache: redis(), app: app('batcher', mode) },
+  faults: [{ kind: 'connection-reset', from: ['cache'], to: ['app'], after: { node: 'cache', receives: 'RPUSH log' } }],
+  checks: ({ cache }) => [finalState('the log has one entry', () => cache.list('log').length === 1 || 'more')],
 });
 
 export const saves = (delay) => ({ programs: { app: delay === undefined ? app('saves') : app('saves', delay) } });
