@@ -69,7 +69,10 @@ export function differenceAt(
   const [here, normally] = [own.map(stepOf), normal.map(stepOf)];
   const index = (here.length > normally.length ? here : normally).findIndex((_, i) => here[i] !== normally[i]);
   const earlier = graph.before(anchor);
-  if (index < 0) return undefined;
+  // A broadcast can reach its receivers in another order, so that the anchor has another place among the same steps.
+  const isShifted =
+    [...earlier.map(stepOf), ...here].join() === [...passing.before(other).map(stepOf), ...normally].join();
+  if (index < 0 || isShifted) return undefined;
   const parent = graph.get(anchor.parent);
   const skipped = normal
     .slice(index, index + MAX_STEPS)
