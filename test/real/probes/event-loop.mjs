@@ -105,7 +105,9 @@ Object.assign(probes, {
   'overdue timer and immediate': () =>
     race('io', ['timer', 'immediate'], (timer, immediate) => {
       setTimeout(timer, 0);
+      // The flushes block a simulated process, and the wait a real one.
       for (let i = 0; i < 3; i++) fs.fsyncSync(fd);
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2);
       setImmediate(immediate);
     }),
   'timer and stat': () => race('io', ['timer', 'stat'], (timer, stat) => (setTimeout(timer, 1), JOBS.stat(stat))),
