@@ -12,7 +12,7 @@ import type { Suspect } from './tiers.ts';
 
 /** A key that other parties change more often during one flow is shared by design, as a queue is. */
 const MAX_EXCLUSIVE_WRITES = 4;
-/** The number of suspects whose flows are examined. */
+/** The number of flows that are examined. */
 const MAX_VICTIMS = 4;
 /** The number of earlier calls that are searched for the one from which a call follows. */
 const MAX_ANCESTORS = 50;
@@ -157,20 +157,21 @@ function commonSteps(victim: ProgramCall, rival: ProgramCall, scope: Scope): rea
 const nameOf = (store: string, { kind }: ProgramCall): string =>
   kind === 'file' ? store.slice(store.lastIndexOf('/') + 1) : store;
 
-/** Shows the first and the last write of the other parties, between the victim's own calls. */
+/** Shows the first and the last writes of the other parties, between the victim's own calls. */
 function describe({ store, own, rivals }: Conflict, scope: Scope): readonly Finding[] {
   const [first] = own;
-  const shown = [...new Set([...rivals.slice(0, 1), ...rivals.slice(-1)])];
-  const notes = shown.map((call) => {
+  const shown = [...new Set([...rivals.slice(0, 1), ...rivals.slice(-2)])];
+  const noteOn = (call: ProgramCall, i: number): string => {
     const party = otherPartyOf(call, first, scope.graph) ?? 'another task';
+    const earlier = shown[i - 1];
+    if (earlier !== undefined && scope.graph.before(call).includes(earlier)) return `${party} writes it again`;
     const used = own.findLast((one) => byEffect(one, call) < 0);
     const owner = call.from === first.from ? 'the call' : `${first.from}'s call`;
     return `${party} writes ${nameOf(store, call)} ${used ? 'after' : 'before'} ${owner} of ${instant((used ?? first).at)}`;
-  });
-  if (notes[1] === notes[0]) notes[1] = 'writes it again';
-  if (rivals.length > shown.length) notes[1] += `, the last of ${rivals.length} such writes`;
+  };
+  const count = rivals.length > shown.length ? `; ${rivals.length} such writes in all` : '';
   return [
-    ...shown.map((call, i) => ({ call, note: notes[i] as string })),
+    ...shown.map((call, i) => ({ call, note: noteOn(call, i) + (i === 0 ? count : '') })),
     ...own.slice(-3).map((call) => ({ call })),
     ...shown.flatMap((rival) => commonSteps(first, rival, scope)),
   ];
@@ -202,8 +203,11 @@ function lastWrites(victim: ProgramCall, scope: Scope): readonly Finding[] {
 
 /** Returns the calls of both parties for the first of `suspects` that has a conflict. They share its tier. */
 export function otherParties(suspects: readonly Suspect[], scope: Scope): readonly Suspect[] {
-  for (const suspect of suspects.slice(0, MAX_VICTIMS)) {
+  const examined: (readonly ProgramCall[])[] = [];
+  for (const suspect of suspects) {
     const { call, tier } = suspect;
+    if (examined.some((flow) => flow.includes(call))) continue;
+    if (examined.push(flowOf(call, scope)) > MAX_VICTIMS) break;
     const between = conflictsOf(suspect, scope).flatMap((conflict) => describe(conflict, scope));
     const found = between.length === 0 && tier === 'direct' ? lastWrites(call, scope) : between;
     if (found.length === 0) continue;

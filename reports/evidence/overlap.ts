@@ -1,6 +1,7 @@
 /** Decides from the texts of two calls whether they use the same key, row or file. */
 import type { ProgramCall } from '../../sim/trace/call-log.ts';
 import { isWrite, textOf } from './call-graph.ts';
+import { isControl } from './transactions.ts';
 
 /** The part of a table or a key that a call uses. A call that uses all of it has no values. */
 interface Selection {
@@ -64,7 +65,8 @@ function intersects(a: Selection, b: Selection): boolean {
 }
 
 /** Returns the tables, keys or files in which a call reads or changes stored data. */
-export const storesOf = ({ name, objects = [] }: ProgramCall): readonly string[] => (MESSAGE.test(name) ? [] : objects);
+export const storesOf = (call: ProgramCall): readonly string[] =>
+  MESSAGE.test(call.name) || isControl(call) ? [] : (call.objects ?? []);
 
 /** Whether two calls that use one table, key or file can use the same part of it. */
 export function overlaps(a: ProgramCall, b: ProgramCall): boolean {

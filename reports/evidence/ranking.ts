@@ -6,6 +6,8 @@ import { TIERS, type Suspect, type Tier } from './tiers.ts';
 
 /** The number of a package's calls that are shown on each side of a suspect. */
 const MAX_PACKAGE_NEIGHBOURS = 2;
+/** The number of merely suspicious calls that are shown beside a call that explains the violation. */
+const MAX_WEAK_SUSPECTS = 2;
 
 /** Returns the calls that led to a call, those that followed it and those that it caused, each with the nearest first. */
 function sidesOf(call: ProgramCall, graph: CallGraph): readonly (readonly ProgramCall[])[] {
@@ -63,8 +65,10 @@ export function rankedCalls(suspects: readonly Suspect[], scope: Scope): readonl
   for (const tier of TIERS) {
     if (isExplained && tier === 'nearby') continue;
     const calls = callsOfTier(tier, suspects, scope);
-    ranked.push(...calls.suspects, ...context);
-    context = isExplained && tier === 'suspicious' ? [] : calls.context;
+    const isWeak = isExplained && tier === 'suspicious';
+    const fresh = calls.suspects.filter((call) => !ranked.includes(call));
+    ranked.push(...(isWeak ? fresh.slice(0, MAX_WEAK_SUSPECTS) : fresh), ...context);
+    context = isWeak ? [] : calls.context;
     if (tier === suspects[0]?.tier) last.push(...calls.packageContext);
   }
   return [...new Set([...ranked, ...context, ...last])];

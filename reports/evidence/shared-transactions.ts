@@ -3,7 +3,7 @@ import type { ProgramCall } from '../../sim/trace/call-log.ts';
 import { clipped } from '../base/markup.ts';
 import { counted, instant } from '../base/quantity.ts';
 import { oneLine } from '../services/request-text.ts';
-import { hasFailed, isWrite, textOf, type CallGraph } from './call-graph.ts';
+import { hasFailed, indexBy, isWrite, textOf, type CallGraph } from './call-graph.ts';
 import type { Scope } from './suspects.ts';
 import type { Suspect } from './tiers.ts';
 import { isEnd, transactionsOf } from './transactions.ts';
@@ -45,14 +45,22 @@ function sharedAmong(calls: readonly ProgramCall[]): readonly SharedTransaction[
 export function sharedTransaction({ graph, calls, operations }: Scope): readonly Suspect[] {
   const shared = sharedAmong(calls);
   const committers = new Set(calls.filter((call) => call.name === 'COMMIT' && !hasFailed(call)).map(requesterOf));
+  const writes = indexBy(calls.filter(isWrite), requesterOf);
+  const writeCount = (call: ProgramCall): number => writes.get(requesterOf(call) ?? '')?.length ?? 0;
   const starters = new Set(calls.filter(({ name }) => name === 'BEGIN').map(requesterOf));
   // A write was rolled back, or committed although its own request left its transaction unfinished.
   const harmful = shared.filter(
     ({ write, end }) =>
       end.name.includes('ROLLBACK') || (starters.has(requesterOf(write)) && !committers.has(requesterOf(write))),
   );
+  // A request with fewer writes than its committer has probably done only a part of its work.
+  const partial = harmful.findLast(({ write, end }) => writeCount(write) < writeCount(end));
+  // The request's earlier statements were lost with the connection on which it had begun its transaction.
+  const moved = shared.findLast(({ write }) =>
+    graph.before(write).some(({ name, session }) => name === 'BEGIN' && session !== write.session),
+  );
   const named = shared.find(({ write }) => operations.some(({ id }) => id === write.operation));
-  const chosen = named ?? harmful.at(-1) ?? shared.at(-1);
+  const chosen = named ?? partial ?? moved ?? harmful.at(-1) ?? shared.at(-1);
   if (chosen === undefined) return [];
   const { begin, write, end } = chosen;
   const others = new Set(shared.map((one) => one.end)).size - 1;
@@ -61,14 +69,22 @@ export function sharedTransaction({ graph, calls, operations }: Scope): readonly
     `sent by another request, ${requestName(end, graph)}, on the same connection: ` +
     `it ${verb} the write of ${requestName(write, graph)} at ${instant(write.at)}` +
     (others === 0 ? '' : `; and ${counted(others, 'more shared transaction')}`);
-  const tier = named !== undefined || harmful.length > 0 ? 'anomaly' : 'involved';
+  const tier = (named ?? moved) !== undefined || harmful.length > 0 ? 'anomaly' : 'involved';
   // The calls of the request that ended the transaction show how it came to use this connection.
   const rivals = graph.before(end).filter((call) => call.to === end.to);
   const noteOn = (call: ProgramCall): string =>
     `for ${requestName(end, graph)}${call.session === end.session ? '' : ', on another connection'}`;
   return [
     { call: end, tier, note, isCause: true, isComplete: true },
-    { call: write, tier },
+    {
+      call: write,
+      tier,
+      ...(chosen === moved && { note: 'its request had begun a transaction on another connection' }),
+    },
+    ...graph
+      .before(write)
+      .slice(-2)
+      .map((call): Suspect => ({ call, tier, isComplete: true })),
     ...rivals.slice(-3).map((call): Suspect => ({ call, tier, note: noteOn(call), isComplete: true })),
     { call: begin, tier, isComplete: true },
   ];

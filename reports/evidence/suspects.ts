@@ -95,9 +95,9 @@ function triggers({ verdict, calls, until, crash }: Scope): readonly ProgramCall
   if (verdict.kind !== 'always' || crash !== undefined) return [];
   const isTrigger = (call: ProgramCall): boolean =>
     !hasFailed(call) && (endOf(call) === until || (isWrite(call) && call.repliedAt === until));
-  // The log has the start of reading a file, but not the end.
-  const isRecentRead = (call: ProgramCall): boolean => call.kind === 'file' && isRead(call) && until - call.at < SLOW;
-  const call = calls.findLast(isTrigger) ?? calls.slice(-1).find(isRecentRead);
+  // The log omits the calls that finish reading or writing a file, such as `close`.
+  const isRecentFileCall = ({ kind, at }: ProgramCall): boolean => kind === 'file' && until - at < SLOW;
+  const call = calls.findLast(isTrigger) ?? calls.slice(-1).find(isRecentFileCall);
   return call === undefined ? [] : [call];
 }
 

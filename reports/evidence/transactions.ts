@@ -13,7 +13,8 @@ export function transactionsOf(calls: readonly ProgramCall[]): ReadonlyMap<Progr
   const open = new Map<string | undefined, ProgramCall[]>();
   const transactions = new Map<ProgramCall, readonly ProgramCall[]>();
   for (const call of calls) {
-    if (BEGIN.test(call.name)) open.set(call.session, []);
+    // A BEGIN within a transaction only causes a warning.
+    if (BEGIN.test(call.name) && !open.has(call.session)) open.set(call.session, []);
     const members = open.get(call.session);
     if (members === undefined) continue;
     members.push(call);
