@@ -41,8 +41,41 @@ function sharedAmong(calls: readonly ProgramCall[]): readonly SharedTransaction[
   });
 }
 
+/** Finds a write that left its request's transaction for another connection, while that transaction never ended. */
+function strayWrite({ graph, calls }: Scope): readonly Suspect[] {
+  const transactions = transactionsOf(calls);
+  const lost = calls.filter(
+    (call) => call.name === 'BEGIN' && transactions.get(call)?.some((one) => isEnd(one) && !hasFailed(one)) === false,
+  );
+  const strays = lost.flatMap((begin) => {
+    const members = transactions.get(begin) ?? [];
+    const lastAt = members.at(-1)?.at ?? begin.at;
+    const later = graph.after(begin).filter((call) => call.to === begin.to && call.at > lastAt);
+    const write = later.find((call) => isWrite(call) && !hasFailed(call));
+    // A retry begins a new transaction.
+    const isRetry = later.some(({ id, name }) => name === 'BEGIN' && id < (write?.id ?? 0));
+    return write === undefined || isRetry ? [] : { begin, members, write };
+  });
+  const [first] = strays;
+  if (first === undefined) return [];
+  const { begin, members, write } = first;
+  const note =
+    `runs on another connection than its transaction of ${instant(begin.at)}, which never commits` +
+    (strays.length === 1 ? '' : `; and ${counted(strays.length - 1, 'similar write')}`);
+  const end = transactions.get(write)?.findLast((call) => isEnd(call) && isForeign(call, write));
+  const tier = 'anomaly';
+  return [
+    { call: write, tier, note, isCause: true },
+    ...members.slice(-3).map((call): Suspect => ({ call, tier })),
+    ...(end === undefined
+      ? []
+      : [{ call: end, tier, note: `sent by another request, ${requestName(end, graph)}`, isComplete: true } as const]),
+  ];
+}
+
 /** Returns one shared transaction: that of a named operation, or else the last one that changed the fate of a write. */
-export function sharedTransaction({ graph, calls, operations }: Scope): readonly Suspect[] {
+export function sharedTransaction(scope: Scope): readonly Suspect[] {
+  const { graph, calls, operations } = scope;
   const shared = sharedAmong(calls);
   const committers = new Set(calls.filter((call) => call.name === 'COMMIT' && !hasFailed(call)).map(requesterOf));
   const writes = indexBy(calls.filter(isWrite), requesterOf);
@@ -55,12 +88,10 @@ export function sharedTransaction({ graph, calls, operations }: Scope): readonly
   );
   // A request with fewer writes than its committer has probably done only a part of its work.
   const partial = harmful.findLast(({ write, end }) => writeCount(write) < writeCount(end));
-  // The request's earlier statements were lost with the connection on which it had begun its transaction.
-  const moved = shared.findLast(({ write }) =>
-    graph.before(write).some(({ name, session }) => name === 'BEGIN' && session !== write.session),
-  );
   const named = shared.find(({ write }) => operations.some(({ id }) => id === write.operation));
-  const chosen = named ?? partial ?? moved ?? harmful.at(-1) ?? shared.at(-1);
+  const stray = (named ?? partial) === undefined ? strayWrite(scope) : [];
+  if (stray.length > 0) return stray;
+  const chosen = named ?? partial ?? harmful.at(-1) ?? shared.at(-1);
   if (chosen === undefined) return [];
   const { begin, write, end } = chosen;
   const others = new Set(shared.map((one) => one.end)).size - 1;
@@ -69,22 +100,14 @@ export function sharedTransaction({ graph, calls, operations }: Scope): readonly
     `sent by another request, ${requestName(end, graph)}, on the same connection: ` +
     `it ${verb} the write of ${requestName(write, graph)} at ${instant(write.at)}` +
     (others === 0 ? '' : `; and ${counted(others, 'more shared transaction')}`);
-  const tier = (named ?? moved) !== undefined || harmful.length > 0 ? 'anomaly' : 'involved';
+  const tier = named !== undefined || harmful.length > 0 ? 'anomaly' : 'involved';
   // The calls of the request that ended the transaction show how it came to use this connection.
   const rivals = graph.before(end).filter((call) => call.to === end.to);
   const noteOn = (call: ProgramCall): string =>
     `for ${requestName(end, graph)}${call.session === end.session ? '' : ', on another connection'}`;
   return [
     { call: end, tier, note, isCause: true, isComplete: true },
-    {
-      call: write,
-      tier,
-      ...(chosen === moved && { note: 'its request had begun a transaction on another connection' }),
-    },
-    ...graph
-      .before(write)
-      .slice(-2)
-      .map((call): Suspect => ({ call, tier, isComplete: true })),
+    { call: write, tier },
     ...rivals.slice(-3).map((call): Suspect => ({ call, tier, note: noteOn(call), isComplete: true })),
     { call: begin, tier, isComplete: true },
   ];

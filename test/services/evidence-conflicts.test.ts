@@ -76,6 +76,13 @@ describe('the other party @slow', () => {
   });
 });
 
+test('a write that left its transaction is the cause, unless it belongs to a retry @slow', async () => {
+  const { steps, step, focus } = await explain('reconnecting#continue');
+  expect([steps, focus]).toEqual([['app start', 'app debit', 'app credit'], 'credit']);
+  expect(step('app credit').notes).toHaveLength(1);
+  expect((await explain('reconnecting#retry')).step('app credit').notes).toEqual([]);
+});
+
 test('a resend is shown with what it adds, and the next write is no resend @slow', async () => {
   const { steps, step } = await explain('batcher#merge');
   expect(steps).toEqual(['app send', 'app flush']);

@@ -46,7 +46,19 @@ const programs = {
       if (action === 'fail') await client.query('delete from accounts where id = $1', [id]); // close
       await sleep(100);
       if (action === 'fail') return process.nextTick(() => null.write());
-      await client.query(action); // end
+      if (action === 'commit') return client.query('commit'); // end
+      await client.query('rollback'); // end
+    });
+  },
+  reconnecting(mode) {
+    const pool = new (require('pg').Pool)(database);
+    serve(async () => {
+      const client = await pool.connect();
+      await client.query('begin'); // start
+      await client.query('update accounts set balance = -5 where id = 1'); // debit
+      client.release(true);
+      if (mode === 'retry') await pool.query('begin');
+      await pool.query('update accounts set balance = 5 where id = 2'); // credit
     });
   },
   async worker(delay, mode) {

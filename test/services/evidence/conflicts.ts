@@ -37,6 +37,12 @@ export const rolledBack = (at) => sharing('1000 http://app/rollback', `${at} htt
 /** A request abandons its transaction after an error, but another on the same connection has committed it. */
 export const committed = () => sharing('950 http://app/commit', '1000 http://app/fail/3');
 
+/** A request loses its connection within a transaction, and continues on another. */
+export const reconnecting = (mode) => ({
+  ...sharing(),
+  programs: { db: db(), app: app('reconnecting', mode), user: app('visitor', '1000 http://app/') },
+});
+
 /** The first worker is so slow that its job is requeued. */
 export const requeued = (mode) => ({
   programs: {
