@@ -63,7 +63,7 @@ export const searchOptions = <T>(command: Argv<T>) =>
     .option('known', {
       type: 'boolean',
       default: true,
-      describe: 'Accept the findings in the nearest orrery.known.yaml; --no-known reports them as failures',
+      describe: 'Accept the findings in the nearest orrery.known.yaml; --no-known ignores it',
     })
     .option('shrink', {
       alias: ['minimise', 'minimize'],

@@ -17,6 +17,7 @@ import {
 import { inOwnTurn } from '../../programs/node/realm/own-turn.ts';
 import { reachingTheHost } from '../../programs/node/realm/host-resources.ts';
 import { withSharedBaseline } from '../../sim/run/shared-baseline.ts';
+import { preferringNew } from '../../sim/search/known/prefer-new.ts';
 import { triaged } from '../../sim/search/known/triage.ts';
 import { sharedRuns } from '../../sim/search/results/investigate.ts';
 import { MixedSearch } from '../../sim/search/strategies/mixed-search.ts';
@@ -83,7 +84,9 @@ const post: (note: InvestigationNote) => void = postNote;
 serve<[SearchSetting, SearchTask]>(async ([given, task], heartbeat): Promise<Answer | FindingEntry | WorkerError> => {
   [setting, pulse, stopFlag] = [given, heartbeat, new Int32Array(given.stop)];
   try {
-    const loaded = await (scenario ??= loadWorkerScenario(setting).then(observed));
+    const loaded = await (scenario ??= loadWorkerScenario(setting).then((one) =>
+      observed(preferringNew(one, () => setting.known ?? [])),
+    ));
     const isInvestigation = task.kind === 'investigate';
     runs = isInvestigation ? 0 : undefined;
     if (task.kind === 'report') {

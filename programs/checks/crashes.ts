@@ -45,5 +45,6 @@ export function findCrash(run: EndedRun, settings: CheckSettings): Finding {
   }
   const isObserved =
     tested.length > 0 && tested.length === programs.length && tested.every(({ exits }) => !exits.crash);
-  return crashes.sort((a, b) => a.at - b.at)[0] ?? (isObserved ? 'no process ended with an uncaught error' : undefined);
+  if (crashes.length > 0) return crashes.sort((a, b) => a.at - b.at);
+  return isObserved ? 'no process ended with an uncaught error' : undefined;
 }

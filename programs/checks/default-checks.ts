@@ -60,9 +60,13 @@ const SESSION_CHECKS: readonly DefaultCheck[] = [
 /** A broken route is a mere symptom if one of these checks is violated. */
 const CAUSES: readonly Option[] = ['hangs', 'leaks', 'partialWrites'];
 
-function violation(problem: Problem): Pick<Verdict, 'status' | 'message' | 'witness'> {
+/** The kind of violation, as a search determines it. */
+const wayOf = ({ kind, subject }: Problem): string => (subject === undefined ? kind : `${kind}: ${subject}`);
+
+function violation(problem: Problem, known: readonly Problem[]): Pick<Verdict, 'status' | 'message' | 'witness'> {
   const { kind, isWarning: _, isProvoked: __, ...witness } = problem;
-  return { status: 'violated', message: witness.sentence, witness: { operations: [], ...witness, facts: { kind } } };
+  const facts = { kind, ...(known.length > 0 && { known: known.map(wayOf) }) };
+  return { status: 'violated', message: witness.sentence, witness: { operations: [], ...witness, facts } };
 }
 
 export function defaultChecks(world: World, cluster: ProgramWorld, settings: CheckSettings): HasDefaultChecks {
@@ -70,6 +74,7 @@ export function defaultChecks(world: World, cluster: ProgramWorld, settings: Che
   if (world.experiment !== undefined) experimentRunOf(world).settings = experimentSettingsFrom(settings);
   const warnings: string[] = [];
   const routeWarnings: RouteWarning[] = [];
+  const search: HasDefaultChecks[typeof DEFAULT_CHECKS]['search'] = {};
 
   function warn(
     { option, code }: DefaultCheck,
@@ -88,16 +93,20 @@ export function defaultChecks(world: World, cluster: ProgramWorld, settings: Che
     if (typeof finding === 'string')
       return isCheck ? { check, id: check, kind, status: 'held', message: finding } : undefined;
     const problems = [finding ?? []].flat();
-    const failure = problems.find(({ isWarning }) => isCheck && !isWarning);
-    for (const problem of problems)
+    const failures = problems.filter(({ isWarning }) => isCheck && !isWarning);
+    const hasFaults = run.view.firstFaultAt !== undefined;
+    const known = failures.filter((problem) => search.isKnown?.(check, wayOf(problem), hasFaults));
+    const failure = failures.find((problem) => !known.includes(problem)) ?? failures[0];
+    for (const problem of one.code === undefined ? problems.slice(0, 1) : problems)
       if (failure === undefined || problem.subject !== failure.subject) warn(one, problem);
-    return failure && { check, id: check, kind, ...violation(failure) };
+    return failure && { check, id: check, kind, ...violation(failure, known) };
   }
 
   return {
     [DEFAULT_CHECKS]: {
       warnings,
       routeWarnings,
+      search,
       finish(view, hasOwnChecks, repeat) {
         if (world.experiment !== undefined) return proofVerdicts(world, repeat);
         let baseline: ReturnType<typeof repeat>;

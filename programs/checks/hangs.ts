@@ -128,8 +128,8 @@ export function findHang(run: EndedRun): Finding {
   const isOld = ({ at }: Waiting): boolean => run.view.now - at >= run.within;
   const lost = lostWaits(run);
   const calls = lost.filter((one) => one.name !== undefined && isOld(one));
-  const stuck = calls.find((one) => timeoutOf(run, one) === 'none');
-  if (stuck !== undefined) return problemOf(run, stuck, adviceFor(stuck));
+  const stuck = calls.filter((one) => timeoutOf(run, one) === 'none');
+  if (stuck.length > 0) return stuck.map((one) => problemOf(run, one, adviceFor(one)));
   const late = calls.find(lateEndOf);
   if (late !== undefined) {
     const advice = `${lateEndOf(late)}, so hangs are not evaluated. Shorten it, or lengthen the run`;

@@ -145,7 +145,7 @@ export function findLeak(run: EndedRun): Finding {
     ...servers.flatMap((server) => [...leakedSessions(run, server), ...leakedKeys(run, server)]),
     ...programsOf(run).flatMap((life) => leakedConnections(run, life)),
   ];
-  if (leaks.length > 0) return leaks.find((one) => one !== undefined);
+  if (leaks.length > 0) return leaks.filter((one) => one !== undefined);
   const found = 'found no abandoned PostgreSQL transaction or lock, and no growing number of connections';
   if (!servers.some((server) => keyActivity.has(server))) return found;
   const keys = listed(servers.flatMap((server) => locksOn(run, server).map(({ key }) => maskedKey(key))));

@@ -2,6 +2,7 @@
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import type { Scenario } from '../run/scenario.ts';
 import { noneOccurred, parseKnownFindings, type KnownFinding } from './known/known-finding.ts';
+import { preferringNew } from './known/prefer-new.ts';
 import { triaged, type TriagedOutcome } from './known/triage.ts';
 import { Findings } from './results/findings.ts';
 import { investigate, sharedRuns } from './results/investigate.ts';
@@ -63,10 +64,13 @@ export function* explore(
   const known = parseKnownFindings(given, 'explore.known').filter((entry) => entry.scenario === scenario.name);
   const { seed, params, profile, strategy } = searched;
   const empty = emptySummary(scenario, seed, params, [profile], strategy);
-  const space = new SearchSpace(scenario, searched);
+  const space = new SearchSpace(
+    preferringNew(scenario, () => known),
+    searched,
+  );
   const findings = new Findings({ nodes: space.nemesis.topology.nodes, minimised: minimiseRuns !== 0 });
   const tally = new Tally(known.length > 0 ? noneOccurred(known) : undefined);
-  for (const drawn of searchSchedules(scenario, searched, stop)) {
+  for (const drawn of searchSchedules(space.scenario, searched, stop)) {
     const outcome = triaged(drawn, space, sharedRuns(space, drawn.seed), known);
     tally.add(outcome);
     findings.add(outcome);

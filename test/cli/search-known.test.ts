@@ -133,3 +133,23 @@ test('--bail continues past an accepted finding of an experiment @slow', () => {
     true,
   ]);
 }, 240_000);
+
+test('a known problem of a default check does not mask another one in the same run @slow', () => {
+  const { orrery, accept } = project('exits', {
+    'exit.cjs': 'setTimeout(() => process.exit(1), Number(process.env.AFTER));',
+    'exits.ts': `import { defineScenario, holds } from 'orrery';
+import { machines } from 'orrery/programs';
+const exit = (AFTER) => ({ main: 'exit.cjs', env: { AFTER } });
+export default defineScenario({
+  name: 'exits', question: 'Do the programs stay up?', duration: '20s', recovery: false, expect: holds(), checks: () => [],
+  build: ({ world }) => machines(world, { early: exit('11000'), late: exit('12000') }, { defaultChecks: { crashes: true } }),
+});`,
+  });
+  const search = () => orrery('search src/exits.ts --seed 1 --schedules 1 --jobs 1 --no-shrink');
+  for (const name of ['early', 'late']) {
+    const { file } = search();
+    expect(file.findings).toMatchObject([{ message: expect.stringContaining(name) }]);
+    accept(file);
+  }
+  expect(search()).toMatchObject({ status: 0, file: { known: { entries: [{ count: 1 }, { count: 1 }] } } });
+}, 240_000);

@@ -91,3 +91,12 @@ test('experiments have the same results on a fleet', async () => {
   expect(await search('--fleet')).toEqual(await search('--jobs', '1'));
   expect(helper.err).toContain('task: proof x/x stock');
 });
+
+test('a worker without the file of known findings gets them from the search', async () => {
+  const files = { 'recover.cjs': 'process.exit(1)' };
+  const known = '- { scenario: restarts, check: no failure, faults: [crash], reason: T-1 }';
+  worker(checkout(files));
+  const search = member(checkout({ ...files, 'orrery.known.yaml': known }), ...SEARCH, '6', '--fleet');
+  expect(await search.ended).toBe(0);
+  expect(await member(checkout(files), ...SEARCH, '6', '--fleet', '--no-shrink').ended).toBe(1);
+});

@@ -249,6 +249,7 @@ describe('the file', () => {
     ['crash on db', 'crash at db', 'f:5: faults'],
     ['[crash on db]', '', 'f:5: faults'],
     ['scenario: jobs', 'scenario:', 'f:5: scenario'],
+    ['scenario: jobs', 'scenario: jobs.yaml', 'f:5: scenario'],
   ])('names the entry in which %j is %j', (from, to, field) => {
     expect(() => parseKnownFile(good + good.replace(from, to), 'f')).toThrow(expect.objectContaining({ field }));
   });

@@ -22,6 +22,8 @@ interface DefaultChecks {
   finish(view: RunView, hasOwnChecks: boolean, faultless: () => FaultlessRun | undefined): readonly Verdict[];
   readonly warnings: readonly string[];
   readonly routeWarnings: readonly RouteWarning[];
+  /** A search sets `isKnown`. A check then prefers other problems as its witness, and lists the known ones in `facts.known`. */
+  readonly search: { isKnown?: (check: string, way: string, hasFaults: boolean) => boolean };
 }
 
 /** An actor that supplies default checks. */

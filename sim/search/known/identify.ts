@@ -28,8 +28,9 @@ export function identify(
 ): FindingIdentity | undefined {
   const way = result && violationKind(result, property);
   const named = { check: property, ...(way !== undefined && { violation: violationName(way) }) };
-  // The subject identifies the bug, whichever faults expose it.
-  if (result?.verdicts.find((one) => isCheckNamed(one, property))?.witness?.subject !== undefined) return named;
+  // The subject identifies the bug, whichever faults expose it. The same symptom without a fault is another bug.
+  if (result?.verdicts.find((one) => isCheckNamed(one, property))?.witness?.subject !== undefined)
+    return { ...named, ...(trial.faults.length > 0 && { faults: [ANY_FAULT] }) };
   const { nodes } = topologyOf(runs.scenario, trial.params);
   const single = nodes.find(({ id }) => id === singlePointOfFailure);
   if (single !== undefined) {

@@ -42,16 +42,15 @@ export interface KnownSummary {
 /** The `violation` of a check that does not say how it was violated. */
 const UNCLASSIFIED = 'unclassified';
 
+const oneLine = (text: string): string => text.replaceAll(/[\s\p{C}]+/gu, ' ').trim();
+
 /** Returns the `violation` for a kind of violation. It is one line, so that it survives an editor. */
-export const violationName = (way: string): string =>
-  way
-    .replaceAll(/[\s\p{C}]+/gu, ' ')
-    .replace(/^: /, '')
-    .trim() || UNCLASSIFIED;
+export const violationName = (way: string): string => oneLine(way).replace(/^: /, '') || UNCLASSIFIED;
 
 /** `names` are the title and the id of the violated check. */
 export const isAbout = ({ check, violation }: FindingIdentity, names: readonly string[], way: string): boolean =>
-  names.includes(check) && (violation === undefined || violationName(violation) === violationName(way));
+  names.some((name) => oneLine(name) === oneLine(check)) &&
+  (violation === undefined || violationName(violation) === violationName(way));
 
 /** Returns the fields that determine what an entry accepts. */
 export const identityOf = ({ check, violation, faults }: FindingIdentity): FindingIdentity => ({
@@ -69,7 +68,7 @@ export const distinctIdentities = (all: readonly FindingIdentity[]): FindingIden
   [...new Map(all.map((one) => [identityKey(one), one]))].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, one]) => one);
 
 const TEXTS = {
-  scenario: 'the name of a scenario',
+  scenario: "the name of a scenario as in the search's first line, such as shop",
   check: 'the name of a check',
   violation: 'the kind of violation that the search prints; omit the key to accept every kind',
   reason: 'the reason why this finding is accepted, such as a link to its ticket',
@@ -90,6 +89,9 @@ function parseEntry(value: unknown, where: string): KnownFinding {
     throw new ConfigError(`${where}: ${key}`, part, TEXTS[key] + advice);
   };
   const { violation, faults } = given;
+  // A file name would silently match no search.
+  if (!/^[a-z0-9-]+$/.test(text('scenario')))
+    throw new ConfigError(`${where}: scenario`, given['scenario'], TEXTS.scenario);
   return {
     scenario: text('scenario'),
     check: text('check'),

@@ -21,6 +21,7 @@ import type { TrialRuns } from '../trials/trial-runs.ts';
 import { failuresOf, keyOf, type Trial } from '../trials/trial.ts';
 import { violationKind } from '../trials/violation-kind.ts';
 import { matches, parseFaultPattern, withoutPattern, type FaultPattern } from './fault-pattern.ts';
+import { broadEntry } from './prefer-new.ts';
 import { isAbout, type FindingIdentity } from './known-finding.ts';
 
 /** The outcome of a schedule. `violated` and `ways` list only its new failures. */
@@ -67,6 +68,10 @@ export class Triage {
     const reruns = failuresOf(shown, this.space.safetyOnly).flatMap((property) => {
       const violation = { property, way: result === undefined ? '' : violationKind(result, property), trial };
       const verdict = result?.verdicts.find(({ check }) => check === property);
+      for (const way of [verdict?.witness?.facts?.['known'] ?? []].flat()) {
+        const position = broadEntry(this.entries, property, String(way), trial.faults.length > 0);
+        if (position >= 0) this.occurred.add(position);
+      }
       const next = this.open.has(property)
         ? []
         : this.explain(violation, [property, checkIdOf(verdict ?? { check: property })]);
@@ -174,6 +179,6 @@ export function triaged(
 
 /** Triages a schedule that has killed or hung its worker. It cannot run again, so only an entry without faults applies. */
 export function triagedLoss(outcome: SearchOutcome, entries: readonly FindingIdentity[]): TriagedOutcome {
-  const position = entries.findIndex((entry) => entry.faults === undefined && isAbout(entry, outcome.violated, ''));
+  const position = broadEntry(entries, outcome.violated[0] ?? '', '', false);
   return position < 0 ? outcome : { ...outcome, violated: [], ways: [], known: [position] };
 }
