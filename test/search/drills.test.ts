@@ -65,11 +65,11 @@ test('a client that only listens gets faults without making a call @slow', async
 test.each([
   [{}, true],
   [{ spare: ['users'] }, false],
-  [{ families: ['clog', 'loss', 'crash', 'pause'] }, false],
+  [{ families: ['clog', 'loss', 'crash', 'pause', 'delay'] }, false],
 ])(
   'with the limits %j, a drill closes connections that requests wait for, and raises the load: %s @slow',
   async (limits, rises) => {
-    const generated = { strategy: 'alternate', profile: 'mixed', index: indexOfDrill(7), limits };
+    const generated = { strategy: 'alternate', profile: 'mixed', index: indexOfDrill(8), limits };
     const { outcome, states } = await simulate('test/search/drills', 'setups.ts#pool', { duration: '10s', generated });
     const kinds = outcome.schedule.map(({ kind }) => kind);
     expect(kinds).toContain('connection-close');
@@ -85,6 +85,17 @@ test('a program without calls is killed at its writes @slow', async () => {
   expect(Object.keys(states.app.files)).toContainEqual(expect.stringContaining('torn'));
 });
 
+test('reactive schedules wait for a periodic task, and interrupt it @slow', async () => {
+  const app = { main: 'app.cjs', args: ['compact'] };
+  let losses = 0;
+  for (let index = 0; index < 60 && losses < 2; index++) {
+    const generated = { strategy: 'reactive', profile: 'mixed', index };
+    const { states } = await simulate('test/search/drills', { app }, { duration: '12s', generated });
+    if (Object.keys(states.app.files).some((name) => name.endsWith('lost'))) losses++;
+  }
+  expect(losses).toBe(2);
+});
+
 test.each([
   [{ limits: { spare: ['client'] } }, (fault) => !JSON.stringify(fault).includes('client')],
   [{ limits: { kinds: ['pause'] } }, ({ kind }) => kind === 'pause'],
@@ -96,7 +107,7 @@ test.each([
     (fault) => fault.at >= s(3) && fault.at + (fault.for ?? 0) <= s(4),
   ],
 ])('drills stay within %j @slow', async (options, isAllowed) => {
-  for (const index of [0, 1, 7, 14, 25]) {
+  for (const index of [0, 1, 8, 14, 25]) {
     const { faults } = await drill(index, options);
     if (index < 2) expect(faults).not.toEqual([]);
     expect(faults.filter(isAllowed)).toEqual(faults);

@@ -23,6 +23,23 @@ import type { NemesisNode } from './topology.ts';
 const RARE = 8;
 /** The probability that a step ends a fault instead of starting one. */
 const HEALS = 0.1;
+/** The share of the runs of programs that wait for a rare step, and the number of times that it may have occurred. */
+const PATIENT_SHARE = 0.4;
+const VERY_RARE = 3;
+/** The most kinds of such steps that pass before the fault. A periodic task has several, and each should get its share. */
+const MOST_SKIPPED = 3;
+
+/**
+ * The period in which only a very rare step gets the first fault. A periodic task of a program, such as a compaction,
+ * would never start if early faults kept restarting its timer.
+ */
+interface Patience {
+  readonly from: Micros;
+  readonly until: Micros;
+  /** The number of very rare kinds of step that pass without a fault, and those that have. */
+  readonly skips: number;
+  readonly skipped: Set<StepKind>;
+}
 
 /** Returns the moves that the profile and the limits allow on at least one node. */
 export function possibleMoves({ topology, profile, limits }: Setting): Move[] {
@@ -30,6 +47,11 @@ export function possibleMoves({ topology, profile, limits }: Setting): Move[] {
   const hasPrograms = topology.nodes.some(({ hasProcess }) => hasProcess === true);
   return movesOf(profile, hasPrograms).filter(({ family }) => arena.offers(family));
 }
+
+const weightAfter =
+  (kind: StepKind) =>
+  ({ weight, suitability }: Move): number =>
+    weight * (suitability?.(kind) ?? 1);
 
 export class Reactor {
   /** The latest time of a step after which a fault still fits into the run. */
@@ -49,6 +71,7 @@ export class Reactor {
   /** The target of the last fault. */
   private victim: string | undefined;
   private hasBegun = false;
+  private patience: Patience | undefined;
 
   constructor(setting: Setting, random: RandomStream) {
     const { profile, limits } = setting;
@@ -58,6 +81,15 @@ export class Reactor {
     this.most = Math.min(profile.maxFaults, limits.maxFaults ?? Infinity);
     this.forceFaultAt = this.tactics.from;
     this.until = limits.heal - limits.minDuration - 2;
+    if (setting.topology.nodes.some(({ hasSockets }) => hasSockets === true) && random.chance(PATIENT_SHARE)) {
+      const after = (share: number): Micros => limits.begin + Math.floor(share * (limits.heal - limits.begin));
+      this.patience = {
+        from: after(0.2 + 0.3 * random.next()),
+        until: after(0.8),
+        skips: random.between(0, MOST_SKIPPED),
+        skipped: new Set(),
+      };
+    }
   }
 
   step(step: NodeStep, live: LiveFaults): void {
@@ -65,6 +97,8 @@ export class Reactor {
     const { limits } = this.setting;
     const kind = this.kinds.count(step);
     const { at, node } = step;
+    if (this.patience !== undefined && at < this.patience.until)
+      return this.awaitRareStep(kind, step, live, this.patience);
     if (at < tactics.from || at > this.until) return;
     if (!this.hasBegun && tactics.hasBackground && this.most > 1)
       this.add(backgroundFaults(this.setting, at + 1, random), step, live);
@@ -82,6 +116,18 @@ export class Reactor {
     if (!this.act(kind, step, live, repeated)) return;
     this.wanted = undefined;
     this.forceFaultAt = at + logUniform(random, limits.minDuration * 2, Math.floor(limits.maxDuration / 10));
+  }
+
+  private awaitRareStep(kind: StepKind, step: NodeStep, live: LiveFaults, patience: Patience): void {
+    if (step.at < patience.from || step.at > this.until || kind.seen > VERY_RARE || patience.skipped.has(kind)) return;
+    if (patience.skipped.add(kind).size <= patience.skips) return;
+    const all = possibleMoves(this.setting);
+    // Only the end of its process interrupts a sequence of writes.
+    const writes = step.actions.some(({ verb }) => verb === 'writes' || verb === 'syncs');
+    const crashes = all.filter(({ family }) => family === 'crash');
+    const moves = writes && crashes.length > 0 ? crashes : all;
+    if (this.act(kind, step, live, moves[weightedIndex(this.random, moves, weightAfter(kind))]))
+      this.patience = undefined;
   }
 
   private isAttracted(kind: StepKind, { node }: NodeStep): boolean {
@@ -109,7 +155,7 @@ export class Reactor {
       return this.healOne(step.at, live);
     const left = repeated === undefined ? [...this.tactics.moves] : [repeated];
     while (left.length > 0) {
-      const index = weightedIndex(random, left, ({ weight, suitability }) => weight * (suitability?.(kind) ?? 1));
+      const index = weightedIndex(random, left, weightAfter(kind));
       const [move] = left.splice(index, 1) as [Move];
       if (!this.make(move, kind, step, live)) continue;
       this.lastMoves.set(kind, move);

@@ -71,7 +71,7 @@ export const CALL_MOVES = {
     make: (aim) => splitWrites({ ...toClient(aim), reset: true }),
   },
   holdRequest: { family: 'clog', moments: ['request'], make: (aim) => clog(toServer(aim)) },
-  holdResponse: { family: 'clog', moments: ['response'], make: (aim) => clog(toClient(aim)) },
+  holdResponse: { family: 'clog', moments: ['response'], seeksTransaction: true, make: (aim) => clog(toClient(aim)) },
   slowResponses: {
     family: 'delay',
     overlaps: true,

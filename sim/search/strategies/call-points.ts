@@ -49,8 +49,7 @@ export class CallPoints {
     // The size distinguishes a poll with results from an empty one.
     const size = moment === 'response' && typeof body === 'string' ? Math.clz32(body.length) : 0;
     const link = `${this.topology.nodes[client.index]?.group ?? client.id} ${moment === 'write' ? '' : server.id}`;
-    // Temporary files have random names.
-    const key = moment === 'write' ? link : [link, verb, name, call?.detail, size].join(' ');
+    const key = [link, verb, name, call?.detail, size].join(' ');
     const point = valueAt(this.all, key, (): Point => ({
       ...sighting,
       link,

@@ -71,6 +71,7 @@ const drills = (): readonly Drill[] => [
     ...times(2, { move: 'loseRequest', follows: 'reconnect' }),
     ...times(5, { move: 'breakResponse', share: 0.1 }),
   ],
+  times(3, { move: 'slowResponses', share: 0.9 }),
   [
     { move: 'slowResponses', share: 0.8 },
     ...times(2, { move: 'loseResponse' }, { move: 'loseResponse', follows: 'reconnect' }),
@@ -83,6 +84,7 @@ const drills = (): readonly Drill[] => [
     ...times(3, { move: 'closeSession' }),
   ],
   times(8, { move: 'killClient' }),
+  times(2, { move: 'holdResponse', share: 0.2 }, { move: 'holdRequest', share: 0.2 }),
   times(2, ...times(3, { move: 'loseResponse' }), { move: 'loseRequest' }),
   times(4, { move: 'holdResponse', share: 0.08 }, { move: 'loseRequest', follows: 'during' }),
   [...times(2, { move: 'fillDisk', share: 0.1 }), ...times(6, { move: 'crashWriter' })],
@@ -104,11 +106,10 @@ const drills = (): readonly Drill[] => [
   ],
   times(3, { move: 'stopServer', share: 0.05 }, { move: 'killServer', follows: 'reconnect' }),
   times(4, { move: 'closeOnRequest' }, { move: 'closeSession', follows: 'reconnect' }),
-  times(2, { move: 'holdRequest', share: 0.2 }, { move: 'holdResponse', share: 0.2 }),
 ];
 
 /** The first drills spread over all links. The others stay on one, because a deep bug needs several faults there. */
-const SPREAD_DRILLS = 6;
+const SPREAD_DRILLS = 7;
 
 /** With sessions, whose checks see partial writes, one drill in this many interrupts requests between their writes. */
 const GAP_PERIOD = 4;

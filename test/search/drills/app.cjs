@@ -45,7 +45,15 @@ function save() {
   setInterval(() => fs.writeFile('state', 'value', ignore), 100);
 }
 
+/** After six seconds of uptime, it replaces its log in two steps, between which the data has no file. */
+function compact() {
+  if (fs.existsSync('old') && !fs.existsSync('log')) fs.writeFileSync('lost', 'yes');
+  setInterval(() => fs.appendFile('log', 'x', ignore), 500);
+  setTimeout(() => fs.rename('log', 'old', () => fs.writeFile('log', 'x', ignore)), 6_250);
+}
+
 const roles = {
+  compact,
   proxy,
   save,
   respond: () => http.createServer((_, response) => response.end('ok')).listen(80),
