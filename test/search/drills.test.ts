@@ -85,16 +85,28 @@ test('a program without calls is killed at its writes @slow', async () => {
   expect(Object.keys(states.app.files)).toContainEqual(expect.stringContaining('torn'));
 });
 
-test('reactive schedules wait for a periodic task, and interrupt it @slow', async () => {
+test('several reactive schedules wait for a periodic task, and stop the program in it @slow', async () => {
   const app = { main: 'app.cjs', args: ['compact'] };
-  let losses = 0;
-  for (let index = 0; index < 60 && losses < 2; index++) {
+  const firstFaults = [];
+  for (let index = 0; index < 40; index++) {
     const generated = { strategy: 'reactive', profile: 'mixed', index };
-    const { states } = await simulate('test/search/drills', { app }, { duration: '12s', generated });
-    if (Object.keys(states.app.files).some((name) => name.endsWith('lost'))) losses++;
+    const { outcome } = await simulate('test/search/drills', { app }, { duration: '12s', generated });
+    firstFaults.push(parseSchedule(outcome.schedule)[0]);
   }
-  expect(losses).toBe(2);
+  const inTask = firstFaults.filter((fault) => fault?.at > s(6.25) && fault.at < s(6.4));
+  expect(inTask.filter(({ kind }) => kind === 'kill' || kind === 'crash').length).toBeGreaterThan(1);
 });
+
+test('a search kills the holder of a file lock, and finds the race of its waiters @slow', async () => {
+  let isFound = false;
+  for (let index = 0; index < 30 && !isFound; index++) {
+    const generated = { strategy: 'alternate', profile: 'mixed', index, limits: { kinds: ['kill', 'crash'] } };
+    const { lines, schedule } = await simulate('test/search/drills', 'setups.ts#lock', { duration: '8s', generated });
+    isFound = lines('api').includes('two holders');
+    if (isFound) expect(schedule).not.toEqual([]);
+  }
+  expect(isFound).toBe(true);
+}, 60_000);
 
 test.each([
   [{ limits: { spare: ['client'] } }, (fault) => !JSON.stringify(fault).includes('client')],

@@ -5,7 +5,7 @@
  * chains of calls advance in step. With frequent stalls, one chain overtakes another. Stalls take a limited share of
  * the time, so they reorder a program's work but do not overload it.
  */
-import { RandomStream } from '../../../sim/index.ts';
+import { RandomStream, type World } from '../../../sim/index.ts';
 
 /** A log-uniform range from `least` microseconds to `least * 2 ** doublings`. */
 interface Range {
@@ -32,7 +32,8 @@ const STEPS: readonly Range[] = [
 
 /** A stall stands for a thread that the kernel has preempted, or for a slow device. */
 const STALL: Range = { least: 256, doublings: 6 };
-const STALL_CHANCES: readonly number[] = [0.002, 0.05, 0.3, 0.6];
+const FREQUENT_STALLS: readonly number[] = [0.3, 0.6];
+const STALL_CHANCES: readonly number[] = [0.002, 0.05, ...FREQUENT_STALLS];
 /** Some job is stalled for at most this share of the elapsed time, plus a burst in microseconds. */
 const STALL_SHARE = 0.5;
 const STALL_BURST = 50_000;
@@ -57,18 +58,18 @@ export class PoolTiming {
   /** A search of event orders decides the draws of these two streams. */
   private readonly immediate: RandomStream;
   private readonly stalls: RandomStream;
-  private readonly now: () => number;
+  private readonly world: Pick<World, 'seed' | 'now' | 'variedTiming'>;
   private profile: { readonly step: Range; readonly stallChance: number } | undefined;
   private budget = STALL_BURST;
   private refilledAt = 0;
   private stalledUntil = 0;
 
-  /** `now` returns the time of the run in microseconds. */
-  constructor(seed: string, machine: string, now: () => number) {
+  constructor(world: PoolTiming['world'], machine: string) {
+    const { seed } = world;
     this.random = new RandomStream(seed, `thread-pool/${machine}/times`);
     this.immediate = new RandomStream(seed, `thread-pool/${machine}/immediate`);
     this.stalls = new RandomStream(seed, `thread-pool/${machine}/stall`);
-    this.now = now;
+    this.world = world;
   }
 
   /**
@@ -79,7 +80,7 @@ export class PoolTiming {
     const { random } = this;
     const { step, stallChance } = (this.profile ??= {
       step: random.pick(STEPS),
-      stallChance: random.pick(STALL_CHANCES),
+      stallChance: random.pick(this.world.variedTiming === undefined ? STALL_CHANCES : FREQUENT_STALLS),
     });
     const happens = (stream: RandomStream, p: number): boolean => (overlaps ? stream.chance(p) : stream.next() < p);
     const work = durationOf(cost);
@@ -97,7 +98,7 @@ export class PoolTiming {
   }
 
   private stall(): number {
-    const now = this.now();
+    const { now } = this.world;
     this.budget = Math.min(STALL_BURST, this.budget + (now - this.refilledAt) * STALL_SHARE);
     this.refilledAt = now;
     const stall = this.within(STALL);

@@ -45,7 +45,7 @@ const LINES = 30;
 const MAX_REFUSAL_WARNINGS = 3;
 
 const poolTimingOf = (world: ProgramWorld['world'], machine: string): PoolTiming | undefined =>
-  world.legacyTiming || world.legacyBehaviour ? undefined : new PoolTiming(world.seed, machine, () => world.now);
+  world.legacyTiming || world.legacyBehaviour ? undefined : new PoolTiming(world, machine);
 
 export class Incarnation implements Host {
   readonly name: string;

@@ -31,6 +31,8 @@ interface Choice {
 const DELAY = [50_000, 250_000] as const;
 /** The longest time for which a stage waits for the call that it has chosen. */
 const MAX_PATIENCE: Micros = 2_000_000;
+/** The time for which the writes of a program that recovers get no fault. */
+const RECOVERY_TIME: Micros = 300_000;
 
 export class DrillPilot implements Pilot {
   readonly until: Micros;
@@ -56,6 +58,9 @@ export class DrillPilot implements Pilot {
   /** Whether calls have begun to repeat, which shows that the programs have finished starting. */
   private isWarm = false;
   private learnedAt: Micros = 0;
+  /** The end of the latest fault, and the time of the first write after it. */
+  private faultEnd: Micros = -1;
+  private writesResumedAt: Micros | undefined;
   private choice: Choice | undefined;
   private previous: Pick<Point, 'client' | 'server'> | undefined;
 
@@ -134,6 +139,7 @@ export class DrillPilot implements Pilot {
     const point = this.points.observe(at, node, action);
     if (point === undefined) return undefined;
     if (point.firstAt === at) this.learnedAt = at;
+    if (point.moment === 'write' && at > this.faultEnd) this.writesResumedAt ??= at;
     this.isWarm = this.previous !== undefined || (at - this.learnedAt > HANDSHAKE_TIME && !this.isLoad(point));
     return point;
   }
@@ -142,6 +148,13 @@ export class DrillPilot implements Pilot {
   private isDue(point: Point, { move, wanted, at }: Choice, now: Micros): boolean {
     const { previous, patience, random } = this;
     if (!this.allows(move, point) || (this.isLoad(point) && !this.isLoad(wanted))) return false;
+    // The first writes after a fault are its recovery, and another fault would hide a race in it.
+    if (
+      point.moment === 'write' &&
+      this.stages[0]?.follows === undefined &&
+      now < (this.writesResumedAt ?? now) + RECOVERY_TIME
+    )
+      return false;
     if (this.focus !== undefined && point.link !== wanted.link) return false;
     if (point.moment !== wanted.moment && !move.moments.includes(point.moment)) return now >= at + 2 * this.silence;
     const { follows } = this.stages[0] as Stage;
@@ -223,15 +236,13 @@ export class DrillPilot implements Pilot {
     live.add({ ...fault, id: `F${live.faults.length + 1}` });
     if (spike !== undefined) live.add({ ...spike, id: `F${live.faults.length + 1}` });
     point.faults++;
+    this.faultEnd = at + (move.overlaps ? 0 : (fault.for ?? 0));
+    this.writesResumedAt = undefined;
     this.previous = { client, server };
     this.choice = undefined;
     this.stages.shift();
     const [next] = this.stages;
-    this.readyAt =
-      at +
-      (move.overlaps ? 0 : (fault.for ?? 0)) +
-      1 +
-      (next?.follows === undefined && !this.isNearEnd(at + length) ? this.gap() : 0);
+    this.readyAt = this.faultEnd + 1 + (next?.follows === undefined && !this.isNearEnd(at + length) ? this.gap() : 0);
     this.deadline = this.readyAt + this.silence;
     const isAttached = next?.follows === 'end' || next?.follows === 'during';
     if (!isAttached || live.faults.length >= this.most || !this.allows(CALL_MOVES[next.move], point)) return;

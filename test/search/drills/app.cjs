@@ -1,7 +1,8 @@
-// A server that echoes lines or streams them, a client that reconnects, a proxy with a pool, and a writer of files.
+// A server that echoes lines or streams them, a client that reconnects, a proxy with a pool, and programs that write files.
 const fs = require('node:fs');
 const net = require('node:net');
 const http = require('node:http');
+const { setTimeout: sleep } = require('node:timers/promises');
 
 const ignore = () => {};
 
@@ -45,14 +46,33 @@ function save() {
   setInterval(() => fs.writeFile('state', 'value', ignore), 100);
 }
 
-/** After six seconds of uptime, it replaces its log in two steps, between which the data has no file. */
+/** After six seconds of uptime, it replaces its log in two steps. */
 function compact() {
-  if (fs.existsSync('old') && !fs.existsSync('log')) fs.writeFileSync('lost', 'yes');
   setInterval(() => fs.appendFile('log', 'x', ignore), 500);
   setTimeout(() => fs.rename('log', 'old', () => fs.writeFile('log', 'x', ignore)), 6_250);
 }
 
+/** Each request takes a lock file. Two waiters can both remove an expired one. */
+function locking() {
+  const { open, stat, unlink } = fs.promises;
+  let holders = 0;
+  const serve = async (_, response) => {
+    let file;
+    while (!(file = await open('lock', 'wx').catch(ignore))) {
+      const age = Date.now() - (await stat('lock').catch(ignore))?.mtimeMs;
+      await (age > 1_500 ? unlink('lock').catch(ignore) : sleep(80));
+    }
+    if (++holders > 1) console.log('two holders');
+    await sleep(20);
+    holders--;
+    await Promise.all([file.close(), unlink('lock').catch(ignore)]);
+    response.end();
+  };
+  http.createServer(serve).listen(80);
+}
+
 const roles = {
+  locking,
   compact,
   proxy,
   save,

@@ -7,3 +7,10 @@ export const pool = () => ({
     users: httpLoad({ url: 'http://api', rate: '5/s', timeout: '3s' }),
   },
 });
+
+export const lock = () => ({
+  programs: {
+    api: { main: 'app.cjs', args: ['locking'] },
+    users: httpLoad({ url: 'http://api', rate: '12/s', timeout: '5s' }),
+  },
+});
