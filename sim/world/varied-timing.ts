@@ -26,7 +26,11 @@ export class VariedTiming {
   /** Returns the time for which the data that arrives at this machine now stays unread. */
   readDelay(machine: string, now: Micros): Micros {
     const random = this.streamOf(machine);
-    if (!random.chance(this.lateChance)) return 0;
+    return random.chance(this.lateChance) ? this.delayToGrid(random, now) : 0;
+  }
+
+  /** Samples a delay that ends at an instant at which others are likely to end too. */
+  delayToGrid(random: RandomStream, now: Micros): Micros {
     const grid = random.pick(GRIDS);
     return grid - (now % grid);
   }

@@ -39,7 +39,7 @@ test('a search of programs starts without a fault, and a drill comes at most twi
 });
 
 test('drills give way to reactive and random schedules', () => {
-  const later = sourcesOf(40, 500);
+  const later = sourcesOf(41, 500);
   expect(shareOf('drill', sourcesOf(0, 30))).toBeGreaterThan(0.5);
   expect(shareOf('drill', later)).toBeLessThan(0.2);
   expect(shareOf('reactive', later) + shareOf('random', later)).toBeGreaterThan(0.7);
@@ -47,7 +47,7 @@ test('drills give way to reactive and random schedules', () => {
 
 test('the first drills break the handshake of a reconnection and outlast a retry budget @slow', async () => {
   expect((await drill(0)).facts.lostGreeting).toBe(true);
-  expect((await drill(3)).facts.outOfRetries).toBe(true);
+  expect((await drill(5)).facts.outOfRetries).toBe(true);
 });
 
 test('the second drill keeps a server silent for longer than it refuses connections @slow', async () => {
@@ -58,7 +58,7 @@ test('the second drill keeps a server silent for longer than it refuses connecti
 });
 
 test('a client that only listens gets faults without making a call @slow', async () => {
-  const { faults } = await drill(3, { roles: ['stream', 'listen'] });
+  const { faults } = await drill(5, { roles: ['stream', 'listen'] });
   expect(faults).toMatchObject([{ kind: 'kill', node: 'server' }]);
 });
 
@@ -69,7 +69,7 @@ test.each([
 ])(
   'with the limits %j, a drill closes connections that requests wait for, and raises the load: %s @slow',
   async (limits, rises) => {
-    const generated = { strategy: 'alternate', profile: 'mixed', index: indexOfDrill(8), limits };
+    const generated = { strategy: 'alternate', profile: 'mixed', index: indexOfDrill(6), limits };
     const { outcome, states } = await simulate('test/search/drills', 'setups.ts#pool', { duration: '10s', generated });
     const kinds = outcome.schedule.map(({ kind }) => kind);
     expect(kinds).toContain('connection-close');
@@ -119,7 +119,7 @@ test.each([
     (fault) => fault.at >= s(3) && fault.at + (fault.for ?? 0) <= s(4),
   ],
 ])('drills stay within %j @slow', async (options, isAllowed) => {
-  for (const index of [0, 1, 8, 14, 25]) {
+  for (const index of [0, 1, 6, 14, 25]) {
     const { faults } = await drill(index, options);
     if (index < 2) expect(faults).not.toEqual([]);
     expect(faults.filter(isAllowed)).toEqual(faults);

@@ -101,7 +101,7 @@ export class PoolTiming {
     const { now } = this.world;
     this.budget = Math.min(STALL_BURST, this.budget + (now - this.refilledAt) * STALL_SHARE);
     this.refilledAt = now;
-    const stall = this.within(STALL);
+    const stall = this.world.variedTiming?.delayToGrid(this.random, now) ?? this.within(STALL);
     const added = Math.max(0, now + stall - Math.max(now, this.stalledUntil));
     if (added > this.budget) return 0;
     this.budget -= added;

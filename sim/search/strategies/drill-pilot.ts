@@ -34,6 +34,8 @@ const MAX_PATIENCE: Micros = 2_000_000;
 /** The time for which the writes of a program that recovers get no fault. */
 const RECOVERY_TIME: Micros = 300_000;
 
+const isPendingWrite = ({ isInTransaction, isRead }: Point): boolean => isInTransaction && !isRead;
+
 export class DrillPilot implements Pilot {
   readonly until: Micros;
   readonly most: number;
@@ -157,10 +159,10 @@ export class DrillPilot implements Pilot {
       return false;
     if (this.focus !== undefined && point.link !== wanted.link) return false;
     if (point.moment !== wanted.moment && !move.moments.includes(point.moment)) return now >= at + 2 * this.silence;
+    if (move.seeksTransaction && isPendingWrite(wanted) && !isPendingWrite(point)) return now >= at + 3 * this.silence;
     const { follows } = this.stages[0] as Stage;
     if (now >= at + (follows === undefined && point.link === wanted.link ? patience : Math.max(patience, this.silence)))
       return true;
-    if (move.seeksTransaction && wanted.isInTransaction && (!point.isInTransaction || point.isRead)) return false;
     // One update of a file takes several writes, and each should get its share of faults.
     if (point.moment === 'write' && random.chance(0.6)) return false;
     if (follows === 'reconnect' && previous !== undefined)
@@ -186,16 +188,18 @@ export class DrillPilot implements Pilot {
 
   private choose(at: Micros): Choice | undefined {
     const own: CallMove = CALL_MOVES[(this.stages[0] as Stage).move];
-    // If the limits exclude the move, another fault of the server has a similar effect on the client.
+    // If the limits exclude the move, another fault of the server has a similar effect on the client. A kill is the last resort.
     const similar: CallMove = own.family === 'loss' ? CALL_MOVES.killServer : CALL_MOVES.pauseServer;
-    for (const move of own.downs === 'client' ? [own] : [own, similar]) {
+    const moves: readonly CallMove[] =
+      own.downs === 'client' ? [own, CALL_MOVES.killClient] : [own, similar, CALL_MOVES.killServer];
+    for (const move of moves) {
       let points = [...this.points.all.values()].filter((one) => this.allows(move, one));
       if (points.length === 0) continue;
       const prefer = (test: (point: Point) => boolean): void => {
         if (points.some(test)) points = points.filter(test);
       };
       prefer((one) => !this.isLoad(one));
-      if (move.seeksTransaction) prefer(({ isInTransaction, isRead }) => isInTransaction && !isRead);
+      if (move.seeksTransaction) prefer(isPendingWrite);
       if (this.focus !== undefined) {
         prefer(({ client }) => !client.hasExited);
         const links = [...new Set(points.map(({ link }) => link))];
@@ -206,6 +210,7 @@ export class DrillPilot implements Pilot {
       prefer(({ isRoutine }) => isRoutine);
       prefer(({ lastAt }) => lastAt > at / 3);
       prefer(({ moment }) => move.moments.includes(moment));
+      if (move.family === 'delay') prefer(({ link }) => !points.some((one) => one.link === link && one.faults > 0));
       const chosen = this.random.pick([...new Set(points.map(({ link }) => link))]);
       prefer(({ link }) => link === chosen);
       // The lost response to a write leaves the client in doubt.

@@ -41,7 +41,10 @@ type Drill = readonly Stage[] | Failover;
 
 const times = (count: number, ...stages: Stage[]): Stage[] => Array.from({ length: count }, () => stages).flat();
 
-/** The first drills cover the commonest triggers: resets, a late response, a restart, and a long silence. */
+/**
+ * The first drills cover the commonest triggers of crashes and hangs: resets, a late response, a restart, and a long
+ * silence. They alternate with those of wrong results: pauses, slow links and closed sessions.
+ */
 const drills = (): readonly Drill[] => [
   [
     { move: 'loseResponse' },
@@ -56,32 +59,33 @@ const drills = (): readonly Drill[] => [
     { move: 'killServer', share: 1, follows: 'end' },
   ],
   [
+    { move: 'pauseWork', share: 0.45 },
+    { move: 'pauseClient', share: 0.4 },
+  ],
+  [
     { move: 'killClient' },
     { move: 'pauseWork', share: 0.3 },
     { move: 'holdResponse', share: 0.3 },
     { move: 'crashServer', share: 0.1 },
   ],
+  times(3, { move: 'slowResponses', share: 0.9 }),
   [{ move: 'killServer', share: 1 }],
   [
-    { move: 'pauseWork', share: 0.45 },
-    { move: 'pauseClient', share: 0.4 },
+    { move: 'holdResponse', fillsPool: true },
+    ...times(3, { move: 'closeSession', follows: 'reconnect' }),
+    { move: 'closeSession' },
+    ...times(2, { move: 'holdResponse', share: 0.25 }),
   ],
   [
     { move: 'loseRequest' },
     ...times(2, { move: 'loseRequest', follows: 'reconnect' }),
     ...times(5, { move: 'breakResponse', share: 0.1 }),
   ],
-  times(3, { move: 'slowResponses', share: 0.9 }),
   [
     { move: 'slowResponses', share: 0.8 },
     ...times(2, { move: 'loseResponse' }, { move: 'loseResponse', follows: 'reconnect' }),
     { move: 'loseRequest' },
     { move: 'pauseServer', share: 0.3, follows: 'reconnect' },
-  ],
-  [
-    { move: 'holdResponse', fillsPool: true },
-    ...times(3, { move: 'closeSession', follows: 'reconnect' }),
-    ...times(3, { move: 'closeSession' }),
   ],
   times(8, { move: 'killClient' }),
   times(2, { move: 'holdResponse', share: 0.2 }, { move: 'holdRequest', share: 0.2 }),
@@ -109,7 +113,7 @@ const drills = (): readonly Drill[] => [
 ];
 
 /** The first drills spread over all links. The others stay on one, because a deep bug needs several faults there. */
-const SPREAD_DRILLS = 7;
+const SPREAD_DRILLS = 8;
 
 /** With sessions, whose checks see partial writes, one drill in this many interrupts requests between their writes. */
 const GAP_PERIOD = 4;

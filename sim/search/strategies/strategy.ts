@@ -28,28 +28,19 @@ interface Phase {
 
 const MODEL_PHASES: readonly Phase[] = [{ sources: ['random', 'reactive'], rounds: Infinity }];
 
+const LATE_ROUND: readonly Source[] = ['reactive', 'random', 'reactive', 'drill', 'reactive', 'random'];
+
 /**
  * Schedules without faults come first. They alternate with the first drills, which find most shallow bugs. The drills
  * then give way: each has been tried when the last phase begins.
  */
 const PROGRAM_PHASES: readonly Phase[] = [
   { sources: ['faultless', 'drill'], rounds: 2 },
-  { sources: ['drill', 'drill', 'drill', 'drill', 'faultless'], rounds: 1 },
-  { sources: ['drill', 'reactive', 'drill', 'drill', 'random'], rounds: 6 },
-  {
-    sources: [
-      'faultless',
-      ...Array.from(
-        { length: 2 },
-        () => ['reactive', 'random', 'reactive', 'drill', 'reactive', 'random'] as const,
-      ).flat(),
-    ],
-    rounds: Infinity,
-  },
+  { sources: ['drill'], rounds: 6 },
+  { sources: ['random', 'reactive', 'faultless'], rounds: 1 },
+  { sources: ['drill', 'reactive', 'drill', 'random'], rounds: 7 },
+  { sources: ['faultless', ...LATE_ROUND, ...LATE_ROUND], rounds: Infinity },
 ];
-
-/** The first drills keep the usual timing, so that their findings are simple. */
-const PLAIN_DRILLS = 6;
 
 export function turnOf(strategy: SearchStrategy, index: number, hasPrograms: boolean): Turn {
   if (strategy !== 'alternate') return { source: strategy === 'reactive' ? strategy : 'random', k: index };
@@ -76,7 +67,7 @@ export function turnOf(strategy: SearchStrategy, index: number, hasPrograms: boo
 export function runSeedOf(seed: string, strategy: SearchStrategy, index: number, hasPrograms: boolean): string {
   if (strategy === 'systematic') return `${seed}/s`;
   const { source, k } = turnOf(strategy, index, hasPrograms);
-  const mayVary = hasPrograms && strategy === 'alternate' && (source !== 'drill' || k >= PLAIN_DRILLS);
+  const mayVary = hasPrograms && strategy === 'alternate' && (source !== 'drill' || k > 0);
   const isVaried = mayVary && (source === 'faultless' || k % 2 === 0);
   return `${seed}/${isVaried ? 't' : ''}${{ random: '', reactive: 'r', drill: 'd', faultless: 'n' }[source]}${k}`;
 }
