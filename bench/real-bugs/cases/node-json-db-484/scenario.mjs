@@ -1,0 +1,13 @@
+import { machines } from 'orrery/programs';
+import realBug from '../../scenario.ts';
+import bug from './case.json' with { type: 'json' };
+
+export default realBug(bug, {
+  tested: ['server'],
+  progress: ['users'],
+  load: ['users'],
+  duration: '30s',
+  quietAfter: '15s',
+  build: ({ world, alias, options }) =>
+    machines(world, { server: { main: 'server.cjs', alias }, users: { main: 'users.cjs' } }, options),
+});
