@@ -33,12 +33,12 @@ test('one recording confirms a finding and provides its reports, and a replay wi
   };
   const found = orrery('search', 'app.ts', '--seed=1', '--bail', '--jobs=1', '--json');
   const [{ drawn, schedule }] = JSON.parse(found.stdout).findings;
-  // These are the schedule, the run without faults, the smaller schedule if there is one, and the recording.
-  expect([found.status, schedule.length, found.runs]).toEqual([1, 1, drawn.length === 1 ? 'ppR' : 'pppR']);
-  expect(readFileSync(join(cwd, 'orrery-report/app-1_0.md'), 'utf8')).toContain('app.cjs:1');
-  const replayed = orrery('replay', 'orrery-report/app-1_0.repro.json', '-r', 'list', '-r', 'html');
+  // These are two schedules, the run without faults, the smaller schedule if there is one, and the recording.
+  expect([found.status, schedule.length, found.runs]).toEqual([1, 1, drawn.length === 1 ? 'pppR' : 'ppppR']);
+  expect(readFileSync(join(cwd, 'orrery-report/app-1_1.md'), 'utf8')).toContain('app.cjs:1');
+  const replayed = orrery('replay', 'orrery-report/app-1_1.repro.json', '-r', 'list', '-r', 'html');
   expect(replayed).toMatchObject({ status: 0, runs: 'Rp', stdout: expect.stringContaining('app.cjs:1') });
-  const kept = ['run', 'app.ts', '--faults', 'orrery-report/app-1_0.repro.json'];
+  const kept = ['run', 'app.ts', '--faults', 'orrery-report/app-1_1.repro.json'];
   expect(orrery(...kept)).toMatchObject({ status: 1, runs: 'ppR' });
   writeFileSync(join(cwd, 'app.cjs'), 'setInterval(() => {}, 1000);');
   expect(orrery(...kept, '-r', 'html')).toMatchObject({ status: 0, runs: 'R' });

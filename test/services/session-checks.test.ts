@@ -89,7 +89,7 @@ test.each([
 });
 
 test('the first drill interrupts each request between its commits, and spares transactions @slow', async () => {
-  const generated = { strategy: 'alternate', profile: 'mixed', index: 0, limits: { quietBefore: '5s' } };
+  const generated = { strategy: 'alternate', profile: 'mixed', index: 1, limits: { quietBefore: '5s' } };
   const split = await run('split orphans', { generated });
   expect(split.outcome.schedule.map(({ kind }) => kind)).toEqual(['connection-reset', 'connection-reset']);
   expect(orphansOf(split)).toEqual(['POST /orders', 'POST /signup']);
