@@ -15,7 +15,7 @@ import { readFaults } from '../args/parse-faults.ts';
 import { nameOfOrders } from '../html/file-names.ts';
 import { sourceFor } from '../load/scenario-source.ts';
 import { runToEnd } from '../search/interruptible.ts';
-import { readKnownFindings } from '../search/known-file.ts';
+import { readKnownFile } from '../search/known-file.ts';
 import type { OrderFile } from '../search/order-file.ts';
 import { OrderSearch, type OrderPlan } from '../search/order-search.ts';
 import { publishOrders } from '../search/publish-orders.ts';
@@ -34,8 +34,9 @@ export async function searchEventOrders(
   const plan = await planOf(args, order);
   checkWritable(args.out, '--out');
   terminal.err(openingLine(plan));
-  const known = args.known === false ? undefined : readKnownFindings(plan.one);
-  if (known?.entries.length) terminal.err(`the known findings in ${known.file} do not apply with --order`);
+  const known = args.known === false ? undefined : readKnownFile(plan.one.file);
+  if (known?.entries.some(({ scenario }) => scenario === plan.one.scenario.name))
+    terminal.err(`the known findings in ${known.path} do not apply with --order`);
   printSearchCaveats(plan.one.scenario, plan.params, terminal);
   const search = new OrderSearch(plan);
   try {

@@ -32,6 +32,7 @@ import { readCheckpoint, type Checkpoint } from '../search/checkpoint.ts';
 import { EarlyReport } from '../search/early-report.ts';
 import { codeOf, type Code } from '../search/code-digest.ts';
 import { identifyCode, poolFor } from '../search/identify-code.ts';
+import { knownFileText } from '../../reports/search/known-texts.ts';
 import { readKnownFindings } from '../search/known-file.ts';
 import { MAX_WARNINGS } from '../search/run-observer.ts';
 import { runsPrograms, shareOf, type SearchPlan, type Shard } from '../search/search-plan.ts';
@@ -333,7 +334,7 @@ function planOf(
     time: timeFrom(time),
     jobs: jobsFrom(args.jobs, hasExperiments ? Infinity : shareOf(shard, schedules)),
     bail: args.bail,
-    known: args.known === false ? undefined : readKnownFindings(one),
+    known: args.known === false ? undefined : readKnownFindings(one, topology.nodes),
     needsDigests: args.checkDeterminism,
     minimiseRuns: minimiseRunsFrom(args, defaultBudget(topology)),
     futures: requireInteger('--futures', args.futures, 0),
@@ -392,7 +393,7 @@ function openingLine(plan: SearchPlan, isForFleet: boolean): string {
     ...(schedules === Infinity ? [] : [`${schedules} ${schedules === 1 ? 'schedule' : 'schedules'}`]),
     ...(plan.time === undefined ? [] : [timeLimitText(plan)]),
     ...(shard.of === 1 ? [] : [`shard ${shard.number}/${shard.of}`]),
-    ...(known === undefined ? [] : [`${counted(known.entries.length, 'known finding')} in ${known.file}`]),
+    ...(known === undefined ? [] : [knownFileText(known)]),
     isForFleet ? 'fleet' : `${jobs} ${jobs === 1 ? 'worker' : 'workers'}`,
   ];
   return parts.join(' · ');

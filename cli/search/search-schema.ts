@@ -59,6 +59,7 @@ export const coverage = v.object({
   phases: recordOf(counts),
   sometimes: recordOf(v.object({ runs: count, held: count })),
   unjudged: v.optional(counts, {}),
+  checks: v.optional(recordOf(counts)),
   reasons: v.optional(v.array(v.object({ text: v.string(), runs: count, isGap: v.optional(v.literal(true)) }))),
   calls: v.optional(v.array(call)),
   sessions: v.optional(v.array(sessions)),
@@ -92,8 +93,10 @@ export const knownSummary = v.object({
       reason: v.string(),
       count,
       inExperiment: v.optional(v.literal(true)),
+      warning: v.optional(v.string()),
     }),
   ),
+  ignored: v.optional(v.object({ count, similar: v.optional(v.string()) })),
 });
 
 export const finding = v.looseObject({

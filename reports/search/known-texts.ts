@@ -1,5 +1,6 @@
 /** Formats the known findings of a search, and the entries that accept new ones. All its reports share these texts. */
 import type { FindingIdentity, KnownSummary } from '../../sim/search/known/known-finding.ts';
+import { mismatchOf } from '../../sim/search/known/mismatch.ts';
 import type { Finding, SearchSummary } from '../../sim/search/results/summary.ts';
 import { counted } from '../base/quantity.ts';
 
@@ -8,6 +9,15 @@ export const KNOWN_FILE = 'orrery.known.yaml';
 const fileOf = ({ known }: SearchSummary): string => known?.file ?? KNOWN_FILE;
 
 export const knownTitle = (summary: SearchSummary): string => `Known findings in ${fileOf(summary)}`;
+
+/** Counts the entries of a file: `2 known findings in orrery.known.yaml, and 1 for another scenario`. */
+export function knownFileText({ file = KNOWN_FILE, entries, ignored }: KnownSummary): string {
+  const own = `${counted(entries.length, 'known finding')} in ${file}`;
+  if (ignored === undefined) return own;
+  const { count, similar } = ignored;
+  const example = similar === undefined ? '' : `, ${count === 1 ? '' : 'such as '}"${similar}"`;
+  return `${own}, and ${count} for ${count === 1 ? 'another scenario' : 'other scenarios'}${example}`;
+}
 
 /** Names an entry: `each job runs once (duplicate), with crash on worker`. */
 export function knownName({ check, violation, faults }: FindingIdentity): string {
@@ -21,9 +31,12 @@ type Entry = KnownSummary['entries'][number];
 export const hasOccurred = ({ count, inExperiment }: Entry): boolean => count > 0 || inExperiment === true;
 
 /** Says how often an entry occurred. A search samples schedules, so it cannot tell that a bug is fixed. */
-export function knownOccurrence(entry: Entry, { schedules, experiments }: SearchSummary): string {
+export function knownOccurrence(entry: Entry, summary: SearchSummary): string {
+  const { schedules, experiments } = summary;
   if (entry.count > 0) return `occurred in ${entry.count} of ${counted(schedules, 'schedule')}`;
   if (entry.inExperiment) return 'occurred in an experiment';
+  const mismatch = entry.warning ?? mismatchOf(entry, summary);
+  if (mismatch !== undefined) return `matched nothing: ${mismatch}`;
   return `did not occur in ${counted(schedules, 'schedule')}${experiments ? ' or the experiments' : ''}`;
 }
 

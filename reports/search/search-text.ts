@@ -164,7 +164,7 @@ function acceptLines({ finding }: FindingEntry, summary: SearchEntry['summary'],
 
 function knownLines(summary: SearchEntry['summary'], paint: Paint): string[] {
   return (summary.known?.entries ?? []).flatMap((entry) => {
-    const occurrence = (hasOccurred(entry) ? paint.dim : paint.warn)(knownOccurrence(entry, summary));
+    const occurrence = (hasOccurred(entry) ? paint.dim : paint.warn)(printable(knownOccurrence(entry, summary)));
     return [
       `${paint.warn('- known')} ${printable(knownName(entry))}  ${occurrence}`,
       row('reason', printable(entry.reason.replaceAll(/\s+/g, ' ')), paint),

@@ -22,10 +22,11 @@ function distance(a: string, b: string): number {
 
 /**
  * Returns the known name that is closest to `given`, or the first of them in a tie. Returns undefined if every name
- * needs more edits than a third of the length of `given`. Two edits are always allowed.
+ * needs more edits than a third of the length of `given`. Two edits are always allowed. `longest` bounds that length,
+ * because the cost is quadratic.
  */
-export function nearest(given: string, known: readonly string[]): string | undefined {
-  if (given.length > 64) return undefined;
+export function nearest(given: string, known: readonly string[], longest = 64): string | undefined {
+  if (given.length > longest) return undefined;
   let best: string | undefined;
   let least = Math.max(2, Math.floor(given.length / 3)) + 1;
   for (const name of known) {
@@ -36,7 +37,7 @@ export function nearest(given: string, known: readonly string[]): string | undef
 }
 
 /** Returns a suffix for an error message, such as `; did you mean "n1"?`, or an empty string. */
-export function hint(given: unknown, known: readonly string[]): string {
-  const close = typeof given === 'string' ? nearest(given, known) : undefined;
+export function hint(given: unknown, known: readonly string[], longest?: number): string {
+  const close = typeof given === 'string' ? nearest(given, known, longest) : undefined;
   return close === undefined || close === given ? '' : `; did you mean ${JSON.stringify(close)}?`;
 }

@@ -1,8 +1,9 @@
 /** A complete fault search: runs fault schedules, shrinks and groups the failures, and summarises the results. */
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import type { Scenario } from '../run/scenario.ts';
-import { noneOccurred, parseKnownFindings, type KnownFinding } from './known/known-finding.ts';
+import { parseKnownFindings, type KnownFinding } from './known/known-finding.ts';
 import { preferringNew } from './known/prefer-new.ts';
+import { selectKnown } from './known/select.ts';
 import { triaged, type TriagedOutcome } from './known/triage.ts';
 import { Findings } from './results/findings.ts';
 import { investigate, sharedRuns } from './results/investigate.ts';
@@ -61,15 +62,17 @@ export function* explore(
 ): Generator<SearchEvent, SearchSummary, void> {
   checkOptions(options, EXPLORE_OPTIONS, 'explore');
   const { minimiseRuns, futures, bail = false, known: given = [], ...searched } = options;
-  const known = parseKnownFindings(given, 'explore.known').filter((entry) => entry.scenario === scenario.name);
+  const all = parseKnownFindings(given, 'explore.known');
+  const known = all.filter((entry) => entry.scenario === scenario.name);
   const { seed, params, profile, strategy } = searched;
   const empty = emptySummary(scenario, seed, params, [profile], strategy);
   const space = new SearchSpace(
     preferringNew(scenario, () => known),
     searched,
   );
-  const findings = new Findings({ nodes: space.nemesis.topology.nodes, minimised: minimiseRuns !== 0 });
-  const tally = new Tally(known.length > 0 ? noneOccurred(known) : undefined);
+  const { nodes } = space.nemesis.topology;
+  const findings = new Findings({ nodes, minimised: minimiseRuns !== 0 });
+  const tally = new Tally(all.length > 0 ? selectKnown(all, scenario, nodes, (i) => `explore.known[${i}]`) : undefined);
   for (const drawn of searchSchedules(space.scenario, searched, stop)) {
     const outcome = triaged(drawn, space, sharedRuns(space, drawn.seed), known);
     tally.add(outcome);

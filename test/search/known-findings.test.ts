@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { parseKnownFile } from '../../cli/search/known-file.ts';
-import { acceptanceOf } from '../../reports/search/known-texts.ts';
+import { acceptanceOf, knownFileText, knownOccurrence } from '../../reports/search/known-texts.ts';
 import { searchJunit } from '../../reports/search/search-junit.ts';
 import { searchMarkdown, searchPage, searchText } from '../../reports/index.ts';
 import {
@@ -20,6 +20,7 @@ import {
   run,
   SearchSpace,
   unexercised,
+  withId,
   type ExploreOptions,
   type Finding,
   type KnownFinding,
@@ -28,6 +29,7 @@ import {
   type SearchSummary,
 } from '../../sim/index.ts';
 import { matches, parseFaultPattern, patternsOf } from '../../sim/search/known/fault-pattern.ts';
+import { selectKnown } from '../../sim/search/known/select.ts';
 import { triaged } from '../../sim/search/known/triage.ts';
 import { outcomeFrom } from '../../sim/search/strategies/search.ts';
 import { TrialRuns } from '../../sim/search/trials/trial-runs.ts';
@@ -75,7 +77,7 @@ const entry = (...faults: string[]): KnownFinding => ({ scenario: 'jobs', check:
 const triggersOf = ({ findings }: SearchSummary) =>
   findings.flatMap(({ identities = [] }) => identities.map(({ faults }) => faults?.join(' + ')));
 const pasted = (summary: SearchSummary, finding: Finding): KnownFinding[] =>
-  parseKnownFile(acceptanceOf(finding, summary)!.lines.join('\n').replaceAll('reason: ""', 'reason: T-1'), 'f');
+  parseKnownFile(acceptanceOf(finding, summary)!.lines.join('\n').replaceAll('reason: ""', 'reason: T-1'), 'f').entries;
 
 const crash = (node: string, at = '1s') => ({ kind: 'crash', node, at, for: '500ms' });
 
@@ -141,6 +143,57 @@ describe('a search of actors', () => {
     expect(page + junit).not.toContain('<b>');
     expect(junit.match(/<skipped/g)).toHaveLength(1);
     expect(searchJunit({ summary: search(oneBug, { known }), findings: [] })).not.toContain('<failure');
+  });
+});
+
+describe('a misspelt entry', () => {
+  const db = entry('crash on db');
+  const linesOf = (summary: SearchSummary) => summary.known!.entries.map((one) => knownOccurrence(one, summary));
+  const few = { count: 6, minimiseRuns: 0 };
+
+  test('is told from one that did not occur, by its check or its violation', () => {
+    const long = `${CHECK}, even if the database restarts while a worker holds its lease`;
+    const checks = () => [
+      withId(
+        'once',
+        always(long, (view) => !down(view, 'db') || 'a job ran twice'),
+      ),
+    ];
+    const known = [
+      { ...db, check: long.replace('lease', 'laese') },
+      { ...db, check: 'onse' },
+      { ...db, check: 'once', violation: 'a job ran twise' },
+      { ...db, check: 'latency is low' },
+      { ...db, check: 'once', violation: 'the queue is empty' },
+      { ...entry('clock-step on api'), check: long, violation: 'a job ran twice' },
+      { ...db, check: 'the run ends without an error: Error: no state' },
+    ];
+    const lines = linesOf(search({ ...oneBug, checks }, { ...few, known }));
+    const suggestions = lines.map((line) => /did you mean "(.*)"/.exec(line)?.[1]);
+    expect(suggestions.filter(Boolean)).toEqual([long, 'once', 'a job ran twice']);
+    expect(lines.map((line) => line.includes('did not occur'))).toEqual([false, false, false, false, true, true, true]);
+  });
+
+  test.each(['crash on dv', 'partition between worker-1 and dv'])('is rejected for the place of %s', (fault) => {
+    const known = [{ ...entry('crash on dv'), scenario: 'other' }, entry('crash on worker', fault)];
+    const error = { field: 'explore.known[1]: faults', message: expect.stringContaining('"db"?') };
+    expect(() => search(oneBug, { known })).toThrow(expect.objectContaining(error));
+  });
+
+  test('is only flagged if other parameters may create its place', () => {
+    const nodes = [{ id: 'db', role: 'server', zone: 'z', region: 'r' }];
+    const scenario = { name: 'jobs', params: { replicas: {} } } as unknown as Scenario;
+    const known = selectKnown([entry('crash on db2'), db], scenario, nodes, String);
+    const lines = linesOf({ ...search(oneBug, { count: 0 }), known });
+    expect(lines).toEqual([expect.stringContaining('"db"?'), expect.stringContaining('did not occur')]);
+  });
+
+  test('is counted if it is for another scenario', () => {
+    const known = ['checkout', 'jbos'].map((scenario) => ({ ...db, scenario }));
+    const summary = search(oneBug, { count: 0, known });
+    expect(summary.known).toMatchObject({ entries: [], ignored: { count: 2, similar: 'jbos' } });
+    expect(knownFileText(summary.known!)).toContain('jbos');
+    expect(search(oneBug, { count: 0, known: known.slice(0, 1) }).known!.ignored).toEqual({ count: 1 });
   });
 });
 
@@ -235,10 +288,10 @@ describe('the file', () => {
 
   test('gives the same entries with a BOM, other line ends, or indented pasted lines', () => {
     for (const text of [good, `\ufeff${good}`, good.replaceAll('\n', '\r\n'), good.replaceAll('\n', '\r')])
-      expect(parseKnownFile(text, 'f')).toEqual([entry('crash on db')]);
+      expect(parseKnownFile(text, 'f').entries).toEqual([entry('crash on db')]);
     const line = `     - { scenario: jobs, check: ${CHECK}, faults: [], reason: T-1 } # later`;
-    expect(parseKnownFile(`${good}${line}\n${good}`, 'f')).toHaveLength(3);
-    expect(parseKnownFile('# none yet\n', 'f')).toEqual([]);
+    expect(parseKnownFile(`${good}${line}\n${good}`, 'f').entries).toHaveLength(3);
+    expect(parseKnownFile('# none yet\n', 'f').entries).toEqual([]);
   });
 
   test.each([
@@ -272,7 +325,7 @@ describe('the file', () => {
   test('is either read or rejected with a ConfigError after any edit', () => {
     const property = fc.property(fc.nat(good.length), fc.nat(12), fc.string(), (at, length, inserted) => {
       try {
-        for (const { reason } of parseKnownFile(good.slice(0, at) + inserted + good.slice(at + length), 'f'))
+        for (const { reason } of parseKnownFile(good.slice(0, at) + inserted + good.slice(at + length), 'f').entries)
           expect(reason).not.toBe('');
       } catch (error) {
         expect(error).toBeInstanceOf(ConfigError);

@@ -5,6 +5,7 @@
  * phase, `sometimes` checks that held, faults without effect, and operations completed under each mix of faults.
  */
 import { byName } from '../../base/by-name.ts';
+import { checkIdOf } from '../../check/core/check-id.ts';
 import { parseSchedule } from '../../faults/core/schedule.ts';
 import { FAULT_FAMILIES, type FaultFamily } from '../../faults/nemesis/family.ts';
 import type { RunResult } from '../../run/result.ts';
@@ -35,6 +36,8 @@ export interface Coverage {
   readonly sometimes: Readonly<Record<string, Counts<'runs' | 'held'>>>;
   /** For each check, the number of runs in which it had nothing to evaluate. */
   readonly unjudged: Readonly<Record<string, number>>;
+  /** The number of runs that had each check, by its title and id. Search files from before release 0.5.0 do not have it. */
+  readonly checks?: Readonly<Record<string, Readonly<Record<string, number>>>>;
   /** The reasons why runs were undecided or not evaluated. Absent if there are none. */
   readonly reasons?: readonly UndecidedReason[];
   /** The calls of a systematic search, and the ways in which it has failed them. Absent for other strategies. */
@@ -101,6 +104,8 @@ export function coverageOf(result: RunResult, unevaluated: readonly string[] = [
     if (kind === 'sometimes') sometimes[check] = { runs: 1, held: status === 'held' ? 1 : 0 };
   }
   for (const { check, unmet } of result.notApplicable ?? []) if (unmet) sometimes[check] = { runs: 1, held: 0 };
+  const checks = byName<Record<string, number>>();
+  for (const one of [...result.verdicts, ...(result.notApplicable ?? [])]) (checks[one.check] ??= byName())[checkIdOf(one)] = 1;
   const families = new Set(planned.map(familyOf));
   const mix = FAULT_FAMILIES.filter((family) => families.has(family)).join('+');
   const ok = result.operations.filter(({ outcome }) => outcome === 'ok').length;
@@ -111,6 +116,7 @@ export function coverageOf(result: RunResult, unevaluated: readonly string[] = [
     phases,
     sometimes,
     unjudged: Object.fromEntries(unevaluated.map((check) => [check, 1])),
+    checks,
     ...(result.sessions && { sessions: mergeSessions(result.sessions) }),
     faults,
     mixes: { [mix === '' ? 'none' : mix]: { runs: 1, begun: result.operations.length, ok } },

@@ -35,14 +35,22 @@ export interface KnownSummary {
   readonly file?: string;
   /** The number of schedules that had known findings and no other failure. */
   readonly schedules: number;
-  /** `count` is the number of schedules with the finding. `inExperiment` is set if an experiment has shown it. */
-  readonly entries: readonly (KnownFinding & { readonly count: number; readonly inExperiment?: true })[];
+  readonly entries: readonly (KnownFinding & {
+    /** The number of schedules with the finding. */
+    readonly count: number;
+    /** Set if an experiment has shown it. */
+    readonly inExperiment?: true;
+    /** Set if one of its faults names a place that the scenario does not have with the search's parameters. */
+    readonly warning?: string;
+  })[];
+  /** The number of entries for other scenarios, and the name among those that may be a misspelling of this one. */
+  readonly ignored?: { readonly count: number; readonly similar?: string };
 }
 
 /** The `violation` of a check that does not say how it was violated. */
 const UNCLASSIFIED = 'unclassified';
 
-const oneLine = (text: string): string => text.replaceAll(/[\s\p{C}]+/gu, ' ').trim();
+export const oneLine = (text: string): string => text.replaceAll(/[\s\p{C}]+/gu, ' ').trim();
 
 /** Returns the `violation` for a kind of violation. It is one line, so that it survives an editor. */
 export const violationName = (way: string): string => oneLine(way).replace(/^: /, '') || UNCLASSIFIED;
@@ -120,13 +128,6 @@ export function parseKnownFindings(
   if (!Array.isArray(value)) throw new ConfigError(where, value, 'a list of entries, as a search prints them');
   return value.map((entry, i) => parseEntry(entry, placeOf(i)));
 }
-
-/** Returns the summary before any run. */
-export const noneOccurred = (entries: readonly KnownFinding[], file?: string): KnownSummary => ({
-  ...(file !== undefined && { file }),
-  schedules: 0,
-  entries: entries.map((entry) => ({ ...entry, count: 0 })),
-});
 
 /** Returns whether two searches have accepted the same findings. Their reasons may differ. */
 export const haveSameEntries = (a: KnownSummary | undefined, b: KnownSummary | undefined): boolean =>
