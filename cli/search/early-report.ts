@@ -3,6 +3,7 @@
  * announced before it is shrunk. A later one may be a duplicate, which only shrinking shows.
  */
 import type { Finding } from '../../sim/index.ts';
+import { groupKeysOf } from '../../sim/search/results/summary.ts';
 import { alsoFoundText, earlyEvidenceText, foundText, shrunkText } from '../../reports/search/early-text.ts';
 import type { Terminal } from '../host/terminal.ts';
 import { paintFor } from '../run/reporters.ts';
@@ -13,7 +14,7 @@ export class EarlyReport {
   private readonly save: (finding: Finding) => string;
   /** The best example of each announced failure. */
   private readonly announced = new Map<string, Finding>();
-  private readonly signatures = new Set<string>();
+  private readonly groupKeys = new Set<string>();
   /** The key of the failure that the last notice was about. */
   private last = '';
 
@@ -40,8 +41,9 @@ export class EarlyReport {
   /** Announces an investigated failure, unless it is a duplicate or has been announced. */
   settle(finding: Finding): void {
     const key = failureKey(finding);
-    const isNew = !this.signatures.has(finding.signature) && !this.announced.has(key);
-    this.signatures.add(finding.signature);
+    const groupKeys = groupKeysOf(finding);
+    const isNew = !groupKeys.some((one) => this.groupKeys.has(one)) && !this.announced.has(key);
+    for (const one of groupKeys) this.groupKeys.add(one);
     if (!isNew) return;
     this.print(key, alsoFoundText({ finding, replayCommand: this.save(finding) }, paintFor(this.terminal.errColour)));
   }

@@ -119,6 +119,7 @@ export const finding = v.looseObject({
       text: v.string(),
       fault: recordOf(v.unknown()),
       without: v.picklist(['passes', 'still fails', 'other failure', 'undecided', 'not tested']),
+      isKnown: v.optional(v.boolean()),
       timing: v.optional(v.string()),
     }),
   ),

@@ -22,8 +22,11 @@ export function faultRole(fault: FaultOutcome, reported: Headline): FaultRole {
 }
 
 /** Describes the run without a fault, given its outcome, for the column "without it". */
-export const withoutLabel = (without = 'not tested'): string =>
-  without === 'other failure' ? 'fails in a different way' : without;
+export const withoutLabel = (without = 'not tested', isKnown?: boolean): string => {
+  if (without !== 'other failure') return without;
+  if (isKnown === undefined) return 'fails in a different way';
+  return isKnown ? 'has only known findings' : 'fails in a different way, which is not a known finding';
+};
 
 /**
  * Returns the heading of the fault table, given the outcome of the run without each fault. If such a run was undecided,

@@ -55,18 +55,21 @@ export const seedText = ({ seed, repro }: Finding): string =>
 /** Formats the number of faults before and after shrinking: `6 → 2`. */
 export const shrinkText = ({ drawn, schedule }: Finding): string => `${drawn.length} → ${schedule.length}`;
 
-/** Says how a failure was found: `in 3 schedules`. */
-export const originText = ({ count, experiment }: Finding): string =>
-  experiment === undefined ? `in ${counted(count, 'schedule')}` : 'in an experiment';
+/** Says how a failure was found: `in 3 schedules`. One that needs no fault counts every violation of its kind. */
+export function originText({ count, experiment, schedule, faultsUnknown }: Finding): string {
+  if (experiment !== undefined) return 'in an experiment';
+  const mayHideCauses = count > 1 && schedule.length === 0 && faultsUnknown !== true;
+  return `in ${counted(count, 'schedule')}${mayHideCauses ? ' (some may have other causes)' : ''}`;
+}
 
 /** Formats the time and the origin of a failure, and its shrinking: `at 4s, in 3 schedules; faults 6 → 2`. */
 export const occurrenceText = (finding: Finding): string =>
   `${momentText(finding)}, ${originText(finding)}${finding.experiment ? '' : `; faults ${shrinkText(finding)}`}`;
 
-export const withoutText = ({ without }: NecessityRow): string =>
+export const withoutText = ({ without, isKnown }: NecessityRow): string =>
   without === 'not tested'
     ? 'may not be needed'
-    : `without it, the run ${without === 'undecided' ? 'has no verdict' : withoutLabel(without)}`;
+    : `without it, the run ${without === 'undecided' ? 'has no verdict' : withoutLabel(without, isKnown)}`;
 
 /** Formats the time of the violation, or notes that the run ended with an error. */
 export const momentText = ({ at }: Finding): string => (at === undefined ? 'ended with an error' : `at ${instant(at)}`);

@@ -71,7 +71,7 @@ function findingPart(
   const recovery = recoveryText(finding);
   const rows = finding.necessity.map(
     (fault) =>
-      `| ${md(fault.id)} | ${md(withTiming(fault))} | ${md(whenText(fault))} | ${withoutLabel(fault.without)} |`,
+      `| ${md(fault.id)} | ${md(withTiming(fault))} | ${md(whenText(fault))} | ${withoutLabel(fault.without, fault.isKnown)} |`,
   );
   return [
     `## ${md(headingText(finding))}`,

@@ -119,7 +119,7 @@ function findingSection(
       finding.necessity.map((fault) => [
         html`<span class="fault-id">${isolated(fault.id)}</span> ${isolated(fault.text)} ${remark(fault.timing)}`,
         whenText(fault),
-        withoutLabel(fault.without),
+        withoutLabel(fault.without, fault.isKnown),
       ]),
     )}
     ${(format.isCompose ? dockerTexts(finding.schedule) : []).map((text) => html`<p>In Docker, ${isolated(text)}</p>`)}

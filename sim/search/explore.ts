@@ -8,7 +8,7 @@ import { triaged, type TriagedOutcome } from './known/triage.ts';
 import { Findings } from './results/findings.ts';
 import { investigate, sharedRuns } from './results/investigate.ts';
 import { SEARCH_OPTIONS, SearchSpace, searchSchedules, type SearchOptions } from './strategies/search.ts';
-import type { Finding, SearchSummary } from './results/summary.ts';
+import { groupKeysOf, type Finding, type SearchSummary } from './results/summary.ts';
 import { emptySummary, Tally } from './results/tally.ts';
 
 /** The options of `explore`. */
@@ -78,12 +78,11 @@ export function* explore(
     tally.add(outcome);
     findings.add(outcome);
     yield { kind: 'schedule', outcome };
-    const seen = new Set(findings.found.map(({ signature }) => signature));
     for (let [next] = findings.wanted(1, false); next !== undefined; [next] = findings.wanted(1, false)) {
+      const seen = new Set(findings.found.flatMap(groupKeysOf));
       findings.answer(next, investigate(space, outcome, next.property, { minimiseRuns, futures, stop, known }));
-      const fresh = findings.found.find(({ signature }) => !seen.has(signature));
+      const fresh = findings.found.find((one) => !groupKeysOf(one).some((key) => seen.has(key)));
       if (fresh === undefined) continue;
-      seen.add(fresh.signature);
       yield { kind: 'finding', finding: fresh };
       if (bail) return tally.summary(empty, findings);
     }

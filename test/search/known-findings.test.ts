@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { parseKnownFile } from '../../cli/search/known-file.ts';
+import { originText, withoutText } from '../../reports/search/finding-text.ts';
 import { acceptanceOf, knownFileText, knownOccurrence } from '../../reports/search/known-texts.ts';
 import { searchJunit } from '../../reports/search/search-junit.ts';
 import { searchMarkdown, searchPage, searchText } from '../../reports/index.ts';
@@ -31,6 +32,7 @@ import {
 import { matches, parseFaultPattern, patternsOf } from '../../sim/search/known/fault-pattern.ts';
 import { selectKnown } from '../../sim/search/known/select.ts';
 import { triaged } from '../../sim/search/known/triage.ts';
+import { Findings } from '../../sim/search/results/findings.ts';
 import { outcomeFrom } from '../../sim/search/strategies/search.ts';
 import { TrialRuns } from '../../sim/search/trials/trial-runs.ts';
 
@@ -111,6 +113,28 @@ describe('a search of actors', () => {
     expect(triggersOf(search(twoBugs, { known: [db] }))).toEqual(['crash on worker']);
     expect(triggersOf(search(twoBugs, { known: [worker], minimiseRuns: 0 }))).toEqual(['crash on db']);
     expect(search(twoBugs, { known: [db, worker] })).toMatchObject({ violated: 0, findings: [] });
+  });
+
+  test('reports failures that need different kinds of crash as one finding, because one entry accepts them', () => {
+    const space = new SearchSpace(oneBug, { seed: 'a', profile: profileNamed('crashes') });
+    const findings = new Findings({ nodes: space.nemesis.topology.nodes, minimised: true });
+    const kill = { ...crash('db'), kind: 'kill' };
+    for (const [index, fault] of [crash('db'), kill, kill, crash('db')].entries()) {
+      const trial = { seed: `a/${index}`, params: {}, faults: parseSchedule([fault]) };
+      const outcome = outcomeFrom(index, trial, new TrialRuns(oneBug).of(trial), false);
+      findings.add(outcome);
+      for (const wanted of findings.wanted(1, false))
+        findings.answer(wanted, investigate(space, outcome, CHECK, { minimiseRuns: 1 }));
+    }
+    expect(new Set(findings.examined.map(({ finding }) => finding!.signature)).size).toBe(2);
+    expect(findings.found).toMatchObject([{ count: 4, identities: [{ faults: ['crash on db'] }] }]);
+  });
+
+  test('qualifies the count of a finding only if it needs no fault', () => {
+    const race = system((view) => view.now > ms(3_000));
+    const [faultless, crashed] = [race, oneBug].map((one) => search(one, { count: 8, minimiseRuns: 10 }).findings[0]!);
+    expect(originText({ ...faultless!, count: 8 })).not.toBe(originText({ ...crashed!, count: 8 }));
+    expect(originText({ ...faultless!, count: 1 })).toBe(originText({ ...crashed!, count: 1 }));
   });
 
   test('accepts nothing for an entry of another scenario, check or kind of violation', () => {
@@ -242,6 +266,17 @@ describe('one schedule', () => {
     const { identities } = triage(fragile, faults, []).finding!;
     const masking = { ...identities![0]!, scenario: 'jobs', reason: 'T-2' };
     expect(triage(fragile, faults, [masking])).toMatchObject({ known: [0], property: CHECK, needs: ['crash on db'] });
+  });
+
+  test('says whether the different failure without its fault is known', () => {
+    const late = always('late', (view) => view.now < ms(3_000));
+    const both = { ...oneBug, checks: () => [always(CHECK, (view) => !down(view, 'db')), late] };
+    const rows = [[], [{ ...entry(), check: 'late' }], [entry('crash on api')]].map(
+      (entries) => triage(both, [crash('db')], entries).finding!.necessity[0]!,
+    );
+    expect(rows.map(({ without }) => without)).toEqual(Array(3).fill('other failure'));
+    expect(rows.map(({ isKnown }) => isKnown)).toEqual([undefined, true, false]);
+    expect(new Set(rows.map(withoutText)).size).toBe(3);
   });
 
   test('that needs no fault is reported without any, also without shrinking', () => {

@@ -7,6 +7,9 @@
  * for each violated check. Queued failures may be investigated speculatively in parallel, and unneeded results are
  * discarded. The findings are therefore the same for any number of workers.
  *
+ * A finding that needs no fault has no causes, so it takes every later failure of its kind. Telling them apart would cost
+ * a run for each, and would split a race into one finding for every fault that shifts its timing.
+ *
  * A finding can stand for several checks and causes, as a single point of failure does. It counts each schedule once.
  */
 import type { NemesisTopology } from '../../faults/nemesis/topology.ts';
@@ -14,7 +17,7 @@ import { parseSchedule } from '../../faults/core/schedule.ts';
 import type { Investigated } from './investigate.ts';
 import type { SearchOutcome } from '../strategies/search.ts';
 import { causesOf, componentCauses, subjectSignature } from '../trials/signature.ts';
-import { groupFindings, type Finding } from './summary.ts';
+import { groupFindings, joinFindings, type Finding } from './summary.ts';
 
 export interface FindingsOptions {
   /** The scenario's nodes, which give the roles of fault targets. */
@@ -68,8 +71,6 @@ export interface Wanted {
 }
 
 export class Findings {
-  /** The distinct failures found so far. */
-  found: readonly Finding[] = [];
   /** The indices of failing schedules that did not fail when they were run again. */
   readonly notReproduced: number[] = [];
   /** The number of failures that were not investigated because the search ended first. */
@@ -79,6 +80,7 @@ export class Findings {
   /** The investigations that produced the findings. */
   readonly examined: Examined[] = [];
   private readonly options: FindingsOptions;
+  private readonly bySignature = new Map<string, Finding>();
   private readonly queue: Failure[] = [];
   private readonly explanations: Explanation[] = [];
   /** The index of the last schedule that was counted for each signature. */
@@ -87,6 +89,11 @@ export class Findings {
 
   constructor(options: FindingsOptions) {
     this.options = options;
+  }
+
+  /** The distinct failures found so far. */
+  get found(): readonly Finding[] {
+    return groupFindings([...this.bySignature.values()]);
   }
 
   /** Adds the outcome of a schedule. Call it in schedule order. Returns the stored record if the schedule failed. */
@@ -156,8 +163,8 @@ export class Findings {
     const known = this.explanations.find((one) => this.explains(one, violation, causes));
     if (known !== undefined) {
       const { signature } = known;
-      const added = this.count(signature, index);
-      this.found = this.found.map((one) => (one.signature === signature ? { ...one, count: one.count + added } : one));
+      const finding = this.bySignature.get(signature) as Finding;
+      this.bySignature.set(signature, { ...finding, count: finding.count + this.count(signature, index) });
       return true;
     }
     if (this.isKnown(violation, causes)) {
@@ -181,7 +188,9 @@ export class Findings {
         ? { property, way: finding.way ?? '', causes: finding.causes, signature }
         : { property, way, causes: trigger.causes, signature },
     );
-    this.found = groupFindings([...this.found, { ...finding, count: this.count(signature, index) }]);
+    const earlier = this.bySignature.get(signature);
+    const counted = { ...finding, count: this.count(signature, index) };
+    this.bySignature.set(signature, earlier === undefined ? counted : joinFindings(earlier, counted));
   }
 
   /** Returns 1 the first time that a schedule is attributed to a signature, and 0 after that. */

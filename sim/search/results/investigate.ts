@@ -3,7 +3,7 @@ import { isCheckNamed } from '../../check/core/check-id.ts';
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { witnessTime } from '../../base/witness-time.ts';
 import type { Verdict } from '../../check/core/verdict.ts';
-import { parseSchedule, scheduleJson, type FaultSchedule } from '../../faults/core/schedule.ts';
+import { parseSchedule, scheduleJson, withoutFault, type FaultSchedule } from '../../faults/core/schedule.ts';
 import { reproOf } from '../../run/repro.ts';
 import { topologyOf } from '../../run/topology-of.ts';
 import { identify } from '../known/identify.ts';
@@ -169,7 +169,7 @@ function analyse(
   const redrawn = { property, safetyOnly, instants, samples: futures, stop };
   const future = futures === 0 ? undefined : inevitability(scenario, trial, redrawn);
   const finding: Finding = {
-    ...findingOf(minimised, timing?.explained(table) ?? table, future),
+    ...findingOf(minimised, withKnown(timing?.explained(table) ?? table, space, trial, options), future),
     ...(typeof regression === 'string' ? { noRegression: regression } : { regression }),
     ...serviceImpact(space, outcome, property, { minimised, fullLoad, isThorough: !keepsAll() }),
   };
@@ -179,6 +179,21 @@ function analyse(
     finding: { ...finding, ...(identity && { identities: [identity] }) },
     runs: (budget === 0 ? 0 : runs.count) + (future?.runs ?? 0),
   };
+}
+
+/** Notes for each run that has failed in a different way whether that failure is accepted. */
+function withKnown(
+  table: readonly NecessityRow[],
+  space: SearchSpace,
+  trial: Trial,
+  { known = [], stop }: InvestigateOptions,
+): readonly NecessityRow[] {
+  return table.map((row) => {
+    if (row.without !== 'other failure' || known.length === 0 || stop?.() === true) return row;
+    const rest = { ...trial, faults: withoutFault(trial.faults, row.id) };
+    const { open, occurred } = new Triage(space, sharedRuns(space, trial.seed), known, stop).visit(rest);
+    return open.size + occurred.size === 0 ? row : { ...row, isKnown: open.size === 0 };
+  });
 }
 
 /** Verifies a failure. It keeps all faults, unless the same failure occurs without any. */

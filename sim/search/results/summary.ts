@@ -16,6 +16,7 @@ import {
   addOccurrences,
   distinctIdentities,
   haveSameEntries,
+  identityKey,
   type FindingIdentity,
   type KnownSummary,
 } from '../known/known-finding.ts';
@@ -77,7 +78,10 @@ export interface Finding {
     readonly batch: number;
     readonly suspect: number;
   };
-  /** The number of schedules with this failure. */
+  /**
+   * The number of schedules with this failure. If it needs no fault, that includes all later schedules with the same
+   * violation, although some of them may need their faults.
+   */
   readonly count: number;
   /** The index of the schedule that the example comes from. `seed` is the seed of that run. */
   readonly index: number;
@@ -237,29 +241,47 @@ export function mergeSummaries(a: SearchSummary, b: SearchSummary): SearchSummar
 }
 
 /**
- * Merges findings with the same signature, keeping the smallest example and adding the counts. The result is in the
- * order of `SearchSummary.findings`.
+ * Merges findings that have the same signature or that the same entry accepts, keeping the smallest example and adding
+ * the counts. The result is in the order of `SearchSummary.findings`.
  */
 export function groupFindings(findings: readonly Finding[]): readonly Finding[] {
-  const groups = new Map<string, Finding>();
+  let groups: { readonly keys: readonly string[]; readonly finding: Finding }[] = [];
   for (const finding of findings) {
-    const known = groups.get(finding.signature);
-    if (known === undefined) groups.set(finding.signature, finding);
-    else {
-      const smaller = compareFindings(finding, known) < 0 ? finding : known;
-      const identities = distinctIdentities([...(known.identities ?? []), ...(finding.identities ?? [])]);
-      groups.set(finding.signature, {
-        ...smaller,
-        ...(identities.length > 0 && { identities }),
-        count: known.count + finding.count,
-        ...(smaller.triggers && { triggers: mergedTriggers([...(known.triggers ?? []), ...(finding.triggers ?? [])]) }),
-      });
-    }
+    const keys = groupKeysOf(finding);
+    const alike = groups.filter((group) => group.keys.some((key) => keys.includes(key)));
+    groups = groups.filter((group) => !alike.includes(group));
+    groups.push({
+      keys: [...new Set([...keys, ...alike.flatMap((group) => group.keys)])],
+      finding: alike.reduce((sum, group) => joinFindings(group.finding, sum), finding),
+    });
   }
-  return [...groups.values()].sort(
-    (x, y) =>
-      rankOf(x) - rankOf(y) || compareSeverity(x, y) || x.index - y.index || (x.signature < y.signature ? -1 : 1),
-  );
+  return groups
+    .map(({ finding }) => finding)
+    .sort(
+      (x, y) =>
+        rankOf(x) - rankOf(y) || compareSeverity(x, y) || x.index - y.index || (x.signature < y.signature ? -1 : 1),
+    );
+}
+
+/**
+ * Returns the keys of a finding. Findings that share one are duplicates. The failure of an SLO can stand for several
+ * checks, so only its signature groups it.
+ */
+export const groupKeysOf = ({ signature, identities = [], triggers }: Finding): string[] => [
+  signature,
+  ...(triggers === undefined ? identities.map(identityKey) : []),
+];
+
+/** Merges two duplicates. */
+export function joinFindings(a: Finding, b: Finding): Finding {
+  const smaller = compareFindings(b, a) < 0 ? b : a;
+  const identities = distinctIdentities([...(a.identities ?? []), ...(b.identities ?? [])]);
+  return {
+    ...smaller,
+    ...(identities.length > 0 && { identities }),
+    count: a.count + b.count,
+    ...(smaller.triggers && { triggers: mergedTriggers([...(a.triggers ?? []), ...(b.triggers ?? [])]) }),
+  };
 }
 
 function rankOf({ recovery, severity, singlePointOfFailure }: Finding): number {

@@ -22,6 +22,8 @@ export interface NecessityRow {
    * operations. It is `not tested` if shrinking was turned off or interrupted.
    */
   readonly without: 'passes' | 'still fails' | 'other failure' | 'undecided' | 'not tested';
+  /** For an `other failure` in a search with known findings, whether they explain all failures of that run. */
+  readonly isKnown?: boolean;
   /** The step that the fault must follow, if the failure needs it: `right after it sent “vote”, while it had unsynced writes`. */
   readonly timing?: string;
 }
