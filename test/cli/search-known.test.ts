@@ -99,7 +99,7 @@ test('a program that repeats a job after a reset and after a pause is searched p
   const { orrery, accept } = project('program', PROGRAM);
   const triggers: string[] = [];
   for (;;) {
-    const { status, file } = orrery('search src/jobs.ts --seed 1 --schedules 16 --jobs 1 --bail');
+    const { status, file } = orrery('search src/jobs.ts --seed 2 --schedules 20 --jobs 1 --bail');
     if (status === 0) break;
     expect(triggersOf(file)).toHaveLength(1);
     expect(triggers).not.toContain(triggersOf(file)[0]);
@@ -109,7 +109,7 @@ test('a program that repeats a job after a reset and after a pause is searched p
   expect(triggers).toEqual(
     expect.arrayContaining(['connection-reset between app and store', expect.stringMatching(/^pause on/)]),
   );
-  const other = orrery('search src/jobs.ts --seed 2 --schedules 16 --jobs 1 --no-shrink');
+  const other = orrery('search src/jobs.ts --seed 1 --schedules 18 --jobs 1 --no-shrink');
   expect(other).toMatchObject({ status: 0, file: { findings: [] } });
   expect(other.file.known!.schedules).toBeGreaterThan(0);
 }, 240_000);

@@ -59,7 +59,7 @@ export default defineScenario({
         world.at(s(1), { fire: step });
       },
       [Symbol.for('orrery.experiments')]: () => (task.stage === 'proof' ? undefined : reportOf(task)),
-      [Symbol.for('orrery.defaultChecks')]: { finish, warnings: [], routeWarnings: [] },
+      [Symbol.for('orrery.defaultChecks')]: { finish, warnings: [], routeWarnings: [], search: {} },
     };
     const built = machines(world, { app: { main: 'app.cjs' } });
     // The verdict of a later node replaces that of the programs.
