@@ -156,11 +156,20 @@ function addServiceTexts(calls: readonly Draft<ProgramCall>[], requests: readonl
   for (const call of calls) {
     const { receivedAt, repliedAt = Infinity, name, text } = call;
     const left = sessions.get(`${call.to} ${call.session}`);
+    const isTransaction = name.startsWith('EXEC ');
+    if (isTransaction) call.text = name;
     if (left === undefined || receivedAt === undefined || name.includes(';')) continue;
+    let queued: string[] | undefined;
     while (left.length > 0 && (left.at(-1) as RecordedRequest).at <= repliedAt) {
       const request = left.pop() as RecordedRequest;
-      if (request.at < receivedAt || ![verbOf(name), verbOf(text)].includes(verbOf(request.text))) continue;
-      call.text = name.startsWith('EXEC ') ? name : request.text;
+      if (request.at < receivedAt || ![verbOf(name), verbOf(text)].includes(verbOf(request.text))) {
+        if (request.text === 'MULTI') queued = [];
+        else queued?.push(request.text);
+        continue;
+      }
+      // The values of a Redis transaction are in the commands that it has queued.
+      if (!isTransaction) call.text = request.text;
+      else if (queued !== undefined) call.text = shortened(`EXEC ${queued.join(', ')}`);
       if (request.result !== undefined) call.result = request.result;
       break;
     }

@@ -7,6 +7,7 @@ import type { RecordedRequest } from '../../sim/trace/service-requests.ts';
 /** How far a flow is followed in each direction. */
 const REACH = 6;
 const TABLE = /^(?:SELECT FROM|INSERT INTO|UPDATE|DELETE FROM) ([^\s,]+)/;
+const SEVERAL_KEYS = /^(?:EXEC|EVAL|FCALL|M[GS]ET) /;
 
 export const textOf = ({ text, name }: ProgramCall): string => text ?? name;
 export const endOf = ({ endedAt }: ProgramCall): Micros => endedAt ?? NEVER;
@@ -21,6 +22,10 @@ const isProbe = ({ name, outcome }: ProgramCall): boolean => outcome === 'error'
 /** Returns the table, key, path or URL that a call accesses. */
 export const objectOf = (call: ProgramCall): string | undefined =>
   TABLE.exec(call.name)?.[1] ?? textOf(call).split(' ', 2)[1];
+
+/** Returns all keys of a Redis transaction, script or command with several keys, and the object of any other call. */
+export const keysOf = (call: ProgramCall): readonly (string | undefined)[] =>
+  (SEVERAL_KEYS.test(call.name) ? call.objects : undefined) ?? [objectOf(call)];
 
 /** Identifies the statement that issues a call, on any instance of a program. */
 export const siteOf = ({ name, userFrame, packageFrame }: ProgramCall): string =>

@@ -1,6 +1,7 @@
 /** Orders the suspects and the calls around them by their claim to a place in the evidence. */
 import type { ProgramCall } from '../../sim/trace/call-log.ts';
-import { endOf, type CallGraph } from './call-graph.ts';
+import { endOf, hasFailed, type CallGraph } from './call-graph.ts';
+import { usesCheckedKey } from './checked-data.ts';
 import { SLOW, type Scope } from './suspects.ts';
 import { TIERS, type Suspect, type Tier } from './tiers.ts';
 
@@ -32,10 +33,16 @@ interface TierCalls {
   readonly packageContext: readonly ProgramCall[];
 }
 
-function callsOfTier(tier: Tier, all: readonly Suspect[], { graph, until }: Scope): TierCalls {
+function callsOfTier(tier: Tier, all: readonly Suspect[], scope: Scope): TierCalls {
+  const { graph, until } = scope;
+  const [first] = all;
+  // If an anomaly in the checked keys explains the violation, the files that its handlers also use are beside the point.
+  const ignoresFiles = first?.tier === 'anomaly' && usesCheckedKey(first.call, scope);
+  const isRelevant = (call: ProgramCall): boolean =>
+    call.at <= until && !(ignoresFiles && call.kind === 'file' && !hasFailed(call));
   const suspects = all.filter((suspect) => suspect.tier === tier);
   const open = suspects.filter(({ isComplete }) => isComplete !== true).map(({ call }) => call);
-  const sides = open.flatMap((call) => sidesOf(call, graph)).map((side) => side.filter(({ at }) => at <= until));
+  const sides = open.flatMap((call) => sidesOf(call, graph)).map((side) => side.filter(isRelevant));
   const own = sides.map((side) => side.filter(({ userFrame }) => userFrame !== undefined));
   return {
     suspects: suspects.map(({ call }) => call),

@@ -2,7 +2,9 @@
 import type { ProgramCall } from '../../sim/trace/call-log.ts';
 import { instant } from '../base/quantity.ts';
 import { shorten } from '../base/shorten.ts';
-import { endOf, isWrite, textOf } from './call-graph.ts';
+import { endOf, isWrite, siteOf, textOf, type CallGraph } from './call-graph.ts';
+import { usesCheckedKey } from './checked-data.ts';
+import { hasChanged } from './overlap.ts';
 import type { Scope } from './suspects.ts';
 import type { Suspect } from './tiers.ts';
 
@@ -10,6 +12,8 @@ import type { Suspect } from './tiers.ts';
 const MAX_LOST = 20;
 const MAX_ADDITIONS = 6;
 const MAX_WORD = 16;
+/** The number of statements that are shown for a request that was handled twice. */
+const MAX_EFFECTS = 2;
 
 const wordsOf = (call: ProgramCall): readonly string[] => textOf(call).match(/\$?\w+/g) ?? [];
 
@@ -27,6 +31,31 @@ function additionsTo(first: ProgramCall, second: ProgramCall): string {
   const added = [...new Set(wordsOf(second))].filter((word) => !known.has(word));
   const quoted = added.slice(-MAX_ADDITIONS).map((word) => shorten(word, MAX_WORD));
   return added.length === 0 ? '' : `, and adds ${added.length > quoted.length ? '…, ' : ''}${quoted.join(', ')}`;
+}
+
+/** Returns the writes that a request caused, also through other services. */
+const effectsOf = (request: ProgramCall, graph: CallGraph): readonly ProgramCall[] =>
+  graph.causedBy(request).flatMap((call) => [...effectsOf(call, graph), ...(hasChanged(call) ? [call] : [])]);
+
+/** Returns the writes that the handlers of a request and of its repetition both made. Those to checked keys displace all others. */
+export function repeatedEffects(
+  first: ProgramCall,
+  second: ProgramCall,
+  scope: Scope,
+): readonly Pick<Suspect, 'call' | 'note'>[] {
+  const earlier = effectsOf(first, scope.graph);
+  const pairs = effectsOf(second, scope.graph).flatMap((again) => {
+    const alike = earlier.filter((call) => call.to === again.to && siteOf(call) === siteOf(again));
+    const same = alike.find((call) => textOf(call) === textOf(again));
+    // A write to another file does not repeat anything, whereas a statement can store a value that it has computed.
+    const original = same ?? (again.kind === 'file' ? undefined : alike[0]);
+    return original === undefined || again.at > scope.until ? [] : { original, again };
+  });
+  const checked = pairs.filter(({ again }) => usesCheckedKey(again, scope));
+  const note = `runs again for the repeated request of ${instant(second.at)}`;
+  return (checked.length > 0 ? checked : pairs)
+    .slice(0, MAX_EFFECTS)
+    .flatMap(({ original, again }) => [{ call: original }, { call: again, note }]);
 }
 
 /** `inDoubt` has calls that reached their server, but got no response. Returns at most one of them with its resend. */

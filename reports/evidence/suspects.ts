@@ -8,10 +8,22 @@ import { faultKind, isTransient } from '../analysis/fault-window.ts';
 import { clipped } from '../base/markup.ts';
 import { counted, instant } from '../base/quantity.ts';
 import { hasLockWait, isStuck, oneLine } from '../services/request-text.ts';
-import { endOf, indexBy, hasFailed, isRead, isWrite, objectOf, siteOf, textOf, type CallGraph } from './call-graph.ts';
+import {
+  endOf,
+  indexBy,
+  hasFailed,
+  isRead,
+  isWrite,
+  keysOf,
+  objectOf,
+  siteOf,
+  textOf,
+  type CallGraph,
+} from './call-graph.ts';
+import { checkedFirst, checkedKeys, usesCheckedKey } from './checked-data.ts';
 import { otherParties } from './conflicts.ts';
 import { hasChanged, storesOf } from './overlap.ts';
-import { resendOf } from './resends.ts';
+import { repeatedEffects, resendOf } from './resends.ts';
 import { sharedTransaction } from './shared-transactions.ts';
 import { byTier, type Suspect, type Tier } from './tiers.ts';
 
@@ -86,13 +98,17 @@ export function suspectsOf(scope: Scope): readonly Suspect[] {
     ...perSite([...new Set(errors.flatMap(({ failedCall }) => graph.get(failedCall) ?? []))], 'suspicious'),
   ];
   if (found.length === 0 && isAboutData) found.push(...lastResort(scope));
-  const suspects = byTier([...found, ...rareResponses(scope)]);
-  return isAboutWrites ? byTier([...suspects, ...otherParties(suspects, scope)]) : suspects;
+  const suspects = byTier(checkedFirst([...found, ...rareResponses(scope)], ({ call }) => call, scope));
+  const [first] = suspects;
+  // A request that changed the checked data twice needs no other party.
+  const isExplained = first?.tier === 'anomaly' && first.isComplete === true && usesCheckedKey(first.call, scope);
+  return isAboutWrites && !isExplained ? byTier([...suspects, ...otherParties(suspects, scope)]) : suspects;
 }
 
 /** An invariant fails at the event that changes the state: the arrival of a response, or a request's effect on a server. */
 function triggers({ verdict, calls, until, crash }: Scope): readonly ProgramCall[] {
-  if (verdict.kind !== 'always' || crash !== undefined) return [];
+  // The end of the run is no event, so the calls just before it are as innocent as any others.
+  if (verdict.kind !== 'always' || verdict.witness?.isFinalState || crash !== undefined) return [];
   const isTrigger = (call: ProgramCall): boolean =>
     !hasFailed(call) && (endOf(call) === until || (isWrite(call) && call.repliedAt === until));
   // The log omits the calls that finish reading or writing a file, such as `close`.
@@ -334,16 +350,15 @@ function repeatedWrites(scope: Scope): Suspect[] {
     });
     return byTier(pairs).slice(0, 1);
   });
-  return byTier(repeats)
+  return byTier(checkedFirst(repeats, ({ first }) => first, scope))
     .slice(0, 2)
-    .flatMap(({ first, second, rest, tier }) => [
-      { call: first, tier },
-      {
-        call: second,
-        tier,
-        note: `repeats the write of ${instant(first.at)}${rest.length === 0 ? '' : `, and ${counted(rest.length, 'more time')} after this`}`,
-      },
-    ]);
+    .flatMap(({ first, second, rest, tier }) => {
+      const more = rest.length === 0 ? '' : `, and ${counted(rest.length, 'more time')} after this`;
+      const effects = repeatedEffects(first, second, scope);
+      const isComplete = effects.some(({ call }) => usesCheckedKey(call, scope));
+      const pair = [{ call: first }, { call: second, note: `repeats the write of ${instant(first.at)}${more}` }];
+      return [...pair, ...effects].map((one) => ({ ...one, tier, ...(isComplete && { isComplete }) }));
+    });
 }
 
 /** Returns undefined if the calls only look like a repetition. */
@@ -367,10 +382,13 @@ function racingWrites(scope: Scope): Suspect[] {
   const { graph } = scope;
   const tier: Tier = scope.operations.length === 0 ? 'anomaly' : 'suspicious';
   const updates = ownWrites(scope).flatMap((write) => {
-    const read = graph.before(write).findLast((call) => isRead(call) && objectOf(call) === objectOf(write));
+    const keys = keysOf(write);
+    const reads = graph.before(write).filter((call) => isRead(call) && keysOf(call).some((key) => keys.includes(key)));
+    const read = reads.findLast((call) => usesCheckedKey(call, scope)) ?? reads.at(-1);
     return read === undefined || hasFailed(read) || !hasChanged(write) ? [] : { read, write };
   });
-  for (const group of indexBy(updates, ({ read }) => `${read.to} ${textOf(read)} ${read.result}`).values()) {
+  const groups = indexBy(updates, ({ read }) => `${read.to} ${textOf(read)} ${read.result}`);
+  for (const group of checkedFirst([...groups.values()], ([{ read }]) => read, scope)) {
     for (const [i, second] of group.entries()) {
       const first = group.slice(Math.max(0, i - MAX_RIVALS), i).find(({ read, write }) => {
         const last = graph.after(write).find(({ name }) => /^(commit|rollback)/i.test(name)) ?? write;
@@ -387,13 +405,13 @@ function racingWrites(scope: Scope): Suspect[] {
   return [];
 }
 
-function writesOfCheckedKeys({ verdict, calls }: Scope): Suspect[] {
-  const keys = verdict.witness?.facts?.['keysRead'];
-  if (!Array.isArray(keys)) return [];
+function writesOfCheckedKeys(scope: Scope): Suspect[] {
+  const keys = checkedKeys(scope);
+  if (keys.length === 0) return [];
   // If a statement writes a key for each item and the check reads several keys, most of those items are healthy.
-  const writes = [...indexBy(calls.filter(isWrite).reverse(), siteOf).values()].flatMap((own) => {
-    const isSpecific = keys.length === 1 || new Set(own.map(objectOf)).size === 1;
-    return own.filter((call) => keys.includes(objectOf(call)) && (isSpecific || hasFailed(call)));
+  const writes = [...indexBy(scope.calls.filter(isWrite).reverse(), siteOf).values()].flatMap((own) => {
+    const isSpecific = keys.length === 1 || new Set(own.map((call) => keysOf(call).join())).size === 1;
+    return own.filter((call) => usesCheckedKey(call, scope) && (isSpecific || hasFailed(call)));
   });
   return perSite(writes, 'nearby').map((suspect) => ({ ...suspect, note: 'writes a key that the check read' }));
 }

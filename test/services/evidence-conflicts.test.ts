@@ -76,6 +76,20 @@ describe('the other party @slow', () => {
   });
 });
 
+describe('a check of the final state @slow', () => {
+  test.each(['transaction', 'script'])('gets the lost update of a key that it read: %s', async (mode) => {
+    const { steps, step, focus } = await explain(`wallet#${mode}`);
+    expect([steps, focus]).toEqual([['app read', 'app read', 'app store', 'app store'], 'read']);
+    expect(step('app store').text).toMatch(/balance.* 2$/);
+  });
+
+  test('gets the write that a repeated request applied twice', async () => {
+    const { steps, step, focus } = await explain('wallet#increment');
+    expect([steps, focus]).toEqual([['app add', 'app add'], 'add']);
+    expect(step('app add')).toMatchObject({ text: 'EXEC SADD deposits b, INCR balance', outcome: '[0, 3]' });
+  });
+});
+
 test('a write that left its transaction is the cause, unless it belongs to a retry @slow', async () => {
   const { steps, step, focus } = await explain('reconnecting#continue');
   expect([steps, focus]).toEqual([['app start', 'app debit', 'app credit'], 'credit']);

@@ -110,6 +110,31 @@ const programs = {
     await sleep(500);
     await redis.rpush('log', ...(mode === 'merge' ? ['first', 'second'] : ['second'])); // flush
   },
+  wallet(mode) {
+    const redis = connectRedis();
+    const script = "redis.call('sadd', KEYS[1], ARGV[1]) redis.call('set', KEYS[2], ARGV[2])";
+    let receipts = 0;
+    serve(async (id) => {
+      const visits = Number(await redis.get('visits'));
+      await sleep(50);
+      await redis.set('visits', visits + 1);
+      const balance = mode === 'increment' ? 0 : Number(await redis.get('balance')); // read
+      await sleep(50);
+      if (mode === 'increment') await redis.multi().sadd('deposits', id).incr('balance').exec(); // add
+      if (mode === 'script') await redis.eval(script, 2, 'deposits', 'balance', id, balance + 1); // store
+      const commands = [
+        ['sadd', 'deposits', id],
+        ['set', 'balance', balance + 1],
+      ];
+      if (mode === 'transaction') await redis.multi(commands).exec(); // store
+      await fs.appendFile(`receipt-${++receipts}`, id); // receipt
+    });
+  },
+  /** Each argument is a time in milliseconds and the id of a deposit. */
+  depositor() {
+    for (const [at, id] of args.map((one) => one.split(' ')))
+      setTimeout(() => fetch(`http://app/${id}`, { method: 'POST' }), Number(at));
+  },
   async tolerant(event, code) {
     const redis = connectRedis();
     process.on(event, () => code && setTimeout(() => process.exit(Number(code)), 50));

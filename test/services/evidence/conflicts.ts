@@ -71,3 +71,15 @@ export const tolerant = (args) => ({
   programs: { cache: redis(), app: app('tolerant', ...args.split(' ')) },
   checks: ({ cache }) => [finalState('the state is right', () => cache.get('state') === 'right' || 'wrong')],
 });
+
+/** Deposits overlap or, with `increment`, one is sent twice. Each writes a file just before the end of the run. */
+export const wallet = (mode) => ({
+  programs: {
+    cache: redis(),
+    app: app('wallet', mode),
+    user: app('depositor', '1000 a', '1600 b', mode === 'increment' ? '1800 b' : '1620 c'),
+  },
+  checks: ({ cache }) => [
+    finalState('each deposit counts once', () => Number(cache.get('balance')) === cache.members('deposits').length),
+  ],
+});
