@@ -1,6 +1,7 @@
 /** Replays a finding, and writes its report. */
 import { join } from 'node:path';
 import { replay } from '../../sim/index.ts';
+import { VARIED_TIMING_WARNING } from '../../sim/run/warnings.ts';
 import type { FindingEntry } from '../../reports/index.ts';
 import { dockerTexts } from '../../reports/analysis/docker-terms.ts';
 import { violationTime } from '../../reports/analysis/violation-time.ts';
@@ -23,6 +24,8 @@ import { runsPrograms } from './search-plan.ts';
 export const formatOf = ({ file = '' }: Partial<LoadedScenario> = {}): ScenarioFormat =>
   isComposeFile(file) ? { isCompose: true } : { isDesign: /\.ya?ml$/i.test(file) };
 
+const VARIED_TIMING_ROW = ['timing', 'varied by this seed, as on a busy machine'] as const;
+
 export interface Where {
   readonly folder: string;
   /** The URL of the search's report. */
@@ -41,7 +44,7 @@ export function withPage(
   const whole = runsPrograms(one) ? (keptRecording(repro) ?? recordedReplay(one.scenario, repro)) : undefined;
   const replayed = whole === undefined ? replay(one.scenario, repro).result : unrecorded(whole);
   const result = withDatedLoss(
-    replayed,
+    { ...replayed, leadingCheck: finding.property },
     one.scenario,
     replayed.verdicts.find(({ check }) => check === finding.property),
   );
@@ -62,6 +65,7 @@ export function withPage(
     finding: at === undefined ? finding : { ...finding, at },
     replayCommand,
     evidence: [
+      ...(result.warnings.includes(VARIED_TIMING_WARNING) ? [VARIED_TIMING_ROW] : []),
       ...(explained.evidence === undefined ? stepRows(entry.result) : []),
       ...evidenceLines(entry.result, verdict),
     ],

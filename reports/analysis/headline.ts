@@ -37,14 +37,14 @@ export const experimentOf = (verdict: Verdict | undefined): ExperimentEvidence |
   verdict?.witness?.facts?.['experiment'] as ExperimentEvidence | undefined;
 
 /**
- * Returns the verdict to report first: that of an experiment, otherwise the one that the expectation names first,
+ * Returns the verdict to report first: that of a search's finding or of an experiment, otherwise the one that the expectation names first,
  * otherwise the earliest, otherwise the most informative.
  */
 export function leadingVerdict(result: RunResult): Verdict | undefined {
   const candidates = result.verdicts.filter((verdict) => verdict.status === result.status);
   if (result.status === 'held') return undefined;
-  const proof = candidates.find(experimentOf);
-  if (proof !== undefined) return proof;
+  const chosen = candidates.find(({ check }) => check === result.leadingCheck) ?? candidates.find(experimentOf);
+  if (chosen !== undefined) return chosen;
   // Results from version 0.1 do not list the expected checks, so the earliest verdict leads.
   const expected = result.expectation.checks ?? [];
   const place = ({ check, gap }: Verdict): number =>

@@ -45,6 +45,7 @@ export async function rerun({ engine, panes, parts, trace }: RerunParts): Promis
       record,
       show,
       ...(steps && { steps }),
+      ...(page.property !== undefined && { leadingCheck: page.property }),
     });
     const equal = notify(outcome, repro);
     const findings = embedded<Findings>('findings') ?? {};

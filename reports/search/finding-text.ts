@@ -63,8 +63,11 @@ export function originText({ count, experiment, schedule, faultsUnknown }: Findi
 }
 
 /** Formats the time and the origin of a failure, and its shrinking: `at 4s, in 3 schedules; faults 6 → 2`. */
-export const occurrenceText = (finding: Finding): string =>
-  `${momentText(finding)}, ${originText(finding)}${finding.experiment ? '' : `; faults ${shrinkText(finding)}`}`;
+export function occurrenceText(finding: Finding): string {
+  const occurrence = `${momentText(finding)}, ${originText(finding)}`;
+  if (finding.experiment !== undefined || finding.faultsUnknown) return occurrence;
+  return `${occurrence}; ${finding.drawn.length === 0 ? 'no faults' : `faults ${shrinkText(finding)}`}`;
+}
 
 export const withoutText = ({ without, isKnown }: NecessityRow): string =>
   without === 'not tested'
@@ -78,10 +81,12 @@ export const momentText = ({ at }: Finding): string => (at === undefined ? 'ende
 const BESIDE = 4;
 
 /** Says what shrinking left undone, and whether it reduced the load. Returns undefined if there is nothing to note. */
-export function endedText({ minimising }: Finding): string | undefined {
+export function endedText({ minimising, schedule }: Finding): string | undefined {
   const { load } = minimising;
   const reduced = load && `shrinking reduced the load from ${counted(load.from, 'operation')} to ${load.to}`;
-  return [effortText(minimising), reduced].filter((text) => text !== undefined).join('; ') || undefined;
+  // A schedule without faults is minimal.
+  const effort = schedule.length === 0 ? undefined : effortText(minimising);
+  return [effort, reduced].filter((text) => text !== undefined).join('; ') || undefined;
 }
 
 function effortText({ ended, runs, steps = {}, budget, onlyRemoves }: Finding['minimising']): string | undefined {

@@ -94,10 +94,8 @@ export function regressionText(test: RegressionTest, isDesign = false, isCompose
   const advice = `${why}paste into the scenario as a regression test${flags.length === 0 ? '' : `, and run it with${flags.join('')}`}`;
   if (!isDesign && !isCompose) {
     const calls = faults.map((fault) => `  ${constructorCall(fault)},`);
-    return {
-      advice,
-      lines: [...(seed === undefined ? [] : [`seed: ${inCode(seed)},`]), 'faults: () => [', ...calls, '],'],
-    };
+    const list = calls.length === 0 ? ['faults: () => [],'] : ['faults: () => [', ...calls, '],'];
+    return { advice, lines: [...(seed === undefined ? [] : [`seed: ${inCode(seed)},`]), ...list] };
   }
   const entries = faults.map(designFields);
   if (isCompose || entries.includes(undefined)) {

@@ -132,7 +132,7 @@ function findingLines(
   if (necessity.length === 0 && finding.faultsUnknown !== true && finding.experiment === undefined) {
     const words =
       finding.schedule.length === 0 ? 'fails without any fault' : 'the search did not test which of them are needed';
-    lines.push(row('faults', `${shrink}   ${words}`, paint));
+    lines.push(row('faults', finding.drawn.length === 0 ? words : `${shrink}   ${words}`, paint));
   }
   if (format.isCompose)
     lines.push(...dockerTexts(finding.schedule).map((text) => row('docker', printable(text), paint)));

@@ -172,6 +172,8 @@ export interface RunResult extends Lesson {
   readonly sessions?: readonly SessionSummary[];
   /** The steps that explain a violation. The command line adds them from a recorded run; otherwise use `stepsOf`. */
   readonly steps?: readonly Step[];
+  /** The violated check with which reports lead. The command line sets it in the report of a search's finding. */
+  readonly leadingCheck?: string;
   /** The events that explain the violation in a run of programs. The command line adds them. */
   readonly evidence?: Evidence;
   /** The calls and exits of programs, with their causes and source lines. The command line adds it to a run that has failed. */

@@ -7,6 +7,8 @@ import { MAX_READ_DELAY } from '../world/varied-timing.ts';
 import type { World } from '../world/world.ts';
 import type { RequiredRecovery } from './required-recovery.ts';
 
+export const VARIED_TIMING_WARNING: string = `this seed varies the timing: some data is read up to ${durationText(MAX_READ_DELAY)} late, and load comes in bursts`;
+
 export function warningsOf(
   world: World,
   recovery: RequiredRecovery,
@@ -21,9 +23,6 @@ export function warningsOf(
   if (recovery.unjudged !== undefined) warnings.push(`recovery was not evaluated: ${recovery.unjudged}`);
   for (const { id, at, after } of planned)
     if (at >= end && after === undefined) warnings.push(`${id} begins after the end of the run`);
-  if (world.variedTiming !== undefined)
-    warnings.push(
-      `this seed varies the timing: some data is read up to ${durationText(MAX_READ_DELAY)} late, and load comes in bursts`,
-    );
+  if (world.variedTiming !== undefined) warnings.push(VARIED_TIMING_WARNING);
   return [...warnings, ...setUpWarnings(world)];
 }

@@ -44,6 +44,28 @@ test('one recording confirms a finding and provides its reports, and a replay wi
   expect(orrery(...kept, '-r', 'html')).toMatchObject({ status: 0, runs: 'R' });
 }, 120_000);
 
+test('each finding of a run without faults has a report about its own check, and says that the timing varies @slow', () => {
+  const cwd = project({
+    'app.cjs': 'setInterval(() => {}, 1000);',
+    'app.ts': scenario(
+      "duration: '4s', checks: () => [always('early', ({ now }) => now < 1e6), always('late', ({ now }) => now < 2e6)]",
+      "return machines(world, { app: { main: 'app.cjs' } });",
+    ),
+  });
+  const words = ['search', 'app.ts', '--seed=1', '--schedules=1', '--jobs=1'];
+  const { stdout } = spawnSync(process.execPath, [BIN, ...words], { cwd, encoding: 'utf8' });
+  const findings = [...stdout.matchAll(/^✗ (\w+)[^]*?^ +report +(\S+)\.html/gm)];
+  expect(findings.map(([, check]) => check).sort()).toEqual(['early', 'late']);
+  for (const [text, check, base] of findings) {
+    const read = (extension) => readFileSync(join(cwd, `${base}.${extension}`), 'utf8');
+    expect(read('md').split('\n')[0]).toContain(check);
+    expect(/<title>.*<\/title>/.exec(read('html'))?.[0]).toContain(check);
+    expect(text).toMatch(/^ +timing /m);
+    expect(text).toContain('faults: () => [],');
+    expect(text).not.toMatch(/0 → 0|--budget/);
+  }
+}, 120_000);
+
 const ENDLESS = {
   'app.cjs':
     "require('http').createServer((_, response) => response.end('ok')).listen(80); console.error('low on tea');",

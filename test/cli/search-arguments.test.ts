@@ -20,7 +20,8 @@ test.each([
 });
 
 describe('the note on how shrinking ended', () => {
-  const note = (ended: string, runs: number) => endedText({ minimising: { ended, runs } } as unknown as Finding);
+  const note = (ended: string, runs: number) =>
+    endedText({ minimising: { ended, runs }, schedule: [{ kind: 'crash' }] } as unknown as Finding);
 
   test('omits the budget when nothing was shrunk', () => {
     expect(note('budget', 3)).toBeUndefined();

@@ -97,6 +97,8 @@ export interface EngineProtocol {
       readonly show: boolean;
       /** The steps that the report was written with. */
       readonly steps?: readonly Step[];
+      /** The check with which the report leads. */
+      readonly leadingCheck?: string;
     };
     answer: { readonly outcome: Outcome; readonly repro: Repro; readonly shown?: DisplayData };
   };

@@ -76,9 +76,10 @@ class RequestHandler {
     }
   }
 
-  private run({ which, plan, record, show, steps }: EngineRequest<'run'>): EngineResponse<'run'> {
+  private run({ which, plan, record, show, steps, leadingCheck }: EngineRequest<'run'>): EngineResponse<'run'> {
     const began = performance.now();
-    const result = execute(this.scenario(plan.scenario), plan, { record, traffic: { latency: true } });
+    const executed = execute(this.scenario(plan.scenario), plan, { record, traffic: { latency: true } });
+    const result = { ...executed, ...(leadingCheck !== undefined && { leadingCheck }) };
     const outcome = outcomeOf(result, performance.now() - began);
     this.kept.set(which, result);
     this.histories.delete(which);
