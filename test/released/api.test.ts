@@ -52,11 +52,20 @@ test.each(INFORMATIONAL)('orrery run %s succeeds @slow', (flag) => {
   expect(orrery(['run', flag])).toMatchObject({ status: 0, stdout: expect.stringMatching(/\S/) });
 });
 
+const SEARCH_WITH_FAULTS =
+  'search two-tabs --seed 3 --schedules 2 --strategy random --profile crashes --jobs 1 --no-minimise --pages quick --out OUT';
+
+const fieldsOf = (command: string) =>
+  fieldPaths(JSON.parse(orrery([...words(command).map((word) => (word === 'OUT' ? folder : word)), '--json']).stdout));
+
 // The fields of a run's result are compared in test/scenarios/scenarios.test.ts, which runs every bundled scenario.
 test.each(releasedEntries<string[]>('json-output.json'))(
   'orrery %s --json prints every released field @slow',
   (command, fields) => {
-    const { stdout } = orrery([...words(command).map((word) => (word === 'OUT' ? folder : word)), '--json']);
-    expect(missing(fields, fieldPaths(JSON.parse(stdout)))).toEqual([]);
+    const absent = missing(fields, fieldsOf(command));
+    // The canary fails without a fault, so another finding has to show the fields of faults.
+    const isOfFault = (field: string) => field.startsWith('findings[].necessity[].');
+    expect(absent.filter((field) => !isOfFault(field))).toEqual([]);
+    if (absent.length > 0) expect(missing(absent, fieldsOf(SEARCH_WITH_FAULTS))).toEqual([]);
   },
 );
