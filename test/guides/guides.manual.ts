@@ -8,6 +8,7 @@ import * as v from 'valibot';
 import { parse, stringify } from 'yaml';
 import { parseDesign } from '../../design/index.ts';
 import { SETTINGS } from '../../compose/settings-schema.ts';
+import { parseKnownFindings } from '../../sim/search/known/known-finding.ts';
 import { PAGES } from '../support/manual-pages.ts';
 import { codeIn, problemAt } from './markdown.ts';
 import { unknownNames } from './names.ts';
@@ -22,6 +23,8 @@ function yamlProblems(code) {
   if (code.language !== 'yaml' || code.example !== undefined) return [];
   const base = parse(readFileSync('test/guides/context.yaml', 'utf8'));
   const fragment = parse(code.text, { merge: true });
+  // Only a file of known findings is a list. Its parser throws if an entry is invalid.
+  if (Array.isArray(fragment) && parseKnownFindings(fragment, 'fragment').length > 0) return [];
   const design = { ...base, ...fragment, components: { ...base.components, ...fragment.components } };
   const problems =
     'x-orrery' in fragment
