@@ -11,6 +11,8 @@ const GRIDS: readonly Micros[] = [2_000, 4_000, 8_000, 16_000, 32_000, 64_000];
 export const MAX_READ_DELAY = GRIDS.at(-1) as Micros;
 /** The probability that a load generator sends a request together with the previous one. */
 const BURST_CHANCE = 0.4;
+/** The most by which such a request is early. A longer pause after the burst could look like an outage. */
+const MAX_ADVANCE: Micros = 500_000;
 
 export class VariedTiming {
   private readonly seed: string;
@@ -35,9 +37,9 @@ export class VariedTiming {
     return grid - (now % grid);
   }
 
-  /** Returns whether this load generator sends its next request early, together with the previous one. */
-  joinsBurst(machine: string): boolean {
-    return this.streamOf(machine).chance(BURST_CHANCE);
+  /** Returns whether this load generator sends its next request now, although it is due after `wait`. */
+  joinsBurst(machine: string, wait: Micros): boolean {
+    return this.streamOf(machine).chance(BURST_CHANCE) && wait <= MAX_ADVANCE;
   }
 
   private streamOf(machine: string): RandomStream {

@@ -47,3 +47,14 @@ test.each([
   expect(operations.length).toBeLessThan(42);
   expect(operations.every(({ outcome }) => outcome === 'ok')).toBe(true);
 });
+
+test('a burst moves no request by more than half a second, so it leaves no long pause', async () => {
+  const startsWith = async (options) => {
+    const { operations } = await simulate(FOLDER, 'setups.ts#rareLoad', { seed: '1/tn0', duration: '20s', ...options });
+    return operations.map(({ invokedAt }) => invokedAt);
+  };
+  const varied = await startsWith({});
+  const advances = (await startsWith({ noise: 'nominal' })).map((at, i) => at - varied[i]);
+  expect(Math.max(...advances)).toBeGreaterThan(0);
+  expect(Math.max(...advances)).toBeLessThanOrEqual(500_001);
+});

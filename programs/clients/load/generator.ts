@@ -77,7 +77,8 @@ export class Generator {
     const next = (after: number): void => {
       const draws = random.gaps.at(progress.gaps++);
       const due = after + arrivals.gap(state, { after, from, factor: ctx.load.rate, draws, shared: random.shared });
-      const isEarly = after > begin && due < until && timing?.joinsBurst(ctx.self.id) === true;
+      const isEarly =
+        after > begin && due < until && timing?.joinsBurst(ctx.self.id, due - this.thread.loop.now) === true;
       const at = isEarly ? this.thread.loop.now : Math.round(due);
       this.whenDue(at, () => {
         progress.backlog.push(at);

@@ -8,3 +8,7 @@ const programs = {
 
 export const load = () => ({ programs });
 export const loadWithSlo = () => ({ programs, checks: [latencySlo({ within: '10ms' })] });
+
+export const rareLoad = () => ({
+  programs: { ...programs, users: httpLoad({ url: 'http://store/add', rate: '2/s' }) },
+});
