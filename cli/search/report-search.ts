@@ -1,5 +1,6 @@
 /** Writes and prints the findings of a search, and determines its exit code. */
 import { SimulationError } from '../../sim/index.ts';
+import { withMismatches } from '../../sim/search/known/mismatch.ts';
 import { searchText, type SearchEntry } from '../../reports/index.ts';
 import { experimentFailures } from '../../reports/search/experiment-texts.ts';
 import { searchJunit } from '../../reports/search/search-junit.ts';
@@ -34,10 +35,11 @@ export interface Outputs {
 
 /** Writes the files and prints the findings. The findings are printed even if writing fails. */
 export async function deliverSearch(
-  file: SearchFile,
+  searched: SearchFile,
   { files, one, pages, json, warm, reporters = [{ name: json ? 'json' : 'list' }] }: Outputs,
   terminal: Terminal,
 ): Promise<void> {
+  const file = withMismatches(searched);
   let entry: SearchEntry;
   try {
     // Save the findings first, because bundling the report script takes a while.

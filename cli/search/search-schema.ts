@@ -94,6 +94,7 @@ export const knownSummary = v.object({
       count,
       inExperiment: v.optional(v.literal(true)),
       warning: v.optional(v.string()),
+      mismatch: v.optional(v.string()),
     }),
   ),
   ignored: v.optional(v.object({ count, similar: v.optional(v.string()) })),

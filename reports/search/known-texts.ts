@@ -1,6 +1,5 @@
 /** Formats the known findings of a search, and the entries that accept new ones. All its reports share these texts. */
 import type { FindingIdentity, KnownSummary } from '../../sim/search/known/known-finding.ts';
-import { mismatchOf } from '../../sim/search/known/mismatch.ts';
 import type { Finding, SearchSummary } from '../../sim/search/results/summary.ts';
 import { counted } from '../base/quantity.ts';
 
@@ -35,7 +34,7 @@ export function knownOccurrence(entry: Entry, summary: SearchSummary): string {
   const { schedules, experiments } = summary;
   if (entry.count > 0) return `occurred in ${entry.count} of ${counted(schedules, 'schedule')}`;
   if (entry.inExperiment) return 'occurred in an experiment';
-  const mismatch = entry.warning ?? mismatchOf(entry, summary);
+  const mismatch = entry.warning ?? entry.mismatch;
   if (mismatch !== undefined) return `matched nothing: ${mismatch}`;
   return `did not occur in ${counted(schedules, 'schedule')}${experiments ? ' or the experiments' : ''}`;
 }

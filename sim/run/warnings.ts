@@ -23,6 +23,6 @@ export function warningsOf(
   if (recovery.unjudged !== undefined) warnings.push(`recovery was not evaluated: ${recovery.unjudged}`);
   for (const { id, at, after } of planned)
     if (at >= end && after === undefined) warnings.push(`${id} begins after the end of the run`);
-  if (world.variedTiming !== undefined) warnings.push(VARIED_TIMING_WARNING);
+  if (world.network.variedTiming !== undefined) warnings.push(VARIED_TIMING_WARNING);
   return [...warnings, ...setUpWarnings(world)];
 }

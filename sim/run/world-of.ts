@@ -17,7 +17,8 @@ const VARIED_SEED = /\/t[a-z]?\d+$/;
 export function varyTiming(world: World, { seed, noise }: Options, checks: readonly Check[]): void {
   if (!VARIED_SEED.test(seed) || noise === 'nominal' || world.legacyBehaviour || world.legacyTiming) return;
   const hasPrograms = world.nodes.some(({ actor }) => actor.spec.process?.closeConnection !== undefined);
-  if (hasPrograms && checks.every(({ kind }) => kind !== 'slo')) world.variedTiming = new VariedTiming(world.seed);
+  if (hasPrograms && checks.every(({ kind }) => kind !== 'slo'))
+    world.network.variedTiming = new VariedTiming(world.seed);
 }
 
 export function worldOf(options: Options, trace: Trace | undefined, { maxPending }: Limits): World {

@@ -25,6 +25,7 @@ import type { CallOp } from './call.ts';
 import type { Node } from './node.ts';
 import { isPooled, RESET_AFTER, retransmissionDelay, retransmitAlone } from './pooled-connections.ts';
 import { holdIfStalled } from './unsent-messages.ts';
+import type { VariedTiming } from './varied-timing.ts';
 import type { World } from './world.ts';
 
 /** A message in flight. */
@@ -58,6 +59,8 @@ export class Network {
   private readonly lawBetween: (from: Node, to: Node) => LinkSettings;
   conditions: Condition[] = [];
   readonly splitters: Splitter[] = [];
+  /** @internal Set before the start of a run whose seed varies the timing of programs. */
+  variedTiming: VariedTiming | undefined = undefined;
   private version = 0;
   private readonly keys: PairKeys;
   private readonly table: LinkTable;

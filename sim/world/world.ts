@@ -42,7 +42,6 @@ import { trafficCounts, type TrafficCounts } from './traffic.ts';
 import { Output, type PrintedLine } from './output.ts';
 import { foldCompletion } from './output-digest.ts';
 import { OperationWithheld, Withholding } from './operation-limits.ts';
-import type { VariedTiming } from './varied-timing.ts';
 import type { WorldOptions } from './world-options.ts';
 import type { ExploredSequence } from './request-sequence.ts';
 
@@ -107,8 +106,6 @@ export class World {
   sequences: WorldOptions['sequences'];
   /** @internal See `WorldOptions.experiment`. */
   readonly experiment: WorldOptions['experiment'];
-  /** @internal Set before the start of a run whose seed varies the timing of programs. */
-  variedTiming: VariedTiming | undefined = undefined;
   /** @internal The sequences that loads have found. */
   readonly explored: ExploredSequence[] = [];
   /** The functions that free host resources when the run ends. */

@@ -148,7 +148,8 @@ const ways: readonly (readonly [string, () => string])[] = [
 ];
 
 describe.each(ways)('installed from %s', (way, source) => {
-  let folder = '';
+  // If the installation fails, the tests must not write into the working directory.
+  let folder = join(scratch, 'not-installed');
   beforeAll(() => {
     folder = project(way.replaceAll(' ', '-'), source(), 'fast-check@4');
   });

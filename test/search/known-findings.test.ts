@@ -2,6 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { parseKnownFile } from '../../cli/search/known-file.ts';
 import { originText, withoutText } from '../../reports/search/finding-text.ts';
+import { withMismatches } from '../../sim/search/known/mismatch.ts';
 import { acceptanceOf, knownFileText, knownOccurrence } from '../../reports/search/known-texts.ts';
 import { searchJunit } from '../../reports/search/search-junit.ts';
 import { searchMarkdown, searchPage, searchText } from '../../reports/index.ts';
@@ -172,7 +173,8 @@ describe('a search of actors', () => {
 
 describe('a misspelt entry', () => {
   const db = entry('crash on db');
-  const linesOf = (summary: SearchSummary) => summary.known!.entries.map((one) => knownOccurrence(one, summary));
+  const linesOf = (summary: SearchSummary) =>
+    withMismatches(summary).known!.entries.map((one) => knownOccurrence(one, summary));
   const few = { count: 6, minimiseRuns: 0 };
 
   test('is told from one that did not occur, by its check or its violation', () => {

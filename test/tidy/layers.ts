@@ -194,6 +194,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
     'learn/',
     'programs/clients/openapi/',
     'cli/search/sequence-file.ts',
+    'cli/search/known-file.ts',
   ],
   '@apidevtools': ['programs/clients/openapi/'],
   'set-cookie-parser': ['programs/clients/openapi/'],

@@ -73,7 +73,7 @@ export class Generator {
     const { arrivals, from, until } = this.options.workload;
     const { ctx, random, progress } = this;
     const state = arrivals.init();
-    const timing = (this.thread.machine.run as World).variedTiming;
+    const timing = (this.thread.machine.run as World).network.variedTiming;
     const next = (after: number): void => {
       const draws = random.gaps.at(progress.gaps++);
       const due = after + arrivals.gap(state, { after, from, factor: ctx.load.rate, draws, shared: random.shared });

@@ -58,7 +58,7 @@ export class PoolTiming {
   /** A search of event orders decides the draws of these two streams. */
   private readonly immediate: RandomStream;
   private readonly stalls: RandomStream;
-  private readonly world: Pick<World, 'seed' | 'now' | 'variedTiming'>;
+  private readonly world: Pick<World, 'seed' | 'now' | 'network'>;
   private profile: { readonly step: Range; readonly stallChance: number } | undefined;
   private budget = STALL_BURST;
   private refilledAt = 0;
@@ -80,7 +80,7 @@ export class PoolTiming {
     const { random } = this;
     const { step, stallChance } = (this.profile ??= {
       step: random.pick(STEPS),
-      stallChance: random.pick(this.world.variedTiming === undefined ? STALL_CHANCES : FREQUENT_STALLS),
+      stallChance: random.pick(this.world.network.variedTiming === undefined ? STALL_CHANCES : FREQUENT_STALLS),
     });
     const happens = (stream: RandomStream, p: number): boolean => (overlaps ? stream.chance(p) : stream.next() < p);
     const work = durationOf(cost);
@@ -101,7 +101,7 @@ export class PoolTiming {
     const { now } = this.world;
     this.budget = Math.min(STALL_BURST, this.budget + (now - this.refilledAt) * STALL_SHARE);
     this.refilledAt = now;
-    const stall = this.world.variedTiming?.delayToGrid(this.random, now) ?? this.within(STALL);
+    const stall = this.world.network.variedTiming?.delayToGrid(this.random, now) ?? this.within(STALL);
     const added = Math.max(0, now + stall - Math.max(now, this.stalledUntil));
     if (added > this.budget) return 0;
     this.budget -= added;

@@ -26,7 +26,7 @@ export interface ProgramWorld {
   /** Identifies the run. Its time is true time, which can differ from a machine's clock. */
   readonly world: Pick<
     World,
-    'variedTiming' | 'now' | 'seed' | 'legacyPrograms' | 'legacyTiming' | 'legacyBehaviour' | 'cleanUps' | 'named'
+    'network' | 'now' | 'seed' | 'legacyPrograms' | 'legacyTiming' | 'legacyBehaviour' | 'cleanUps' | 'named'
   >;
   readonly programs: Readonly<Record<string, Program>>;
   readonly runtime: Runtime;

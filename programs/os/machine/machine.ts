@@ -52,7 +52,7 @@ export class Machine implements Platform {
       settings: host.settings,
       watcher: host.watcher,
       splitters: (host.run as World).network.splitters,
-      readDelay: () => (host.run as World).variedTiming?.readDelay(host.name, host.now()) ?? 0,
+      readDelay: () => (host.run as World).network.variedTiming?.readDelay(host.name, host.now()) ?? 0,
       now: () => host.now(),
       send: (peer, segment) => host.send(peer, segment),
       lookupFailed: (name) => host.lookupFailed(name),

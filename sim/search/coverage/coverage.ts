@@ -91,11 +91,12 @@ export function coverageOf(result: RunResult, unevaluated: readonly string[] = [
     const { planned: before, ineffective } = faults[kind] ?? { planned: 0, ineffective: 0 };
     faults[kind] = { planned: before + 1, ineffective: ineffective + (effects === 0 ? 1 : 0) };
     for (const counted of new Set([kind, fault === undefined ? kind : effectOf(fault)])) {
-    for (const { role, phase } of struck) {
-      const phases = ((cells[counted] ??= byName())[role] ??= byName());
-      const cell = phases[phase] ?? { planned: 0, felt: 0 };
-      phases[phase] = { planned: cell.planned + 1, felt: cell.felt + (effects === 0 ? 0 : 1) };
-    }}
+      for (const { role, phase } of struck) {
+        const phases = ((cells[counted] ??= byName())[role] ??= byName());
+        const cell = phases[phase] ?? { planned: 0, felt: 0 };
+        phases[phase] = { planned: cell.planned + 1, felt: cell.felt + (effects === 0 ? 0 : 1) };
+      }
+    }
   }
   const phases = byName<Record<string, number>>();
   for (const { role, phase } of result.phases ?? []) (phases[role] ??= byName())[phase] = 1;
@@ -105,7 +106,8 @@ export function coverageOf(result: RunResult, unevaluated: readonly string[] = [
   }
   for (const { check, unmet } of result.notApplicable ?? []) if (unmet) sometimes[check] = { runs: 1, held: 0 };
   const checks = byName<Record<string, number>>();
-  for (const one of [...result.verdicts, ...(result.notApplicable ?? [])]) (checks[one.check] ??= byName())[checkIdOf(one)] = 1;
+  for (const one of [...result.verdicts, ...(result.notApplicable ?? [])])
+    (checks[one.check] ??= byName())[checkIdOf(one)] = 1;
   const families = new Set(planned.map(familyOf));
   const mix = FAULT_FAMILIES.filter((family) => families.has(family)).join('+');
   const ok = result.operations.filter(({ outcome }) => outcome === 'ok').length;

@@ -42,6 +42,8 @@ export interface KnownSummary {
     readonly inExperiment?: true;
     /** Set if one of its faults names a place that the scenario does not have with the search's parameters. */
     readonly warning?: string;
+    /** A sign that the entry is misspelt, if it did not occur. */
+    readonly mismatch?: string;
   })[];
   /** The number of entries for other scenarios, and the name among those that may be a misspelling of this one. */
   readonly ignored?: { readonly count: number; readonly similar?: string };

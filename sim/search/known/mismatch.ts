@@ -4,7 +4,7 @@ import { isAssertionName } from '../../check/core/assertions.ts';
 import { EXPERIMENT_CHECKS } from '../../world/experiment.ts';
 import type { Coverage } from '../coverage/coverage.ts';
 import { ENDS_WITHOUT_ERROR } from '../trials/trial.ts';
-import { oneLine, violationName, type FindingIdentity } from './known-finding.ts';
+import { oneLine, violationName, type FindingIdentity, type KnownSummary } from './known-finding.ts';
 
 /** The titles of checks and the kinds of violations are sentences, and so longer than other names. */
 const LONGEST = 400;
@@ -13,10 +13,21 @@ interface Searched {
   readonly coverage: Pick<Coverage, 'checks'>;
   readonly findings: readonly { readonly identities?: readonly FindingIdentity[] }[];
   readonly experiments?: unknown;
+  readonly known?: KnownSummary;
+}
+
+/** Sets `mismatch` on the entries of a complete summary. It replaces that of a shard, which has seen fewer runs. */
+export function withMismatches<S extends Searched>(summary: S): S {
+  if (summary.known === undefined) return summary;
+  const entries = summary.known.entries.map(({ mismatch: _earlier, ...entry }) => {
+    const mismatch = entry.count > 0 || entry.inExperiment ? undefined : mismatchOf(entry, summary);
+    return mismatch === undefined ? entry : { ...entry, mismatch };
+  });
+  return { ...summary, known: { ...summary.known, entries } };
 }
 
 /** Says why an entry that did not occur may be wrong. Returns undefined if there is no sign of that. */
-export function mismatchOf(entry: FindingIdentity, { coverage, findings, experiments }: Searched): string | undefined {
+function mismatchOf(entry: FindingIdentity, { coverage, findings, experiments }: Searched): string | undefined {
   const check = oneLine(entry.check);
   const identities = findings.flatMap((finding) => finding.identities ?? []);
   const found = identities.map((one) => oneLine(one.check));
