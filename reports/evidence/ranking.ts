@@ -64,7 +64,7 @@ export function leadingCalls(suspects: readonly Suspect[], scope: Scope): readon
  * tier, so that one long handler does not displace them. The neighbours of the first tier in packages come last.
  */
 export function rankedCalls(suspects: readonly Suspect[], scope: Scope): readonly ProgramCall[] {
-  // If a call explains the violation, weak suspects only distract, even if there is room for them.
+  // If a call explains the violation, weak suspects only distract, even if they would fit.
   const isExplained = suspects.some(({ tier }) => tier === 'direct' || tier === 'anomaly');
   const ranked: ProgramCall[] = [];
   const last: ProgramCall[] = [];

@@ -1,4 +1,4 @@
-/** Tells an entry that may be misspelt from one whose bug did not occur, so that a typo does not look like a fix. */
+/** Detects entries that may be misspelt, so that a typo does not look like a fix. */
 import { hint, nearest } from '../../base/nearest.ts';
 import { isAssertionName } from '../../check/core/assertions.ts';
 import { EXPERIMENT_CHECKS } from '../../world/experiment.ts';

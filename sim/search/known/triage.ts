@@ -7,7 +7,7 @@
  * for example by ending the run.
  *
  * The result depends only on the trial and the entries, and therefore not on workers or shards. A bug that needs the
- * faults of an entry, and violates its check in the same way, cannot be told apart from it.
+ * faults of an entry, and violates its check in the same way, is indistinguishable from it.
  */
 import { ConfigError } from '../../base/errors.ts';
 import { checkIdOf } from '../../check/core/check-id.ts';

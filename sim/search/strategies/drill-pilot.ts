@@ -188,7 +188,8 @@ export class DrillPilot implements Pilot {
 
   private choose(at: Micros): Choice | undefined {
     const own: CallMove = CALL_MOVES[(this.stages[0] as Stage).move];
-    // If the limits exclude the move, another fault of the server has a similar effect on the client. A kill is the last resort.
+    // If the limits exclude the move, another fault of the server has a similar effect on the client.
+    // A kill is the last resort.
     const similar: CallMove = own.family === 'loss' ? CALL_MOVES.killServer : CALL_MOVES.pauseServer;
     const moves: readonly CallMove[] =
       own.downs === 'client' ? [own, CALL_MOVES.killClient] : [own, similar, CALL_MOVES.killServer];
@@ -277,7 +278,7 @@ export class DrillPilot implements Pilot {
     );
   }
 
-  /** Stages do not overlap, but a node of an earlier one may still be stopping or booting. */
+  /** A node of an earlier stage may still be stopping or booting after its fault has ended. */
   private mayGoDown(node: Node): boolean {
     const isDown = (one: Node): boolean => one.status === 'restarting' || one.isStopping;
     const others = node.world.nodes.filter((one) => one !== node && one.role === node.role && isDown(one));

@@ -32,7 +32,7 @@ const LATE_ROUND: readonly Source[] = ['reactive', 'random', 'reactive', 'drill'
 
 /**
  * Schedules without faults come first. They alternate with the first drills, which find most shallow bugs. The drills
- * then give way: each has been tried when the last phase begins.
+ * then give way, after 22 turns. That is one for each, except with sessions, whose own drills take some of the turns.
  */
 const PROGRAM_PHASES: readonly Phase[] = [
   { sources: ['faultless', 'drill'], rounds: 2 },
