@@ -9,7 +9,8 @@ import { compared, PageFolder, saidAgain, visit } from './recorded-page.ts';
 
 /** scenarios.test.ts verifies that each of these meets its expectation. */
 const failing = inShard(bundledScenarios.filter((one) => one.expect(readParams(one.params)).kind === 'violates'));
-const names = failing.map(({ name }) => name);
+
+const DIGEST_MATCHES = /^✓ Replayed in the browser: digest matches/;
 
 /** Returns the outcome of a failing scenario without each of its faults. */
 function necessityOf(scenario: Scenario): readonly NecessityRow[] {
@@ -36,38 +37,33 @@ const averted = async (page: Page): Promise<string | undefined> => {
 
 describeInBrowser('in the HTML report', (browser) => {
   let folder: PageFolder;
+  let withNecessaryFault = 0;
   beforeAll(async () => {
-    folder = await PageFolder.of(names);
+    folder = await PageFolder.of(failing.map(({ name }) => name));
   });
   afterAll(() => folder.remove());
 
-  test('every failing bundled scenario replays to its digest, holds without a necessary fault, and fails again with it', async () => {
-    // Simulating blocks the event loop, so doing it while pages load would use up their timeouts.
-    const left = failing.map((scenario) => ({ scenario, rows: necessityOf(scenario) }));
-    const said: [string, string][] = [];
-    const [holds, averts]: [string[], string[]] = [[], []];
-    const complained: string[] = [];
-    const worker = async (): Promise<void> => {
-      for (let next = left.shift(); next !== undefined; next = left.shift()) {
-        const { scenario, rows } = next;
-        const { name } = scenario;
-        if (rows.some(({ without }) => without === 'passes')) averts.push(name);
-        const { page, complaints, close } = await visit(browser(), folder.write(scenario, { necessity: rows }).url);
-        said.push([name, await saidAgain(page)]);
-        const text = await averted(page);
-        if (text?.includes('✓ holds: ') === true) holds.push(name);
+  // One page at a time: simulating and writing a report block the event loop, which uses up the timeouts of open pages.
+  test.each(failing.map((scenario) => [scenario.name, scenario] as const))(
+    '%s replays to its digest, holds without a necessary fault, and fails again with it',
+    async (_, scenario) => {
+      const rows = necessityOf(scenario);
+      const needsFault = rows.some(({ without }) => without === 'passes');
+      if (needsFault) withNecessaryFault++;
+      const { page, complaints, close } = await visit(browser(), folder.write(scenario, { necessity: rows }).url);
+      try {
+        expect(await saidAgain(page)).toMatch(DIGEST_MATCHES);
+        expect(await averted(page)).toEqual(needsFault ? expect.stringContaining('✓ holds: ') : undefined);
         // After the reset, the status line shows the digest result again.
-        said.push([name, await saidAgain(page)]);
-        complained.push(...complaints.map((complaint) => `${name}: ${complaint}`));
+        expect(await saidAgain(page)).toMatch(DIGEST_MATCHES);
+        expect(complaints).toEqual([]);
+      } finally {
         await close();
       }
-    };
-    await Promise.all([worker(), worker(), worker()]);
-    for (const [name, text] of said)
-      expect([name, text]).toEqual([name, expect.stringMatching(/^✓ Replayed in the browser: digest matches/)]);
-    expect([...new Set(said.map(([name]) => name))].sort()).toEqual(names.toSorted());
-    expect(averts.length).toBeGreaterThan(10 / SHARDS);
-    expect(holds.sort()).toEqual(averts.sort());
-    expect(complained).toEqual([]);
+    },
+  );
+
+  test('the scenarios above include some with a necessary fault', () => {
+    expect(withNecessaryFault).toBeGreaterThan(10 / SHARDS);
   });
 });

@@ -66,7 +66,7 @@ describeInBrowser('the map in a report', (browser) => {
     const before = await page.locator('#map-figure').innerHTML();
     expect(before).toContain('struck');
     await page.locator('#faults input[type=checkbox]').first().uncheck();
-    await page.locator('.compared').first().waitFor({ timeout: 60_000 });
+    await page.locator('.compared').first().waitFor();
     await page.waitForFunction(() => document.querySelector('#map-figure .struck') === null);
     await close();
   });

@@ -80,7 +80,7 @@ describeInBrowser('the panels of a report', (browser) => {
     expect(await names()).toEqual(['g1 gate', 'g2 gate', 'g3 gate', 'g4 gate']);
     expect(await page.locator('.strip path.bad').count()).toBe(4);
     await page.locator('input[data-fault=F1]').uncheck();
-    await page.locator('.compared').waitFor({ timeout: 60_000 });
+    await page.locator('.compared').waitFor();
     expect(await names()).toHaveLength(4);
     expect(await page.locator('.strip path.bad').count()).toBe(0);
     expect(await page.locator('#operations').count()).toBe(0);

@@ -104,6 +104,8 @@ export class PageFolder {
 
 export async function visit(browser: Browser, url: string, options: BrowserContextOptions = {}): Promise<Visit> {
   const context = await browser.newContext({ viewport: { width: 1440, height: 900 }, ...options });
+  // This only ends a wait that hangs. A report simulates in the page, which is slow on a machine that runs other tests.
+  context.setDefaultTimeout(120_000);
   const page = await context.newPage();
   const complaints: string[] = [];
   page.on('console', (message) => {
@@ -117,18 +119,18 @@ export async function visit(browser: Browser, url: string, options: BrowserConte
       complaints.push(`requests ${address}`);
   });
   await page.goto(url);
-  await page.locator('html[data-ready=true]').waitFor({ state: 'attached', timeout: 60_000 });
+  await page.locator('html[data-ready=true]').waitFor({ state: 'attached' });
   return { page, complaints, close: () => context.close() };
 }
 
 /** Waits for an edited run to finish and returns the text of the comparison. */
 export async function compared(page: Page): Promise<string> {
-  await page.locator('.compared').waitFor({ timeout: 60_000 });
+  await page.locator('.compared').waitFor();
   return page.locator('.compared').innerText();
 }
 
 /** Waits for the replay to finish and returns the status line. */
 export async function saidAgain(page: Page): Promise<string> {
-  await page.locator('#rerun-said:not(:empty)').filter({ hasNotText: '…' }).waitFor({ timeout: 60_000 });
+  await page.locator('#rerun-said:not(:empty)').filter({ hasNotText: '…' }).waitFor();
   return (await page.locator('#rerun-said').textContent()) ?? '';
 }

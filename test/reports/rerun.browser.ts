@@ -164,7 +164,7 @@ describeInBrowser('replay in the browser', (browser) => {
     for (const evil of ['</script><img src=x onerror="document.title=1">\u202e', 'x'.repeat(1_000_000)]) {
       await page.locator('input[name="past.seed"]').fill(evil);
       await page.keyboard.press('Enter');
-      await page.locator('.compared', { hasText: evil.slice(0, 8) }).waitFor({ timeout: 30_000 });
+      await page.locator('.compared', { hasText: evil.slice(0, 8) }).waitFor();
       expect(await page.locator('img').count()).toBe(0);
       expect((await page.locator('#past').innerText()).length).toBeLessThan(3_000);
     }

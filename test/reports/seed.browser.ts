@@ -65,7 +65,7 @@ describeInBrowser('a seed report', (browser) => {
     await page.locator('.seed-and-parameters summary').click();
     await page.locator('input[name="past.seed"]').fill('another');
     await page.keyboard.press('Enter');
-    await page.locator('.compared', { hasText: 'seed canary → another' }).waitFor({ timeout: 60_000 });
+    await page.locator('.compared', { hasText: 'seed canary → another' }).waitFor();
     expect(await page.locator('#measures').innerText()).not.toBe(measured);
     await page.getByRole('button', { name: 'Reset to the recorded run' }).click();
     await page.waitForFunction(() => document.querySelector('.compared') === null);

@@ -22,8 +22,7 @@ const digestOf = (file: string): string => {
   return run(scenario, { seed: scenario.seed }).digest;
 };
 
-const said = (page: Page, text: string | RegExp): Promise<void> =>
-  page.locator('#said', { hasText: text }).waitFor({ timeout: 60_000 });
+const said = (page: Page, text: string | RegExp): Promise<void> => page.locator('#said', { hasText: text }).waitFor();
 
 const scrub = (page: Page, seconds: number): Promise<void> =>
   page.locator('#at').evaluate((slider, at) => {
@@ -304,7 +303,7 @@ faults: [{ crash: bank, at: 3s, for: 3s }]`;
   test('finds faults that violate a check, and writes them into the YAML', async () => {
     const { page, complaints, close } = await visit(browser(), url);
     await page.getByRole('button', { name: 'Find what breaks it' }).click();
-    await page.getByRole('button', { name: 'Use these faults' }).click({ timeout: 120_000 });
+    await page.getByRole('button', { name: 'Use these faults' }).click();
     await page.locator('#verdict', { hasText: '1 of 1 check violated' }).waitFor();
     expect(await textOf(page)).not.toContain('by: 12x');
     expect(complaints).toEqual([]);
