@@ -1,7 +1,7 @@
 /** Replays a finding, and writes its report. */
 import { join } from 'node:path';
 import { replay } from '../../sim/index.ts';
-import { VARIED_TIMING_WARNING } from '../../sim/run/warnings.ts';
+import { VARIED_TIMING_WARNING } from '../../sim/base/varied-timing-warning.ts';
 import type { FindingEntry } from '../../reports/index.ts';
 import { dockerTexts } from '../../reports/analysis/docker-terms.ts';
 import { violationTime } from '../../reports/analysis/violation-time.ts';

@@ -180,6 +180,14 @@ function overlap(first: Operation, second: Operation, lateRelease: Operation | u
   return violated(clauses.join('; '), second.invokedAt, [first, ...releases, second]);
 }
 
+/** The driver starts several attempts at once only for some adapters, so a verdict says whether it did. */
+function attemptsClause(operations: readonly Operation[]): string {
+  const starts = operations.filter(({ f }) => f === 'acquire').map((one) => `${clientNodeOf(one)} ${one.invokedAt}`);
+  return new Set(starts).size < starts.length
+    ? 'machines also made several attempts at once'
+    : 'each machine made one attempt at a time (several need grants that differ, and a release that takes one)';
+}
+
 /** Unlike a linearizable mutex, this allows a lock to pass on without a release, when its holder dies or its lease ends. */
 export const mutualExclusion = ({ lease }: Plan): Check =>
   check('at most one client holds the lock', ({ operations }) => {
@@ -201,5 +209,5 @@ export const mutualExclusion = ({ lease }: Plan): Check =>
     if (expiries.size < 2) return notEvaluated('fewer than two clients called acquire');
     return count === 0
       ? notEvaluated('no client held the lock')
-      : held(`no overlap among the critical sections (${count})`);
+      : held(`no overlap among the critical sections (${count}); ${attemptsClause(operations)}`);
   });

@@ -1,4 +1,5 @@
 /** The report header: the scenario's title and question, and the leading verdict. */
+import { VARIED_TIMING_WARNING } from '../../sim/base/varied-timing-warning.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import { failureText, headline } from '../analysis/headline.ts';
 import { locationOf } from '../base/source-location.ts';
@@ -18,6 +19,7 @@ export function verdictHeader(result: RunResult, { index }: HtmlOptions): Markup
   // The scenario's question and its load belong to its ordinary runs.
   const isExperiment = result.experiment !== undefined;
   const place = status === 'violated' ? result.evidence?.focus : undefined;
+  const isVaried = result.warnings.includes(VARIED_TIMING_WARNING);
   return html`<header class="run-header is-${expectation.met || status === 'undecided' ? status : 'violated'}">
     <div class="row">
       <h1>${isolated(title ?? scenario)}</h1>
@@ -33,6 +35,7 @@ export function verdictHeader(result: RunResult, { index }: HtmlOptions): Markup
           ${mark} ${verdict !== undefined && html`<strong>${isolated(verdict.check)}</strong>`}
           <span class="quiet">${withWritesReached(failureText(summary), isExperiment ? [] : result.sessions)}</span>
           ${place !== undefined && html`<span class="quiet">near <code>${isolated(locationOf(place))}</code></span>`}
+          ${isVaried && html`<span class="quiet" title="${VARIED_TIMING_WARNING}">with varied timing</span>`}
         </p>
         <p class="expectation" title="expected: ${clipped(expected)}">
           ${expectation.met ? outcomeMark(result) : html`<span class="quiet">expected: ${isolated(expected)}</span>`}

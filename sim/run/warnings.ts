@@ -1,13 +1,11 @@
 /** Lists the caveats about the verdicts of a run. */
-import { durationText, type Micros } from '../base/time.ts';
+import type { Micros } from '../base/time.ts';
+import { VARIED_TIMING_WARNING } from '../base/varied-timing-warning.ts';
 import { setUpWarnings } from '../check/core/set-up-problems.ts';
 import type { Verdict } from '../check/core/verdict.ts';
 import type { FaultSchedule } from '../faults/core/schedule.ts';
-import { MAX_READ_DELAY } from '../world/varied-timing.ts';
 import type { World } from '../world/world.ts';
 import type { RequiredRecovery } from './required-recovery.ts';
-
-export const VARIED_TIMING_WARNING: string = `this seed varies the timing: some data is read up to ${durationText(MAX_READ_DELAY)} late, and load comes in bursts`;
 
 export function warningsOf(
   world: World,

@@ -4,11 +4,11 @@
  */
 import { valueAt } from '../base/collections.ts';
 import type { Micros } from '../base/time.ts';
+import { MAX_READ_DELAY } from '../base/varied-timing-warning.ts';
 import { RandomStream } from '../random/stream.ts';
 
 /** A late read waits for the next multiple of one of these, so reads on different connections often resume together. */
-const GRIDS: readonly Micros[] = [2_000, 4_000, 8_000, 16_000, 32_000, 64_000];
-export const MAX_READ_DELAY = GRIDS.at(-1) as Micros;
+const GRIDS: readonly Micros[] = [2_000, 4_000, 8_000, 16_000, 32_000, MAX_READ_DELAY];
 /** The probability that a load generator sends a request together with the previous one. */
 const BURST_CHANCE = 0.4;
 /** The most by which such a request is early. A longer pause after the burst could look like an outage. */

@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { verdictHeader } from '../../reports/html/verdict-header.ts';
 import { simulate } from './simulate.ts';
 
 const FOLDER = 'test/programs/timing';
@@ -25,6 +26,14 @@ test('late reads lose nothing and stay within their bound, and the result says t
   expect(slowest).toBeGreaterThan(2 * usual.slowest);
   expect(slowest).toBeLessThan(2 * 64 + usual.slowest);
   expect(warnings).toHaveLength(usual.warnings.length + 1);
+});
+
+test.each([
+  ['1/tn0', true],
+  ['1', false],
+])('the header of the report for seed %s says that the timing is varied: %s', async (seed, isVaried) => {
+  const result = await simulate(FOLDER, 'setups.ts#load', { seed });
+  expect(verdictHeader(result, {}).text.includes('varied timing')).toBe(isVaried);
 });
 
 test.each([{ legacyBehaviour: true }, { noise: 'nominal' }, { seed: '1/team0' }])(

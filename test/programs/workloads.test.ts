@@ -180,6 +180,14 @@ test.each([
   expect(verdicts.some(({ message }) => message.includes('undefined'))).toBe(expected);
 });
 
+test.each([
+  ['tokens', false],
+  ['tokens, shared attempt, stored', true],
+])('a lock that holds with the adapter %s says that its attempts never overlapped: %s @slow', async (bug, expected) => {
+  const { verdicts } = await runCase(caseOf('lock', bug));
+  expect(verdicts.some(({ message }) => message.includes('one attempt at a time'))).toBe(expected);
+});
+
 test("a workload takes the seed and faults of a finding's regression test @slow", async () => {
   const result = await runFile(join(folder, 'all.ts'), { scenario: 'pasted' });
   expect(result).toMatchObject({ seed: '1/7', schedule: [{ kind: 'pause' }] });
