@@ -248,7 +248,7 @@ function simulate(
   const recovery = new RequiredRecovery(scenario, world, declared, healed, end);
   const checks = applicableChecks(recovery.checks, planned.length > 0);
   const steady = guarded('steadyState', () => scenario.steadyState?.(context));
-  varyTiming(world, options, checks);
+  varyTiming(world, options, declared);
   const board = new CheckRunner(world, spanOf(planned, end, options.owedFrom), checks, steadyStateRules(steady));
   const audits = guarded('audits', () =>
     (scenario.audits?.(context) ?? [])

@@ -13,11 +13,14 @@ type Options = Omit<WorldOptions, 'trace' | 'maxPending'> & { readonly streams?:
 /** The seeds of this form, such as `1/t0` or `1/tr4`, vary the timing. A seed is thus all that a rerun needs. */
 const VARIED_SEED = /\/t[a-z]?\d+$/;
 
-/** Varies the timing of programs if the seed asks for it. An SLO is about the usual timing, so its scenario keeps that. */
-export function varyTiming(world: World, { seed, noise }: Options, checks: readonly Check[]): void {
+/**
+ * Varies the timing of programs if the seed asks for it. An SLO is about the usual timing, so its scenario keeps that.
+ * `declared` are the scenario's own checks. Those that a run evaluates depend on its faults, and the timing must not.
+ */
+export function varyTiming(world: World, { seed, noise }: Options, declared: readonly Check[]): void {
   if (!VARIED_SEED.test(seed) || noise === 'nominal' || world.legacyBehaviour || world.legacyTiming) return;
   const hasPrograms = world.nodes.some(({ actor }) => actor.spec.process?.closeConnection !== undefined);
-  if (hasPrograms && checks.every(({ kind }) => kind !== 'slo'))
+  if (hasPrograms && declared.every(({ kind }) => kind !== 'slo'))
     world.network.variedTiming = new VariedTiming(world.seed);
 }
 

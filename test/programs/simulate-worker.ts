@@ -24,6 +24,7 @@ function simulate({
   settings,
   checks = [],
   duration = '5s',
+  recovery = false,
   generated,
   watch,
   spans,
@@ -38,7 +39,7 @@ function simulate({
     name: 'programs',
     question: 'What do the programs do?',
     duration,
-    recovery: false,
+    recovery,
     build({ world }) {
       ({ nodes } = built = world);
       return machinesIn(folder)(world, programs, { defaultChecks: false, ...settings });

@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { verdictHeader } from '../../reports/html/verdict-header.ts';
+import { pause } from '../../sim/index.ts';
 import { simulate } from './simulate.ts';
 
 const FOLDER = 'test/programs/timing';
@@ -34,6 +35,19 @@ test.each([
 ])('the header of the report for seed %s says that the timing is varied: %s', async (seed, isVaried) => {
   const result = await simulate(FOLDER, 'setups.ts#load', { seed });
   expect(verdictHeader(result, {}).text.includes('varied timing')).toBe(isVaried);
+});
+
+// The set of checks that are evaluated depends on the faults, which a pilot run does not know when it starts.
+test.each([
+  ['load', true],
+  ['loadWithGoodput', false],
+])('%s has the same timing with and without faults, and in a pilot run (varied: %s)', async (setup, isVaried) => {
+  for (const faults of [[], [pause({ node: 'store', at: '1s', for: '200ms' })]]) {
+    const options = { seed: '1/tr0', recovery: '1s', faults, watch: true };
+    const { operations, pilot, trail } = await simulate(FOLDER, `setups.ts#${setup}`, options);
+    expect(new Set(operations.map(({ invokedAt }) => invokedAt)).size < operations.length).toBe(isVaried);
+    expect(pilot.trail).toEqual(trail);
+  }
 });
 
 test.each([{ legacyBehaviour: true }, { noise: 'nominal' }, { seed: '1/team0' }])(

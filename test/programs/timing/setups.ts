@@ -1,5 +1,5 @@
 import { httpLoad } from '../../../programs/index.ts';
-import { latencySlo } from '../../../sim/index.ts';
+import { goodputRecovers, latencySlo } from '../../../sim/index.ts';
 
 const programs = {
   store: { main: 'app.cjs', args: ['store'] },
@@ -8,6 +8,7 @@ const programs = {
 
 export const load = () => ({ programs });
 export const loadWithSlo = () => ({ programs, checks: [latencySlo({ within: '10ms' })] });
+export const loadWithGoodput = () => ({ programs, checks: [goodputRecovers({ within: '1s' })] });
 
 export const rareLoad = () => ({
   programs: { ...programs, users: httpLoad({ url: 'http://store/add', rate: '2/s' }) },
