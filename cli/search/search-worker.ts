@@ -175,21 +175,29 @@ function trialAt(space: SearchSpace, index: number, known: ScheduleJson | undefi
   return { seed: space.seedAt(index), params: space.params, faults: parseSchedule(known) };
 }
 
-const NOT_REPEATABLE =
-  'a schedule gave different results in two runs, so the scenario may not be deterministic. Use --check-determinism to find the cause';
+/** A worker warns only once, so that other warnings keep their place. */
+let hasDiverged = false;
+
+function warnOfDivergence(seed: string): void {
+  if (hasDiverged) return;
+  hasDiverged = true;
+  observer.warn(
+    `the schedule with seed ${seed} gave different results in two runs, so the scenario may not be deterministic. --check-determinism compares a sample of the schedules event by event`,
+  );
+}
 
 function runSchedules(loaded: Scenario, { indices, again = false }: Batch): Schedules {
   const began = performance.now();
-  const diverged = (): void => observer.warn(NOT_REPEATABLE);
-  const evaluating = { progress: publish, needsDigest: setting.needsDigests === true, diverged };
+  const evaluating = { progress: publish, needsDigest: setting.needsDigests === true };
   const outcomes = indices.flatMap((index) => {
     if (!again && schedulesStopped()) return [];
     pulse.beginSchedule();
     const space = searchOf(loaded).spaceAt(index);
     const confirm = (trial: Trial): Attempt => sharedRuns(space, trial.seed).of(trial);
     const keep = (trial: Trial, failed: Attempt): void => sharedRuns(space, trial.seed).add(trial, failed);
+    const diverged = (): void => warnOfDivergence(space.seedAt(index));
     if (index >= space.size) return [];
-    const outcome = withLocatedWarnings(space.evaluate(index, { ...evaluating, confirm, keep }), space);
+    const outcome = withLocatedWarnings(space.evaluate(index, { ...evaluating, confirm, keep, diverged }), space);
     return triaged(outcome, space, sharedRuns(space, outcome.seed), setting.known ?? [], ({ faults }) => {
       pulse.beat();
       publish(faults);
