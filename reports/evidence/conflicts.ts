@@ -164,7 +164,8 @@ function describe({ store, own, rivals }: Conflict, scope: Scope): readonly Find
   const noteOn = (call: ProgramCall, i: number): string => {
     const party = otherPartyOf(call, first, scope.graph) ?? 'another task';
     const earlier = shown[i - 1];
-    if (earlier !== undefined && scope.graph.before(call).includes(earlier)) return `${party} writes it again`;
+    if (earlier !== undefined && scope.graph.before(call).includes(earlier))
+      return `${party.replace(/^another /, 'the same ')} writes it again`;
     const used = own.findLast((one) => byEffect(one, call) < 0);
     const owner = call.from === first.from ? 'the call' : `${first.from}'s call`;
     return `${party} writes ${nameOf(store, call)} ${used ? 'after' : 'before'} ${owner} of ${instant((used ?? first).at)}`;

@@ -1,8 +1,9 @@
 /** Finds the resend of a write whose response was lost. A library can add to it, such as an id or later edits. */
+import { NEVER } from '../../sim/base/time.ts';
 import type { ProgramCall } from '../../sim/trace/call-log.ts';
 import { instant } from '../base/quantity.ts';
 import { shorten } from '../base/shorten.ts';
-import { endOf, isWrite, siteOf, textOf, type CallGraph } from './call-graph.ts';
+import { endOf, indexBy, isWrite, siteOf, textOf, type CallGraph } from './call-graph.ts';
 import { usesCheckedKey } from './checked-data.ts';
 import { hasChanged } from './overlap.ts';
 import type { Scope } from './suspects.ts';
@@ -14,6 +15,8 @@ const MAX_ADDITIONS = 6;
 const MAX_WORD = 16;
 /** The number of statements that are shown for a request that was handled twice. */
 const MAX_EFFECTS = 2;
+/** A UUID, or a long hexadecimal number. */
+const RANDOM_ID = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|[\da-f]{16,}/gi;
 
 const wordsOf = (call: ProgramCall): readonly string[] => textOf(call).match(/\$?\w+/g) ?? [];
 
@@ -56,6 +59,23 @@ export function repeatedEffects(
   return (checked.length > 0 ? checked : pairs)
     .slice(0, MAX_EFFECTS)
     .flatMap(({ original, again }) => [{ call: original }, { call: again, note }]);
+}
+
+/**
+ * Returns the pairs among the writes of one statement that differ only in random ids, as when a retry or a restarted
+ * process draws a new idempotency key. If such writes also occur away from faults, they are ordinary work.
+ */
+export function repeatWithOtherId(
+  writes: readonly ProgramCall[],
+  { faults }: Scope,
+): readonly (readonly [ProgramCall, ProgramCall])[] {
+  const groups = [...indexBy(writes, ({ to, text }) => text && `${to} ${text.replace(RANDOM_ID, '')}`).values()];
+  const pairs = groups.flatMap(([first, second]) =>
+    second === undefined || second.text === first.text ? [] : [[first, second] as const],
+  );
+  const spansFault = ([first, second]: readonly [ProgramCall, ProgramCall]): boolean =>
+    faults.some(({ at, until = NEVER }) => first.at <= until && second.at >= at);
+  return groups.length > 2 * pairs.length && pairs.every(spansFault) ? pairs : [];
 }
 
 /** `inDoubt` has calls that reached their server, but got no response. Returns at most one of them with its resend. */

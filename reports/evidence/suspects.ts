@@ -23,7 +23,7 @@ import {
 import { checkedFirst, checkedKeys, usesCheckedKey } from './checked-data.ts';
 import { otherParties } from './conflicts.ts';
 import { hasChanged, storesOf } from './overlap.ts';
-import { repeatedEffects, resendOf } from './resends.ts';
+import { repeatedEffects, repeatWithOtherId, resendOf } from './resends.ts';
 import { sharedTransaction } from './shared-transactions.ts';
 import { byTier, type Suspect, type Tier } from './tiers.ts';
 
@@ -86,15 +86,16 @@ export function suspectsOf(scope: Scope): readonly Suspect[] {
   // An invariant that fails at an uncaught error, and an SLO, are not about data.
   const isAboutData = verdict.kind !== 'slo' && fatal.at(-1)?.at !== until;
   const isAboutWrites = isAboutData && !verdict.witness?.subject && !HANGS_AND_LEAKS.has(verdict.witness?.facts?.kind);
+  const repeats = isAboutWrites ? repeatedWrites(scope) : [];
   const found = [
     ...damagedWrites(scope),
     ...perSite(lastCalls.length > 0 ? [...new Set(lastCalls)] : triggers(scope), 'direct'),
-    ...(isAboutWrites ? [...sharedTransaction(scope), ...racingWrites(scope)] : []),
+    ...(isAboutWrites ? [...sharedTransaction(scope), ...relevantRace(scope, repeats)] : []),
     ...lastingErrors(scope),
     ...perSite(unanswered(scope), 'anomaly'),
     ...ofOperations(scope),
     ...scope.faults.flatMap((fault) => hitBy(fault, scope)),
-    ...(isAboutWrites ? [...repeatedWrites(scope), ...writesOfCheckedKeys(scope)] : []),
+    ...(isAboutWrites ? [...repeats, ...writesOfCheckedKeys(scope)] : []),
     ...perSite([...new Set(errors.flatMap(({ failedCall }) => graph.get(failedCall) ?? []))], 'suspicious'),
   ];
   if (found.length === 0 && isAboutData) found.push(...lastResort(scope));
@@ -313,7 +314,11 @@ function unfinishedHandlers(fault: FaultOutcome, calls: readonly ProgramCall[], 
     (call) => fault.nodes.includes(call.to) && !hasFailed(call) && call.repliedAt !== undefined,
   );
   /** The time from the response to the handler's last call, which is negative if no call followed. */
-  const delayOf = (call: ProgramCall): Micros => (graph.causedBy(call).at(-1)?.at ?? -1) - (call.repliedAt ?? NEVER);
+  const delayOf = (call: ProgramCall): Micros => {
+    const { at = -1, kind } = graph.causedBy(call).at(-1) ?? {};
+    // A file call can take effect in the same instant as the response that waited for it.
+    return kind === 'file' && at === call.repliedAt ? -1 : at - (call.repliedAt ?? NEVER);
+  };
   const unfinished = [...indexBy(answered, ({ name, to }) => `${to} ${name}`).values()].flatMap((requests) => {
     const last = requests.findLast(({ at }) => at <= fault.at);
     const delays = requests.map(delayOf).filter((delay) => delay >= 0);
@@ -348,7 +353,13 @@ function repeatedWrites(scope: Scope): Suspect[] {
       const tier = second && repeatTier(first, second, scope);
       return second && tier ? { first, second, rest, tier } : [];
     });
-    return byTier(pairs).slice(0, 1);
+    const renamed = repeatWithOtherId(writes, scope).flatMap(([first, second]) => {
+      const usual = repeatTier(first, second, scope);
+      // With a new id, another result is no sign that the server recognised the repetition.
+      const tier = usual === 'involved' && usesCheckedKey(second, scope) ? 'anomaly' : usual;
+      return tier ? { first, second, rest: [], tier } : [];
+    });
+    return byTier([...pairs, ...renamed]).slice(0, 1);
   });
   return byTier(checkedFirst(repeats, ({ first }) => first, scope))
     .slice(0, 2)
@@ -356,7 +367,8 @@ function repeatedWrites(scope: Scope): Suspect[] {
       const more = rest.length === 0 ? '' : `, and ${counted(rest.length, 'more time')} after this`;
       const effects = repeatedEffects(first, second, scope);
       const isComplete = effects.some(({ call }) => usesCheckedKey(call, scope));
-      const pair = [{ call: first }, { call: second, note: `repeats the write of ${instant(first.at)}${more}` }];
+      const note = `repeats the write of ${instant(first.at)}${first.text === second.text ? more : ' with another id'}`;
+      const pair = [{ call: first }, { call: second, note }];
       return [...pair, ...effects].map((one) => ({ ...one, tier, ...(isComplete && { isComplete }) }));
     });
 }
@@ -375,6 +387,13 @@ function repeatTier(first: ProgramCall, second: ProgramCall, { faults, operation
   // The operations that a check names say more than a pattern elsewhere in the run.
   if (operations.length > 0) return 'suspicious';
   return isRecognised ? 'involved' : 'anomaly';
+}
+
+/** Many races are harmless, so one on other data gives way to a repeated write to the checked keys. */
+function relevantRace(scope: Scope, repeats: readonly Suspect[]): readonly Suspect[] {
+  const isChecked = ({ call, tier }: Suspect): boolean => tier === 'anomaly' && usesCheckedKey(call, scope);
+  const race = racingWrites(scope);
+  return repeats.some(isChecked) && !race.some(isChecked) ? [] : race;
 }
 
 /** Finds two flows that both read the same value, and then both wrote. */

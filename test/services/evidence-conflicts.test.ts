@@ -7,6 +7,7 @@ import { simulate } from '../programs/simulate.ts';
 const FOLDER = 'test/services/evidence';
 const SOURCE = readFileSync(`${FOLDER}/conflicts.cjs`, 'utf8').split('\n');
 const markOf = (frame) => /\/\/ (\w+)$/.exec(SOURCE[frame?.line - 1] ?? '')?.[1];
+const notesOf = (events) => events.flatMap(({ notes = [] }) => notes).join();
 
 /** `steps` has the machine and the mark of each call from a marked line. */
 async function explain(name) {
@@ -103,6 +104,21 @@ test('a resend is shown with what it adds, and the next write is no resend @slow
   expect(step('app flush').notes[0]).toContain('second');
   const { events } = await explain('batcher#next');
   expect(events.flatMap(({ notes = [] }) => notes).filter((note) => note.includes('resends'))).toEqual([]);
+});
+
+test('a write that is repeated with a new id displaces a race on other keys, unless all writes are alike @slow', async () => {
+  const { events, focus } = await explain('reporter#readings');
+  expect(focus).toBe('report');
+  expect(events.filter(({ notes }) => notes?.[0]?.includes('another id'))).toMatchObject([
+    { text: expect.stringMatching(/^RPUSH log \S+ 3$/) },
+  ]);
+  expect(notesOf(events)).not.toContain('did not see');
+  expect(notesOf((await explain('reporter#heartbeats')).events)).not.toContain('another id');
+});
+
+test('a file that is written just before a response is no work that follows it @slow', async () => {
+  const { events } = await explain('notebook');
+  expect(notesOf(events)).not.toContain('usually follows');
 });
 
 test.each([

@@ -110,6 +110,24 @@ const programs = {
     await sleep(500);
     await redis.rpush('log', ...(mode === 'merge' ? ['first', 'second'] : ['second'])); // flush
   },
+  /** Reports six numbered readings, or six equal heartbeats. It also counts its steps in a harmless race. */
+  async reporter(mode) {
+    const redis = connectRedis();
+    const count = async () => redis.set('steps', Number(await redis.get('steps')) + 1); // count
+    for (let n = Number(await redis.get('cursor')); n < 6; n++) {
+      await Promise.all([count(), count()]);
+      await redis.rpush('log', require('node:crypto').randomUUID(), mode === 'readings' ? n : 'alive'); // report
+      await sleep(200);
+      await redis.set('cursor', n + 1);
+    }
+  },
+  /** Stores a value before it responds, unless the value is unchanged. */
+  notebook() {
+    let last;
+    serve((value) => {
+      if (value !== last) require('node:fs').writeFileSync('note', (last = value));
+    });
+  },
   wallet(mode) {
     const redis = connectRedis();
     const script = "redis.call('sadd', KEYS[1], ARGV[1]) redis.call('set', KEYS[2], ARGV[2])";

@@ -61,6 +61,19 @@ export const batcher = (mode) => ({
   checks: ({ cache }) => [finalState('the log has one entry', () => cache.list('log').length === 1 || 'more')],
 });
 
+/** A kill makes the program send one entry again. */
+export const reporter = (mode) => ({
+  programs: { cache: redis(), app: app('reporter', mode) },
+  faults: [{ kind: 'kill', node: 'app', at: '700ms', for: '50ms' }],
+  checks: ({ cache }) => [finalState('the log has six entries', () => cache.list('log').length === 12 || 'more')],
+});
+
+export const notebook = () => ({
+  programs: { app: app('notebook'), user: app('depositor', '500 1', '700 2', '900 2') },
+  faults: [{ kind: 'kill', node: 'app', at: '1s', for: '50ms' }],
+  checks: [finalState('the end is reached', () => 'no')],
+});
+
 export const saves = (delay) => ({ programs: { app: delay === undefined ? app('saves') : app('saves', delay) } });
 
 export const takeover = () => ({
