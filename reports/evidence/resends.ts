@@ -61,21 +61,24 @@ export function repeatedEffects(
     .flatMap(({ original, again }) => [{ call: original }, { call: again, note }]);
 }
 
+/** Whether a fault was active at some time between the starts of two calls. */
+export const spansFault = (first: ProgramCall, second: ProgramCall, { faults }: Scope): boolean =>
+  faults.some(({ at, until = NEVER }) => first.at <= until && second.at >= at);
+
 /**
  * Returns the pairs among the writes of one statement that differ only in random ids, as when a retry or a restarted
  * process draws a new idempotency key. If such writes also occur away from faults, they are ordinary work.
  */
 export function repeatWithOtherId(
   writes: readonly ProgramCall[],
-  { faults }: Scope,
+  scope: Scope,
 ): readonly (readonly [ProgramCall, ProgramCall])[] {
   const groups = [...indexBy(writes, ({ to, text }) => text && `${to} ${text.replace(RANDOM_ID, '')}`).values()];
   const pairs = groups.flatMap(([first, second]) =>
     second === undefined || second.text === first.text ? [] : [[first, second] as const],
   );
-  const spansFault = ([first, second]: readonly [ProgramCall, ProgramCall]): boolean =>
-    faults.some(({ at, until = NEVER }) => first.at <= until && second.at >= at);
-  return groups.length > 2 * pairs.length && pairs.every(spansFault) ? pairs : [];
+  const areMostlyDistinct = groups.length > 2 * pairs.length;
+  return areMostlyDistinct && pairs.every(([first, second]) => spansFault(first, second, scope)) ? pairs : [];
 }
 
 /** `inDoubt` has calls that reached their server, but got no response. Returns at most one of them with its resend. */

@@ -23,7 +23,7 @@ import {
 import { checkedFirst, checkedKeys, usesCheckedKey } from './checked-data.ts';
 import { otherParties } from './conflicts.ts';
 import { hasChanged, storesOf } from './overlap.ts';
-import { repeatedEffects, repeatWithOtherId, resendOf } from './resends.ts';
+import { repeatedEffects, repeatWithOtherId, resendOf, spansFault } from './resends.ts';
 import { sharedTransaction } from './shared-transactions.ts';
 import { byTier, type Suspect, type Tier } from './tiers.ts';
 
@@ -374,7 +374,7 @@ function repeatedWrites(scope: Scope): Suspect[] {
 }
 
 /** Returns undefined if the calls only look like a repetition. */
-function repeatTier(first: ProgramCall, second: ProgramCall, { faults, operations }: Scope): Tier | undefined {
+function repeatTier(first: ProgramCall, second: ProgramCall, scope: Scope): Tier | undefined {
   // The polls of a package differ only in a timestamp, so those of one instant are equal.
   const isPoll = first.packageFrame !== undefined && first.parent === undefined && second.at - first.at < INSTANT;
   if ((isPoll || !hasChanged(first)) && !hasFailed(first)) return undefined;
@@ -382,10 +382,9 @@ function repeatTier(first: ProgramCall, second: ProgramCall, { faults, operation
   const isRecognised = !hasFailed(first) && first.result !== second.result;
   // Truncated texts can differ in the part that was cut.
   if (isRecognised && textOf(first).includes('…')) return undefined;
-  const spansFault = faults.some(({ at, until = NEVER }) => first.at <= until && second.at >= at);
-  if (faults.length > 0 && !spansFault) return 'nearby';
+  if (scope.faults.length > 0 && !spansFault(first, second, scope)) return 'nearby';
   // The operations that a check names say more than a pattern elsewhere in the run.
-  if (operations.length > 0) return 'suspicious';
+  if (scope.operations.length > 0) return 'suspicious';
   return isRecognised ? 'involved' : 'anomaly';
 }
 
