@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { Page } from 'playwright-core';
+import { memoize } from '../../reports/base/memoize.ts';
 import { headline } from '../../reports/index.ts';
 import { bundledScenarios } from '../../scenarios/index.ts';
 import { necessity, parseSchedule, readParams, run, type NecessityRow, type Scenario } from '../../sim/index.ts';
@@ -13,12 +14,14 @@ const failing = inShard(bundledScenarios.filter((one) => one.expect(readParams(o
 const DIGEST_MATCHES = /^✓ Replayed in the browser: digest matches/;
 
 /** Returns the outcome of a failing scenario without each of its faults. */
-function necessityOf(scenario: Scenario): readonly NecessityRow[] {
+const necessityOf = memoize((scenario: Scenario): readonly NecessityRow[] => {
   const result = run(scenario, { seed: scenario.seed });
   const { seed, params, schedule } = result;
   const property = headline(result).verdict?.check ?? '';
   return necessity(scenario, { seed, params, faults: parseSchedule(schedule) }, { property });
-}
+});
+
+const needsFault = (scenario: Scenario): boolean => necessityOf(scenario).some(({ without }) => without === 'passes');
 
 /**
  * Disables the first necessary fault, enables it again, and returns the comparison. Returns undefined if no fault is
@@ -37,7 +40,6 @@ const averted = async (page: Page): Promise<string | undefined> => {
 
 describeInBrowser('in the HTML report', (browser) => {
   let folder: PageFolder;
-  let withNecessaryFault = 0;
   beforeAll(async () => {
     folder = await PageFolder.of(failing.map(({ name }) => name));
   });
@@ -48,12 +50,10 @@ describeInBrowser('in the HTML report', (browser) => {
     '%s replays to its digest, holds without a necessary fault, and fails again with it',
     async (_, scenario) => {
       const rows = necessityOf(scenario);
-      const needsFault = rows.some(({ without }) => without === 'passes');
-      if (needsFault) withNecessaryFault++;
       const { page, complaints, close } = await visit(browser(), folder.write(scenario, { necessity: rows }).url);
       try {
         expect(await saidAgain(page)).toMatch(DIGEST_MATCHES);
-        expect(await averted(page)).toEqual(needsFault ? expect.stringContaining('✓ holds: ') : undefined);
+        expect(await averted(page)).toEqual(needsFault(scenario) ? expect.stringContaining('✓ holds: ') : undefined);
         // After the reset, the status line shows the digest result again.
         expect(await saidAgain(page)).toMatch(DIGEST_MATCHES);
         expect(complaints).toEqual([]);
@@ -64,6 +64,6 @@ describeInBrowser('in the HTML report', (browser) => {
   );
 
   test('the scenarios above include some with a necessary fault', () => {
-    expect(withNecessaryFault).toBeGreaterThan(10 / SHARDS);
+    expect(failing.filter(needsFault).length).toBeGreaterThan(10 / SHARDS);
   });
 });
