@@ -1,12 +1,14 @@
 /** The parameters of a design. Fields with variants are declared, so that they are listed; every other field is an open parameter. */
-import { choice, ConfigError, withOpenParams, type Param, type ParamSpecs } from '../sim/index.ts';
+import { choice, ConfigError, durationText, withOpenParams, type Param, type ParamSpecs } from '../sim/index.ts';
+import { formatLocation } from './build/located-error.ts';
 import type { Design, FieldAddress, Values } from './core/design.ts';
 import { valuesWithin } from './core/record-types.ts';
 import { isScoped } from '../sim/slo/scoped-target.ts';
 import { displayPath, fieldAt, paramName, valuesOf } from './language/field-address.ts';
 import { scaleOf } from './language/field-scale.ts';
 import { withImpliedUnit } from './language/field-value.ts';
-import { paramText, parseParam, resolveParam } from './language/overrides.ts';
+import { paramText, parseParam, resolveParam, withParams } from './language/overrides.ts';
+import { requestProblems } from './validation/size-limits.ts';
 import { problemsWithParams } from './validation/validate.ts';
 
 export function paramsOf(design: Design): ParamSpecs {
@@ -63,7 +65,15 @@ function writtenValue(design: Design, address: FieldAddress): unknown {
 function checkTogether(design: Design, values: Values): void {
   const defaults = new Map(design.variants.map(({ param, texts }) => [param, texts[0]]));
   const changed = Object.entries(values).filter(([name, value]) => value !== defaults.get(name));
-  if (changed.length === 0) return;
+  if (changed.length === 0) {
+    const [problem] = requestProblems(withParams(design, {}));
+    if (problem === undefined) return;
+    throw new ConfigError(
+      `${design.name}: duration`,
+      durationText(design.run),
+      `a smaller run:\n  ${formatLocation(design, problem.path)}: ${problem.message}`,
+    );
+  }
   const problems = problemsWithParams(design, values);
   if (problems.length === 0) return;
   throw new ConfigError(

@@ -5,6 +5,7 @@ import { valueOf } from './core/field.ts';
 import type { Term } from './core/terms.ts';
 import { parseTree } from './core/yaml-tree.ts';
 import { displayPath } from './language/field-address.ts';
+import { withParams } from './language/overrides.ts';
 import { withTargetedActions } from './language/targeted-actions.ts';
 import {
   ACTIONS,
@@ -26,6 +27,7 @@ import { ownerOf, Reader } from './parser/reader.ts';
 import { readRecorded } from './parser/recorded.ts';
 import { readActions, readFaults } from './parser/timeline.ts';
 import { readUses } from './parser/uses.ts';
+import { requestProblems } from './validation/size-limits.ts';
 import { problemsAsWritten, problemsOfVariants, warningsWithParams } from './validation/validate.ts';
 
 /** The result of `parseDesign`. */
@@ -38,8 +40,8 @@ export interface ParsedDesign {
   readonly warnings: readonly Problem[];
 }
 
-/** Parses and validates a YAML design. Errors are returned, not thrown. */
-export function parseDesign(source: string, name: string): ParsedDesign {
+/** Parses and validates a YAML design. Errors are returned, not thrown. With `takesParams`, the number of requests is checked only when parameters are applied. */
+export function parseDesign(source: string, name: string, takesParams = false): ParsedDesign {
   const reader = new Reader();
   const { root, errors } = parseTree(cleanPasted(source), reader.counter);
   for (const { pos, message } of errors) reader.reportRange(pos, '', message);
@@ -51,8 +53,11 @@ export function parseDesign(source: string, name: string): ParsedDesign {
   if (isReadable) {
     for (const { path, message } of problemsAsWritten(design, reader.unparsed())) reader.report(path, message);
   }
+  if (reader.problems.length === 0 && !takesParams) {
+    for (const { path, message } of requestProblems(withParams(design, {}))) reader.report(path, message);
+  }
   if (reader.problems.length === 0) {
-    for (const { path, message } of problemsOfVariants(design)) reader.report(path, message);
+    for (const { path, message } of problemsOfVariants(design, takesParams)) reader.report(path, message);
   }
   const isValid = reader.problems.length === 0;
   if (isValid) for (const { path, message } of warningsWithParams(design, {})) reader.report(path, message);

@@ -1,19 +1,20 @@
 /** Converts a parsed design to a scenario. */
 import { warning, type Warning } from '../sim/base/warning.ts';
 import { ConfigError, defineScenario, holds, violates, type Scenario } from '../sim/index.ts';
+import { buildAudits } from './audits/index.ts';
 import { withoutAliases } from './core/stored-design.ts';
 import { buildChecks, expectedViolations } from './build/checks.ts';
 import { buildFaults, faultLimits } from './build/faults.ts';
-import { hiddenFailures } from './audits/hidden-failures.ts';
 import { buildLagMeters } from './build/lag-meters.ts';
 import { buildLedger } from './build/ledger.ts';
 import { formatLocation } from './build/located-error.ts';
 import { buildNodes, networkOf } from './build/nodes.ts';
-import { assumptionNotes, optimismAudit } from './build/optimism.ts';
+import { assumptionNotes } from './audits/optimism.ts';
 import { standbyMarks } from './build/standby.ts';
 import { steadyStateOf } from './build/steady-state.ts';
 import type { Design, Values } from './core/design.ts';
 import type { CustomComponent } from './framework/custom-component.ts';
+import { displayPath } from './language/field-address.ts';
 import { withParams } from './language/overrides.ts';
 import { paramsOf } from './parameters.ts';
 import { warningsWithParams } from './validation/validate.ts';
@@ -52,10 +53,9 @@ export function scenarioOf(parsed: Design, custom: Readonly<Record<string, Custo
     steadyState: ({ effective, site }) => ({ ...steadyStateOf(effective, site), durationParam: 'duration' }),
     audits: ({ effective, site, ledger }) => [
       ledger,
-      hiddenFailures(effective, site),
+      ...buildAudits(effective, site, ledger),
       ...buildLagMeters(site),
       standbyMarks(site),
-      optimismAudit(effective, site),
     ],
     warnings: (given) => diagnostics(given).map(({ message }) => message),
     assumptions: (given) => assumptionNotes(withParams(design, given)),
@@ -77,8 +77,8 @@ export function warningsOf(design: Design): (params: Values) => readonly Warning
       const found = warningsWithParams(design, params).toSorted((a, b) => lineOf(a.path) - lineOf(b.path));
       latest = {
         key,
-        warnings: found.map(({ path, message }) =>
-          warning('ineffective-setting', path, `${formatLocation(design, path)}: ${message}`),
+        warnings: found.map(({ path, message, code = 'ineffective-setting' }) =>
+          warning(code, displayPath(design, path), `${formatLocation(design, path)}: ${message}`),
         ),
       };
     }

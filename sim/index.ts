@@ -147,7 +147,7 @@ export { run, type RunOptions } from './run/run.ts';
 export { nemesisOf, topologyOf, type NemesisOf } from './run/topology-of.ts';
 export type { RunComponent } from './run/components.ts';
 export type { NodeComponent } from './world/node-component.ts';
-export type { Audit, AuditFindings, LedgerRow, Stall, WorkProgress } from './run/audit.ts';
+export type { Audit, AuditFindings, LedgerRow, Staleness, Stall, WorkProgress } from './run/audit.ts';
 export type { Rerun } from './check/core/verdict.ts';
 export { RESULT_SCHEMA_VERSION, type FaultOutcome, type NetworkTotals, type RunResult } from './run/result.ts';
 export { parseRepro, replay, type Replay, type ReplayOutcome } from './run/replay.ts';

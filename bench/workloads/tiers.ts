@@ -1,6 +1,6 @@
 /**
  * Measures `orrery run` on a three-tier YAML design as a whole process, including start-up and the summary: its speed
- * against the same system in SimPy, and its peak memory at two lengths.
+ * against the same system in SimPy, and its peak memory at two lengths. It also measures an ordinary design.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { pathToFileURL } from 'node:url';
@@ -31,10 +31,10 @@ function timed<T extends Usage>(run: () => string): T {
 }
 
 /** Runs the design. `peak` is the resident memory in MiB. */
-const runOrrery = (seconds: number): Usage & { readonly peak: number } =>
+const runOrrery = (seconds: number, design = 'tiers'): Usage & { readonly peak: number } =>
   timed(() => {
     const preload = ['--import', pathToFileURL(inPackage('dist/bench/workloads/report-usage.js')).href];
-    const command = ['run', inPackage('bench/peers/tiers.yaml'), '-p', `duration=${seconds + IDLE_SECONDS}s`];
+    const command = ['run', inPackage(`bench/peers/${design}.yaml`), '-p', `duration=${seconds + IDLE_SECONDS}s`];
     const { status, output } = spawnSync(process.execPath, [...preload, inPackage('dist/cli/orrery.js'), ...command], {
       stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
       encoding: 'utf8',
@@ -95,4 +95,28 @@ const memory: Row = {
   },
 };
 
-export const tiers: readonly Row[] = [memory, versusSimPy];
+/** The requests per second of `shop.yaml`. */
+const SHOP_RATE = 500;
+
+const ordinary: Row = {
+  name: 'ordinary-design',
+  measure({ rounds, size }): readonly Line[] {
+    const seconds = Math.round(SECONDS * size);
+    const costOf = (design: string, rate: number): number => (runOrrery(seconds, design).cpu * 1e9) / (seconds * rate);
+    const pairs = Array.from({ length: Math.min(rounds, MAX_ROUNDS) }, () => ({
+      shop: costOf('shop', SHOP_RATE),
+      plain: costOf('tiers', RATE),
+    }));
+    return [
+      {
+        work: 'a design with a cache, a store, a queue and writes, CPU time per request against three plain tiers',
+        cost: spreadOf(pairs.map(({ shop }) => shop)),
+        reference: spreadOf(pairs.map(({ plain }) => plain)),
+        figure: spreadOf(pairs.map(({ shop, plain }) => shop / plain)),
+        unit: '×',
+      },
+    ];
+  },
+};
+
+export const tiers: readonly Row[] = [memory, ordinary, versusSimPy];

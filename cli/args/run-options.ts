@@ -8,6 +8,7 @@ import {
   PAGES,
   PARAM,
   repeatable,
+  STRICT,
   stringOption,
   timeoutOption,
 } from './shared-options.ts';
@@ -46,6 +47,7 @@ export const runOptions = <T>(command: Argv<T>) =>
     .option('seed', stringOption('Random seed', 'each scenario’s seed'))
     .option('param', PARAM)
     .option('faults', { ...FAULTS, describe: `${FAULTS.describe}. A repro also sets the seed and the load` })
+    .option('strict', STRICT)
     .option('timeout', timeoutOption('10m'))
     .option('jobs', jobsOption('Number of worker threads. Results do not depend on it'))
     .option('watch', {

@@ -9,6 +9,7 @@ import {
   PAGES,
   PARAM,
   repeatable,
+  STRICT,
   stringOption,
   timeoutOption,
   type PageKind,
@@ -29,6 +30,7 @@ export interface SearchArguments extends OrderArguments {
   readonly bail: boolean;
   /** Whether known findings are accepted. They are if it is absent. */
   readonly known?: boolean;
+  readonly strict?: boolean;
   readonly profile?: readonly string[] | undefined;
   readonly strategy?: SearchStrategy | undefined;
   readonly param?: readonly string[] | undefined;
@@ -60,10 +62,11 @@ export const searchOptions = <T>(command: Argv<T>) =>
     })
     .option('param', PARAM)
     .option('bail', flag('Stop at the first failure'))
+    .option('strict', STRICT)
     .option('known', {
       type: 'boolean',
       default: true,
-      describe: 'Accept the findings in the nearest orrery.known.yaml; --no-known ignores it',
+      describe: 'Accept the findings and warnings in the nearest orrery.known.yaml; --no-known ignores it',
     })
     .option('shrink', {
       alias: ['minimise', 'minimize'],
@@ -150,6 +153,7 @@ export const mergeOptions = <T>(command: Argv<T>) =>
       demandOption: true,
       describe: 'Search files written by the shards of one search',
     })
+    .option('strict', STRICT)
     .option('out', {
       ...stringOption(
         'Merged search file. Repros and HTML reports are written next to it',

@@ -63,3 +63,5 @@ export const SCENARIO = {
 } as const satisfies Options;
 
 export const BUNDLED = flag('Use the bundled scenarios instead of your project’s');
+
+export const STRICT = flag('Fail if there is a warning that orrery.known.yaml does not accept');

@@ -1,7 +1,7 @@
 /** The options of `orrery weak-points`. */
 import type { Argv } from 'yargs';
 import { outputOptions } from './experiment-options.ts';
-import { jobsOption, PARAM, repeatable, SCENARIO, stringOption, type ArgumentsOf } from './shared-options.ts';
+import { jobsOption, PARAM, repeatable, SCENARIO, STRICT, stringOption, type ArgumentsOf } from './shared-options.ts';
 
 export type WeakPointsArguments = ArgumentsOf<typeof weakPointsOptions>;
 
@@ -26,5 +26,6 @@ export const weakPointsOptions = <T>(command: Argv<T>) =>
         ...repeatable('Client group whose requests count. Repeatable'),
         defaultDescription: 'each group separately',
       })
+      .option('strict', STRICT)
       .option('jobs', jobsOption('Number of worker threads')),
   );

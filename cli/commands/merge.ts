@@ -1,6 +1,7 @@
 /** `orrery merge`: combines the shards of a search. */
 import { dirname, join } from 'node:path';
 import { printable } from '../../explain/base/printable.ts';
+import { scenarioWarnings } from '../../sim/run/warnings.ts';
 import type { mergeOptions } from '../args/search-options.ts';
 import { ConfigError } from '../../sim/index.ts';
 import { ownsBatch } from '../../sim/search/results/experiment-log.ts';
@@ -9,6 +10,7 @@ import { Exit, type ExitCode } from '../host/exit-codes.ts';
 import { readJson } from '../host/files.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
 import { scenarioFrom, sourceFor } from '../load/scenario-source.ts';
+import { warningPolicyOf } from '../search/files/warning-policy.ts';
 import { Investigator } from '../search/shards/investigator.ts';
 import { mergeFindings } from '../search/shards/merge-findings.ts';
 import { deliverSearch, searchExitCode } from '../search/output/report-search.ts';
@@ -47,12 +49,16 @@ export async function mergeSearches(args: MergeArguments, terminal: Terminal): P
   const of = merged.parts[0]?.of ?? 1;
   if (merged.parts.length < of)
     terminal.err(`only ${merged.parts.length} of ${of} shards were merged; findings of the others are missing`);
+  const caveats = {
+    notices: one === undefined ? [] : scenarioWarnings(one.scenario, merged.params),
+    policy: await warningPolicyOf(one ?? { scenario: { name: merged.scenario } }, args),
+  };
   await deliverSearch(
     merged,
-    { files: new ResultFiles(target, one), one, pages: args.pages, json: args.json },
+    { files: new ResultFiles(target, one), one, pages: args.pages, json: args.json, ...caveats },
     terminal,
   );
-  return searchExitCode(merged);
+  return searchExitCode(merged, caveats);
 }
 
 /**

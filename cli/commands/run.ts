@@ -2,8 +2,10 @@
 import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
 import { runOutline } from '../../reports/model/run-outline.ts';
+import type { WarningPolicy } from '../../sim/base/warning.ts';
 import { ConfigError } from '../../sim/index.ts';
 import { isBroken, type ReportEntry } from '../../reports/model/entry.ts';
+import { warningPolicyOf } from '../search/files/warning-policy.ts';
 import type { Call } from './registry.ts';
 import { Exit, ExitCode, exitCodeFor } from '../host/exit-codes.ts';
 import { plannedReports } from '../html/related-reports.ts';
@@ -38,6 +40,7 @@ export interface RunArguments extends ReporterArguments {
   readonly pages: PageKind;
   readonly jobs?: number | undefined;
   readonly timeout: string;
+  readonly strict?: boolean;
   readonly watch: boolean;
   readonly bundled: boolean;
 }
@@ -128,6 +131,8 @@ async function runLoaded(
   // The file name of a run with other parameters or faults is only known afterwards.
   const isVaried = plan.faults !== undefined || Object.keys(plan.params).length > 0;
   const planned = pages === undefined || isVaried ? undefined : plannedReports(loaded, args.seed);
+  const policies = new Map<string, WarningPolicy>();
+  for (const one of loaded) policies.set(one.scenario.name, await warningPolicyOf(one, args));
   const progress = runProgress(loaded, terminal);
   const entries: ReportEntry[] = [];
   const files = new RunFiles();
@@ -140,7 +145,7 @@ async function runLoaded(
   progress.show(0);
   const runs = runAll(
     loaded,
-    { ...plan, lone: listed && loaded.length === 1, summary, planned },
+    { ...plan, lone: listed && loaded.length === 1, summary, planned, policies },
     { most: jobs, asked: args.jobs !== undefined, interrupt, write: files.write },
   );
   for await (const entry of runs) {

@@ -2,6 +2,7 @@
 import { dirname, join } from 'node:path';
 import { orderJson } from '../../reports/search/formats.ts';
 import { orderReport } from '../../reports/search/order-report.ts';
+import { scenarioWarnings } from '../../sim/run/warnings.ts';
 import { paintFor } from '../run/reporters.ts';
 import { readParams, type OrderFinding } from '../../sim/index.ts';
 import { inOwnTurn } from '../../programs/node/realm/own-turn.ts';
@@ -20,6 +21,7 @@ import { runToEnd } from '../search/coordinator/interruptible.ts';
 import { readKnownFile } from '../search/files/known-file.ts';
 import type { OrderFile } from '../search/files/order-file.ts';
 import { OrderSearch, type OrderPlan } from '../search/coordinator/order-search.ts';
+import { warningPolicyOf } from '../search/files/warning-policy.ts';
 import { publishOrders } from '../search/output/publish-orders.ts';
 import type { OrderResult } from '../search/base/search-task.ts';
 import type { StrategyChoice } from '../args/order-options.ts';
@@ -27,6 +29,7 @@ import type { Terminal } from '../host/terminal.ts';
 import { rulesFrom, strategyFrom } from '../args/parse-order.ts';
 import type { SearchArguments } from '../args/search-options.ts';
 import { parseWallTime, minimiseRunsFrom, oneScenario, seedFrom, timeFrom } from '../args/parse-values.ts';
+import type { Caveats } from '../search/output/publish.ts';
 
 export async function searchEventOrders(
   args: SearchArguments,
@@ -39,16 +42,20 @@ export async function searchEventOrders(
   const known = args.known === false ? undefined : readKnownFile(plan.one.file);
   if (known?.entries.some(({ scenario }) => scenario === plan.one.scenario.name))
     terminal.err(`the known findings in ${known.path} do not apply with --order`);
-  printSearchCaveats(plan.one.scenario, plan.params, terminal);
+  const caveats = {
+    notices: scenarioWarnings(plan.one.scenario, plan.params),
+    policy: await warningPolicyOf(plan.one, args),
+  };
+  printSearchCaveats(plan.one.scenario, plan.params, caveats.policy, terminal);
   const search = new OrderSearch(plan);
   try {
     const answer = await runToEnd(search, terminal, () => search.run());
     const path = `${plan.keep.path}.json`;
     const file = fileOf(answer, plan, dirname(path));
-    await deliver(file, path, plan.one, args, terminal);
+    await deliver(file, path, plan.one, { ...args, caveats }, terminal);
     return search.interrupted
       ? ExitCode.interrupted
-      : exitCodeFor(orderReport({ summary: file, findings: [] }).outline.status);
+      : exitCodeFor(orderReport({ summary: file, findings: [], ...caveats }).outline.status);
   } finally {
     await search.end();
   }
@@ -59,7 +66,7 @@ async function deliver(
   file: OrderFile,
   path: string,
   one: LoadedScenario,
-  { pages, json }: SearchArguments,
+  { pages, json, caveats }: SearchArguments & { readonly caveats: Caveats },
   terminal: Terminal,
 ): Promise<void> {
   const print = (entry: OrderEntry): void =>
@@ -67,9 +74,9 @@ async function deliver(
   let entry: OrderEntry;
   try {
     const withEngine = file.findings.length > 0 ? await withPageEngine(one) : one;
-    entry = await inOwnTurn(() => publishOrders(file, path, withEngine, pages));
+    entry = await inOwnTurn(() => publishOrders(file, path, withEngine, pages, caveats));
   } catch (error) {
-    print({ summary: file, findings: file.findings.map((finding) => ({ finding })) });
+    print({ summary: file, findings: file.findings.map((finding) => ({ finding })), ...caveats });
     throw error;
   }
   print(entry);

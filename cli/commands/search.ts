@@ -2,7 +2,7 @@
 import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
 import { printable } from '../../explain/base/printable.ts';
-import type { Warning } from '../../sim/base/warning.ts';
+import { reviewWarnings, type Warning, type WarningPolicy } from '../../sim/base/warning.ts';
 import {
   ConfigError,
   nemesisOf,
@@ -29,6 +29,7 @@ import type { DeterminismReport } from '../search/base/double-run.ts';
 import type { KeptFinding } from '../search/base/search-task.ts';
 import { checkSample } from '../search/coordinator/determinism-guard.ts';
 import { runToEnd } from '../search/coordinator/interruptible.ts';
+import { warningPolicyOf } from '../search/files/warning-policy.ts';
 import { publishEarly } from '../search/output/publish.ts';
 import { deliverSearch, searchExitCode, type Outputs } from '../search/output/report-search.ts';
 import { nameIn, withRepros, type SearchFile } from '../search/files/search-file.ts';
@@ -110,7 +111,8 @@ async function searchFaults(given: SearchPlan, args: Arguments, terminal: Termin
   const local = earlier === undefined ? given : extended(given, earlier, args);
   terminal.err(openingLine(local, args.fleet));
   if (earlier !== undefined) terminal.err(`resuming after ${counted(earlier.schedules, 'schedule')}`);
-  printSearchCaveats(local.one.scenario, local.params, terminal);
+  const policy = await warningPolicyOf(local.one, args);
+  printSearchCaveats(local.one.scenario, local.params, policy, terminal);
   const code = args.fleet || local.shard.of > 1 ? await identifyCode(local.one, local, local.limit) : undefined;
   const fleet =
     args.fleet && code ? await fleetFor({ ...local, code }, `${path}.fleet`, args.jobs, terminal) : undefined;
@@ -139,7 +141,7 @@ async function searchFaults(given: SearchPlan, args: Arguments, terminal: Termin
         files.write(file);
         checkpoint(file);
       }),
-    warn: warningPrinter(notices, terminal),
+    warn: warningPrinter(notices, policy, terminal),
     ...announcer(plan, { files, soFar, pages: args.pages, warm: () => warmWorkers(search, plan) }, terminal),
   };
   const search: SearchRun = new SearchRun(plan, observer);
@@ -160,12 +162,12 @@ async function searchFaults(given: SearchPlan, args: Arguments, terminal: Termin
     if (broken === undefined || file.schedules + file.findings.length > 0)
       await deliverSearch(
         file,
-        { files, warm, notices, one: plan.one, pages: args.pages, json: args.json, reporters: args.reporters },
+        { files, warm, notices, policy, one: plan.one, pages: args.pages, json: args.json, reporters: args.reporters },
         terminal,
       );
     if (broken !== undefined) throw broken.error;
     if (isOver) fleet?.forget();
-    return search.interrupted ? ExitCode.interrupted : searchExitCode(file);
+    return search.interrupted ? ExitCode.interrupted : searchExitCode(file, { notices, policy });
   } finally {
     clearInterval(overrun);
     await search.end();
@@ -259,12 +261,12 @@ function saveRepro(finding: Finding, file: SearchFile, { one }: SearchPlan, file
 }
 
 /** Returns a function that prints each new warning at once, and adds it to `notices` for the reports. */
-function warningPrinter(notices: Warning[], { err }: Terminal): (warning: Warning) => void {
+function warningPrinter(notices: Warning[], policy: WarningPolicy, { err }: Terminal): (warning: Warning) => void {
   const most = notices.length + MAX_WARNINGS;
   return ({ code, subject, message }) => {
     if (notices.length >= most || notices.some((one) => one.message === message)) return;
     notices.push({ code, subject, message });
-    err(printable(`warning: ${message}`));
+    if (reviewWarnings(notices.slice(-1), policy).warnings.length > 0) err(printable(`warning: ${message}`));
   };
 }
 

@@ -1,5 +1,6 @@
 /** Prints the warnings of a scenario once, for the commands that run it many times. */
 import { printable } from '../../explain/base/printable.ts';
+import { reviewWarnings, type WarningPolicy } from '../../sim/base/warning.ts';
 import { readParams, type Scenario } from '../../sim/index.ts';
 import { scenarioWarnings } from '../../sim/run/warnings.ts';
 import type { Terminal } from '../host/terminal.ts';
@@ -24,9 +25,11 @@ export function printScenarioWarnings(
 export function printSearchCaveats(
   scenario: Scenario,
   params: Readonly<Record<string, unknown>>,
+  policy: WarningPolicy,
   terminal: Terminal,
 ): void {
-  printScenarioWarnings(scenario, [params], terminal);
+  const { warnings } = reviewWarnings(scenarioWarnings(scenario, readParams(scenario.params, params)), policy);
+  for (const { message } of warnings) terminal.err(printable(`warning: ${message}`));
   for (const note of scenario.assumptions?.(readParams(scenario.params, params)) ?? [])
     terminal.err(printable(`note: ${note}`));
 }

@@ -44,3 +44,11 @@ export function useCompileCache(): void {
   const { enableCompileCache } = nodeModule as { readonly enableCompileCache?: () => unknown };
   enableCompileCache?.();
 }
+
+/** Optimises later and inlines less. A design runs many models, and compiling them can take longer than the run. */
+export function optimiseForDesign(): void {
+  if (LATER[MAJOR] === undefined) return;
+  setFlagsFromString(MAJOR === '11' ? '--interrupt-budget=500000' : LATER[MAJOR]);
+  optimiseLightly();
+  setFlagsFromString('--max-inlined-bytecode-size-cumulative=100');
+}

@@ -192,6 +192,7 @@ export function writeRunReport(folder: string, one: LoadedScenario, entry: RunEn
     ...(place.recorded ?? repeatForPage(one, result, kind)),
     faults: result.faults,
     verdicts: result.verdicts,
+    ...(result.review && { review: result.review }),
     ...(result.leadingCheck !== undefined && { leadingCheck: result.leadingCheck }),
     ...(result.evidence && { evidence: result.evidence }),
     ...(result.steps && { steps: result.steps }),

@@ -29,7 +29,7 @@ export const designName = (path: string): string =>
 export async function readDesign(path: string, given = path): Promise<Design> {
   // Imported lazily: a design can use any model, and most commands read no design.
   const { parseDesign } = await import('../../design/parse.ts');
-  const { design, problems: invalid } = parseDesign(readText(path, 'design'), designName(path));
+  const { design, problems: invalid } = parseDesign(readText(path, 'design'), designName(path), true);
   const problems = invalid.length > 0 ? invalid : missingModules(design, dirname(path));
   if (problems.length === 0) return design;
   const lines = problems.map(

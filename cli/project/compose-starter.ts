@@ -65,7 +65,7 @@ export function composeStarter(file: string, { folder, recipe, package: packaged
   const text = settingsText(pathFrom(folder, join(dirname(packaged.file), 'node_modules')));
   return {
     settings: [files.find((one) => /\.orrery\.\w+$/.test(one)) ?? file.replace(/\.\w+$/, '.orrery$&'), text],
-    steps: { folder: recipe.folder, commands, search: { command: search, ...needs } },
+    steps: { folder: recipe.folder, commands, search: { command: `${search} --strict`, ...needs } },
     lines: [
       '',
       `${basename(file)} runs as a scenario. To start with a YAML design instead, run orrery init designs.`,

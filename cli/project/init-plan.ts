@@ -158,7 +158,7 @@ function workflowFor({ folder, code, package: packaged }: Omit<Plan, 'recipe'>):
     folder: withSlashes(relative(root, folder)),
     commands: [
       ...clean,
-      `${exec} orrery run --reporter list --reporter html`,
+      `${exec} orrery run --strict --reporter list --reporter html`,
       ...(code === undefined ? [] : [testCommand(code, packaged)]),
     ],
   };

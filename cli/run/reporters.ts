@@ -5,6 +5,7 @@
 import { Chalk } from 'chalk';
 import { printable } from '../../explain/base/printable.ts';
 import { runOutline } from '../../reports/model/run-outline.ts';
+import { warningText } from '../../reports/model/warning-sections.ts';
 import type { OutputArguments } from '../args/experiment-options.ts';
 import { parseReporter } from '../args/parse-reporter.ts';
 import { ConfigError } from '../../sim/index.ts';
@@ -87,7 +88,7 @@ export function reportEntry(entry: ReportEntry, reporters: readonly Reporter[], 
   const { result } = entry;
   const usual = runs === 1 ? MAX_WARNINGS.single + (result.routeWarnings?.length ?? 0) : MAX_WARNINGS.many;
   const limit = usual + (result.actorWarnings?.length ?? 0);
-  const lines = runOutline(entry).warnings.map(({ message }) => message);
+  const lines = runOutline(entry).warnings.map(warningText);
   if (lines.length > limit + 1)
     lines.splice(limit, Infinity, `${lines.length - limit} more warnings are listed by --json`);
   for (const line of lines) terminal.err(printable(`warning: ${runs === 1 ? '' : `${result.scenario}: `}${line}`));

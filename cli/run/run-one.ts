@@ -1,5 +1,7 @@
 /** Runs or replays one scenario, and writes its repro and HTML report. */
+import { codedWarnings } from '../../reports/model/run-outline.ts';
 import { dockerTexts } from '../../reports/views/docker-terms.ts';
+import { reviewWarnings, type WarningPolicy } from '../../sim/base/warning.ts';
 import { isComposeFile } from '../compose/files.ts';
 import { join } from 'node:path';
 // The global would load this module after V8's flags have changed, and so without its precompiled code.
@@ -69,6 +71,8 @@ export interface RunPlan {
   readonly needsHistory: boolean;
   /** Whether a reporter shows the summary of each run. */
   readonly summary: boolean;
+  /** The treatment of warnings, by the name of the scenario. */
+  readonly policies?: ReadonlyMap<string, WarningPolicy>;
 }
 
 export type Write = typeof writeAtomically;
@@ -109,12 +113,14 @@ function runOne(
     replayCommand = replayCommandFor(file);
   }
   const summary = plan.summary ? { summary: summariseRun(counted) } : {};
+  const warnings = runWarnings({ ...counted, routeWarnings: result.routeWarnings ?? [] });
+  const review = reviewWarnings(codedWarnings(warnings), plan.policies?.get(result.scenario));
   const entry: RunEntry = {
-    result,
+    result: review.warnings.length > 0 || review.accepted ? { ...result, review } : result,
     replayCommand,
     ...summary,
     ...inDocker(one, result),
-    warnings: runWarnings({ ...counted, routeWarnings: result.routeWarnings ?? [] }),
+    warnings,
   };
   return pages === undefined
     ? entry

@@ -3,6 +3,7 @@
  * thread instead of writing them. That keeps them in scenario order, and an interrupt leaves no partial file.
  */
 import { workerData } from 'node:worker_threads';
+import { optimiseForDesign } from '../host/v8-settings.ts';
 import { loadBundle, resolveScenarios, type LoadedScenario } from '../load/load-scenario.ts';
 import type { Write } from './run-one.ts';
 import { postNote, serve, watched } from '../host/run-activity.ts';
@@ -53,6 +54,7 @@ if (workerData === FOR_DESIGN) loadDesignBuilder().catch(() => undefined);
 serve<RunTask>(async (task, pulse, transfer): Promise<RunResponse> => {
   if (workerData === FOR_DESIGN) disableHelperThreads();
   const one = await load(task);
+  if (workerData === FOR_DESIGN) optimiseForDesign();
   // The main thread has already printed the file's load-time output.
   printed = [];
   const files: [path: string, parts: Uint8Array[]][] = [];

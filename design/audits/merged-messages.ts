@@ -4,12 +4,10 @@ import { warning, type Warning } from '../../sim/base/warning.ts';
 import type { RunView } from '../../sim/index.ts';
 import { valueOf } from '../core/field.ts';
 import type { Component } from '../framework/component-type.ts';
+import { Routes } from '../framework/routes.ts';
 import { componentName, refsOf, type Topology } from '../framework/site.ts';
 import { idempotencyKeyOf } from '../observation/received-calls.ts';
-import { isBroken, type Finder } from './finder.ts';
-
-/** A fallback to another publisher repeats fewer messages than this. Two regular publishers repeat half of them. */
-const REGULAR_SHARE = 0.25;
+import type { Finder } from './finder.ts';
 
 function watch(
   queue: Component,
@@ -20,6 +18,9 @@ function watch(
   const nameOf = new Map(
     publishers.flatMap((one) => refsOf(topology, one.name).map(({ id }) => [id, componentName(one)] as const)),
   );
+  // The message of a fallback, or of another backend, is a retry.
+  const routes = new Routes(topology.components);
+  const alternatives = new Map(publishers.map(({ name }) => [name, routes.alternativesTo(name)]));
   const firstPublishers = new FirstValues<string>();
   const outcomes = { total: 0, failed: 0 };
   for (const node of refsOf(topology, queue.name))
@@ -28,12 +29,13 @@ function watch(
       const key = event === 'succeeded' ? idempotencyKeyOf(call) : undefined;
       if (publisher === undefined || key === undefined) return;
       outcomes.total++;
-      if (firstPublishers.first(key, publisher) !== publisher) outcomes.failed++;
+      const first = firstPublishers.first(key, publisher);
+      if (first !== publisher && alternatives.get(first)?.has(publisher) !== true) outcomes.failed++;
     });
   return () =>
-    isBroken(outcomes, REGULAR_SHARE)
+    outcomes.failed > 0
       ? warning(
-          'merged-messages',
+          'lost-work',
           queue.name,
           `${queue.name} dropped ${outcomes.failed} of ${outcomes.total} messages, because another component had published one for the same request; set \`deduplication: no\`, or keep only one publisher`,
         )

@@ -1,5 +1,6 @@
 /** Finds deferred writes that reach a store out of order, so that an older value replaces a newer one. */
 import { warning, type Warning } from '../../sim/base/warning.ts';
+import { requestIdOf } from '../../sim/history/request-ids.ts';
 import type { Micros, NodeRef, RunView } from '../../sim/index.ts';
 import { buildAccounts } from '../build/ledger.ts';
 import type { Design } from '../core/design.ts';
@@ -8,8 +9,7 @@ import { KEYS } from '../framework/request-fields.ts';
 import { refsOf, type Topology } from '../framework/site.ts';
 import { shardNodesOf, type Account } from '../ledger/account.ts';
 import { idempotencyKeyOf, requestOf } from '../observation/received-calls.ts';
-import { requestIdOf } from '../observation/request-scope.ts';
-import type { Finder } from './finder.ts';
+import { timesText, type Finder } from './finder.ts';
 
 /** A write as its client saw it. */
 interface Write {
@@ -49,9 +49,9 @@ function watch(store: Account, clients: readonly NodeRef[], view: RunView): () =
     count === 0
       ? []
       : warning(
-          'reordered-writes',
+          'reordered-work',
           store.name,
-          `an older write replaced a newer one of the same key at ${store.name} ${count === 1 ? 'once' : `${count} times`}; deliver the writes of a key in order, or remove \`keys\` if each request creates its own row`,
+          `an older write replaced a newer one of the same key at ${store.name} ${timesText(count)}; deliver the writes of a key in order, or remove \`keys\` if each request creates its own row`,
         );
 }
 

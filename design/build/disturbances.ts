@@ -1,6 +1,8 @@
 /** Lists the events of a design, other than faults, from which the `recovery` check requires goodput to recover. */
-import type { Micros, PlannedDisturbance, RunView } from '../../sim/index.ts';
+import type { Micros, PlannedDisturbance } from '../../sim/index.ts';
+import { targetsOf } from '../../sim/slo/scoped-target.ts';
 import { RELEASE } from '../components/release.ts';
+import type { Design } from '../core/design.ts';
 import { valueOf } from '../core/field.ts';
 import { ACTION_AT, actionsOn, DRAIN, FAILOVER_ACTION, FLUSH, SHIFT_TRAFFIC, undoStep } from '../framework/actions.ts';
 import type { Component } from '../framework/component-type.ts';
@@ -29,6 +31,8 @@ export const disturbancesOf = (topology: Topology, end: Micros): readonly Timed[
     .flatMap((one) => [...(one.type.disturbances?.(one) ?? []), ...rolloutOf(one, topology), ...actionsOf(one)])
     .filter(({ at }) => at < end);
 
-/** Returns the time of the first fault or disturbance, or `Infinity` without one. */
-export const firstChangeOf = (topology: Topology, { firstFaultAt = Infinity, end }: RunView): Micros =>
-  Math.min(firstFaultAt, ...disturbancesOf(topology, end).map(({ at }) => at));
+/** Returns the longest time that a `recovery` check allows, or undefined without one. */
+export function recoveryLimitOf({ checks }: Design): Micros | undefined {
+  const targets = checks.flatMap(({ name, value }) => (name === 'recovery' ? targetsOf(value) : []));
+  return targets.length === 0 ? undefined : Math.max(...targets.map(([, within]) => within as Micros));
+}

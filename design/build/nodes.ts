@@ -1,4 +1,5 @@
 /** Adds the network and the nodes of a design to a world. */
+import { valueAt } from '../../sim/base/collections.ts';
 import { ConfigError, type Micros, type NodeComponent, type NodeRef, type WorldBuilder } from '../../sim/index.ts';
 import type { Design } from '../core/design.ts';
 import { isSet, valueOf, type Field } from '../core/field.ts';
@@ -9,7 +10,16 @@ import type { CustomComponent } from '../framework/custom-component.ts';
 import { locationOf, upperBoundOf } from '../framework/placement.ts';
 import { operatorName, operatorNode, REPLICAS } from '../framework/replication.ts';
 import { consumedBy } from '../framework/routes.ts';
-import { asNode, componentName, defined, refOf, refsOf, type Site, type UseModels } from '../framework/site.ts';
+import {
+  asNode,
+  componentName,
+  defined,
+  refOf,
+  refsOf,
+  type AnyNodeOptions,
+  type Site,
+  type UseModels,
+} from '../framework/site.ts';
 import { pathTo } from '../framework/validation.ts';
 import { BETWEEN_REGIONS, BETWEEN_ZONES, LATENCY, WITH } from '../language/top-level.ts';
 import { expandComponents, nodeIdsOf } from '../language/topology.ts';
@@ -70,12 +80,17 @@ function buildComponent(component: Component, shared: Site, { world, custom }: B
   const nodes = refsOf<unknown>(shared, component.name);
   const buildCustom = Object.hasOwn(custom, component.is) ? custom[component.is] : undefined;
   const declared = declarationOf(component, shared);
+  const byLocation = new Map<string, AnyNodeOptions>();
+  const build = (site: Site, index: number): AnyNodeOptions =>
+    component.type.isUniform?.(component, site) === true
+      ? valueAt(byLocation, JSON.stringify(site.location), () => component.type.build(component, site, index))
+      : component.type.build(component, site, index);
   for (const [i, self] of nodes.entries()) {
     const location = locationOf(component, i);
     const site: Site = { ...shared, location };
     const options =
       buildCustom === undefined
-        ? component.type.build(component, site, i)
+        ? build(site, i)
         : asNode(
             buildCustom({
               self,

@@ -15,6 +15,7 @@ import { AUTOSCALE } from '../framework/lifecycle-fields.ts';
 import { DRAIN, STARTUP_TIME } from '../framework/lifecycle-fields.ts';
 import { defined, refOf, WARM_UP, type Topology } from '../framework/site.ts';
 import { INSTANCES } from '../framework/standard-fields.ts';
+import { disturbancesOf, recoveryLimitOf } from './disturbances.ts';
 
 /** The time that an instance takes to start by default, which also covers the pauses of a rollout. */
 const REPLACEMENT = s(1);
@@ -53,7 +54,9 @@ function peakOf(step: RateStep): Micros {
   return peakAt - period * Math.floor((peakAt - from) / period);
 }
 
-export function steadyStateOf({ run, faults }: Design, topology: Topology): SteadyStateOptions {
+export function steadyStateOf(design: Design, topology: Topology): SteadyStateOptions {
+  const { run, faults } = design;
+  const within = recoveryLimitOf(design);
   const all = [...topology.components.values()];
   const clients = all.filter(({ type }) => type.clients !== undefined);
   const stops = clients.map((one) => one.type.clients?.stopsAt(one, run) as Micros);
@@ -86,6 +89,8 @@ export function steadyStateOf({ run, faults }: Design, topology: Topology): Stea
     from: Math.max(WARM_UP, ...changes.filter((at) => at < until)),
     until,
     ...defined({
+      recovery:
+        within === undefined ? undefined : { within, ...nonEmpty({ disturbances: disturbancesOf(topology, run) }) },
       ramps: steps.some(isLateRamp) || undefined,
       window: windows.length === 0 ? undefined : Math.max(...windows),
       cycle: cycles.length === 0 ? undefined : Math.max(...cycles),

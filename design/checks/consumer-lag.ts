@@ -2,6 +2,7 @@
  * Measures the lag of a consumer of a log, a stream or an outbox. A message waits from its acknowledgement until the consumer first
  * begins to process it. The observers are outside the nodes, so the lag also grows while the consumer is down.
  */
+import { clientOfRequest } from '../../sim/history/request-ids.ts';
 import {
   checkOptions,
   type Audit,
@@ -13,7 +14,6 @@ import {
 } from '../../sim/index.ts';
 import { DELAY_OPTIONS, DelayObjective, Delays, type DelayOptions } from './delay-objective.ts';
 import { ConsumerProgress, type Partitioning } from '../ledger/consumer-progress.ts';
-import { clientOfRequest } from '../observation/request-scope.ts';
 
 /** The origin of a consumer's messages. */
 export interface LagSource {

@@ -1,7 +1,7 @@
 /** Adapts checks to queues that have a dead-letter queue. They read the brokers' journals, so the brokers may be down. */
+import { requestIdOf } from '../../sim/history/request-ids.ts';
 import { withOperations, type Check, type NodeRef, type RunView } from '../../sim/index.ts';
 import { JOURNAL, type JournalRecord } from '../../models/queue/queue-state.ts';
-import { requestIdOf } from '../observation/request-scope.ts';
 
 const journalOf = (queue: NodeRef, view: RunView): readonly JournalRecord[] =>
   view.node(queue).disk?.log<JournalRecord>(JOURNAL) ?? [];

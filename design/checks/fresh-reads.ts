@@ -2,6 +2,7 @@
  * The staleness check of a YAML design. Each store must be linearizable for the clients that received or waited for its values, which
  * covers delayed writes, for its direct callers, and for the callers that got copies of its values, whatever they did with them.
  */
+import { clientOfRequest, requestIdOf } from '../../sim/history/request-ids.ts';
 import {
   checkOptions,
   durationText,
@@ -31,7 +32,6 @@ import {
   type RequestRoute,
 } from './read-histories.ts';
 import { receivedCalls, requestOf, sentCalls } from '../observation/received-calls.ts';
-import { clientOfRequest, requestIdOf } from '../observation/request-scope.ts';
 
 /** A component that serves reads. */
 export interface ReadSource {

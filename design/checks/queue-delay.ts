@@ -1,4 +1,5 @@
 /** The queue delay checks: messages wait no longer than a limit for their first delivery, and requests for a core. */
+import { clientOfRequest } from '../../sim/history/request-ids.ts';
 import {
   checkOptions,
   observeCalls,
@@ -12,7 +13,6 @@ import {
 import type { QueuedMessage, QueueState } from '../../models/queue/queue-state.ts';
 import { DELAY_OPTIONS, DelayObjective, Delays, type DelayOptions } from './delay-objective.ts';
 import { idempotencyKeyOf } from '../observation/received-calls.ts';
-import { clientOfRequest } from '../observation/request-scope.ts';
 
 /** The options of `queueDelay`. */
 export interface QueueDelayOptions extends DelayOptions {

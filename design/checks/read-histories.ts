@@ -1,8 +1,8 @@
 /** Builds the register histories of a store: the one that its callers saw, and the one that clients saw through caches and queues. */
+import { requestIdOf } from '../../sim/history/request-ids.ts';
 import { clientNodeOf, NEVER, type Micros, type NodeRef, type Operation } from '../../sim/index.ts';
 import type { ComponentRequest, ComponentResponse } from '../../models/base/component-request.ts';
 import { isAcknowledged, requestOf, type ReceivedCall } from '../observation/received-calls.ts';
-import { requestIdOf } from '../observation/request-scope.ts';
 import { appliedBy, plainWrites } from '../observation/store-writes.ts';
 
 /** The requests of one client group for one endpoint, and the stores that they can reach. */

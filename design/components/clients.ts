@@ -6,7 +6,7 @@ import { requestMix } from '../../models/client/request-mix.ts';
 import { closedLoop, openLoop, type Workload } from '../../models/client/workload.ts';
 import type { Design } from '../core/design.ts';
 import { field, givenValue, isSet, valueOf } from '../core/field.ts';
-import { LIMITS, upTo } from '../core/limits.ts';
+import { LIMITS, REQUESTS, upTo } from '../core/limits.ts';
 import {
   endOf,
   isSpike,
@@ -201,7 +201,7 @@ function expectedSteps(component: Component, design: Design): readonly RateStep[
 function requestCounts(component: Component, design: Design): readonly Usage[] {
   const { run, faults } = design;
   const usage = (path: string, amount: number): Usage => ({
-    quantity: 'requests (rate × duration)',
+    quantity: REQUESTS,
     limit: LIMITS.requests,
     path,
     amount,

@@ -57,7 +57,7 @@ const WEIGHTS = field(
   'The share of each callee or region, for the `weighted` policy. Those with no share are used only if no other is healthy.',
   { absent: 'equal' },
 );
-export const TTL = field(
+const TTL = field(
   'ttl',
   period,
   'The time for which resolvers cache an answer. The default is that of AWS load balancers.',

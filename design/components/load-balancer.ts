@@ -294,12 +294,6 @@ function backupPriorities(
 /** A design that sets the number of retries has asked for them. */
 const setsRetries = (component: Component): boolean => settingOf(component, BACKEND_RETRIES, RETRIES) !== undefined;
 
-/** Returns whether a component is a load balancer that its design tells to send failed requests to another backend. */
-export const retriesErrors = (one: Component): boolean =>
-  one.type === LOAD_BALANCER &&
-  valueOf(one, BACKEND_RETRIES) !== 0 &&
-  (isSet(one, RETRY_ON) ? valueOf(one, RETRY_ON).endsWith('errors') : isSet(one, BACKEND_RETRIES));
-
 export const LOAD_BALANCER: ComponentType = {
   ...term('load balancer', { key: 'balancer', synonyms: ['lb'] }),
   description: 'Distributes requests over the instances of the components that it calls.',

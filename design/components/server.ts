@@ -105,16 +105,13 @@ export const SERVER: ComponentType = {
       'sessions in memory need a fixed number of instances; use `sessions: shared`, or do not scale',
     ),
   ],
+  isUniform: (component, site) => !hasLifecycle(component, site),
   build(component, site, index) {
     const use = site.use({ localSessions, serverNode });
     const sessions = hasLocalSessions(component)
       ? [use.localSessions({ servers: refsOf(site, component.name) }) as Policy]
       : [];
-    const hasLifecycle =
-      isControlled(component) ||
-      releaseOf(component, site.components.values()) !== undefined ||
-      [STARTUP_TIME, WARM_UP_TIME].some((one) => isSet(component, one));
-    const node = hasLifecycle
+    const node = hasLifecycle(component, site)
       ? buildInstance(component, site, index, sessions)
       : asNode(use.serverNode(serverOptions(component, site, sessions)));
     if (!isControlled(component) && !isSet(component, MEMORY_PER_REQUEST)) return node;
@@ -123,6 +120,11 @@ export const SERVER: ComponentType = {
     return { ...node, supervisor: { immediate, first, max: Math.max(first, MAX_BACKOFF) } };
   },
 };
+
+const hasLifecycle = (component: Component, site: Site): boolean =>
+  isControlled(component) ||
+  releaseOf(component, site.components.values()) !== undefined ||
+  [STARTUP_TIME, WARM_UP_TIME].some((one) => isSet(component, one));
 
 /** A server that changes its instances gets a controller, and one node for each instance that it can have at a time. */
 function derive(component: Component, all: readonly Component[]): Values {

@@ -74,3 +74,5 @@ export const MAX_DELAY: FieldLimit = {
     return Math.max(0, ...Object.values(points?.at(-1) ?? (value as object)).filter((one) => typeof one === 'number'));
   },
 };
+
+export const REQUESTS = 'requests (rate × duration)';

@@ -40,6 +40,8 @@ export interface ComponentType extends Term {
   /** Returns its values together with those that follow from other fields or components, such as the number of spare nodes. */
   derive?(component: Component, all: readonly Component[]): Values;
 
+  /** Whether the instances in one location have the same options, so that `build` is called once for all of them. */
+  isUniform?(component: Component, site: Site): boolean;
   /** Returns the options of one node. `index` counts the instances from 0. */
   build(component: Component, site: Site, index: number): AnyNodeOptions;
   /** Additional nodes that come with the component. The companion `brokers` of `orders` is named `orders.brokers`. */

@@ -242,8 +242,7 @@ export const probeSchedule = (values: Values | undefined): ProbeOptions | undefi
   };
 
 /** Returns the names of the callees that a probe reads from. */
-export const probedCallees = (values: Values | undefined): readonly string[] =>
-  (values && valueOf({ values }, THROUGH)) ?? [];
+const probedCallees = (values: Values | undefined): readonly string[] => (values && valueOf({ values }, THROUGH)) ?? [];
 
 /** Returns the instance's part of a probe. A probe through a sharded callee reads from every shard. */
 export function probeHandling(values: Values | undefined, { calls }: Component, site: Site): ProbeHandling | undefined {

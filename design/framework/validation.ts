@@ -13,6 +13,8 @@ export interface Inconsistency {
   readonly message: string;
   /** The design can run, but the entry has no effect. */
   readonly isWarning?: true;
+  /** The code of a warning, if it is not `ineffective-setting`. */
+  readonly code?: string;
 }
 
 /** The entries that failed to parse. Rules stay silent about them, so that one mistake causes one error. */

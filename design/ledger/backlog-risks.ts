@@ -2,6 +2,7 @@
 import type { QueueState } from '../../models/queue/queue-state.ts';
 import { sum, valueAt } from '../../sim/base/collections.ts';
 import { warning, type Warning } from '../../sim/base/warning.ts';
+import { overloadText } from '../../sim/check/steady-state/backlog-growth.ts';
 import {
   backlogGrowth,
   durationText,
@@ -29,16 +30,19 @@ const TOLERATED_RISK = 0.05;
 
 /** Redeliveries reach a steady level within this many visibility timeouts. */
 const SETTLING_TIMEOUTS = 6;
-/** The factor by which the advice lengthens a run whose backlog grows. */
-const LONGER_RUN = 4;
 
 const wholeSeconds = (time: Micros): string => durationText(s(Math.ceil(time / s(1))));
+
+interface FlowSample extends BacklogSample {
+  /** The number of items that have arrived so far. */
+  readonly arrived: number;
+}
 
 export class BacklogRisks {
   private readonly view: RunView;
   private readonly entries: ReadonlyMap<string, Entry>;
   private readonly sources: readonly BacklogSource[];
-  private readonly samples = new Map<string, BacklogSample[]>();
+  private readonly samples = new Map<string, FlowSample[]>();
   private nextSampleAt: Micros = 0;
 
   constructor(view: RunView, entries: ReadonlyMap<string, Entry>, sources: readonly BacklogSource[]) {
@@ -53,17 +57,18 @@ export class BacklogRisks {
     this.nextSampleAt = at + this.view.end / SAMPLES;
     for (const source of this.sources) {
       const size = this.sizeOf(source);
-      if (size !== undefined) valueAt(this.samples, keyOfSource(source), () => []).push({ at, size });
+      if (size !== undefined)
+        valueAt(this.samples, keyOfSource(source), () => []).push({ at, size, arrived: this.arrivalsAt(source, size) });
     }
   }
 
   /** Returns why the pending work of one source may never be done, or undefined. `done` counts the work that has been. */
   about(source: BacklogSource, pending: readonly WorkStatus[], done: number): Warning | undefined {
     const { name, consumers } = partiesOf(source);
-    if (consumers?.length === 0) return warning('no-consumer', name, `nothing consumes ${name}`);
+    if (consumers?.length === 0) return warning('stuck-work', name, `nothing consumes ${name}; add workers`);
     if (consumers?.every((node) => this.view.node(node).status !== 'up') === true)
       return warning(
-        'consumers-down',
+        'stuck-work',
         name,
         `${source.kind === 'queue' ? `every consumer of ${name}` : name} is down at the end of the run`,
       );
@@ -76,12 +81,12 @@ export class BacklogRisks {
     const recent = this.finishedJobs(source).slice(-LEAST_STALLED);
     const areFailing = recent.length === LEAST_STALLED && recent.every(({ outcome }) => outcome !== 'ok');
     return areFailing
-      ? warning('all-jobs-fail', source.node.id, `every job from ${source.node.id} fails at the end of the run`)
+      ? warning('stuck-work', source.node.id, `every job from ${source.node.id} fails at the end of the run`)
       : undefined;
   }
 
   private growth(source: BacklogSource, done: number): Warning | undefined {
-    const { name } = partiesOf(source);
+    const { name, consumers = [] } = partiesOf(source);
     const { end } = this.view;
     const samples = this.samples.get(keyOfSource(source)) ?? [];
     const last = samples.at(-1);
@@ -89,14 +94,27 @@ export class BacklogRisks {
     const size = this.sizeOf(source) ?? 0;
     if (end - last.at > LONGEST_PAUSE + end / SAMPLES)
       return size >= Math.max(last.size, LEAST_STALLED) && (done === 0 || this.isStalled(source))
-        ? warning('stalled-backlog', name, `the backlog of ${name} has not shrunk since the load ended`)
+        ? warning('stuck-work', name, `the backlog of ${name} has not shrunk since the load ended`)
         : undefined;
-    const growth = backlogGrowth(samples);
-    if (growth === undefined) return undefined;
-    const advice = `run for ${wholeSeconds(LONGER_RUN * end)} to see whether its consumers catch up`;
-    // A log's consumer commits whole batches, so its backlog rises faster between two commits than it does on average.
-    const rate = source.kind === 'processor' ? '' : ` by ${Number(growth.toPrecision(2))}/s`;
-    return warning('growing-backlog', name, `the backlog of ${name} grows${rate}; ${advice}`);
+    if (backlogGrowth(samples) === undefined) return undefined;
+    // The consumers have had work ever since the backlog was smallest.
+    const first = samples.slice(0, -1).reduce((lowest, one) => (one.size <= lowest.size ? one : lowest));
+    const rateOf = (count: number): number => (Math.max(0, count) * s(1)) / (last.at - first.at);
+    const arrived = last.arrived - first.arrived;
+    const growth = last.size - first.size;
+    const jobs = sum(consumers.map(({ id }) => this.view.metrics.total(id, 'done')));
+    const repeats = jobs - (last.arrived - last.size);
+    const cause = repeats >= growth ? 'repeated jobs account for the difference' : undefined;
+    const rates = overloadText(rateOf(arrived), rateOf(arrived - growth), cause);
+    return warning('overload', name, `the backlog of ${name} grows: ${rates}`);
+  }
+
+  private arrivalsAt(source: BacklogSource, size: number): number {
+    const { metrics } = this.view;
+    if (source.kind === 'queue') return metrics.total(source.node.id, 'queue.enqueued');
+    const { consumers = [] } = partiesOf(source);
+    const waiting = metrics.findGauge(consumers[0]?.id ?? '', 'waiting')?.value ?? size;
+    return waiting + sum(consumers.map(({ id }) => metrics.total(id, 'consumed')));
   }
 
   /** A message that has been delivered several times is part of the backlog while it is invisible, too. */
@@ -133,7 +151,7 @@ export class BacklogRisks {
     const time = this.view.end + maxAttempts * visibilityTimeout;
     const advice = time < s(86_400) ? `; run for at least ${wholeSeconds(time)} to see whether it drops them` : '';
     return warning(
-      'failing-messages',
+      'stuck-work',
       node.id,
       `${failed.length} messages of ${node.id} have failed and may keep failing${advice}`,
     );

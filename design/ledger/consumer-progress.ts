@@ -2,8 +2,8 @@
 import { fnv1a } from '../../models/hashing/fnv1a.ts';
 import { murmur3 } from '../../models/hashing/murmur3.ts';
 import { shardOfNode } from '../../sim/history/request-classes.ts';
+import { clientOfRequest } from '../../sim/history/request-ids.ts';
 import type { Micros, NodeRef, RunView } from '../../sim/index.ts';
-import { clientOfRequest } from '../observation/request-scope.ts';
 import { Progress, type Timeline, type Work } from './progress.ts';
 
 const HASHES = { murmur3, fnv1a };

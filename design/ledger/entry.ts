@@ -1,5 +1,5 @@
 /** An entry holds everything that the ledger has observed about one request. */
-import type { Micros, NodeRef, Operation } from '../../sim/index.ts';
+import type { Micros, NodeRef, Operation, RunView } from '../../sim/index.ts';
 import type { ReceivedCall } from '../observation/received-calls.ts';
 import type { StoreWrite } from '../observation/store-writes.ts';
 
@@ -46,3 +46,6 @@ export const callsTo = ({ calls }: Entry, nodes: readonly NodeRef[]): readonly R
 
 export const jobsFrom = ({ jobs = [] }: Entry, queue: NodeRef): readonly Operation[] =>
   jobs.filter(({ key }) => key === queue.id);
+
+export const overlapsFault = ({ invokedAt, completedAt }: Operation, { faults }: RunView): boolean =>
+  faults.some(({ at, until }) => at <= completedAt && invokedAt <= until);

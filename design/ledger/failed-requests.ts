@@ -1,14 +1,12 @@
 /** Warns about what a request has left behind although its client saw an error. The ledger's table has only acknowledged requests. */
 import { appendTo, valueAt } from '../../sim/base/collections.ts';
 import { warning, type Warning } from '../../sim/base/warning.ts';
+import type { Operation, RunView } from '../../sim/index.ts';
 import { hasOutsideEffects, isCalledDirectly, type Account } from './account.ts';
-import { hasFailed, type Entry } from './entry.ts';
+import { hasFailed, overlapsFault, type Entry } from './entry.ts';
 import { debtOnSuccess, type Item } from './items.ts';
 import type { AccountBalance } from './warnings.ts';
 
-/** No design can prevent that a response is lost now and then. More than this share is a defect. */
-const USUAL_LOST_RESPONSES = 0.01;
-const LEAST_LOST_RESPONSES = 5;
 const NO_RESPONSE: readonly unknown[] = ['timeout', 'reset'];
 
 const isLeftBehind = ({ state, accepted, isPromised }: Item): boolean =>
@@ -26,10 +24,12 @@ export class FailedRequests {
   private readonly direct: readonly Account[];
   /** The requests that one component has acknowledged and another one on their route does not have, by `routeText`. */
   private readonly halfDone = new Map<string, number>();
-  /** The charges, sales and parcels of the other requests, and whether one of their clients received an error response. */
-  private readonly effects = new Map<Account, { count: number; hasResponse: boolean }>();
+  /** The charges, sales and parcels of the other requests. */
+  private readonly effects = new Map<Account, number>();
+  private readonly view: RunView;
 
-  constructor(accounts: readonly Account[]) {
+  constructor(accounts: readonly Account[], view: RunView) {
+    this.view = view;
     this.direct = accounts.filter(isCalledDirectly);
   }
 
@@ -44,12 +44,13 @@ export class FailedRequests {
       this.halfDone.set(route, (this.halfDone.get(route) ?? 0) + 1);
       return;
     }
+    // No design can prevent that a fault loses a response.
+    const request = entry.request as Operation;
+    if (NO_RESPONSE.includes(request.error) && overlapsFault(request, this.view)) return;
     for (const [account, own] of items) {
       const { length } = own.filter((item) => item.state === 'done' && isLeftBehind(item));
       if (length === 0 || !hasOutsideEffects(account)) continue;
-      const effects = valueAt(this.effects, account, () => ({ count: 0, hasResponse: false }));
-      effects.count += length;
-      effects.hasResponse ||= !NO_RESPONSE.includes(entry.request?.error);
+      this.effects.set(account, (this.effects.get(account) ?? 0) + length);
     }
   }
 
@@ -66,7 +67,7 @@ export class FailedRequests {
     for (const [entry, items] of byEntry) this.add(entry, items);
   }
 
-  warnings(all: readonly AccountBalance[]): readonly Warning[] {
+  warnings(): readonly Warning[] {
     const routes = this.direct.flatMap((doneAt) => this.direct.map((missingFrom) => ({ doneAt, missingFrom })));
     const halfDone = routes.flatMap(({ doneAt, missingFrom }) => {
       const route = routeText(doneAt, missingFrom);
@@ -74,24 +75,20 @@ export class FailedRequests {
       return count === undefined
         ? []
         : warning(
-            'half-done',
+            'half-done-work',
             missingFrom.name,
             `${requestsText(count)} ${route}, and failed; nothing completes or undoes the work, so retry the call or send it through a queue`,
           );
     });
-    return [...halfDone, ...all.flatMap((one) => this.outsideEffects(one))];
-  }
-
-  private outsideEffects({ account, balance }: AccountBalance): Warning | [] {
-    const { count = 0, hasResponse = false } = this.effects.get(account) ?? {};
-    const isDefect =
-      hasResponse || (count >= LEAST_LOST_RESPONSES && count > USUAL_LOST_RESPONSES * balance.acknowledged);
-    return isDefect
-      ? warning(
-          'effect-of-failed-request',
-          account.name,
-          `${requestsText(count)} took effect at ${account.name}, but the client saw an error`,
-        )
-      : [];
+    const effects = [...this.effects]
+      .sort(([a], [b]) => (a.name < b.name ? -1 : 1))
+      .map(([{ name }, count]) =>
+        warning(
+          'half-done-work',
+          name,
+          `${requestsText(count)} took effect at ${name}, but the client saw an error; make that call last, and let the client retry`,
+        ),
+      );
+    return [...halfDone, ...effects];
   }
 }

@@ -80,7 +80,7 @@ export function acceptancesOf(entry: Entry, handover: Handover, view: RunView): 
     if (commit) return { ...common, ...failure, at: commit, isCommitted: true, cause: 'committed but never published' };
     const culprit =
       handover.by === 'events' ? `skipped by ${handover.handler.id}` : `accepted by ${call.node} but never passed on`;
-    return isAcknowledged(call) ? { ...common, at: call.acknowledgedAt, cause: culprit } : [];
+    return isAcknowledged(call) ? { at: call.acknowledgedAt, cause: culprit, ...common } : [];
   });
 }
 

@@ -1,8 +1,8 @@
 /** Compares what a component has acknowledged with what it holds at the end of a run. */
 import { groupBy, valueAt } from '../../sim/base/collections.ts';
+import { requestIdOf } from '../../sim/history/request-ids.ts';
 import { clientNodeOf, type Micros, type NodeRef, type RunView } from '../../sim/index.ts';
 import { deliveriesIn, idempotencyKeyOf, isAcknowledged, originOf, requestOf } from '../observation/received-calls.ts';
-import { requestIdOf } from '../observation/request-scope.ts';
 import { plainWrites, type StoreWrite } from '../observation/store-writes.ts';
 import {
   areGone,
@@ -239,7 +239,7 @@ function queueHoldings(
       const common = { key, ...acknowledgementOf(call) };
       const attempts = jobs.get(key) ?? [];
       const times = attempts.filter(({ outcome }) => outcome === 'ok').length;
-      if (times > 0) return { ...common, times };
+      if (times > 0) return { times, ...common };
       const status = PROGRESS.flatMap((state) => statuses.get(key)?.find((one) => one.state === state) ?? [])[0];
       if (status?.state === 'done') return { ...common, times: 1 };
       const isRunning = attempts.some(({ outcome }) => outcome === 'pending');

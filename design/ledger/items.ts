@@ -79,12 +79,12 @@ export function itemsOf(entry: Entry, account: Account, all: readonly Held[], ev
   const isTakenOver = debt > 0 || acceptances.length > 0;
   const items = all.flatMap((held): Item | [] => {
     const { key, times, acknowledged: accepted, shard } = held;
-    const item = { ...common, key, shard, accepted, held };
-    if (times !== undefined && times > 1) return { ...item, state: 'repeated' };
-    if (times === 1 && (accepted !== undefined || isTakenOver)) return { ...item, state: 'done' };
-    if (times === undefined && (accepted !== undefined || isTakenOver)) return { ...item, state: 'unknown' };
+    const item = (outcome: Outcome): Item => Object.assign({ key, shard, accepted, held }, common, outcome);
+    if (times !== undefined && times > 1) return item({ state: 'repeated' });
+    if (times === 1 && (accepted !== undefined || isTakenOver)) return item({ state: 'done' });
+    if (times === undefined && (accepted !== undefined || isTakenOver)) return item({ state: 'unknown' });
     if (accepted === undefined && (held.status === undefined || !isTakenOver)) return [];
-    return { ...item, ...missingInComponent(entry, account, held, evidence) };
+    return item(missingInComponent(entry, account, held, evidence));
   });
   const open = new Map(acceptances.filter((one) => !one.isPassedOn).map((one) => [one.key, one]));
   const isPerRequest = 'perRequest' in account && account.perRequest === true;
@@ -101,7 +101,7 @@ export function itemsOf(entry: Entry, account: Account, all: readonly Held[], ev
   if (skipped.length > 0) items.push({ ...common, key: entry.id, count: skipped.length, state: 'optionalLost' });
   if (items.length > 0 || all.length === 0) return items;
   const mayBeDone = all.some(({ times, status }) => times !== 0 || status !== undefined);
-  return [{ ...common, key: entry.id, state: 'unowed', mayBeDone }];
+  return [{ key: entry.id, state: 'unowed', mayBeDone, ...common }];
 }
 
 type Outcome = Pick<Item, 'state' | 'accepted' | 'status' | 'cause' | 'failedAt'>;

@@ -1,6 +1,7 @@
 /** Observes a run, and files each call, transaction and job under the request that caused it. It ignores reads. */
 import type { InTransaction, RowsResponse } from '../../models/isolation/store-protocol.ts';
 import { valueAt } from '../../sim/base/collections.ts';
+import { clientOfRequest, requestIdOf } from '../../sim/history/request-ids.ts';
 import {
   CallError,
   type CallEvent,
@@ -11,7 +12,6 @@ import {
   type SideCall,
 } from '../../sim/index.ts';
 import { idempotencyKeyOf, noteEvent, recordOf, requestOf, type ReceivedCall } from '../observation/received-calls.ts';
-import { clientOfRequest, requestIdOf } from '../observation/request-scope.ts';
 import type { StoreWrite } from '../observation/store-writes.ts';
 import { shardNodesOf, type Account } from './account.ts';
 import { hasFailed, type Entry, type SideCallRecord } from './entry.ts';

@@ -9,7 +9,6 @@ import {
   type Audit,
   type AuditFindings,
   type LedgerRow,
-  type Micros,
   type OptionFields,
   type RunView,
   type Verdict,
@@ -72,6 +71,7 @@ export function requestLedger(options: RequestLedgerOptions): RequestLedger {
     return found;
   };
   return {
+    followsWork: true,
     account,
     read(view, name) {
       const { runLedger, covered } = runOf(view);
@@ -89,7 +89,7 @@ export function requestLedger(options: RequestLedgerOptions): RequestLedger {
     begin(view) {
       if (accounts.length === 0) return () => ({});
       const run = runOf(view);
-      return (verdicts) => findingsOf(accounts, run, verdicts, view.end);
+      return (verdicts) => findingsOf(accounts, run, verdicts, view);
     },
   };
 }
@@ -98,7 +98,7 @@ function findingsOf(
   accounts: readonly Account[],
   { runLedger, covered }: Run,
   verdicts: readonly Verdict[],
-  end: Micros,
+  view: RunView,
 ): AuditFindings {
   const balances = accounts.map((account) => ({
     account,
@@ -109,7 +109,7 @@ function findingsOf(
     ledger: balances
       .map(({ account, balance }) => rowOf(account, balance))
       .filter(({ acknowledged, optionalLost }) => acknowledged + optionalLost > 0),
-    ...warningFields([...ledgerWarnings(balances, covered, verdicts, end), ...runLedger.warningsAboutFailed()]),
+    ...warningFields([...ledgerWarnings(balances, covered, verdicts, view), ...runLedger.warningsAboutFailed()]),
   };
 }
 

@@ -1,8 +1,8 @@
 /** The ledger of one run. It records the run, and balances each account at the end. */
 import { appendTo, groupBy, sum, valueAt } from '../../sim/base/collections.ts';
 import type { Warning } from '../../sim/base/warning.ts';
+import { requestIdOf } from '../../sim/history/request-ids.ts';
 import { clientNodeOf, type RunView } from '../../sim/index.ts';
-import { requestIdOf } from '../observation/request-scope.ts';
 import { areGone, hasOutsideEffects, isCalledDirectly, shardNodesOf, type Account } from './account.ts';
 import { BacklogRisks } from './backlog-risks.ts';
 import type { Entry } from './entry.ts';
@@ -49,6 +49,14 @@ export class Balance {
     return [...groupBy(lost, ({ cause }) => cause as string)]
       .map(([cause, items]) => ({ cause, count: sum(items.map(({ count }) => count)), items }))
       .sort((a, b) => b.count - a.count);
+  }
+
+  /** The queues whose jobs all fail at the end. */
+  get failingJobs(): readonly Warning[] {
+    const sources = this.items.flatMap(({ state, status }) =>
+      state === 'pending' && status?.failedJob ? status.source : [],
+    );
+    return [...new Set(sources)].flatMap((source) => this.risks.aboutJobs(source) ?? []);
   }
 
   /** The reasons why pending work may never be done. */
@@ -104,7 +112,7 @@ export class RunLedger {
     const assumedItems = (entry: Entry, account: Account): readonly Item[] =>
       itemsOf(entry, account, assumed.get(account)?.(entry) ?? [], { view, isUsed: true });
     this.progress = new Progress(view.end);
-    this.failed = new FailedRequests(accounts);
+    this.failed = new FailedRequests(accounts, view);
     this.settlement = new Settlement(
       view,
       accounts,
@@ -130,7 +138,8 @@ export class RunLedger {
 
   /** Returns the warnings about what failed requests have left behind. Call it only when the run has ended. */
   warningsAboutFailed(): readonly Warning[] {
-    return this.failed.warnings(this.accounts.map((account) => ({ account, balance: this.balanceOf(account) })));
+    this.balances ??= this.close();
+    return this.failed.warnings();
   }
 
   /** Repeats the run with its history if that has been dropped, by asking for it. */

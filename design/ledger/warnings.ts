@@ -1,13 +1,10 @@
 /** Warns about the work that users did not get, where no check of the design says so. */
-import { groupBy, sum } from '../../sim/base/collections.ts';
-import { distinctWarnings, warning, type Warning } from '../../sim/base/warning.ts';
-import type { Micros, Verdict } from '../../sim/index.ts';
+import { sum } from '../../sim/base/collections.ts';
+import { onePerSubject, warning, type Warning } from '../../sim/base/warning.ts';
+import { durationText, type RunView, type Verdict } from '../../sim/index.ts';
 import type { Account } from './account.ts';
-import { partiesOf } from './backlog.ts';
 import type { Balance } from './run-ledger.ts';
-import type { Entry } from './entry.ts';
-import { keyOfSource, type WorkStatus } from './work-statuses.ts';
-import { overdueWarning } from './overdue.ts';
+import { jobsFrom, overlapsFault, type Entry } from './entry.ts';
 
 export interface AccountBalance {
   readonly account: Account;
@@ -19,7 +16,7 @@ export function ledgerWarnings(
   all: readonly AccountBalance[],
   covered: readonly AccountBalance[],
   verdicts: readonly Verdict[],
-  end: Micros,
+  view: RunView,
 ): readonly Warning[] {
   const reported = new Set(
     covered.flatMap(({ balance }) => balance.losses.flatMap(({ items }) => items.map(({ entry }) => entry))),
@@ -31,33 +28,32 @@ export function ledgerWarnings(
     ...all.flatMap((one) => (checked.has(one.account) ? [] : unreadable(one))),
     ...all.flatMap((one) => repeatedWrites(one, verdicts)),
     ...all.flatMap(deadLetters),
-    ...overdue(all, end),
+    ...all.flatMap((one) => repeatedJobs(one, view)),
     ...all.flatMap(optionalLosses),
     ...unreportedRisks(all, verdicts),
   ];
 }
 
-/** A missing consumer is a mistake in the design, whatever happens in the run, so it always gets its warning. */
 function unreportedRisks(all: readonly AccountBalance[], verdicts: readonly Verdict[]): readonly Warning[] {
   const reported = verdicts
     .flatMap((one): readonly Verdict[] => (one.status === 'undecided' ? (one.scopes ?? [one]) : []))
     .flatMap(({ risks = [] }) => risks);
   const isNew = ({ code, subject }: Warning): boolean =>
-    code === 'no-consumer' || !reported.some((one) => one.code === code && one.subject === subject);
-  return distinctWarnings(all.flatMap(({ balance }) => balance.pendingRisks))
+    !reported.some((one) => one.code === code && one.subject === subject);
+  return onePerSubject(all.flatMap(({ balance }) => [...balance.pendingRisks, ...balance.failingJobs]))
     .filter(isNew)
     .map((risk) => ({ ...risk, message: `acknowledged work may never be done: ${risk.message}` }));
 }
 
 const adviceFor = ({ check }: Account): string =>
-  check === undefined ? '' : `; no check covers them, so add \`${check}\``;
+  check === undefined ? '' : `; add the check \`${check}\` to see why`;
 
 /** Warns once about each lost request, and adds it to `reported`. */
 function losses({ account, balance }: AccountBalance, reported: Set<Entry>): Warning | [] {
   const fresh = balance.losses.filter(({ items }) => items.some(({ entry }) => !reported.has(entry)));
   if (fresh.length === 0) return [];
   for (const { entry } of fresh.flatMap(({ items }) => items)) reported.add(entry);
-  const causes = fresh.map(({ cause, count }) => (fresh.length === 1 ? cause : `${count} ${cause}`)).join(', ');
+  const causes = `${fresh[0]?.cause}${fresh.length === 1 ? '' : ', among other causes'}`;
   const lost = `${sum(fresh.map(({ count }) => count))} of ${balance.acknowledged}`;
   return warning(
     'lost-work',
@@ -71,7 +67,7 @@ function duplicates({ account, balance }: AccountBalance): Warning | [] {
   const count = balance.count('repeated');
   if (count === 0 || account.unit !== 'effects') return [];
   return warning(
-    'repeated-effects',
+    'repeated-work',
     account.name,
     `${count} of ${balance.acknowledged} effects of ${account.name} happened more than once${adviceFor(account)}`,
   );
@@ -88,50 +84,19 @@ function repeatedWrites(
   );
   if (count === 0 || unit !== 'writes' || isReported) return [];
   return warning(
-    'repeated-writes',
+    'repeated-work',
     name,
     `${count} of ${balance.acknowledged} writes of ${name} were applied more than once, which can undo later writes; ${name} has \`deduplication: no\`, so do not repeat calls to it`,
   );
-}
-
-/** A message is pending for its queue and for each component behind it, but gives one warning. */
-function overdue(all: readonly AccountBalance[], end: Micros): readonly Warning[] {
-  const statuses = all.flatMap(({ balance }) =>
-    balance.items.flatMap(({ state, status }) => (state === 'pending' && status?.dueAt !== undefined ? status : [])),
-  );
-  return [...groupBy([...new Set(statuses)], ({ source }) => keyOfSource(source)).values()].flatMap((own) => {
-    const { source } = own[0] as WorkStatus;
-    const { name } = partiesOf(source);
-    const times = own.map(({ dueAt = 0 }) => dueAt);
-    return source.kind === 'queue'
-      ? overdueWarning(name, times, end, `messages of ${name}`, 'its `visibility timeout`')
-      : overdueWarning(name, times, end, `events of ${name}`, 'the `backoff` or the `circuit breaker` of its call');
-  });
 }
 
 function unreadable({ account, balance }: AccountBalance): Warning | [] {
   const count = balance.count('unknown');
   if (count === 0 || account.unit === 'effects') return [];
   return warning(
-    'unreadable-work',
+    'stuck-work',
     account.name,
     `${count} acknowledged ${account.unit} of ${account.name} cannot be read at the end of the run${adviceFor(account)}`,
-  );
-}
-
-function deadLetters({ account, balance }: AccountBalance): Warning | [] {
-  const queue = 'queue' in account ? account.queue.deadLetters : undefined;
-  // A poison message fails all its remaining attempts, too.
-  const doomed = balance.items.filter(
-    ({ state, status }) => state === 'pending' && status?.failedJob?.error === 'poison-message',
-  ).length;
-  const count = balance.count('deadLettered') + doomed;
-  if (typeof queue !== 'object' || queue.consumers?.length !== 0) return [];
-  if (count === 0) return [];
-  return warning(
-    'dead-letters',
-    account.name,
-    `${count} of ${balance.acknowledged} messages of ${account.name} were not processed, and ${doomed === 0 ? 'wait' : 'end up'} in ${queue.node.id}, which nothing consumes; add workers for it, even if they only stand for an operator`,
   );
 }
 
@@ -141,8 +106,43 @@ function optionalLosses({ account: { name, unit }, balance }: AccountBalance): W
   return count === 0
     ? []
     : warning(
-        'optional-work-dropped',
+        'lost-work',
         name,
-        `${count} ${unit} for ${name} were dropped when a call with \`optional\` or \`fallback: empty\` failed, and no check covers them`,
+        `${count} ${unit} for ${name} were dropped when a call with \`optional\` or \`fallback: empty\` failed; send them through a queue`,
       );
+}
+
+/** A dead-letter queue is meant for poison messages. Any other message in it is work that could have been done. */
+function deadLetters({ account, balance }: AccountBalance): Warning | [] {
+  const queue = 'queue' in account ? account.queue.deadLetters : undefined;
+  if (typeof queue !== 'object' || queue.consumers?.length !== 0) return [];
+  const { length } = balance.items.filter(
+    ({ state, status }) => state === 'deadLettered' && status?.failedJob?.error !== 'poison-message',
+  );
+  const fact = `${length} of ${balance.acknowledged} messages of ${account.name} wait in ${queue.node.id}, which nothing consumes`;
+  return length === 0
+    ? []
+    : warning('stuck-work', account.name, `${fact}; raise \`max attempts\`, or add workers for it`);
+}
+
+/** At-least-once delivery repeats the jobs that a fault interrupts. A job that outlasts the visibility timeout is repeated without one. */
+function repeatedJobs({ account, balance }: AccountBalance, view: RunView): Warning | [] {
+  if (!('queue' in account)) return [];
+  const { node, visibilityTimeout = Infinity } = account.queue;
+  const lengths = balance.items.flatMap(({ state, entry }) => {
+    const jobs =
+      state === 'repeated'
+        ? jobsFrom(entry, node).filter((job) => job.outcome === 'ok' && !overlapsFault(job, view))
+        : [];
+    const longest = Math.max(0, ...jobs.map(({ invokedAt, completedAt }) => completedAt - invokedAt));
+    return longest > visibilityTimeout ? longest : [];
+  });
+  if (lengths.length === 0) return [];
+  const longest = durationText(Number(lengths.reduce((a, b) => Math.max(a, b)).toPrecision(3)));
+  const fact = `${lengths.length} of ${balance.acknowledged} messages of ${account.name} were processed more than once`;
+  return warning(
+    'repeated-work',
+    account.name,
+    `${fact}, because jobs took up to ${longest}; raise its \`visibility timeout\` above that`,
+  );
 }

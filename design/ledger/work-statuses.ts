@@ -2,8 +2,8 @@
 import { JOURNAL, type JournalRecord, type QueuedMessage, type QueueState } from '../../models/queue/queue-state.ts';
 import type { WebhookSenderState } from '../../models/webhooks/webhook-sender.ts';
 import { groupBy, valueAt } from '../../sim/base/collections.ts';
-import { s, type Micros, type NodeRef, type Operation, type RunView } from '../../sim/index.ts';
-import { requestIdOf } from '../observation/request-scope.ts';
+import { requestIdOf } from '../../sim/history/request-ids.ts';
+import type { Micros, NodeRef, Operation, RunView } from '../../sim/index.ts';
 import { FOREVER } from '../core/special-values.ts';
 import { areGone } from './account.ts';
 import { partiesOf, waitingIn, type BacklogSource, type QueueBacklog } from './backlog.ts';
@@ -20,12 +20,7 @@ export interface WorkStatus {
   readonly failedJob?: Operation;
   /** The number of its deliveries so far. */
   readonly attempts?: number;
-  /** The time of its next attempt, if it waits for a timer. */
-  readonly dueAt?: Micros;
 }
-
-/** A delivery that no job has begun after this time has not reached its worker. */
-const LONGEST_DELIVERY = s(2);
 
 /** The statuses in a source, by request id. */
 export type StatusesByRequest = ReadonlyMap<string, readonly WorkStatus[]>;
@@ -54,7 +49,7 @@ export class WorkStatuses {
     const sender = source.kind === 'webhooks' ? this.view.state<WebhookSenderState>(source.node) : undefined;
     const cause = `dropped by ${partiesOf(source).name} after its last retry`;
     return waitingIn(source, this.view)
-      ?.map((id): WorkStatus => ({ id, source, state: 'pending', dueAt: sender?.pending.get(id)?.due ?? 0 }))
+      ?.map((id): WorkStatus => ({ id, source, state: 'pending' }))
       .concat((sender?.givenUp ?? []).map((id) => ({ id, source, state: 'lost', cause })));
   }
 
@@ -88,20 +83,12 @@ export class WorkStatuses {
     const status = this.described(message, source);
     if (source.isDeadLetterQueue === true && source.consumers?.length === 0)
       return { ...status, state: 'deadLettered' };
-    const { end } = this.view;
-    const { visibilityTimeout = Infinity } = source;
-    // The broker's wall clock can be ahead.
-    const dueAt = Math.min(visibleAt, end + visibilityTimeout);
-    if (status.failedJob === undefined) {
-      const isUndelivered =
-        dueAt - visibilityTimeout < end - LONGEST_DELIVERY && this.lastJob(message.id, source) === undefined;
-      return { ...status, state: 'pending', ...(isUndelivered && { dueAt }) };
-    }
+    if (status.failedJob === undefined) return { ...status, state: 'pending' };
     // The deadline is below FOREVER if the broker's wall clock is behind.
     if (visibleAt >= FOREVER / 2)
       return { ...status, state: 'lost', cause: `never redelivered by ${source.node.id} after a failed job` };
     const isDoomed = source.deadLetters === undefined && message.attempts >= (source.maxAttempts ?? Infinity);
-    return isDoomed ? this.dead(message, false, source) : { ...status, state: 'pending', dueAt };
+    return isDoomed ? this.dead(message, false, source) : { ...status, state: 'pending' };
   }
 
   private dead(message: QueuedMessage, isForwarded: boolean, source: QueueBacklog): WorkStatus {

@@ -1,4 +1,5 @@
 /** Selects the operations that concern one component, so that keys and messages of different components are not confused. */
+import { requestIdOf } from '../../sim/history/request-ids.ts';
 import {
   clientNodeOf,
   withOperations,
@@ -21,12 +22,6 @@ export interface RequestScope {
   /** The writes of these nodes arrive as events, and are stored under their request id instead of their key. */
   readonly keyedById?: readonly NodeRef[];
 }
-
-/** Returns the id of the client request behind an id. Event handlers and repeated calls derive their ids from it: `users-7/billing/0`. */
-export const requestIdOf = (id: string): string => id.split('/')[0] as string;
-
-/** Returns the client behind an id. Requests are named `users-7`, or `users.3-7` if the client represents several users. */
-export const clientOfRequest = (id: string): string => requestIdOf(id).replace(/(?:\.\d+)?-\d+$/, '');
 
 const idsOf = (nodes: readonly NodeRef[] = []): ReadonlySet<string> => new Set(nodes.map(({ id }) => id));
 

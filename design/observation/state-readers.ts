@@ -1,4 +1,5 @@
 /** State readers for checks. Each takes nodes and returns a function that reads their state at the end of a run, or undefined if they are down. */
+import { requestIdOf } from '../../sim/history/request-ids.ts';
 import type { DiskView, NodeRef, RunView } from '../../sim/index.ts';
 import { groupBy } from '../../sim/base/collections.ts';
 import type { CourierState } from '../../models/applications/courier.ts';
@@ -18,7 +19,6 @@ import type { KvStoreState } from '../../models/storage/kv-store.ts';
 import { sentKeyOf } from '../../models/storage/without-deduplication.ts';
 import type { EventSourceState } from '../../models/streaming/event-source.ts';
 import type { WebhookReceiverState } from '../../models/webhooks/webhook-receiver.ts';
-import { requestIdOf } from '../observation/request-scope.ts';
 
 /**
  * Reads the values written by clients that are in the log of the primary with the highest term. Pass one list of replicas per shard.

@@ -1,8 +1,9 @@
 /** Limits on totals that depend on several fields, such as nodes, links and periodic events. Nothing here allocates memory per node. */
-import type { Micros } from '../../sim/index.ts';
+import { sum } from '../../sim/base/collections.ts';
+import { s, type Micros } from '../../sim/index.ts';
 import type { CallDesign, Design, FaultDesign, Values } from '../core/design.ts';
 import { isSet, valueOf, type Field } from '../core/field.ts';
-import { formatLimit, LIMITS } from '../core/limits.ts';
+import { formatLimit, LIMITS, REQUESTS } from '../core/limits.ts';
 import { isDisabled } from '../core/special-values.ts';
 import { TIMES } from '../framework/call-fields.ts';
 import { INSTANCES, SHARDS } from '../framework/standard-fields.ts';
@@ -24,7 +25,7 @@ export function sizeProblems(design: Design): readonly Inconsistency[] {
   const usages = [
     ...components.map((one): Usage => ({ ...NODES, path: sizePath(one), amount: nodeCount(one) })),
     ...components.flatMap((one) => links(one, sizeOf)),
-    ...components.flatMap((one) => one.type.usage?.(one, design) ?? []),
+    ...components.flatMap((one) => one.type.usage?.(one, design).filter((usage) => !isRequests(usage)) ?? []),
     ...repeatedCalls(components),
     ...components.flatMap((one) => ticks(one, design.run, sizeOf)),
     ...faults.flatMap(([i, fault]) => repeats(fault, i, design.run, sizeOf)),
@@ -124,4 +125,25 @@ function repeats(fault: FaultDesign, i: number, run: Micros, sizeOf: SizeOf): re
   const cycle = phases.reduce((sum, key) => sum + (numberAt(fault, key) ?? 0), 0);
   const lasts = Math.min(numberAt(fault, 'for') ?? run, run);
   return cycle === 0 ? [] : [{ ...TICKS, path: `faults.${i}`, amount: (lasts / cycle) * targetCount(fault, sizeOf) }];
+}
+
+const isRequests = ({ quantity }: Usage): boolean => quantity === REQUESTS;
+
+/** Parameters can scale a design down, so this limit is separate. Its message has the longest duration that fits. */
+export function requestProblems(design: Design): readonly Inconsistency[] {
+  const components = typedComponents(design);
+  const usagesIn = (run: Micros): readonly Usage[] =>
+    components.flatMap((one) => one.type.usage?.(one, { ...design, run }).filter(isRequests) ?? []);
+  const totalIn = (run: Micros): number => sum(usagesIn(run).map(({ amount }) => amount));
+  if (totalIn(design.run) <= LIMITS.requests) return [];
+  let seconds = 0;
+  for (let step = 1 << 22; step >= 1; step /= 2) if (totalIn(s(seconds + step)) <= LIMITS.requests) seconds += step;
+  const isUsable =
+    totalIn(s(seconds)) > 1 && design.faults.every(({ values }) => !(Number(values['at']) >= s(seconds)));
+  const advice = isUsable
+    ? `. A run of up to ${seconds}s fits: add \`-p duration=${seconds}s\`, or less for a quicker answer`
+    : '. Lower the load';
+  const { path } = usagesIn(design.run).reduce((a, b) => (b.amount > a.amount ? b : a));
+  const message = `the design has ${formatLimit(totalIn(design.run))} ${REQUESTS}; the limit is ${formatLimit(LIMITS.requests)}${advice}`;
+  return [{ path, message }];
 }

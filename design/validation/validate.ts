@@ -11,7 +11,8 @@ import { inconsistencies } from './consistency.ts';
 import { ineffectiveCalls } from './ineffective-calls.ts';
 import { ineffectiveFields } from './ineffective-fields.ts';
 import { scheduleErrors } from './schedule-problems.ts';
-import { NODE_COUNT_FIELDS, sizeProblems } from './size-limits.ts';
+import { NODE_COUNT_FIELDS, requestProblems, sizeProblems } from './size-limits.ts';
+import { structureWarnings } from './structure-warnings.ts';
 
 const ALL_PARSED: Unparsed = { components: [], has: () => false };
 
@@ -44,10 +45,10 @@ export function problemsAsWritten(design: Design, unparsed: Unparsed): readonly 
 }
 
 /** Checks each alternative with the first values of all other fields. Combinations are checked when they are chosen. */
-export const problemsOfVariants = (design: Design): readonly Inconsistency[] =>
+export const problemsOfVariants = (design: Design, takesParams: boolean): readonly Inconsistency[] =>
   design.variants.flatMap(({ param, texts }) =>
     texts.slice(1).flatMap((text) =>
-      problemsWithParams(design, { [param]: text }).map(({ path, message }) => ({
+      problemsWithParams(design, { [param]: text }, takesParams).map(({ path, message }) => ({
         path,
         message: `with ${param}=${text}: ${message}`,
       })),
@@ -68,9 +69,9 @@ function withSoleInstances(design: Design): Design {
 }
 
 /** Returns the problems that these parameters add to a valid design. @throws ConfigError if a name is unknown or a value is invalid. */
-export function problemsWithParams(design: Design, params: Values): readonly Inconsistency[] {
+export function problemsWithParams(design: Design, params: Values, takesMore = false): readonly Inconsistency[] {
   const effective = withParams(design, params);
-  const tooLarge = sizeProblems(effective);
+  const tooLarge = [...sizeProblems(effective), ...(takesMore ? [] : requestProblems(effective))].slice(0, 1);
   if (tooLarge.length > 0) return tooLarge;
   const late = scheduleErrors(effective, design);
   if (late.length > 0) return late;
@@ -98,6 +99,7 @@ function warningsOf(effective: Design): readonly Inconsistency[] {
   return [
     ...ineffectiveFields(effective, components),
     ...[...components.values()].flatMap((one) => ineffectiveCalls(one, components)),
+    ...structureWarnings(effective, components),
     ...findingsOf(effective, [], ALL_PARSED).filter((one) => !isError(one)),
   ];
 }

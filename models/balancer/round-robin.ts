@@ -16,7 +16,10 @@ export const roundRobin = (): BalancerPolicy<RoundRobinState> => ({
   ignoresWeights: true,
   init: () => ({ next: 0 }),
   pick(state, candidates) {
-    const chosen = candidates.find(({ index }) => index >= state.next) ?? candidates[0];
+    // While every backend is a candidate, its position is its index.
+    const next = candidates[state.next];
+    const chosen =
+      next?.index === state.next ? next : (candidates.find(({ index }) => index >= state.next) ?? candidates[0]);
     const index = chosen?.index ?? 0;
     state.next = index + 1;
     return index;

@@ -6,6 +6,7 @@
 import { checkOptions, ConfigError, renamedTo, checkFraction, wholeNumber } from '../../sim/index.ts';
 import type { OptionFields, RandomSource } from '../../sim/index.ts';
 import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
+import { merged } from '../base/merged.ts';
 import { murmur3 } from '../hashing/murmur3.ts';
 import { namesOfKeys } from './kv-operations.ts';
 import type { ClientOptions, RequestOf } from './client.ts';
@@ -106,13 +107,13 @@ export function requestMix(given: RequestMixOptions = {}): RequestMix {
       const operation = `${ctx.self.id}${who}-${n}`;
       let payload: ComponentRequest =
         op === 'write' ? { op, key, operation, value: operation } : { op, key, operation };
-      if (priority !== undefined) payload = { ...payload, priority };
-      if (endpointOf !== undefined) payload = { ...payload, endpoint: endpointOf(draws) };
+      if (priority !== undefined) payload = merged(payload, { priority });
+      if (endpointOf !== undefined) payload = merged(payload, { endpoint: endpointOf(draws) });
       const request: RequestOf<ComponentProtocol> =
         op === 'read'
           ? { message: 'ask', payload, f: op, key }
           : { message: 'ask', payload, f: op, key, input: operation };
-      return shardsOf === undefined ? request : { ...request, shards: shardsOf(key) };
+      return shardsOf === undefined ? request : Object.assign(request, { shards: shardsOf(key) });
     },
     // A read's value comes from the store at the end of the chain. Without a store it is undefined, and there is
     // nothing to check.

@@ -2,11 +2,12 @@
  * Zipf popularity: the key of rank i (1 is the most popular) is requested with probability i^−α / Σ j^−α. Web objects
  * have α between about 0.6 and 0.9 (L. Breslau et al., INFOCOM 1999).
  *
- * Sampling inverts the exact distribution function by binary search in a table of cumulative sums, with deterministic
- * maths and no approximation for any α. Above ten million keys, the table holds only the most popular ones. The weight
+ * Sampling inverts the exact distribution function by a search in its cumulative sums, with deterministic
+ * maths and no approximation for any α. Above ten million keys, the sums cover only the most popular ones. The weight
  * of each further key is the integral of x^−α from i − ½ to i + ½, with a relative error below 10^−8.
  */
 import { maths, numberWithin, wholeNumber, type RandomSource } from '../../sim/index.ts';
+import { CumulativeWeights } from './cumulative-weights.ts';
 
 export interface Zipf {
   readonly count: number;
@@ -18,7 +19,7 @@ export interface Zipf {
 
 const MAX_COUNT = 1e12;
 const MAX_EXACT = 1e7;
-/** The number of keys in the table when there are more than `MAX_EXACT`. */
+/** The number of keys with exact sums when there are more than `MAX_EXACT`. */
 const HEAD = 65_536;
 
 /**
@@ -29,29 +30,18 @@ export function zipf(count: number, alpha: number): Zipf {
   wholeNumber(count, 'zipf.count', { max: MAX_COUNT });
   numberWithin(alpha, 'zipf.alpha', { min: 0, max: 10 }, 'an exponent');
   const tabled = count > MAX_EXACT ? HEAD : count;
-  const upTo = new Float64Array(tabled);
-  let head = 0;
-  for (let i = 0; i < tabled; i++) {
-    head += maths.pow(i + 1, -alpha);
-    upTo[i] = head;
-  }
+  const sums = new CumulativeWeights(tabled, alpha);
+  const head = sums.at(tabled - 1);
   const tail = tailOf(tabled + 0.5, alpha);
   const sum = tabled === count ? head : head + tail.weightUpTo(count + 0.5);
-  const at = (i: number): number => upTo[i] as number;
+  const at = (i: number): number => sums.at(i);
   return {
     count,
     probability: (i) => (i >= tabled ? maths.pow(i + 1, -alpha) : i === 0 ? at(0) : at(i) - at(i - 1)) / sum,
     sample(source) {
       const u = source.next() * sum;
       if (u >= head && tabled < count) return Math.min(count, Math.round(tail.rankAt(u - head))) - 1;
-      let low = 0;
-      let high = tabled - 1;
-      while (low < high) {
-        const middle = (low + high) >> 1;
-        if (u < at(middle)) high = middle;
-        else low = middle + 1;
-      }
-      return low;
+      return sums.firstAbove(u);
     },
   };
 }

@@ -28,6 +28,7 @@ import {
   type NodeRef,
   type OptionFields,
 } from '../../sim/index.ts';
+import { merged } from '../base/merged.ts';
 import { LockClient, type HeldLock, type LockUse } from '../lease/lock-client.ts';
 import type { ComponentRequest } from '../base/component-request.ts';
 import { Downstream } from '../server/downstream.ts';
@@ -278,7 +279,7 @@ class Worker {
   }
 
   private *serve(job: Job, ctx: WorkerContext): Flow {
-    const request: ComponentRequest = { ...job.body, op: 'do', operation: job.body.operation ?? job.id };
+    const request: ComponentRequest = merged(job.body, { op: 'do', operation: job.body.operation ?? job.id });
     if (this.options.reads === true) yield* this.call(asRead(request), ctx);
     yield* this.work.run(job.id, ctx);
     yield* this.call(request, ctx);

@@ -33,7 +33,11 @@ const OPS: readonly ComponentRequest['op'][] = ['read', 'write', 'do'];
  * Compiles a filter into a predicate.
  * @throws ConfigError if an option is invalid.
  */
-export function callFilter(options: CallFilter, where: string): (request: ServiceRequest) => boolean {
+export function callFilter(
+  options: CallFilter,
+  where: string,
+  hash: (key: string) => number = murmur3,
+): (request: ServiceRequest) => boolean {
   checkOptions(options, CALL_FILTER_OPTIONS, where);
   const { ops, shard, endpoint } = options;
   if (endpoint !== undefined && typeof endpoint !== 'string')
@@ -48,6 +52,6 @@ export function callFilter(options: CallFilter, where: string): (request: Servic
   return (request) => {
     if (endpoint !== undefined && request.endpoint !== endpoint) return false;
     const { op = 'read', key = '' } = request as Partial<ComponentRequest>;
-    return (ops?.includes(op) ?? true) && (shard === undefined || murmur3(key) % shard.of === shard.nth);
+    return (ops?.includes(op) ?? true) && (shard === undefined || hash(key) % shard.of === shard.nth);
   };
 }

@@ -11,9 +11,11 @@ import {
   type NodeRef,
   type Sampler,
 } from '../../sim/index.ts';
+import { merged } from '../base/merged.ts';
 import type { ServiceRequest } from '../base/service-protocol.ts';
 import { ASIDE_OPTIONS, Aside } from '../cache/cache-aside-core.ts';
 import { ROUTINGS } from '../client/routing.ts';
+import { murmur3 } from '../hashing/murmur3.ts';
 import { bulkhead } from '../resilience/bulkhead.ts';
 import { PolicyChain } from '../resilience/chain.ts';
 import type { Policy } from '../resilience/policy.ts';
@@ -98,7 +100,7 @@ export function compileCalls(
     if (!isFurtherShard) callee = (call.targets[0] as NodeRef).id;
     const first = { ...call, ...(times > 1 && filtersOfRepeats(call, where)), stage, nth: earlier };
     for (let n = 0; n < times; n++)
-      calls.push({ ...first, isRepeat: n > 0 || isFurtherShard, suffix: n === 0 ? '' : `/${callee}:${n}` });
+      calls.push(merged(first, { isRepeat: n > 0 || isFurtherShard, suffix: n === 0 ? '' : `/${callee}:${n}` }));
   }
   return { calls, stateful: compiler.stateful, pools: [...compiler.pools.values()] };
 }
@@ -127,7 +129,15 @@ const mayBothBeMade = ({ only: a }: Call, { only: b }: Call): boolean =>
 
 const labelOf = ([first, second]: readonly NodeRef[]): string => `${first?.id}${second === undefined ? '' : '…'}`;
 
+/** Returns a hash function that remembers its last result, because the filter of every shard asks for the same key. */
+function memoisedHash(): (key: string) => number {
+  let last: string | undefined;
+  let hash = 0;
+  return (key) => (key === last ? hash : (hash = murmur3((last = key))));
+}
+
 class Compiler {
+  private readonly hash = memoisedHash();
   readonly stateful: Call[] = [];
   /** The pools, by the id of their first target. */
   readonly pools = new Map<string, Pool>();
@@ -173,7 +183,7 @@ class Compiler {
       targets,
       attemptTimeout: parseDuration(options.timeout ?? '1s', `${this.where}.timeout`),
       chance: checkFraction(options.share ?? 1, `${this.where}.share`),
-      wants: options.only && callFilter(options.only, `${where}.only`),
+      wants: options.only && callFilter(options.only, `${where}.only`, this.hash),
       chain: isPlain(options) ? undefined : new PolicyChain(options.policies ?? [], `${where}.policies`),
       aside: asideOf(options, `${where}.cached`),
       place: owner?.place ?? this.firstPlace + this.stateful.length,

@@ -363,7 +363,7 @@ function passedOn({ payload: given, nth }: Call, { asked }: Served, own: object)
   if (!asked) return payload ?? own;
   const { operation } = own as Partial<ComponentRequest>;
   const named = nth > 0 && operation !== undefined ? { operation: `${operation}/${nth}` } : {};
-  return payload === undefined && nth === 0 ? own : { ...own, ...named, ...(payload as object) };
+  return payload === undefined && nth === 0 ? own : merged(merged(own, named), payload as object);
 }
 
 /** Counts the calls of one group. Calls that share a count could each get the same target every time. */

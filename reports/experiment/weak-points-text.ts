@@ -1,9 +1,11 @@
 /** Formats the results of a scan for single points of failure, for the terminal and as table cells. */
+import { onePerSubject, reviewWarnings, type Warning, type WarningReview } from '../../sim/base/warning.ts';
 import type { FaultImpact } from '../../sim/experiment/weak-points.ts';
 import { className, covers, isWhole } from '../../sim/history/request-classes.ts';
 import type { ClassService } from '../../sim/run/outage.ts';
 import { csvLine } from '../base/csv.ts';
 import { counted, length } from '../../explain/base/quantity.ts';
+import type { ReportStatus } from '../model/report.ts';
 import { textTable } from './text-table.ts';
 
 /**
@@ -52,7 +54,7 @@ export const outageText = ({ longestOutage }: FaultImpact): string =>
 const isSuspect = ({ level, failed }: ClassService): boolean => level === 'undecided' && failed > 0;
 
 /** Returns true if the fault may be a single point of failure for requests that are too rare to tell. */
-export const isUndecided = (damage: FaultImpact): boolean =>
+const isUndecided = (damage: FaultImpact): boolean =>
   isAvoidable(damage) && !isPair(damage) && damage.service?.some(isSuspect) === true;
 
 /** Returns true if the fault lowered the service level, violated a check, or lost data or more than 1 % of the responses. */
@@ -159,6 +161,34 @@ function serviceConclusion(damages: readonly FaultImpact[]): string {
   const none = isTried ? 'no pair of failures takes the service down either' : 'pairs were not tested';
   const pairs = down.length === 0 ? none : `these pairs take the service down: ${named(down).join(', ')}`;
   return `no single point of failure; ${pairs}${untested}`;
+}
+
+/** Returns the work that is lost or repeated without a fault, or after one avoidable failure. */
+export function weakPointWarnings(baseline: readonly Warning[], damages: readonly FaultImpact[]): readonly Warning[] {
+  const caused = (cause: string, all: readonly Warning[] = []): readonly Warning[] =>
+    all.map((one) => ({ ...one, message: `${cause}, ${one.message}` }));
+  const singles = damages.filter((damage) => isAvoidable(damage) && !isPair(damage));
+  return onePerSubject([
+    ...caused('without faults', baseline),
+    ...singles.flatMap((one) => caused(`with the fault "${one.kind} ${componentText(one)}"`, one.warnings)),
+  ]);
+}
+
+/** A loss that no check covers fails the scan, unless its warning is accepted. */
+export function weakPointsStatus(
+  damages: readonly FaultImpact[],
+  { accepted = [], failsStrict }: Partial<WarningReview> = {},
+): ReportStatus {
+  const isAccepted = ({ warnings = [], dataLoss }: FaultImpact): boolean => {
+    const losses = warnings.filter(({ code }) => code === 'lost-work');
+    return (
+      losses.some(({ subject }) => subject === dataLoss?.component) &&
+      reviewWarnings(losses, { strict: false, accepted }).warnings.length === 0
+    );
+  };
+  if (failsStrict || damages.some((one) => isSinglePointOfFailure(one) || (isWeakPoint(one) && !isAccepted(one))))
+    return 'failed';
+  return damages.some(isUndecided) ? 'undecided' : 'passed';
 }
 
 /** Formats a scan for single points of failure for the terminal: the harmful faults and the conclusion. */

@@ -10,6 +10,7 @@ import { escapeMarkup } from '../base/markup.ts';
 import { markOfStatus, type Outline, type ReportStatus, type Section } from '../model/report.ts';
 import { runOutline } from '../model/run-outline.ts';
 import { runSections } from '../model/run-sections.ts';
+import { warningSection } from '../model/warning-sections.ts';
 import { sectionLines } from '../print/terminal.ts';
 import { formatOutcome } from '../views/outcome.ts';
 import { instant } from '../../explain/base/quantity.ts';
@@ -44,7 +45,9 @@ function caseOf(entry: ReportEntry): JunitCase {
   const outline = runOutline(entry);
   const problem = isBroken(entry)
     ? junitProblem('error', entry.error, runSections(entry))
-    : junitProblem(outline.status, locatedSentence(entry.result), runSections(entry), entry.result.status);
+    : entry.result.expectation.met
+      ? junitProblem(outline.status, formatOutcome(entry.result), [warningSection(outline), ...runSections(entry)])
+      : junitProblem(outline.status, locatedSentence(entry.result), runSections(entry), entry.result.status);
   return {
     name: nameOf(entry),
     elapsedMs: entry.elapsedMs,

@@ -4,11 +4,12 @@
  */
 import { printable } from '../../explain/base/printable.ts';
 import { isAsExpected, isBroken, nameOf, type ReportEntry } from '../model/entry.ts';
-import { markOfStatus, warningSection } from '../model/report.ts';
+import { markOfStatus } from '../model/report.ts';
 import { runOutline, runStatus } from '../model/run-outline.ts';
 import { runSections } from '../model/run-sections.ts';
+import { warningSection } from '../model/warning-sections.ts';
 import { sectionBody, TERMINAL_MARKS } from '../print/terminal.ts';
-import { outcomeDetail, outcomeOf } from '../views/outcome.ts';
+import { outcomeDetail, outcomeOf, warningsSuffix } from '../views/outcome.ts';
 import { PLAIN, type Paint } from '../base/paint.ts';
 import { counted, grouped, length } from '../../explain/base/quantity.ts';
 import { summariseRun } from '../summary/run-summary.ts';
@@ -76,7 +77,7 @@ function lineOf(entry: ReportEntry, { paint = PLAIN, nameWidth = 0 }: TextOption
   ].join('  ');
   return [
     `${paint[colour](mark)} ${paint.strong(name)}`,
-    paint[colour](outcome.toUpperCase()),
+    paint[colour](outcome.toUpperCase() + warningsSuffix(runOutline(entry))),
     printable(outcomeDetail(result)),
     paint.dim(numbers),
   ].join('  ');

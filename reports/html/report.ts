@@ -10,6 +10,7 @@ import type { RunResult } from '../../sim/run/result.ts';
 import type { Inevitability } from '../../sim/search/results/inevitability.ts';
 import type { NecessityRow } from '../../sim/search/shrinking/necessity.ts';
 import type { TraceOptions } from '../../sim/trace/trace.ts';
+import { runStatus } from '../model/run-outline.ts';
 import { chartsOf } from '../views/charts.ts';
 import { documentOf } from './document.ts';
 import { hasPrograms } from '../log/recorded-log.ts';
@@ -164,7 +165,7 @@ export function seedReport(result: RunResult, options: HtmlOptions): string {
 
 function titleOf(result: RunResult): string {
   const { verdict } = headline(result);
-  const outcome = result.expectation.met && result.verdicts.length > 0 ? result.status : outcomeOf(result);
+  const outcome = runStatus(result) === 'passed' && result.verdicts.length > 0 ? result.status : outcomeOf(result);
   const subject = verdict === undefined ? outcome : `${outcome}: ${verdict.check}`;
   return printable(clipped(`${result.scenario} · ${subject}`, 200));
 }

@@ -3,7 +3,7 @@ import type { RunResult } from '../../sim/run/result.ts';
 import { html, type Markup } from '../base/markup.ts';
 import { markOfStatus } from '../model/report.ts';
 import { runStatus } from '../model/run-outline.ts';
-import { outcomeOf } from '../views/outcome.ts';
+import { outcomeOf, warningsSuffix } from '../views/outcome.ts';
 
 const MARKS: Readonly<Record<Status, readonly [symbol: string, word: string]>> = {
   held: ['✓', 'held'],
@@ -19,7 +19,7 @@ export function statusMark(status: Status): Markup {
 
 /** Renders the outcome of a run with the same symbol as the terminal. */
 export function outcomeMark(result: RunResult): Markup {
-  const outcome = outcomeOf(result);
+  const outcome = outcomeOf(result) + warningsSuffix(result.review);
   const status = markOfStatus(runStatus(result));
   return html`<span class="mark ${status}"><span aria-hidden="true">${MARKS[status][0]}</span> ${outcome}</span>`;
 }

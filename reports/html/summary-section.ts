@@ -1,8 +1,9 @@
 /** The summary of a run: client groups, components, the bottleneck and the warnings. */
 import { runOutline } from '../model/run-outline.ts';
+import { warningText } from '../model/warning-sections.ts';
 import { summaryTable } from '../summary/table-markup.ts';
 import type { RunResult } from '../../sim/run/result.ts';
-import { html, isolated, type Markup } from '../base/markup.ts';
+import { html, isolated, withCode, type Markup } from '../base/markup.ts';
 import { ledgerTable } from '../summary/ledger-table.ts';
 import { summariseLoad } from '../summary/run-summary.ts';
 import { clientTable, componentTable, formatBottleneck, formatSpan, resourceTable } from '../summary/tables.ts';
@@ -11,7 +12,7 @@ export function summarySection(result: RunResult): Markup {
   const summary = summariseLoad(result);
   const { clients, bottleneck, load } = summary;
   const warnings = runOutline({ result }).warnings.map(
-    ({ message }) => html`<p class="warning">${isolated(message)}</p>`,
+    (one) => html`<p class="warning">${withCode(warningText(one))}</p>`,
   );
   if (clients.length === 0)
     return html`${warnings.length > 0 && html`<section aria-label="Warnings">${warnings}</section>`}`;

@@ -3,6 +3,7 @@ import { clipped } from '../../explain/base/printable.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import { failureText, headline } from '../../explain/facts/headline.ts';
 import { locationOf } from '../../explain/base/source-location.ts';
+import { runStatus } from '../model/run-outline.ts';
 import type { HtmlOptions } from './report.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';
 import { withUnits } from '../../explain/base/quantity.ts';
@@ -21,7 +22,9 @@ export function verdictHeader(result: RunResult, { index }: HtmlOptions): Markup
   const isExperiment = result.experiment !== undefined;
   const place = status === 'violated' ? result.evidence?.focus : undefined;
   const varied = result.diagnostics?.find(({ code }) => code === 'varied-timing');
-  return html`<header class="run-header is-${expectation.met || status === 'undecided' ? status : 'violated'}">
+  return html`<header
+    class="run-header is-${runStatus(result) === 'passed' || status === 'undecided' ? status : 'violated'}"
+  >
     <div class="row">
       <h1>${isolated(title ?? scenario)}</h1>
       <p class="origin">

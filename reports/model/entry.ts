@@ -71,7 +71,8 @@ export type ReportEntry = RunEntry | BrokenEntry;
 export const isBroken = (entry: ReportEntry): entry is BrokenEntry => 'error' in entry;
 
 /** Returns whether the run had the outcome that its scenario expects. */
-export const isAsExpected = (entry: ReportEntry): boolean => !isBroken(entry) && entry.result.expectation.met;
+export const isAsExpected = (entry: ReportEntry): boolean =>
+  !isBroken(entry) && entry.result.expectation.met && entry.result.review?.failsStrict !== true;
 
 export const nameOf = (entry: ReportEntry): string => (isBroken(entry) ? entry.scenario : entry.result.scenario);
 export const seedOf = (entry: ReportEntry): string => (isBroken(entry) ? entry.seed : entry.result.seed);

@@ -1,6 +1,6 @@
 /** The report of a run or a search as data. It decides what is said, and the formats only decide how it looks. */
 import type { ViolationIdentity } from '../../sim/base/violation-identity.ts';
-import type { Warning } from '../../sim/base/warning.ts';
+import type { Warning, WarningReview } from '../../sim/base/warning.ts';
 import type { Status } from '../../sim/check/core/verdict.ts';
 import type { InevitabilityPoint } from '../../sim/search/results/inevitability.ts';
 import type { RegressionText } from '../base/regression-block.ts';
@@ -17,10 +17,9 @@ interface OutlineFinding {
 }
 
 /** The part of a report that programs read. */
-export interface Outline {
+export interface Outline extends WarningReview {
   readonly status: ReportStatus;
   readonly findings: readonly OutlineFinding[];
-  readonly warnings: readonly Warning[];
   /** The checks without a verdict, and the faults, calls and routes that were not tried. */
   readonly untested: readonly Warning[];
 }
@@ -92,17 +91,6 @@ export const snippetBlock = (label: string, snippet: RegressionText | undefined)
     : listBlock(label, snippet?.advice);
 
 export const plainSection = (title: string, ...blocks: readonly Block[]): Section => ({ kind: 'other', title, blocks });
-
-export const warningSection = ({ warnings }: Outline): Section => ({
-  kind: 'warnings',
-  title: 'Warnings',
-  blocks: [
-    caveatBlock(
-      '',
-      warnings.map(({ message }) => message),
-    ),
-  ],
-});
 
 /** The last of these comes first. */
 const LEADING: readonly Section['kind'][] = ['warnings', 'totals'];

@@ -25,13 +25,13 @@ import {
   snippetBlock,
   tableBlock,
   textBlock,
-  warningSection,
   type Block,
   type Report,
   type Section,
 } from './report.ts';
 import { runOutline } from './run-outline.ts';
 import { explanationSections, stepRows } from './run-sections.ts';
+import { acceptanceSection, warningSection } from './warning-sections.ts';
 
 const EVENTS_AROUND = 24;
 /** These keep a report within the 65,536 characters of a GitHub issue. */
@@ -57,6 +57,7 @@ export function runReport(entry: RunEntry): Report {
     sections: [
       { ...verdictSection(entry), kind: 'totals' },
       warningSection(outline),
+      acceptanceSection(outline, result.scenario),
       ...explanationSections(entry, stepRows(result, keyCalls)),
       codeSection(result),
       plainSection('Regression test', snippetBlock('', regression)),

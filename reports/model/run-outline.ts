@@ -1,13 +1,16 @@
 /** The status, the findings and the warnings of a run, and the checks that it has not decided. */
 import { locatedSentence } from '../../explain/facts/headline.ts';
-import { warning } from '../../sim/base/warning.ts';
+import { warning, type Warning } from '../../sim/base/warning.ts';
 import type { RunResult } from '../../sim/run/result.ts';
-import { runWarnings } from '../summary/warnings.ts';
+import { runWarnings, type RunWarning } from '../summary/warnings.ts';
 import type { BrokenEntry, RunEntry } from './entry.ts';
 import type { Outline, ReportStatus } from './report.ts';
 
-export const runStatus = ({ expectation, status }: RunResult): ReportStatus =>
-  expectation.met ? 'passed' : status === 'undecided' ? status : 'failed';
+export const runStatus = ({ expectation, status, review }: RunResult): ReportStatus =>
+  expectation.met && review?.failsStrict !== true ? 'passed' : status === 'undecided' ? status : 'failed';
+
+export const codedWarnings = (all: readonly RunWarning[]): readonly Warning[] =>
+  all.map(({ code, rule = code, subject = '', message }) => warning(rule, subject, message));
 
 export function runOutline(entry: Pick<RunEntry, 'result' | 'warnings'> | BrokenEntry): Outline {
   if ('error' in entry)
@@ -18,7 +21,7 @@ export function runOutline(entry: Pick<RunEntry, 'result' | 'warnings'> | Broken
     findings: result.verdicts
       .filter(({ status }) => status === 'violated')
       .map((verdict) => ({ check: verdict.check, message: locatedSentence(result, verdict) })),
-    warnings: warnings.map(({ code, rule = code, subject = '', message }) => warning(rule, subject, message)),
+    ...(result.review ?? { warnings: codedWarnings(warnings) }),
     untested: [
       ...result.verdicts
         .filter(({ status }) => status === 'undecided')

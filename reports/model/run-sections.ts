@@ -15,6 +15,7 @@ import { nodeMetricRows, UNKNOWN } from '../views/node-metrics-table.ts';
 import { usesGo, versionsText } from '../views/versions.ts';
 import { isBroken, seedOf, type ReportEntry, type RunEntry } from './entry.ts';
 import { listBlock, literalBlock, plainSection, tableBlock, type Row, type Section } from './report.ts';
+import { acceptanceSection } from './warning-sections.ts';
 
 /** Returns the final metrics that each node knows, which are shown for every outcome. A summary has the hit rates. */
 function figureRows({ result }: RunEntry, hasSummary: boolean): Row[] {
@@ -151,9 +152,18 @@ export function runSections(entry: ReportEntry, hasSummary = false): readonly Se
   if (isBroken(entry)) return [plainSection('Error', listBlock('error', entry.error), ...replay)];
   const { result } = entry;
   const metrics = rowSection('Metrics', [...figureRows(entry, hasSummary), ...maelstromRows(result)]);
+  const acceptance =
+    result.review && (hasSummary || result.review.failsStrict)
+      ? [acceptanceSection(result.review, result.scenario)]
+      : [];
   if (result.expectation.met) {
     const steps = hasSummary && result.status === 'violated' ? [stepSection(stepRows(result))] : [];
-    return [metrics, ...steps, rowSection('Remarks', [...(hasSummary ? lessonRows(result) : []), ...endedRows(entry)])];
+    return [
+      metrics,
+      ...steps,
+      rowSection('Remarks', [...(hasSummary ? lessonRows(result) : []), ...endedRows(entry)]),
+      ...acceptance,
+    ];
   }
   const hasVersions = result.nodes.some(({ service }) => service !== undefined) || usesGo(result);
   return [

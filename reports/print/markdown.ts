@@ -1,6 +1,7 @@
 /** Prints a report as Markdown. */
 import { printable } from '../../explain/base/printable.ts';
 import { documentSections, type Block, type Report, type Section } from '../model/report.ts';
+import { warningsSuffix } from '../views/outcome.ts';
 
 /** Escapes the characters that would start an HTML tag, an entity or Markdown formatting. */
 export const md = (text: string): string =>
@@ -52,7 +53,7 @@ function sectionText({ kind, title, remarks = [], blocks }: Section): string {
 export function printMarkdown(report: Report): string {
   const parts = [
     `# ${md(report.title)}`,
-    `**${report.outline.status.toUpperCase()}**`,
+    `**${report.outline.status.toUpperCase()}**${warningsSuffix(report.outline)}`,
     ...documentSections(report).map(sectionText),
   ];
   // Adjacent lists become one.

@@ -6,6 +6,7 @@ import { html, isolated, type Markup } from '../base/markup.ts';
 import { documentOf } from '../html/document.ts';
 import { statusMark } from '../html/status-mark.ts';
 import { documentSections, markOfStatus, type Block, type Report, type Section } from '../model/report.ts';
+import { warningsSuffix } from '../views/outcome.ts';
 import { curveMarkup } from './curve.ts';
 
 /** Only files in the same folder as the report are linked. */
@@ -52,7 +53,9 @@ export function printPage(report: Report, style: string): string {
   const { status } = report.outline;
   const body = html`<header class="verdict is-${markOfStatus(status)}">
       <h1>${isolated(report.title)}</h1>
-      <p class="sentence mark ${markOfStatus(status)}"><strong>${status.toUpperCase()}</strong></p>
+      <p class="sentence mark ${markOfStatus(status)}">
+        <strong>${status.toUpperCase()}</strong>${warningsSuffix(report.outline)}
+      </p>
     </header>
     <main class="search">${documentSections(report).map(sectionMarkup)}</main>`;
   return documentOf({ title: printable(`${report.title} · ${status}`), body, assets: { style } });

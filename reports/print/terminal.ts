@@ -2,6 +2,7 @@
 import { printable } from '../../explain/base/printable.ts';
 import type { Paint } from '../base/paint.ts';
 import { markOfStatus, type Block, type Report, type Row, type Section } from '../model/report.ts';
+import { warningsSuffix } from '../views/outcome.ts';
 
 export const TERMINAL_MARKS = { held: ['✓', 'good'], violated: ['✗', 'bad'], undecided: ['?', 'warn'] } as const;
 
@@ -37,8 +38,9 @@ export function sectionLines(section: Section, paint: Paint): readonly string[] 
 }
 
 /** The status comes last, where it stays on the screen. It has no mark, because scripts count those of findings. */
-export function printTerminal({ outline: { status }, sections }: Report, paint: Paint): string {
+export function printTerminal({ outline, sections }: Report, paint: Paint): string {
+  const { status } = outline;
   const [, colour] = TERMINAL_MARKS[markOfStatus(status)];
   const lines = sections.flatMap((section) => sectionLines(section, paint));
-  return [...lines, paint[colour](`result: ${status.toUpperCase()}`)].join('\n');
+  return [...lines, paint[colour](`result: ${status.toUpperCase()}${warningsSuffix(outline)}`)].join('\n');
 }

@@ -2,8 +2,7 @@
 import type { FindingIdentity, KnownSummary } from '../../sim/search/known/known-finding.ts';
 import type { Finding, SearchSummary } from '../../sim/search/results/summary.ts';
 import { counted } from '../../explain/base/quantity.ts';
-
-export const KNOWN_FILE = 'orrery.known.yaml';
+import { KNOWN_FILE, yamlScalar } from '../model/warning-sections.ts';
 
 const fileOf = ({ known }: SearchSummary): string => known?.file ?? KNOWN_FILE;
 
@@ -37,15 +36,6 @@ export function knownOccurrence(entry: Entry, summary: SearchSummary): string {
   return `did not occur in ${counted(schedules, 'schedule')}${experiments ? ' or the experiments' : ''}`;
 }
 
-/** Quotes a string unless YAML certainly reads it as that string. */
-function scalar(text: string): string {
-  if (/^[a-z][\w ./-]*\w$/i.test(text) && !/^(true|false|null)$/i.test(text)) return text;
-  return JSON.stringify(text).replaceAll(
-    /[\p{C}\p{Zl}\p{Zp}\ufffd]/gu,
-    (char) => `\\U${(char.codePointAt(0) as number).toString(16).padStart(8, '0')}`,
-  );
-}
-
 /** Returns the instruction and the YAML lines that accept a finding. The empty reason is an error until it is filled in. */
 export function acceptanceOf(
   { identities = [] }: Finding,
@@ -53,10 +43,10 @@ export function acceptanceOf(
 ): { readonly advice: string; readonly lines: readonly string[] } | undefined {
   const lines = identities.map(({ check, violation, faults }) => {
     const fields = [
-      `scenario: ${scalar(summary.scenario)}`,
-      `check: ${scalar(check)}`,
-      ...(violation === undefined ? [] : [`violation: ${scalar(violation)}`]),
-      ...(faults === undefined ? [] : [`faults: [${faults.map(scalar).join(', ')}]`]),
+      `scenario: ${yamlScalar(summary.scenario)}`,
+      `check: ${yamlScalar(check)}`,
+      ...(violation === undefined ? [] : [`violation: ${yamlScalar(violation)}`]),
+      ...(faults === undefined ? [] : [`faults: [${faults.map(yamlScalar).join(', ')}]`]),
     ];
     return `- { ${fields.join(', ')}, reason: "" }`;
   });

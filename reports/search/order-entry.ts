@@ -1,3 +1,4 @@
+import type { Warning, WarningPolicy } from '../../sim/base/warning.ts';
 import type { OrderFinding } from '../../sim/search/orders/order-finding.ts';
 import type { OrderSummary } from '../../sim/search/orders/explore-orders.ts';
 
@@ -12,6 +13,16 @@ export interface OrderReport extends OrderSummary {
 /** An exploration of event orders to report. */
 export interface OrderEntry {
   readonly summary: OrderReport;
+  /**
+   * The accepted warnings, and whether the others fail the search.
+   * @defaultValue Warnings are listed, and fail nothing.
+   */
+  readonly policy?: WarningPolicy;
+  /**
+   * The warnings about the scenario.
+   * @defaultValue `[]`
+   */
+  readonly notices?: readonly Warning[];
   /** The findings, in the same order as in the summary. */
   readonly findings: readonly OrderFindingEntry[];
 }

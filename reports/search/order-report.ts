@@ -8,11 +8,11 @@ import {
   listBlock,
   literalBlock,
   textBlock,
-  warningSection,
   type Outline,
   type Report,
   type Section,
 } from '../model/report.ts';
+import { acceptanceSection, reviewed, warningSection } from '../model/warning-sections.ts';
 import { firstLines, joinedBlock } from './brief-lists.ts';
 import { momentText, noVerdictBlocks } from './finding-text.ts';
 import { fixedDrawsText } from './fixed-draws.ts';
@@ -129,19 +129,20 @@ function findingSection(
   };
 }
 
-export function orderReport({ summary, findings }: OrderEntry): Report {
+export function orderReport({ summary, findings, notices = [], policy }: OrderEntry): Report {
   const { scenario, question, seed, schedule, reasons, safetyOnly, neverHappened } = summary;
   const advice = 'use --liveness to check liveness too';
-  const outline: Outline = {
+  const unreviewed: Outline = {
     status: statusOfCounts(summary) ?? (summary.runs === 0 ? 'empty' : 'passed'),
     findings: findings.map(({ finding: { property: check, message, violation } }) => ({ check, message, violation })),
-    warnings: summary.actorWarnings ?? [],
+    warnings: [...notices, ...(summary.actorWarnings ?? [])],
     untested: [
       ...undecidedChecks(reasons),
       ...unreachedChecks(neverHappened),
       ...safetyOnly.map((check) => warning('excluded', check, advice)),
     ],
   };
+  const outline = reviewed(unreviewed, policy);
   const blocks = [
     listBlock('question', question, []),
     listBlock('settings', `seed ${seed}; ${counted(schedule.length, 'fault')} in every run`, []),
@@ -152,6 +153,11 @@ export function orderReport({ summary, findings }: OrderEntry): Report {
     joinedBlock('never reached', neverHappened),
   ];
   const totals: Section = { kind: 'totals', title: orderCountsText(summary), remarks: orderWorkTexts(summary), blocks };
-  const sections = [...findings.map((one) => findingSection(one, summary)), warningSection(outline), totals];
+  const sections = [
+    ...findings.map((one) => findingSection(one, summary)),
+    warningSection(outline),
+    acceptanceSection(outline, scenario),
+    totals,
+  ];
   return { outline, title: `orders: ${scenario}`, sections };
 }

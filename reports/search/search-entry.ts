@@ -1,4 +1,4 @@
-import type { Warning } from '../../sim/base/warning.ts';
+import type { Warning, WarningPolicy } from '../../sim/base/warning.ts';
 import type { Divergence } from '../../sim/search/trials/determinism.ts';
 import type { Finding, SearchSummary } from '../../sim/search/results/summary.ts';
 
@@ -17,6 +17,13 @@ export interface SearchEntry {
    * @defaultValue `[]`
    */
   readonly notices?: readonly Warning[];
+  /**
+   * The accepted warnings, and whether the others fail the search.
+   * @defaultValue Warnings are listed, and fail nothing.
+   */
+  readonly policy?: WarningPolicy;
+  /** The command that repeats the example of each of `summary.coverage.workWarnings`. */
+  readonly warningCommands?: readonly string[];
   /**
    * Whether the scenario is a Compose file, which determines where a setting goes.
    * @defaultValue `false`

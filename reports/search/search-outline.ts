@@ -5,6 +5,7 @@ import { warning, type Warning } from '../../sim/base/warning.ts';
 import type { UndecidedReason } from '../../sim/search/coverage/undecided-reasons.ts';
 import type { SearchSummary } from '../../sim/search/results/summary.ts';
 import type { Outline, ReportStatus } from '../model/report.ts';
+import { reviewed } from '../model/warning-sections.ts';
 import { untestedCalls } from './call-texts.ts';
 import { experimentFailures, experimentWarnings } from './experiment-texts.ts';
 import { sourceLineOf } from './finding-text.ts';
@@ -49,7 +50,7 @@ export function searchOutline(entry: SearchEntry): Outline {
   const { summary, findings, notices = [], unexamined = 0 } = entry;
   const { coverage, experiments } = summary;
   const notAnalysed = `${counted(unexamined, 'more failure')} not analysed, because the search ended first`;
-  return {
+  const outline: Outline = {
     status: statusOf(entry),
     findings: findings.map(({ finding, evidence }) => ({
       check: finding.property,
@@ -60,6 +61,9 @@ export function searchOutline(entry: SearchEntry): Outline {
     warnings: [
       ...(unexamined > 0 ? [warning('not-analysed', '', notAnalysed)] : []),
       ...notices,
+      ...(coverage.workWarnings ?? []).map(({ code, subject, message, count }) =>
+        warning(code, subject, `in ${count} of ${counted(summary.schedules, 'schedule')}, for example: ${message}`),
+      ),
       ...(coverage.actorWarnings ?? []),
       ...experimentWarnings(entry),
       ...routeWarnings(entry),
@@ -78,4 +82,5 @@ export function searchOutline(entry: SearchEntry): Outline {
       ...excludedFaults(summary),
     ],
   };
+  return reviewed(outline, entry.policy);
 }

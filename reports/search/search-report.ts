@@ -1,5 +1,6 @@
 /** The report of a fault search: its distinct failures, its warnings, its totals and its coverage. */
 import { counted, grouped } from '../../explain/base/quantity.ts';
+import { warningKey } from '../../sim/base/warning.ts';
 import type { SessionSummary } from '../../sim/run/session-summary.ts';
 import type { SearchSummary } from '../../sim/search/results/summary.ts';
 import { wrap } from '../base/wrap.ts';
@@ -9,11 +10,11 @@ import {
   literalBlock,
   plainSection,
   tableBlock,
-  warningSection,
   type Report,
   type ReportStatus,
   type Section,
 } from '../model/report.ts';
+import { acceptanceSection, warningSection } from '../model/warning-sections.ts';
 import { failedRouteLines, rejectionNotes, sessionsHeadline } from '../summary/sessions.ts';
 import { firstLines, joinedBlock, truncatedList } from './brief-lists.ts';
 import { callSection } from './call-texts.ts';
@@ -50,6 +51,13 @@ export function searchReport(entry: SearchEntry): Report {
       ...(summary.strategy === 'systematic' ? [callSection(calls)] : []),
       ...sessions.map(sessionSection),
       warningSection(outline),
+      acceptanceSection(outline, summary.scenario),
+      plainSection(
+        'Runs with these warnings',
+        ...(summary.coverage.workWarnings ?? []).map((one, i) =>
+          literalBlock(warningKey(one), entry.warningCommands?.[i], []),
+        ),
+      ),
       ...experimentSections(summary),
       ...totalSections(entry, outline.status),
       ...coverageSections(summary),

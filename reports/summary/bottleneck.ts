@@ -11,7 +11,16 @@ import { greatest, type NodeMetrics } from './node-metrics.ts';
 import type { ResourceGroup, ResourceOwner } from './resource-groups.ts';
 import { awaitedBy, CONSUMERS, delaysRequests, nestingOf, type Nesting } from './resource-nesting.ts';
 import { timelineOf, windowsOf, type ResourceTimeline } from './resource-timeline.ts';
-import { durationOf, hasLag, MIN_BACKLOG, rankOf, SATURATED, workShare, type LoadedRun } from './resources.ts';
+import {
+  durationOf,
+  hasLag,
+  MIN_BACKLOG,
+  rankOf,
+  SATURATED,
+  sharesQueue,
+  workShare,
+  type LoadedRun,
+} from './resources.ts';
 import type { Bottleneck, ClientSummary, ComponentSummary, TimeSpan } from './summary-data.ts';
 
 /** Consumers have fallen behind if `MIN_BACKLOG` messages were queued and a message waited this long. */
@@ -131,11 +140,9 @@ class CauseAnalysis {
 
   isSymptom(group: ResourceGroup): boolean {
     const { owner, summary, members } = group;
-    if (
-      rejectsMany(group) ||
-      members.some(({ usage }) => workShare(usage) >= SATURATED || usage.saturated !== undefined)
-    )
-      return true;
+    const usages = sharesQueue(owner, this.#run.metrics) ? [summary] : members.map(({ usage }) => usage);
+    const isFull = usages.some((usage) => workShare(usage) >= SATURATED);
+    if (isFull || rejectsMany(group) || members.some(({ usage }) => usage.saturated !== undefined)) return true;
     // Only a YAML design measures the lag of an event handler.
     const isBehind =
       summary.resource === 'concurrency' &&

@@ -4,7 +4,15 @@ import { Histogram } from '../../sim/metrics/histogram.ts';
 import { qualifiedName, type ResourceName } from './limited-resources.ts';
 import { latencySummary } from './node-metrics.ts';
 import { QUEUE_LIMIT, rejectionsAt, type Rejections } from './rejections.ts';
-import { durationOf, hasLag, waitsOf, type LoadedRun, type MeasuredResource } from './resources.ts';
+import {
+  durationOf,
+  hasLag,
+  runningShare,
+  sharesQueue,
+  waitsOf,
+  type LoadedRun,
+  type MeasuredResource,
+} from './resources.ts';
 import type { ComponentSummary, ResourceSummary } from './summary-data.ts';
 
 /** A component or a client group. */
@@ -56,12 +64,19 @@ export function resourceGroups(owner: ResourceOwner, run: LoadedRun): readonly R
       resource,
       ...(callee === undefined ? {} : { callee }),
       ...usage,
+      ...(members.length > 1 &&
+        sharesQueue(owner, metrics) && { node: owner.name, utilisation: meanUtilisation(members, run) }),
       ...(wait === undefined ? {} : { wait }),
       rejected: sum(rejections.map(({ count }) => count)),
     };
     const requests = waits.count || ((owner.throughputPerSecond ?? 0) * durationOf(run.load)) / 1e6;
     return { owner, summary, members, rejections, requests };
   });
+}
+
+function meanUtilisation(members: readonly MeasuredResource[], run: LoadedRun): number {
+  const running = sum(members.map(({ node }) => runningShare(node, run)));
+  return sum(members.map(({ node, usage }) => usage.utilisation * runningShare(node, run))) / (running || 1);
 }
 
 /** Messages wait in the log for the resources of its consumer. */

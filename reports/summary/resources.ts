@@ -204,3 +204,7 @@ function delayOf(
   const requests = metrics.total(nodes, 'served', 'failed') || metrics.total(nodes, 'cpu.jobs');
   return requests === 0 ? undefined : { meanUs: totalUs / requests };
 }
+
+/** Workers that share a queue are one pool: a message waits only if all are busy, however unevenly they get their jobs. */
+export const sharesQueue = ({ consumes }: { readonly consumes?: string | undefined }, metrics: NodeMetrics): boolean =>
+  consumes !== undefined && metrics.counter(consumes, 'queue.enqueued') !== undefined;

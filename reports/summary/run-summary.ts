@@ -5,7 +5,7 @@ import { summariseClients } from './clients.ts';
 import { componentRows, summariseComponents } from './components.ts';
 import { greatest, NodeMetrics } from './node-metrics.ts';
 import { resourceGroups, type ResourceOwner } from './resource-groups.ts';
-import { resourcesOf, whileActive, withoutSpares, type LoadedRun } from './resources.ts';
+import { resourcesOf, sharesQueue, whileActive, withoutSpares, type LoadedRun } from './resources.ts';
 import { summariseServices } from './services.ts';
 import type { RunSummary } from './summary-data.ts';
 import { talliesOf } from './tallies.ts';
@@ -44,10 +44,14 @@ export function summariseLoad(result: RunResult): RunSummary {
   }));
   for (const { name, nodes } of callers) for (const node of nodes) names.set(node, name);
   const run: LoadedRun = { metrics, load, end, componentOf: (node) => names.get(node) };
+  const pooled = new Set(rows.flatMap((row) => (sharesQueue(row, metrics) ? row.instances : [])));
   const measured = new Map(
     [...rows.map(({ instances }) => withoutSpares(instances, metrics)), ...callers.map(({ nodes }) => nodes)].flatMap(
       (nodes) =>
-        nodes.map((node) => [node, resourcesOf(node, nodes.length > 1 ? whileActive(node, run) : run)] as const),
+        nodes.map(
+          (node) =>
+            [node, resourcesOf(node, nodes.length > 1 && !pooled.has(node) ? whileActive(node, run) : run)] as const,
+        ),
     ),
   );
   const components = summariseComponents(result, rows, measured, run, tallies);
@@ -58,6 +62,14 @@ export function summariseLoad(result: RunResult): RunSummary {
   const groups = owners.flatMap((owner) => resourceGroups(owner, run));
   const bottleneck = findFatalKills(components, clients, metrics) ?? findBottleneck(result, owners, groups, run);
   const resources = groups.map(({ summary }) => summary);
-  const { ledger } = result;
-  return { load, clients, components, resources, ...(bottleneck && { bottleneck }), ...(ledger && { ledger }) };
+  const { ledger, staleness } = result;
+  return {
+    load,
+    clients,
+    components,
+    resources,
+    ...(bottleneck && { bottleneck }),
+    ...(ledger && { ledger }),
+    ...(staleness && { staleness }),
+  };
 }

@@ -1,5 +1,5 @@
 /** The summary of a run as plain data. Durations are in µs, and rates that have no unit in their name are fractions from 0 to 1. */
-import type { LedgerRow } from '../../sim/run/audit.ts';
+import type { LedgerRow, Staleness } from '../../sim/run/audit.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import type { ClientRecovery } from '../../sim/check/client-recovery.ts';
 
@@ -240,4 +240,6 @@ export interface RunSummary {
   readonly bottleneck?: Bottleneck;
   /** What became of the work that acknowledged requests owe. Only YAML designs with writes have it. */
   readonly ledger?: readonly LedgerRow[];
+  /** The stale reads and lagging replicas of a design. */
+  readonly staleness?: readonly Staleness[];
 }

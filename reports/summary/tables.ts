@@ -3,6 +3,7 @@ import { errorName } from '../../explain/base/error-names.ts';
 import { sum } from '../../sim/base/collections.ts';
 import { className, covers } from '../../sim/history/request-classes.ts';
 import { counted, grouped, length } from '../../explain/base/quantity.ts';
+import type { Staleness } from '../../sim/run/audit.ts';
 import { MAX_COMPONENTS } from './components.ts';
 import { isControlRole } from '../base/components.ts';
 import { qualifiedName } from './limited-resources.ts';
@@ -91,7 +92,7 @@ function requestCells(
   ];
 }
 
-export function clientTable({ clients }: RunSummary): SummaryTable {
+export function clientTable({ clients, staleness = [] }: RunSummary): SummaryTable {
   const shown = clients.slice(0, MAX_COMPONENTS);
   const rows = shown.flatMap((client) => [
     [nameOf(client.name, client.nodes.length), ...requestCells(client, client.attemptsPerCall)],
@@ -111,8 +112,17 @@ export function clientTable({ clients }: RunSummary): SummaryTable {
     'outage',
     'after fault',
   ];
-  return table(header, rows, [...shown.flatMap(clientNotes), ...omitted(clients.length - shown.length)]);
+  return table(header, rows, [
+    ...shown.flatMap(clientNotes),
+    ...staleness.slice(0, MAX_COMPONENTS).map(stalenessNote),
+    ...omitted(clients.length - shown.length),
+  ]);
 }
+
+const stalenessNote = ({ subject, unit, count, of, longestUs = 0 }: Staleness): string =>
+  unit === 'reads'
+    ? `${subject}: ${grouped(count)} of ${grouped(of)} reads were stale, by up to ${duration(longestUs)}`
+    : `${subject}: lacks ${grouped(count)} of ${grouped(of)} writes at the end`;
 
 export const omitted = (count: number): readonly string[] =>
   count > 0 ? [`${grouped(count)} more are listed by --json`] : [];

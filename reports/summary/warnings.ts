@@ -10,7 +10,6 @@ import { idleOptionalNodes } from '../../explain/facts/maelstrom-run.ts';
 import { componentsWith, controlNodes, isController, isControlRole, splitInferred } from '../base/components.ts';
 import { MAX_COMPONENTS } from './components.ts';
 import { operatingNodes } from './tallies.ts';
-import { NodeMetrics } from './node-metrics.ts';
 import type { RouteWarning } from '../../sim/check/core/default-checks.ts';
 import type { ActorWarning } from '../../sim/world/actor-warning.ts';
 
@@ -75,7 +74,6 @@ function loadWarnings(result: RunResult): readonly RunWarning[] {
       subject: name,
       message: `component ${name} got no traffic`,
     })),
-    ...idleReplicas(result, components),
   ];
 }
 
@@ -85,28 +83,6 @@ function unusedServices({ nodes, metrics: { counters } }: RunResult): readonly R
   for (const { scope, name } of counters)
     if (name === 'service.requests') unused.delete(nodes.find(({ id }) => id === scope)?.service ?? '');
   return [...unused].map((name) => ({ code: 'no-traffic', subject: name, message: `service ${name} got no requests` }));
-}
-
-/** A primary is overloaded from this mean CPU utilisation, and a replica is idle below the other. */
-const BUSY_PRIMARY = 0.8;
-const IDLE_REPLICA = 0.05;
-
-/** Warns about a store whose replicas could take reads off its overloaded primary, but are sent none. */
-function idleReplicas(result: RunResult, components: readonly RunComponent[]): readonly RunWarning[] {
-  const stores = components.filter(({ role, instances }) => role === 'replica' && instances.length > 1);
-  if (stores.length === 0) return [];
-  const metrics = new NodeMetrics(result.metrics);
-  const cpuOf = (node: string): number => {
-    const { mean = 0, capacity = Infinity } = metrics.gauge(node, 'cpu.busy') ?? {};
-    return mean / capacity;
-  };
-  return stores.flatMap(({ name, instances: nodes }): readonly RunWarning[] => {
-    const [primary = '', next = ''] = nodes.toSorted((a, b) => cpuOf(b) - cpuOf(a));
-    const isLopsided = cpuOf(primary) >= BUSY_PRIMARY && cpuOf(next) < IDLE_REPLICA;
-    if (!isLopsided || metrics.total(nodes, 'replica-reads') > 0) return [];
-    const message = `${primary} is overloaded while its replicas are idle; to send reads to them, set \`read from: replicas\``;
-    return [{ code: 'idle-replicas', subject: name, message }];
-  });
 }
 
 const faultsById = memoize(

@@ -1,4 +1,6 @@
 /** Names the outcome of a run: its verdicts combined with what the scenario expects. Every report uses these words. */
+import { counted } from '../../explain/base/quantity.ts';
+import type { WarningReview } from '../../sim/base/warning.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import { verdictSummary } from '../../explain/facts/headline.ts';
 import { withWritesReached } from './writes-reached.ts';
@@ -13,9 +15,10 @@ export type RunOutcome =
   | 'undecided';
 
 /** Returns the outcome of a run, such as `passed` or `expected failure`. */
-export function outcomeOf({ status, expectation, verdicts }: RunResult): RunOutcome {
+export function outcomeOf({ status, expectation, verdicts, review }: RunResult): RunOutcome {
   const { met, checks } = expectation;
   if (!met) return status === 'held' ? 'unexpected pass' : status === 'violated' ? 'failed' : 'undecided';
+  if (review?.failsStrict) return 'failed';
   if (status === 'violated') return checks?.length === 0 ? 'allowed failure' : 'expected failure';
   return verdicts.length === 0 ? 'completed' : 'passed';
 }
@@ -32,4 +35,8 @@ export function outcomeDetail(result: RunResult): string {
 
 /** Returns `FAILED (violated: latency)`. */
 export const formatOutcome = (result: RunResult): string =>
-  `${outcomeOf(result).toUpperCase()} (${outcomeDetail(result)})`;
+  `${outcomeOf(result).toUpperCase()}${warningsSuffix(result.review)} (${outcomeDetail(result)})`;
+
+/** Completes a headline: ` with 2 warnings`. */
+export const warningsSuffix = ({ warnings, failsStrict }: WarningReview = { warnings: [] }): string =>
+  warnings.length === 0 ? '' : ` with ${counted(warnings.length, 'warning')}${failsStrict ? ' under --strict' : ''}`;

@@ -1,7 +1,7 @@
 /** Renders the checks of each variant with their measured values and verdicts. */
 import type { Design } from '../../design/core/design.ts';
 import type { MapData } from '../map/map-data.ts';
-import { html, isolated, type Markup } from '../base/markup.ts';
+import { html, isolated, withCode, type Markup } from '../base/markup.ts';
 import type { CheckResult, Outcome } from './messages.ts';
 import { counted } from '../../explain/base/quantity.ts';
 import { clock, listed } from './format.ts';
@@ -56,8 +56,8 @@ function checkMarkup(
   </li>`;
 }
 
-export const warningsMarkup = ({ warnings }: Outcome): Markup =>
-  html`${warnings.map((warning) => html`<p class="warning">${isolated(warning)}</p>`)}`;
+export const warningsMarkup = ({ warnings }: Pick<Outcome, 'warnings'>): Markup =>
+  html`${warnings.map((warning) => html`<p class="warning">${withCode(warning)}</p>`)}`;
 
 /** A run is green only if every check held without a warning. */
 export function verdictTone({ promises, warnings }: Outcome): 'good' | 'warn' | 'bad' {

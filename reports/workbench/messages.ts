@@ -110,6 +110,8 @@ export type WorkerMessage =
       readonly runs: number;
       /** The checks that are violated even without faults. */
       readonly brokenAnyway: readonly string[];
+      /** The lost or repeated work that no check covers. */
+      readonly warnings?: readonly string[];
       readonly found?: {
         readonly faults: readonly FoundFault[];
         /** The seed that the design needs with these faults, if their run has another length. */

@@ -5,6 +5,7 @@
 import { durationText } from '../../sim/base/time.ts';
 import { html, isolated } from '../base/markup.ts';
 import { counted } from '../../explain/base/quantity.ts';
+import { warningsMarkup } from './checks-table.ts';
 import { setHtml, setText, byId } from './elements.ts';
 import type { FoundFault, NamedDocument, WorkerMessage } from './messages.ts';
 import { Simulator } from './simulator.ts';
@@ -81,8 +82,10 @@ export class SearchPane {
     if (answer.kind === 'hunted') this.#conclude(answer);
   }
 
-  #conclude({ runs, brokenAnyway, found }: Extract<WorkerMessage, { readonly kind: 'hunted' }>): void {
-    const anyway = brokenAnyway.length === 0 ? '' : html`<p>Violated even without faults: ${listed(brokenAnyway)}.</p>`;
+  #conclude({ runs, brokenAnyway, found, warnings = [] }: Extract<WorkerMessage, { readonly kind: 'hunted' }>): void {
+    const violated =
+      brokenAnyway.length === 0 ? '' : html`<p>Violated even without faults: ${listed(brokenAnyway)}.</p>`;
+    const anyway = html`${violated}${warningsMarkup({ warnings })}`;
     if (found === undefined) {
       const nothing = `${counted(runs, 'run')} with random faults found no new violation. This does not prove that there is none.`;
       setHtml(

@@ -4,6 +4,7 @@ import { cataloguePages } from './catalogue.ts';
 import { commandPages } from './commands.ts';
 import { compatibilityPages } from './compatibility.ts';
 import { composeRulePages } from './compose-rules.ts';
+import { warningPages } from './warnings.ts';
 import { yamlPages } from './yaml.ts';
 
 const NOTICE = '<!-- Generated from the source. To update it, run `npm run docs`. -->';
@@ -15,6 +16,7 @@ export async function generatedPages(): Promise<Record<string, string>> {
     ...cataloguePages(),
     ...(await commandPages()),
     ...yamlPages(),
+    ...warningPages(),
     ...compatibilityPages(),
     ...(await composeRulePages()),
   };

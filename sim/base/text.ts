@@ -27,3 +27,5 @@ export function matchesWildcards(name: string, pattern: string): boolean {
 
 /** Precedes the error that ends a Node program, in its stderr. */
 export const UNCAUGHT_PREFIX = 'Uncaught ';
+
+export const oneLine = (text: string): string => text.replaceAll(/[\s\p{C}]+/gu, ' ').trim();

@@ -41,3 +41,60 @@ export function diagnosticsOf({ warnings, diagnostics = [] }: Warned): readonly 
   const byMessage = groupBy(diagnostics, ({ message }) => message);
   return warnings?.map((message) => byMessage.get(message)?.shift() ?? asWarning(message)) ?? diagnostics;
 }
+
+type Identity = Pick<Warning, 'code' | 'subject'>;
+
+export const warningKey = ({ code, subject }: Identity): string => `${code} ${subject}`;
+
+/** Keeps the first warning with each code and subject. */
+export const onePerSubject = <W extends Identity>(all: readonly W[]): W[] =>
+  [...groupBy(all, warningKey).values()].map(([first]) => first as W);
+
+const WORK_CODES = [
+  'lost-work',
+  'repeated-work',
+  'reordered-work',
+  'half-done-work',
+  'hidden-duplicates',
+  'wrong-result',
+];
+
+/** Returns whether a warning is about harm that no fault excuses. The commands that inject their own faults report these. */
+export const isAboutWork = ({ code }: Identity): boolean => WORK_CODES.includes(code);
+
+/** A warning that a team has accepted. */
+export interface AcceptedWarning extends Identity {
+  readonly reason: string;
+}
+
+/** How a command treats warnings. */
+export interface WarningPolicy {
+  /** Whether a warning that is not accepted fails the command. */
+  readonly strict: boolean;
+  readonly accepted: readonly AcceptedWarning[];
+}
+
+/** Warnings after a policy has been applied. */
+export interface WarningReview {
+  /** The warnings that are not accepted. */
+  readonly warnings: readonly Warning[];
+  /** The policy's entries, each with the message of its warning if that occurred. */
+  readonly accepted?: readonly (AcceptedWarning & { readonly message?: string })[];
+  /** Set if the warnings fail the command. */
+  readonly failsStrict?: true;
+}
+
+export function reviewWarnings(all: readonly Warning[], policy: WarningPolicy | undefined): WarningReview {
+  const { strict = false, accepted: entries = [] } = policy ?? {};
+  const keys = new Set(entries.map(warningKey));
+  const warnings = all.filter((one) => !keys.has(warningKey(one)));
+  const accepted = entries.map((entry) => {
+    const found = all.find((one) => warningKey(one) === warningKey(entry));
+    return found === undefined ? entry : { ...entry, message: found.message };
+  });
+  return {
+    warnings,
+    ...(accepted.length > 0 && { accepted }),
+    ...(strict && warnings.length > 0 && { failsStrict: true }),
+  };
+}

@@ -13,7 +13,7 @@ import type { Operation } from '../history/operation.ts';
 import { latencyStart } from '../metrics/latency-start.ts';
 import type { Check, RunView } from './core/check.ts';
 import { notEvaluated } from './core/not-evaluated.ts';
-import { percentText, reaches, WITNESS_SIZE } from './core/ratio.ts';
+import { firstErrorOf, percentText, reaches, WITNESS_SIZE } from './core/ratio.ts';
 import { foldRequests, type Folded } from './core/request-fold.ts';
 import { SloWindows, windowOf, windowProblem, windowText, type WindowOption } from './core/slo-windows.ts';
 import type { Measurement, Verdict } from './core/verdict.ts';
@@ -154,7 +154,7 @@ class Outcomes {
   add(request: Operation): void {
     const from = latencyStart(request);
     const waited = Math.min(request.completedAt, this.end) - from;
-    this.course?.add(from, request.completedAt, request.outcome === 'fail' || request.outcome === 'info');
+    this.course?.addRequest(request, from, request.outcome === 'fail' || request.outcome === 'info');
     if (request.outcome !== 'pending') this.windows?.add(from, request.outcome !== 'ok', request);
     if (request.outcome === 'ok') {
       this.ok++;
@@ -206,7 +206,7 @@ function evaluate(objective: Objective, { sink, requests = [] }: Folded<Outcomes
     sentence,
     at: examples[0]?.invokedAt ?? worst?.from ?? view.end,
     operations: examples.map(({ id }) => id),
-    facts: { errors, requests: total },
+    facts: { errors, requests: total, ...firstErrorOf(examples) },
   };
   return { ...base, status: 'violated', message: sentence, witness };
 }

@@ -6,6 +6,7 @@ import { ConfigError } from '../base/errors.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { NEVER, type Micros } from '../base/time.ts';
 import type { Operation, Outcome } from '../history/operation.ts';
+import { clientOfRequest } from '../history/request-ids.ts';
 import type { NodeRef } from '../world/actor.ts';
 import { CallError } from '../world/call-error.ts';
 import type { CallObserver, ObservedCall } from '../world/call-observer.ts';
@@ -44,6 +45,7 @@ const CALL_SCOPE: OptionFields<CallScope> = {
 interface Payload {
   readonly endpoint?: unknown;
   readonly operation?: unknown;
+  readonly op?: unknown;
   readonly key?: unknown;
   /** The time for which the callee may hold a long poll. */
   readonly wait?: unknown;
@@ -133,10 +135,11 @@ class CallRequests {
 
   private emit(call: ObservedCall, invokedAt: Micros, completedAt: Micros, outcome: Outcome): void {
     const id = this.count++;
+    const { endpoint, operation, op } = payloadOf(call);
     const request: Operation = {
       id,
-      client: call.callerNode?.id ?? '',
-      f: call.message,
+      client: typeof operation === 'string' ? clientOfRequest(operation) : (call.callerNode?.id ?? ''),
+      f: op === 'read' ? op : call.message,
       key: '',
       input: undefined,
       output: undefined,
@@ -145,6 +148,7 @@ class CallRequests {
       completed: id,
       invokedAt,
       completedAt,
+      ...(typeof endpoint === 'string' && { endpoint }),
     };
     for (const read of this.readers) read(request);
   }

@@ -8,7 +8,7 @@ import type { ByRequestClass, RequestClass } from '../history/request-classes.ts
 import type { FaultlessRun, RunView } from './core/check.ts';
 import type { RecoverySpan } from './recovery-steps.ts';
 import { measureRecovery, RecoveryMeter, type Recovery } from './recovery-time.ts';
-import { DOWN_BELOW, isWorseThanOthers, type Sample } from './service-level.ts';
+import { DOWN_BELOW, isWorseThanOthers, type Sample } from './core/service-level.ts';
 
 /** Returns false for a request that a client has left open because it is paused at the end of the run: no response can reach it. */
 export const isAnswerable = (request: Operation, view: RunView): boolean =>

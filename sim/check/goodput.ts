@@ -9,12 +9,13 @@ import { checkOptions, type OptionFields } from '../base/options.ts';
 import { durationText, parseDuration, type Duration, type Micros } from '../base/time.ts';
 import { titleAndId } from './core/built-in-ids.ts';
 import type { Check, CheckRun, RunView } from './core/check.ts';
-import { disturbedSpan, withDisturbances, type PlannedDisturbance } from './planned-disturbances.ts';
+import { disturbedSpan, withDisturbances } from './planned-disturbances.ts';
 import { RECOVERY_SHARE } from './recovery-time.ts';
 import { followGoodput, type Target } from './recovery-verdict.ts';
 import { percentText } from './core/ratio.ts';
 import type { Verdict } from './core/verdict.ts';
 import { unlessBacklogGrows } from './steady-state/in-steady-state.ts';
+import type { PlannedDisturbance } from './steady-state/options.ts';
 
 /** The default title of the recovery check. Pass it to `violates` to expect a violation. */
 export const GOODPUT_RECOVERS = 'goodput recovers';

@@ -59,7 +59,7 @@ export type { SessionGuarantee } from './consistency/session-guarantees.ts';
 export type { SessionOptions } from './consistency/session-steps.ts';
 export type { VersionOptions } from './consistency/session-versions.ts';
 export { goodputRecovers, type GoodputOptions } from './goodput.ts';
-export type { PlannedDisturbance } from './planned-disturbances.ts';
+export type { PlannedDisturbance } from './steady-state/options.ts';
 export type { ExpectedRollout, SteadyStateOptions } from './steady-state/options.ts';
 export {
   atomicCommitInvariants,

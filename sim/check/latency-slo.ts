@@ -14,7 +14,7 @@ import { latencyStart } from '../metrics/latency-start.ts';
 import { titleAndId } from './core/built-in-ids.ts';
 import type { Check, RunView } from './core/check.ts';
 import { notEvaluated } from './core/not-evaluated.ts';
-import { percentText, reaches, WITNESS_SIZE } from './core/ratio.ts';
+import { firstErrorOf, percentText, reaches, WITNESS_SIZE } from './core/ratio.ts';
 import { foldRequests, type Folded } from './core/request-fold.ts';
 import { SloWindows, windowOf, windowProblem, windowText, type WindowOption } from './core/slo-windows.ts';
 import type { Verdict } from './core/verdict.ts';
@@ -113,7 +113,7 @@ class LateRequests {
     const isInTime = request.completedAt - from <= this.within;
     const isMissed =
       request.outcome === 'pending' ? !isInTime && this.isDue(from) : !isInTime || request.outcome !== 'ok';
-    this.course?.add(from, request.completedAt, isMissed);
+    this.course?.addRequest(request, from, isMissed);
     // A call that its caller cancelled early, such as the loser of a hedge, might still have been in time.
     if (!this.isDue(from) || (isInTime && request.outcome === 'pending')) return;
     this.due++;
@@ -174,7 +174,7 @@ function evaluate(
     sentence,
     at: examples[0]?.invokedAt ?? worst?.from ?? view.end,
     operations: examples.map(({ id }) => id),
-    facts: { late, requests, share: reached },
+    facts: { late, requests, share: reached, ...firstErrorOf(examples) },
   };
   return { ...base, status: 'violated', message: sentence, measured, witness };
 }

@@ -18,7 +18,7 @@ import {
   sizeOf,
   successRate,
   type Sample,
-} from './service-level.ts';
+} from './core/service-level.ts';
 
 /** A period with failures. The counts are those up to its peak. */
 interface Episode extends Sample {

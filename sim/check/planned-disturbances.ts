@@ -1,25 +1,9 @@
 /** Disturbances that are part of a scenario instead of its fault schedule, such as a release or a traffic spike. */
 import { ConfigError } from '../base/errors.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
-import { parseDuration, type Duration, type Micros } from '../base/time.ts';
-import type { NodeRef } from '../world/actor.ts';
+import { parseDuration, type Micros } from '../base/time.ts';
 import type { RunView } from './core/check.ts';
-
-/** An event other than a fault from which a system must recover. */
-export interface PlannedDisturbance {
-  /** The time at which it starts. */
-  readonly at: Duration;
-  /**
-   * The time at which it ends.
-   * @defaultValue `at`
-   */
-  readonly until?: Duration;
-  /**
-   * The node that carries it out, such as a rollout. The disturbance lasts until that node last changes its phase.
-   * @defaultValue No node.
-   */
-  readonly node?: NodeRef;
-}
+import type { PlannedDisturbance } from './steady-state/options.ts';
 
 const FIELDS: OptionFields<PlannedDisturbance> = { at: 'a duration such as "5s"', until: true, node: true };
 

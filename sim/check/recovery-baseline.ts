@@ -2,7 +2,7 @@
 import { s, type Micros } from '../base/time.ts';
 import type { Operation } from '../history/operation.ts';
 import { latencyStart } from '../metrics/latency-start.ts';
-import type { Sample } from './service-level.ts';
+import type { Sample } from './core/service-level.ts';
 
 export interface Baseline {
   readonly requests: number;

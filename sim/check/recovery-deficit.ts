@@ -1,6 +1,6 @@
 /** Follows the goodput deficit step by step, and finds its last significant rise in bounded memory (CUSUM: Page, Biometrika 1954). */
 import type { Micros } from '../base/time.ts';
-import { failsMoreOften, plus, successRate, type Sample } from './service-level.ts';
+import { failsMoreOften, plus, successRate, type Sample } from './core/service-level.ts';
 
 /** A time that becomes known later. All steps that wait for the same event share one. */
 interface Upcoming {

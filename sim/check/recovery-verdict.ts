@@ -12,7 +12,7 @@ import { percentText } from './core/ratio.ts';
 import { foldRequests } from './core/request-fold.ts';
 import type { Verdict } from './core/verdict.ts';
 import { measureRecovery, type Recovery } from './recovery-time.ts';
-import { MIN_FAILURES } from './service-level.ts';
+import { MIN_FAILURES } from './core/service-level.ts';
 
 const roundedText = (time: Micros): string => durationText(Math.round(time / ms(1)) * ms(1));
 

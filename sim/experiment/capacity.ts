@@ -176,6 +176,12 @@ function probeAt(
     const overloaded = saturation.node;
     const estimateOf = ({ figure }: Objective): Estimate => replicated.figures[figure] as Estimate;
     const missed = objectives.filter((one) => !isMet(one, estimateOf(one)));
+    if (saturation.isTooShort && overloaded === undefined && missed.length === 0)
+      throw new ConfigError(
+        'scenario',
+        scenario.name,
+        'a longer duration: the run is too short for most of its jobs to finish',
+      );
     const close = objectives.filter((one) => isClose(one, estimateOf(one)));
     const isDecided = close.length === 0 || overloaded !== undefined || missed.some((one) => !close.includes(one));
     if (isDecided || replications >= most)

@@ -1,6 +1,6 @@
 /** Finds the acknowledged data that an injected fault has lost. */
 import { sum } from '../base/collections.ts';
-import { failsMoreOften } from '../check/service-level.ts';
+import { failsMoreOften } from '../check/core/service-level.ts';
 import type { LedgerRow } from '../run/audit.ts';
 import type { RunResult } from '../run/result.ts';
 

@@ -33,7 +33,7 @@ export function withProgress(scenario: Scenario, perform: (scenario: Scenario) =
       findings = [];
       const finish = audit.begin(view);
       return (verdicts) => {
-        // A scan shows no warnings, so it does not repeat its runs for them.
+        // The warnings that a scan shows need no second run.
         const found = finish(verdicts, () => []);
         findings.push(found);
         return found;

@@ -12,12 +12,18 @@ export { objectiveText, type Objective } from '../slo/metric-limit.ts';
 
 /** Returns those of the metrics `names` that refer to a check of the run. One covers all its scopes, such as `latency (api)`. */
 export const checkMetrics = (
-  { verdicts }: RunResult,
+  { verdicts, operations }: RunResult,
   names: readonly string[],
 ): readonly (readonly [string, number])[] =>
   names.flatMap((name) => {
     const own = verdicts.filter(({ check }) => `${CHECK_METRIC}${check} (`.startsWith(`${name} (`));
-    return own.length === 0 ? [] : [[name, Number(own.every(({ status }) => status === 'held'))] as const];
+    // A run at a low rate can have no request at all.
+    const isEmpty = own.length > 0 && operations.length === 0;
+    return own.length === 0
+      ? []
+      : isEmpty
+        ? [[name, NaN] as const]
+        : [[name, Number(own.every(({ status }) => status === 'held'))] as const];
   });
 
 /** Returns the limit on a metric that equals one target of a check, if there is one. */

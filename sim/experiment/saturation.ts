@@ -25,6 +25,8 @@ const FULL: ReadonlyMap<string, number> = new Map([
 ]);
 /** The margin below `FULL`, in standard errors of a mean of exponential service times. */
 const MARGIN = 2;
+/** Without this limit, a few requests would make any load too high. */
+const WIDEST_MARGIN = 0.25;
 /** The load is constant if no eighth of it differs from the mean by this many standard deviations. */
 const LOAD_NOISE = 4.5;
 /** The counters of the requests that a node rejected because its queue was full or too slow, and of those that it accepted. */
@@ -55,13 +57,16 @@ export class Saturation {
   private isConstant = true;
   private runs = 0;
   private requests = 0;
+  private earlyJobs = 0;
+  private unfinishedJobs = 0;
 
   /** Without a `rate`, a resource may be busy all the time, as it is under a closed loop. */
   constructor(rate: OfferedRate | undefined) {
     this.rate = rate;
   }
 
-  add({ metrics, operations, neverBegun = [], engine, faults }: RunResult): void {
+  add(result: RunResult): void {
+    const { metrics, operations, neverBegun = [], engine, faults } = result;
     const requests = userRequests(operations);
     const { fromUs, toUs } = loadedInterval(requests, neverBegun, engine.reached);
     if (toUs <= fromUs) return;
@@ -79,11 +84,28 @@ export class Saturation {
     const warm = fromUs + (toUs - fromUs) / 8;
     const sent = requests.filter((one) => latencyStart(one) >= warm);
     const own = sent.filter((one) => clientNodeOf(one) === client).length;
+    const jobs = operations.filter(
+      ({ background, invokedAt }) => background === true && invokedAt < (fromUs + toUs) / 2,
+    );
+    this.earlyJobs += jobs.length;
+    this.unfinishedJobs += jobs.filter(({ outcome }) => outcome === 'pending').length;
+    // Workers reach their steady utilisation only when their first jobs end.
+    const longestJob = jobs.reduce((longest, job) => Math.max(longest, job.completedAt - job.invokedAt), 0);
+    const from = Math.max(warm, fromUs + Math.min(longestJob, (toUs - fromUs) / 2));
     // Random arrivals fall short of their rate in some runs.
-    if (own > 0) this.addResources(metrics, warm, toUs, 1 + ((perSecond * (toUs - warm)) / s(1) - own) / sent.length);
+    if (own > 0) this.addResources(result, from, toUs, 1 + ((perSecond * (toUs - warm)) / s(1) - own) / sent.length);
   }
 
-  private addResources(metrics: MetricsJson, from: Micros, to: Micros, correction: number): void {
+  /** Whether most jobs from the first half of the load outlast their run, which then cannot show that the workers keep up. */
+  get isTooShort(): boolean {
+    return this.unfinishedJobs > this.earlyJobs / 2;
+  }
+
+  private addResources({ metrics, components = [] }: RunResult, from: Micros, to: Micros, correction: number): void {
+    // Workers that share a queue are one pool.
+    const pools = components.filter(
+      ({ consumes }) => consumes !== undefined && total(metrics, consumes, ['queue.enqueued']) > 0,
+    );
     const gauges = new Map(metrics.gauges.map((gauge) => [`${gauge.scope}/${gauge.name}`, gauge]));
     for (const [key, { scope: node, name, series, capacity }] of gauges) {
       const full = FULL.get(name);
@@ -92,7 +114,9 @@ export class Saturation {
       if (full === undefined || series === undefined || size === 0 || gauges.has(`${node}/running`)) continue;
       const busy = mean(samplesOf(series, from, to).map((sample) => sample.size)) / size;
       const excess = total(metrics, node, REJECTED) / Math.max(1, total(metrics, node, ACCEPTED));
-      valueAt(this.resources, key, () => ({ node, runs: [] })).runs.push((busy * (1 + excess) * correction) / full);
+      const pool = pools.find(({ instances }) => instances.includes(node)) ?? { name: node, instances: [node] };
+      const share = (busy * (1 + excess) * correction) / (full * pool.instances.length);
+      valueAt(this.resources, `${pool.name}/${name}`, () => ({ node: pool.name, runs: [] })).runs.push(share);
     }
   }
 
@@ -107,7 +131,7 @@ export class Saturation {
       .filter(({ runs, samples }) => this.grows(runs, samples))
       .toSorted((a, b) => (b.samples.at(-1)?.size ?? 0) - (a.samples.at(-1)?.size ?? 0));
     const isFull = ({ runs }: Measured<number>): boolean =>
-      this.isConstant && sum(runs) / this.runs >= 1 - MARGIN / Math.sqrt(this.requests);
+      this.isConstant && sum(runs) / this.runs >= 1 - Math.min(WIDEST_MARGIN, MARGIN / Math.sqrt(this.requests));
     return (growing[0] ?? [...this.resources.values()].find(isFull))?.node;
   }
 

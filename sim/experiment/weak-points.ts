@@ -12,6 +12,7 @@ import { ConfigError } from '../base/errors.ts';
 import { oneOf } from '../base/one-of.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { durationText, parsePeriod, type Duration, type Micros } from '../base/time.ts';
+import { isAboutWork, type Warning } from '../base/warning.ts';
 import { isExemptRole } from '../faults/nemesis/limits.ts';
 import { clientGroups, userRequests } from '../history/client-groups.ts';
 import { classKey } from '../history/request-classes.ts';
@@ -88,6 +89,8 @@ export interface BaselineRun extends FaultScan {
   readonly violated: readonly string[];
   /** The ledger, with the losses that occur even without a fault. */
   readonly ledger?: readonly LedgerRow[];
+  /** The work that is lost or repeated even without a fault, if no check covers it. */
+  readonly warnings?: readonly Warning[];
 }
 
 /** An injected fault and its effect on clients, compared with the baseline run. */
@@ -110,6 +113,8 @@ export interface FaultImpact extends InjectedFault {
   readonly broke: readonly string[];
   /** The largest loss of acknowledged data that the fault caused, if any. */
   readonly dataLoss?: DataLoss;
+  /** The work that was lost or repeated in its run, if no check covers it. */
+  readonly warnings?: readonly Warning[];
 }
 
 /**
@@ -163,6 +168,7 @@ export function baselineRun(scenario: Scenario, options: WeakPointsOptions = {})
     shared,
     clients,
     violated: violatedIn(result),
+    ...warningsIn(result),
     ...(result.ledger && { ledger: result.ledger }),
   };
 }
@@ -178,6 +184,11 @@ const merged = (groups: BaselineRun['groups']): Micros[] =>
   Object.values(groups)
     .flat()
     .sort((a, b) => a - b);
+
+function warningsIn({ diagnostics = [] }: RunResult): Pick<FaultImpact, 'warnings'> {
+  const warnings = diagnostics.filter(isAboutWork);
+  return warnings.length === 0 ? {} : { warnings };
+}
 
 const violatedIn = ({ verdicts }: RunResult): string[] =>
   verdicts.flatMap(({ check, kind, status }) => (status === 'violated' && kind !== 'sometimes' ? [check] : []));
@@ -232,6 +243,7 @@ export function faultImpact(scenario: Scenario, injected: InjectedFault, baselin
       stalled.map((work) => resumptionAfter(work, at + baseline.for)),
     ),
     broke: violatedIn(result).filter((check) => !violated.includes(check)),
+    ...warningsIn(result),
     ...(dataLoss && { dataLoss }),
   };
 }

@@ -141,6 +141,20 @@ export class Metrics {
     return measure instanceof Gauge ? measure : undefined;
   }
 
+  /** @internal */
+  findCounter(scope: string, name: string): Counter | undefined {
+    const measure = this.#find(scope, name);
+    return measure instanceof Counter ? measure : undefined;
+  }
+
+  /**
+   * Returns the value of a counter, without creating it.
+   * @internal
+   */
+  total(scope: string, name: string): number {
+    return this.findCounter(scope, name)?.value ?? 0;
+  }
+
   /**
    * Returns the highest value among the counters of a scope, which approximates the number of its requests.
    * @internal

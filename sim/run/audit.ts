@@ -3,7 +3,7 @@ import type { Micros } from '../base/time.ts';
 import type { Warning } from '../base/warning.ts';
 import type { RunView } from '../check/core/check.ts';
 import type { Rerun, Verdict } from '../check/core/verdict.ts';
-import type { Sample } from '../check/service-level.ts';
+import type { Sample } from '../check/core/service-level.ts';
 import type { RequestClass } from '../history/request-classes.ts';
 
 /** What acknowledged requests owe to one component, and what became of it. The six states add up to `acknowledged`. */
@@ -48,7 +48,19 @@ export interface WorkProgress {
   between(from: Micros, to: Micros): Sample;
 }
 
+/** The stale `reads` of a client group, or the `writes` that a replica lacks at the end of the run. */
+export interface Staleness {
+  readonly subject: string;
+  readonly unit: 'reads' | 'writes';
+  readonly count: number;
+  readonly of: number;
+  /** The longest time by which a read was out of date. */
+  readonly longestUs?: Micros;
+}
+
 export interface AuditFindings {
+  /** @internal */
+  readonly staleness?: readonly Staleness[];
   /** A weak-point scan reads it. It is not part of the result. */
   readonly progress?: () => readonly WorkProgress[];
   readonly warnings?: readonly string[];
@@ -61,6 +73,13 @@ export interface AuditFindings {
 export interface Audit {
   /** Set if it records metrics. Checks can read those, so a search runs it too. */
   readonly recordsMetrics?: true;
+  /**
+   * Set if it finds lost or repeated work, which a search reports too. It must not read the times of faults before the end.
+   * @internal
+   */
+  readonly followsWork?: true;
   /** Called before the run. The returned function is called after it, with the verdicts of the checks. */
   begin(view: RunView): (verdicts: readonly Verdict[], rerun: Rerun) => AuditFindings;
 }
+
+export const runsInSearch = ({ recordsMetrics, followsWork }: Audit): boolean => recordsMetrics ?? followsWork ?? false;

@@ -15,8 +15,8 @@ import {
   plus,
   sizeOf,
   successRate,
-} from '../check/service-level.ts';
-import type { Sample } from '../check/service-level.ts';
+} from '../check/core/service-level.ts';
+import type { Sample } from '../check/core/service-level.ts';
 import { clientGroups, userRequests } from '../history/client-groups.ts';
 import type { Operation } from '../history/operation.ts';
 import {

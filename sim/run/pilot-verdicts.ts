@@ -16,6 +16,7 @@ import type { LiveFaults } from '../faults/inject/live-faults.ts';
 import { runUntil, type EngineStatistics } from '../kernel/engine.ts';
 import type { Limits } from '../kernel/limits.ts';
 import type { World } from '../world/world.ts';
+import { runsInSearch } from './audit.ts';
 import { HistoryReaders } from './history-readers.ts';
 import { pilotRun, reportingCoverage, type Pilot, type PilotChecks } from './pilot.ts';
 import { RequiredRecovery } from './required-recovery.ts';
@@ -155,7 +156,7 @@ export function evaluatedPilotRun(
     const watching = (check: Check): Check =>
       check.kind === 'sometimes' ? reportingCoverage(world, check, steer) : check;
     const board = new CheckRunner(world, span, own.map(watching), steadyStateRules(scenario.steadyState?.(built)));
-    for (const audit of scenario.audits?.(built) ?? []) if (audit.recordsMetrics) audit.begin(board.view);
+    const audits = (scenario.audits?.(built) ?? []).filter(runsInSearch).map((audit) => audit.begin(board.view));
     const counts = new EventCounts(world);
     const finish = (live: LiveFaults, limits: Limits): void => {
       // Constructors have validated these faults, and a storm has many.
@@ -173,7 +174,12 @@ export function evaluatedPilotRun(
       const engine = counts.runToEnd(live, end, limits);
       if (engine === undefined) return;
       const ended = { planned, injector: live.injector, healed, recovery, readers, engine, declared, checks, board };
-      const result = evaluate(scenario, world, options, { ...ended, params: options.params, isBaseline: false });
+      const result = evaluate(scenario, world, options, {
+        ...ended,
+        audits,
+        params: options.params,
+        isBaseline: false,
+      });
       verdicts = { faults, result };
     };
     return { count: () => counts.count(), finish };

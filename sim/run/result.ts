@@ -1,7 +1,7 @@
 /** The result of a run, as plain, versioned data. It is the only input of every report and of replay. */
 import type { LegacyFlags } from '../base/behaviour.ts';
-import type { Warning } from '../base/warning.ts';
-import type { LedgerRow } from './audit.ts';
+import type { Warning, WarningReview } from '../base/warning.ts';
+import type { LedgerRow, Staleness } from './audit.ts';
 import type { SessionSummary } from './session-summary.ts';
 import type { Micros } from '../base/time.ts';
 import type { Verdict, Status } from '../check/core/verdict.ts';
@@ -186,6 +186,10 @@ export interface RunResult extends Lesson, LegacyFlags {
   readonly digest: string;
   /** What became of the writes, messages and effects that acknowledged requests owe, by component. */
   readonly ledger?: readonly LedgerRow[];
+  /** The stale reads and lagging replicas of a design. Absent if there are none. */
+  readonly staleness?: readonly Staleness[];
+  /** All warnings of the run, after `--strict` and the accepted ones. The command line adds it. */
+  readonly review?: WarningReview;
   /** Caveats about the verdicts, such as unhandled failures and checks that could not be evaluated. */
   readonly warnings: readonly string[];
   /** The same caveats, each with its code and subject. Every result since 0.6.0 has them. */

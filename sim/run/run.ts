@@ -32,7 +32,7 @@ import { validateChecks } from '../check/core/validation.ts';
 import { withClearMessage } from './clear-messages.ts';
 import { faultOutcome, nodeOutcome, printedBy } from './outcomes.ts';
 import { steadyStateRules } from '../check/steady-state/steady-state.ts';
-import type { Audit } from './audit.ts';
+import { runsInSearch, type Audit } from './audit.ts';
 import { listComponents } from './components.ts';
 import { compareExpectation } from './expectation-outcome.ts';
 import type { Fault } from '../faults/core/fault.ts';
@@ -258,7 +258,7 @@ function simulate(
   const board = new CheckRunner(world, spanOf(planned, end, options.owedFrom), checks, steadyStateRules(steady));
   const audits = guarded('audits', () =>
     (scenario.audits?.(context) ?? [])
-      .filter(({ recordsMetrics }) => recordsMetrics ?? !world.isScreening)
+      .filter((audit) => !world.isScreening || runsInSearch(audit))
       .map((audit) => audit.begin(board.view)),
   );
   const readers = new HistoryReaders(world, board.view);
@@ -300,8 +300,9 @@ export function evaluate(scenario: Scenario, world: World, options: RunOptions, 
   );
   const finished = [...recovery.judged(relevant, requests), ...asserted.verdicts];
   finished.push(...defaultVerdicts(world, board.view, declared, withoutFaults));
-  const rerun: Rerun = (changed) => (world.isScreening ? [] : verdictsWith(changed, scenario, options, runAsGiven));
-  const tested = board.steadyState?.confirmed(finished, engine.events, rerun) ?? finished;
+  const rerun: Rerun = (changed) => verdictsWith(changed, scenario, options, runAsGiven);
+  const mayRerun = !world.isScreening && options.reruns !== false;
+  const tested = board.steadyState?.confirmed(finished, engine.events, mayRerun ? rerun : undefined) ?? finished;
   const verdicts = withoutVacuousPasses(
     undecidedIfFaultsMissed(isBaseline ? withoutUnmetCoverage(tested) : tested, late),
     world,
@@ -386,6 +387,7 @@ function conclude(scenario: Scenario, world: World, options: RunOptions, run: Fi
   const rerun: Rerun = (changed) => verdictsWith(changed, scenario, options, runAsGiven);
   const findings = guarded('audits', () => run.audits?.map((finish) => finish(verdicts, rerun)) ?? []);
   const ledger = findings.flatMap((one) => one.ledger ?? []);
+  const staleness = findings.flatMap((one) => one.staleness ?? []);
   const diagnostics = [
     ...guarded('warnings', () => scenarioWarnings(scenario, params)),
     ...warningsOf(world, recovery, verdicts, planned, engine.reached),
@@ -415,6 +417,7 @@ function conclude(scenario: Scenario, world: World, options: RunOptions, run: Fi
     ...(healed === undefined ? {} : { healedAt: healed }),
     ...answerOf(scenario, world, run),
     ...(ledger.length === 0 ? {} : { ledger }),
+    ...(staleness.length > 0 && { staleness }),
     nodes: world.nodes.map(nodeOutcome),
     components: listComponents(world.nodes),
     phases: injector.sightings.all,

@@ -46,7 +46,7 @@ export function warningsOf(
     warnings.push(warning('recovery-not-evaluated', '', `recovery was not evaluated: ${recovery.unjudged}`));
   for (const { id, at, after } of planned)
     if (at >= end && after === undefined)
-      warnings.push(warning('late-fault', id, `${id} begins after the end of the run`));
+      warnings.push(warning('fault-without-effect', id, `${id} begins after the end of the run`));
   if (world.network.variedTiming !== undefined) warnings.push(VARIED_TIMING);
   return [...warnings, ...setUpWarnings(world)];
 }

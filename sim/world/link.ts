@@ -193,10 +193,9 @@ export class Link {
     const before = this.bent;
     this.drops = this.holds = this.stops = this.bent = NOTHING;
     for (const condition of conditions) if (condition.applies(this.from, this.to)) this.apply(condition, before);
-    const { plain, loss, reorder, bytesPerSecond } = this.law;
     const faults = this.drops.length + this.holds.length + this.stops.length + this.bent.length;
-    this.clear = faults === 0 && loss === 0 && reorder === 0 && bytesPerSecond === Infinity;
-    this.plain = this.clear && plain;
+    this.clear = faults === 0 && isClear(this.law);
+    this.plain = this.clear && this.law.plain;
   }
 
   /** Reseeds the link for all later messages. `seed` is for generators that have not been created yet. */
@@ -219,3 +218,7 @@ export class Link {
     return { condition, draws: new KeyedRandom(this.seed, `fault/${condition.name}/${this.from.id}→${this.to.id}`) };
   }
 }
+
+/** Whether the settings neither lose, reorder nor throttle messages. */
+export const isClear = ({ loss, reorder, bytesPerSecond }: LinkSettings): boolean =>
+  loss === 0 && reorder === 0 && bytesPerSecond === Infinity;

@@ -18,7 +18,7 @@ import { mix } from '../random/mix.ts';
 import { giveUpStream } from './broken-connection.ts';
 import { credit } from './effect.ts';
 import { EventKind } from './event-kind.ts';
-import { Link, type Condition, type LinkSettings, type Wire, type Splitter } from './link.ts';
+import { isClear, Link, type Condition, type LinkSettings, type Splitter, type Wire } from './link.ts';
 import { affects, copiesOf, isLost } from './link-fate.ts';
 import { LinkTable } from './link-table.ts';
 import type { CallOp } from './call.ts';
@@ -118,6 +118,7 @@ export class Network {
 
   /** Clears the cached link settings. Existing link objects keep theirs. */
   lawsChanged(): void {
+    if (this.links.length > 0) this.version++;
     this.laws = [];
     this.usual = undefined;
     this.pooledLinks.fill(undefined);
@@ -193,7 +194,7 @@ export class Network {
     if (world.trace !== undefined)
       queue.currentCause = world.trace.sent(world.nodes[from] as Node, world.nodes[to] as Node, kind, message, payload);
     if (world.steps !== undefined) world.steps.sent(from, to, kind, message, payload);
-    const law = from === to ? undefined : this.directLaw(from, to, kind);
+    const law = from === to ? undefined : this.directLaw(from, to, kind, index);
     if (law !== undefined || from === to) {
       const latency =
         law === undefined ? LOOPBACK : law.latency.sample(this.drawsOf(from, to, this.table.key(row), index));
@@ -207,8 +208,14 @@ export class Network {
   }
 
   /** Returns a link's settings if sending a message of this kind only needs a latency sample, and otherwise undefined. */
-  private directLaw(from: number, to: number, kind: number): LinkSettings | undefined {
+  private directLaw(from: number, to: number, kind: number, index: number): LinkSettings | undefined {
     if (this.usual !== undefined) return this.usual;
+    // Until the first change, only the first message of a link needs its object. Many links would overflow the cache.
+    if (this.version === 0 && index > 0 && this.links.length > CACHED_LINKS) {
+      const { nodes } = this.world;
+      const law = this.lawByPlace(from, to);
+      if (law && isClear(law) && isPooled({ law, from: nodes[from] as Node, to: nodes[to] as Node }, kind)) return law;
+    }
     const entry = (from * 17 + to) & (CACHED_LINKS - 1);
     const link = this.pooledLinks[entry];
     const isCached = link !== undefined && link.from.index === from && link.to.index === to;

@@ -26,7 +26,7 @@ export const retransmissionDelay = (attempts: number): Micros =>
   Math.min(LONGEST_RETRANSMISSION, FIRST_RETRANSMISSION * (1 << Math.min(attempts, 10)));
 
 /** Returns true if a message of this event kind travels on its own connection. */
-export function isPooled({ law, from, to }: Link, kind: number): boolean {
+export function isPooled({ law, from, to }: Pick<Link, 'law' | 'from' | 'to'>, kind: number): boolean {
   if (!law.pooled) return false;
   if (kind === EventKind.request) return from.multiplexed?.has(to.index) !== true;
   return kind === EventKind.response && to.multiplexed?.has(from.index) !== true;

@@ -65,7 +65,7 @@ describe('by default', () => {
   test('the workflow runs only the design', () => {
     expect(readFileSync(join(folder, '.github/workflows/orrery.yml'), 'utf8').match(/(?<=run: ").*(?=")/g)).toEqual([
       'npm ci',
-      'npx orrery run --reporter list --reporter html',
+      'npx orrery run --strict --reporter list --reporter html',
     ]);
   });
 });
@@ -129,7 +129,7 @@ test.each([
     scenarios?: { script: string[] };
   };
   const commands = recipe.scenarios?.script ?? recipe.jobs?.scenarios.steps.flatMap(({ run }) => run ?? []);
-  expect(commands).toEqual(['npm ci', 'npx orrery run --reporter list --reporter html', 'npm test']);
+  expect(commands).toEqual(['npm ci', 'npx orrery run --strict --reporter list --reporter html', 'npm test']);
 });
 
 test('an unwritable folder is rejected @slow', () => {

@@ -37,9 +37,7 @@ const HOMONYMS: Readonly<Record<string, readonly string[]>> = {
   'language/fault-target.ts': ['clients'],
   'language/fault-types.ts': ['clients'],
   'build/faults.ts': ['clients'],
-  // A kind of mask, and a class of requests.
-  'audits/masked-failures.ts': ['cache'],
-  'audits/request-tally.ts': ['endpoint'],
+  'audits/wrong-results.ts': ['windows'],
   'validation/consistency.ts': ['clients'],
 };
 

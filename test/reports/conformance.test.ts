@@ -63,13 +63,13 @@ const reader =
     return { status: names[word] ?? word, ...contentOf(text) };
   };
 const OUTCOMES = { 'expected failure': 'passed', 'unexpected pass': 'failed' };
-const terminal = reader(/^result: (.+)$/m);
-const markdown = reader(/^\*\*(.+)\*\*$/m);
+const terminal = reader(/^result: ([A-Z ]*[A-Z])/m);
+const markdown = reader(/^\*\*(.+)\*\*/m);
 const page = reader(/<header.*?<strong>(.*?)</s);
 const outline = (report) => ({ status: report.status, ...contentOf(JSON.stringify(report)) });
 
 function junit(text) {
-  const read = reader(/^result: ([A-Z ]+)/m)(text);
+  const read = reader(/^result: ([A-Z ]*[A-Z])/m)(text);
   expect(/<(failure|error) /.test(text)).toBe(read.status !== 'passed');
   return read;
 }
@@ -80,7 +80,7 @@ function expectAll(formats, expected) {
 }
 
 const suiteFormats = (entry) => ({
-  terminal: reader(/^. probe {2}(\w+(?: \w+)?)/, OUTCOMES)(reports.textReport([entry], { summary: true })),
+  terminal: reader(/^. probe {2}(\w+(?: (?!with)\w+)?)/, OUTCOMES)(reports.textReport([entry], { summary: true })),
   junit: junit(reports.junitReport([entry])),
   json: outline(JSON.parse(reports.jsonReport([entry])).runs[0].report),
 });
@@ -101,7 +101,7 @@ describe.each([true, false])('with warnings: %s', (warns) => {
     const content = { findings: findingsOf(outcome), warnings };
     const body = reports.htmlReport(result, { assets, replayCommand }).replaceAll(/<script.*?<\/script>/gs, '');
     const html = reader(
-      /<header.*?<\/span> (passed|failed|undecided|expected failure|unexpected pass)</s,
+      /<header.*?<\/span> (passed|failed|undecided|expected failure|unexpected pass)\b/s,
       OUTCOMES,
     )(body);
     expectAll(

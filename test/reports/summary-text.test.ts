@@ -55,7 +55,7 @@ describe('the outcome of a run', () => {
     const entry = entryWith(status === undefined ? [] : [verdict('a', status)], text, met);
     expect(outcomeOf(entry.result)).toBe(outcome);
     const marked = entryText(entry, { summary: true }).match(/^[✓✗?] .*/gm);
-    expect(marked).toEqual([expect.stringContaining(`${mark} design  ${outcome.toUpperCase()}  `)]);
+    expect(marked).toEqual([expect.stringContaining(`${mark} design  ${outcome.toUpperCase()} `)]);
     const reports = [junitReport([entry]), markdownReport(entry), ...(met ? [] : [githubReport([entry])])];
     for (const report of reports) expect(report).toContain(outcome.toUpperCase());
   });

@@ -84,18 +84,3 @@ checks: { availability: 90% }`);
     expect(warnings('', fault)).toEqual([]);
   });
 });
-
-test.each([
-  ['primary', 75, ['db']],
-  ['replicas', 75, []],
-  ['primary', 20, []],
-])('a store that reads from its %s at %d/s warns about the idle replicas of %j', (from, rate, subjects) => {
-  const result = runDesign(`
-duration: 6s
-components:
-  users: { type: clients, rate: ${rate}/s, reads: 100%, calls: api }
-  api: { type: server, calls: db }
-  db: { type: kv store, replicas: 3, read from: ${from}, service time: 20ms }`);
-  const found = runWarnings(result).filter(({ code }) => code === 'idle-replicas');
-  expect(found.map(({ subject }) => subject)).toEqual(subjects);
-});

@@ -75,7 +75,9 @@ describe('list', () => {
   test('prints one line per run, details only for unexpected outcomes, and a summary', () => {
     const text = textReport([held, entry(), broken]);
     expect(text).toContain('✓ stale-register  PASSED');
-    expect(text).toContain('✗ stale-register  FAILED  violated: linearizable  10 ms  20 events  0123456789abcdef');
+    expect(text).toContain(
+      '✗ stale-register  FAILED with 1 warning  violated: linearizable  10 ms  20 events  0123456789abcdef',
+    );
     expect(text).toContain('c2 read x=old from n1, but x=new had been acknowledged 0.7 ms before this read began');
     expect(text).toContain('replay   orrery run');
     expect(text).toContain('had no effect');

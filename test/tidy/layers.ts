@@ -86,9 +86,13 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   design: [
     'project/',
     'sim/index.ts',
+    'sim/check/core/service-level.ts',
+    'sim/check/steady-state/backlog-growth.ts',
+    'sim/check/steady-state/backlog-trend.ts',
     'sim/check/core/slo-course.ts',
     'sim/check/core/slo-windows.ts',
     'sim/history/request-classes.ts',
+    'sim/history/request-ids.ts',
     'sim/slo/',
     'models/',
   ],
@@ -111,7 +115,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   'programs/node': ['sim/index.ts', 'programs/assert/', 'programs/os/', 'programs/wasi/'],
   'programs/clients': [
     'sim/index.ts',
-    'sim/check/service-level.ts',
+    'sim/check/core/service-level.ts',
     'sim/check/core/set-up-problems.ts',
     'sim/run/session-summary.ts',
     'sim/world/request-sequence.ts',

@@ -79,6 +79,19 @@ export const coverage = v.object({
   sessions: v.optional(v.array(sessions)),
   faultTimes: v.optional(v.object({ from: count, until: count, duration: count, extension: count, storms: count })),
   actorWarnings: v.optional(v.array(actorWarning)),
+  workWarnings: v.optional(
+    v.array(
+      v.object({
+        code: v.string(),
+        subject: v.string(),
+        message: v.string(),
+        count,
+        index: count,
+        seed: v.string(),
+        schedule,
+      }),
+    ),
+  ),
   routeWarnings: v.optional(v.array(routeWarning)),
   faults: recordOf(v.object({ planned: count, ineffective: count })),
   mixes: recordOf(v.object({ runs: count, begun: count, ok: count })),

@@ -1,21 +1,24 @@
 /** Finds and reads the file in which a project lists its known findings. */
-import { existsSync } from 'node:fs';
-import { dirname, join, relative, resolve } from 'node:path';
 import { isSeq, parseDocument, type Node } from 'yaml';
 import { dataOfYaml } from '../../../models/base/yaml-data.ts';
-import { KNOWN_FILE } from '../../../reports/search/known-texts.ts';
 import type { NemesisNode } from '../../../sim/faults/nemesis/topology.ts';
-import { parseKnownFindings, type KnownFinding, type KnownSummary } from '../../../sim/search/known/known-finding.ts';
+import {
+  isKnownWarning,
+  parseKnownFindings,
+  parseKnownWarning,
+  type KnownFinding,
+  type KnownSummary,
+  type KnownWarning,
+} from '../../../sim/search/known/known-finding.ts';
 import { selectKnown } from '../../../sim/search/known/select.ts';
 import { readText } from '../../host/files.ts';
-import { findUp } from '../../host/find-up.ts';
 import type { LoadedScenario } from '../../load/load-scenario.ts';
-
-const NAMES = [KNOWN_FILE, KNOWN_FILE.replace(/yaml$/, 'yml')];
+import { findKnownFile } from './known-path.ts';
 
 interface KnownFile {
   readonly path: string;
   readonly entries: KnownFinding[];
+  readonly warnings: KnownWarning[];
   /** Returns the path and the line of an entry. */
   readonly placeOf: (i: number) => string;
 }
@@ -31,8 +34,15 @@ export function parseKnownFile(given: string, path: string): KnownFile {
   const { contents } = parseDocument(text, { logLevel: 'silent' });
   const lineOf = (i: number): number =>
     text.slice(0, isSeq<Node>(contents) ? (contents.items[i]?.range?.[0] ?? 0) : 0).split('\n').length;
-  const placeOf = (i: number): string => `${path}:${lineOf(i)}`;
-  return { path, entries: parseKnownFindings(data, path, placeOf), placeOf };
+  const all = (Array.isArray(data) ? data : []).map((value: unknown, i) => ({ value, place: `${path}:${lineOf(i)}` }));
+  const findings = all.filter(({ value }) => !isKnownWarning(value));
+  const placeOf = (i: number): string => findings[i]?.place ?? path;
+  return {
+    path,
+    entries: parseKnownFindings(Array.isArray(data) ? findings.map(({ value }) => value) : data, path, placeOf),
+    warnings: all.flatMap(({ value, place }) => (isKnownWarning(value) ? parseKnownWarning(value, place) : [])),
+    placeOf,
+  };
 }
 
 /**
@@ -49,8 +59,7 @@ export function readKnownFindings(
 
 /** Reads the file that applies to a scenario's file, with the entries of all scenarios. */
 export function readKnownFile(file: string | undefined): KnownFile | undefined {
-  const folder = findUp(dirname(resolve(file ?? KNOWN_FILE)), NAMES) ?? findUp(process.cwd(), NAMES);
-  if (folder === undefined) return undefined;
-  const path = relative('.', NAMES.map((name) => join(folder, name)).find(existsSync) as string);
+  const path = findKnownFile(file);
+  if (path === undefined) return undefined;
   return parseKnownFile(readText(path, 'file of known findings'), path);
 }

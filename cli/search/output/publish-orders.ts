@@ -13,15 +13,22 @@ import { writeOrders, writeRunReport } from '../../html/write-reports.ts';
 import { explainRun } from '../../run/explain-run.ts';
 import type { ReportTarget } from '../base/search-task.ts';
 import type { OrderFile } from '../files/order-file.ts';
+import type { Caveats } from './publish.ts';
 
 /** `path` is the result file. The other files go in the same folder. */
-export function publishOrders(file: OrderFile, path: string, one: LoadedScenario, kind: PageKind): OrderEntry {
+export function publishOrders(
+  file: OrderFile,
+  path: string,
+  one: LoadedScenario,
+  kind: PageKind,
+  caveats: Caveats,
+): OrderEntry {
   const folder = dirname(path);
   const name = basename(path).replace(/\.json$/, '');
   const findings = file.findings.map((finding, i) =>
     publishFinding(finding, `${name}-${i + 1}`, { folder, index: `${name}.html`, one, kind }),
   );
-  const entry: OrderEntry = { summary: file, findings };
+  const entry: OrderEntry = { summary: file, findings, ...caveats };
   writeAtomically(path, `${JSON.stringify(file, null, 2)}\n`);
   writeOrders(folder, name, entry);
   return entry;

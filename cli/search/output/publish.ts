@@ -4,10 +4,10 @@
  */
 import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import type { Warning } from '../../../sim/base/warning.ts';
 import type { Finding } from '../../../sim/index.ts';
 import { inOwnTurn } from '../../../programs/node/realm/own-turn.ts';
 import type { FindingEntry, SearchEntry } from '../../../reports/index.ts';
+import { commandFor } from '../../load/command-text.ts';
 import type { LoadedScenario } from '../../load/load-scenario.ts';
 import type { PageKind } from '../../args/shared-options.ts';
 import { LostWorker } from '../../host/watchdog.ts';
@@ -23,6 +23,8 @@ export interface WarmWorkers {
   readonly pool: SearchPool;
   readonly limit: number;
 }
+
+export type Caveats = Required<Pick<SearchEntry, 'notices' | 'policy'>>;
 
 const SUFFIX = /(\.search)?\.json$/;
 
@@ -82,11 +84,7 @@ export async function publish(
   file: SearchFile,
   files: ResultFiles,
   one: LoadedScenario | undefined,
-  {
-    kind,
-    warm,
-    notices,
-  }: { readonly kind: PageKind; readonly warm: WarmWorkers | undefined; readonly notices: readonly Warning[] },
+  { kind, warm, ...caveats }: Caveats & { readonly kind: PageKind; readonly warm: WarmWorkers | undefined },
 ): Promise<SearchEntry> {
   const folder = dirname(files.path);
   const name = reportName(files.path);
@@ -97,7 +95,7 @@ export async function publish(
     kept.map(({ finding, replayCommand }) => ({ finding, replayCommand })),
     warnings,
   );
-  writeSearch(folder, name, { ...entry, notices });
+  writeSearch(folder, name, { ...entry, ...caveats });
   if (one === undefined || kept.length === 0) return entry;
   const where = { ...placeOf(files, kind), one };
   const findings: FindingEntry[] = [];
@@ -106,7 +104,7 @@ export async function publish(
     findings.push({ ...(written ?? (await inOwnTurn(() => withPage(finding, where)))), ...formatOf(one) });
   }
   const paged = entryOf(file, one, findings, warnings);
-  writeSearch(folder, name, { ...paged, notices });
+  writeSearch(folder, name, { ...paged, ...caveats });
   return paged;
 }
 
@@ -123,7 +121,7 @@ export function unpublished(file: SearchFile, one: LoadedScenario | undefined): 
   return entryOf(file, one, file.findings.map(unsaved), file.experiments?.warnings.map(unsaved) ?? []);
 }
 
-export function entryOf(
+function entryOf(
   file: SearchFile,
   one: LoadedScenario | undefined,
   findings: readonly FindingEntry[],
@@ -135,6 +133,9 @@ export function entryOf(
     summary: file,
     findings,
     warnings,
+    warningCommands: (file.coverage.workWarnings ?? []).flatMap(({ seed, schedule }) =>
+      one === undefined ? [] : commandFor(one, { seed, params: changed ?? {}, faults: JSON.stringify(schedule) }),
+    ),
     isCompose: formatOf(one).isCompose === true,
     unexamined,
     extent: {

@@ -1,7 +1,7 @@
 /** Writes and prints the findings of a search, and determines its exit code. */
 import { searchJson, searchJunit } from '../../../reports/search/formats.ts';
 import { searchOutline } from '../../../reports/search/search-outline.ts';
-import type { Warning } from '../../../sim/base/warning.ts';
+import type { Warning, WarningPolicy } from '../../../sim/base/warning.ts';
 import { SimulationError } from '../../../sim/index.ts';
 import { withMismatches } from '../../../sim/search/known/mismatch.ts';
 import { searchText, type SearchEntry } from '../../../reports/index.ts';
@@ -12,7 +12,7 @@ import type { LoadedScenario } from '../../load/load-scenario.ts';
 import { withPageEngine } from '../../html/engine.ts';
 import type { Terminal } from '../../host/terminal.ts';
 import { documentOnStdout, paintFor, type Reporter } from '../../run/reporters.ts';
-import { entryOf, publish, searchReportPath, unpublished, type WarmWorkers } from './publish.ts';
+import { publish, searchReportPath, unpublished, type Caveats, type WarmWorkers } from './publish.ts';
 import type { SearchFile } from '../files/search-file.ts';
 import type { ResultFiles } from '../files/result-files.ts';
 
@@ -22,6 +22,7 @@ export interface Outputs {
   readonly one: LoadedScenario | undefined;
   readonly pages: PageKind;
   readonly json: boolean;
+  readonly policy: WarningPolicy;
   /** The warnings that the search has printed while it ran. */
   readonly notices?: readonly Warning[];
   /**
@@ -39,7 +40,16 @@ export interface Outputs {
 /** Writes the files and prints the findings. The findings are printed even if writing fails. */
 export async function deliverSearch(
   searched: SearchFile,
-  { files, one, pages, json, warm, notices: printed = [], reporters = [{ name: json ? 'json' : 'list' }] }: Outputs,
+  {
+    files,
+    one,
+    pages,
+    json,
+    warm,
+    policy,
+    notices: printed = [],
+    reporters = [{ name: json ? 'json' : 'list' }],
+  }: Outputs,
   terminal: Terminal,
 ): Promise<void> {
   const file = withMismatches(searched);
@@ -51,15 +61,15 @@ export async function deliverSearch(
     files.write(file);
     const hasPages = one !== undefined && file.findings.length > 0;
     const withEngine = hasPages ? await withPageEngine(one) : one;
-    entry = await publish(file, files, withEngine, { kind: pages, warm, notices });
+    entry = await publish(file, files, withEngine, { kind: pages, warm, notices, policy });
   } catch (error) {
-    printSearch({ ...unpublished(file, one), notices }, reporters, terminal);
+    printSearch({ ...unpublished(file, one), notices, policy }, reporters, terminal);
     // The replays for its report are the first runs whose digests an unshrunk finding compares.
     if (error instanceof SimulationError && error.rule === 'determinism')
       throw new Exit(ExitCode.diverged, error.message);
     throw error;
   }
-  printSearch({ ...entry, notices }, reporters, terminal);
+  printSearch({ ...entry, notices, policy }, reporters, terminal);
   terminal.err(`search report: ${searchReportPath(files.path)}`);
   terminal.err(`search file: ${files.path}`);
 }
@@ -74,16 +84,12 @@ function printSearch(entry: SearchEntry, reporters: readonly Reporter[], termina
     const usesStderr = name === 'list' && documentOnStdout(reporters);
     const paint = paintFor(path === undefined && (usesStderr ? terminal.errColour : terminal.colour));
     const text =
-      name === 'list'
-        ? searchText(path === undefined ? { ...entry, notices: [] } : entry, { paint })
-        : name === 'json'
-          ? searchJson(entry)
-          : searchJunit(entry);
+      name === 'list' ? searchText(entry, { paint }) : name === 'json' ? searchJson(entry) : searchJunit(entry);
     if (path !== undefined) writeAtomically(path, `${text}\n`);
     else if (usesStderr) terminal.err(text);
     else terminal.out(text);
   }
 }
 
-export const searchExitCode = (file: SearchFile): ExitCode =>
-  exitCodeFor(searchOutline(entryOf(file, undefined, [], [])).status);
+export const searchExitCode = (file: SearchFile, caveats: Caveats): ExitCode =>
+  exitCodeFor(searchOutline({ ...unpublished(file, undefined), ...caveats }).status);

@@ -15,7 +15,7 @@ import {
   type RunView,
   type Verdict,
 } from '../../../sim/index.ts';
-import { failsMoreOften, type Sample } from '../../../sim/check/service-level.ts';
+import { failsMoreOften, type Sample } from '../../../sim/check/core/service-level.ts';
 import { ByRequestClass, className } from '../../../sim/history/request-classes.ts';
 import type { ProgramState } from '../../os/machine/state.ts';
 

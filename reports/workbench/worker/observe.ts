@@ -1,6 +1,8 @@
 /** Runs a design and converts the result to the data that the workbench shows. */
 import { typeAndScope } from '../../../sim/base/check-type.ts';
 import { failingClasses } from '../../map/failing-classes.ts';
+import { codedWarnings } from '../../model/run-outline.ts';
+import { warningText } from '../../model/warning-sections.ts';
 import { ledgerTable } from '../../summary/ledger-table.ts';
 import { clientTable } from '../../summary/tables.ts';
 import { summariseLoad } from '../../summary/run-summary.ts';
@@ -40,7 +42,7 @@ export function outcomeOf(scenario: Scenario, { title, params }: Choice, report:
     dashboard,
     measurements: measurementsOf(result, components, map),
     promises: checksOf(result),
-    warnings: runWarnings(result).map(({ message }) => message),
+    warnings: codedWarnings(runWarnings(result)).map(warningText),
     tables: [clientTable(summary), ledgerTable(summary)],
     isExpected: result.expectation.met,
   };

@@ -2,6 +2,7 @@
  * Runs the library's fault search and shrinker on a design. A finding must fail again when its faults are written into
  * the design, so every run keeps the design's seed, load and nodes, and has only faults that YAML can state.
  */
+import { isAboutWork, onePerSubject } from '../../../sim/base/warning.ts';
 import {
   parseFault,
   run,
@@ -21,6 +22,7 @@ import { failuresOf, optionsOf, type Trial } from '../../../sim/search/trials/tr
 import { componentsOf, controlNodes } from '../../base/components.ts';
 import { withUnits } from '../../../explain/base/quantity.ts';
 import { unusedNodes } from '../../map/map-nodes.ts';
+import { warningText } from '../../model/warning-sections.ts';
 import type { FoundFault, WorkerMessage } from '../messages.ts';
 
 const RANDOM_FAULTS: NemesisProfile = {
@@ -73,12 +75,15 @@ export function searchFaults(design: Scenario, most: number, report: (message: W
   const canFail = baseline.verdicts.length + (baseline.notApplicable?.length ?? 0) > brokenAnyway.length;
   const scenario = withLimits(design, baseline);
   const search = new DesignSearch(scenario, { seed, profile: RANDOM_FAULTS, freeze: false });
+  const harms = [...(baseline.diagnostics ?? [])];
+  const warnings = (): readonly string[] => onePerSubject(harms.filter(isAboutWork)).map(warningText);
   let runs = 1;
   for (let index = 0; canFail && index < most - 1; index++) {
     const trial = asWritten(search.trial(index));
     if (trial.faults.length === 0) continue;
     report({ kind: 'hunting', runs: ++runs, of: most });
     const failed = run(scenario, optionsOf(trial));
+    harms.push(...(failed.diagnostics ?? []));
     const storm = search.stormAt(index);
     const ignored = storm === undefined ? brokenAnyway : [...brokenAnyway, ...search.objectives];
     const violated = failuresOf(withoutExtensionEffects(scenario, trial, { result: failed }), false);
@@ -99,6 +104,7 @@ export function searchFaults(design: Scenario, most: number, report: (message: W
       kind: 'hunted',
       runs,
       brokenAnyway,
+      warnings: warnings(),
       found: {
         faults: found.faults.flatMap(written),
         ...(found.seed !== design.seed && { seed: found.seed }),
@@ -107,5 +113,5 @@ export function searchFaults(design: Scenario, most: number, report: (message: W
       },
     });
   }
-  report({ kind: 'hunted', runs, brokenAnyway });
+  report({ kind: 'hunted', runs, brokenAnyway, warnings: warnings() });
 }

@@ -31,7 +31,7 @@ export interface SteadyStateRules extends Forecasts {
   readonly watched: readonly string[];
   handled(node: NodeView): void;
   /** Tests the checks that held in a longer run, if this one may have ended too early. `rerun` returns no verdicts if it cannot. */
-  confirmed(verdicts: readonly Verdict[], events: number, rerun: Rerun): readonly Verdict[];
+  confirmed(verdicts: readonly Verdict[], events: number, rerun: Rerun | undefined): readonly Verdict[];
   /** Warns about each SLO that held on so few items that its budget is less than one of them. */
   warnings(verdicts: readonly Verdict[]): readonly Warning[];
 }

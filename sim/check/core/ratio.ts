@@ -11,3 +11,11 @@ export const percentText = (share: number): string => `${Number((100 * share).to
 
 /** The number of operations that the witness of an SLO lists. */
 export const WITNESS_SIZE = 20;
+
+/** Returns the error code of the first request that has one, as a fact of a witness. */
+export function firstErrorOf(requests: readonly { readonly error?: string | undefined }[]): {
+  readonly error?: string;
+} {
+  const [error] = requests.flatMap((one) => one.error ?? []);
+  return error === undefined ? {} : { error };
+}

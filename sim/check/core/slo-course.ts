@@ -1,6 +1,8 @@
 /** Counts, in constant memory, how the requests or messages of an SLO fared in each part of a run. */
-import { sum } from '../../base/collections.ts';
+import { sum, valueAt } from '../../base/collections.ts';
 import type { Micros } from '../../base/time.ts';
+import { cachedClientNodeOf } from '../../history/client-groups.ts';
+import type { Operation } from '../../history/operation.ts';
 
 const BINS = 256;
 
@@ -25,12 +27,39 @@ export interface SloEvidence {
   readonly redeliveries?: SloCourse | undefined;
 }
 
-export class SloCourse {
-  private readonly width: Micros;
+/** The ways to divide requests into classes. */
+export const DIVISIONS = ['group', 'endpoint', 'shard', 'kind'] as const;
+
+export type Division = (typeof DIVISIONS)[number];
+
+/** The items that started in each bin, and those of them that missed the objective. */
+export interface BinCounts {
+  readonly started: Float64Array;
+  readonly missed: Float64Array;
+}
+
+const newCounts = (): BinCounts => ({ started: new Float64Array(BINS + 1), missed: new Float64Array(BINS + 1) });
+
+function countIn(classes: Map<string, BinCounts>, name: string, bin: number, isMissed: boolean): void {
+  const { started, missed } = valueAt(classes, name, newCounts);
+  (started[bin] as number)++;
+  if (isMissed) (missed[bin] as number)++;
+}
+
+export class SloCourse implements BinCounts {
+  readonly classes: Readonly<Record<Division, Map<string, BinCounts>>> = {
+    group: new Map(),
+    endpoint: new Map(),
+    shard: new Map(),
+    kind: new Map(),
+  };
+
+  readonly width: Micros;
   private readonly end: Micros;
-  private readonly started = new Float64Array(BINS + 1);
+  private readonly groupOf = cachedClientNodeOf();
+  readonly started = new Float64Array(BINS + 1);
   private readonly ended = new Float64Array(BINS + 1);
-  private readonly missed = new Float64Array(BINS + 1);
+  readonly missed = new Float64Array(BINS + 1);
   /** The time from each start to the end of its bin, minus the same for each end. */
   private readonly remainders = new Float64Array(BINS + 1);
   /** The start of the latest item that missed the objective. */
@@ -57,6 +86,18 @@ export class SloCourse {
     }
     (this.missed[first] as number)++;
     if (from > this.lastMissAt) this.lastMissAt = from;
+  }
+
+  /** Like `add`, and also counts the request for each of its classes. */
+  addRequest(request: Operation, from: Micros, isMissed: boolean): void {
+    const { endpoint, shards, f } = request;
+    const { classes } = this;
+    const bin = this.binOf(from);
+    this.add(from, request.completedAt, isMissed);
+    countIn(classes.group, this.groupOf(request), bin, isMissed);
+    countIn(classes.kind, f === 'read' ? 'reads' : 'writes', bin, isMissed);
+    if (endpoint !== undefined) countIn(classes.endpoint, endpoint, bin, isMissed);
+    if (shards !== undefined) for (const shard of shards) countIn(classes.shard, shard, bin, isMissed);
   }
 
   /** Returns the number of items that started, ended, or started and missed the objective between two instants. */

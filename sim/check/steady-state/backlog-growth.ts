@@ -62,3 +62,8 @@ function fittedLine(samples: readonly BacklogSample[]): {
   const slope = covariance / mean(samples.map(({ at }) => square(at - meanAt)));
   return { slope, residuals: samples.map(({ at, size }) => size - meanSize - slope * (at - meanAt)) };
 }
+
+export const perSecondText = (rate: number): string => `${Number(rate.toPrecision(rate < 10 ? 2 : 3))}/s`;
+
+export const overloadText = (arrived: number, served: number, advice = 'add capacity, or lower the load'): string =>
+  `${perSecondText(arrived)} arrive and ${perSecondText(served)} are served; ${advice}`;

@@ -3,6 +3,7 @@ import { durationText, s, type Micros } from '../../base/time.ts';
 import type { RunView } from '../core/check.ts';
 import type { Verdict } from '../core/verdict.ts';
 import { percentText } from '../core/ratio.ts';
+import { overloadText, perSecondText } from './backlog-growth.ts';
 import {
   backlogTrend,
   isBacklogGauge,
@@ -18,6 +19,8 @@ import type { BacklogSeries, SloEvidence } from '../core/slo-course.ts';
 export interface Forecast {
   readonly reason: string;
   readonly duration: Micros;
+  /** Set if arrivals exceed capacity, so that a longer run would tell nothing new. */
+  readonly isOverload?: true;
 }
 
 /** Clients stop a second before the end. A load that ends earlier than this is meant to be finite. */
@@ -50,8 +53,6 @@ const SUSPECT_FACTOR = 1.25;
 
 export const advice = (duration: Micros): string =>
   `run for at least ${durationText(s(Math.ceil(Number((duration / s(1)).toPrecision(2)))))}`;
-
-const growthText = ({ growth }: BacklogTrend): string => `grows by ${Number(growth.toPrecision(2))}/s`;
 
 export class Forecaster {
   private readonly view: RunView;
@@ -107,7 +108,7 @@ export class Forecaster {
     const trend = this.trendOfGauge(node, gauge);
     const at = this.from + (this.until - this.from) / share;
     if (trend === undefined || !this.counts(trend, at)) return undefined;
-    return { reason: `the backlog of ${node} ${growthText(trend)}`, duration: this.runUntil(at) };
+    return this.ofGrowth(`the backlog of ${node} grows`, trend, at);
   }
 
   private trend(backlog: Pick<BacklogPeriod, 'series' | 'arrivals'>, warmUp = 0): BacklogTrend | undefined {
@@ -125,6 +126,13 @@ export class Forecaster {
     const { series } = metrics.findGauge(node, gauge)?.toJSON() ?? {};
     const rate = Math.max(1, metrics.largestCount(node)) / end;
     return series && this.trend({ series, arrivals: (from, to) => rate * (to - from) });
+  }
+
+  private ofGrowth(fact: string, { isCertain, growth, rate }: BacklogTrend, at: Micros): Forecast {
+    const duration = this.runUntil(at);
+    if (!isCertain) return { reason: `${fact} by ${perSecondText(growth)}`, duration };
+    const arrived = Math.max(growth, rate * s(1));
+    return { reason: `${fact}: ${overloadText(arrived, arrived - growth)}`, duration, isOverload: true };
   }
 
   private counts({ isCertain }: BacklogTrend, at: Micros): boolean {
@@ -146,7 +154,11 @@ export class Forecaster {
     // From then on every item is late, which uses up the budget.
     const at = trend.reaches(limit) / (1 - budget);
     if (!this.counts(trend, at)) return undefined;
-    return { reason: `the backlog of ${items} ${growthText(trend)}`, duration: this.runUntil(at) };
+    const from = (this.from + this.until) / 2;
+    const rateOf = (what: 'started' | 'ended'): number =>
+      (course.count(what, from, this.until) * s(1)) / (this.until - from);
+    const rates = { rate: rateOf('started') / s(1), growth: rateOf('started') - rateOf('ended') };
+    return this.ofGrowth(`the backlog of ${items} grows`, rates.growth > 0 ? { ...trend, ...rates } : trend, at);
   }
 
   /** A healthy start can hide that the system ends in a state that misses the objective. */
@@ -177,8 +189,8 @@ export class Forecaster {
       const trend = max < capacity ? this.trendOfGauge(node, 'queue limit.busy') : undefined;
       if (trend === undefined) continue;
       const at = trend.reaches(capacity / trend.rate);
-      const reason = `the backlog of ${node} ${growthText(trend)} towards its limit of ${capacity}`;
-      if (this.counts(trend, at)) return { reason, duration: this.runUntil(at) };
+      if (this.counts(trend, at))
+        return this.ofGrowth(`the backlog of ${node} grows towards its limit of ${capacity}`, trend, at);
     }
     return undefined;
   }

@@ -36,7 +36,7 @@ export function requestEvidence(objective: Objective, { operations, end }: RunVi
     const { outcome, completedAt } = request;
     const from = latencyStart(request);
     const isLate = Math.min(completedAt, end) - from > (within ?? Infinity);
-    course.add(from, completedAt, budget !== undefined && (failures.includes(outcome) || isLate));
+    course.addRequest(request, from, budget !== undefined && (failures.includes(outcome) || isLate));
   }
   return { course, items: 'requests', budget: budget ?? 0, within };
 }

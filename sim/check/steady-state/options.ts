@@ -71,6 +71,11 @@ export interface SteadyStateOptions {
    * @defaultValue `true`
    */
   readonly failsByChance?: boolean;
+  /**
+   * The time after each fault and disturbance in which missed objectives give no warning.
+   * @defaultValue None.
+   */
+  readonly recovery?: { readonly within: Duration; readonly disturbances?: readonly PlannedDisturbance[] };
 }
 
 const OPTIONS: OptionFields<SteadyStateOptions> = {
@@ -86,6 +91,7 @@ const OPTIONS: OptionFields<SteadyStateOptions> = {
   durationParam: true,
   window: true,
   failsByChance: true,
+  recovery: true,
 };
 
 const ROLLOUT: OptionFields<ExpectedRollout> = {
@@ -115,6 +121,8 @@ export interface LoadPlan {
   readonly durationParam: string | undefined;
   readonly window: Micros;
   readonly failsByChance: boolean;
+  readonly recovery: Micros | undefined;
+  readonly disturbances: readonly { readonly at: Micros; readonly until: Micros; readonly id: string | undefined }[];
 }
 
 /** @throws ConfigError if an option is invalid. */
@@ -125,6 +133,12 @@ export function loadPlanOf(options: SteadyStateOptions): LoadPlan {
     from: time(from, 'from'),
     until: time(until, 'until'),
     ramps,
+    recovery: options.recovery && time(options.recovery.within, 'recovery.within'),
+    disturbances: (options.recovery?.disturbances ?? []).map((one) => ({
+      at: time(one.at, 'recovery.disturbances.at'),
+      until: time(one.until ?? one.at, 'recovery.disturbances.until'),
+      id: one.node?.id,
+    })),
     drifts: options.drifts ?? false,
     durationParam: options.durationParam,
     window: time(options.window ?? '1s', 'window'),
@@ -143,4 +157,20 @@ export function loadPlanOf(options: SteadyStateOptions): LoadPlan {
       };
     }),
   };
+}
+
+/** An event other than a fault from which a system must recover. */
+export interface PlannedDisturbance {
+  /** The time at which it starts. */
+  readonly at: Duration;
+  /**
+   * The time at which it ends.
+   * @defaultValue `at`
+   */
+  readonly until?: Duration;
+  /**
+   * The node that carries it out, such as a rollout. The disturbance lasts until that node last changes its phase.
+   * @defaultValue No node.
+   */
+  readonly node?: NodeRef;
 }

@@ -13,6 +13,7 @@ import { percentText } from '../core/ratio.ts';
 import type { Rerun, Verdict } from '../core/verdict.ts';
 import { advice, Forecaster, HORIZON, type Forecast } from './forecast.ts';
 import type { SloEvidence } from '../core/slo-course.ts';
+import { hiddenMisses, type ExcusedTime, type HeldSlo } from './hidden-misses.ts';
 import { growsWith, requestEvidence } from './metric-evidence.ts';
 import { loadPlanOf, type LoadPlan, type RolloutPlan, type SteadyStateOptions } from './options.ts';
 
@@ -37,7 +38,10 @@ const isHeld = ({ status, kind }: Verdict): boolean => status === 'held' && kind
 
 /** Returns what the verdict of a longer run says against a check that held. */
 function doubtFrom({ pending = 0 }: Verdict, longer: Verdict, duration: Micros): string | undefined {
-  if (longer.status === 'violated') return `${MET_SO_FAR} violated in a longer run; ${advice(duration)} to see it`;
+  const { at = 0, facts: { error } = {} } = longer.witness ?? {};
+  const cause = error === undefined ? '' : `, where requests fail with ${String(error)} from ${instantText(at)}`;
+  if (longer.status === 'violated')
+    return `${MET_SO_FAR} violated in a longer run${cause}: ${longer.message}; ${advice(duration)} to see it`;
   if (longer.reason === 'worsening') return longer.message;
   if (longer.status === 'undecided' && longer.pending !== undefined && !isAboutRelease(longer))
     return `${MET_SO_FAR} in a run of ${durationText(duration)}, ${longer.message}`;
@@ -67,7 +71,7 @@ class SteadyState implements SteadyStateRules {
   private readonly phases = new Map<string, { readonly phase: string; readonly since: Micros }>();
   /** The client groups of one check are one sample. */
   private readonly samples = new Map<string, Sample>();
-  private readonly slos: SloEvidence[] = [];
+  private readonly slos: HeldSlo[] = [];
   /** The warnings about what the longer run has not covered either. */
   private readonly untested: Warning[] = [];
 
@@ -93,7 +97,7 @@ class SteadyState implements SteadyStateRules {
     const { check } = verdict;
     const least = this.plan.failsByChance || evidence.within !== undefined ? 1 : LEAST_BUDGET_WITHOUT_CHANCE;
     const sample = valueAt(this.samples, `${check} ${budget}`, () => ({ check, items, budget, least, size: 0 }));
-    this.slos.push(evidence);
+    this.slos.push({ ...evidence, verdict });
     sample.size += course.count('started', 0, this.view.end);
     return withForecast(verdict, new Forecaster(this.view, this.plan).ofSlo(evidence));
   }
@@ -109,29 +113,35 @@ class SteadyState implements SteadyStateRules {
     return withForecast(held, forecast);
   }
 
-  confirmed(verdicts: readonly Verdict[], events: number, rerun: Rerun): readonly Verdict[] {
+  confirmed(verdicts: readonly Verdict[], events: number, rerun: Rerun | undefined): readonly Verdict[] {
     if (!verdicts.some(isHeld)) return verdicts;
     const { durationParam, rollouts, window, peakAt } = this.plan;
     const { end } = this.view;
     const [release] = rollouts.flatMap((rollout) => this.doubtAbout(rollout) ?? []);
     const needed = Math.max(HORIZON * end, release?.duration ?? 0, (peakAt ?? 0) + AFTER_CHANGE);
     const duration = end + window * Math.ceil((needed - end) / window);
-    const isWorthIt =
+    const isWanted =
+      rerun !== undefined &&
       durationParam !== undefined &&
-      (events * duration) / end <= MOST_EVENTS &&
       (release !== undefined ||
         peakAt !== undefined ||
         new Forecaster(this.view, this.plan).isSuspect(this.slos, verdicts));
-    const longer = isWorthIt ? rerun({ [durationParam]: durationText(duration) }) : [];
-    if (release !== undefined && longer.some(isAboutRelease))
-      this.untested.push(warning('unfinished-release', release.id, release.reason));
+    const fits = (events * duration) / end <= MOST_EVENTS;
+    const longer = isWanted && fits ? rerun({ [durationParam]: durationText(duration) }) : [];
+    const warn = (subject: string, message: string): number =>
+      this.untested.push(warning('short-run', subject, message));
+    if (release !== undefined && longer.some(isAboutRelease)) warn(release.id, release.reason);
     if (peakAt !== undefined && longer.length === 0)
-      this.untested.push(
-        warning(
-          'late-peak',
-          '',
-          `the load peaks at ${durationText(peakAt)}, after the end; ${advice(peakAt + AFTER_CHANGE)}`,
-        ),
+      warn('peak', `the load peaks at ${durationText(peakAt)}, after the end; ${advice(peakAt + AFTER_CHANGE)}`);
+    else if (
+      isWanted &&
+      release === undefined &&
+      longer.length === 0 &&
+      verdicts.every(({ status }) => status === 'held')
+    )
+      warn(
+        'steady state',
+        `the system may still be changing at the end, and the run is too large to be repeated for longer; try \`-p ${durationParam}=${durationText(duration)}\` once and accept this warning, or lower the load`,
       );
     return verdicts.map((verdict) => {
       if (!isHeld(verdict)) return verdict;
@@ -169,13 +179,24 @@ class SteadyState implements SteadyStateRules {
       .filter(({ check, budget, size, least }) => held.has(check) && budget > 0 && size < Math.round(least / budget))
       .map(({ check, items, budget, size }) =>
         warning(
-          'too-few-samples',
+          'short-run',
           check,
           `${check}: ${size} ${items} are too few to test a target of ${percentText(1 - budget)}; ` +
             `raise the rate or the duration to get at least ${Math.round(CONFIDENT_MISSES / budget)}`,
         ),
       );
-    return [...this.untested, ...tooFew];
+    return [...this.untested, ...tooFew, ...hiddenMisses(this.slos, verdicts, this.excusedTimes())];
+  }
+
+  /** A fault also affects the requests that are in progress when it begins. Recovery from one that never heals counts from its start. */
+  private excusedTimes(): readonly ExcusedTime[] {
+    const { recovery, disturbances, timeout } = this.plan;
+    if (recovery === undefined) return [];
+    const { faults, end } = this.view;
+    return [
+      ...faults.map(({ at, until }) => ({ at, until: until < end ? until : at })),
+      ...disturbances.map(({ at, until, id = '' }) => ({ at, until: this.phases.get(id)?.since ?? until })),
+    ].map(({ at, until }) => ({ at: at - Math.min(timeout, recovery), until: until + recovery }));
   }
 }
 
@@ -185,5 +206,5 @@ const withForecast = (verdict: Verdict, forecast: Forecast | undefined): Verdict
     : undecidedIfHeld(
         verdict,
         'worsening',
-        `${MET_SO_FAR} ${forecast.reason}; ${advice(forecast.duration)} to see whether it is missed`,
+        `${MET_SO_FAR} ${forecast.reason}${forecast.isOverload ? '' : `; ${advice(forecast.duration)} to see whether it is missed`}`,
       );

@@ -18,6 +18,7 @@ import { mergeSessions } from './session-coverage.ts';
 import { mergeReasons, type UndecidedReason } from './undecided-reasons.ts';
 import { mergeRouteWarnings, type SearchedWarning } from './route-warnings.ts';
 import { mergeActorWarnings, type ActorWarning } from '../../world/actor-warning.ts';
+import { mergeWorkWarnings, type WorkWarning } from './work-warnings.ts';
 
 /** The number of faults planned for a role in a phase, and the number of those that had an effect. */
 export type Cell = Counts<'planned' | 'felt'>;
@@ -48,6 +49,8 @@ export interface Coverage {
   readonly sessions?: readonly SessionSummary[];
   /** The problems of routes that fail no run, such as server errors without a fault. */
   readonly routeWarnings?: readonly SearchedWarning[];
+  /** The lost or repeated work that no check covers. Absent if there is none. */
+  readonly workWarnings?: readonly WorkWarning[];
   /** When faults were injected. Absent if there were none, and in search files from before release 0.6.0. */
   readonly faultTimes?: FaultTimes;
   /** The mistakes in the code of actors. Absent if there are none. */
@@ -77,12 +80,13 @@ export const NO_COVERAGE: Coverage = {
 export function mergeCoverage(a: Coverage, b: Coverage): Coverage {
   const { reasons: first = [], calls: callsOfA, sessions: ofA = [], routeWarnings: inA = [], ...restOfA } = a;
   const { reasons: second = [], calls: callsOfB, sessions: ofB = [], routeWarnings: inB = [], ...restOfB } = b;
-  const { actorWarnings: byA = [], faultTimes: timesOfA, ...countsOfA } = restOfA;
-  const { actorWarnings: byB = [], faultTimes: timesOfB, ...countsOfB } = restOfB;
+  const { actorWarnings: byA = [], faultTimes: timesOfA, workWarnings: workOfA = [], ...countsOfA } = restOfA;
+  const { actorWarnings: byB = [], faultTimes: timesOfB, workWarnings: workOfB = [], ...countsOfB } = restOfB;
   const faultTimes = mergeFaultTimes(timesOfA, timesOfB);
   return {
     ...mapMerged(countsOfA, countsOfB),
     ...(faultTimes && { faultTimes }),
+    ...(workOfA.length + workOfB.length > 0 && { workWarnings: mergeWorkWarnings([...workOfA, ...workOfB]) }),
     ...(byA.length + byB.length > 0 && { actorWarnings: mergeActorWarnings([...byA, ...byB]) }),
     ...(first.length + second.length > 0 && { reasons: mergeReasons([...first, ...second]) }),
     ...(ofA.length + ofB.length > 0 && { sessions: mergeSessions([...ofA, ...ofB]) }),

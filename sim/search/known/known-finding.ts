@@ -2,6 +2,9 @@
 import { ConfigError } from '../../base/errors.ts';
 import { canonicalJson } from '../../base/json.ts';
 import { hint } from '../../base/nearest.ts';
+import { isRecord } from '../../base/objects.ts';
+import { oneLine } from '../../base/text.ts';
+import type { AcceptedWarning } from '../../base/warning.ts';
 import { parseFaultPattern } from './fault-pattern.ts';
 
 /** Identifies a finding in a way that does not depend on the seed, on shrinking or on source lines. */
@@ -52,8 +55,6 @@ export interface KnownSummary {
 /** The `violation` of a check that does not say how it was violated. */
 const UNCLASSIFIED = 'unclassified';
 
-export const oneLine = (text: string): string => text.replaceAll(/[\s\p{C}]+/gu, ' ').trim();
-
 /** Returns the `violation` for a kind of violation. It is one line, so that it survives an editor. */
 export const violationName = (way: string): string => oneLine(way).replace(/^: /, '') || UNCLASSIFIED;
 
@@ -81,27 +82,48 @@ const TEXTS = {
   scenario: "the name of a scenario as in the search's first line, such as shop",
   check: 'the name of a check',
   violation: 'the kind of violation that the search prints; omit the key to accept every kind',
+  warning: 'the code of a warning, such as lost-work',
+  subject: 'the subject of the warning as --strict prints it, such as db',
   reason: 'the reason why this finding is accepted, such as a link to its ticket',
 };
 const KEYS = ['scenario', 'check', 'violation', 'faults', 'reason'];
 
-function parseEntry(value: unknown, where: string): KnownFinding {
+/** Checks the keys and the scenario of an entry, and returns a function that reads its strings. */
+function textsOf(value: unknown, where: string, keys: readonly string[]): (key: keyof typeof TEXTS) => string {
   if (typeof value !== 'object' || value === null || Array.isArray(value))
-    throw new ConfigError(where, value, `an entry with the keys ${KEYS.join(', ')}`);
+    throw new ConfigError(where, value, `an entry with the keys ${keys.join(', ')}`);
   const given = value as Readonly<Record<string, unknown>>;
-  const unknown = Object.keys(given).find((key) => !KEYS.includes(key));
+  const unknown = Object.keys(given).find((key) => !keys.includes(key));
   if (unknown !== undefined)
-    throw new ConfigError(where, unknown, `one of the keys ${KEYS.join(', ')}${hint(unknown, KEYS)}`);
+    throw new ConfigError(where, unknown, `one of the keys ${keys.join(', ')}${hint(unknown, keys)}`);
   const text = (key: keyof typeof TEXTS): string => {
     const part = given[key];
-    if (typeof part === 'string' && part.trim() !== '') return part.trim();
+    if (typeof part === 'string' && (part.trim() !== '' || key === 'subject')) return part.trim();
     const advice = typeof part === 'number' || typeof part === 'boolean' ? ', as a string in quotes' : '';
     throw new ConfigError(`${where}: ${key}`, part, TEXTS[key] + advice);
   };
-  const { violation, faults } = given;
   // A file name would silently match no search.
   if (!/^[a-z0-9-]+$/.test(text('scenario')))
     throw new ConfigError(`${where}: scenario`, given['scenario'], TEXTS.scenario);
+  return text;
+}
+
+export interface KnownWarning extends AcceptedWarning {
+  readonly scenario: string;
+}
+
+export const isKnownWarning = (entry: unknown): boolean =>
+  isRecord(entry) && ('warning' in entry || 'subject' in entry);
+
+/** @throws ConfigError if the entry is invalid. */
+export function parseKnownWarning(value: unknown, where: string): KnownWarning {
+  const text = textsOf(value, where, ['scenario', 'warning', 'subject', 'reason']);
+  return { scenario: text('scenario'), code: text('warning'), subject: text('subject'), reason: text('reason') };
+}
+
+function parseEntry(value: unknown, where: string): KnownFinding {
+  const text = textsOf(value, where, KEYS);
+  const { violation, faults } = value as Readonly<Record<string, unknown>>;
   return {
     scenario: text('scenario'),
     check: text('check'),

@@ -1,10 +1,11 @@
 /** Detects entries that may be misspelt, so that a typo does not look like a fix. */
 import { hint, nearest } from '../../base/nearest.ts';
+import { oneLine } from '../../base/text.ts';
 import { isAssertionName } from '../../check/core/assertions.ts';
 import { EXPERIMENT_CHECKS } from '../../world/experiment.ts';
 import type { Coverage } from '../coverage/coverage.ts';
 import { ENDS_WITHOUT_ERROR } from '../trials/trial.ts';
-import { oneLine, violationName, type FindingIdentity, type KnownSummary } from './known-finding.ts';
+import { violationName, type FindingIdentity, type KnownSummary } from './known-finding.ts';
 
 /** The titles of checks and the kinds of violations are sentences, and so longer than other names. */
 const LONGEST = 400;

@@ -24,6 +24,7 @@ import type { Scenario } from '../../run/scenario.ts';
 import { extendedNemesis, nemesisOf, type NemesisOf } from '../../run/topology-of.ts';
 import type { World } from '../../world/world.ts';
 import { coverageOf, NO_COVERAGE, type Coverage } from '../coverage/coverage.ts';
+import { workWarningsOf } from '../coverage/work-warnings.ts';
 import { ScheduleSources, type Piloting, type PilotProgress } from './sources.ts';
 import type { StormPlan } from './storm.ts';
 import { withoutExtensionEffects } from '../trials/extension-effects.ts';
@@ -331,6 +332,7 @@ export function outcomeFrom(index: number, trial: Trial, outcome: Attempt, safet
   const open = [...undecided, ...unjudged];
   const reasons = reasonsOf(result?.verdicts.filter(({ check }) => open.includes(check)) ?? []);
   const coverage = result === undefined ? { ...NO_COVERAGE, schedules: 1 } : coverageOf(result, unjudged, trial.faults);
+  const workWarnings = result === undefined ? [] : workWarningsOf(result, index);
   const routeWarnings = result?.routeWarnings?.map((one) => ({ ...one, index, seed: result.seed }));
   return {
     index,
@@ -347,7 +349,12 @@ export function outcomeFrom(index: number, trial: Trial, outcome: Attempt, safet
     ineffective: result?.faults.flatMap(({ id, effects }) => (effects === 0 ? [id] : [])) ?? [],
     digest: result?.digest ?? '',
     operations: { begun: operations.length, ok: operations.filter(({ outcome: how }) => how === 'ok').length },
-    coverage: { ...coverage, ...(reasons.length > 0 && { reasons }), ...(routeWarnings && { routeWarnings }) },
+    coverage: {
+      ...coverage,
+      ...(reasons.length > 0 && { reasons }),
+      ...(routeWarnings && { routeWarnings }),
+      ...(workWarnings.length > 0 && { workWarnings }),
+    },
   };
 }
 

@@ -147,7 +147,9 @@ test('init writes valid settings and a workflow with two searches, or a design i
   const path = init(WITH_DB, 'github');
   const { on, jobs } = parse(readFileSync(path('.github/workflows/orrery.yml'), 'utf8'));
   expect(Object.keys(on)).toEqual(expect.arrayContaining(['pull_request', 'schedule']));
-  expect(jobs.scenarios.steps.filter(({ run }) => run?.includes('search compose.yaml --time'))).toHaveLength(2);
+  expect(jobs.scenarios.steps.filter(({ run }) => run?.includes('search compose.yaml --strict --time'))).toHaveLength(
+    2,
+  );
   expect(jobs.scenarios.steps).toContainEqual({ run: 'npx prisma generate' });
   expect(composeScenario(path('compose.yaml')).files).toHaveLength(2);
   expect(parse(readFileSync(init(WITH_DB, 'gitlab')('.gitlab-ci.yml'), 'utf8')).scenarios.rules).toHaveLength(2);

@@ -25,8 +25,8 @@ test.each([
 components:
   users: { type: clients, rate: 10/s, reads: 50%, calls: edge }
   edge: { type: cdn, calls: gate }
-  gate: { type: rate limiter, rate: 50/s, calls: api }
-  api: { type: server, instances: 2, calls: db }
+  gate: { type: rate limiter, rate: 50/s, zones: b, calls: api }
+  api: { type: server, instances: 2, zones: [a, b], calls: db }
   db: { type: kv store, replicas: 1, zones: [a, b] }
 ${section}`;
   expect(parseDesign(source, 'design')).toMatchObject({ problems: [], warnings: paths.map((path) => ({ path })) });

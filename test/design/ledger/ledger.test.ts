@@ -198,9 +198,9 @@ describe('pending work is an excuse', () => {
     );
   });
 
-  test('but not for a queue without consumers, which also causes a warning', () => {
+  test('but not for a queue without consumers', () => {
     const result = simulate(['front: { type: queue }'], MESSAGES);
-    expect([result.status, result.warnings]).toEqual(['undecided', [expect.stringContaining('front')]]);
+    expect([result.status, result.verdicts[0].message]).toEqual(['undecided', expect.stringContaining('front')]);
   });
 
   test('and a run of the advised length decides the check', () => {

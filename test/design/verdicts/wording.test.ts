@@ -95,8 +95,8 @@ test('an engine with other messages gives the same verdicts, warnings, findings 
       'worsening',
       'unfinished-release',
       'backlog-at-risk',
-      'masked-failure',
-      'no-consumer',
+      'half-done-work',
+      'stuck-work',
     ]),
   );
 }, 240_000);
@@ -113,7 +113,7 @@ test('a program can still change the warnings of a scenario and its audits as st
     },
   });
   const { diagnostics } = run({ ...scenario, warnings: () => ['mine'], audits: ({ ledger }) => [extended(ledger)] });
-  expect(diagnostics.map(({ code }) => code)).toEqual(['custom', 'no-consumer', 'custom']);
+  expect(diagnostics.map(({ code }) => code)).toEqual(['custom', 'stuck-work', 'custom']);
 });
 
 test('warnings with the same message keep their own codes and subjects', () => {

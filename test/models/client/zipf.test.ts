@@ -1,5 +1,7 @@
 import { expect, test } from '@jest/globals';
+import { CumulativeWeights } from '../../../models/client/cumulative-weights.ts';
 import { zipf } from '../../../models/client/zipf.ts';
+import { maths } from '../../../sim/index.ts';
 
 /** The sum of i^−α for i = 1…n by the Euler–Maclaurin formula, with 1,000 exact terms. */
 function harmonic(n: number, alpha: number): number {
@@ -21,4 +23,16 @@ test.each([0, 0.9, 1, 1.2])('a billion keys with exponent %d follow the distribu
     expect((harmonic(rank, alpha) - rank ** -alpha) / total).toBeLessThan(u + 1e-6);
   }
   expect([sampleAt(0), sampleAt(1 - 2 ** -53)]).toEqual([0, 1e9 - 1]);
+});
+
+test.each([0, 0.5, 0.99, 1.3, 4])('the sums for α = %d are exactly those of a plain loop', (alpha) => {
+  const count = 200_003;
+  const weights = new CumulativeWeights(count, alpha);
+  let sum = 0;
+  const sums = Array.from({ length: count }, (_, i) => (sum += maths.pow(i + 1, -alpha)));
+  for (let i = count - 1; i >= 0; i -= 9_973) {
+    expect(weights.at(i)).toBe(sums[i]);
+    const value = sums[i] * (1 - 1e-12);
+    expect(weights.firstAbove(value)).toBe(sums.findIndex((one) => one > value));
+  }
 });

@@ -1,4 +1,4 @@
-/** Builds small designs, and returns the warnings of those that violate no check. */
+/** Builds small designs, and returns the codes and subjects of the warnings of those that violate no check. */
 import { expect } from '@jest/globals';
 import { runDesign } from '../verdicts/run-design.ts';
 
@@ -14,7 +14,7 @@ faults: [${faults}]
 checks: { ${checks} }`;
 
 export function warningsOf(text) {
-  const { verdicts, warnings } = runDesign(text);
+  const { verdicts, diagnostics = [] } = runDesign(text);
   expect(verdicts.filter(({ status }) => status === 'violated')).toEqual([]);
-  return warnings;
+  return diagnostics.map(({ code, subject }) => `${code} ${subject}`);
 }

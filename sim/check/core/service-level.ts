@@ -4,7 +4,7 @@
  * A rare endpoint has few requests, so its success rate varies widely by chance. Two samples are therefore compared by
  * a likelihood-ratio test for two proportions (G-test). Simplification: random failures are taken to be independent.
  */
-import { ln } from '../base/maths.ts';
+import { ln } from '../../base/maths.ts';
 
 /** Requests are down below this fraction of their baseline successes. */
 export const DOWN_BELOW = 0.1;

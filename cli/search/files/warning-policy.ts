@@ -1,0 +1,14 @@
+/** Reads the warnings that a project accepts. The parser is loaded only if it has such a file. */
+import type { WarningPolicy } from '../../../sim/base/warning.ts';
+import { findKnownFile } from './known-path.ts';
+
+/** @throws ConfigError if the file is invalid. */
+export async function warningPolicyOf(
+  { file, scenario }: { readonly file?: string | undefined; readonly scenario: { readonly name: string } },
+  { strict = false, known = true }: { readonly strict?: boolean; readonly known?: boolean },
+): Promise<WarningPolicy> {
+  const found =
+    known && findKnownFile(file) !== undefined ? (await import('./known-file.ts')).readKnownFile(file) : undefined;
+  const accepted = found?.warnings.flatMap(({ scenario: name, ...entry }) => (name === scenario.name ? entry : []));
+  return { strict, accepted: accepted ?? [] };
+}

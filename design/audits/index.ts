@@ -1,0 +1,42 @@
+/** The audits of a design, other than its ledger. They report facts of the run, and apply no objective of their own. */
+import { warningFields } from '../../sim/base/warning.ts';
+import type { Audit, RunView } from '../../sim/index.ts';
+import type { Design } from '../core/design.ts';
+import type { Topology } from '../framework/site.ts';
+import type { RequestLedger } from '../ledger/request-ledger.ts';
+import { deadDependencies } from './dead-dependencies.ts';
+import type { Finder } from './finder.ts';
+import { killedInstances, stuckReleases } from './instances.ts';
+import { mergedMessages } from './merged-messages.ts';
+import { hiddenDuplicates, optimismAudit } from './optimism.ts';
+import { overloads } from './overloads.ts';
+import { overwrites } from './overwrites.ts';
+import { stalenessMeter } from './staleness.ts';
+import { wrongResults } from './wrong-results.ts';
+
+/** Says nothing if a check is violated, which is reason enough to look at the run. */
+const auditOf = (findersOf: (view: RunView) => readonly Finder[]): Audit => ({
+  begin(view) {
+    const finders = findersOf(view);
+    return (verdicts) =>
+      verdicts.some(({ status }) => status === 'violated')
+        ? {}
+        : warningFields(finders.flatMap((find) => find(verdicts)));
+  },
+});
+
+export function buildAudits(design: Design, topology: Topology, ledger: RequestLedger): readonly Audit[] {
+  const ofWork = auditOf((view) => [
+    overwrites(design, topology, view),
+    mergedMessages(topology, view),
+    hiddenDuplicates(design, topology, view),
+    wrongResults(design, topology, ledger, view),
+  ]);
+  const ofHealth = auditOf((view) => [
+    deadDependencies(design, topology, view),
+    overloads(topology, view),
+    killedInstances(topology, view),
+    stuckReleases(topology, view),
+  ]);
+  return [{ ...ofWork, followsWork: true }, ofHealth, optimismAudit(design, topology), stalenessMeter(topology)];
+}

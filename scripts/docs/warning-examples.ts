@@ -1,0 +1,228 @@
+/** An example and a fix for each warning of a design. The manual prints them, and a test applies each fix. */
+
+export interface WarningExample {
+  readonly code: string;
+  /** When the warning is given. */
+  readonly meaning: string;
+  /** The components, beside the clients `users`, who send 20 writes per second to `api`. */
+  readonly components: readonly string[];
+  readonly faults?: string;
+  /** @defaultValue `availability: 90%` */
+  readonly checks?: string;
+  /** A part of the design, and its replacement. */
+  readonly fix: readonly [string, string];
+}
+
+const FACTS: readonly WarningExample[] = [
+  {
+    code: 'lost-work',
+    meaning:
+      'A write, a message or an effect that a successful request [owes](check-behaviour.md#the-ledger) is lost. This includes those of an `optional` call, and the messages of a second publisher that a queue takes for retries.',
+    components: ['api: { type: server, calls: { db: { async: yes } } }', 'db: { type: kv store }'],
+    faults: '{ crash: db, at: 3s, for: 1s }',
+    fix: ['async: yes', 'async: yes, retries: 5, backoff: 500ms'],
+  },
+  {
+    code: 'repeated-work',
+    meaning:
+      'An effect happened twice, a store applied a write twice, or a job outlasted its visibility timeout and ran again. A redelivery after a failure is part of at-least-once delivery, and gives no warning.',
+    components: [
+      'api: { type: queue, visibility timeout: 200ms }',
+      'encoder: { type: workers, queue: api, concurrency: 40, latency: 300ms }',
+    ],
+    fix: ['200ms', '1s'],
+  },
+  {
+    code: 'reordered-work',
+    meaning:
+      'A store applied a deferred write after a later write of the same key. It needs clients that set `keys`, and a `reads` check replaces it.',
+    components: [
+      'editors: { type: clients, rate: 10/s, reads: 0%, keys: 3, calls: api }',
+      'api: { type: webhook sender, ordered: no, calls: partner }',
+      'partner: { type: server, error rate: 5%, calls: db }',
+      'db: { type: kv store }',
+    ],
+    fix: ['ordered: no', 'ordered: yes'],
+  },
+  {
+    code: 'half-done-work',
+    meaning:
+      'A failed request took effect at one component and not at another, or left a charge, a sale or a parcel behind. A response that a fault has lost does not count.',
+    components: [
+      'api: { type: server, calls: [bank, seats] }',
+      'bank: { type: payment service }',
+      'seats: { type: server, error rate: 3% }',
+    ],
+    fix: ['[bank, seats]', '[seats, bank]'],
+  },
+  {
+    code: 'stuck-work',
+    meaning:
+      'Acknowledged work [may never be done](check-behaviour.md#pending-work), is in a component that is down at the end, or waits in a dead-letter queue although it is no poison message. Or a release never becomes ready.',
+    components: [
+      'api: { type: queue, visibility timeout: 100ms, max attempts: 2, dead letter queue: parked }',
+      'parked: { type: queue }',
+      'mailer: { type: workers, queue: api, error rate: 20% }',
+    ],
+    fix: ['max attempts: 2', 'max attempts: 10'],
+  },
+  {
+    code: 'overload',
+    meaning: 'More arrives at a queue, a log, a server or a quota than it can serve, and no check has noticed.',
+    components: ['api: { type: queue }', 'mailer: { type: workers, queue: api, instances: 1, service time: 100ms }'],
+    fix: ['instances: 1', 'instances: 3'],
+  },
+  {
+    code: 'killed-instance',
+    meaning: 'An instance ran out of memory, or a liveness probe killed more instances than the faults explain.',
+    components: [
+      'api: { type: server, calls: { resizer: { retries: 3 } } }',
+      'resizer: { type: server, instances: 3, latency: 20ms, memory: 35MB, memory per request: 10MB }',
+    ],
+    faults: '{ slow: resizer.1, by: 40x, at: 3s, for: 1s }',
+    fix: ['memory: 35MB', 'max concurrency: 3, memory: 35MB'],
+  },
+  {
+    code: 'dead-dependency',
+    meaning:
+      'A component answers no call at the end of the run, and a fallback or a cache hides that. During a fault that never heals, an `optional` call or a fallback to another component gives no warning.',
+    components: [
+      'api: { type: server, calls: { main: { fallback: spare, circuit breaker: opens after 3 failures for 10m } } }',
+      'main: { type: server }',
+      'spare: { type: server }',
+    ],
+    faults: '{ crash: main, at: 3s, for: 1s }',
+    fix: ['for 10m', 'for 1s'],
+  },
+  {
+    code: 'wrong-result',
+    meaning: 'The design could list the check `windows`, `pages` or `locks`, and the run violates it.',
+    components: [
+      'api: { type: stream, checkpoint interval: 3s }',
+      'sums: { type: window aggregator, source: api, size: 500ms, emit: immediately }',
+    ],
+    faults: '{ crash: sums, at: 5500ms, for: 500ms }',
+    fix: ['emit: immediately', 'emit: on checkpoint'],
+  },
+];
+
+const OBJECTIVES: readonly WarningExample[] = [
+  {
+    code: 'hidden-miss',
+    meaning:
+      'An SLO holds in total, but a client group, an endpoint, a shard, the reads, the writes or a period of 10 s misses it by more than chance explains (G-test). An SLO for that scope or with a window takes precedence. With a `recovery` limit, faults and the time to recover from them do not count.',
+    components: [
+      'staff: { type: clients, rate: 50/s, endpoints: { home: 95%, export: 5% }, calls: api }',
+      'api: { type: server, endpoints: { home: {}, export: { latency: 600ms } } }',
+    ],
+    checks: 'p90 < 300ms',
+    fix: ['p90 < 300ms', 'p90 < 300ms, p90 < 1s for api.export'],
+  },
+  {
+    code: 'short-run',
+    meaning:
+      'The run has [too few requests](check-behaviour.md#too-few-requests) for an SLO, ends before a peak or during a release, or is too large for the [longer run](check-behaviour.md#steady-state) that its end calls for.',
+    components: ['api: { type: server }'],
+    checks: 'availability: 99.9%',
+    fix: ['rate: 20/s', 'rate: 400/s'],
+  },
+];
+
+const LATE_COURIER = [
+  'api: { type: server, calls: { sms: { timeout: 100ms, retries: 8 } } }',
+  'sms: { type: courier, cores: unlimited, service time: exponential 40ms }',
+];
+
+const FLAWS: readonly WarningExample[] = [
+  {
+    code: 'ineffective-setting',
+    meaning: 'An option, a call, an action or a fault cannot take effect where it stands.',
+    components: ['api: { type: server, calls: [{ db: { for: reads } }, db] }', 'db: { type: kv store }'],
+    fix: ['reads: 0%', 'reads: 50%'],
+  },
+  {
+    code: 'misrouted-work',
+    meaning:
+      'Groups of workers with different effects share a queue, or a load balancer sends an endpoint to a server that lacks it.',
+    components: [
+      'api: { type: server, calls: orders }',
+      'orders: { type: queue }',
+      'biller: { type: workers, queue: orders, calls: bank }',
+      'packer: { type: workers, queue: orders, calls: van }',
+      'bank: { type: payment service }',
+      'van: { type: courier }',
+    ],
+    fix: [
+      'calls: bank }\n  packer: { type: workers, queue: orders',
+      'calls: [bank, paid] }\n  paid: { type: queue }\n  packer: { type: workers, queue: paid',
+    ],
+  },
+  {
+    code: 'unplaced-component',
+    meaning:
+      'A zone or a region fails, and a component does not say where it runs. Clients and outside providers need not.',
+    components: ['api: { type: server, zones: a, calls: db }', 'db: { type: kv store }'],
+    faults: '{ zone outage: a, at: 3s, for: 300ms }',
+    fix: ['kv store', 'kv store, zones: a'],
+  },
+  {
+    code: 'oversized-pools',
+    meaning: 'The connection pools of all instances together exceed the `max connections` of their database.',
+    components: [
+      'api: { type: server, instances: 6, calls: { db: { pool: 20 } } }',
+      'db: { type: sql database, max connections: 100 }',
+    ],
+    fix: ['pool: 20', 'pool: 15'],
+  },
+  {
+    code: 'hidden-duplicates',
+    meaning: 'A component has ignored a repeated effect only because it deduplicates by default.',
+    components: LATE_COURIER,
+    fix: ['type: courier', 'type: courier, deduplication: yes'],
+  },
+  {
+    code: 'optimistic-default',
+    meaning:
+      'A check is violated when the run is repeated without an [optimistic default](yaml-behaviour.md#optimistic-defaults).',
+    components: LATE_COURIER,
+    checks: 'effects: exactly once',
+    fix: ['type: courier', 'type: courier, deduplication: yes'],
+  },
+  {
+    code: 'no-traffic',
+    meaning: 'No request or job reaches a component. A dead-letter queue, and what only it feeds, may be idle.',
+    components: ['api: { type: server, calls: { db: { share: 0.001% } } }', 'db: { type: kv store }'],
+    fix: ['0.001%', '10%'],
+  },
+  {
+    code: 'fault-without-effect',
+    meaning: 'A fault changed nothing, or hit only nodes that got no traffic from then on.',
+    components: ['api: { type: server, calls: db }', 'db: { type: kv store }'],
+    faults: '{ link delay: users -> db, by: 50ms, at: 3s, for: 1s }',
+    fix: ['users -> db', 'api -> db'],
+  },
+  {
+    code: 'no-checks',
+    meaning: 'The run has evaluated no check.',
+    components: ['api: { type: server }'],
+    checks: '',
+    fix: ['checks: []', 'checks: [availability: 99%]'],
+  },
+];
+
+/** The examples by the source of their warning. */
+export const WARNING_EXAMPLES: Readonly<Record<string, readonly WarningExample[]>> = {
+  'Facts of the run': FACTS,
+  'Your own objectives': OBJECTIVES,
+  'Flaws in the design': FLAWS,
+};
+
+export const designText = ({ components, faults, checks = 'availability: 90%' }: WarningExample): string =>
+  [
+    'question: Does it work?',
+    'duration: 10s',
+    'components:',
+    ...['users: { type: clients, rate: 20/s, reads: 0%, calls: api }', ...components].map((line) => `  ${line}`),
+    ...(faults === undefined ? [] : [`faults: [${faults}]`]),
+    `checks: [${checks}]`,
+  ].join('\n');

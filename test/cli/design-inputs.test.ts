@@ -1,0 +1,51 @@
+/** Runs the reference designs, where they are available. */
+import { expect, test } from '@jest/globals';
+import { attempt } from '../support/attempt-command.ts';
+import { describeIfPresent } from '../support/shared.ts';
+
+const FOLDER = '../shared/inputs/designs';
+const fileOf = (name) => `${FOLDER}/${name}/${name}.yaml`;
+const runOf = async (name) => JSON.parse((await attempt(['run', fileOf(name), '--json'])).out.join('\n')).runs[0];
+
+describeIfPresent(FOLDER, 'a reference design @slow', () => {
+  test.each([
+    ['loss-exits-zero', ['lost-work']],
+    ['outside-every-zone', ['unplaced-component']],
+    ['call-never-made', ['ineffective-setting']],
+    ['default-hides-duplicates', ['hidden-duplicates']],
+    ['write-reaches-no-store', ['misrouted-work']],
+    ['harmful-advice', ['repeated-work']],
+    ['false-saturation', []],
+    ['warning-about-declared-behaviour', []],
+    ['overload-never-decided', []],
+  ])('%s has the warnings %j', async (name, codes) => {
+    expect((await runOf(name)).report.warnings.map(({ code }) => code)).toEqual(codes);
+  });
+
+  test('has its stale reads counted at any size', async () => {
+    expect((await runOf('audit-skipped-at-scale')).result.staleness).toMatchObject([{ subject: 'shoppers' }]);
+  });
+
+  test('is told the error of its longer run', async () => {
+    expect((await runOf('undecided-without-cause')).report.untested[0].message).toContain('sold-out');
+  });
+
+  test('with long jobs has nearly the capacity of its pool', async () => {
+    const flags = [
+      '--load',
+      'uploads.rate',
+      '--slo',
+      'queue delay < 60s',
+      '-n',
+      '3',
+      '--precision',
+      '0.1',
+      '--seed',
+      '1',
+    ];
+    const { out } = await attempt(['capacity', fileOf('false-saturation'), ...flags, '--json']);
+    const perMinute = 60 * JSON.parse(out.join('\n')).answer.highest;
+    expect(perMinute).toBeGreaterThan(12);
+    expect(perMinute).toBeLessThan(20);
+  });
+});

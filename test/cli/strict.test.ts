@@ -1,0 +1,78 @@
+/** Every command reports the same lost work, fails for it with `--strict`, and passes if it is accepted. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from '@jest/globals';
+import { attempt } from '../support/attempt-command.ts';
+
+const root = mkdtempSync(join(tmpdir(), 'orrery-strict-'));
+afterAll(() => rmSync(root, { recursive: true }));
+
+const LAGGING = `question: Does the store fail over?
+duration: 10s
+components:
+  writers: { type: clients, rate: 15/s, reads: 0%, calls: { rows: { retries: 2 } } }
+  rows: { type: kv store, replicas: 1, replication lag: 700ms }
+faults: [{ crash: rows.1, at: 4s }]
+checks: { recovery: within 3s }
+`;
+
+function project(design, known?) {
+  const folder = mkdtempSync(join(root, 'project-'));
+  writeFileSync(join(folder, 'store.yaml'), design);
+  if (known !== undefined) writeFileSync(join(folder, 'orrery.known.yaml'), known);
+  return join(folder, 'store.yaml');
+}
+
+const entry = (subject) => `- { scenario: store, warning: lost-work, subject: ${subject}, reason: Only drafts. }\n`;
+const OUT = ['--out', root];
+
+test.each([
+  ['run', OUT, 0],
+  ['search', ['--seed', '1', '--schedules', '12', '--profile', 'crashes', '--jobs', '1', ...OUT], 0],
+  ['weak-points', ['--no-pairs', '--jobs', '1'], 1],
+])('%s reports lost work @slow', async (command, flags, code) => {
+  const invoke = (known, ...more) => attempt([command, project(LAGGING, known), ...flags, ...more]);
+  const plain = await invoke(undefined);
+  expect(plain.code).toBe(code);
+  expect([plain.out, plain.err].join()).toContain('[lost-work]');
+  expect((await invoke(undefined, '--strict')).code).toBe(1);
+  expect((await invoke(entry('other'), '--strict')).code).toBe(1);
+  expect((await invoke(entry('rows'), '--strict')).code).toBe(0);
+});
+
+test('`--strict` passes without a warning, and applies to a scenario of actors', async () => {
+  const healthy = project(LAGGING.replace('replicas: 1, replication lag: 700ms', 'replicas: "2, semi-sync"'));
+  expect((await attempt(['run', healthy, '--strict', ...OUT])).code).toBe(0);
+  const file = join(root, 'idle.ts');
+  writeFileSync(
+    file,
+    `import { defineActor, defineScenario, holds } from 'orrery';
+export default defineScenario({ name: 'idle', question: 'q', duration: '1s', expect: holds(),
+  build: ({ world }) => ({ node: world.node('n', { actor: defineActor({ role: 'server', init: () => ({}) }) }) }), warnings: () => ['gap'] });`,
+  );
+  expect((await attempt(['run', file, ...OUT])).code).toBe(0);
+  expect((await attempt(['run', file, '--strict', ...OUT])).code).toBe(1);
+});
+
+test('an accepted warning needs a reason', async () => {
+  const { code, err } = await attempt([
+    'run',
+    project(LAGGING, '- { scenario: store, warning: lost-work, subject: rows }'),
+  ]);
+  expect([code, err]).toEqual([2, expect.stringContaining('reason')]);
+});
+
+test('a design over the request limit is told the duration that fits, and runs with a shorter one', async () => {
+  const file = project(`question: q
+duration: 2h
+components:
+  users: { type: clients, rate: 1000/s, calls: api }
+  api: { type: server, cores: 8 }
+checks: { availability: 99% }`);
+  const { code, err } = await attempt(['run', file]);
+  const seconds = Number(/-p duration=(\d+)s/.exec(err)?.[1]);
+  expect([code, seconds]).toEqual([2, 5002]);
+  expect((await attempt(['run', file, '-p', `duration=${seconds + 1}s`])).code).toBe(2);
+  expect((await attempt(['run', file, '-p', 'duration=3s'])).code).toBe(0);
+});
