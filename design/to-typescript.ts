@@ -13,9 +13,8 @@ import { buildAccounts, buildLedger } from './build/ledger.ts';
 import { steadyStateOf } from './build/steady-state.ts';
 import { buildNodes, networkOf } from './build/nodes.ts';
 import type { Design, Values } from './core/design.ts';
-import { isSet } from './core/field.ts';
 import type { CustomComponent } from './framework/custom-component.ts';
-import { operatorName, REPLICAS } from './framework/replication.ts';
+import { hasOperator, operatorName } from './framework/replication.ts';
 import type { Site, UseModels } from './framework/site.ts';
 import { withParams } from './language/overrides.ts';
 import { expandComponents } from './language/topology.ts';
@@ -107,7 +106,7 @@ class Writer {
     const taken = new Set([...RESERVED_WORDS.split(' '), ...reserved]);
     this.customNames = identifiers(Object.keys(design.uses), taken);
     const components = [...expandComponents(this.design).values()];
-    const operators = components.filter((one) => isSet(one, REPLICAS)).map(operatorName);
+    const operators = components.filter(hasOperator).map(operatorName);
     this.names = identifiers([...components.map(({ name }) => name), ...operators], taken);
   }
 

@@ -5,6 +5,7 @@ import { groupByTopic } from '../../reports/base/scenario-topics.ts';
 import { correctedQuery } from '../../reports/base/search-typos.ts';
 import { VOCABULARY } from '../../reports/base/search-words.ts';
 import { bundledList } from '../load/bundled-list.ts';
+import { listedClassics } from '../load/classic-designs.ts';
 import type { Call } from './registry.ts';
 import { ExitCode } from '../host/exit-codes.ts';
 import { projectAt } from '../project/project.ts';
@@ -35,7 +36,10 @@ const COMMANDS: readonly Searchable[] = [
 export async function listScenarios({ words, json, bundled }: ListArguments, call: Call): Promise<ExitCode> {
   const { terminal } = call;
   const own = bundled ? undefined : await projectScenarios(call);
-  const listing = own ?? (await bundledList());
+  const listing = own ?? [
+    ...(await bundledList()),
+    ...(words.length === 0 ? [] : listedClassics().map((one) => [one])),
+  ];
   const query = words.join(' ');
   const search = new ScenarioSearch(listing.flat(), VOCABULARY);
   const isSearch = !search.isEmpty(query);
@@ -43,6 +47,7 @@ export async function listScenarios({ words, json, bundled }: ListArguments, cal
   if (json) terminal.out(JSON.stringify({ schemaVersion: 1, scenarios: toJson(listing, matches) }, null, 2));
   else {
     const style = new Chalk({ level: terminal.colour ? 1 : 0 });
+    if (search.caveat(query, matches) !== undefined) terminal.err('These are only weak matches.');
     const blocks = isSearch
       ? matches.map(({ scenario }, i) => linesOf(scenario, style, i < EXPLAINED))
       : byTopic(listing, style);

@@ -8,6 +8,7 @@ import type { playgroundOptions } from '../args/playground-options.ts';
 import type { ArgumentsOf } from '../args/shared-options.ts';
 import { ConfigError } from '../../sim/index.ts';
 import type { GallerySection } from '../../reports/workbench/gallery.ts';
+import { CLASSICS } from '../load/classic-designs.ts';
 import type { Call } from './registry.ts';
 import { ExitCode } from '../host/exit-codes.ts';
 import { checkWritable, writeAtomically } from '../host/files.ts';
@@ -37,6 +38,10 @@ const bundledSections = (): readonly GallerySection[] => [
     title: 'Incidents',
     description: 'Failure patterns from public postmortems and guides. Each runs with and without its fix.',
     documents: documentsIn(inPackage('examples/incidents')).map((document) => ({ ...document, folder: 'incidents' })),
+  },
+  {
+    title: 'Classic systems',
+    documents: documentsIn(inPackage(CLASSICS)).map((document) => ({ ...document, folder: 'classics' })),
   },
   {
     title: 'Designs',

@@ -17,6 +17,7 @@ import { ConfigError, nearest, textDigest, type Scenario } from '../../sim/index
 import type { ScenarioPlan } from '../../compose/base/model.ts';
 import { isComposeFile } from '../compose/files.ts';
 import { bundler } from './bundler.ts';
+import { classicFile } from './classic-designs.ts';
 import { DataFiles, dataFilesPlugin, IMPORT_META, OWN_FOLDER, withBuiltinAdvice } from './data-files.ts';
 import { designBundle, designJsonIn, scenarioOfJson } from './design-bundle.ts';
 import { encodingPlugin } from './encoding-plugin.ts';
@@ -91,7 +92,7 @@ export async function resolveScenarios(words: readonly string[]): Promise<Loaded
   const named = words.filter((word) => resolve(word) !== inPackage('scenarios/index.ts'));
   if (named.length === 0) return (await bundledScenarios()).map((scenario) => ({ scenario }));
   const found: LoadedScenario[] = [];
-  for (const word of named) {
+  for (const word of named.map((given) => classicFile(given) ?? given)) {
     for (const loaded of parseFileArgument(word) === undefined ? await byName(word) : await byPath(word)) {
       if (!found.some((one) => isSame(one, loaded))) found.push(loaded);
     }

@@ -1,8 +1,12 @@
-/** Finds a server or a rate limiter that receives more than it can sustain. The ledger covers queues and logs. */
+/** Finds a server, a replica or a rate limiter that receives more than it can sustain. The ledger covers queues and logs. */
+import type { ReplicaState } from '../../models/replication/replica-state.ts';
+import { appliedIndex } from '../../models/replication/standby.ts';
 import { warning, type Warning } from '../../sim/base/warning.ts';
 import { overloadText, perSecondText } from '../../sim/check/steady-state/backlog-growth.ts';
 import { samplesOf } from '../../sim/check/steady-state/backlog-trend.ts';
 import { backlogGrowth, meanBetween, s, type Micros, type NodeRef, type RunView } from '../../sim/index.ts';
+import { isSet } from '../core/field.ts';
+import { REPLICAS } from '../framework/replication.ts';
 import { refsOf, WARM_UP, type Topology } from '../framework/site.ts';
 import type { Finder } from './finder.ts';
 
@@ -33,6 +37,17 @@ function growingQueue(name: string, until: Micros, { metrics }: RunView, { id }:
   return warning('overload', name, `the queue of ${id} grows: ${overloadText(rate + growth, rate)}`);
 }
 
+/** A replica applies one write at a time, so its backlog is in its log. After a fault, it may just be catching up. */
+function laggingReplica(name: string, until: Micros, view: RunView, node: NodeRef): Warning | [] {
+  const state = view.state<ReplicaState>(node);
+  if (state?.standby === undefined || view.faults.length > 0) return [];
+  const { length } = state.log;
+  const applied = appliedIndex(state);
+  if (length - applied <= SIGNIFICANCE * Math.sqrt(length)) return [];
+  const rates = overloadText((length * s(1)) / (until - WARM_UP), (applied * s(1)) / (view.end - WARM_UP));
+  return warning('overload', name, `the replica ${node.id} falls behind on its writes: ${rates}`);
+}
+
 export const overloads =
   (topology: Topology, view: RunView): Finder =>
   (verdicts) => {
@@ -43,9 +58,13 @@ export const overloads =
     );
     // A load that ends early is a batch, which is meant to pile up.
     if (until <= WARM_UP || until < view.end - s(1) || verdicts.some(({ status }) => status === 'undecided')) return [];
-    return all.flatMap(({ name }) =>
-      refsOf(topology, name)
-        .flatMap((node) => [exceededQuota, growingQueue].flatMap((find) => find(name, until, view, node)))
+    return all.flatMap((one) =>
+      refsOf(topology, one.name)
+        .flatMap((node) =>
+          [exceededQuota, growingQueue, ...(isSet(one, REPLICAS) ? [laggingReplica] : [])].flatMap((find) =>
+            find(one.name, until, view, node),
+          ),
+        )
         .slice(0, 1),
     );
   };

@@ -4,7 +4,7 @@
  * A value is superseded when a write that began after its own acknowledgement is acknowledged. A read that begins later and
  * returns that value is stale by the difference.
  */
-import { UNKNOWN_VALUE } from '../../models/cache/hit-rate.ts';
+import { DECLINED, UNKNOWN_VALUE } from '../../models/base/component-request.ts';
 import type { ReplicaState } from '../../models/replication/replica-state.ts';
 import { appliedIndex } from '../../models/replication/standby.ts';
 import { groupBy, valueAt } from '../../sim/base/collections.ts';
@@ -93,7 +93,7 @@ function groupsOf({ components }: Topology): ReadonlyMap<string, Group> {
 }
 
 function addRequest(groups: ReadonlyMap<string, Group>, request: Operation): void {
-  if (request.outcome !== 'ok' || request.output === UNKNOWN_VALUE) return;
+  if (request.outcome !== 'ok' || request.output === UNKNOWN_VALUE || request.output === DECLINED) return;
   const group = groups.get(clientNodeOf(request));
   const stores = group?.byEndpoint.get(request.endpoint ?? '');
   if (group === undefined || stores === undefined) return;

@@ -8,7 +8,7 @@ import { CALL_CACHE, CONNECTIONS, downstreamCalls } from '../framework/calls.ts'
 import type { Component } from '../framework/component-type.ts';
 import type { CustomComponent } from '../framework/custom-component.ts';
 import { locationOf, upperBoundOf } from '../framework/placement.ts';
-import { operatorName, operatorNode, REPLICAS } from '../framework/replication.ts';
+import { hasOperator, operatorName, operatorNode } from '../framework/replication.ts';
 import { consumedBy } from '../framework/routes.ts';
 import {
   asNode,
@@ -59,7 +59,7 @@ export function buildNodes(design: Design, options: BuildOptions): Site {
   const components = expandComponents(design);
   // All references are created first, so that components can refer to each other in any order.
   const nodes = new Map([...components].map(([name, one]) => [name, nodeIdsOf(one).map((id) => world.ref(id))]));
-  for (const store of [...components.values()].filter((one) => isSet(one, REPLICAS)))
+  for (const store of [...components.values()].filter(hasOperator))
     nodes.set(operatorName(store), [world.ref(operatorName(store))]);
   const betweenRegions = valueOf({ values: design.network }, BETWEEN_REGIONS);
   const regionLatency = betweenRegions === undefined ? undefined : upperBoundOf(betweenRegions);
@@ -106,7 +106,7 @@ function buildComponent(component: Component, shared: Site, { world, custom }: B
       ...multiplexedOf(component, site),
     });
   }
-  if (!isSet(component, REPLICAS)) return;
+  if (!hasOperator(component)) return;
   const owner = declared.name;
   world.node(refOf(shared, operatorName(component)), {
     ...operatorNode(component, shared),

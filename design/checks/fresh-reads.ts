@@ -2,6 +2,7 @@
  * The staleness check of a YAML design. Each store must be linearizable for the clients that received or waited for its values, which
  * covers delayed writes, for its direct callers, and for the callers that got copies of its values, whatever they did with them.
  */
+import { UNKNOWN_VALUE } from '../../models/base/component-request.ts';
 import { clientOfRequest, requestIdOf } from '../../sim/history/request-ids.ts';
 import {
   checkOptions,
@@ -17,7 +18,6 @@ import {
   type RunView,
   type Verdict,
 } from '../../sim/index.ts';
-import { UNKNOWN_VALUE } from '../../models/cache/hit-rate.ts';
 import { forComponent, notEvaluated } from './component-verdicts.ts';
 import { watchCopies, type CopiedSource } from './copied-reads.ts';
 import {
@@ -32,6 +32,7 @@ import {
   type RequestRoute,
 } from './read-histories.ts';
 import { receivedCalls, requestOf, sentCalls } from '../observation/received-calls.ts';
+import { sessionVerdict, type SessionRule } from './session-reads.ts';
 
 /** A component that serves reads. */
 export interface ReadSource {
@@ -73,6 +74,11 @@ export interface FreshReadsOptions {
    * @defaultValue `0`
    */
   readonly staleness?: Micros;
+  /**
+   * A session guarantee to check for the reads of clients, instead of linearizability.
+   * @defaultValue None.
+   */
+  readonly session?: SessionRule | undefined;
 }
 
 const OPTIONS: OptionFields<FreshReadsOptions> = {
@@ -83,6 +89,7 @@ const OPTIONS: OptionFields<FreshReadsOptions> = {
   only: true,
   clients: true,
   staleness: true,
+  session: true,
 };
 
 const responseText = (id: string, { key, value }: Access): string => `${id}\n${key}\n${String(value)}`;
@@ -161,7 +168,7 @@ function markStored(writes: ReadonlyMap<string, ClientAccess>, traffic: Readonly
     }
 }
 
-type Limit = Required<Pick<FreshReadsOptions, 'name' | 'staleness'>>;
+type Limit = Required<Pick<FreshReadsOptions, 'name' | 'staleness' | 'session'>>;
 
 function registerVerdict({ name, staleness }: Limit, accesses: readonly Access[], view: RunView): Verdict {
   const known = view.operations.length;
@@ -169,6 +176,8 @@ function registerVerdict({ name, staleness }: Limit, accesses: readonly Access[]
   const verdict = linearizable(register(), { name })
     .begin(withOperations(view, () => operations))
     .finish();
+  if (verdict.status === 'held' && staleness > 0)
+    return { ...verdict, message: `no read is more than ${durationText(staleness)} out of date` };
   if (verdict.witness === undefined) return verdict;
   const { sentence, at, operations: cited, explained, facts } = verdict.witness;
   if (staleness > 0) {
@@ -188,10 +197,10 @@ function storeVerdict(
   view: RunView,
   isChecked: (read: Access) => boolean,
 ): Verdict {
-  const { name } = limit;
+  const { name, session } = limit;
   const { served, copied, waiting, ambiguous } = traffic;
   const sent = traffic.reads.filter(isChecked);
-  if (sent.length + served.length + copied.length + ambiguous === 0)
+  if (served.length + ambiguous + (session ? waiting.size : sent.length + copied.length) === 0)
     return { ...notEvaluated(name, `no read was sent to ${store}`), irrelevant: true };
   const answered = sent.filter(({ to }) => to < Infinity);
   const awaited = [...answered, ...copied].flatMap((read) => {
@@ -203,10 +212,17 @@ function storeVerdict(
     if (reads.length > 0 && verdicts.at(-1)?.status !== 'violated')
       verdicts.push(registerVerdict(limit, [...reads, ...written()], view));
   };
-  evaluate(served, () => writesSeenByClients(store, traffic.writes, writes, served));
-  evaluate(answered, () => traffic.writes);
-  evaluate(copied, () => completedWrites(traffic.writes, writes));
-  evaluate(awaited, () => writesSeenByClients(store, traffic.writes, writes, []));
+  if (session === undefined) {
+    evaluate(served, () => writesSeenByClients(store, traffic.writes, writes, served));
+    evaluate(answered, () => traffic.writes);
+    evaluate(copied, () => completedWrites(traffic.writes, writes));
+    evaluate(awaited, () => writesSeenByClients(store, traffic.writes, writes, []));
+  } else {
+    const seen = awaited.map((read) => ({ ...(waiting.get(requestIdOf(read.id)) as Access), value: read.value }));
+    verdicts.push(
+      sessionVerdict(name, session, [...served, ...seen], writesSeenByClients(store, traffic.writes, writes, served)),
+    );
+  }
   if (ambiguous > 0)
     verdicts.push(
       notEvaluated(name, `${ambiguous} cached responses may have come from ${store} or from another store`),
@@ -227,11 +243,13 @@ export function freshReads(options: FreshReadsOptions): Check {
     only,
     clients,
     staleness = 0,
+    session,
   } = checkOptions(options, OPTIONS, 'freshReads');
   const isChecked = (read: Access): boolean => clients?.some(({ id }) => id === clientOfRequest(read.id)) ?? true;
   const description = {
     ...linearizable(register(), { name }),
     ...(staleness > 0 && { promise: `no read is more than ${durationText(staleness)} out of date` }),
+    ...(session && { promise: `each session has the guarantee “${session.guarantee}”` }),
   };
   return {
     ...description,
@@ -267,7 +285,7 @@ export function freshReads(options: FreshReadsOptions): Check {
             .filter(([store]) => store === (only ?? store))
             .map(
               ([store, own]) =>
-                [store, storeVerdict({ name, staleness }, store, own, writes, view, isChecked)] as const,
+                [store, storeVerdict({ name, staleness, session }, store, own, writes, view, isChecked)] as const,
             );
           const relevant = verdicts.filter(([, { irrelevant }]) => irrelevant !== true);
           const checks = (relevant.length > 0 ? relevant : verdicts).map(

@@ -41,7 +41,13 @@ export {
   storedRows,
   storedValues,
   streamedEvents,
+  withUnflushed,
 } from '../observation/state-readers.ts';
 export { withoutUnknownReads } from './unknown-reads.ts';
 export { withWorkRecovery, type WorkRecoveryOptions } from './work-recovery.ts';
 export { queuedMessages } from '../../models/queue/queued-messages.ts';
+export { admittedRate, type AdmittedRateOptions } from './admitted-rate.ts';
+export { keyOrder, type KeyOrderOptions } from './key-order.ts';
+export { onePrimary, type OnePrimaryOptions } from './one-primary.ts';
+export { replicaConvergence, type ReplicaConvergenceOptions } from './replica-convergence.ts';
+export { quorumValues, raftLog } from '../observation/replica-readers.ts';

@@ -1,7 +1,7 @@
 /** Builds the register histories of a store: the one that its callers saw, and the one that clients saw through caches and queues. */
 import { requestIdOf } from '../../sim/history/request-ids.ts';
 import { clientNodeOf, NEVER, type Micros, type NodeRef, type Operation } from '../../sim/index.ts';
-import type { ComponentRequest, ComponentResponse } from '../../models/base/component-request.ts';
+import { DECLINED, type ComponentRequest, type ComponentResponse } from '../../models/base/component-request.ts';
 import { isAcknowledged, requestOf, type ReceivedCall } from '../observation/received-calls.ts';
 import { appliedBy, plainWrites } from '../observation/store-writes.ts';
 
@@ -95,7 +95,7 @@ export function clientAccesses(
       key: op.key,
       value: isRead ? op.output : op.input,
       from: op.invokedAt,
-      to: op.outcome === 'ok' ? op.completedAt : Infinity,
+      to: op.outcome === 'ok' && op.output !== DECLINED ? op.completedAt : Infinity,
       op,
       route: routeOf.get(`${node}\n${request.endpoint ?? ''}`),
     };

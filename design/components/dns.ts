@@ -146,7 +146,7 @@ export const DNS: ComponentType = {
     type.clients === undefined ? `only clients resolve names; call a load balancer instead of "${name}"` : undefined,
   companions: {
     checkers: {
-      instances: CHECKERS,
+      instances: () => CHECKERS,
       isControlPlane: true,
       isPresent: (dns) => isSet(dns, HEALTH_CHECK),
       build: buildChecker,

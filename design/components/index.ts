@@ -20,6 +20,8 @@ export { PARTITIONED_LOG } from './partitioned-log.ts';
 export { PAYMENT_SERVICE } from './payment-service.ts';
 export { PROJECTION } from './projection.ts';
 export { QUEUE } from './queue.ts';
+export { QUORUM_STORE } from './quorum-store.ts';
+export { RAFT_STORE } from './raft-store.ts';
 export { RATE_LIMITER } from './rate-limiter.ts';
 export { RELEASE } from './release.ts';
 export { SERVER } from './server.ts';

@@ -9,12 +9,13 @@ import { primaryReplica } from '../../models/replication/primary-replica.ts';
 import { connectionLimit } from '../../models/storage/connection-limit.ts';
 import { kvStore } from '../../models/storage/kv-store.ts';
 import { noStaleLockWrites } from '../checks/stale-lock-writes.ts';
+import { REPLICA_CHECKS } from '../framework/replica-checks.ts';
 import { engineValues, storedValues } from '../observation/state-readers.ts';
 import { field, isSet, valueOf } from '../core/field.ts';
 import { ABSENT, none } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
 import { count, oneOf, yesOrNo } from '../core/value-types.ts';
-import { CORES, cpuOf, optionalServiceTimeField, SHARDS } from '../framework/standard-fields.ts';
+import { CORES, cpuOf, optionalServiceTimeField, SHARDING, SHARDS } from '../framework/standard-fields.ts';
 import {
   IN_LEDGER,
   linearizabilityCheck,
@@ -82,12 +83,22 @@ export const KV_STORE: ComponentType = {
   ...term('kv store', { key: 'store', synonyms: ['key value store', 'kv'] }),
   description:
     'A durable key-value store with optional sharding, and primary-replica replication with failover and read replicas.',
-  fields: [SHARDS, ...REPLICATION, OPERATION_TIME, CORES, MAX_CONNECTIONS, ENGINE, FENCING, STORE_DEDUPLICATION],
+  fields: [
+    SHARDS,
+    SHARDING,
+    ...REPLICATION,
+    OPERATION_TIME,
+    CORES,
+    MAX_CONNECTIONS,
+    ENGINE,
+    FENCING,
+    STORE_DEDUPLICATION,
+  ],
   storesValues: true,
   actions: [failOver],
   holding,
   optimism: storeOptimism,
-  checks: { writes: IN_LEDGER, reads: linearizabilityCheck(retryHandlingOf), locks },
+  checks: { writes: IN_LEDGER, reads: linearizabilityCheck(retryHandlingOf), locks, ...REPLICA_CHECKS },
   validate: (component, design) => [
     ...replicationProblems(component, design),
     ...problemIf(
@@ -112,8 +123,8 @@ function storeOf(component: Component, site: Site): object {
   const serviceTime = valueOf(component, OPERATION_TIME);
   if (isSet(component, REPLICAS))
     return use.primaryReplica({
-      ...replicationOptions(component, site, serviceTime),
       failover: 'operator',
+      ...replicationOptions(component, site, serviceTime),
       ...defined({ serviceTime, fencing: valueOf(component, FENCING) || undefined }),
       ...deadlineOptions(site),
     });

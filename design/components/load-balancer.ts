@@ -1,13 +1,6 @@
 /** The `load balancer` component. */
 import { s } from '../../sim/index.ts';
-import { consistentHash } from '../../models/balancer/consistent-hash.ts';
-import { leastConnections } from '../../models/balancer/least-connections.ts';
 import { loadBalancer, type LoadBalancerOptions } from '../../models/balancer/load-balancer.ts';
-import type { BalancerPolicy } from '../../models/balancer/policy.ts';
-import { randomBackend } from '../../models/balancer/random-backend.ts';
-import { requestKey } from '../../models/balancer/request-key.ts';
-import { roundRobin } from '../../models/balancer/round-robin.ts';
-import { smoothWeightedRoundRobin } from '../../models/balancer/smooth-weighted-round-robin.ts';
 import type { ComponentProtocol } from '../../models/base/component-request.ts';
 import type { Design, Values } from '../core/design.ts';
 import { field, givenValue, isSet, valueOf, type Field } from '../core/field.ts';
@@ -16,24 +9,19 @@ import { either, mapped, record, yesForDefaults } from '../core/record-types.ts'
 import { ABSENT, never, none, unlimited } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
 import { count, countFromZero, every, nameList, oneOf, percent, period, yesOrNo } from '../core/value-types.ts';
+import { choiceOptions, choiceProblems, isRouted, POLICY, ROUTES, WEIGHTS } from '../framework/backend-choice.ts';
 import { PREFER } from '../framework/call-fields.ts';
 import { CALL_TIMEOUT, RETRIES } from '../framework/calls.ts';
 import { isControlled } from '../framework/controller.ts';
 import { distancesTo, localityWarnings, missingLocation } from '../framework/locality.ts';
 import { groupSize } from '../framework/replication.ts';
+import { hasLocalSessions } from '../framework/server-fields.ts';
 import { COST, INSTANCES, MTBF, timeoutField } from '../framework/standard-fields.ts';
 import type { Component, ComponentType, Usage } from '../framework/component-type.ts';
 import { retriesFailures, retryOnField } from '../framework/optimism.ts';
 import { asNode, componentName, defined, refsOf, type Site } from '../framework/site.ts';
 import { noEffectIf, pathTo, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
-import { hasLocalSessions } from './server.ts';
 
-const POLICY = field(
-  'policy',
-  oneOf('round robin', term('least connections', { synonyms: ['least conn'] }), 'random'),
-  'The algorithm that chooses a backend. It is replaced by consistent hashing if a backend keeps its sessions in memory.',
-  { default: 'round robin', synonyms: ['algorithm'] },
-);
 const TIMEOUT = timeoutField('The maximum time to wait for each backend.', '1s');
 const BACKEND_RETRIES = field(
   'retries',
@@ -295,11 +283,13 @@ function backupPriorities(
 const setsRetries = (component: Component): boolean => settingOf(component, BACKEND_RETRIES, RETRIES) !== undefined;
 
 export const LOAD_BALANCER: ComponentType = {
-  ...term('load balancer', { key: 'balancer', synonyms: ['lb'] }),
+  ...term('load balancer', { key: 'balancer', synonyms: ['lb', 'api gateway'] }),
   description: 'Distributes requests over the instances of the components that it calls.',
   fields: [
     INSTANCES,
     POLICY,
+    WEIGHTS,
+    ROUTES,
     PREFER,
     TIMEOUT,
     BACKEND_RETRIES,
@@ -316,6 +306,8 @@ export const LOAD_BALANCER: ComponentType = {
   ],
   calls: { count: 'at least one' },
   picksOneCallee: true,
+  routes: isRouted,
+  endpoints: (component) => valueOf(component, ROUTES)?.map(([name]) => name) ?? [],
   probes: { needs: () => true, failsOver: true },
   usage,
   optimism(component, all) {
@@ -327,6 +319,7 @@ export const LOAD_BALANCER: ComponentType = {
     ...outlierWarnings(component, design),
     ...localityProblems(component, design),
     ...backupProblems(component, design),
+    ...choiceProblems(component, design),
     ...[COST, MTBF].flatMap((one) =>
       problemIf(
         valueOf(component, EMBEDDED) && isSet(component, one),
@@ -345,31 +338,16 @@ export const LOAD_BALANCER: ComponentType = {
     ),
   ],
   build(component, site) {
-    const use = site.use({
-      consistentHash,
-      leastConnections,
-      loadBalancer,
-      randomBackend,
-      requestKey,
-      roundRobin,
-      smoothWeightedRoundRobin,
-    });
+    const use = site.use({ loadBalancer });
     const window = valueOf(component, SLOW_START);
-    const policies = {
-      'round robin': window === undefined ? use.roundRobin : use.smoothWeightedRoundRobin,
-      'least connections': use.leastConnections,
-      random: use.randomBackend,
-    };
     const retries = settingOf(component, BACKEND_RETRIES, RETRIES);
     const callees = component.calls.map(({ to }) => site.components.get(to) as Component);
     const backends = callees.flatMap(({ name }) => refsOf<ComponentProtocol>(site, name));
     const preference = valueOf(component, PREFER);
-    const isSticky = callees.some(hasLocalSessions);
     return asNode({
       actor: use.loadBalancer<ComponentProtocol, unknown>({
         backends,
-        policy: (isSticky ? use.consistentHash() : policies[valueOf(component, POLICY)]()) as BalancerPolicy<unknown>,
-        ...(isSticky ? { keyOf: use.requestKey() } : {}),
+        ...choiceOptions(component, site, window !== undefined),
         timeout: settingOf(component, TIMEOUT, CALL_TIMEOUT),
         ...(retries === undefined ? {} : { attempts: 1 + retries }),
         retryOn: setsRetries(component) && !isSet(component, RETRY_ON) ? 'errors' : valueOf(component, RETRY_ON),

@@ -1,13 +1,17 @@
 /** The `log processor` component. */
 import { logProcessor } from '../../models/log/log-processor.ts';
+import { requestCalls } from '../../models/server/request-calls.ts';
+import { keyOrder } from '../checks/key-order.ts';
+import { downstreamCalls } from '../framework/calls.ts';
+import { pathTo, problemIf } from '../framework/validation.ts';
 import { processorOutputs } from '../observation/state-readers.ts';
-import { field, valueOf } from '../core/field.ts';
+import { field, isSet, valueOf } from '../core/field.ts';
 import { term } from '../core/terms.ts';
 import { oneOf } from '../core/value-types.ts';
 import { instancesField, serviceTimeField, sourceField } from '../framework/standard-fields.ts';
 import { IN_LEDGER } from '../framework/component-checks.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
-import { effectHolding } from '../framework/holdings.ts';
+import { effectHolding, handoverByCalls } from '../framework/holdings.ts';
 import { asNode, refOf, refsOf, type Topology } from '../framework/site.ts';
 import { topicOf } from './partitioned-log.ts';
 
@@ -15,7 +19,7 @@ const SOURCE = sourceField('The partitioned log to consume.', 'partitioned log')
 const COMMIT = field(
   'commit',
   oneOf(term('transactional', { key: 'together' }), 'before', 'after'),
-  'When offsets are committed: in one transaction with the output (exactly-once), before it (at-most-once), or after it (at-least-once).',
+  'When offsets are committed: in one transaction with the output (exactly-once), before it (at-most-once), or after it (at-least-once). With `calls`, the default is `after`.',
   { default: 'transactional', key: 'commits' },
 );
 const MEMBERS = instancesField('The number of members of the consumer group.', { max: 1_000 });
@@ -24,10 +28,15 @@ const MESSAGE_TIME = serviceTimeField('The time that one message takes.');
 const logOf = (processor: Component, { components }: Topology): Component =>
   components.get(valueOf(processor, SOURCE)) as Component;
 
+const outputOf = (processor: Component): readonly string[] => (processor.calls.length === 0 ? topicOf(processor) : []);
+
 export const LOG_PROCESSOR: ComponentType = {
-  ...term('log processor', { key: 'processor' }),
-  description: 'A consumer group that reads a partitioned log and writes one output message for each input message.',
+  ...term('log processor', { key: 'processor', synonyms: ['consumer group', 'log consumer'] }),
+  description:
+    'A consumer group that reads a partitioned log. It makes its `calls` for each message, as writes, and repeats them until they succeed. Without calls, it writes one output message for each input message.',
   fields: [SOURCE, COMMIT, MEMBERS, MESSAGE_TIME],
+  calls: { routesToShards: true },
+  formOf: ({ calls }) => calls[0] && WITH_CALLS,
   notCallable: 'call the partitioned log that it consumes',
   consumes: SOURCE,
   lag(component, topology) {
@@ -51,12 +60,13 @@ export const LOG_PROCESSOR: ComponentType = {
       coordinator: refOf(context, `${log.name}.groups`),
       brokers: refsOf(context, `${log.name}.brokers`),
       input: topicOf(log),
-      output: topicOf(component),
+      output: outputOf(component),
     };
   },
   build(component, site) {
     const log = logOf(component, site);
-    const commit = valueOf(component, COMMIT);
+    const hasCalls = component.calls.length > 0;
+    const commit = hasCalls && !isSet(component, COMMIT) ? 'after' : valueOf(component, COMMIT);
     return asNode({
       // Each partition has its own thread.
       cpu: { servers: topicOf(log).length },
@@ -65,11 +75,38 @@ export const LOG_PROCESSOR: ComponentType = {
         coordinator: refOf(site, `${log.name}.groups`),
         group: component.name,
         topics: [log.name],
-        output: topicOf(component),
+        output: outputOf(component),
+        ...(hasCalls && { via: site.use({ requestCalls }).requestCalls(downstreamCalls(component.calls, site)) }),
         work: valueOf(component, MESSAGE_TIME),
         usesCpu: true,
         ...(commit === 'together' ? { transactions: refOf(site, `${log.name}.transactions`) } : { commit }),
       }),
     });
   },
+};
+
+const { holding: _holding, ...TRAITS } = LOG_PROCESSOR;
+
+/** Its effects are those of its callees. */
+const WITH_CALLS: ComponentType = {
+  ...TRAITS,
+  dropsEndpoint: true,
+  handover(component, context, target) {
+    const handover = handoverByCalls(component, context, target);
+    return handover && { ...handover, from: refsOf(context, valueOf(component, SOURCE)) };
+  },
+  checks: {
+    'message order': {
+      build: ({ name, component, ...topology }) =>
+        topology
+          .use({ keyOrder })
+          .keyOrder({ name, source: refOf(topology, valueOf(component, SOURCE)), jobs: component.name }),
+    },
+  },
+  validate: (component, design) =>
+    problemIf(
+      design.valuesOf(component, COMMIT).includes('together'),
+      pathTo(component, COMMIT),
+      'a transaction of the log cannot include calls; use `after` and a callee that deduplicates',
+    ),
 };

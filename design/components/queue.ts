@@ -1,6 +1,7 @@
 /** The `queue` component. */
 import { workQueue } from '../../models/queue/work-queue.ts';
 import type { QueueProtocol } from '../../models/queue/queue-protocol.ts';
+import { keyOrder } from '../checks/key-order.ts';
 import { queueDelay } from '../checks/queue-delay.ts';
 import { field, valueOf } from '../core/field.ts';
 import { LIMITS, upTo } from '../core/limits.ts';
@@ -14,7 +15,7 @@ import { DEAD_LETTER_QUEUE, deadLetterQueueOf } from '../framework/dead-letters.
 import { consumedBy } from '../framework/routes.ts';
 import { deduplicates, deduplicationField, EFFECT_CHECKS } from '../framework/optimism.ts';
 import { asNode, defined, refOf, refsOf, type Topology } from '../framework/site.ts';
-import { pathTo, pathToCall, type Inconsistency, type Validation } from '../framework/validation.ts';
+import { pathTo, pathToCall, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
 import type { QueueBacklog } from '../ledger/backlog.ts';
 
 const VISIBILITY_TIMEOUT = field(
@@ -46,6 +47,13 @@ const PRIORITIES = field(
   'Whether messages are delivered by the `priority` of their request, 0 first, instead of in order of arrival. A job in progress is never preempted.',
   { default: 'no', synonyms: ['priority'] },
 );
+const ORDERED = field(
+  'ordered',
+  yesOrNo,
+  'Whether the messages of each key are delivered one at a time and in order, as in an SQS FIFO queue. A failing message blocks its key.',
+  { default: 'no', synonyms: ['fifo'] },
+);
+
 const DEDUPLICATION = deduplicationField(
   'Whether publishes with the same idempotency key become one message. With `no`, a retry adds a message, and so does each component that publishes for the same request.',
 );
@@ -118,6 +126,12 @@ const delay: ComponentCheck = {
     }),
 };
 
+const order: ComponentCheck = {
+  ...delay,
+  build: ({ name, component, ...topology }) =>
+    topology.use({ keyOrder }).keyOrder({ name, source: refOf(topology, component.name), jobs: component.name }),
+};
+
 export const QUEUE: ComponentType = {
   ...term('queue', { synonyms: ['message queue', 'sqs'] }),
   description: 'A durable message queue with at-least-once delivery to workers. It ignores reads.',
@@ -127,6 +141,7 @@ export const QUEUE: ComponentType = {
     MAX_ATTEMPTS,
     DEAD_LETTER_QUEUE,
     PRIORITIES,
+    ORDERED,
     DEDUPLICATION,
     MAX_LENGTH,
     STEP_TIME,
@@ -137,10 +152,17 @@ export const QUEUE: ComponentType = {
   sharesWork: true,
   handover: ({ name }, context) => ({ by: 'jobs', from: [refOf(context, name)] }),
   holding: (subject) => ({ unit: 'messages', queue: backlogOf(subject.component, subject) }),
-  checks: { messages: IN_LEDGER, 'queue delay': delay },
+  checks: { messages: IN_LEDGER, 'queue delay': delay, 'message order': order },
   optimism: () => deduplicates(DEDUPLICATION, EFFECT_CHECKS),
   backlog: backlogOf,
-  validate,
+  validate: (queue, design) => [
+    ...validate(queue, design),
+    ...problemIf(
+      valueOf(queue, ORDERED) && valueOf(queue, PRIORITIES),
+      pathTo(queue, ORDERED),
+      '`priorities` would let a message overtake another of its key; remove one of the two',
+    ),
+  ],
   build(component, site) {
     const deadLetters = deadLetterQueueOf(component);
     return asNode({
@@ -153,6 +175,7 @@ export const QUEUE: ComponentType = {
         ...defined({
           deadLetterQueue: deadLetters === undefined ? undefined : refOf<QueueProtocol>(site, deadLetters),
           deduplication: valueOf(component, DEDUPLICATION) ? undefined : false,
+          ordered: valueOf(component, ORDERED) || undefined,
           capacity: valueOf(component, MAX_LENGTH),
           serviceTime: valueOf(component, STEP_TIME),
         }),

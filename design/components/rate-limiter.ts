@@ -1,24 +1,38 @@
 /** The `rate limiter` component. */
-import { s } from '../../sim/index.ts';
+import { requestKey } from '../../models/balancer/request-key.ts';
+import { centralLimiter } from '../../models/limiter/central-limiter.ts';
+import { fixedWindow } from '../../models/limiter/fixed-window.ts';
+import { leakingBucket } from '../../models/limiter/leaking-bucket.ts';
+import { limitStore } from '../../models/limiter/limit-store.ts';
+import { scripted } from '../../models/limiter/scripted.ts';
+import { slidingWindowCounter } from '../../models/limiter/sliding-window-counter.ts';
+import { slidingWindowLog } from '../../models/limiter/sliding-window-log.ts';
+import { ms, s, type Check } from '../../sim/index.ts';
 import type { ComponentProtocol } from '../../models/base/component-request.ts';
 import { adjustableLimiter } from '../../models/limiter/adjustable-limiter.ts';
 import { limiter } from '../../models/limiter/limiter.ts';
 import type { LimiterPolicy } from '../../models/limiter/policy.ts';
 import { tokenBucket } from '../../models/limiter/token-bucket.ts';
-import { field, givenValue, isSet, valueOf } from '../core/field.ts';
+import { admittedRate, type AdmittedRateOptions } from '../checks/admitted-rate.ts';
+import { field, givenValue, isSet, valueOf, type Field } from '../core/field.ts';
 import { LIMITS, upTo } from '../core/limits.ts';
 import { highestLimit, limitKeywords, limitText, steppedLimit } from '../core/rate-limits.ts';
+import { ABSENT, none } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
+import { count, oneOf, type RateLimit } from '../core/value-types.ts';
 import { ACTION_AT, actionsOn, NEW_LIMIT, SET_LIMIT, type ActionHandler } from '../framework/actions.ts';
 import { CALL_TIMEOUT, onlyCall } from '../framework/calls.ts';
+import type { Subject } from '../framework/component-checks.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
-import { REPLICAS } from '../framework/replication.ts';
-import { asNode, defined, refsOf } from '../framework/site.ts';
+import { REPLICAS, roundTripOf } from '../framework/replication.ts';
+import { asNode, defined, refOf, refsOf, type Site, type Topology } from '../framework/site.ts';
+import { CLOCK, clockOptionOf, INSTANCES } from '../framework/standard-fields.ts';
+import { pathTo, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
 
 const RATE = field(
   'rate',
   steppedLimit,
-  'The rate at which requests are admitted. The token bucket holds the same number of tokens, which limits a burst. Each later step is a `set limit` action.',
+  'The rate at which requests are admitted. Its unit is also the length of a window. Each later step is a `set limit` action.',
   {
     isRequired: true,
     key: 'lets in',
@@ -27,6 +41,116 @@ const RATE = field(
     limit: upTo(LIMITS.rateLimit, ' requests', highestLimit),
   },
 );
+
+const ALGORITHM = field(
+  'algorithm',
+  oneOf(
+    'token bucket',
+    term('leaky bucket', { synonyms: ['leaking bucket'] }),
+    'fixed window',
+    term('sliding window log', { synonyms: ['sliding log', 'sliding window'] }),
+    'sliding window counter',
+  ),
+  'A token bucket passes a burst at once, and a leaky bucket queues it. A fixed window can admit twice its limit across a boundary. The sliding window log is exact, and the counter approximates it.',
+  { default: 'token bucket' },
+);
+
+const BURST = field(
+  'burst',
+  count,
+  'The number of tokens of a token bucket, or of requests that can wait in a leaky bucket.',
+  { absent: 'the number in `rate`', synonyms: ['bucket size'] },
+);
+
+const PER = field(
+  'per',
+  oneOf(term('key', { synonyms: ['user'] }), term('client', { synonyms: ['client group'] }), 'endpoint'),
+  'Gives each key, client group or endpoint its own limit. Let the `keys` of the clients stand for users or IP addresses.',
+  { absent: 'one limit for all', keywords: none(ABSENT) },
+);
+
+const COUNTERS = field(
+  'counters',
+  oneOf('local', 'shared'),
+  'With `local`, each instance admits the whole `rate`. With `shared`, they count atomically in the in-memory store `<name>.store`, as in Redis.',
+  { default: 'local' },
+);
+
+const ON_FAILURE = field(
+  'on failure',
+  oneOf(term('fail closed', { synonyms: ['closed'] }), term('fail open', { synonyms: ['open'] })),
+  'Whether requests are rejected or admitted if the store of shared counters does not respond within 50ms.',
+  { default: 'fail closed', synonyms: ['fail'] },
+);
+
+const LIMIT_CLOCK = {
+  ...CLOCK,
+  description: 'The clock of the algorithm. With `wall`, a `clock step` forwards resets the counters.',
+};
+
+const isBucket = (gate: Component): boolean => valueOf(gate, ALGORITHM).endsWith('bucket');
+const isShared = (gate: Component): boolean => valueOf(gate, COUNTERS) === 'shared';
+const isAdjusted = (gate: Component): boolean =>
+  valueOf(gate, RATE)?.later !== undefined || actionsOn(gate, SET_LIMIT).length > 0;
+
+function policyOf(gate: Component, site: Site): LimiterPolicy<unknown> {
+  const use = site.use({ fixedWindow, leakingBucket, slidingWindowCounter, slidingWindowLog, tokenBucket });
+  const { rate, per } = valueOf(gate, RATE);
+  const burst = valueOf(gate, BURST);
+  const policies = {
+    'token bucket': () => use.tokenBucket({ rate, per, ...defined({ burst }) }),
+    'leaky bucket': () => use.leakingBucket({ rate, per, ...defined({ queue: burst }) }),
+    'fixed window': () => use.fixedWindow({ limit: rate, window: per }),
+    'sliding window log': () => use.slidingWindowLog({ limit: rate, window: per }),
+    'sliding window counter': () => use.slidingWindowCounter({ limit: rate, window: per }),
+  };
+  return policies[valueOf(gate, ALGORITHM)]() as LimiterPolicy<unknown>;
+}
+
+const keyOptionOf = (gate: Component, { use }: Topology): Pick<AdmittedRateOptions, 'keyOf'> =>
+  isSet(gate, PER) ? { keyOf: use({ requestKey }).requestKey(valueOf(gate, PER)) } : {};
+
+function ownLimit(gate: Component): AdmittedRateOptions['limit'] {
+  const { later = [], ...first } = valueOf(gate, RATE);
+  const all = [
+    first,
+    ...later.map(([, limit]) => limit),
+    ...actionsOn(gate, SET_LIMIT).map((one) => valueOf(one, NEW_LIMIT)),
+  ];
+  const highest = all.reduce((a, b) => (b.rate / b.per > a.rate / a.per ? b : a));
+  const burst = valueOf(gate, BURST) ?? Math.max(...all.map(({ rate }) => rate));
+  // One request leaves a leaky bucket without waiting.
+  return isBucket(gate) ? { ...highest, burst: burst + Number(valueOf(gate, ALGORITHM) === 'leaky bucket') } : highest;
+}
+
+function limitCheck(subject: Subject): Check {
+  const { component: gate, name, target } = subject;
+  return subject.use({ admittedRate }).admittedRate({
+    name,
+    limiters: refsOf(subject, gate.name),
+    targets: refsOf(subject, onlyCall(gate).to),
+    ...keyOptionOf(gate, subject),
+    ...(isShared(gate) && {
+      shared: { store: refOf(subject, `${gate.name}.store`), failsOpen: valueOf(gate, ON_FAILURE) === 'fail open' },
+    }),
+    limit: target === 'kept' ? ownLimit(gate) : (target as RateLimit),
+  });
+}
+
+const validate = (gate: Component, design: Validation): readonly Inconsistency[] => [
+  ...problemIf(
+    isSet(gate, BURST) && !isBucket(gate) && !design.valuesOf(gate, ALGORITHM).some((name) => name.endsWith('bucket')),
+    pathTo(gate, BURST),
+    'a window admits its whole `rate` at once; remove `burst`, or use a bucket',
+  ),
+  ...[ALGORITHM, BURST, PER, COUNTERS, CLOCK].flatMap((one: Field) =>
+    problemIf(
+      isAdjusted(gate) && valueOf(gate, one) !== one.fallback,
+      pathTo(gate, one),
+      `only a plain token bucket can change its \`rate\` during a run; remove \`${one.name}\`, or the steps and \`set limit\``,
+    ),
+  ),
+];
 
 const setLimit: ActionHandler = {
   type: SET_LIMIT,
@@ -41,10 +165,22 @@ const setLimit: ActionHandler = {
 export const RATE_LIMITER: ComponentType = {
   ...term('rate limiter', { key: 'limiter' }),
   description: 'Forwards requests to one component, and rejects those that exceed its rate.',
-  fields: [RATE],
+  fields: [RATE, ALGORITHM, BURST, PER, INSTANCES, COUNTERS, ON_FAILURE, LIMIT_CLOCK],
+  validate,
+  checks: { 'rate limit': { build: limitCheck } },
+  companions: {
+    store: {
+      isPresent: isShared,
+      build: (gate, site) =>
+        asNode({
+          actor: site.use({ limitStore }).limitStore({ policy: policyOf(gate, site), clock: valueOf(gate, CLOCK) }),
+        }),
+    },
+  },
   calls: { count: 'exactly one' },
   probes: { needs: () => true, failsOver: false },
-  hasReserve: (component) => valueOf(component, RATE).per > s(1),
+  hasReserve: (component) =>
+    valueOf(component, RATE).per > s(1) || (valueOf(component, BURST) ?? 0) > valueOf(component, RATE).rate,
   actions: [setLimit],
   schedule: (component) =>
     (valueOf(component, RATE)?.later ?? []).map(([at]) => ({ field: RATE, at, label: 'the step' })),
@@ -55,18 +191,30 @@ export const RATE_LIMITER: ComponentType = {
       values: { [ACTION_AT.key]: at, [NEW_LIMIT.key]: limit },
     })),
   build(component, site) {
-    const use = site.use({ adjustableLimiter, limiter, tokenBucket });
+    const use = site.use({ adjustableLimiter, centralLimiter, limiter, scripted });
     const call = onlyCall(component);
     const target = refsOf<ComponentProtocol>(site, call.to);
-    const { later, ...limit } = valueOf(component, RATE);
+    const { later: _later, ...limit } = valueOf(component, RATE);
     // The limiter needs its own timeout to detect a silent primary.
     const isReplicated = isSet(site.components.get(call.to) as Component, REPLICAS);
     const forwarding = isReplicated
       ? ({ routing: 'failover', timeout: valueOf(call, CALL_TIMEOUT) } as const)
       : defined({ timeout: givenValue(call, CALL_TIMEOUT) });
-    if (later !== undefined || actionsOn(component, SET_LIMIT).length > 0)
+    if (isAdjusted(component))
       return asNode({ actor: use.adjustableLimiter<ComponentProtocol>({ target, limit, ...forwarding }) });
-    const policy = use.tokenBucket(limit) as LimiterPolicy<unknown>;
-    return asNode({ actor: use.limiter<ComponentProtocol, unknown>({ target, policy, ...forwarding }) });
+    const common = { target, ...forwarding, ...keyOptionOf(component, site) };
+    if (!isShared(component))
+      return asNode({
+        actor: use.limiter({ ...common, policy: policyOf(component, site), ...clockOptionOf(component) }),
+      });
+    return asNode({
+      actor: use.centralLimiter({
+        ...common,
+        store: refOf(site, `${component.name}.store`),
+        counting: use.scripted(),
+        storeTimeout: roundTripOf(component, site) + ms(50),
+        onStoreFailure: valueOf(component, ON_FAILURE) === 'fail open' ? 'open' : 'closed',
+      }),
+    });
   },
 };

@@ -6,10 +6,9 @@ import { versionedServerNode, type InstanceProtocol } from '../../models/deploym
 import type { Policy } from '../../models/resilience/policy.ts';
 import { serverNode } from '../../models/server/server.ts';
 import type { Design, Values } from '../core/design.ts';
-import { field, givenValue, isSet, valueOf } from '../core/field.ts';
+import { givenValue, isSet, valueOf } from '../core/field.ts';
 import { LIMITS } from '../core/limits.ts';
 import { term } from '../core/terms.ts';
-import { oneOf } from '../core/value-types.ts';
 import { actionsOn, largestScale, NEW_SCALE, SCALE, type ActionHandler } from '../framework/actions.ts';
 import type { Component, ComponentType, Usage } from '../framework/component-type.ts';
 import { controllerOf, initialInstances, isControlled, withController } from '../framework/controller.ts';
@@ -34,12 +33,14 @@ import {
 } from '../framework/lifecycle-fields.ts';
 import {
   endpointNames,
+  hasLocalSessions,
   MEMORY_PER_REQUEST,
   memoryProblems,
   OVERLOAD_FIELDS,
   priorityUseOf,
   PROCESSING_FIELDS,
   serverOptions,
+  SESSIONS,
   sheddingWarnings,
 } from '../framework/server-fields.ts';
 import { asNode, defined, refOf, refsOf, type AnyNodeOptions, type Site } from '../framework/site.ts';
@@ -55,15 +56,6 @@ import {
   sparesForRelease,
   surgeLimits,
 } from './release.ts';
-
-const SESSIONS = field(
-  'sessions',
-  oneOf('shared', term('in memory', { synonyms: ['sticky'] })),
-  'Where user sessions are kept. With `in memory`, a load balancer uses sticky sessions, and users are logged out when their instance fails.',
-  { default: 'shared' },
-);
-
-export const hasLocalSessions = (component: Component): boolean => valueOf(component, SESSIONS) === 'in memory';
 
 const DEFAULT_STARTUP_TIME = s(1);
 const MAX_BACKOFF = s(300);

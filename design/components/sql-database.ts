@@ -2,6 +2,7 @@
 import { postgres } from '../../models/isolation/levels.ts';
 import { replicatedDatabase } from '../../models/isolation/replicated-database.ts';
 import { transactionalStore } from '../../models/isolation/transactional-store.ts';
+import { REPLICA_CHECKS } from '../framework/replica-checks.ts';
 import { storedRows } from '../observation/state-readers.ts';
 import { field, isSet, valueOf } from '../core/field.ts';
 import { namedRecords, record } from '../core/record-types.ts';
@@ -62,7 +63,7 @@ export const SQL_DATABASE: ComponentType = {
   endpoints: (component) => Object.keys(valueOf(component, QUERIES) ?? {}),
   actions: [failOver],
   holding: (subject) => tableHolding(subject, subject.use({ storedRows }).storedRows),
-  checks: { writes: IN_LEDGER, reads: linearizabilityCheck(retryHandlingOf) },
+  checks: { writes: IN_LEDGER, reads: linearizabilityCheck(retryHandlingOf), ...REPLICA_CHECKS },
   optimism: storeOptimism,
   validate: replicationProblems,
   build(component, site) {

@@ -6,7 +6,7 @@ import { suggestName } from '../core/suggestions.ts';
 import { actionsOn, FAILOVER_ACTION, FLUSH, NEW_PRIMARY, type ActionHandler } from './actions.ts';
 import type { Component } from './component-type.ts';
 import { locationOf } from './placement.ts';
-import { groupSize, operatorName, REPLICAS } from './replication.ts';
+import { groupSize, hasOperator, operatorName, REPLICAS } from './replication.ts';
 import { componentName, refsOf } from './site.ts';
 
 export const flushCache: ActionHandler = {
@@ -50,6 +50,12 @@ export const failOver: ActionHandler = {
       const hasNone = design.valuesOf(store, REPLICAS).length === 0;
       return hasNone ? [{ message: `"${store.name}" has no replica to promote; set \`replicas: 1\`` }] : [];
     }
+    if (!hasOperator(store))
+      return [
+        {
+          message: `"${store.name}" elects its primary by itself; set \`failover policy: operator\`, or crash the primary`,
+        },
+      ];
     const [to, known] = [valueOf(action, NEW_PRIMARY), [...new Set(namesOfNodes(store).flat())]];
     if (to === undefined || known.includes(to)) return [];
     return [{ field: NEW_PRIMARY, message: `unknown instance, region or zone "${to}"${suggestName(to, known)}` }];

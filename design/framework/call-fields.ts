@@ -186,6 +186,20 @@ export const CALL_ENDPOINT = field('endpoint', anyText, 'The endpoint of the cal
   absent: 'that of the request',
   keywords: { none: ABSENT },
 });
+export const CALL_AS = field(
+  'as',
+  oneOf('read'),
+  "Makes the call a read of the request's key even if the request is a write, as when an order looks up a price.",
+  { absent: 'the operation of the request', synonyms: ['operation'], keywords: none(ABSENT) },
+);
+
+export const EXPECTED = field(
+  'expected rejection',
+  oneOf('sold out', 'rate limited', 'queue full'),
+  'A rejection by the callee that is a valid answer. It is not retried, and the request succeeds without its later calls.',
+  { absent: 'none', synonyms: ['expect', 'expects'], keywords: none(ABSENT) },
+);
+
 export const CALL_PARALLEL = field(
   'parallel',
   yesOrNo,
@@ -238,6 +252,8 @@ export const FAN_OUT_OPTIONS: readonly Field[] = [
   SHARE,
   TIMES,
   CALL_ENDPOINT,
+  CALL_AS,
+  EXPECTED,
   CALL_PARALLEL,
   ASYNC,
   NETWORK_DELAY,

@@ -1,4 +1,5 @@
 /** The options of a call between two components, and their translation to the options of the models. */
+import type { CallFilter } from '../../models/server/call-filter.ts';
 import { fixedBackoff, fullJitter, ms } from '../../sim/index.ts';
 import type { ClientOptions } from '../../models/client/client-options.ts';
 import { bulkhead } from '../../models/resilience/bulkhead.ts';
@@ -23,24 +24,26 @@ import {
   ATTEMPT_OPTIONS,
   BREAKER_WINDOW,
   BULKHEAD,
+  CALL_AS,
   CALL_ENDPOINT,
   CALL_PARALLEL,
   CANCELLATION,
   CIRCUIT_BREAKER,
+  CONCURRENT_RETRIES,
   DEADLINE_PROPAGATION,
+  EXPECTED,
   FAILURE_RATE,
   FALLBACK,
   FAN_OUT_OPTIONS,
   HEDGE,
   HOLDING,
+  MIN_CONCURRENT_RETRIES,
   NETWORK_DELAY,
   OPEN_FOR,
   POOL,
   POOL_TIMEOUT,
   PREFER,
   RETRY_BUDGET,
-  CONCURRENT_RETRIES,
-  MIN_CONCURRENT_RETRIES,
   ROUTING,
   SHARE,
   TIMES,
@@ -143,7 +146,9 @@ export function routingTo(call: CallDesign, site: Site): Pick<DownstreamCall, 'r
   const callee = site.components.get(call.to) as Component;
   if (valueOf(call, ROUTING) === 'random') return { routing: 'random' };
   if (!isReplicaGroup(callee) || hasRoutingPolicy(call, site)) return {};
-  return { routing: callee.type.isConsensusGroup === true ? 'sticky' : 'failover' };
+  return {
+    routing: callee.type.isConsensusGroup === true && callee.type.storesValues !== true ? 'sticky' : 'failover',
+  };
 }
 
 /** Returns the backoff policy of a call. `retries` overrides the number that the call sets. */
@@ -175,7 +180,8 @@ function attemptPolicies(call: CallDesign, site: Site): readonly Policy[] {
   const use = site.use({ bulkhead, hedge, nextAddress });
   const [breaker, after, limit] = [valueOf(call, CIRCUIT_BREAKER), valueOf(call, HEDGE), valueOf(call, BULKHEAD)];
   const addresses = refsOf(site, call.to).length;
-  const isGroup = isReplicaGroup(site.components.get(call.to) as Component);
+  const callee = site.components.get(call.to) as Component;
+  const isGroup = isReplicaGroup(callee) || (callee.type.isLeaderless === true && !isSet(call, PREFER));
   return [
     ...(breaker === undefined ? [] : [breakerOf(breaker, site)]),
     ...(limit === undefined ? [] : [use.bulkhead({ limit })]),
@@ -210,8 +216,10 @@ const sendsDeadline = (call: CallDesign): boolean => valueOf(call, DEADLINE_PROP
 
 /** Only a server can remove a request from its queue. */
 function cancelsHedges(call: CallDesign, { components }: Site): boolean {
-  const { endpoints, storesValues = false } = components.get(call.to)?.type ?? {};
-  return valueOf(call, CANCELLATION) && isSet(call, HEDGE) && endpoints !== undefined && !storesValues;
+  const { endpoints, storesValues = false, picksOneCallee = false } = components.get(call.to)?.type ?? {};
+  return (
+    valueOf(call, CANCELLATION) && isSet(call, HEDGE) && endpoints !== undefined && !storesValues && !picksOneCallee
+  );
 }
 
 /** Converts the call of a client group to the options of the `client` model, except for its target. */
@@ -247,7 +255,7 @@ const OPERATIONS = { reads: ['read'], writes: ['write', 'do'] } as const;
 /** Returns the filter that selects the requests for which a call is made: by operation, by shard and by endpoint. */
 export function requestFilterOf(call: CallDesign): Pick<DownstreamCall, 'only'> {
   const requests = valueOf(call, CALL_FOR);
-  const shard = call.values['shard'] as { nth: number; of: number } | undefined;
+  const shard = call.values['shard'] as CallFilter['shard'];
   const only = defined({ ops: requests && OPERATIONS[requests], shard, endpoint: call.endpoint });
   return Object.keys(only).length === 0 ? {} : { only };
 }
@@ -309,6 +317,7 @@ const STATEFUL_OPTIONS: readonly Field[] = [
   HEDGE,
   BULKHEAD,
   FALLBACK,
+  EXPECTED,
 ];
 
 function downstreamCall(call: CallDesign, calls: readonly CallDesign[], site: Site): DownstreamCall {
@@ -316,6 +325,7 @@ function downstreamCall(call: CallDesign, calls: readonly CallDesign[], site: Si
   const [endpoint, held] = [valueOf(call, CALL_ENDPOINT), valueOf(call, HOLDING)];
   const substitute = calls.find((other) => isStandby(other) && other.to === fallbackCallee(call, site.components));
   const optional = valueOf(call, OPTIONAL);
+  const expected = valueOf(call, EXPECTED);
   return {
     target: refOrRefs(site, call.to),
     timeout: valueOf(call, CALL_TIMEOUT),
@@ -327,6 +337,8 @@ function downstreamCall(call: CallDesign, calls: readonly CallDesign[], site: Si
     ...(sendsDeadline(call) ? { propagates: 'always' } : {}),
     ...defined({
       cancels: cancelsHedges(call, site) || undefined,
+      reads: isSet(call, CALL_AS) || undefined,
+      expects: expected && [expected.replace(' ', '-')],
       share: givenValue(call, SHARE),
       times: givenValue(call, TIMES),
       parallel: valueOf(call, CALL_PARALLEL) || undefined,

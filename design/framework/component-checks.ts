@@ -5,6 +5,7 @@ import type { CopiedSource } from '../checks/copied-reads.ts';
 import { freshReads, type ReadSource } from '../checks/fresh-reads.ts';
 import { ledgerCheck } from '../checks/ledger-check.ts';
 import type { RequestRoute } from '../checks/read-histories.ts';
+import type { SessionRule } from '../checks/session-reads.ts';
 import { isSet, valueOf, type Field } from '../core/field.ts';
 import type { RequestLedger } from '../ledger/request-ledger.ts';
 import { FALLBACK } from './call-fields.ts';
@@ -133,8 +134,11 @@ function copiedSources(subject: Subject): readonly CopiedSource[] {
   ].filter(({ reads, endpoints }) => reads.length > 0 || endpoints !== undefined);
 }
 
-/** Builds the check that reads are linearizable, for the store `only` or for all. */
-export function freshReadsOf(subject: Subject, only?: string): Check {
+/** Builds the check that reads are linearizable or have a session guarantee, for the store `only` or for all. */
+export function freshReadsOf(subject: Subject, only?: string, guarantee?: SessionRule['guarantee']): Check {
+  const closedLoops = listedComponents(subject, (one) => one.type.clients?.isClosedLoop(one) === true).flatMap(
+    ({ name }) => refsOf(subject, name),
+  );
   const stores = listedComponents(subject, ({ type }) => type.checks?.['reads'] !== undefined).map((component) => ({
     name: componentName(component),
     nodes: nodesOfSubject({ ...subject, component }),
@@ -148,7 +152,11 @@ export function freshReadsOf(subject: Subject, only?: string): Check {
     stores,
     routes,
     ...nonEmpty({ copies: copiedSources(subject) }),
-    ...defined({ only, staleness: typeof subject.target === 'number' ? subject.target : undefined }),
+    ...defined({
+      only,
+      session: guarantee && { guarantee, closedLoops },
+      staleness: typeof subject.target === 'number' ? subject.target : undefined,
+    }),
     ...clientsOf(subject),
   });
 }

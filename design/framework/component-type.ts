@@ -26,6 +26,8 @@ export interface ComponentType extends Term {
   readonly description: string;
   /** The fields of this type. Every type also has the fields in `PLACEMENT`. */
   readonly fields: readonly Field[];
+  /** Returns the traits of a component whose fields or calls change its nature, as a call makes a cache read-through. */
+  formOf?(component: ComponentDesign): ComponentType | undefined;
   /** The calls that it may make. If absent, it makes none. */
   readonly calls?: CallRules;
   /** If no component may call it, the advice that completes the error message. */
@@ -50,6 +52,10 @@ export interface ComponentType extends Term {
   multiplexes?(component: Component): readonly string[];
   /** Its instances elect a leader, and callers stay with the instance that responds. */
   readonly isConsensusGroup?: true;
+  /** Any instance serves any request, and callers try the next one if a connection fails. */
+  readonly isLeaderless?: true;
+  /** Callers send each key to one of its instances. */
+  readonly spreadsKeys?: true;
 
   /** Returns the names of its endpoints. A request selects one with its `endpoint` field. */
   endpoints?(component: Component): readonly string[];
@@ -84,12 +90,16 @@ export interface ComponentType extends Term {
   readonly hasEffects?: true;
   /** It responds as soon as it has stored a request, which other components process later. This implies `hasEffects`. */
   readonly buffers?: true;
+  /** Says how to consume it, if a component of another type tries to. */
+  readonly consumers?: string;
   /** Returns the names of the partitions that it spreads keys over. */
   partitions?(component: Component): readonly string[];
   /** It publishes a new event for each request, so consumers store the request under its id instead of its key. */
   readonly rekeys?: true;
   /** It sends each request to only one of its callees. */
   readonly picksOneCallee?: true;
+  /** Returns whether it may send the requests for an endpoint to this callee. By default it may. */
+  routes?(component: Component, endpoint: string, callee: string): boolean;
   /** Each message that it holds goes to only one of the components that come next. */
   readonly sharesWork?: true;
   /** The requests that it passes on name no endpoint. */
@@ -149,7 +159,7 @@ export interface ScheduledEvent {
 
 export interface CallRules {
   /** The required number of callees. By default, any number is valid. */
-  readonly count?: 'exactly one' | 'at least one';
+  readonly count?: 'exactly one' | 'at least one' | 'at most one';
   /** The types that it may call. By default, it may call all callable types. */
   readonly only?: readonly string[];
   /** The call options that it supports besides `connections`. By default, it supports all if it `routesToShards`, and otherwise the basic ones. */
@@ -167,7 +177,7 @@ export interface ProbeRules {
 
 export interface Companion {
   /** @defaultValue 1 */
-  readonly instances?: number;
+  instances?(owner: Component): number;
   /** Returns whether this component has the companion. By default, all have it. */
   isPresent?(owner: Component): boolean;
   /** It is part of the platform: it costs nothing, does not break down, and has a zone of its own. */

@@ -14,7 +14,7 @@ import { refsOf, type Site } from './site.ts';
 /** Returns whether `routingPolicyOf` chooses the target of a call, instead of the caller's own routing. */
 export function hasRoutingPolicy(call: CallDesign, site: Site): boolean {
   const callee = site.components.get(call.to) as Component;
-  if (callee.type.isCache === true) return refsOf(site, call.to).length > 1;
+  if (callee.type.spreadsKeys === true) return refsOf(site, call.to).length > 1;
   if (!isSet(callee, REPLICAS)) return false;
   return (
     (valueOf(call, CALL_READ_FROM) ?? 'primary') !== 'primary' ||
@@ -27,7 +27,7 @@ export function hasRoutingPolicy(call: CallDesign, site: Site): boolean {
 export function routingPolicyOf(call: CallDesign, site: Site): Policy {
   const use = site.use({ cacheRouting, replicaRouting });
   const callee = site.components.get(call.to) as Component;
-  if (callee.type.isCache === true) return use.cacheRouting({ tier: cacheTierOf(call.to, site) }) as Policy;
+  if (callee.type.spreadsKeys === true) return use.cacheRouting({ tier: cacheTierOf(call.to, site) }) as Policy;
   const nodes: readonly NodeRef[] = refsOf(site, call.to);
   const readFrom = valueOf(call, CALL_READ_FROM) ?? valueOf(callee, READ_FROM);
   const distances = nodes.map((_, i) => distanceBetween(site.location ?? {}, locationOf(callee, i)));

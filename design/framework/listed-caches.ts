@@ -1,8 +1,8 @@
 /** A cache that is listed under `calls` means cache-aside for the store call that follows it. With no such call, it is a plain lookup. */
 import type { CallDesign } from '../core/design.ts';
-import { givenValue, valueOf } from '../core/field.ts';
+import { givenValue, isSet, valueOf } from '../core/field.ts';
 import { CACHE_TIMEOUT } from './cache-calls.ts';
-import { ASYNC, CALL_PARALLEL } from './call-fields.ts';
+import { ASYNC, CALL_AS, CALL_PARALLEL } from './call-fields.ts';
 import { CALL_CACHE, CALL_FOR, CALL_OPTIONS, CALL_TIMEOUT, OPTIONAL } from './calls.ts';
 import type { Component } from './component-type.ts';
 import { resolvedCalls } from './resolved-calls.ts';
@@ -24,7 +24,11 @@ function cachedCalls(
     const callee = all.get(call.to)?.type;
     const cache = lastCache.get(call.endpoint);
     if (callee?.isCache === true) lastCache.set(call.endpoint, call);
-    else if (cache !== undefined && callee?.storesValues === true && valueOf(call, CALL_FOR) !== 'writes') {
+    else if (
+      cache !== undefined &&
+      callee?.storesValues === true &&
+      (valueOf(call, CALL_FOR) !== 'writes' || isSet(call, CALL_AS))
+    ) {
       const followsLookup = !valueOf(call, CALL_PARALLEL) && !valueOf(call, ASYNC);
       if (followsLookup && (valueOf(call, CALL_CACHE) ?? cache.to) === cache.to) pairs.set(call, cache);
       lastCache.delete(call.endpoint);

@@ -34,6 +34,17 @@ const FAILOVER = field(
     ticks: 'per node',
   },
 );
+const FAILOVER_POLICY = field(
+  'failover policy',
+  oneOf(
+    'operator',
+    term('majority', { synonyms: ['quorum'] }),
+    term('no majority', { synonyms: ['naive', 'no quorum'] }),
+  ),
+  'Who promotes a replica: a separate operator, a majority of the nodes, or any replica by itself. With `majority`, a primary that is cut off steps down. With `no majority`, a partition causes a split brain.',
+  { default: 'operator' },
+);
+
 const STRICT = field(
   'strict',
   yesOrNo,
@@ -78,7 +89,15 @@ const APPLY_TIME = field(
   { absent: 'the service time if replicas serve reads, and otherwise none' },
 );
 
-export const REPLICATION: readonly Field[] = [REPLICAS, READ_FROM, FAILOVER, STRICT, REPLICATION_LAG, APPLY_TIME];
+export const REPLICATION: readonly Field[] = [
+  REPLICAS,
+  READ_FROM,
+  FAILOVER,
+  FAILOVER_POLICY,
+  STRICT,
+  REPLICATION_LAG,
+  APPLY_TIME,
+];
 
 /** The one-way latency that few messages exceed with the engine's default links between regions. */
 const REGION_LATENCY = ms(60);
@@ -96,7 +115,7 @@ export function groupSize(component: Component): number {
 
 export const spansRegions = (component: Component): boolean => regionsOf(component).length > 1;
 
-const roundTripOf = (component: Component, { regionLatency = REGION_LATENCY }: Site): Micros =>
+export const roundTripOf = (component: Component, { regionLatency = REGION_LATENCY }: Site): Micros =>
   spansRegions(component) ? 2 * regionLatency : 0;
 
 /** Returns the options that let replicas serve reads. A store without any has replicas that only store the log. */
@@ -114,15 +133,23 @@ export function replicationOptions(component: Component, site: Site, serviceTime
   const { mode } = valueOf(component, REPLICAS) as ReplicaSet;
   // A lease must outlast a round trip and two heartbeats.
   const lease = roundTripOf(component, site) + ms(120);
+  const electionTimeout = Math.max(lease + ms(60), valueOf(component, FAILOVER));
+  const failover = valueOf(component, FAILOVER_POLICY) === 'majority' ? 'quorum' : 'naive';
   return {
     nodes: refsOf<ReplicaProtocol>(site, component.name),
     replication: mode,
     onReplicaLoss: mode !== 'async' && valueOf(component, STRICT) ? 'read-only' : 'continue',
     ...(mode === 'async' ? { lag: valueOf(component, REPLICATION_LAG) } : {}),
     ...(lease > DEFAULT_LEASE ? { lease, electionTimeout: lease + ms(60) } : {}),
+    ...(hasOperator(component)
+      ? {}
+      : ({ failover, onReplicaLoss: 'wait', electionTimeout, lease: electionTimeout - ms(60) } as const)),
     ...readOptions(component, site, serviceTime),
   } as const;
 }
+
+export const hasOperator = (component: Component): boolean =>
+  isSet(component, REPLICAS) && valueOf(component, FAILOVER_POLICY) === 'operator';
 
 export const operatorName = ({ name }: Component): string => `${name}.operator`;
 
@@ -167,6 +194,11 @@ export function replicationProblems(component: Component, design: Validation): r
       isSet(component, APPLY_TIME) && replicationModes(component, design).length === 0,
       pathTo(component, APPLY_TIME),
       'only replicas apply writes; set `replicas: 1`, or remove `apply time`',
+    ),
+    ...problemIf(
+      valueOf(component, STRICT) && valueOf(component, FAILOVER_POLICY) !== 'operator',
+      pathTo(component, STRICT),
+      'without an operator, a primary always waits for its synchronous replicas; remove `strict`',
     ),
     ...readPreferenceProblems(component, design),
   ];

@@ -1,4 +1,5 @@
 /** The fields that describe the requests of a client group: their keys, their priority and their endpoints. */
+import type { ShardingRule } from '../../models/hashing/shard-index.ts';
 import { groupBy } from '../../sim/base/collections.ts';
 import type { RequestMixOptions } from '../../models/client/request-mix.ts';
 import { field, isSet, valueOf, type Field } from '../core/field.ts';
@@ -11,6 +12,7 @@ import { anyText, count, countFromZero, NUMBER, oneOf, percent, phrase } from '.
 import type { Component } from './component-type.ts';
 import { consumedBy, sendsCommands } from './routes.ts';
 import { componentName, defined, type Topology } from './site.ts';
+import { SHARDING } from './standard-fields.ts';
 import { ENDPOINTS, pathTo, problemIf, type Inconsistency, type Validation } from './validation.ts';
 
 export const READS = field(
@@ -70,6 +72,12 @@ export const requestedEndpoints = (clients: Component): readonly string[] =>
     valueOf(clients, ENDPOINT) ?? '',
   ];
 
+export function shardingRuleOf(shard: Component, all: readonly Component[]): ShardingRule {
+  const name = valueOf(shard, SHARDING);
+  if (name !== 'range') return name === 'modulo' ? name : 'ring';
+  return { range: Math.max(1, ...all.flatMap((one) => (one.type.clients === undefined ? [] : valueOf(one, KEYS)))) };
+}
+
 /** Returns the shards or partitions of each component that has several, and that a request of `clients` can reach with its key. */
 function reachedShards(clients: Component, { components }: Topology): readonly (readonly string[])[] {
   const all = [...components.values()];
@@ -90,6 +98,10 @@ function reachedShards(clients: Component, { components }: Topology): readonly (
 
 export function requestMixOptions(clients: Component, topology: Topology): RequestMixOptions {
   const shards = reachedShards(clients, topology);
+  const sharding = shards.map(([first = '']) => {
+    const shard = topology.components.get(first);
+    return shard === undefined ? 'modulo' : shardingRuleOf(shard, [...topology.components.values()]);
+  });
   const only = valueOf(clients, ENDPOINT);
   const endpoints: Shares | undefined = only === undefined ? valueOf(clients, ENDPOINT_MIX) : [[only, 1]];
   return {
@@ -98,6 +110,7 @@ export function requestMixOptions(clients: Component, topology: Topology): Reque
     reads: valueOf(clients, READS),
     sideEffects: sendsCommands(clients, topology.components),
     ...(shards.length > 0 && { shards }),
+    ...(sharding.some((rule) => rule !== 'modulo') && { sharding }),
     ...defined({ priority: valueOf(clients, PRIORITY), endpoints: endpoints?.filter(([, share]) => share > 0) }),
   };
 }
@@ -108,6 +121,8 @@ function reachedEndpoints(clients: Component, design: Validation): readonly stri
   for (const one of reached) {
     if (!design.knowsCalleesOf(one) || (one !== clients && design.isUnparsed(one, ENDPOINTS))) return undefined;
     for (const { to } of one.calls) reached.add(design.components.get(to) as Component);
+    for (const other of design.components.values())
+      if (one.type.sharesWork === true && consumedBy(other) === one.name) reached.add(other);
   }
   return [...new Set([...reached].flatMap((one) => one.type.endpoints?.(one) ?? []))];
 }

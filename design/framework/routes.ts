@@ -3,8 +3,8 @@
  * show: where a dropped request was bound, and whose value a response carries.
  */
 import type { CallDesign } from '../core/design.ts';
-import { valueOf } from '../core/field.ts';
-import { CALL_ENDPOINT, SHARE, TIMES } from './call-fields.ts';
+import { isSet, valueOf } from '../core/field.ts';
+import { CALL_AS, CALL_ENDPOINT, SHARE, TIMES } from './call-fields.ts';
 import { CALL_FOR, isOptionalCall, OPTIONAL } from './calls.ts';
 import type { Component, ComponentType } from './component-type.ts';
 import { fallbackCallee, isStandby } from './resolved-calls.ts';
@@ -40,6 +40,13 @@ export const sendsCommands = (clients: Component, all: Components): boolean =>
   clients.type.clients?.specifiesReads(clients) !== true &&
   waitsFor(clients, (type) => type.hasEffects === true || type.buffers === true, all) &&
   !waitsFor(clients, (type) => type.storesValues === true, all);
+
+/** Returns the calls that a component may make for the requests to an endpoint. */
+export const callsFor = ([component, endpoint]: Hop): readonly CallDesign[] =>
+  component.calls.filter(
+    (call) =>
+      (call.endpoint ?? endpoint) === endpoint && component.type.routes?.(component, endpoint, call.to) !== false,
+  );
 
 const isShare = (call: CallDesign): boolean => valueOf(call, SHARE) < 1;
 
@@ -126,7 +133,8 @@ export class Routes {
   ): readonly { readonly hop: Hop; readonly call: CallDesign | undefined }[] {
     const { type } = component;
     const endpoint = type.dropsEndpoint === true ? '' : requested;
-    const calls = this.callsOf([component, endpoint], 'writes').filter((call) => follows(call, component));
+    const caller = { ...component, calls: this.callsOf([component, endpoint], 'writes') };
+    const calls = caller.calls.filter((call) => follows(call, caller));
     const callees = new Map(calls.flatMap((call) => this.hopsAlong(call, endpoint).map((hop) => [hop, call] as const)));
     const consumers = type.buffers === true ? this.consumersOf(component.name) : [];
     const usual = [...callees.keys(), ...consumers.map((one): Hop => [one, endpoint])];
@@ -166,7 +174,9 @@ export class Routes {
   /** Returns the names of the components that a fallback or a load balancer can send a write to instead of `target`. */
   alternativesTo(target: string): ReadonlySet<string> {
     const choices = [...this.components.values()].flatMap((one) =>
-      one.type.picksOneCallee === true ? [one.calls] : one.calls.map((call) => [call, ...this.fallbacksOf(call, one)]),
+      one.type.picksOneCallee === true
+        ? this.endpoints.map((endpoint) => callsFor([one, endpoint]))
+        : one.calls.map((call) => [call, ...this.fallbacksOf(call, one)]),
     );
     const reachedBy = (call: CallDesign): readonly string[] =>
       this.endpoints
@@ -189,6 +199,7 @@ export class Routes {
       ...new Set([
         '',
         ...[...this.components.values()].flatMap(({ calls }) => calls.flatMap(({ endpoint }) => endpoint ?? [])),
+        ...[...this.components.values()].flatMap((one) => (one.type.routes && one.type.endpoints?.(one)) ?? []),
       ]),
     ];
   }
@@ -214,9 +225,9 @@ export class Routes {
     return [...answering].toReversed().flatMap((call) => this.hopsAlong(call, endpoint));
   }
 
-  private callsOf([{ calls }, endpoint]: Hop, requests: 'reads' | 'writes'): readonly CallDesign[] {
-    return calls.filter(
-      (call) => (call.endpoint ?? endpoint) === endpoint && (valueOf(call, CALL_FOR) ?? requests) === requests,
+  private callsOf(hop: Hop, requests: 'reads' | 'writes'): readonly CallDesign[] {
+    return callsFor(hop).filter(
+      (call) => (valueOf(call, CALL_FOR) ?? requests) === requests && (requests === 'reads' || !isSet(call, CALL_AS)),
     );
   }
 

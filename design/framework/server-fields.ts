@@ -15,6 +15,7 @@ import type { Values } from '../core/design.ts';
 import { field, isSet, valueOf, type Field } from '../core/field.ts';
 import { either, mapped, namedRecords, record, yesForDefaults } from '../core/record-types.ts';
 import { ABSENT, noLimit, none } from '../core/special-values.ts';
+import { term } from '../core/terms.ts';
 import {
   count,
   countFromZero,
@@ -53,6 +54,13 @@ const errorRateField = (absent: string): Field<number | undefined> =>
 
 const LATENCY = latencyField('none');
 const ERROR_RATE = errorRateField('0%');
+const REJECTION_RATE = field(
+  'rejection rate',
+  percent,
+  'The percentage of writes that get an expected rejection, such as "sold out". They succeed without making their calls, and owe nothing.',
+  { absent: 'none', synonyms: ['expected rejections'] },
+);
+
 const PARALLEL = field(
   'parallel',
   yesOrNo,
@@ -67,7 +75,14 @@ const INHERITED = 'that of the server';
 const ENDPOINT_TIME = optionalServiceTimeField('The CPU time of one request.', INHERITED);
 const SERVER_ENDPOINTS = field(
   ENDPOINTS.name,
-  namedRecords(record([ENDPOINT_TIME, latencyField(INHERITED), errorRateField(INHERITED)])),
+  namedRecords(
+    record([
+      ENDPOINT_TIME,
+      latencyField(INHERITED),
+      errorRateField(INHERITED),
+      { ...REJECTION_RATE, absent: INHERITED },
+    ]),
+  ),
   'Endpoints that have their own cost and their own `calls`. Clients and calls select one with `endpoint`.',
   { absent: 'none', synonyms: ENDPOINTS.synonyms },
 );
@@ -138,6 +153,7 @@ export const PROCESSING_FIELDS: readonly Field[] = [
   SERVICE_TIME,
   LATENCY,
   ERROR_RATE,
+  REJECTION_RATE,
   PARALLEL,
   SERVER_ENDPOINTS,
 ];
@@ -198,6 +214,7 @@ const endpointOptions = (values: Values): EndpointOptions =>
     serviceTime: valueOf({ values }, ENDPOINT_TIME),
     latency: valueOf({ values }, LATENCY),
     errorRate: valueOf({ values }, ERROR_RATE),
+    declineRate: valueOf({ values }, REJECTION_RATE),
   });
 
 /** Returns whether a call with one of these options leads to the component, directly or through others. */
@@ -235,6 +252,7 @@ export function serverOptions(component: Component, site: Site, admission: reado
       threads: valueOf(component, THREADS),
       latency: valueOf(component, LATENCY),
       errorRate: valueOf(component, ERROR_RATE),
+      declineRate: valueOf(component, REJECTION_RATE),
       parallel: ifTrue(valueOf(component, PARALLEL)),
       endpoints:
         endpoints.length === 0
@@ -267,3 +285,12 @@ export function memoryProblems(component: Component, design: Validation): readon
     ),
   ];
 }
+
+export const SESSIONS = field(
+  'sessions',
+  oneOf('shared', term('in memory', { synonyms: ['sticky'] })),
+  'Where user sessions are kept. With `in memory`, a load balancer uses sticky sessions, and users are logged out when their instance fails.',
+  { default: 'shared' },
+);
+
+export const hasLocalSessions = (component: Component): boolean => valueOf(component, SESSIONS) === 'in memory';

@@ -3,7 +3,7 @@ import type { Distribution, Micros } from '../../sim/index.ts';
 import { field, valueOf, type Field } from '../core/field.ts';
 import { LIMITS, upTo } from '../core/limits.ts';
 import { ABSENT, FOREVER, noLimit, none, unlimited } from '../core/special-values.ts';
-import type { Aliases } from '../core/terms.ts';
+import { term, type Aliases } from '../core/terms.ts';
 import {
   after,
   anyText,
@@ -119,7 +119,7 @@ export const SERVICE_TIME = serviceTimeField('The CPU time of one request.');
 export const CAPACITY = field(
   'capacity',
   keyCount,
-  'The number of keys that each node holds. The least recently used key is evicted first (LRU).',
+  'The number of keys that each node holds. By default, the least recently used key is evicted first (LRU).',
   {
     default: '10000',
     key: 'holds',
@@ -137,6 +137,15 @@ export const SHARDS = field(
     keywords: none(1),
     limit: upTo(1_000),
   },
+);
+
+export const CONSISTENT_HASH = term('consistent hash', { synonyms: ['consistent hashing', 'hash ring'] });
+
+export const SHARDING = field(
+  'sharding',
+  oneOf(term('modulo', { synonyms: ['hash'] }), 'range', CONSISTENT_HASH),
+  'How keys are assigned to shards. `range` gives each an equal run of consecutive keys. The popular keys are the first ones, so it makes a hot shard unless `skew` is `uniform`.',
+  { default: 'modulo' },
 );
 
 /** Returns the value of a shared field, with the default that the component's type gives it. */

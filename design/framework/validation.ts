@@ -122,7 +122,7 @@ export class Validation {
     return problemIf(
       !fits(type),
       path,
-      `expected a component of type ${expected}, but "${name}" has type ${type.name}`,
+      `expected a component of type ${expected}, but "${name}" has type ${type.name}${type.consumers === undefined ? '' : `; ${type.consumers}`}`,
     );
   }
 

@@ -10,6 +10,7 @@ import {
   type PlannedDisturbance,
 } from '../../sim/index.ts';
 import { SLOS } from '../../sim/slo/sentence.ts';
+import type { SessionRule } from '../checks/session-reads.ts';
 import type { ComponentDesign, Design } from '../core/design.ts';
 import { field, isSet, type Field } from '../core/field.ts';
 import { DEFAULT_SCOPE, scoped, targetsOf } from '../../sim/slo/scoped-target.ts';
@@ -22,12 +23,22 @@ import {
   percentileLimit,
   type RatioTarget,
 } from '../../sim/slo/slo-targets.ts';
+import { either } from '../core/record-types.ts';
 import { ABSENT, none, unlimited } from '../core/special-values.ts';
 import { plainName, term } from '../core/terms.ts';
-import { oneOf, staleness, within, type LatencyTarget, type ValueType } from '../core/value-types.ts';
+import {
+  oneOf,
+  phrase,
+  RATE,
+  rateLimit,
+  staleness,
+  within,
+  type LatencyTarget,
+  type ValueType,
+} from '../core/value-types.ts';
 import { freshReadsOf, type ComponentCheck, type Subject } from '../framework/component-checks.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
-import type { UseModels } from '../framework/site.ts';
+import { componentName, type UseModels } from '../framework/site.ts';
 import { COMPONENT_TYPES, withType } from './component-types.ts';
 import {
   callScopeOf,
@@ -117,6 +128,19 @@ const percentile = (name: string, ...synonyms: readonly string[]): CheckType =>
     onRequests(latency, ...synonyms, ...[name, ...synonyms].map((one) => `${one} latency`)),
   );
 
+const sessionGuarantee = (name: SessionRule['guarantee'], description: string): CheckType =>
+  guarantee(name, oneOf(term('always', { synonyms: ['yes', 'true'] })), description, {
+    buildForAll: (subject) => freshReadsOf(subject, undefined, name),
+    implementationFor: ({ checks }) =>
+      checks?.['reads'] && { build: (subject) => freshReadsOf(subject, componentName(subject.component), name) },
+    hasScopesOf: 'reads',
+    hasOneVerdict: true,
+  });
+
+const admittedLimit = phrase('a limit such as `at most 120/s`', `(?:at most |<=? ?)?(${RATE})`, ([text]) =>
+  rateLimit.parse(text),
+);
+
 export const METRICS = objective(
   'metrics',
   SLOS.metrics.target,
@@ -193,6 +217,32 @@ export const CHECK_TYPES: readonly CheckType[] = [
       buildForAll: freshReadsOf,
       hasOneVerdict: true,
     },
+  ),
+  sessionGuarantee(
+    'read your writes',
+    'No read returns a value that is older than a write of its session. A session is one of the `users` of a client group, or a whole group with a `rate`.',
+  ),
+  sessionGuarantee('monotonic reads', 'No read returns a value that is older than one that its session has read.'),
+  guarantee(
+    'convergence',
+    within,
+    'While no fault is active, the replicas of a key agree within this time (eventual consistency).',
+  ),
+  guarantee(
+    'primaries',
+    oneOf('at most one'),
+    'No primary or leader commits a new write after another has taken over (no split brain).',
+  ),
+  guarantee(
+    'rate limit',
+    either<unknown>(oneOf(term('kept', { synonyms: ['never exceeded'] })), admittedLimit),
+    'All instances of a rate limiter together admit at most this many requests in any such period, for each value of `per`. `kept` is its own highest `rate`, plus the `burst` of a bucket.',
+  ),
+  guarantee(
+    'message order',
+    oneOf('per key'),
+    'The messages of one key are processed in the order of their publication. A repeat does not count.',
+    { synonyms: ['order'] },
   ),
   guarantee(
     'messages',

@@ -35,10 +35,10 @@ export const customType = (name: string): ComponentType => ({
 
 export const isBuiltIn = (key: string): boolean => BY_KEY.has(key);
 
-export const withType = (component: ComponentDesign): Component => ({
-  ...component,
-  type: BY_KEY.get(component.is) ?? customType(component.is),
-});
+export function withType(component: ComponentDesign): Component {
+  const type = BY_KEY.get(component.is) ?? customType(component.is);
+  return { ...component, type: type.formOf?.(component) ?? type };
+}
 
 /** Returns all fields of a type, including those that every component has. */
 export const fieldsOfType = ({ fields }: ComponentType): readonly Field[] => [...fields, ...PLACEMENT];

@@ -4,10 +4,11 @@ import { isSet, valueOf } from '../core/field.ts';
 import { term } from '../core/terms.ts';
 import { withoutIgnoredOptions } from '../framework/calls.ts';
 import { withCacheAside } from '../framework/listed-caches.ts';
+import { shardingRuleOf } from '../framework/request-fields.ts';
 import { resolvedCalls } from '../framework/resolved-calls.ts';
 import { COST, INSTANCES, MTBF, PLACEMENT, REGION, SHARDS, ZONES } from '../framework/standard-fields.ts';
 import type { Component } from '../framework/component-type.ts';
-import { groupSize, operatorName, REPLICAS, spansRegions } from '../framework/replication.ts';
+import { groupSize, hasOperator, operatorName, spansRegions } from '../framework/replication.ts';
 import { withType } from './component-types.ts';
 
 export type { Design } from '../core/design.ts';
@@ -47,7 +48,7 @@ function withCompanions(owner: Component): readonly Component[] {
     return {
       name,
       is,
-      values: { ...placement, ...(companion.isControlPlane && apart), [INSTANCES.key]: companion.instances },
+      values: { ...placement, ...(companion.isControlPlane && apart), [INSTANCES.key]: companion.instances?.(owner) },
       calls: [],
       type: { ...term(is), description: '', fields: [], build: (_component, site) => companion.build(owner, site) },
     };
@@ -68,10 +69,11 @@ export function expandComponents(design: Design): ReadonlyMap<string, Component>
   const callsTo = (call: CallDesign): readonly CallDesign[] => {
     const among = shards.get(call.to) ?? [];
     if (among.length < 2) return [call];
+    const by = shardingRuleOf(among[0] as Component, [...listed.values()]);
     return among.map(({ name }, nth) => ({
       ...call,
       to: name,
-      values: { ...call.values, shard: { nth, of: among.length } },
+      values: { ...call.values, shard: { nth, of: among.length, ...(by !== 'modulo' && { by }) } },
     }));
   };
   const callsOf = (one: Component): readonly CallDesign[] =>
@@ -88,7 +90,7 @@ function groupsOf(
 ): readonly { readonly names: readonly string[]; readonly nodes: readonly string[] }[] {
   const names = [component.of ?? component.name, component.name];
   const own = { names, nodes: nodeIdsOf(component) };
-  if (!isSet(component, REPLICAS)) return [own];
+  if (!hasOperator(component)) return [own];
   return [own, { names: names.map((name) => operatorName({ ...component, name })), nodes: [operatorName(component)] }];
 }
 

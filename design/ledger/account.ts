@@ -22,7 +22,12 @@ export interface Debt {
 /** The nodes of one shard, and a function that returns its current rows, or undefined if it is down. */
 export interface Shard {
   readonly nodes: readonly NodeRef[];
-  readonly rows: (view: RunView) => Rows | undefined;
+  readonly rows: (view: RunView, key?: string) => Rows | undefined;
+  /**
+   * Whether it can acknowledge a write and keep an older value, as with last write wins. `rows` is then also called with the key of each write.
+   * @defaultValue `false`
+   */
+  readonly mayDiscard?: boolean;
   /**
    * Whether it applies every attempt of a write, so that a retry can replace a later write.
    * @defaultValue `false`

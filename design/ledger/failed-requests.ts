@@ -86,7 +86,7 @@ export class FailedRequests {
         warning(
           'half-done-work',
           name,
-          `${requestsText(count)} took effect at ${name}, but the client saw an error; make that call last, and let the client retry`,
+          `${requestsText(count)} took effect at ${name}, but the client saw an error; make no call after it that can fail, and retry it only with an idempotency key`,
         ),
       );
     return [...halfDone, ...effects];

@@ -1,4 +1,5 @@
 /** Observes a run, and files each call, transaction and job under the request that caused it. It ignores reads. */
+import { DECLINED } from '../../models/base/component-request.ts';
 import type { InTransaction, RowsResponse } from '../../models/isolation/store-protocol.ts';
 import { valueAt } from '../../sim/base/collections.ts';
 import { clientOfRequest, requestIdOf } from '../../sim/history/request-ids.ts';
@@ -25,7 +26,7 @@ export interface RecorderListener {
   /** A call has reached an incarnation of a node that had received none, and has not yet been handled. */
   restarted(node: string): void;
   /** `node` has applied a write of this request, which arrived at `receiver`. */
-  applied(entry: Entry, receiver: string, node: string): void;
+  applied(entry: Entry, receiver: string, node: string, key: string | undefined): void;
 }
 
 /** Handles the events of one call after it was sent. */
@@ -66,7 +67,9 @@ export class Recorder {
   }
 
   /** Files an operation of the history. A request that has made no observed call gets an entry only if it succeeded. */
-  file(operation: Operation): void {
+  file(given: Operation): void {
+    // A declined request owes nothing, and must leave nothing behind.
+    const operation: Operation = given.output === DECLINED ? { ...given, outcome: 'fail' } : given;
     const { f, input, outcome, invokedAt } = operation;
     if (typeof input !== 'string') return;
     const entry = outcome === 'ok' ? this.entry(input, invokedAt) : this.entries.get(requestIdOf(input));
@@ -155,6 +158,7 @@ export class Recorder {
           entry,
           record.node,
           (response as { readonly by?: string } | undefined)?.by ?? record.node,
+          requestOf(call)?.key,
         );
     });
   }

@@ -5,7 +5,7 @@ import { requestIdOf } from '../../sim/history/request-ids.ts';
 import { clientNodeOf, type RunView } from '../../sim/index.ts';
 import { areGone, hasOutsideEffects, isCalledDirectly, shardNodesOf, type Account } from './account.ts';
 import { BacklogRisks } from './backlog-risks.ts';
-import type { Entry } from './entry.ts';
+import { isAmong, type Entry } from './entry.ts';
 import { FailedRequests } from './failed-requests.ts';
 import { WorkStatuses, keyOfSource, type WorkStatus } from './work-statuses.ts';
 import { assumedHoldings, finalHoldings } from './holdings.ts';
@@ -103,7 +103,10 @@ export class RunLedger {
     this.recorder = new Recorder(view, accounts, {
       opened: (at) => this.risks.sample(at),
       restarted: (node) => this.readAfterRestart(node),
-      applied: (entry, receiver, by) => this.settlement.applied(entry, receiver, by),
+      applied: (entry, receiver, by, key) => {
+        this.settlement.applied(entry, receiver, by);
+        if (key !== undefined) this.readAfterWrite(receiver, key);
+      },
     });
     const { entries } = this.recorder;
     const sources = accounts.flatMap((one) => [...(one.backlog ?? []), ...('queue' in one ? [one.queue] : [])]);
@@ -179,6 +182,15 @@ export class RunLedger {
       if (shard === undefined || rows === undefined) continue;
       this.tablesOf(account)[index]?.record(this.view.now, rows);
       if (this.isHistoryDropped() && this.settlement.hasLostLatest(shard, node)) this.needEverything();
+    }
+  }
+
+  private readAfterWrite(node: string, key: string): void {
+    for (const account of this.concerned.get(node) ?? []) {
+      const shard = 'shards' in account ? account.shards[0] : undefined;
+      if (shard?.mayDiscard !== true || !isAmong(node, shard.nodes)) continue;
+      this.needEverything();
+      this.tablesOf(account)[0]?.sample(this.view.now, shard.rows(this.view, key) ?? []);
     }
   }
 

@@ -1,6 +1,6 @@
 /** The contents of a table after each restart of its store. The final contents alone would not show a loss that later writes have covered. */
 import type { Micros } from '../../sim/index.ts';
-import { groupBy } from '../../sim/base/collections.ts';
+import { groupBy, valueAt } from '../../sim/base/collections.ts';
 import { appliedBy, type StoreWrite } from '../observation/store-writes.ts';
 
 export type Rows = Iterable<readonly [key: string, value: unknown]>;
@@ -21,6 +21,8 @@ interface Observation {
 
 export class TableHistory {
   private readonly snapshots: Snapshot[] = [];
+  /** The keys that were read when the store responded to their writes, by time. */
+  private readonly samples = new Map<Micros, Snapshot>();
   private readonly appliesRetries: boolean;
 
   constructor(appliesRetries = false) {
@@ -36,6 +38,11 @@ export class TableHistory {
         else if (!previous.has(key)) previous.set(key, rowText(key, null));
       }
     this.snapshots.push({ at, rows });
+  }
+
+  sample(at: Micros, contents: Rows): void {
+    const { rows } = valueAt(this.samples, at, () => ({ at, rows: new Map() }));
+    for (const [key, value] of contents) rows.set(key, rowText(key, value));
   }
 
   /** Returns the `rowText` of every row that some snapshot has. */
@@ -68,6 +75,9 @@ export class TableHistory {
       }
       const { at, writtenBy } = oldest.get(write.key) as Observation;
       if (writtenBy < write.sentAt) missing.set(write, at);
+      const sample = this.samples.get(write.repliedAt);
+      if (sample?.rows.has(write.key) && observation(write.key, sample).writtenBy < write.sentAt)
+        missing.set(write, sample.at);
     }
     return missing;
   }

@@ -86,7 +86,7 @@ function repeatedWrites(
   return warning(
     'repeated-work',
     name,
-    `${count} of ${balance.acknowledged} writes of ${name} were applied more than once, which can undo later writes; ${name} has \`deduplication: no\`, so do not repeat calls to it`,
+    `${count} of ${balance.acknowledged} writes of ${name} were applied more than once, which can undo later writes; ${name} does not deduplicate, so do not repeat calls to it`,
   );
 }
 
@@ -122,7 +122,11 @@ function deadLetters({ account, balance }: AccountBalance): Warning | [] {
   const fact = `${length} of ${balance.acknowledged} messages of ${account.name} wait in ${queue.node.id}, which nothing consumes`;
   return length === 0
     ? []
-    : warning('stuck-work', account.name, `${fact}; raise \`max attempts\`, or add workers for it`);
+    : warning(
+        'stuck-work',
+        account.name,
+        `${fact}; fix what fails their jobs or, if that is temporary, raise \`max attempts\``,
+      );
 }
 
 /** At-least-once delivery repeats the jobs that a fault interrupts. A job that outlasts the visibility timeout is repeated without one. */

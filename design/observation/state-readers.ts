@@ -1,4 +1,5 @@
 /** State readers for checks. Each takes nodes and returns a function that reads their state at the end of a run, or undefined if they are down. */
+import type { DirtyState } from '../../models/cache/dirty-keys.ts';
 import { requestIdOf } from '../../sim/history/request-ids.ts';
 import type { DiskView, NodeRef, RunView } from '../../sim/index.ts';
 import { groupBy } from '../../sim/base/collections.ts';
@@ -42,10 +43,25 @@ function primaryAmong(nodes: readonly NodeRef[], view: RunView): ReplicaState | 
 /** Reads every key and value, including overwritten ones, in the log of the primary with the highest term. */
 export const replicatedLog =
   (nodes: readonly NodeRef[]) =>
-  (view: RunView): readonly (readonly [string, unknown])[] | undefined =>
-    primaryAmong(nodes, view)?.log.flatMap(({ command, rows = [] }) =>
-      command !== undefined && 'value' in command ? [[command.key, command.value] as const] : rows,
-    );
+  (view: RunView): readonly (readonly [string, unknown])[] | undefined => {
+    const log = primaryAmong(nodes, view)?.log;
+    return log && rowsInLog(log);
+  };
+
+export const rowsInLog = (log: ReplicaState['log']): readonly (readonly [string, unknown])[] =>
+  log.flatMap(({ command, rows = [] }) =>
+    command !== undefined && 'value' in command ? [[command.key, command.value] as const] : rows,
+  );
+
+/** Reads the values of a store together with those that a `writeBehind` cache has yet to flush. */
+export const withUnflushed =
+  (cache: NodeRef, ...shards: readonly ((view: RunView) => Iterable<readonly [string, unknown]> | undefined)[]) =>
+  (view: RunView): ReadonlyMap<string, unknown> | undefined => {
+    const stored = shards.map((rows) => rows(view));
+    if (stored.includes(undefined)) return undefined;
+    const dirty = [...(view.state<DirtyState>(cache)?.dirty ?? [])].map(([key, { value }]) => [key, value] as const);
+    return new Map([...stored.flatMap((rows = []) => [...rows]), ...dirty]);
+  };
 
 /** Reads the stream and the data of each event in an `eventStore`. */
 export const storedEvents =

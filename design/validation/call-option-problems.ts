@@ -1,5 +1,4 @@
 /** Validates the call options that refer to other calls, components or endpoints. */
-import { hasLocalSessions } from '../components/server.ts';
 import type { CallDesign } from '../core/design.ts';
 import { isSet, valueOf, type Field } from '../core/field.ts';
 import { suggestName } from '../core/suggestions.ts';
@@ -8,6 +7,7 @@ import type { Component } from '../framework/component-type.ts';
 import { localityWarnings, missingLocation } from '../framework/locality.ts';
 import { isReplicaGroup, REPLICAS } from '../framework/replication.ts';
 import { FALLBACK_WORDS } from '../framework/resolved-calls.ts';
+import { hasLocalSessions } from '../framework/server-fields.ts';
 import { SHARDS } from '../framework/standard-fields.ts';
 import { ENDPOINTS, pathToCall, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
 
@@ -62,7 +62,7 @@ const endpointError: Rule = (name, _caller, call, design) => {
 
 /** Returns why a caller cannot choose among the nodes of a component, or undefined if it can. */
 export function fixedRoutingOf(callee: Component): string | undefined {
-  if (callee.type.isCache === true) return 'is a cache, so the key decides the node';
+  if (callee.type.spreadsKeys === true) return 'is a cache, so the key decides the node';
   if (valueOf(callee, SHARDS) > 1) return 'has shards, so the key decides the node';
   if (isReplicaGroup(callee)) return 'is replicated, so the roles of its nodes decide which one is called';
   if (callee.type.locator !== undefined) return `has type ${callee.type.name}, so its \`policy\` decides the address`;

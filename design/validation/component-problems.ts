@@ -35,11 +35,12 @@ function callListProblems(component: Component, design: Validation): readonly In
   const rule = `type ${type.name} must call ${required} component`;
   if (calls.length === 0)
     return problemIf(
-      required !== undefined && !design.isUnparsed(component, CALLS),
+      required !== undefined && required !== 'at most one' && !design.isUnparsed(component, CALLS),
       pathTo(component),
       `${rule}; add \`calls\``,
     );
-  if (calls.length > 1 && required === 'exactly one') return [{ path, message: `${rule}; remove the other calls` }];
+  if (calls.length > 1 && (required === 'exactly one' || required === 'at most one'))
+    return [{ path, message: `${rule}; remove the other calls` }];
   return calls.flatMap((call) => callProblems(component, call, design));
 }
 
@@ -69,7 +70,13 @@ function callProblems(caller: Component, call: CallDesign, design: Validation): 
   const cacheProblems = design
     .valuesOf(caller, CALL_CACHE, call)
     .flatMap((name) =>
-      design.referenceProblems(`${path}.${CALL_CACHE.key}`, name, CALL_CACHE.name, (type) => type.isCache === true),
+      design.components.get(name)?.type.spreadsKeys === true
+        ? problemIf(
+            design.components.get(name)?.type.isCache !== true,
+            `${path}.${CALL_CACHE.key}`,
+            `"${name}" calls its store itself; call it instead of "${call.to}"`,
+          )
+        : design.referenceProblems(`${path}.${CALL_CACHE.key}`, name, CALL_CACHE.name, () => false),
     );
   return [...cacheProblems, ...callReadProblems(caller, call, design), ...callOptionProblems(caller, call, design)];
 }

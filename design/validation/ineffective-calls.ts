@@ -6,11 +6,13 @@ import { givenValue, isSet, valueOf, type Field } from '../core/field.ts';
 import {
   ASYNC,
   BULKHEAD,
+  CALL_AS,
   CALL_ENDPOINT,
   CALL_PARALLEL,
   CANCELLATION,
   CIRCUIT_BREAKER,
   DEADLINE_PROPAGATION,
+  EXPECTED,
   FALLBACK,
   HEDGE,
   HOLDING,
@@ -65,10 +67,12 @@ const isWorkers = ({ caller }: Use): boolean => caller.type === types.WORKERS;
 const jobsRead = (caller: Component, call: CallDesign): boolean =>
   takesLock(caller) || (isStandby(call) ? caller.calls.some(readsThrough) : readsThrough(call));
 const onlyWrites = (caller: Component, call: CallDesign): boolean =>
-  caller.type === types.EVENT_HANDLER || (caller.type === types.WORKERS && !jobsRead(caller, call));
+  !isSet(call, CALL_AS) &&
+  ([types.EVENT_HANDLER.key, types.LOG_PROCESSOR.key].includes(caller.type.key) ||
+    (caller.type === types.WORKERS && !jobsRead(caller, call)));
 const sendsNoReads = ({ call, caller }: Use): boolean =>
   onlyWrites(caller, call) ||
-  (valueOf(call, CALL_FOR) === 'writes' && caller.type !== types.CLIENTS && !isStandby(call));
+  (valueOf(call, CALL_FOR) === 'writes' && !isSet(call, CALL_AS) && caller.type !== types.CLIENTS && !isStandby(call));
 
 /** Returns the components that a request to the callee reaches, along those that `pass` it on. */
 function reachedFrom({ callee, all }: Use, pass: (one: Component) => boolean): readonly Component[] {
@@ -156,7 +160,24 @@ const OVERRIDDEN: readonly Rule[] = [
 ];
 
 /** Options that are not used. With its default value, such an option describes what happens anyway. */
+const REJECTS = { 'sold out': types.WAREHOUSE, 'rate limited': types.RATE_LIMITER, 'queue full': types.QUEUE };
+
 const UNUSED: readonly Rule[] = [
+  {
+    options: [EXPECTED],
+    when: (use) =>
+      !reaches(
+        use,
+        ({ type }) => type === REJECTS[valueOf(use.call, EXPECTED) as 'sold out'],
+        () => true,
+      ),
+    because: 'nothing behind this call gives that rejection; for a server, set its `rejection rate` instead',
+  },
+  {
+    options: [CALL_AS],
+    when: ({ call }) => valueOf(call, CALL_FOR) === 'reads',
+    because: 'the call is made only for reads; remove `for`',
+  },
   {
     options: [OPTIONAL, CALL_FOR],
     when: ({ caller }) => caller.type === types.CLIENTS,

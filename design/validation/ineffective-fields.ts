@@ -2,7 +2,6 @@
 import { expires } from '../components/cache.ts';
 import * as types from '../components/index.ts';
 import { releaseOf } from '../components/release.ts';
-import { hasLocalSessions } from '../components/server.ts';
 import type { ComponentDesign, Design } from '../core/design.ts';
 import { givenValue, isSet, valueOf, type Field } from '../core/field.ts';
 import { findTerm } from '../core/terms.ts';
@@ -11,6 +10,7 @@ import { CALL_ENDPOINT, TIMES } from '../framework/call-fields.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
 import { initialInstances, isControlled } from '../framework/controller.ts';
 import { prioritiesAt } from '../framework/priorities.ts';
+import { hasLocalSessions } from '../framework/server-fields.ts';
 import { INSTANCES, MTBF, REGION, ZONES } from '../framework/standard-fields.ts';
 import { ENDPOINTS, noEffectIf, pathTo, type Inconsistency } from '../framework/validation.ts';
 import { fieldsOfType, isBuiltIn } from '../language/component-types.ts';
@@ -81,6 +81,31 @@ const RULES: readonly Rule[] = [
     because: 'there is only one key; raise `keys`',
   },
   { types: [types.CACHE], fields: ['clock'], when: (one) => !expires(one), because: 'nothing expires; set `ttl`' },
+  { types: [types.CACHE], fields: ['ttl jitter'], when: lacks('ttl'), because: 'nothing expires; set `ttl`' },
+  {
+    types: [types.CACHE],
+    fields: ['sharding'],
+    when: lacks('instances'),
+    because: 'there is only one node; set `instances`',
+  },
+  {
+    types: [types.CACHE],
+    fields: ['flush interval'],
+    when: (one) => settingOf(one, 'write policy') !== 'write back',
+    because: 'no write is held back; set `write policy: write back`',
+  },
+  {
+    types: [types.KV_STORE, types.RAFT_STORE],
+    fields: ['sharding'],
+    when: lacks('shards'),
+    because: 'there is only one shard; set `shards`',
+  },
+  {
+    types: [types.RATE_LIMITER],
+    fields: ['on failure'],
+    when: (one) => settingOf(one, 'counters') !== 'shared',
+    because: 'local counters cannot fail; set `counters: shared`',
+  },
   { fields: ['mttr'], when: lacks('mtbf'), because: 'the nodes never fail; set `mtbf`' },
   {
     fields: ['cores', 'threads', 'service time'],
@@ -88,14 +113,14 @@ const RULES: readonly Rule[] = [
     because: 'a custom component sets its own CPU and service time; pass the value to its module under `with`',
   },
   {
-    types: [types.CACHE, types.KV_STORE, types.QUEUE],
+    types: [types.CACHE, types.KV_STORE, types.QUEUE, types.QUORUM_STORE, types.RAFT_STORE],
     fields: ['cores'],
     when: lacks('service time', 'apply time', 'engine'),
     because: 'operations take no CPU time; set `service time`',
   },
   {
     types: [types.KV_STORE, types.SQL_DATABASE],
-    fields: ['failover'],
+    fields: ['failover', 'failover policy'],
     when: lacks('replicas'),
     because: 'there is no replica to promote; set `replicas`',
   },
@@ -195,7 +220,7 @@ const PARTIAL_EFFECTS: Readonly<Record<string, string>> = {
 };
 
 function componentWarnings(component: Component, all: Components): readonly Inconsistency[] {
-  const rules = RULES.filter((rule) => rule.types?.includes(component.type) ?? true);
+  const rules = RULES.filter((rule) => rule.types?.some(({ key }) => key === component.is) ?? true);
   // A feature that is switched off does what the design says.
   const given = fieldsOfType(component.type).filter(({ key }) => Boolean(component.values[key]));
   return given.flatMap((one): readonly Inconsistency[] => {

@@ -7,11 +7,11 @@ import type { CallDesign, Design } from '../core/design.ts';
 import { isSet, valueOf } from '../core/field.ts';
 import { isDisabled } from '../core/special-values.ts';
 import { findTerm } from '../core/terms.ts';
-import { CALL_ENDPOINT, POOL } from '../framework/call-fields.ts';
+import { CALL_AS, CALL_ENDPOINT, POOL } from '../framework/call-fields.ts';
 import { CALL_FOR, withoutIgnoredOptions } from '../framework/calls.ts';
 import type { Component } from '../framework/component-type.ts';
 import { resolvedCalls } from '../framework/resolved-calls.ts';
-import { consumedBy, Routes, sendsCommands } from '../framework/routes.ts';
+import { callsFor, consumedBy, Routes, sendsCommands } from '../framework/routes.ts';
 import { instancesOf, REGION, ZONES } from '../framework/standard-fields.ts';
 import { pathTo, pathToCall, type Inconsistency } from '../framework/validation.ts';
 import { isBuiltIn } from '../language/component-types.ts';
@@ -44,9 +44,9 @@ function arrivalsIn(all: Components): readonly Arrival[] {
     else if (notCallable !== undefined || !isBuiltIn(one.is)) add(one, BOTH, '');
   }
   for (const { at, kind, endpoint } of arrivals.values()) {
-    for (const call of at.calls)
-      if ((call.endpoint ?? endpoint) === endpoint && (valueOf(call, CALL_FOR) ?? kind) === kind)
-        add(all.get(call.to), [kind], valueOf(call, CALL_ENDPOINT) ?? endpoint);
+    for (const call of callsFor([at, endpoint]))
+      if ((valueOf(call, CALL_FOR) ?? kind) === kind)
+        add(all.get(call.to), [isSet(call, CALL_AS) ? 'reads' : kind], valueOf(call, CALL_ENDPOINT) ?? endpoint);
     for (const one of all.values()) if (consumedBy(one) === at.name) add(one, BOTH, endpoint);
   }
   return [...arrivals.values()];
@@ -56,7 +56,7 @@ function unmadeCall(caller: Component, call: CallDesign, arrivals: readonly Arri
   const wanted = valueOf(call, CALL_FOR);
   const own = arrivals.filter(({ endpoint }) => (call.endpoint ?? endpoint) === endpoint);
   if (wanted === undefined || own.length === 0 || own.some(({ kind }) => kind === wanted)) return [];
-  const message = `is never made, because no ${wanted} arrive here; remove \`for\`, or change \`reads\` of the clients`;
+  const message = `is never made, because no ${wanted} arrive here; ${wanted === 'reads' ? 'replace `for` with `as: read`' : 'remove `for`'}, or change \`reads\` of the clients`;
   return flaw('ineffective-setting', pathToCall(caller, call), message);
 }
 
@@ -69,11 +69,11 @@ function misroutedEndpoints(
   const endpointsOf = ({ to }: CallDesign): readonly string[] =>
     all.get(to)?.type.endpoints?.(all.get(to) as Component) ?? [];
   return arrivals.flatMap(({ endpoint }) => {
-    const calls = balancer.calls.filter((call) => (call.endpoint ?? endpoint) === endpoint);
+    const calls = callsFor([balancer, endpoint]);
     const owner = calls.find((call) => endpointsOf(call).includes(endpoint));
     const other = calls.find((call) => endpointsOf(call).length > 0 && !endpointsOf(call).includes(endpoint));
     if (owner === undefined || other === undefined) return [];
-    const message = `${other.to} also answers requests for "${endpoint}", which is an endpoint of ${owner.to}; send each endpoint to its own backends`;
+    const message = `${other.to} also answers requests for "${endpoint}", which is an endpoint of ${owner.to}; set \`routes: { ${endpoint}: ${owner.to} }\``;
     return flaw('misrouted-work', pathTo(balancer), message);
   });
 }

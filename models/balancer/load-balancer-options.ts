@@ -56,10 +56,11 @@ export interface LoadBalancerOptions<P, S> {
   /** Returns the pool name for a request, for example `contentRouting(…)`. Required if `pools` is given. */
   readonly poolOf?: (message: string, payload: unknown) => string | undefined;
   /**
-   * How to handle a request that matches no pool: `none` rejects it with `no-route`, and `any` sends it to any backend.
+   * How to handle a request that matches no pool: `none` rejects it with `no-route`, `any` sends it to any backend, and
+   * `others` to one that is in no pool.
    * @defaultValue `'none'`
    */
-  readonly fallback?: 'none' | 'any';
+  readonly fallback?: 'none' | 'any' | 'others';
   /**
    * Priority levels for failover between groups of backends.
    * @defaultValue All backends have the same priority.

@@ -443,7 +443,7 @@ const indexOfId = (identities: readonly BackendIdentity[], wanted: string): numb
 
 function poolsOf<P, S>(options: LoadBalancerOptions<P, S>): readonly Pool[] {
   const { backends, pools, poolOf } = options;
-  const fallback = oneOf(options.fallback ?? 'none', ['none', 'any'], 'balancer.fallback');
+  const fallback = oneOf(options.fallback ?? 'none', ['none', 'any', 'others'], 'balancer.fallback');
   if ((pools === undefined) !== (poolOf === undefined))
     throw new ConfigError('balancer.poolOf', poolOf, 'a function if pools is given, and nothing otherwise');
   const all: Pool = { name: '', members: backends.map((_, index) => index) };
@@ -459,5 +459,8 @@ function poolsOf<P, S>(options: LoadBalancerOptions<P, S>): readonly Pool[] {
       );
     return { name, members: members.toSorted((a, b) => a - b) };
   });
-  return fallback === 'any' ? [...named, all] : named;
+  const members = all.members.filter(
+    (index) => fallback === 'any' || !named.some((pool) => pool.members.includes(index)),
+  );
+  return fallback === 'none' || members.length === 0 ? named : [...named, { ...all, members }];
 }

@@ -1,8 +1,16 @@
+import { clientOfRequest } from '../../sim/history/request-ids.ts';
+import { oneOf } from '../../sim/index.ts';
+import { identityOf, type ComponentRequest } from '../base/component-request.ts';
+
 /**
- * Creates a `keyOf` function that hashes by the `key` field of the payload: `loadBalancer({ policy: consistentHash(),
- * keyOf: requestKey(), … })`.
+ * Creates a `keyOf` function that returns the `key` or the `endpoint` field of the payload, or the client that sent a
+ * component request: `loadBalancer({ policy: consistentHash(), keyOf: requestKey(), … })`.
+ * @throws ConfigError if `by` is invalid.
  */
-export const requestKey =
-  () =>
-  (_message: string, payload: unknown): string =>
-    (payload as { readonly key?: string } | null)?.key ?? '';
+export function requestKey(by: 'key' | 'client' | 'endpoint' = 'key'): (message: string, payload: unknown) => string {
+  oneOf(by, ['key', 'client', 'endpoint'], 'requestKey');
+  return (_message, payload) => {
+    const request = (payload ?? {}) as Partial<ComponentRequest>;
+    return by === 'client' ? clientOfRequest(identityOf(request) ?? '') : (request[by] ?? '');
+  };
+}

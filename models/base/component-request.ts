@@ -6,6 +6,7 @@
  * A request keeps its idempotency key across all hops and retries. Stores, queues and payment services use the key to
  * detect retries. Responses travel back through every component, so a store's guarantees can be checked at the client.
  */
+import type { Context, Flow } from '../../sim/index.ts';
 import type { ServiceRequest } from './service-protocol.ts';
 
 export interface ComponentRequest extends ServiceRequest {
@@ -31,8 +32,34 @@ export interface ComponentResponse {
   readonly by: string;
   /** The value that was read, or null if the key has never been written. It is absent if nothing was read. */
   readonly value?: unknown;
+  /** Set if the request got an expected rejection, such as "sold out". That is a valid answer, but the request was not carried out. */
+  readonly declined?: true;
 }
 
 export interface ComponentProtocol {
   ask(ask: ComponentRequest): ComponentResponse;
+}
+
+/** The value of a hit for a key that the server has never been given, or has dropped since. */
+export const UNKNOWN_VALUE = '(cached)';
+
+/** The output of a declined write in the history. */
+export const DECLINED = 'declined';
+
+export const declinedBy = (by: string): ComponentResponse => ({ by, value: UNKNOWN_VALUE, declined: true });
+
+export const isDeclined = (response: unknown): boolean =>
+  (response as ComponentResponse | undefined)?.declined === true;
+
+export const asRead = ({ value: _value, ...request }: ComponentRequest): ComponentRequest => ({
+  ...request,
+  op: 'read',
+});
+
+/** The calls by which a node passes on a generic request. */
+export interface RequestCalls {
+  /** Returns the fields that they add to the node's state. */
+  initial(ctx: Pick<Context, 'clock'>): object;
+  /** `ctx` is the context of that node. */
+  ask(request: ComponentRequest, ctx: object): Flow<ComponentResponse>;
 }

@@ -14,10 +14,10 @@ export interface AsideOptions {
   readonly tier: CacheTier;
   /**
    * How a write updates the cache: delete the key afterwards (`drop`), delete it beforehand (`drop-first`, which is
-   * unsafe), or set it afterwards (`set`).
+   * unsafe), set it afterwards (`set`), or leave it until it expires (`ignore`).
    * @defaultValue `'drop'`
    */
-  readonly onWrite?: 'drop' | 'drop-first' | 'set';
+  readonly onWrite?: 'drop' | 'drop-first' | 'set' | 'ignore';
   /**
    * Whether to fail a request instead of serving a value that may be stale.
    * @defaultValue `false`
@@ -104,7 +104,7 @@ export class Aside {
   /** @throws ConfigError if an option is invalid. `where` is the prefix of the field name. */
   constructor(options: AsideOptions, where: string) {
     const { onWrite = 'drop', failures = 3, strict = false } = options;
-    oneOf(onWrite, ['drop', 'drop-first', 'set'], `${where}.onWrite`);
+    oneOf(onWrite, ['drop', 'drop-first', 'set', 'ignore'], `${where}.onWrite`);
     wholeNumber(failures, `${where}.failures`);
     const awayFor = parseDuration(options.ejectFor ?? '1s', `${where}.ejectFor`);
     const host: AsideHost = {

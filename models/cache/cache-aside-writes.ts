@@ -10,9 +10,9 @@ type AsideContext = Inner<AsideState>;
 /** Holds configuration only, no simulation state. */
 export class AsideWrites {
   private readonly host: AsideHost;
-  private readonly onWrite: 'drop' | 'drop-first' | 'set';
+  private readonly onWrite: AsideHost['options']['onWrite'];
 
-  constructor(host: AsideHost, onWrite: 'drop' | 'drop-first' | 'set') {
+  constructor(host: AsideHost, onWrite: AsideHost['options']['onWrite']) {
     this.host = host;
     this.onWrite = onWrite;
   }
@@ -27,6 +27,7 @@ export class AsideWrites {
     written: (reply: R) => KvValue | undefined,
     ctx: AsideContext,
   ): Flow<R> {
+    if (this.onWrite === 'ignore') return yield* send();
     if (this.onWrite === 'drop-first') {
       yield* this.dropAll(key, ctx);
       return yield* send();

@@ -3,7 +3,7 @@ import { CallError, copyOf } from '../../sim/index.ts';
 import type { Context, Flow, Micros, Sampler } from '../../sim/index.ts';
 import type { KvFound } from '../storage/kv-protocol.ts';
 import { attempt } from '../base/attempt.ts';
-import type { ComponentRequest } from '../base/component-request.ts';
+import type { ComponentRequest, RequestCalls } from '../base/component-request.ts';
 import { loadFrom, type CachedStore } from './cache-requests.ts';
 import type { CacheShape } from './cache-table.ts';
 import type { CacheState } from './cache.ts';
@@ -22,6 +22,7 @@ export interface ReadOptions<S> {
   readonly shape: CacheShape<KvFound, S>;
   readonly expiry: Expiry;
   readonly store: CachedStore;
+  readonly via?: RequestCalls | undefined;
   readonly timeout: Micros;
   readonly service: Sampler | undefined;
   readonly refresh: RefreshPolicy;
@@ -134,7 +135,7 @@ export class CacheReads<S> {
     const from = ctx.clock.monotonic;
     let read: Read;
     try {
-      const found = yield* loadFrom(this.options.store, key, asked, this.options.timeout, ctx);
+      const found = yield* loadFrom(this.options.store, key, asked, this.options.timeout, ctx, this.options.via);
       read = ctx.update((state) => this.loaded(state, key, number, found, ctx.clock.monotonic - from, ctx));
     } catch (error) {
       if (!(error instanceof CallError)) throw error;

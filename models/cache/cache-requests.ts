@@ -1,7 +1,12 @@
 /** The parts of the generic `ask` request that all caches in front of a store share. */
 import type { Context, Flow, Micros, NodeRef, Waitable } from '../../sim/index.ts';
 import { attempt } from '../base/attempt.ts';
-import type { ComponentProtocol, ComponentRequest, ComponentResponse } from '../base/component-request.ts';
+import type {
+  ComponentProtocol,
+  ComponentRequest,
+  ComponentResponse,
+  RequestCalls,
+} from '../base/component-request.ts';
 import type { KvFound, KvProtocol, KvValue } from '../storage/kv-protocol.ts';
 
 /** The component behind a cache. It gets the kind of request that the cache gets: `ask`, or `get`, `put` and so on. */
@@ -10,7 +15,13 @@ export type CachedStore = NodeRef<KvProtocol> | NodeRef<ComponentProtocol>;
 type Caller = Pick<Context, 'call' | 'forward'>;
 
 /** Passes a request on to the component behind a cache. */
-function* passOn(store: NodeRef, asked: ComponentRequest, timeout: Micros, ctx: Caller): Flow<ComponentResponse> {
+function* passOn(
+  store: NodeRef | RequestCalls,
+  asked: ComponentRequest,
+  timeout: Micros,
+  ctx: Caller,
+): Flow<ComponentResponse> {
+  if ('ask' in store) return yield* store.ask(asked, ctx);
   return (yield* ctx.forward(store, 'ask', asked, { timeout })) as ComponentResponse;
 }
 
@@ -21,10 +32,11 @@ export const loadFrom = (
   asked: ComponentRequest | undefined,
   timeout: Micros,
   ctx: Caller,
+  via?: RequestCalls,
 ): Waitable<KvFound> =>
   asked === undefined
     ? ctx.call(store as NodeRef<KvProtocol>, 'get', { key }, { timeout })
-    : foundIn(passOn(store, asked, timeout, ctx));
+    : foundIn(passOn(via ?? store, asked, timeout, ctx));
 
 /** A response without a value, such as a queue's, is cached as found. It must not turn into "never written". */
 function* foundIn(response: Flow<ComponentResponse>): Flow<KvFound> {
@@ -53,7 +65,7 @@ export interface WriteResult {
  * because a store acknowledges a retry without applying it again, even if the key has been overwritten since.
  */
 export function* writeTo(
-  store: NodeRef,
+  store: NodeRef | RequestCalls,
   asked: ComponentRequest,
   readsBack: boolean,
   timeout: Micros,

@@ -35,11 +35,11 @@ import {
   type Micros,
   type Sampler,
 } from '../../sim/index.ts';
-import type { ComponentProtocol, ComponentRequest } from '../base/component-request.ts';
+import { UNKNOWN_VALUE, type ComponentProtocol, type ComponentRequest } from '../base/component-request.ts';
 import type { KvFound } from '../storage/kv-protocol.ts';
 import { CacheShape, type CacheTable } from './cache-table.ts';
 import { EXPIRY_OPTIONS, Expiry, type ExpiryOptions } from './expiry.ts';
-import { HIT_RATE_OPTIONS, HitRate, UNKNOWN_VALUE, type HitRateOptions, type Warmth } from './hit-rate.ts';
+import { HIT_RATE_OPTIONS, HitRate, type HitRateOptions, type Warmth } from './hit-rate.ts';
 import type { EvictionPolicy } from './policy.ts';
 
 /**

@@ -1,7 +1,7 @@
 /** The write path of a read-through cache: write to the store first, then invalidate or update the cached value. */
 import type { Context, Flow, Micros, NodeRef, Op, Payload, Sampler, Waitable } from '../../sim/index.ts';
 import type { KvProtocol, KvValue } from '../storage/kv-protocol.ts';
-import type { ComponentRequest, ComponentResponse } from '../base/component-request.ts';
+import type { ComponentRequest, ComponentResponse, RequestCalls } from '../base/component-request.ts';
 import { keyOf, writeTo, type CachedStore } from './cache-requests.ts';
 import type { CacheReads } from './cache-reads.ts';
 import type { CacheState } from './cache.ts';
@@ -15,6 +15,8 @@ export interface OpenWrites {
 
 export interface WriteOptions {
   readonly store: CachedStore;
+  readonly via?: RequestCalls | undefined;
+  readonly ignoresWrites?: boolean;
   readonly timeout: Micros;
   readonly service: Sampler | undefined;
   readonly fillGuard: boolean;
@@ -51,8 +53,8 @@ export class CacheWrites<S> {
 
   /** Forwards a generic request that is not a read. */
   *ask(asked: ComponentRequest, ctx: Context<CacheState<S>>): Flow<ComponentResponse> {
-    const { store, timeout, keepsWritten } = this.options;
-    const send = () => writeTo(store, asked, keepsWritten, timeout, ctx);
+    const { store, via, timeout, keepsWritten } = this.options;
+    const send = () => writeTo(via ?? store, asked, keepsWritten, timeout, ctx);
     return (yield* this.around(keyOf(asked), send, ({ value }) => value, ctx)).response;
   }
 
@@ -64,6 +66,7 @@ export class CacheWrites<S> {
   ): Flow<R> {
     const { service, fillGuard } = this.options;
     if (service !== undefined) yield* ctx.work(service.sample(ctx.random));
+    if (this.options.ignoresWrites === true) return yield* send();
     ctx.update((state) => {
       if (fillGuard) state.fills.delete(key);
       const writes = state.writes.get(key);

@@ -31,7 +31,7 @@ import {
   type NodeRef,
 } from '../../sim/index.ts';
 import type { KvFound, KvProtocol } from '../storage/kv-protocol.ts';
-import type { ComponentProtocol, ComponentRequest } from '../base/component-request.ts';
+import type { ComponentProtocol, ComponentRequest, RequestCalls } from '../base/component-request.ts';
 import type { ServiceTimeOptions } from '../base/service-time.ts';
 import { CacheReads, type Fetched, type Fill } from './cache-reads.ts';
 import { keyOf, responseOf } from './cache-requests.ts';
@@ -64,6 +64,11 @@ export interface CacheProtocol extends KvProtocol, ComponentProtocol {
 export interface CacheOptions<S> extends ExpiryOptions, ServiceTimeOptions {
   /** The store that holds the data. If the callers send the generic request `ask`, it can be any component. */
   readonly store: NodeRef<KvProtocol> | NodeRef<ComponentProtocol>;
+  /**
+   * The calls that take generic requests to the store, from `requestCalls`.
+   * @defaultValue They go to `store`.
+   */
+  readonly via?: RequestCalls;
   /** The maximum number of keys, at least 1. */
   readonly capacity: number;
   /** The eviction policy, such as `lru()`. */
@@ -76,9 +81,10 @@ export interface CacheOptions<S> extends ExpiryOptions, ServiceTimeOptions {
   /**
    * Whether a write invalidates the cached value (write-around) or updates it (write-through). After an `ask`, an update
    * reads the value back from the store.
+   * With `ignore` (write-around), the cached value stays until it expires.
    * @defaultValue `'invalidate'`
    */
-  readonly onWrite?: 'invalidate' | 'update';
+  readonly onWrite?: 'invalidate' | 'update' | 'ignore';
   /**
    * Whether to discard a loaded value if a write overlapped the load. Set it to false to reproduce the stale fill race.
    * @defaultValue `true`
@@ -112,6 +118,7 @@ export interface CacheOptions<S> extends ExpiryOptions, ServiceTimeOptions {
 const CACHE_OPTIONS: OptionFields<CacheOptions<never>> = {
   ...EXPIRY_OPTIONS,
   store: 'a store node',
+  via: true,
   capacity: 'an integer of at least 1',
   policy: 'an eviction policy, such as lru()',
   refresh: true,
@@ -149,6 +156,8 @@ export function cache<S>(given: CacheOptions<S>): Actor<CacheState<S>, CacheProt
     shape,
     expiry: new Expiry(options, 'cache'),
     store: options.store,
+    via: options.via,
+    ignoresWrites: options.onWrite === 'ignore',
     timeout: parseDuration(options.timeout ?? '1s', 'cache.timeout'),
     service: options.serviceTime === undefined ? undefined : compile(options.serviceTime, 'cache.serviceTime'),
     refresh: checkMethods(
@@ -158,7 +167,8 @@ export function cache<S>(given: CacheOptions<S>): Actor<CacheState<S>, CacheProt
       'a refresh policy, such as xFetch()',
     ),
     fillGuard: options.fillGuard ?? true,
-    keepsWritten: oneOf(options.onWrite ?? 'invalidate', ['invalidate', 'update'], 'cache.onWrite') === 'update',
+    keepsWritten:
+      oneOf(options.onWrite ?? 'invalidate', ['invalidate', 'update', 'ignore'], 'cache.onWrite') === 'update',
     feed,
   };
   const reads = new CacheReads<S>(behaviour);
@@ -173,6 +183,7 @@ export function cache<S>(given: CacheOptions<S>): Actor<CacheState<S>, CacheProt
       nextFill: 1,
       writes: new Map(),
       feed: feed.initial(ctx.random),
+      ...options.via?.initial(ctx),
     }),
     start(_state, ctx) {
       if (warm.length > 0) ctx.spawn(reads.warm(warm, ctx));

@@ -15,9 +15,6 @@
 import { checkFraction, ConfigError, wholeNumber, type OptionFields, type Context } from '../../sim/index.ts';
 import type { Placement } from '../hashing/placement.ts';
 
-/** The value of a hit for a key that the server has never been given, or has dropped since. */
-export const UNKNOWN_VALUE = '(cached)';
-
 export interface HitRateOptions {
   /**
    * The fraction of lookups that hit when the cache is warm, whatever their keys, from 0 to 1. A hit returns

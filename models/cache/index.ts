@@ -29,7 +29,8 @@ export { cache, type CacheOptions, type CacheProtocol, type CacheState } from '.
 export { clock, type ClockState } from './clock.ts';
 export { Expiry, type ExpiryOptions } from './expiry.ts';
 export { fifo } from './fifo.ts';
-export { UNKNOWN_VALUE, type HitRateOptions, type Warmth } from './hit-rate.ts';
+export { type HitRateOptions, type Warmth } from './hit-rate.ts';
+export { UNKNOWN_VALUE } from '../base/component-request.ts';
 export type { Changes, FeedOptions, FeedPosition, FeedProtocol, Invalidated } from './invalidation-feed.ts';
 export type { KeyOrder } from './key-order.ts';
 export { lfu, type LfuOptions, type LfuState } from './lfu.ts';

@@ -42,10 +42,15 @@ import {
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import type { KvFound, KvProtocol, KvValue } from '../storage/kv-protocol.ts';
 import { attempt } from '../base/attempt.ts';
-import type { ComponentProtocol, ComponentRequest, ComponentResponse } from '../base/component-request.ts';
+import type {
+  ComponentProtocol,
+  ComponentRequest,
+  ComponentResponse,
+  RequestCalls,
+} from '../base/component-request.ts';
 import type { ServiceTimeOptions } from '../base/service-time.ts';
 import { isNew, memoryFrom, rememberRequest, type Memory } from '../storage/request-memory.ts';
-import { keyOf, responseOf } from './cache-requests.ts';
+import { keyOf, loadFrom, responseOf } from './cache-requests.ts';
 import { CacheShape, type CacheTable } from './cache-table.ts';
 import { DirtyKeys, type Dirty, type DirtyState } from './dirty-keys.ts';
 import type { EvictionPolicy } from './policy.ts';
@@ -53,6 +58,11 @@ import type { EvictionPolicy } from './policy.ts';
 export interface WriteBehindOptions<S> extends ServiceTimeOptions {
   /** The key-value store that holds the data. It must support `cas`, as `kvStore` does. */
   readonly store: NodeRef<KvProtocol>;
+  /**
+   * The calls that load and flush keys as generic requests, from `requestCalls`. A late flush can then replace a newer value.
+   * @defaultValue It uses `get` and `cas` of `store`.
+   */
+  readonly via?: RequestCalls;
   /** The maximum number of clean keys, at least 1. Dirty keys do not count towards it. */
   readonly capacity: number;
   /** The eviction policy, such as `lru()`. */
@@ -95,6 +105,7 @@ export interface WriteBehindOptions<S> extends ServiceTimeOptions {
 
 const WRITE_BEHIND_OPTIONS: OptionFields<WriteBehindOptions<never>> = {
   store: 'a store node',
+  via: true,
   capacity: 'an integer of at least 1',
   policy: 'an eviction policy, such as lru()',
   journal: true,
@@ -136,8 +147,8 @@ export function writeBehind<S>(
   const behaviour = new WriteBehindBehaviour(options);
   return defineModel<WriteBehindState<S>, KvProtocol & ComponentProtocol>({
     role: options.role ?? 'cache',
-    init: () => behaviour.initial({ dirty: new Map(), next: 1, generation: 0, records: 0, compacting: false }),
-    recover: (disk) => behaviour.initial(behaviour.keys.recovered(disk)),
+    init: (ctx) => behaviour.initial({ dirty: new Map(), next: 1, generation: 0, records: 0, compacting: false }, ctx),
+    recover: (disk, ctx) => behaviour.initial(behaviour.keys.recovered(disk), ctx),
     start(state, ctx) {
       behaviour.keys.booted(state, ctx);
       ctx.setTimer('flush', behaviour.every);
@@ -184,6 +195,7 @@ class WriteBehindBehaviour<S> {
   readonly every: Micros;
   readonly keys: DirtyKeys;
   private readonly store: NodeRef<KvProtocol>;
+  private readonly via: RequestCalls | undefined;
   private readonly shape: CacheShape<KvFound, S>;
   private readonly durable: boolean;
   private readonly batch: number;
@@ -193,6 +205,7 @@ class WriteBehindBehaviour<S> {
 
   constructor(options: WriteBehindOptions<S>) {
     this.store = options.store;
+    this.via = options.via;
     this.shape = new CacheShape(options.capacity, options.policy);
     this.durable = options.journal ?? false;
     this.keys = new DirtyKeys(this.durable);
@@ -204,8 +217,16 @@ class WriteBehindBehaviour<S> {
       options.serviceTime === undefined ? undefined : compile(options.serviceTime, 'writeBehind.serviceTime');
   }
 
-  initial(keys: DirtyState): WriteBehindState<S> {
-    return { ...keys, table: this.shape.empty(), loads: new Map(), nextLoad: 1, flushing: false, failed: false };
+  initial(keys: DirtyState, ctx: BehindContext<S>): WriteBehindState<S> {
+    return {
+      ...keys,
+      table: this.shape.empty(),
+      loads: new Map(),
+      nextLoad: 1,
+      flushing: false,
+      failed: false,
+      ...this.via?.initial(ctx),
+    };
   }
 
   *get(key: string, ctx: BehindContext<S>): Flow<KvFound> {
@@ -299,7 +320,9 @@ class WriteBehindBehaviour<S> {
       state.loads.set(key, state.nextLoad);
       return state.nextLoad++;
     });
-    const found = foundOf(valueOf(yield* ctx.call(this.store, 'get', { key }, { timeout: this.timeout })));
+    const found = foundOf(
+      valueOf(yield* loadFrom(this.store, key, this.via && { op: 'read', key }, this.timeout, ctx, this.via)),
+    );
     ctx.update((state) => {
       if (state.loads.get(key) !== number) return;
       state.loads.delete(key);
@@ -343,7 +366,9 @@ class WriteBehindBehaviour<S> {
   private *flushKey(key: string, ctx: BehindContext<S>): Flow {
     const { value, number, stored } = copyOf(ctx.state.dirty.get(key)) as Dirty;
     try {
-      yield* this.bring(key, value, stored, ctx);
+      if (this.via === undefined) yield* this.bring(key, value, stored, ctx);
+      else
+        yield* this.via.ask({ op: 'write', key, value: value as string, operation: `${value as string}/${key}` }, ctx);
     } catch (error) {
       if (!(error instanceof CallError)) throw error;
       ctx.count('flush-failed');

@@ -5,9 +5,15 @@
  */
 import { checkOptions, ConfigError, renamedTo, checkFraction, wholeNumber } from '../../sim/index.ts';
 import type { OptionFields, RandomSource } from '../../sim/index.ts';
-import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
+import {
+  DECLINED,
+  isDeclined,
+  type ComponentProtocol,
+  type ComponentRequest,
+  type ComponentResponse,
+} from '../base/component-request.ts';
 import { merged } from '../base/merged.ts';
-import { murmur3 } from '../hashing/murmur3.ts';
+import { shardIndex, type ShardingRule } from '../hashing/shard-index.ts';
 import { namesOfKeys } from './kv-operations.ts';
 import type { ClientOptions, RequestOf } from './client.ts';
 import { zipf } from './zipf.ts';
@@ -60,6 +66,11 @@ export interface RequestMixOptions {
    * @defaultValue None.
    */
   readonly shards?: readonly (readonly string[])[];
+  /**
+   * How each component of `shards` maps keys to them.
+   * @defaultValue `'modulo'` for each.
+   */
+  readonly sharding?: readonly ShardingRule[];
 }
 
 const OPTIONS: OptionFields<RequestMixOptions> = {
@@ -73,6 +84,7 @@ const OPTIONS: OptionFields<RequestMixOptions> = {
   priority: true,
   endpoints: true,
   shards: true,
+  sharding: true,
 };
 
 /** Above this count, key names are generated when sampled instead of in advance. */
@@ -93,7 +105,7 @@ export function requestMix(given: RequestMixOptions = {}): RequestMix {
   if (users !== undefined) wholeNumber(users, 'requestMix.users');
   if (priority !== undefined) wholeNumber(priority, 'requestMix.priority', { min: 0 });
   const endpointOf = endpoints && endpointSampler(endpoints);
-  const shardsOf = options.shards && shardFinder(options.shards);
+  const shardsOf = options.shards && shardFinder(options.shards, options.sharding);
   const { keys = 1 } = options;
   const names = typeof keys === 'number' && keys > MAX_LISTED_KEYS ? undefined : namesOfKeys(keys, 'requestMix.keys');
   const popularity = zipf(names?.length ?? wholeNumber(keys as number, 'requestMix.keys'), skew);
@@ -118,19 +130,24 @@ export function requestMix(given: RequestMixOptions = {}): RequestMix {
     // A read's value comes from the store at the end of the chain. Without a store it is undefined, and there is
     // nothing to check.
     outcome: (reply, { f }) =>
-      f === 'read' ? { outcome: 'ok', output: (reply as ComponentResponse).value } : { outcome: 'ok' },
+      f === 'read'
+        ? { outcome: 'ok', output: (reply as ComponentResponse).value }
+        : isDeclined(reply)
+          ? { outcome: 'ok', output: DECLINED }
+          : { outcome: 'ok' },
   };
 }
 
-function shardFinder(components: NonNullable<RequestMixOptions['shards']>): (key: string) => readonly string[] {
+function shardFinder(
+  components: NonNullable<RequestMixOptions['shards']>,
+  rules: readonly ShardingRule[] = [],
+): (key: string) => readonly string[] {
   const isValid = (names: unknown): boolean =>
     Array.isArray(names) && names.length > 0 && names.every((name) => typeof name === 'string');
   if (!Array.isArray(components) || !components.every(isValid))
     throw new ConfigError('requestMix.shards', components, 'a list of shard names for each component');
-  return (key) => {
-    const hash = murmur3(key);
-    return components.map((names) => names[hash % names.length] as string);
-  };
+  const indexes = components.map((names, i) => shardIndex(names.length, rules[i]));
+  return (key) => indexes.map((indexOf, i) => components[i][indexOf(key)] as string);
 }
 
 function endpointSampler(endpoints: NonNullable<RequestMixOptions['endpoints']>): (draws: RandomSource) => string {

@@ -76,6 +76,8 @@ const SERVICE_CALL: OptionFields<ServiceCall> = {
   deadline: renamedTo('timeout'),
   retry: true,
   optional: true,
+  expects: true,
+  reads: true,
   policies: true,
   propagates: true,
   cancels: true,

@@ -5,7 +5,7 @@
  */
 import { CallError, copyOf, type Flow } from '../../sim/index.ts';
 import type { Reading } from '../versioning/versioning.ts';
-import { consult, keep, knownCell, OWN } from '../storage/cell-tables.ts';
+import { consult, keep, keepDurably, knownCell, OWN } from '../storage/cell-tables.ts';
 import type { DynamoSettings } from './dynamo-settings.ts';
 import { ownersOf, requireServing, type DynamoContext } from './dynamo-state.ts';
 import { gather, type Answer } from './gather.ts';
@@ -18,6 +18,7 @@ export function* get(key: string, settings: DynamoSettings, ctx: DynamoContext):
   const needed = Math.min(settings.readQuorum, targets.length);
   const repair = settings.readRepair ? (all: Answers) => readRepair(key, all, settings, ctx) : undefined;
   const answers = yield* gather(asks, needed, settings.maxWait, ctx, repair);
+  if (settings.readRepair === 'blocking') yield* repairQuorum(key, answers, settings, ctx);
   const { values, context } = settings.versioning.read(together(answers, settings));
   return { values, context };
 }
@@ -31,6 +32,16 @@ function* fetchFrom(node: string, key: string, settings: DynamoSettings, ctx: Dy
   if (node !== ctx.self.id) return yield* callPeer(node, 'fetch', { key }, settings, ctx);
   yield* consult(key, settings, ctx);
   return copyOf(knownCell(ctx.state, key, settings));
+}
+
+/** Stores the result on the nodes that have answered with less, so that a later quorum cannot return an older value. */
+function* repairQuorum(key: string, answers: Answers, settings: DynamoSettings, ctx: DynamoContext): Flow {
+  const cell = together(answers, settings);
+  for (const { from, reply } of answers) {
+    if (settings.versioning.compare(reply, cell) === 'equal') continue;
+    if (from === ctx.self.id) yield* keepDurably(OWN, { key, cell }, settings, ctx);
+    else yield* callPeer(from, 'store', { key, cell }, settings, ctx);
+  }
 }
 
 /** Performs read repair: updates each stale owner independently. An owner that fails now is repaired later. */

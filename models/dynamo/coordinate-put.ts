@@ -37,19 +37,16 @@ export function* put(request: PutRequest, settings: DynamoSettings, ctx: DynamoC
   }
 }
 
-export function* coordinate(
-  { key, value, context, hintFor }: CoordinateRequest,
-  settings: DynamoSettings,
-  ctx: DynamoContext,
-): Flow<PutReply> {
+export function* coordinate(request: CoordinateRequest, settings: DynamoSettings, ctx: DynamoContext): Flow<PutReply> {
   requireServing(ctx.state);
+  const { key, hintFor } = request;
   const { targets, spare } = targetsFor(key, settings, ctx);
   const owners = ownersOf(key, ctx.state, settings);
   const mine = targets.find(({ node }) => node === ctx.self.id);
   // A coordinator that is not an owner stores the cell as a hint for one.
   const owner = owners.includes(ctx.self.id) ? OWN : (mine?.hintFor ?? hintFor ?? owners[0] ?? OWN);
   if (owner === OWN) yield* consult(key, settings, ctx);
-  const version = ctx.update((state) => write(state, owner, { key, value, context }, settings, ctx));
+  const version = ctx.update((state) => write(state, owner, request, settings, ctx));
   if (version === undefined) throw reject('version-conflict', `${key} has been written since it was read`);
   yield* durable(settings, ctx);
   const others = targets.filter((target) => target !== mine && (owner === OWN || kept(target) !== owner));
@@ -72,7 +69,7 @@ const kept = ({ node, hintFor }: Target): string => hintFor ?? node;
 function write(
   state: DynamoState,
   owner: string,
-  { key, value, context }: PutRequest,
+  { key, value, context, writer }: PutRequest,
   settings: DynamoSettings,
   ctx: DynamoContext,
 ): unknown {
@@ -80,7 +77,7 @@ function write(
   const entry = entryOf(state, owner, key);
   const actor = entry?.actor || `${ctx.self.id}@${state.boot}.${++state.actors}`;
   const before = entry?.cell ?? versioning.empty;
-  const after = versioning.write(before, value, context, { actor, at: ctx.clock.wall });
+  const after = versioning.write(before, value, context, writer ?? { actor, at: ctx.clock.wall });
   if (after === undefined) return undefined;
   const cell = copyOf(after);
   replace(state, owner, key, cell, settings, ctx).actor = actor;

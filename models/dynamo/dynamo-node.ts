@@ -27,6 +27,7 @@ import {
   type DiskView,
   type Flow,
 } from '../../sim/index.ts';
+import type { ComponentProtocol } from '../base/component-request.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import { comparingSteps, compareWith } from './anti-entropy.ts';
 import { othersIn, peerAt, rounds } from './background.ts';
@@ -38,6 +39,7 @@ import type { DynamoProtocol, StoreRequest } from './dynamo-protocol.ts';
 import { DYNAMO_OPTIONS, dynamoSettings, type DynamoOptions, type DynamoSettings } from './dynamo-settings.ts';
 import { noTables } from '../storage/cell-state.ts';
 import { booted, phaseOf, requireServing, type DynamoContext, type DynamoState } from './dynamo-state.ts';
+import { ask, spendServiceTime } from './generic-requests.ts';
 import { handOff } from './hinted-handoff.ts';
 import { changeMember, initialMembers, reconcileMembers, ringOf, type Members } from './membership.ts';
 import { callPeer } from './reachability.ts';
@@ -53,10 +55,10 @@ const BOOT_AGAIN = ms(100);
  * Creates a node of a Dynamo-style store with sloppy quorums, hinted handoff, read repair and Merkle-tree anti-entropy.
  * @throws ConfigError if an option is invalid.
  */
-export function dynamoNode(given: DynamoOptions): Actor<DynamoState, DynamoProtocol> {
+export function dynamoNode(given: DynamoOptions): Actor<DynamoState, DynamoProtocol & ComponentProtocol> {
   const options = checkOptions(given, DYNAMO_OPTIONS, 'dynamo');
   const settings = dynamoSettings(options);
-  return defineModel<DynamoState, DynamoProtocol>({
+  return defineModel<DynamoState, DynamoProtocol & ComponentProtocol>({
     role: 'replica',
     init: () => booted(1, initialMembers(settings.members), noTables()),
     recover(disk, ctx) {
@@ -71,9 +73,13 @@ export function dynamoNode(given: DynamoOptions): Actor<DynamoState, DynamoProto
     flows: {
       get: ({ key }, ctx) => get(key, settings, ctx),
       put: (request, ctx) => put(request, settings, ctx),
-      coordinate: (request, ctx) => coordinate(request, settings, ctx),
+      *coordinate(request, ctx) {
+        yield* spendServiceTime(settings, ctx);
+        return yield* coordinate(request, settings, ctx);
+      },
       *fetch({ key }, ctx) {
         requireServing(ctx.state);
+        yield* spendServiceTime(settings, ctx);
         yield* consult(key, settings, ctx);
         return copyOf(knownCell(ctx.state, key, settings));
       },
@@ -83,6 +89,7 @@ export function dynamoNode(given: DynamoOptions): Actor<DynamoState, DynamoProto
         yield* durable({ ...settings, fsync: 'always' }, ctx);
       },
     },
+    optionalFlows: { ask: (asked, ctx) => ask(asked, settings, ctx) },
     timers: groupFlush(settings),
     phase: phaseOf,
   });
@@ -112,6 +119,7 @@ function learn(state: DynamoState, members: Members, ctx: DynamoContext): void {
 
 function* store({ key, cell, hintFor = OWN }: StoreRequest, settings: DynamoSettings, ctx: DynamoContext): Flow {
   requireServing(ctx.state);
+  yield* spendServiceTime(settings, ctx);
   yield* keepDurably(hintFor === ctx.self.id ? OWN : hintFor, { key, cell }, settings, ctx);
 }
 

@@ -2,7 +2,7 @@
  * The messages that the clients and nodes of a Dynamo-style store exchange. The versioning policy defines the format of
  * cells and contexts.
  */
-import type { Reading } from '../versioning/versioning.ts';
+import type { Reading, Writer } from '../versioning/versioning.ts';
 import type { Members, MemberStatus } from './membership.ts';
 
 export interface PutRequest {
@@ -10,6 +10,8 @@ export interface PutRequest {
   readonly value: unknown;
   /** The context that `get` returned. */
   readonly context: unknown;
+  /** The identity and the time of the write, unless its coordinator chooses them. */
+  readonly writer?: Writer;
 }
 
 /** A put that is being forwarded to a node in the key's preference list. */

@@ -1,17 +1,20 @@
 /** The options of a Dynamo-style store's nodes, and their defaults. */
 import {
   byName,
+  compile,
   ConfigError,
   numberWithin,
   oneOf,
   parseDuration,
   parsePeriod,
+  renamedTo,
   wholeNumber,
+  type Distribution,
   type Duration,
   type Micros,
   type NodeRef,
-  renamedTo,
   type OptionFields,
+  type Sampler,
 } from '../../sim/index.ts';
 import { checkDistinctNodes } from '../base/distinct-nodes.ts';
 import { dottedVersionVectors } from '../versioning/dotted-version-vectors.ts';
@@ -62,10 +65,16 @@ export interface DynamoOptions {
    */
   readonly versioning?: Versioning;
   /**
-   * Whether a get updates the owners that responded with a stale version (read repair).
+   * Whether a get updates the owners that responded with a stale version (read repair). With `blocking`, as in Cassandra,
+   * it updates those of its quorum before it returns.
    * @defaultValue `true`
    */
-  readonly readRepair?: boolean;
+  readonly readRepair?: boolean | 'blocking';
+  /**
+   * The CPU time of a component request on the node that receives it, and of each access to another replica.
+   * @defaultValue None.
+   */
+  readonly serviceTime?: Distribution;
   /**
    * The interval between anti-entropy rounds, each with one peer, or `'never'`.
    * @defaultValue `'200ms'`
@@ -158,6 +167,7 @@ export const DYNAMO_OPTIONS: OptionFields<DynamoOptions> = {
   quorum: true,
   versioning: true,
   readRepair: true,
+  serviceTime: true,
   antiEntropyEvery: true,
   handOffEvery: true,
   gossipEvery: true,
@@ -185,7 +195,8 @@ export interface DynamoSettings extends CellSettings {
   readonly readQuorum: number;
   readonly writeQuorum: number;
   readonly sloppy: boolean;
-  readonly readRepair: boolean;
+  readonly readRepair: boolean | 'blocking';
+  readonly service: Sampler | undefined;
   readonly antiEntropyEvery: Micros | undefined;
   readonly handOffEvery: Micros | undefined;
   readonly gossipEvery: Micros;
@@ -226,7 +237,8 @@ export function dynamoSettings(options: DynamoOptions, listOf = byZones(options)
   numberWithin(bloomBitsPerKey, 'dynamo.bloomBitsPerKey', { above: 0, max: 1_000 });
   if (typeof versioning?.merge !== 'function')
     throw new ConfigError('dynamo.versioning', versioning, 'a versioning policy such as dottedVersionVectors()');
-  if (typeof readRepair !== 'boolean') throw new ConfigError('dynamo.readRepair', readRepair, 'true or false');
+  if (typeof readRepair !== 'boolean' && readRepair !== 'blocking')
+    throw new ConfigError('dynamo.readRepair', readRepair, "true, false or 'blocking'");
   return {
     nodes,
     members,
@@ -236,6 +248,7 @@ export function dynamoSettings(options: DynamoOptions, listOf = byZones(options)
     sloppy: oneOf(quorum, ['sloppy', 'strict'], 'dynamo.quorum') === 'sloppy',
     versioning,
     readRepair,
+    service: options.serviceTime === undefined ? undefined : compile(options.serviceTime, 'dynamo.serviceTime'),
     fsync: oneOf(fsync, ['always', 'group', 'never'], 'dynamo.fsync'),
     ranges,
     treeDepth,

@@ -14,6 +14,7 @@ import { mustBePrimary, mustBeWritable, untilReadable, untilReplicated } from '.
 import { replicaHandlers } from '../replication/replica-handlers.ts';
 import {
   replicaSettings,
+  type FailoverPolicy,
   type PrimaryReplicaOptions,
   type ReplicaSettings,
   type ReplicationProtocol,
@@ -64,6 +65,11 @@ export interface ReplicatedDatabaseOptions
    * @defaultValue `false`
    */
   readonly changeFeed?: boolean;
+  /**
+   * The failover policy, as in `primaryReplica`. The others need `onReplicaLoss: 'wait'`.
+   * @defaultValue `'operator'`
+   */
+  readonly failover?: Exclude<FailoverPolicy, 'fenced'>;
 }
 
 const OPTIONS: OptionFields<ReplicatedDatabaseOptions> = {
@@ -77,6 +83,7 @@ const OPTIONS: OptionFields<ReplicatedDatabaseOptions> = {
   lease: true,
   electionTimeout: true,
   changeFeed: true,
+  failover: true,
 };
 
 export interface ReplicatedDatabaseState extends ReplicaState, TransactionalStoreState {}
@@ -106,7 +113,14 @@ export function replicatedDatabase(
   if (changeFeed && replication === 'async')
     throw new ConfigError('replicatedDatabase.changeFeed', changeFeed, "false, or replication: 'sync' or 'semi-sync'");
   const group = nodes as PrimaryReplicaOptions['nodes'];
-  const settings = replicaSettings({ ...options, nodes: group, failover: 'operator', replication, lag, onReplicaLoss });
+  const settings = replicaSettings({
+    ...options,
+    nodes: group,
+    failover: options.failover ?? 'operator',
+    replication,
+    lag,
+    onReplicaLoss,
+  });
   const manager = new TransactionExecutor(options, replicatedLog(settings), 'replicatedDatabase');
   const [replica, store] = [replicaHandlers(settings), transactionHandlers(manager)];
   const dispatch = requestDispatcher(settings, {

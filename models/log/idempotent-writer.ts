@@ -3,6 +3,8 @@
  * retried.
  */
 import { byName, CallError, ms, reject, type Context, type Flow, type Micros, type Op } from '../../sim/index.ts';
+import { attempt } from '../base/attempt.ts';
+import type { Acks } from './log-protocol.ts';
 import type { LogMessage } from './log-record.ts';
 import { askAllForLeaders, findLeader, RETRY_BACKOFF, type Brokers, type LeaderCache } from './partition-leaders.ts';
 import type { TransactionName } from './partition-transactions.ts';
@@ -52,13 +54,15 @@ export class IdempotentWriter<S extends LeaderCache> {
    * Writes a message and waits until all in-sync replicas have it.
    * @throws CallError if the partition permanently rejects it.
    */
-  *write(partition: string, { id, key, body }: NewMessage): Flow {
+  *write(partition: string, { id, key, body }: NewMessage, acks: Acks = 'all'): Flow {
     const sequence = this.#sequences[partition] ?? 0;
     this.#sequences[partition] = sequence + 1;
     const stamp = { producerId: this.#producerId, sequence };
     const transaction = this.#transaction;
     const message = { id, key, body, stamp, ...(transaction !== undefined && { transaction }) };
-    yield* retryUntilFinal(() => this.#produce(partition, message), this.#ctx);
+    // Nothing waits for the one attempt, but its failure refreshes the leaders, as a broken connection does in Kafka.
+    if (acks === 'none') this.#ctx.spawn(attempt(this.#produce(partition, message, acks)));
+    else yield* retryUntilFinal(() => this.#produce(partition, message, acks), this.#ctx);
   }
 
   /** Returns whether this writer has written to the partition. */
@@ -66,11 +70,11 @@ export class IdempotentWriter<S extends LeaderCache> {
     return this.#sequences[partition] !== undefined;
   }
 
-  *#produce(partition: string, message: LogMessage): Flow {
+  *#produce(partition: string, message: LogMessage, acks: Acks): Flow {
     const leader = yield* findLeader(partition, this.#brokers, this.#ctx);
     if (leader === undefined) throw reject('no-leader', `${partition} has no leader`);
     try {
-      yield* this.#ctx.call(leader, 'produce', { partition, message, acks: 'all' }, { timeout: ATTEMPT_TIMEOUT });
+      yield* this.#ctx.call(leader, 'produce', { partition, message, acks }, { timeout: ATTEMPT_TIMEOUT });
     } catch (error) {
       yield* askAllForLeaders(this.#brokers, this.#ctx);
       throw error;

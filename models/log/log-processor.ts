@@ -19,12 +19,15 @@ import {
   ConfigError,
   defineModel,
   oneOf,
+  reject,
   type Actor,
   type Flow,
   type OptionFields,
 } from '../../sim/index.ts';
+import type { RequestCalls } from '../base/component-request.ts';
 import { murmur3 } from '../hashing/murmur3.ts';
 import { nextIncarnation } from '../base/next-incarnation.ts';
+import { sentKeyOf } from '../storage/without-deduplication.ts';
 import { runMember, committed, noteCommittedAhead, owns, type MemberSettings } from './group-member.ts';
 import { ATTEMPT_TIMEOUT, IdempotentWriter, retryUntilFinal, type NewMessage } from './idempotent-writer.ts';
 import type { LogRecord } from './log-record.ts';
@@ -61,6 +64,11 @@ export interface LogProcessorOptions extends GroupMemberOptions {
    * @defaultValue `false`
    */
   readonly usesCpu?: boolean;
+  /**
+   * The calls to make for each message instead of writing an output, from `requestCalls`. They are repeated until they succeed.
+   * @defaultValue None.
+   */
+  readonly via?: RequestCalls;
 }
 
 const LOG_PROCESSOR_OPTIONS: OptionFields<LogProcessorOptions> = {
@@ -69,12 +77,14 @@ const LOG_PROCESSOR_OPTIONS: OptionFields<LogProcessorOptions> = {
   transactions: true,
   commit: true,
   usesCpu: true,
+  via: true,
 };
 
 interface Settings extends MemberSettings {
   readonly output: readonly string[];
   readonly commit: 'before' | 'after';
   readonly usesCpu: boolean;
+  readonly via: RequestCalls | undefined;
 }
 
 /** The processing of one partition in one generation. */
@@ -94,8 +104,9 @@ interface Task {
  */
 export function logProcessor(options: LogProcessorOptions): Actor<LogConsumerState, Record<never, never>> {
   checkOptions(options, LOG_PROCESSOR_OPTIONS, 'logProcessor');
-  const { output, transactions } = options;
-  if (output.length === 0) throw new ConfigError('logProcessor.output', output, 'a non-empty list of partitions');
+  const { output, transactions, via } = options;
+  if (output.length === 0 && via === undefined)
+    throw new ConfigError('logProcessor.output', output, 'a non-empty list of partitions');
   if (transactions !== undefined && options.commit !== undefined)
     throw new ConfigError(
       'logProcessor.commit',
@@ -104,11 +115,11 @@ export function logProcessor(options: LogProcessorOptions): Actor<LogConsumerSta
     );
   const commit = oneOf(options.commit ?? 'after', ['before', 'after'], 'logProcessor.commit');
   const member = memberSettings({ isolation: 'committed', ...options }, 'logProcessor');
-  const settings: Settings = { ...member, output, commit, usesCpu: options.usesCpu ?? false };
+  const settings: Settings = { ...member, output, commit, via, usesCpu: options.usesCpu ?? false };
   return defineModel<LogConsumerState, Record<never, never>>({
     role: 'processor',
-    init: (ctx) => newMember(ctx.self.id),
-    recover: (_disk, ctx) => newMember(nextIncarnation(ctx)),
+    init: (ctx) => ({ ...newMember(ctx.self.id), ...via?.initial(ctx) }),
+    recover: (_disk, ctx) => ({ ...newMember(nextIncarnation(ctx)), ...via?.initial(ctx) }),
     start(_state, ctx) {
       const reading = (partition: string, generation: number): Flow => {
         const task = { partition, generation, settings, ctx };
@@ -170,8 +181,12 @@ function done(batch: Batch, { partition, ctx }: Task): void {
 function* answer(
   { records, passed }: Batch,
   write: (partition: string, message: NewMessage) => Flow,
-  { settings: { output, work, usesCpu }, ctx }: Task,
+  task: Task,
 ): Flow {
+  const {
+    settings: { output, work, usesCpu, via },
+    ctx,
+  } = task;
   const threads = measureThreads(ctx);
   for (const { offset, message } of records) {
     if (passed.includes(offset)) continue;
@@ -182,7 +197,8 @@ function* answer(
       yield* usesCpu ? ctx.work(time) : ctx.sleep(time);
       const id = ctx.update((state) => `${state.session}/${++state.handled}`);
       const { key } = message;
-      yield* write(output[murmur3(key) % output.length] as string, { id, key, body: message.id });
+      if (via !== undefined) yield* passOn(message, via, task);
+      else yield* write(output[murmur3(key) % output.length] as string, { id, key, body: message.id });
     } finally {
       threads.addBusy(-1);
     }
@@ -232,4 +248,27 @@ function* placed({ partition, settings, ctx }: Task): Flow {
   );
   const cursor = cursorAt(known.offsets[partition] ?? 0, known.epochs[partition] ?? 0, settings);
   ctx.update((state) => void (state.partitions[partition] = cursor));
+}
+
+/** A failing message blocks its partition, which keeps the order. Each attempt is a job in the history. */
+function* passOn(
+  { id, key, body }: NewMessage,
+  via: RequestCalls,
+  { partition, generation, settings, ctx }: Task,
+): Flow {
+  const operation = sentKeyOf(id);
+  for (; ; yield* ctx.sleep(RETRY_BACKOFF)) {
+    // The next owner repeats what is not committed.
+    if (settings.commit === 'after' && !owns(ctx.state, generation))
+      throw reject('revoked', `${partition} was revoked`);
+    const job = ctx.invoked({ f: 'process', key: settings.group, input: operation, background: true }, partition);
+    try {
+      yield* via.ask({ op: 'do', key, value: body as string, operation }, ctx);
+      ctx.completed(job, 'ok');
+      return;
+    } catch (error) {
+      if (!(error instanceof CallError)) throw error;
+      ctx.completed(job, error.definite ? 'fail' : 'info', error.code);
+    }
+  }
 }

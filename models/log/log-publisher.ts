@@ -5,12 +5,13 @@
  * The request's idempotency key serves as the producer id. The leader therefore detects a retry, even through another
  * publisher or after this one has crashed.
  */
-import { checkOptions, ConfigError, defineModel, parsePeriod, reject } from '../../sim/index.ts';
+import { checkOptions, ConfigError, defineModel, oneOf, parsePeriod, reject } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, OptionFields } from '../../sim/index.ts';
 import { murmur3 } from '../hashing/murmur3.ts';
 import type { ComponentProtocol } from '../base/component-request.ts';
 import { newIdempotencyKey } from '../replication/component-requests.ts';
 import { IdempotentWriter } from './idempotent-writer.ts';
+import type { Acks } from './log-protocol.ts';
 import { emptyLeaderCache, type Brokers, type LeaderCache } from './partition-leaders.ts';
 
 export interface LogPublisherOptions {
@@ -23,12 +24,18 @@ export interface LogPublisherOptions {
    * @defaultValue `'3s'`
    */
   readonly deliveryTimeout?: Duration;
+  /**
+   * The replicas that must have a message before it is acknowledged.
+   * @defaultValue `'all'`
+   */
+  readonly acks?: Acks;
 }
 
 const OPTIONS: OptionFields<LogPublisherOptions> = {
   brokers: 'a list of brokers',
   partitions: 'a list of names',
   deliveryTimeout: true,
+  acks: true,
 };
 
 /**
@@ -43,6 +50,7 @@ export function logPublisher(options: LogPublisherOptions): Actor<LeaderCache, C
   const { brokers, partitions } = options;
   for (const field of ['brokers', 'partitions'] as const)
     if (options[field].length === 0) throw new ConfigError(`logPublisher.${field}`, options[field], 'at least one');
+  const acks = oneOf(options.acks ?? 'all', ['none', 'leader', 'all'], 'logPublisher.acks');
   const timeout = parsePeriod(options.deliveryTimeout ?? '3s', 'logPublisher.deliveryTimeout');
   function* givesUp(partition: string, ctx: Context<LeaderCache>): Flow {
     yield* ctx.sleep(timeout);
@@ -57,7 +65,7 @@ export function logPublisher(options: LogPublisherOptions): Actor<LeaderCache, C
         const { operation: id = newIdempotencyKey(ctx), key = id, value: body = id } = asked;
         const partition = partitions[murmur3(key) % partitions.length] as string;
         const writer = new IdempotentWriter(id, brokers, ctx);
-        yield* ctx.race([writer.write(partition, { id, key, body }), givesUp(partition, ctx)]);
+        yield* ctx.race([writer.write(partition, { id, key, body }, acks), givesUp(partition, ctx)]);
         ctx.count('published');
         ctx.announceMessage('stored', id, undefined, key);
         return { by: ctx.self.id };

@@ -64,6 +64,11 @@ export interface WorkQueueOptions {
    */
   readonly priorities?: boolean;
   /**
+   * Whether the `key` in the body of a message is its FIFO message group. Such a message has no priority.
+   * @defaultValue `false`
+   */
+  readonly ordered?: boolean;
+  /**
    * The maximum number of messages that are waiting or in flight. At least 1. Beyond it, `publish` waits or is rejected
    * (backpressure).
    * @defaultValue No limit.
@@ -104,6 +109,7 @@ const WORK_QUEUE_OPTIONS: OptionFields<WorkQueueOptions> = {
   maxAttempts: true,
   deadLetterQueue: true,
   priorities: true,
+  ordered: true,
   capacity: true,
   fullWait: true,
   dedupeWindow: true,
@@ -123,6 +129,7 @@ export interface Settings {
   readonly maxAttempts: number;
   readonly deadLetterQueue: NodeRef<QueueProtocol> | undefined;
   readonly priorities: boolean;
+  readonly ordered: boolean;
   readonly capacity: number;
   readonly dedupeWindow: number;
   readonly deduplication: boolean;
@@ -133,7 +140,7 @@ export interface Settings {
 /** @throws ConfigError if an option is invalid. */
 export function settingsOf(given: WorkQueueOptions): Settings {
   const options = checkOptions(given, WORK_QUEUE_OPTIONS, 'workQueue');
-  const { deadLetterQueue, priorities = true, deduplication = true } = options;
+  const { deadLetterQueue, priorities = true, ordered = false, deduplication = true } = options;
   if (deadLetterQueue !== undefined && typeof deadLetterQueue?.id !== 'string')
     throw new ConfigError('workQueue.deadLetterQueue', deadLetterQueue, 'the node of another workQueue');
   const delivery = oneOf(options.delivery ?? 'at-least-once', ['at-least-once', 'at-most-once'], 'workQueue.delivery');
@@ -157,5 +164,15 @@ export function settingsOf(given: WorkQueueOptions): Settings {
   const serviceTime =
     options.serviceTime === undefined ? undefined : compile(options.serviceTime, 'workQueue.serviceTime');
   const limits = { maxAttempts, capacity, dedupeWindow, deduplication, visibilityTimeout, clock, fullWait };
-  return { delivery, fsync, groupEvery, serviceTime, deadLetterQueue, priorities, ...limits, delay: new QueueDelay() };
+  return {
+    delivery,
+    fsync,
+    groupEvery,
+    serviceTime,
+    deadLetterQueue,
+    priorities,
+    ordered,
+    ...limits,
+    delay: new QueueDelay(),
+  };
 }

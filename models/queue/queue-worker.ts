@@ -30,7 +30,7 @@ import {
 } from '../../sim/index.ts';
 import { merged } from '../base/merged.ts';
 import { LockClient, type HeldLock, type LockUse } from '../lease/lock-client.ts';
-import type { ComponentRequest } from '../base/component-request.ts';
+import { asRead, type ComponentRequest } from '../base/component-request.ts';
 import { Downstream } from '../server/downstream.ts';
 import type { DownstreamCall } from '../server/server-options.ts';
 import type { Guard } from '../server/server-state.ts';
@@ -143,8 +143,6 @@ interface Job {
   readonly id: string;
   readonly body: MessageBody;
 }
-
-const asRead = ({ value: _value, ...request }: ComponentRequest): ComponentRequest => ({ ...request, op: 'read' });
 
 /**
  * Creates a background worker that processes jobs from a queue and calls downstream services for each. It records each

@@ -157,7 +157,8 @@ function* depth(settings: Settings, ctx: QueueContext): Flow<number> {
 
 function* publish(request: PublishRequest, settings: Settings, ctx: QueueContext): Flow {
   yield* handled(settings, ctx);
-  yield* accepted(request, settings, ctx);
+  const group = settings.ordered ? (request.body as Partial<MessageBody> | undefined)?.key : undefined;
+  yield* accepted(group === undefined ? request : { ...request, group, priority: 0 }, settings, ctx);
   yield* durable(settings, ctx);
   ctx.signal(ARRIVED);
 }

@@ -39,12 +39,13 @@ import { open, update } from './requests.ts';
 import { RAFT_OPTIONS, raftSettings, type RaftOptions, type RaftSettings } from './settings.ts';
 import { transfer } from './transfer.ts';
 
-function ask(asked: ComponentRequest, settings: RaftSettings, ctx: RaftContext): Flow<ComponentResponse> {
+function* ask(asked: ComponentRequest, settings: RaftSettings, ctx: RaftContext): Flow<ComponentResponse> {
   const own: StoreOperations = {
     read: (request) => read(request, settings, ctx),
     update: (command) => update(command, settings, ctx),
   };
-  return serveComponentRequest(asked, own, ctx);
+  if (settings.service !== undefined) yield* ctx.work(settings.service.sample(ctx.random));
+  return yield* serveComponentRequest(asked, own, ctx);
 }
 
 /**

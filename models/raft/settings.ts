@@ -1,14 +1,17 @@
 /** The options of a Raft group. */
 import {
+  compile,
   ConfigError,
   oneOf,
   parseDuration,
-  wholeNumber,
   renamedTo,
+  wholeNumber,
+  type Distribution,
   type Duration,
   type Micros,
   type NodeRef,
   type OptionFields,
+  type Sampler,
 } from '../../sim/index.ts';
 import { checkDistinctNodes } from '../base/distinct-nodes.ts';
 import {
@@ -103,6 +106,11 @@ export interface RaftOptions extends ElectionTimingOptions {
   readonly maxWait?: Duration;
   /** @deprecated Use `maxWait`. */
   readonly patience?: Duration;
+  /**
+   * The CPU time of a component request on the leader.
+   * @defaultValue None.
+   */
+  readonly serviceTime?: Distribution;
 }
 
 export const RAFT_OPTIONS: OptionFields<RaftOptions> = {
@@ -123,6 +131,7 @@ export const RAFT_OPTIONS: OptionFields<RaftOptions> = {
   maxSessions: true,
   mostSessions: renamedTo('maxSessions'),
   maxWait: true,
+  serviceTime: true,
   patience: renamedTo('maxWait'),
 };
 
@@ -144,6 +153,7 @@ export interface RaftSettings extends ElectionTiming {
   readonly chunk: number;
   readonly mostSessions: number;
   readonly maxWait: Micros;
+  readonly service?: Sampler | undefined;
 }
 
 /**
@@ -195,6 +205,7 @@ export function raftSettings(options: RaftOptions): RaftSettings {
     chunk: wholeNumber(options.chunk ?? 4_096, 'raft.chunk'),
     mostSessions: wholeNumber(options.maxSessions ?? 1_000, 'raft.maxSessions'),
     maxWait: parseDuration(options.maxWait ?? '1s', 'raft.maxWait'),
+    service: options.serviceTime === undefined ? undefined : compile(options.serviceTime, 'raft.serviceTime'),
   };
 }
 

@@ -1,8 +1,8 @@
 /** Selects the requests of a server that make a particular downstream call. */
 import { checkOptions, ConfigError, wholeNumber, type OptionFields } from '../../sim/index.ts';
-import { murmur3 } from '../hashing/murmur3.ts';
 import type { ComponentRequest } from '../base/component-request.ts';
 import type { ServiceRequest } from '../base/service-protocol.ts';
+import { shardIndex, type ShardingRule } from '../hashing/shard-index.ts';
 
 export interface CallFilter {
   /**
@@ -11,10 +11,10 @@ export interface CallFilter {
    */
   readonly ops?: readonly ComponentRequest['op'][];
   /**
-   * Restricts the call to the keys that hash to shard `nth` (0, 1, …) out of `of` shards.
+   * Restricts the call to the keys of shard `nth` (0, 1, …) out of `of` shards, by default by their hash modulo `of`.
    * @defaultValue All keys.
    */
-  readonly shard?: { readonly nth: number; readonly of: number };
+  readonly shard?: { readonly nth: number; readonly of: number; readonly by?: ShardingRule };
   /**
    * Restricts the call to the requests for this endpoint.
    * @defaultValue All requests.
@@ -23,9 +23,10 @@ export interface CallFilter {
 }
 
 const CALL_FILTER_OPTIONS: OptionFields<CallFilter> = { ops: true, shard: true, endpoint: true };
-const SHARD_OPTIONS: OptionFields<{ nth: number; of: number }> = {
+const SHARD_OPTIONS: OptionFields<NonNullable<CallFilter['shard']>> = {
   nth: 'an integer of at least 0',
   of: 'the number of shards',
+  by: true,
 };
 const OPS: readonly ComponentRequest['op'][] = ['read', 'write', 'do'];
 
@@ -36,7 +37,7 @@ const OPS: readonly ComponentRequest['op'][] = ['read', 'write', 'do'];
 export function callFilter(
   options: CallFilter,
   where: string,
-  hash: (key: string) => number = murmur3,
+  indexOf = shardIndex,
 ): (request: ServiceRequest) => boolean {
   checkOptions(options, CALL_FILTER_OPTIONS, where);
   const { ops, shard, endpoint } = options;
@@ -49,9 +50,10 @@ export function callFilter(
     wholeNumber(shard.of, `${where}.shard.of`);
     wholeNumber(shard.nth, `${where}.shard.nth`, { min: 0, max: shard.of - 1 });
   }
+  const shardOf = shard && indexOf(shard.of, shard.by);
   return (request) => {
     if (endpoint !== undefined && request.endpoint !== endpoint) return false;
     const { op = 'read', key = '' } = request as Partial<ComponentRequest>;
-    return (ops?.includes(op) ?? true) && (shard === undefined || hash(key) % shard.of === shard.nth);
+    return (ops?.includes(op) ?? true) && shardOf?.(key) === shard?.nth;
   };
 }

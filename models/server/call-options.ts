@@ -60,6 +60,16 @@ export interface DownstreamCall {
    */
   readonly optional?: boolean;
   /**
+   * The codes of rejections that are valid answers. The request then succeeds as `declined`, without its later calls.
+   * @defaultValue None.
+   */
+  readonly expects?: readonly string[];
+  /**
+   * Whether the call reads the request's key even if the request is a write.
+   * @defaultValue `false`
+   */
+  readonly reads?: boolean;
+  /**
    * The resilience policies that wrap the call, outermost first. Each needs a unique name.
    * @defaultValue None.
    */
@@ -155,6 +165,8 @@ export const CALL_OPTIONS: OptionFields<DownstreamCall> = {
   deadline: renamedTo('timeout'),
   retry: true,
   optional: true,
+  expects: true,
+  reads: true,
   policies: true,
   propagates: true,
   cancels: true,

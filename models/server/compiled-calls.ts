@@ -15,7 +15,7 @@ import { merged } from '../base/merged.ts';
 import type { ServiceRequest } from '../base/service-protocol.ts';
 import { ASIDE_OPTIONS, Aside } from '../cache/cache-aside-core.ts';
 import { ROUTINGS } from '../client/routing.ts';
-import { murmur3 } from '../hashing/murmur3.ts';
+import { sharedShardIndex } from '../hashing/shard-index.ts';
 import { bulkhead } from '../resilience/bulkhead.ts';
 import { PolicyChain } from '../resilience/chain.ts';
 import type { Policy } from '../resilience/policy.ts';
@@ -98,7 +98,7 @@ export function compileCalls(
     const isFurtherShard = times > 1 && isNextShard(options, checked[i - 1]);
     // The suffix names the callee, so that repeats at two levels of a chain never derive the same key.
     if (!isFurtherShard) callee = (call.targets[0] as NodeRef).id;
-    const first = { ...call, ...(times > 1 && filtersOfRepeats(call, where)), stage, nth: earlier };
+    const first = { ...call, ...(times > 1 && filtersOfRepeats(call, where, compiler)), stage, nth: earlier };
     for (let n = 0; n < times; n++)
       calls.push(merged(first, { isRepeat: n > 0 || isFurtherShard, suffix: n === 0 ? '' : `/${callee}:${n}` }));
   }
@@ -112,9 +112,11 @@ const isNextShard = ({ only, times, share }: DownstreamCall, previous: Downstrea
   share === previous.share;
 
 /** The request decides whether the repeats are made, and the key of each repeat decides on its shard. */
-function filtersOfRepeats({ only = {} }: Call, where: string): Partial<Call> {
+function filtersOfRepeats({ only = {} }: Call, where: string, { shardIndex }: Compiler): Partial<Call> {
   const { shard, ...others } = only;
-  return shard === undefined ? {} : { wants: callFilter(others, where), ownsKey: callFilter({ shard }, where) };
+  return shard === undefined
+    ? {}
+    : { wants: callFilter(others, where), ownsKey: callFilter({ shard }, where, shardIndex) };
 }
 
 /** The calls to the shards of one component count as one call. */
@@ -129,15 +131,8 @@ const mayBothBeMade = ({ only: a }: Call, { only: b }: Call): boolean =>
 
 const labelOf = ([first, second]: readonly NodeRef[]): string => `${first?.id}${second === undefined ? '' : '…'}`;
 
-/** Returns a hash function that remembers its last result, because the filter of every shard asks for the same key. */
-function memoisedHash(): (key: string) => number {
-  let last: string | undefined;
-  let hash = 0;
-  return (key) => (key === last ? hash : (hash = murmur3((last = key))));
-}
-
 class Compiler {
-  private readonly hash = memoisedHash();
+  readonly shardIndex = sharedShardIndex();
   readonly stateful: Call[] = [];
   /** The pools, by the id of their first target. */
   readonly pools = new Map<string, Pool>();
@@ -183,7 +178,7 @@ class Compiler {
       targets,
       attemptTimeout: parseDuration(options.timeout ?? '1s', `${this.where}.timeout`),
       chance: checkFraction(options.share ?? 1, `${this.where}.share`),
-      wants: options.only && callFilter(options.only, `${where}.only`, this.hash),
+      wants: options.only && callFilter(options.only, `${where}.only`, this.shardIndex),
       chain: isPlain(options) ? undefined : new PolicyChain(options.policies ?? [], `${where}.policies`),
       aside: asideOf(options, `${where}.cached`),
       place: owner?.place ?? this.firstPlace + this.stateful.length,
@@ -246,6 +241,15 @@ function asideOf({ cached }: DownstreamCall, where: string): Aside | undefined {
 }
 
 /** Returns whether a call has one target and needs nothing but a timeout and retries. */
-const isPlain = ({ target, policies, cancels, propagates, pool, holding, networkDelay }: DownstreamCall): boolean =>
+const isPlain = ({
+  target,
+  policies,
+  cancels,
+  propagates,
+  pool,
+  holding,
+  networkDelay,
+  expects,
+}: DownstreamCall): boolean =>
   !Array.isArray(target) &&
-  [policies, cancels, propagates, pool, holding, networkDelay].every((option) => option === undefined);
+  [policies, cancels, propagates, pool, holding, networkDelay, expects].every((option) => option === undefined);

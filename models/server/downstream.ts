@@ -7,7 +7,14 @@ import type { CallOptions, Context, Flow, NodeRef, Op, Waitable } from '../../si
 import { merged } from '../base/merged.ts';
 import type { Aside, AsideState } from '../cache/cache-aside-core.ts';
 import { preferringCall, type Preference } from '../client/routing.ts';
-import { identityOf, type ComponentResponse, type ComponentRequest } from '../base/component-request.ts';
+import {
+  asRead,
+  declinedBy,
+  identityOf,
+  isDeclined,
+  type ComponentRequest,
+  type ComponentResponse,
+} from '../base/component-request.ts';
 import { murmur3 } from '../hashing/murmur3.ts';
 import { innerContext } from '../base/inner-context.ts';
 import type { PolicyChain, PolicyStates } from '../resilience/chain.ts';
@@ -127,7 +134,7 @@ export class Downstream<S extends Guarded> {
 
   private *oneByOne(calls: readonly Call[], served: Served, ctx: Context<S>): Flow<unknown> {
     let last: unknown;
-    for (const call of calls) last = (yield* this.call(call, served, ctx)) ?? last;
+    for (const call of calls) if (!isDeclined(last)) last = (yield* this.call(call, served, ctx)) ?? last;
     return last;
   }
 
@@ -142,6 +149,7 @@ export class Downstream<S extends Guarded> {
       const made =
         awaited.length === 1 ? this.call(awaited[0] as Call, served, ctx) : this.sideBySide(awaited, served, ctx);
       last = (yield* made) ?? last;
+      if (isDeclined(last)) break;
       awaited = [];
     }
     return last;
@@ -171,6 +179,7 @@ export class Downstream<S extends Guarded> {
       call.aside === undefined &&
       call.optional !== true &&
       call.suffix === '' &&
+      call.reads !== true &&
       call.substitute === undefined
       ? this.plain(call, served, ctx)
       : this.flow(call, served, ctx);
@@ -186,7 +195,7 @@ export class Downstream<S extends Guarded> {
     try {
       const answer: unknown = yield* aside === undefined ? ask() : this.cached(call, aside, ask, served, ctx);
       listeners?.forEach((tell) => tell(messageOf(call, served), passedOn(call, served, served.payload), answer));
-      return optional === true || suffix !== '' ? undefined : answer;
+      return optional === true || (suffix !== '' && !isDeclined(answer)) ? undefined : answer;
     } catch (error) {
       if (!(error instanceof CallError)) throw error;
       if (substitute !== undefined) {
@@ -248,8 +257,12 @@ export class Downstream<S extends Guarded> {
       ...(call.cancels === true ? { id: `${ctx.self.id}/${ctx.state.guard?.booted}/${n}` } : {}),
     };
     const placeOf = (state: S): PolicyStates => guardOf(state).states[place] as PolicyStates;
-    const send = (now: CallScope, to = target): Flow<unknown> =>
-      isSticky(routing) ? preferringCall(ctx, to, now, routing, preferenceAt<S>(place)) : targetedCall(ctx, to, now);
+    const send = (now: CallScope, to = target): Flow<unknown> => {
+      const sent = isSticky(routing)
+        ? preferringCall(ctx, to, now, routing, preferenceAt<S>(place))
+        : targetedCall(ctx, to, now);
+      return call.expects === undefined ? sent : expecting(call.expects, sent, ctx);
+    };
     const attempt =
       call.delay === undefined
         ? send
@@ -272,7 +285,13 @@ export class Downstream<S extends Guarded> {
     if (key === undefined) return yield* ask();
     const at = chain?.policies.length ?? 0;
     const inner = innerContext(ctx, (state: S) => (guardOf(state).states[place] as PolicyStates)[at] as AsideState);
-    if (op !== 'read') return yield* aside.writes.write(cachePrefix + key, ask, () => value, inner);
+    if (op !== 'read')
+      return yield* aside.writes.write(
+        cachePrefix + key,
+        ask,
+        (reply) => (isDeclined(reply) ? undefined : value),
+        inner,
+      );
     const read = yield* aside.reads.get(
       cachePrefix + key,
       () => foundIn(ask()),
@@ -280,6 +299,16 @@ export class Downstream<S extends Guarded> {
       this.subjectOf(`${place}.${nth}`, payload),
     );
     return { value: read.found ? read.value : null };
+  }
+}
+
+/** Turns an expected rejection into a response before retries and circuit breakers see it. */
+function* expecting<S>(codes: readonly string[], attempt: Flow<unknown>, ctx: Context<S>): Flow<unknown> {
+  try {
+    return yield* attempt;
+  } catch (error) {
+    if (!(error instanceof CallError && codes.includes(error.code))) throw error;
+    return declinedBy(ctx.self.id);
   }
 }
 
@@ -348,8 +377,9 @@ const withConnection = <S extends Guarded>(
 
 const messageOf = ({ message }: Call, { asked }: Served): string => message ?? (asked ? 'ask' : 'request');
 
-/** Returns the request with the key and the idempotency key of one repeat of a call. */
-function repeated({ suffix }: Call, served: Served): Served {
+/** Returns the request with the operation, the key and the idempotency key of one repeat of a call. */
+function repeated({ suffix, reads }: Call, request: Served): Served {
+  const served = reads === true ? { ...request, payload: asRead(request.payload as ComponentRequest) } : request;
   if (suffix === '') return served;
   const payload: { key?: string; operation?: string } = { ...served.payload };
   if (payload.key !== undefined) payload.key += suffix;
@@ -403,7 +433,7 @@ const preferenceAt = <S extends Guarded>(place: number): Preference<S> => ({
 
 function* lastOf(made: Op<unknown[]>): Flow<unknown> {
   const answers = yield* made;
-  return answers.findLast((answer) => answer !== undefined);
+  return answers.find(isDeclined) ?? answers.findLast((answer) => answer !== undefined);
 }
 
 /** Converts a store's `ask` response to the form that a cache stores. */

@@ -9,7 +9,7 @@ import {
   type Op,
   type Sampler,
 } from '../../sim/index.ts';
-import type { ComponentResponse } from '../base/component-request.ts';
+import { declinedBy, isDeclined, type ComponentRequest, type ComponentResponse } from '../base/component-request.ts';
 import { isOp, resultOf } from '../base/result-of.ts';
 import type { ServiceRequest } from '../base/service-protocol.ts';
 import { PolicyChain, type PolicyStates } from '../resilience/chain.ts';
@@ -35,6 +35,7 @@ const admitted = (state: ServerState): PolicyStates => (state.guard as Guard).st
 
 /** Builds the response, including any value that was read downstream. */
 function answered(by: string, answer: unknown): ComponentResponse {
+  if (isDeclined(answer)) return declinedBy(by);
   const value = (answer as Partial<ComponentResponse> | null | undefined)?.value;
   return value === undefined ? { by } : { by, value };
 }
@@ -102,6 +103,7 @@ export class RequestHandler {
       resultOf(work);
       if (cost.latency !== undefined) yield* waitFor(cost.latency, ctx);
       failAtTimes(cost, ctx);
+      if (declines(cost, payload, ctx)) return this.respond(payload, asked, declinedBy(ctx.self.id), ctx);
       const calls = this.downstream.make({ payload, expires: Infinity, asked }, ctx);
       let answer: unknown;
       if (calls !== undefined && isOp(calls)) {
@@ -163,6 +165,7 @@ export class RequestHandler {
 
   private respond(payload: ServiceRequest, asked: boolean, answer: unknown, ctx: ServerContext): ComponentResponse {
     ctx.count('served');
+    if (isDeclined(answer)) ctx.count('declined');
     if (this.countsKeys) ctx.count(`served by key{key=${JSON.stringify(payload.key ?? '')}}`);
     return answered(ctx.self.id, asked ? answer : undefined);
   }
@@ -186,7 +189,12 @@ export class RequestHandler {
     const cost = endpoint === undefined ? usual : (endpoints.get(endpoint) ?? usual);
     if (version === undefined) return cost;
     const errorRate = 1 - (1 - cost.errorRate) * (1 - version.errorRate);
-    return { service: version.service ?? cost.service, latency: cost.latency, errorRate };
+    return {
+      service: version.service ?? cost.service,
+      latency: cost.latency,
+      errorRate,
+      declineRate: cost.declineRate,
+    };
   }
 
   /** Samples the service time, including the slowdown from concurrent work. */
@@ -227,6 +235,10 @@ export class RequestHandler {
   private *afterWork(job: Job, ctx: ServerContext): Flow {
     if (job.cost.latency !== undefined) yield* waitFor(job.cost.latency, ctx);
     failAtTimes(job.cost, ctx);
+    if (declines(job.cost, job.payload, ctx)) {
+      job.answer = declinedBy(ctx.self.id);
+      return;
+    }
     const calls = this.downstream.make(job, ctx);
     if (calls !== undefined) job.answer = yield* calls;
   }
@@ -257,6 +269,12 @@ const waitFor = (latency: Sampler, ctx: ServerContext): Op<void> =>
 
 function failAtTimes({ errorRate }: RequestCost, ctx: ServerContext): void {
   if (errorRate > 0 && ctx.random.chance(errorRate)) throw reject('error', `${ctx.self.id} failed`);
+}
+
+/** Every attempt of a request gets the same answer. */
+function declines({ declineRate }: RequestCost, request: Partial<ComponentRequest>, ctx: ServerContext): boolean {
+  if (declineRate === 0 || (request.op ?? 'read') === 'read') return false;
+  return ctx.chanceFor(request.operation && `declined ${ctx.self.id.split('.')[0]} ${request.operation}`, declineRate);
 }
 
 function deadlineExceeded(isDefinite: boolean, ctx: ServerContext): CallError {

@@ -23,9 +23,14 @@ import { slowdownOf, type Scalability } from './scalability.ts';
 export type { DownstreamCall } from './call-options.ts';
 
 /** The cost of the requests for one endpoint. An option that is omitted has the server's value. */
-export type EndpointOptions = Pick<ServerOptions, 'serviceTime' | 'latency' | 'errorRate'>;
+export type EndpointOptions = Pick<ServerOptions, 'serviceTime' | 'latency' | 'errorRate' | 'declineRate'>;
 
-const ENDPOINT_OPTIONS: OptionFields<EndpointOptions> = { serviceTime: true, latency: true, errorRate: true };
+const ENDPOINT_OPTIONS: OptionFields<EndpointOptions> = {
+  serviceTime: true,
+  latency: true,
+  errorRate: true,
+  declineRate: true,
+};
 
 export interface ServerOptions {
   /**
@@ -109,6 +114,11 @@ export interface ServerOptions {
    */
   readonly errorRate?: number;
   /**
+   * The fraction of writes that are answered as `declined`, without their calls. They are not errors.
+   * @defaultValue `0`
+   */
+  readonly declineRate?: number;
+  /**
    * The maximum number of requests in progress, including those that are queued or waiting for downstream calls.
    * Further requests are rejected immediately.
    * @defaultValue No limit.
@@ -164,6 +174,7 @@ export const SERVER_OPTIONS: OptionFields<ServerOptions> = {
   calls: true,
   parallel: true,
   errorRate: true,
+  declineRate: true,
   maxInFlight: true,
   maxQueueTime: true,
   maxWait: true,
@@ -179,13 +190,18 @@ export interface RequestCost {
   readonly service: Sampler;
   readonly latency: Sampler | undefined;
   readonly errorRate: number;
+  readonly declineRate: number;
 }
 
 /** @throws ConfigError if an option is invalid. */
-const costOf = ({ serviceTime = '1ms', latency, errorRate = 0 }: EndpointOptions, where: string): RequestCost => ({
+const costOf = (
+  { serviceTime = '1ms', latency, errorRate = 0, declineRate = 0 }: EndpointOptions,
+  where: string,
+): RequestCost => ({
   service: compile(serviceTime, `${where}.serviceTime`),
   latency: latency === undefined ? undefined : compile(latency, `${where}.latency`),
   errorRate: checkFraction(errorRate, `${where}.errorRate`),
+  declineRate: checkFraction(declineRate, `${where}.declineRate`),
 });
 
 function endpointCosts(options: ServerOptions): ReadonlyMap<string, RequestCost> {

@@ -1,8 +1,10 @@
 /** The sections about warnings, which every command shares. */
+import { didYouMean } from '../../design/core/suggestions.ts';
 import { oneLine } from '../../sim/base/text.ts';
 import {
   onePerSubject,
   reviewWarnings,
+  warningKey,
   type Warning,
   type WarningPolicy,
   type WarningReview,
@@ -32,7 +34,7 @@ export const warningSection = ({ warnings }: WarningReview): Section => ({
 export function acceptanceSection({ warnings, accepted = [], failsStrict }: WarningReview, scenario: string): Section {
   const known = accepted.map(
     ({ code, subject, reason, message }) =>
-      `${code}${subject && ` of ${subject}`}${message === undefined ? ' (did not occur)' : ''}: ${oneLine(reason)}`,
+      `${code}${subject && ` of ${subject}`}${message === undefined ? ` (did not occur${didYouMean(warningKey({ code, subject }), warnings.map(warningKey))})` : ''}: ${oneLine(reason)}`,
   );
   const lines = onePerSubject(failsStrict ? warnings : []).map(
     ({ code, subject }) =>

@@ -68,7 +68,8 @@ const FACTS: readonly WarningExample[] = [
   },
   {
     code: 'overload',
-    meaning: 'More arrives at a queue, a log, a server or a quota than it can serve, and no check has noticed.',
+    meaning:
+      'More arrives at a queue, a log, a server, a replica or a quota than it can serve, and no check has noticed.',
     components: ['api: { type: queue }', 'mailer: { type: workers, queue: api, instances: 1, service time: 100ms }'],
     fix: ['instances: 1', 'instances: 3'],
   },
@@ -110,7 +111,7 @@ const OBJECTIVES: readonly WarningExample[] = [
   {
     code: 'hidden-miss',
     meaning:
-      'An SLO holds in total, but a client group, an endpoint, a shard, the reads, the writes or a period of 10 s misses it by more than chance explains (G-test). An SLO for that scope or with a window takes precedence. With a `recovery` limit, faults and the time to recover from them do not count.',
+      'An SLO holds in total, but a client group, an endpoint, a shard, the reads, the writes or a period of 10 s misses it by more than chance explains (G-test). An SLO for that scope or with a window takes precedence. With a `recovery` limit, faults and the time to recover from them do not count. Slow periods count only in a run with a fault or a planned change.',
     components: [
       'staff: { type: clients, rate: 50/s, endpoints: { home: 95%, export: 5% }, calls: api }',
       'api: { type: server, endpoints: { home: {}, export: { latency: 600ms } } }',
@@ -138,7 +139,7 @@ const FLAWS: readonly WarningExample[] = [
     code: 'ineffective-setting',
     meaning: 'An option, a call, an action or a fault cannot take effect where it stands.',
     components: ['api: { type: server, calls: [{ db: { for: reads } }, db] }', 'db: { type: kv store }'],
-    fix: ['reads: 0%', 'reads: 50%'],
+    fix: ['for: reads', 'as: read'],
   },
   {
     code: 'misrouted-work',

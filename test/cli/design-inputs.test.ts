@@ -16,6 +16,8 @@ describeIfPresent(FOLDER, 'a reference design @slow', () => {
     ['write-reaches-no-store', ['misrouted-work']],
     ['harmful-advice', ['repeated-work']],
     ['false-saturation', []],
+    ['log-consumer-cannot-call', []],
+    ['limit-per-key', []],
     ['warning-about-declared-behaviour', []],
     ['overload-never-decided', []],
   ])('%s has the warnings %j', async (name, codes) => {

@@ -48,7 +48,7 @@ test('playground writes a gallery of the bundled incidents and designs, with a d
   const folder = join(scratch, 'public');
   const { code, out } = await orrery('playground', folder, '--no-scenarios');
   expect([code, out]).toEqual([ExitCode.asExpected, [join(folder, 'index.html')]]);
-  const files = ['examples/incidents', 'examples/designs']
+  const files = ['examples/incidents', 'examples/classics', 'examples/designs']
     .flatMap((from) => readdirSync(from).sort())
     .filter((file) => file.endsWith('.yaml'));
   expect(designsIn(join(folder, 'index.html')).map(({ file }) => file)).toEqual(files);

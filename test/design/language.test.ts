@@ -162,7 +162,7 @@ expect: { broken: [latency] }
     expect(problemsIn(source)).toEqual([
       '9:7 faults.0.slow: unknown instance "database.9"; expected one of database',
       '9:34 faults.0.at: the fault starts after the end of the run; use an earlier time or a longer `duration`',
-      '12:3 promises.writes: there is nothing to check; add a component of type event store or kv store or sql database',
+      '12:3 promises.writes: there is nothing to check; add a component of type event store or kv store or quorum store or raft store or sql database',
     ]);
   });
 
@@ -326,8 +326,8 @@ promises: { latency: 1% within 1s }
 
   test.each(pairs)('passes requests from %s to %s @slow', (caller, callee) => {
     const before = CALLERS.includes(callee) ? 'calls: end' : callee === 'outbox service' ? 'calls: base' : '';
-    const front = { workers: 'queue', clients: 'back', reactor: 'log' }[caller] ?? 'front';
-    const takes = { reactor: 'follows: log' }[caller] ?? NEEDS[caller];
+    const front = { workers: 'queue', clients: 'back', reactor: 'log', processor: 'log' }[caller] ?? 'front';
+    const takes = { reactor: 'follows: log', processor: 'follows: log' }[caller] ?? NEEDS[caller];
     const locks = callee === 'lock service';
     const lines = [
       `app: { is: clients, rate: 20/s, reads: 50%, calls: ${front} }`,
@@ -341,7 +341,7 @@ promises: { latency: 1% within 1s }
         .map((text) => `, ${text}`)
         .join('')} }`,
       'end: { is: store }',
-      'log: { is: event store }',
+      `log: { is: ${caller === 'processor' ? 'log' : 'event store'} }`,
       ...(callee === 'card ledger' ? ['cards: { is: card provider }'] : []),
       ...(callee === 'outbox service'
         ? ['base: { is: database }', 'later: { is: queue }', 'relay: { is: relay, calls: [base, later] }']

@@ -28,6 +28,9 @@ const HOMONYMS: Readonly<Record<string, readonly string[]>> = {
   'checks/delivery-checks.ts': ['queue', 'clients'],
   // A call option, and the transport of links.
   'framework/calls.ts': ['cache'],
+  'framework/backend-choice.ts': ['endpoint'],
+  'framework/replica-checks.ts': ['store'],
+  'observation/state-readers.ts': ['log'],
   'framework/call-fields.ts': ['endpoint'],
   'framework/request-fields.ts': ['endpoint'],
   'parser/components.ts': ['endpoint'],

@@ -4,6 +4,14 @@ import type { Scenario } from '../../sim/index.ts';
 import { parseDesign, scenarioOf, type Design } from '../../design/index.ts';
 
 export const SMALL_DESIGNS: Readonly<Record<string, string>> = {
+  clusters: `question: x
+run: 3s
+parts:
+  users: { is: clients, rate: 10/s, reads: 50%, calls: api }
+  api: { is: server, calls: [ring, group] }
+  ring: { is: quorum store }
+  group: { is: raft store }
+`,
   site: `question: x
 run: 3s
 parts:

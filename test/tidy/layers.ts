@@ -81,7 +81,7 @@ const ANALYSES = ['base', 'facts', 'trace', 'calls', 'proof', 'evidence'].map((n
 /** The path prefixes that each folder may import besides itself. SIM_LAYERS covers sim/. */
 export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   sim: ['compat/findings/'],
-  models: ['sim/index.ts'],
+  models: ['sim/index.ts', 'sim/history/request-ids.ts'],
   project: ['sim/index.ts', 'models/base/yaml-data.ts'],
   design: [
     'project/',

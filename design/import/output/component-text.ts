@@ -29,7 +29,8 @@ export function timeoutFor(sizes: readonly Size[]): number | undefined {
 }
 
 export function componentLines(service: Service, sizing: Sizing, isBalanced: boolean): readonly string[] {
-  const type = service.balances === undefined ? (TYPES[service.role] ?? 'server') : 'load balancer';
+  const type =
+    service.balances === undefined ? (clusterTypeOf(service) ?? TYPES[service.role] ?? 'server') : 'load balancer';
   const size = sizing.of(service);
   const fields =
     type === 'server'
@@ -103,6 +104,8 @@ function otherFields(service: Service, size: Size): readonly string[] {
       ...entry('ttl', '60s', 'guess'),
     ];
   if (!isStore(service)) return cluster;
+  if (clusterTypeOf(service) !== undefined)
+    return [...entry('instances', Math.min(MAX_REPLICAS + 1, nodes)), ...cpuLines(size)];
   const connections = Number(/max[_-]connections=(\d{1,6})\b/.exec(workload.command)?.[1] ?? 0);
   return [
     ...entry(
@@ -192,7 +195,10 @@ function callLines(service: Service, sizing: Sizing): readonly string[] {
       ...(service.pool === undefined ? [] : [`\`pool\` from ${service.pool.source}`]),
       ...(guessed.length === 0 ? [] : [`guess: ${guessed.join(', ')}`]),
     ];
-    const stated = { 'read from': replicaSource && 'replicas', pool: service.pool?.value };
+    const stated = {
+      'read from': clusterTypeOf(callee) === undefined ? replicaSource && 'replicas' : undefined,
+      pool: service.pool?.value,
+    };
     return entry(callee.name, flowMap({ ...options, ...stated }), notes.join('; '));
   });
   return lines.length === 0 ? [] : ['calls:', ...indented(lines)];
@@ -204,4 +210,11 @@ function endpointLines({ routes }: Size): readonly string[] {
     [...endpoints].flatMap((endpoint) => entry(endpoint, flowMap({ calls: name }))),
   );
   return [`endpoints: ${comment('a request takes one of these routes, with the options above')}`, ...indented(lines)];
+}
+
+/** Returns the type of a key-value store that has no fixed primary. */
+function clusterTypeOf({ role, workload: { image, baseImage } }: Service): string | undefined {
+  if (role !== 'kv') return undefined;
+  const images = `${image} ${baseImage}`;
+  return /cassandra|scylla/.test(images) ? 'quorum store' : /\betcd\b/.test(images) ? 'raft store' : undefined;
 }

@@ -72,17 +72,21 @@ function missOfPeriod(slo: HeldSlo, bins: readonly number[]): readonly Warning[]
     .filter(({ sample }) => isBelow(sample, 1 - budget))
     .sort((a, b) => successRate(a.sample) - successRate(b.sample));
   if (worst === undefined) return [];
-  const time = (bin: number): string => durationText(s(Math.round((bin * course.width) / s(1))));
+  const time = (bin: number): string => `${Math.round((bin * course.width) / s(1))}s`;
   const period = `from ${time(worst.first)} to ${time(worst.first + length)}`;
   const advice = `state what you accept with \`in every ${durationText(PERIOD)}\`, or with a \`recovery\` limit`;
   return [warning('hidden-miss', verdict.check, `${missText(slo, worst.sample, items)} ${period}; ${advice}`)];
 }
 
-/** A class with its own objective of the same kind is left to that one, and so are periods if such an objective has a window. */
+/**
+ * A class with its own objective of the same kind is left to that one, and so are periods if such an objective has a window.
+ * Waits are correlated, so in a run that `isConstant`, chance alone makes slow periods.
+ */
 export function hiddenMisses(
   slos: readonly HeldSlo[],
   verdicts: readonly Verdict[],
   excused: readonly ExcusedTime[],
+  isConstant: boolean,
 ): readonly Warning[] {
   if (verdicts.some(({ status }) => status !== 'held')) return [];
   const scopeOf = ({ verdict }: HeldSlo): string | undefined =>
@@ -104,7 +108,9 @@ export function hiddenMisses(
     const hasWindow = alike.some(
       (other) => other.verdict.measured?.window !== undefined && (scopeOf(other) ?? scopeOf(slo)) === scopeOf(slo),
     );
-    return ofClasses.length > 0 || hasWindow ? ofClasses : missOfPeriod(slo, bins);
+    return ofClasses.length > 0 || hasWindow || (isConstant && slo.within !== undefined)
+      ? ofClasses
+      : missOfPeriod(slo, bins);
   });
   return onePerSubject(warnings);
 }

@@ -185,7 +185,9 @@ class SteadyState implements SteadyStateRules {
             `raise the rate or the duration to get at least ${Math.round(CONFIDENT_MISSES / budget)}`,
         ),
       );
-    return [...this.untested, ...tooFew, ...hiddenMisses(this.slos, verdicts, this.excusedTimes())];
+    const { from, ramps, cycle } = this.plan;
+    const isConstant = this.view.faults.length === 0 && from <= s(1) && !ramps && cycle === undefined;
+    return [...this.untested, ...tooFew, ...hiddenMisses(this.slos, verdicts, this.excusedTimes(), isConstant)];
   }
 
   /** A fault also affects the requests that are in progress when it begins. Recovery from one that never heals counts from its start. */

@@ -8,6 +8,7 @@ import {
   storedValues,
 } from '../../../design/observation/state-readers.ts';
 import { partitionsOf } from '../../../models/log/cluster-metadata.ts';
+import { ownEntries } from '../../../models/storage/cell-tables.ts';
 import { run } from '../../../sim/index.ts';
 import { scenarioFrom } from '../verdicts/run-design.ts';
 import { generateDesigns, SECONDS, textOf } from './designs.ts';
@@ -18,6 +19,16 @@ const nodesNamed = (view, name) =>
 function valuesIn(view, name, { type, replicas }) {
   const nodes = nodesNamed(view, name);
   if (nodes.every(({ status }) => status === 'gone')) return [];
+  const states = nodes.flatMap((node) => view.state(node) ?? []);
+  if (type === 'raft store')
+    return states.length < 2 ? undefined : [...new Set(states.flatMap(({ machine }) => Object.values(machine.values)))];
+  if (type === 'quorum store') {
+    const entries = states.flatMap((state) => [
+      ...ownEntries(state).values(),
+      ...Object.values(state.hints).flatMap(Object.values),
+    ]);
+    return [...new Set(entries.map(({ cell }) => cell.value.value))];
+  }
   const read = type === 'sql database' ? storedRows(nodes) : replicas ? replicatedLog(nodes) : storedValues(...nodes);
   const rows = read(view);
   return rows && [...new Map(rows).values()];

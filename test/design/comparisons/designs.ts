@@ -10,7 +10,7 @@ export type Fields = Record<string, unknown>;
 /** A component that keeps what it receives. */
 export interface Sink {
   readonly name: string;
-  readonly type: 'kv store' | 'sql database' | 'mailer' | 'log processor';
+  readonly type: 'kv store' | 'sql database' | 'quorum store' | 'raft store' | 'mailer' | 'log processor';
 }
 
 /** A part of a design that a server or a worker can call. */
@@ -86,11 +86,10 @@ class Builder {
   }
 
   stage(depth: number): Stage {
-    const ends = [storeOf, storeOf, mailerOf, logOf];
-    return this.pick(...(depth === 0 ? ends : [...ends, queueOf, queueOf, queueOf, serverOf, serverOf]))(
-      this,
-      depth - 1,
-    );
+    const ends = [storeOf, storeOf, clusterOf, mailerOf, logOf];
+    return this.pick(
+      ...(depth === 0 ? ends : [...ends, queueOf, queueOf, queueOf, serverOf, serverOf, groupOf, proxyOf]),
+    )(this, depth - 1);
   }
 
   /** Returns one or two stages that are called in order. */
@@ -112,12 +111,48 @@ function storeOf(b: Builder): Stage {
     { replicas: '1, sync' },
     { replicas: '1, async', 'replication lag': '300ms' },
   );
-  const shards = type === 'kv store' ? b.pick<Fields>({}, {}, { shards: 2 }, { shards: 3 }) : {};
+  const shards =
+    type === 'kv store' ? b.pick<Fields>({}, {}, { shards: 2 }, { shards: 3, sharding: 'consistent hash' }) : {};
   const name = b.add('db', type, { ...replicas, ...shards, ...b.trouble(10, { cores: 1, 'service time': '120ms' }) });
-  const cache = b.pick<Fields | undefined>(undefined, undefined, undefined, {}, { 'hit rate': '90%' });
+  const cache = b.pick<Fields | undefined>(
+    undefined,
+    undefined,
+    undefined,
+    { 'write policy': 'write through', eviction: 'lfu' },
+    { 'hit rate': '90%' },
+  );
   b.checks['writes'] = 'never lost';
   const options = { ...b.callOptions(), ...(cache && { cache: b.add('cache', 'cache', cache) }) };
   return { calls: { [name]: options }, needs: [name], sinks: [{ name, type }] };
+}
+
+function clusterOf(b: Builder): Stage {
+  const type = b.pick('quorum store', 'raft store');
+  const quorums = b.pick<Fields>({}, { 'write quorum': 1 }, { instances: 4, 'sloppy quorum': 'yes' });
+  const name = b.add('db', type, { instances: 3, ...(type === 'quorum store' && quorums) });
+  b.checks['writes'] = 'never lost';
+  return { calls: { [name]: b.callOptions() }, needs: [name], sinks: [{ name, type }] };
+}
+
+function groupOf(b: Builder, depth: number): Stage {
+  const { calls, needs, sinks } = b.stage(depth);
+  const source = b.add('topic', 'partitioned log', { partitions: 1, acks: b.pick('all', 'leader') });
+  const name = b.add('group', 'consumer group', { source, calls, commit: b.pick('after', 'before'), ...b.strain() });
+  b.checks['messages'] = 'never lost';
+  return { calls: { [source]: { for: 'writes' } }, needs: [source, name, ...needs], sinks };
+}
+
+/** Puts a rate limiter or a read-through cache in front of a server. */
+function proxyOf(b: Builder, depth: number): Stage {
+  const { needs, sinks } = serverOf(b, depth);
+  const limit = {
+    rate: '100/s',
+    algorithm: b.pick('leaky bucket', 'fixed window'),
+    counters: b.pick('local', 'shared'),
+  };
+  const [type, fields] = b.pick<[string, Fields]>(['rate limiter', limit], ['cache', {}]);
+  const name = b.add('proxy', type, { ...fields, instances: b.pick(1, 2), calls: needs[0] });
+  return { calls: { [name]: b.callOptions() }, needs: [name, ...needs], sinks };
 }
 
 function mailerOf(b: Builder): Stage {
@@ -140,6 +175,7 @@ function queueOf(b: Builder, depth: number): Stage {
   const queue = b.add('queue', 'queue', {
     'visibility timeout': b.pick('1s', '2s', '30s'),
     'max attempts': b.pick(2, 5, 100),
+    ordered: b.pick('no', 'no', 'yes'),
     ...b.pick<() => Fields>(
       () => ({}),
       () => ({}),
@@ -219,7 +255,14 @@ function designOf(
     ...b.trouble(10, { 'service time': '55ms' }, { 'service time': '105ms' }),
   };
   releaseOf(b, 'api');
-  const front = b.pick(false, false, true) ? [b.add('balancer', 'load balancer', { calls: 'api' })] : [];
+  const front = b.pick(false, false, true)
+    ? [
+        b.add('balancer', 'load balancer', {
+          calls: 'api',
+          policy: b.pick('round robin', 'power of two choices', 'hash by key'),
+        }),
+      ]
+    : [];
   b.components['users'] = {
     type: 'clients',
     rate: `${RATE}/s`,

@@ -22,7 +22,7 @@ export function withOneRoute(design, number) {
   const components = Object.fromEntries(Object.entries(all).filter(isUsed));
   const has = (...types) => Object.values(components).some(({ type }) => types.includes(type));
   const applies = {
-    writes: has('kv store', 'sql database'),
+    writes: has('kv store', 'sql database', 'quorum store', 'raft store'),
     messages: has('queue', 'partitioned log'),
     effects: has('mailer', 'log processor'),
     'queue delay': has('queue'),

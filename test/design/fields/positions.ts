@@ -11,14 +11,8 @@ import { FAULT_TYPES, TIMING_FIELDS } from '../../../design/language/fault-types
 import { NETWORK_FIELDS, TOP_LEVEL_FIELDS } from '../../../design/language/top-level.ts';
 import { draft, merged, valueAt, withValue, type Draft, type Path } from './drafts.ts';
 import { hostOf, SPECIAL_CALLERS, type Caller } from './hosts.ts';
-import {
-  CALL_WITNESSES,
-  COMPONENT_WITNESSES,
-  SECTION_WITNESSES,
-  SYSTEM,
-  type Witness,
-  type Witnesses,
-} from './witnesses.ts';
+import type { Witness, Witnesses } from './witness.ts';
+import { CALL_WITNESSES, COMPONENT_WITNESSES, SECTION_WITNESSES, SYSTEM } from './witnesses.ts';
 
 export interface Position {
   /** The component type, the pair of caller and callee, or the section. */
@@ -86,13 +80,13 @@ export const SECTION_POSITIONS = [
 ];
 
 /** Returns a callee with several instances and with endpoints, as far as it or its backend can have them. */
-function calleeHost({ name, fields, endpoints, isCache }: ComponentType): Draft {
+function calleeHost({ name, fields, endpoints, routes, isCache }: ComponentType): Draft {
   const host = merged(
     hostOf(name, 'to'),
     draft(name === 'card provider' ? 'users: null, to-source: null' : 'users: null'),
   );
   const backend = valueAt(host, ['components', 'to-next', 'type']) === 'server' ? 'to-next' : undefined;
-  const routed = endpoints === undefined ? backend : 'to';
+  const routed = endpoints === undefined || routes !== undefined ? backend : 'to';
   return merged(
     host,
     draft(isCache !== true && fields.some((one) => one.name === 'instances') ? 'to: { instances: 3 }' : ''),

@@ -4,26 +4,15 @@
  */
 import { STEP_VERBS } from '../../../sim/faults/core/fault-step.ts';
 import { usersOf } from './hosts.ts';
-
-/** The two values in YAML, then entries that are merged into the host design. */
-export type Witness = readonly [values: string, ...given: string[]];
-export type Witnesses = Readonly<Record<string, Witness>>;
-
-const fault = (what: string, lasts = '400ms') => `faults: [{ ${what}, at: 1200ms, for: ${lasts} }]`;
-const under = (parent: string, given: readonly string[], fields: Witnesses): Witnesses =>
-  Object.fromEntries(
-    Object.entries(fields).map(([name, [values, ...own]]) => [`${parent}${name}`, [values, ...given, ...own]]),
-  );
+import { TEXTBOOK_WITNESSES } from './textbook-witnesses.ts';
+import { CACHED, fault, LONG, SWITCH, under, type Witness, type Witnesses } from './witness.ts';
 
 const TIMES = '10ms, 300ms';
-const SWITCH = 'no, yes';
-const LONG = 'duration: 6s';
 const BUSY = 'it: { service time: 60ms }';
 const CRASH = fault('crash: it');
 const CLOCK_AHEAD = fault('clock offset: it, by: 60s');
 const RESTARTS = fault('crash loop: it, every: 200ms, down: 10ms', '1s');
 const REPLICATED = 'it: { replicas: 1 }';
-const CACHED = `users: { calls: api }, api: { type: server, calls: [it, db] }, db: { type: kv store, service time: 30ms }`;
 const SCALED_IN = 'it: { instances: 2, latency: 200ms }, actions: [{ scale: it, to: 1, at: 1200ms }]';
 const OUT_OF_MEMORY = 'it: { service time: 60ms, memory: 3Mi, memory per request: 1Mi }';
 const SIDE_CALL = 'it: { calls: { side: {} } }, side: { type: server }';
@@ -55,6 +44,7 @@ const probe = (name: string): Witnesses =>
   );
 
 export const COMPONENT_WITNESSES: Witnesses = {
+  ...TEXTBOOK_WITNESSES,
   zones: ['a, b', 'other: { type: server, zones: b }', fault('zone outage: b', '1s')],
   region: ['a, b', 'other: { type: server, region: b }', fault('region outage: b', '1s')],
   mtbf: ['1h, 100h'],
@@ -243,6 +233,7 @@ export const COMPONENT_WITNESSES: Witnesses = {
     '': ['{ home: {} }, { home: { service time: 50ms } }'],
     '.home.service time': [TIMES],
     '.home.latency': [TIMES],
+    '.home.rejection rate': ['10%, 60%'],
     '.home.error rate': ['10%, 60%'],
   }),
   sessions: [
@@ -338,6 +329,8 @@ export const CALL_WITNESSES: Witnesses = {
   }),
   optional: [SWITCH, DOWN],
   for: ['reads, writes'],
+  as: ['null, read'],
+  'expected rejection': ['null, sold out'],
   cache: ['null, hot', 'hot: { type: cache }'],
   connections: ['pooled, multiplexed', 'faults: [{ loss: [it, to], probability: 30%, at: 1s, for: 1s }]'],
   'read from': ['primary, replicas', 'to: { replicas: 1 }'],
@@ -486,6 +479,12 @@ export const SECTION_WITNESSES: Witnesses = {
     metrics: ['goodput >= 1, goodput >= 9000'],
     writes: ['null, never lost'],
     reads: ['null, never stale'],
+    'read your writes': ['null, always'],
+    'monotonic reads': ['null, always'],
+    convergence: ['100ms, 1s', 'db: { replicas: 1, replication lag: 400ms }'],
+    primaries: ['null, at most one', 'db: { replicas: 1 }'],
+    'rate limit': ['at most 1/s, kept', 'api: { type: rate limiter, instances: null, rate: 50/s }'],
+    'message order': ['null, per key', 'db: { type: queue }'],
     messages: ['null, never lost', 'db: { type: queue }'],
     payments: ['null, charged once', 'db: { type: payment service }'],
     effects: ['null, exactly once', 'db: { type: courier }'],

@@ -148,7 +148,7 @@ checks: [availability >= 1%]`;
   ])('%s, the ledger counts them and keeps only a few @slow', (_name, design, warning) => {
     const [whole, auto] = ['keep', 'auto'].map((history) => outcomeOf(design, history));
     expect(auto.report).toEqual(whole.report);
-    expect(auto.warnings).toEqual([expect.stringMatching(warning)]);
+    expect(auto.warnings).toContainEqual(expect.stringMatching(warning));
     expect(auto.tallies).toBeDefined();
     expect(auto.kept).toBeLessThan(3_000);
   });

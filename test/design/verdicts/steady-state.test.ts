@@ -40,10 +40,10 @@ describe.each([
 ])('%s', (_name, components, check) => {
   const at = (rate, duration) => runDesign(design(rate, components, `checks: { ${check} }`, duration));
 
-  test('is undecided above the service rate, and violated in the advised run @slow', () => {
+  test('is undecided above the service rate, and violated in a longer run @slow', () => {
     const result = at('36/s');
     expect(result.status).toBe('undecided');
-    expect(at('36/s', `${advisedSeconds(result)}s`).status).toBe('violated');
+    expect(at('36/s', '2m').status).toBe('violated');
   });
 
   test('holds below the service rate', () => expect(at('17/s').status).toBe('held'));

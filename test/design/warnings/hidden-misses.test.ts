@@ -100,3 +100,9 @@ test.each(['1', '2', '3', '4', '5'])('errors within the budget give no warning b
   });
   expect(runDesign(text, { seed })).toMatchObject({ status: 'held', warnings: [] });
 });
+
+test('a busy period of a steady queue is chance, and one after a fault is not @slow', () => {
+  const parts = ['api: { type: queue }', 'w: { type: workers, queue: api, service time: exponential 40ms }'];
+  const text = (faults) => design(parts, { faults, checks: 'queue delay: p80 < 800ms', seconds: 300 });
+  expect(['', '{ pause: w, at: 50s, for: 3s }'].map(text).map(warningsOf)).toEqual([[], ['hidden-miss queue delay']]);
+});

@@ -105,3 +105,8 @@ test('a dead-letter queue, and what only it feeds, may be idle', () => {
   const warnings = runWarnings(runDesign(design(parts), { traffic: true }));
   expect(warnings.flatMap(({ code, subject }) => (code === 'no-traffic' ? subject : []))).toEqual(['shared', 'unused']);
 });
+
+test('a replica that cannot keep up is an overload', () => {
+  const text = (time) => design([`api: { type: kv store, replicas: 1, apply time: ${time} }`], { seconds: 30 });
+  expect(['80ms', '30ms'].map(text).map(warningsOf)).toEqual([['overload api'], []]);
+});

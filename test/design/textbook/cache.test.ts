@@ -1,0 +1,108 @@
+/** The textbook's results for caches. */
+import { expect, test } from '@jest/globals';
+import { BOTH_WAYS, errorsIn, simulate, statusOf, total } from './yaml.ts';
+
+const cached = (
+  pattern,
+  fields,
+  {
+    users = 'rate: 50/s, keys: 5, reads: 70%',
+    checks = 'availability: 50%',
+    faults = '',
+    db = 'type: sql database',
+  } = {},
+) => `
+components:
+  users: { type: clients, ${users}, calls: api }
+  api: { type: server, cores: 8, calls: ${pattern === 'aside' ? '[redis, db]' : 'redis'} }
+  redis: { type: cache, ${fields}${pattern === 'aside' ? '' : ', calls: db'} }
+  db: { ${db} }
+faults: [${faults}]
+checks: { ${checks} }`;
+
+const missesOf = (text) => total(simulate(text), 'redis', 'misses');
+const ALONE = 'users: 1, think time: 20ms, keys: 5, reads: 70%';
+
+test.each(['aside', 'through'])(
+  'write-through avoids the miss after a write, and write-around is stale (%s)',
+  (pattern) => {
+    const text = (policy, checks = 'reads: never stale') =>
+      cached(pattern, `ttl: 3s, write policy: ${policy}`, { users: ALONE, checks });
+    expect(missesOf(text('write through'))).toBeLessThan(missesOf(text('invalidate')) / 4);
+    expect(['write around', 'write through', 'invalidate'].map((one) => statusOf(text(one)))).toEqual([
+      ...BOTH_WAYS,
+      'held',
+    ]);
+    expect(statusOf(text('write around', 'reads: at most 3100ms stale'))).toBe('held');
+  },
+);
+
+test('requests need a read-through cache, and bypass one at the side', () => {
+  const options = { faults: '{ crash: redis, at: 3s, for: 2s }', checks: 'availability: 95%' };
+  expect(['through', 'aside'].map((pattern) => statusOf(cached(pattern, 'instances: 1', options)))).toEqual(BOTH_WAYS);
+});
+
+test.each(['type: sql database', 'type: kv store, shards: 2, replicas: 1', 'type: quorum store'])(
+  'write-back loses acknowledged writes in a crash, in front of `%s`',
+  (db) => {
+    const text = (policy, faults, checks = 'writes: never lost') =>
+      cached('through', `write policy: ${policy}`, { db, faults, checks });
+    expect(
+      ['write back', 'write through'].map((one) => statusOf(text(one, '{ crash: redis, at: 3800ms, for: 500ms }'))),
+    ).toEqual(BOTH_WAYS);
+    expect(simulate(text('write back', '', 'writes: never lost, reads: never stale'))).toMatchObject({
+      status: 'held',
+      warnings: [],
+    });
+  },
+);
+
+test('write-back hides a slow store', () => {
+  const options = {
+    users: 'rate: 20/s, keys: 5, reads: 0%',
+    db: 'type: sql database, service time: 50ms',
+    checks: 'p90: 20ms',
+  };
+  expect(
+    ['write through', 'write back'].map((one) => statusOf(cached('through', `write policy: ${one}`, options))),
+  ).toEqual(BOTH_WAYS);
+});
+
+test.each(['aside', 'through'])('with fixed popularity, LFU beats LRU, which beats FIFO (%s)', (pattern) => {
+  const [lfu, lru, fifo] = ['lfu', 'lru', 'fifo'].map((one) =>
+    missesOf(cached(pattern, `capacity: 20, eviction: ${one}`, { users: 'rate: 300/s, keys: 500' })),
+  );
+  expect(lfu).toBeLessThan(lru);
+  expect(lru).toBeLessThan(fifo);
+});
+
+test('jitter spreads the expiry of keys that were loaded together @slow', () => {
+  const peakOf = (jitter) => {
+    const { operations } = simulate(
+      cached('aside', `ttl: 4s, ttl jitter: ${jitter}`, {
+        users: 'rate: 1000/s, keys: 100, skew: uniform',
+        db: 'type: sql database, cores: 50, service time: 10ms',
+      }),
+    );
+    const misses = operations
+      .filter(({ invokedAt, completedAt }) => invokedAt > 2.5e6 && completedAt - invokedAt > 10_000)
+      .map(({ invokedAt }) => invokedAt);
+    return Math.max(...misses.map((from) => misses.filter((at) => at >= from && at < from + 300_000).length));
+  };
+  expect(peakOf('0%')).toBeGreaterThan(2 * peakOf('50%'));
+});
+
+test('when one of five nodes fails, modulo moves four fifths of the keys, and consistent hashing one @slow', () => {
+  const options = { users: 'rate: 800/s, keys: 400, skew: uniform', faults: '{ crash: redis.3, at: 4s }' };
+  const moved = (rule) => missesOf(cached('aside', `instances: 5, sharding: ${rule}`, options)) / 400 - 1;
+  expect(Math.abs(moved('modulo') - 0.8)).toBeLessThan(0.1);
+  expect(Math.abs(moved('consistent hash') - 0.2)).toBeLessThan(0.1);
+});
+
+test.each([
+  ['aside', 'write policy: write back', 'write policy'],
+  ['through', 'hit rate: 90%', 'hit rate'],
+  ['through', 'write policy: write back, instances: 2', 'instances'],
+])('%s with `%s` is an error', (pattern, fields, name) => {
+  expect(errorsIn(cached(pattern, fields))).toEqual([`components.redis.${name}`]);
+});
