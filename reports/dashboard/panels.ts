@@ -110,7 +110,7 @@ export function overlaid(panel: Panel, others: readonly Counterpart[]): Panel {
     const line = same?.lines.find(({ name }) => name === panel.lines[0]?.name);
     const tone = VARIANT_TONES[i % VARIANT_TONES.length] as Line['tone'];
     const shape = i < VARIANT_TONES.length ? 'solid' : 'dotted';
-    return line === undefined ? [] : [{ name: title, values: line.values, bins, tone, shape }];
+    return line === undefined ? [] : [{ name: `${line.name} (${title})`, values: line.values, bins, tone, shape }];
   });
   if (added.length === 0) return panel;
   const { unit, axis, slos } = panel;

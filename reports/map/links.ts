@@ -1,5 +1,5 @@
 /** Aggregates the traffic between components over time. */
-import { totalsPerBin, type Bins } from '../base/time-bins.ts';
+import { totalsPerBin, type Bins, type TimeBins } from '../base/time-bins.ts';
 import { appendTo } from '../../sim/base/collections.ts';
 import type { LinkTraffic, Traffic } from '../../sim/world/traffic.ts';
 import type { ComponentNodes } from './boxes.ts';
@@ -13,6 +13,8 @@ export interface MapLink {
   /** The number that finished in each bin. `bad` counts those that failed or were lost. */
   readonly ended: readonly number[];
   readonly bad: readonly number[];
+  /** The dashboard's bins, if the counts use those instead of the map's. They are then read without smoothing. */
+  readonly bins?: TimeBins;
   /** `fail` if the link carries mostly calls, and `lost` if it carries mostly messages. */
   readonly word: 'fail' | 'lost';
   /** What a link to or from a program counts. One request takes several packets. */

@@ -24,6 +24,7 @@ export interface ChartedRequests {
   readonly offered: Series;
   readonly successful: Series;
   readonly errorRate: Series;
+  readonly latency?: { readonly p50: Series };
 }
 
 export interface MapPart {
@@ -39,7 +40,7 @@ export interface MapPart {
   readonly good?: readonly number[];
   /** Those that were in flight at the end of the run and could still succeed. They are not failures. */
   readonly open?: readonly number[];
-  /** The client group's series in the dashboard. They replace the smoothed counts, so that one instant has one value. */
+  /** The dashboard's series of a client group or worker. They replace the smoothed counts, so that one instant has one value. */
   readonly charted?: ChartedRequests;
   /** The queue, log or stream that it consumes. */
   readonly consumes?: string;

@@ -1,5 +1,5 @@
 /** Computes the values and labels of the map at one point in time. The drawing and its table both use them. */
-import { binAt } from '../base/time-bins.ts';
+import { binAt, binLength } from '../base/time-bins.ts';
 import { smoothedAt } from './smoothing.ts';
 import { phaseRank } from '../../sim/base/phases.ts';
 import type { Micros } from '../../sim/base/time.ts';
@@ -40,10 +40,12 @@ const perSecond = (rate: number): string => `${rate >= 9.95 ? grouped(Math.round
 /** A rate per second below this is an artefact of smoothing and counts as idle. */
 export const IDLE_RATE = 0.05;
 
-export function linkAt({ bins }: MapData, { sent, ended, bad, word, unit }: MapLink, at: Micros): LinkSnapshot {
-  const rate = (smoothedAt(bins, sent, at) * 1e6) / bins.width;
-  const over = smoothedAt(bins, ended, at);
-  const share = rate < IDLE_RATE || over === 0 ? 0 : Math.min(1, smoothedAt(bins, bad, at) / over);
+export function linkAt(map: MapData, { sent, ended, bad, word, unit, bins }: MapLink, at: Micros): LinkSnapshot {
+  const countOf = (counts: readonly number[]): number =>
+    bins === undefined ? smoothedAt(map.bins, counts, at) : (counts[binAt(bins, at)] ?? 0);
+  const rate = (countOf(sent) * 1e6) / (bins === undefined ? map.bins.width : binLength(bins, binAt(bins, at)));
+  const over = countOf(ended);
+  const share = rate < IDLE_RATE || over === 0 ? 0 : Math.min(1, countOf(bad) / over);
   const said = unit === undefined ? perSecond(rate) : perSecond(rate).replace('/', ` ${unit}/`);
   return { rate, share, said, trouble: share < 0.01 ? '' : `${roundedPercent(share)} ${word}` };
 }
@@ -121,8 +123,8 @@ export interface SuccessRates {
   readonly due: number;
   readonly done: number;
   readonly inFlight: number;
-  /** Set if `done` is `due` less the error rate. The chart's throughput differs from it by the requests in flight. */
-  readonly isDerived?: true;
+  /** The chart's throughput, if `done` is `due` less the error rate. They differ by the requests in flight. */
+  readonly completed?: number;
 }
 
 /** Below this share of successes, a service is degraded. */
@@ -137,15 +139,14 @@ export function successAt(
   const rateOf = (counts: readonly number[]): number => (smoothedAt(bins, counts, at) * 1e6) / bins.width;
   const inFlight = rateOf(open);
   const smoothed = { due: rateOf(asked) - inFlight, done: rateOf(good), inFlight };
-  if (charted === undefined || smoothed.due < IDLE_RATE) return smoothed;
+  if (charted === undefined || (smoothed.due < IDLE_RATE && inFlight >= IDLE_RATE)) return smoothed;
   const bin = binAt(charted.bins, at);
   const due = charted.offered[bin] ?? 0;
   const done = charted.successful[bin] ?? 0;
   const share = 1 - (charted.errorRate[bin] ?? 0);
-  if (due === 0) return smoothed;
   // Throughput also trails the load when it rises, so a gap counts only if requests fail, now or when they end.
   const isShort = done < due * ENOUGH && (share < ENOUGH || smoothed.done < smoothed.due * ENOUGH);
-  return isShort ? { due, done, inFlight } : { due, done: due * share, inFlight, isDerived: true };
+  return isShort ? { due, done, inFlight } : { due, done: due * share, inFlight, completed: done };
 }
 
 /** A lag below this is not highlighted. */
@@ -166,11 +167,14 @@ export function partAt(map: MapData, part: MapPart, at: Micros): ComponentSnapsh
   const copies = count === 1 ? '' : `${grouped(count)} ${name === role ? 'nodes' : 'instances'}`;
   if (asked === undefined || good === undefined)
     return { text: [kind, copies].filter((text) => text !== '').join(', '), tone: 'calm' };
-  const { due, done, inFlight, isDerived } = successAt(map, part, at);
+  const { due, done, inFlight, completed } = successAt(map, part, at);
   if (due < IDLE_RATE)
     return { text: inFlight < IDLE_RATE ? 'idle' : `${perSecond(inFlight)} in flight`, tone: 'calm' };
-  const share = done < due ? `${Math.floor((100 * done) / due + 1e-6)} %` : 'all';
-  const text = `${isDerived ? share : perSecond(Math.min(due, done)).slice(0, -2)} of ${perSecond(due)} succeed`;
+  const errors = done < due ? `${roundedPercent(1 - done / due)} fail` : 'no errors';
+  const text =
+    completed === undefined
+      ? `${perSecond(Math.min(due, done)).slice(0, -2)} of ${perSecond(due)} succeed`
+      : `${perSecond(due)}, ${errors}`;
   return { text, tone: done < due * 0.8 ? 'bad' : 'calm' };
 }
 

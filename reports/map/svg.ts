@@ -21,8 +21,10 @@ import type { MapNode } from './map-nodes.ts';
 /** `selected` is the name of a component. A compact map labels only the arrows of that component, and fades the others. */
 export function mapSvg(map: MapData, frame: Frame, at: Micros, selected?: string): Markup {
   const { width, height, boxes, compact } = frame;
-  const peak = map.links.reduce((high, { sent }) => Math.max(high, ...sent), 0);
-  const most = Math.max(1, (peak * 1e6) / map.bins.width);
+  const most = map.links.reduce(
+    (high, { sent, bins = map.bins }) => Math.max(high, (Math.max(...sent) * 1e6) / bins.width),
+    1,
+  );
   const chosen = compact ? map.parts.findIndex(({ name }) => name === selected) : -1;
   const arrows = frame.arrows.map((arrow) => {
     const now = linkAt(map, arrow.link, at);

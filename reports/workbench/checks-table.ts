@@ -51,7 +51,7 @@ function checkMarkup(
     <span class="mark" aria-hidden="true">${MARKS[status]}</span>
     <div>
       <strong>${isolated(written)}</strong> <em>${status}${expected}</em>${jump}
-      <p>${isolated(measured)}</p>
+      <p>${withCode(measured)}</p>
     </div>
   </li>`;
 }
@@ -104,7 +104,7 @@ export function variantsMarkup(
     { length: expected - outcomes.length },
     () =>
       html`<span class="variant waiting"
-        >${fixError === undefined ? 'No result yet' : isolated(`The fix in the comment does not apply. ${fixError}`)}</span
+        >${fixError === undefined ? 'No result yet' : withCode(`The fix in the comment does not apply. ${fixError}`)}</span
       >`,
   );
   return html`${cards}${waiting}`;

@@ -50,8 +50,6 @@ export interface CheckResult {
 
 /** The values of one component that the narration needs, for each bin of the map. */
 export interface Measurements {
-  /** The p50 latency of its operations, in µs. A bin without successful ones is null. */
-  readonly p50: readonly (number | null)[];
   /** The number of retries that it sent. */
   readonly retries: readonly number[];
   /** The number of requests that its rate limit rejected. */

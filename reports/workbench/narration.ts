@@ -2,7 +2,7 @@
  * Explains the state of the system at one point in time: the active faults, their impact on users, and the cause of
  * that impact.
  */
-import { binAt } from '../base/time-bins.ts';
+import { binAt, ratesPerBin, totalsPerBin } from '../base/time-bins.ts';
 import { smoothedAt } from '../map/smoothing.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import type { Design } from '../../design/core/design.ts';
@@ -53,8 +53,13 @@ export function narrationAt(outcome: Outcome, design: Design, at: Micros): Narra
 /** Workers also run operations, but no user waits for those. */
 const isUser = ({ role }: MapPart): boolean => role === 'clients';
 
-const rateAt = ({ bins }: MapData, counts: readonly number[] | undefined, at: Micros): number =>
-  (smoothedAt(bins, counts ?? [], at) * 1e6) / bins.width;
+/** Converts counts in the map's bins to the rate in the interval that the charts show. */
+function rateAt({ map, dashboard }: Outcome, counts: readonly number[] | undefined, at: Micros): number {
+  const bins = dashboard?.bins ?? { ...map.bins, end: map.end };
+  return (
+    ratesPerBin(bins, totalsPerBin(bins, [{ bucketUs: map.bins.width, values: counts ?? [] }]))[binAt(bins, at)] ?? 0
+  );
+}
 
 /** Returns display names for nodes. If all running instances of a component are included, its name replaces theirs. */
 function namesOf(map: MapData, nodes: readonly string[], at: Micros): readonly string[] {
@@ -156,19 +161,26 @@ function rankBeforeFaults({ map: { bins, faults, parts }, measurements }: Outcom
 
 function clientMetricsOf({ map, measurements }: Outcome, part: MapPart, at: Micros): ClientMetrics {
   const { bins, parts } = map;
-  const { p50, failing } = measurements[parts.indexOf(part)] as Measurements;
+  const { failing } = measurements[parts.indexOf(part)] as Measurements;
   const asks = isUser(part);
-  const { due, done, inFlight, isDerived } = successAt(map, part, at);
+  const { due, done, inFlight, completed } = successAt(map, part, at);
   const who = parts.filter(({ asked }) => asked !== undefined).length > 1 ? ` from ${part.name}` : '';
-  const what = `${amount(due)} ${asks ? 'requests' : 'jobs'} per second${who}`;
+  const noun = asks ? 'requests' : 'jobs';
+  const what = `${amount(due)} ${noun} per second${who}`;
+  // A request can start in one interval and complete in the next, so the sentence quotes both lines of the chart.
+  const rates = `${amount(due)} per second start and ${amount(completed ?? done)} complete`;
 
   if (due < IDLE_RATE && inFlight >= IDLE_RATE) return { text: 'The last requests are still in flight.', rank: 0 };
   if (due < IDLE_RATE) return { text: 'There are no requests.', rank: 0 };
   if (done < due * NEXT_TO_NONE) return { text: `${done === 0 ? 'None' : 'Almost none'} of ${what} succeed.`, rank: 3 };
   // The margin absorbs the rounding errors of smoothing.
-  const percent = Math.floor((100 * done) / due + 1e-6);
+  const percent = done < due * (1 - 1e-6) ? Math.min(99, 100 - Math.round(100 * (1 - done / due))) : 100;
+  const succeed = `${percent < 100 ? `${percent} % of` : 'All'} ${noun}${who} succeed`;
   if (done < due * ENOUGH)
-    return { text: `Only ${isDerived ? `${percent} %` : amount(done)} of ${what} succeed.`, rank: 2 };
+    return {
+      text: completed === undefined ? `Only ${amount(done)} of ${what} succeed.` : `Only ${succeed}: ${rates}.`,
+      rank: 2,
+    };
   const bin = binAt(bins, at);
   const classes = failing[bin] ?? [];
   if (classes.length > 0) {
@@ -176,13 +188,13 @@ function clientMetricsOf({ map, measurements }: Outcome, part: MapPart, at: Micr
     const overall = percent < 100 ? `, although ${percent} % of all requests succeed` : '';
     return { text: `M${listed(names).slice(1)}${who} fail${overall}.`, rank: PARTLY_FAILING };
   }
-  const now = p50[bin] ?? 0;
+  const p50 = part.charted?.latency?.p50 ?? [];
+  const now = p50[binAt(part.charted?.bins ?? bins, at)] ?? 0;
   const known = p50.filter((value) => value !== null).toSorted((a, b) => a - b);
   const usual = known[Math.floor(known.length / 4)] ?? 0;
-  const succeed = `${percent < 100 ? `${percent} % of` : 'All'} ${what} succeed`;
   if (asks && now > usual * SLOWER && now > NOTICED)
     return { text: `${succeed}, but slowly: p50 is ${length(now)}.`, rank: 1 };
-  return { text: `${succeed}.`, rank: 0 };
+  return { text: `${succeed}: ${rates}.`, rank: 0 };
 }
 
 // --- Causes ---
@@ -196,7 +208,8 @@ const FEW = 5;
 /** The minimum error rate that is reported. */
 const FAILING = 0.15;
 
-function causes({ map, measurements }: Outcome, at: Micros): readonly string[] {
+function causes(outcome: Outcome, at: Micros): readonly string[] {
+  const { map, measurements } = outcome;
   const name = (index: number): string => (map.parts[index] as MapPart).name;
   const description: string[] = [];
   const { link, passed } = worstWay(map, at);
@@ -205,7 +218,7 @@ function causes({ map, measurements }: Outcome, at: Micros): readonly string[] {
     const incoming = map.links
       .filter(({ to }) => to === link.to)
       .reduce((sum, one) => sum + linkAt(map, one, at).rate, 0);
-    const limited = Math.min(1, rateAt(map, measurements[link.to]?.limited, at) / incoming);
+    const limited = Math.min(1, rateAt(outcome, measurements[link.to]?.limited, at) / incoming);
     const before = passed.at(-2);
     const way =
       before === undefined
@@ -222,8 +235,8 @@ function causes({ map, measurements }: Outcome, at: Micros): readonly string[] {
   }
   for (const [index, part] of map.parts.entries()) {
     if (part.asked === undefined || !isUser(part)) continue;
-    const due = rateAt(map, part.asked, at);
-    const sent = due + rateAt(map, measurements[index]?.retries, at);
+    const due = rateAt(outcome, part.asked, at);
+    const sent = due + rateAt(outcome, measurements[index]?.retries, at);
     const queueLength = queueLengthOf(map, part, at);
     if (queueLength >= LONG_QUEUE)
       description.unshift(`Traffic from ${name(index)} is ${amount(Math.round(queueLength))} times the usual rate.`);

@@ -1,6 +1,6 @@
 /** The status of the current run: its progress above the results, and its errors or its digest below the editor. */
 import type { Problem } from '../../design/index.ts';
-import { html, isolated } from '../base/markup.ts';
+import { html, withCode } from '../base/markup.ts';
 import { byId, setHtml, setText } from './elements.ts';
 
 export class RunStatus {
@@ -18,7 +18,7 @@ export class RunStatus {
   }
 
   say(text: string, warnings: readonly Problem[] = []): void {
-    setHtml(this.#statusLine, html`<p>${text}</p>`.text + this.#list(warnings, 'warning'));
+    setHtml(this.#statusLine, html`<p>${withCode(text)}</p>`.text + this.#list(warnings, 'warning'));
   }
 
   listProblems(problems: readonly Problem[]): void {
@@ -32,7 +32,7 @@ export class RunStatus {
       ({ line, path, message }, i) =>
         html`<li class="${rowClass}">
           <button type="button" class="link" data-problem="${i}">line ${line}</button>
-          ${isolated(`${path === '' ? '' : `${path}: `}${message}`)}
+          ${withCode(`${path === '' ? '' : `${path}: `}${message}`)}
         </li>`,
     );
     return html`<ol class="problems">

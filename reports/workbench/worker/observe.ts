@@ -7,10 +7,10 @@ import { ledgerTable } from '../../summary/ledger-table.ts';
 import { clientTable } from '../../summary/tables.ts';
 import { summariseLoad } from '../../summary/run-summary.ts';
 import { violationTime } from '../../../explain/facts/violation-time.ts';
-import { totalsPerBin, completedIn, type Bins } from '../../base/time-bins.ts';
-import { clientGroups, latencyStart, run, type Operation, type RunResult, type Scenario } from '../../../sim/index.ts';
+import { totalsPerBin } from '../../base/time-bins.ts';
+import { clientGroups, run, type RunResult, type Scenario } from '../../../sim/index.ts';
 import type { Traffic } from '../../../sim/world/traffic.ts';
-import { dashboardOf, type DashboardData } from '../../dashboard/dashboard-data.ts';
+import { dashboardOf } from '../../dashboard/dashboard-data.ts';
 import { counterSeries } from '../../dashboard/resource-series.ts';
 import { NodeMetrics } from '../../summary/node-metrics.ts';
 import { EjectionLog } from '../../map/ejections.ts';
@@ -21,6 +21,7 @@ import { withUnits } from '../../../explain/base/quantity.ts';
 import { runWarnings } from '../../summary/warnings.ts';
 import type { CheckResult, Measurements, Outcome } from '../messages.ts';
 import { EJECTIONS, ejectionsCheck } from './balancers.ts';
+import { withChartedRates } from './charted-rates.ts';
 import { PROGRESS, progressCheck } from './progress.ts';
 import type { Choice } from './variants.ts';
 
@@ -31,14 +32,15 @@ export function outcomeOf(scenario: Scenario, { title, params }: Choice, report:
   const watched: Scenario = { ...scenario, checks: (built) => [...scenario.checks(built), ...observers] };
   const result = run(watched, { seed: scenario.seed, params, traffic: { latency: true } });
   const components = boxesOf(componentsOf(result).filter(({ owner }) => owner === undefined));
-  const map = buildMap(result, result.traffic as Traffic, components);
+  const traffic = result.traffic as Required<Traffic>;
+  const map = withEjections(buildMap(result, traffic, components), ejections);
   const dashboard = dashboardOf(result, { components });
   const summary = summariseLoad(result);
   return {
     title,
     seed: result.seed,
     digest: result.digest,
-    map: withChartedRates(withEjections(map, ejections), dashboard),
+    map: dashboard === undefined ? map : withChartedRates(map, dashboard, components, traffic.latency),
     dashboard,
     measurements: measurementsOf(result, components, map),
     promises: checksOf(result),
@@ -75,18 +77,6 @@ const withEjections = (map: MapData, ejections: EjectionLog): MapData => ({
   })),
 });
 
-/** Gives the map the series of the charts, so that the headline, the map and the legends agree. */
-function withChartedRates(map: MapData, dashboard: DashboardData | undefined): MapData {
-  if (dashboard === undefined) return map;
-  const { bins, clients, components } = dashboard;
-  const parts = map.parts.map((part) => {
-    const requests = clients.findLast(({ name }) => name === part.name)?.requests;
-    const lag = components.find(({ name }) => name === part.name)?.lag;
-    return { ...part, ...(requests && { charted: { ...requests, bins } }), ...(lag && { lag: { bins, values: lag } }) };
-  });
-  return { ...map, parts };
-}
-
 function measurementsOf(
   result: RunResult,
   components: readonly ComponentNodes[],
@@ -99,7 +89,6 @@ function measurementsOf(
       totalsPerBin({ ...bins, end }, counterSeries(metrics, ids, names));
     const own = ids.flatMap((id) => operations.get(id) ?? []);
     return {
-      p50: mediansOf(own, bins),
       failing: failingClasses(
         own.filter(({ background }) => background !== true),
         bins,
@@ -108,14 +97,5 @@ function measurementsOf(
       retries: counted('retries', 'retry.retries'),
       limited: counted('limited'),
     };
-  });
-}
-
-/** Computes the p50 latency of the successful operations in each bin. */
-function mediansOf(operations: readonly Operation[], bins: Bins): Measurements['p50'] {
-  const successful = operations.filter(({ outcome }) => outcome === 'ok');
-  return completedIn(bins, successful).map((bin) => {
-    const latencies = bin.map((one) => one.completedAt - latencyStart(one)).sort((a, b) => a - b);
-    return latencies[Math.floor(latencies.length / 2)] ?? null;
   });
 }
