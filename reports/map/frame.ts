@@ -4,6 +4,7 @@ import { type Arrow, type Box, type Layout, layoutOf } from './layout.ts';
 import type { MapLink } from './links.ts';
 import type { MapData, MapPart } from './map-data.ts';
 import type { MapNode } from './map-nodes.ts';
+import { insetOf } from './shapes.ts';
 
 export interface FrameBox {
   readonly part: MapPart;
@@ -87,7 +88,11 @@ function maxPerRow(map: MapData, width: number): number {
 /** Lays out the map for `width` px. The resulting frame is wider if the map does not fit. */
 export function frameOf(map: MapData, width: number, compact = isLarge(map)): Frame {
   const { narrowest, widest, leastGap, mostGap, gapDown, apart, passing } = SIZES[compact ? 'compact' : 'detailed'];
-  const boxes = map.parts.map((part, i) => (compact ? summaryOf(part) : contentOf(map, part, i)));
+  const boxes = map.parts.map((part, i) => {
+    const box = compact ? summaryOf(part) : contentOf(map, part, i);
+    const { top, bottom } = insetOf(part);
+    return { ...box, height: box.height + top + bottom };
+  });
   const { links, boxes: sources, arrows } = graphOf(map);
   const lay = (sizeOf: (box: number) => number, between: number): Layout =>
     layoutOf(

@@ -17,6 +17,7 @@ import { arrowLabels, CHARACTER, PAD } from './arrow-labels.ts';
 import { CELL, type Frame, type FrameArrow, type FrameBox, ROW } from './frame.ts';
 import type { MapData, MapPart } from './map-data.ts';
 import type { MapNode } from './map-nodes.ts';
+import { boxOutline, insetOf } from './shapes.ts';
 
 /** `selected` is the name of a component. A compact map labels only the arrows of that component, and fades the others. */
 export function mapSvg(map: MapData, frame: Frame, at: Micros, selected?: string): Markup {
@@ -95,43 +96,58 @@ function withoutName({ id, place }: MapNode, { name }: MapPart): Pick<MapNode, '
   return { id: rest === '' ? id : rest, ...(place === undefined ? {} : { place }) };
 }
 
-const boxTag = ({ part, x, y }: FrameBox, kind: string): Markup =>
-  html`<g class="box${kind}" data-component="${part.name}" transform="translate(${x.toFixed(1)} ${y.toFixed(1)})">`;
+/** Draws the outline of a box around its content. */
+function outlined({ part, x, y, width, height }: FrameBox, kind: string, content: Markup): Markup {
+  const { left, top } = insetOf(part);
+  return html`<g
+    class="box${kind}"
+    data-component="${part.name}"
+    transform="translate(${x.toFixed(1)} ${y.toFixed(1)})"
+  >
+    ${boxOutline(part, width, height)}<g transform="translate(${left} ${top})">${content}</g>
+  </g>`;
+}
+
+/** Returns the box with the size that its outline leaves for content. */
+function interiorOf(box: FrameBox): FrameBox {
+  const { top, right, bottom, left } = insetOf(box.part);
+  return { ...box, width: box.width - left - right, height: box.height - top - bottom };
+}
 
 function compactBox(map: MapData, box: FrameBox, at: Micros): Markup {
-  const { part, width, height } = box;
+  const { part, width, height } = interiorOf(box);
   const { text, tone, busy } = healthAt(map, part, at);
   const room = width - 16;
   const kind = `${tone === 'bad' ? ' struck' : tone === 'warn' ? ' strained' : ''}${part.members ? ' group' : ''}`;
   const count = part.members === undefined && part.count > 1 ? `×${instancesAt(map, part, at)}` : '';
   const level = (room * (busy ?? 0)).toFixed(1);
-  return html`${boxTag(box, ` compact${kind}`)}
-    <rect width="${width.toFixed(1)}" height="${height}" rx="6" />
+  const content = html`
     <text x="8" y="17" class="name">${cut(part.name, room * 0.95 - count.length * CHARACTER)}</text>
     <text x="${(width - 8).toFixed(1)}" y="17" class="end">${count}</text>
     <text x="8" y="33" class="${tone}">${cut(text, room * 1.1)}</text>
     <rect x="8" y="${height - 6}" width="${level}" height="3" rx="1.5" class="level ${tone}" />
-  </g>`;
+  `;
+  return outlined(box, ` compact${kind}`, content);
 }
 
 function boxOf(map: MapData, whole: FrameBox, at: Micros): Markup {
   const nodes = whole.nodes.filter((node) => isRunning(map, node, at));
   const box = { ...whole, nodes };
-  const { part, width, height, head, cells, inner } = box;
+  const { part, width, height, head, cells, inner } = interiorOf(box);
   const { text, tone } = partAt(map, part, at);
   const now = nodes.map((node) => nodeAt(map, node, at));
   const affected = now.some((one) => one.tone === 'bad');
   const among = inner === undefined ? undefined : linkAt(map, inner, at);
   const room = width - 2 * PAD;
-  return html`${boxTag(box, affected ? ' struck' : '')}
-    <rect width="${width.toFixed(1)}" height="${height}" rx="8" />
+  const content = html`
     <text x="${PAD}" y="20" class="name">${cut(part.name, room)}</text>
     <text x="${PAD}" y="36" class="${tone}">${cut(text, room * 1.1)}</text>
     <g transform="translate(0 ${head})">
       ${cells ? cellsOf(box, now, room) : nodes.map((node, i) => row(withoutName(node, part), now[i] as NodeSnapshot, i * ROW, { room, single: whole.nodes.length === 1 }))}
     </g>
     ${among === undefined ? '' : html`<text x="${PAD}" y="${height - 9}">${cut(`internal ${among.said}`, room)} <tspan class="bad">${among.trouble}</tspan></text>`}
-  </g>`;
+  `;
+  return outlined(box, affected ? ' struck' : '', content);
 }
 
 const BAR = 44;
