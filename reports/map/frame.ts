@@ -1,4 +1,5 @@
 /** Computes the geometry of the map for a given screen width. It does not change over time. */
+import { type Fold, foldOf } from './fold.ts';
 import { hasDetails } from './snapshot.ts';
 import { type Arrow, type Box, type Layout, layoutOf } from './layout.ts';
 import type { MapLink } from './links.ts';
@@ -54,7 +55,7 @@ const EDGE = 2;
 const MOST_DETAILED = 12;
 const COMPACT_HEIGHT = 44;
 /** A compact map flows downwards only on a screen narrower than this. It is too large to fit either way. */
-const PHONE = 560;
+export const PHONE = 560;
 
 /** The range of the width of a box, the gaps between layers, and the space between neighbours and for a passing arrow. */
 const SIZES = {
@@ -62,6 +63,8 @@ const SIZES = {
   compact: { narrowest: 136, widest: 200, leastGap: 44, mostGap: 130, gapDown: 40, apart: 10, passing: 4 },
 } as const;
 const APART_DOWN = 12;
+/** The least gap between the layers of a folded map, where arrows need space to turn. */
+const TURN = 64;
 
 type Point = readonly [along: number, across: number];
 
@@ -85,8 +88,14 @@ function maxPerRow(map: MapData, width: number): number {
   return isLarge(map) ? Math.ceil(1.5 * Math.sqrt(map.parts.length)) : Infinity;
 }
 
+/** The limits of a map that flows sideways: the layers after which it folds, and the boxes in a layer. */
+interface Limits {
+  readonly columns: number;
+  readonly perLayer: number;
+}
+
 /** Lays out the map for `width` px. The resulting frame is wider if the map does not fit. */
-export function frameOf(map: MapData, width: number, compact = isLarge(map)): Frame {
+export function frameOf(map: MapData, width: number, compact = isLarge(map), limits?: Limits): Frame {
   const { narrowest, widest, leastGap, mostGap, gapDown, apart, passing } = SIZES[compact ? 'compact' : 'detailed'];
   const boxes = map.parts.map((part, i) => {
     const box = compact ? summaryOf(part) : contentOf(map, part, i);
@@ -98,11 +107,11 @@ export function frameOf(map: MapData, width: number, compact = isLarge(map)): Fr
     layoutOf(
       sources.map((box, i) => ({ ...box, size: sizeOf(i) })),
       arrows,
-      { gap: between, passing, perRow: maxPerRow(map, width) },
+      { gap: between, passing, perRow: limits?.perLayer ?? maxPerRow(map, width) },
     );
   const upright = lay((i) => boxes[i]?.height ?? 0, apart);
   const needed = upright.layers * (narrowest + leastGap) - leastGap;
-  const down = needed > width && (!isLarge(map) || width < PHONE);
+  const down = limits === undefined && needed > width && (!isLarge(map) || width < PHONE);
   const perRow = Math.max(
     ...upright.boxes.map(({ layer }) => upright.boxes.filter((other) => other.layer === layer).length),
   );
@@ -112,7 +121,9 @@ export function frameOf(map: MapData, width: number, compact = isLarge(map)): Fr
   const wide = Math.max(narrowest, Math.min(widest, space));
   const layout = down ? lay(() => wide, APART_DOWN) : upright;
   const spare = (width - 2 * EDGE - wide * layout.layers) / Math.max(1, layout.layers - 1);
-  const gap = down ? gapDown : Math.max(leastGap, Math.min(mostGap, spare));
+  const columns = limits?.columns ?? Infinity;
+  const isFolded = columns < layout.layers;
+  const gap = down ? gapDown : Math.max(leastGap, isFolded ? TURN : 0, Math.min(mostGap, spare));
   const deep = Array.from({ length: layout.layers }, (_, layer) =>
     down
       ? Math.max(0, ...boxes.filter((_box, i) => layout.boxes[i]?.layer === layer).map(({ height }) => height))
@@ -127,13 +138,20 @@ export function frameOf(map: MapData, width: number, compact = isLarge(map)): Fr
     return { ...box, x, y, width: wide };
   });
   const across = layout.size + 2 * EDGE;
+  const heights = boxes.map(({ height }) => height);
+  const fold = isFolded ? foldOf(layout, heights, { columns, wide, gap }) : undefined;
+  const folded = (box: FrameBox): FrameBox => {
+    if (fold === undefined) return box;
+    const [x, y] = fold.place(box.x + wide / 2, box.y);
+    return { ...box, x: x - wide / 2, y };
+  };
   return {
-    width: down ? Math.max(across, 0) : along,
-    height: down ? along : across,
+    width: fold?.width ?? (down ? Math.max(across, 0) : along),
+    height: fold?.height ?? (down ? along : across),
     down,
     compact,
-    boxes: placed,
-    arrows: new Router(layout, links, placed, { down, starts, deep }).arrows(),
+    boxes: placed.map(folded),
+    arrows: new Router(layout, links, placed, { down, starts, deep, fold }).arrows(),
   };
 }
 
@@ -162,6 +180,7 @@ interface Axis {
   /** The start of each layer along the direction of the arrows. `deep` is its extent. */
   readonly starts: readonly number[];
   readonly deep: readonly number[];
+  readonly fold: Fold | undefined;
 }
 
 /** Routes each arrow between the sides of its boxes, avoiding the boxes in between. */
@@ -183,7 +202,7 @@ class Router {
   }
 
   #arrow(link: MapLink, i: number): FrameArrow {
-    const { down, starts, deep } = this.#axis;
+    const { down, starts, deep, fold } = this.#axis;
     const forward = this.#layer(link.to) > this.#layer(link.from);
     const side = (box: number, leaves: boolean): Point => {
       const layer = this.#layer(box);
@@ -203,13 +222,15 @@ class Router {
     const points = [begin, ...passed, end];
     const step = forward ? 1 : -1;
     const [x, y] = this.#text(end);
+    // The label is in the middle of a gap: the first, or the last if no other arrow has this target.
+    const isAlone = this.#links.every((other) => other === link || other.to !== link.to);
+    const [before, after] = (isAlone ? points.slice(-2) : points) as [Point, Point];
     return {
       link,
       path: (tip) => this.#path([...points.slice(0, -1), [end[0] - step * tip, end[1]]]),
       end: [x, y],
-      towards: down ? (forward ? 'down' : 'up') : forward ? 'right' : 'left',
-      // Put the label in the middle of the first gap, where arrows with a common endpoint are separate.
-      label: this.#text(middleOf(begin, points[1] as Point)),
+      towards: down ? (forward ? 'down' : 'up') : forward === (fold?.isReversed(end[0]) ?? false) ? 'left' : 'right',
+      label: middleOf(this.#text(before), this.#text(after)),
     };
   }
 
@@ -217,8 +238,10 @@ class Router {
     return this.#layout.boxes[box]?.layer ?? 0;
   }
 
-  #text([along, across]: Point): readonly [number, number] {
-    const [x, y] = this.#axis.down ? [across, along] : [along, across];
+  #text([along, across]: Point, anchor?: number): readonly [number, number] {
+    const [x, y] = this.#axis.down
+      ? [across, along]
+      : (this.#axis.fold?.place(along, across, anchor) ?? [along, across]);
     return [Math.round(x * 10) / 10, Math.round(y * 10) / 10];
   }
 
@@ -228,7 +251,7 @@ class Router {
     for (let i = 1; i < points.length; i++) {
       const [from, to] = [points[i - 1] as Point, points[i] as Point];
       const half = (from[0] + to[0]) / 2;
-      const bend = [[half, from[1]] as const, [half, to[1]] as const, to].map((point) => this.#text(point).join(' '));
+      const bend = [this.#text([half, from[1]], from[0]), this.#text([half, to[1]], to[0]), this.#text(to)].flat();
       path += i % 2 === 1 ? `C${bend.join(' ')}` : `L${this.#text(to).join(' ')}`;
     }
     return path;

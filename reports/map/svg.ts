@@ -14,19 +14,20 @@ import {
   type NodeSnapshot,
 } from './snapshot.ts';
 import { arrowLabels, CHARACTER, PAD } from './arrow-labels.ts';
-import { CELL, type Frame, type FrameArrow, type FrameBox, ROW } from './frame.ts';
+import { CELL, type Frame, type FrameArrow, type FrameBox, isLarge, ROW } from './frame.ts';
 import type { MapData, MapPart } from './map-data.ts';
 import type { MapNode } from './map-nodes.ts';
 import { boxOutline, insetOf } from './shapes.ts';
 
-/** `selected` is the name of a component. A compact map labels only the arrows of that component, and fades the others. */
+/** `selected` is the name of a component. A large compact map labels only the arrows of that component, and fades the others. */
 export function mapSvg(map: MapData, frame: Frame, at: Micros, selected?: string): Markup {
   const { width, height, boxes, compact } = frame;
   const most = map.links.reduce(
     (high, { sent, bins = map.bins }) => Math.max(high, (Math.max(...sent) * 1e6) / bins.width),
     1,
   );
-  const chosen = compact ? map.parts.findIndex(({ name }) => name === selected) : -1;
+  const isCrowded = compact && isLarge(map.ungrouped ?? map);
+  const chosen = isCrowded ? map.parts.findIndex(({ name }) => name === selected) : -1;
   const arrows = frame.arrows.map((arrow) => {
     const now = linkAt(map, arrow.link, at);
     const isChosen = arrow.link.from === chosen || arrow.link.to === chosen;
@@ -39,7 +40,9 @@ export function mapSvg(map: MapData, frame: Frame, at: Micros, selected?: string
       ribbon(arrow, now, { wide, at, isFaded: chosen >= 0 && !isChosen && now.trouble === '' }),
     );
   const labelled = compact
-    ? arrows.filter(({ isChosen }) => isChosen).map((one) => ({ ...one, now: { ...one.now, trouble: '' } }))
+    ? arrows
+        .filter(({ isChosen }) => isChosen || !isCrowded)
+        .map((one) => ({ ...one, now: { ...one.now, trouble: '' } }))
     : arrows;
   return html`<svg
     viewBox="0 0 ${Math.ceil(width)} ${Math.ceil(height)}"

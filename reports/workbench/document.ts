@@ -97,6 +97,7 @@ const RESULTS = html`<div id="results">
         <div id="boxes"></div>
       </div>
     </div>
+    <div id="map-foot"></div>
     <p id="map-hint" class="quiet">
       Arrow width shows traffic, and red shows errors. Click a component for its charts.
     </p>

@@ -5,7 +5,8 @@
 import type { Micros } from '../../sim/base/time.ts';
 import { healthAt, nodeAt, partAt } from '../map/snapshot.ts';
 import { mapSvg } from '../map/svg.ts';
-import { type Frame, frameOf, isLarge } from '../map/frame.ts';
+import { type Area, COMFORTABLE, fittedFrame, scaleIn } from '../map/fit.ts';
+import { type Frame, frameOf, isLarge, PHONE } from '../map/frame.ts';
 import { groupedMap, type Grouping } from '../map/grouping.ts';
 import type { MapData } from '../map/map-data.ts';
 import { mapTable } from '../map/description.ts';
@@ -22,6 +23,8 @@ type View = 'instance' | 'component' | Grouping;
 /** A large map opens grouped by tier if it would otherwise be scaled to less than this. */
 const LEGIBLE = 0.5;
 const LEAST_HEIGHT = 120;
+/** In a low window, a map is arranged for this height and the page scrolls. */
+const LEAST_AREA = 260;
 /** The least scale at which a map is fitted into the first screen, and the space below it, in px. */
 const SMALLEST_FITTED = 0.65;
 const MARGIN = 8;
@@ -125,14 +128,19 @@ export class MapStage {
     }
   }
 
+  /** The height of the first screen below the top of the map. */
+  get #room(): number {
+    return window.innerHeight - this.#stage.getBoundingClientRect().top - window.scrollY - MARGIN;
+  }
+
   /** Scales the map to the rest of the first screen, as far as it stays legible. A phone scrolls through it instead. */
   #fitHeight(frame: Frame): void {
     const width = this.#stage.clientWidth;
     const natural = frame.height * Math.min(1, width / frame.width);
-    const room = window.innerHeight - this.#stage.getBoundingClientRect().top - window.scrollY - MARGIN;
-    const fits = room >= frame.height * SMALLEST_FITTED;
-    const tallest = frame.down ? Infinity : fits ? room : 0.75 * window.innerHeight;
-    const height = Math.max(frame.width > 1.5 * width ? 320 : LEAST_HEIGHT, Math.min(tallest, natural));
+    const least = frame.height * SMALLEST_FITTED;
+    const fitted = Math.max(least, this.#room - byId('map-foot').offsetHeight);
+    const tallest = this.#room >= least ? fitted : frame.down ? Infinity : 0.75 * window.innerHeight;
+    const height = Math.max(width < frame.width * SMALLEST_FITTED ? 320 : LEAST_HEIGHT, Math.min(tallest, natural));
     this.#stage.style.height = `${Math.ceil(height)}px`;
   }
 
@@ -140,10 +148,12 @@ export class MapStage {
   #layOut(map: MapData): Drawn {
     const width = this.#stage.clientWidth;
     if (this.#drawn?.map === map && this.#drawn.width === width) return this.#drawn;
+    const area = { width, height: Math.max(LEAST_AREA, this.#room) };
     const hasRegions = map.parts.some(({ regions }) => regions !== undefined);
-    const view = (this.#view === 'region' && !hasRegions ? undefined : this.#view) ?? defaultView(map, width);
+    const view = (this.#view === 'region' && !hasRegions ? undefined : this.#view) ?? defaultView(map, area);
     const shown = view === 'tier' || view === 'region' ? groupedMap(map, view, this.#expanded) : map;
-    const frame = frameOf(shown, width, view !== 'instance');
+    const compact = view !== 'instance';
+    const frame = isFitted(map, area) ? fittedFrame(shown, area, compact) : frameOf(shown, width, compact);
     this.#picker.value = view;
     byId<HTMLOptionElement>('by-region').disabled = !hasRegions;
     byId('collapse').hidden = this.#expanded.size === 0;
@@ -184,8 +194,13 @@ export class MapStage {
   }
 }
 
-/** Returns the most detailed view that is legible at this width. */
-function defaultView(map: MapData, width: number): View {
+const isFitted = (map: MapData, { width }: Area): boolean => !isLarge(map) && width >= PHONE;
+
+/** Returns the most detailed view that is legible in this area. */
+function defaultView(map: MapData, area: Area): View {
+  if (isFitted(map, area))
+    return scaleIn(area, fittedFrame(map, area, false)) >= COMFORTABLE ? 'instance' : 'component';
+  const { width } = area;
   if (isLarge(map)) return frameOf(map, width).width * LEGIBLE > width ? 'tier' : 'component';
   const { down, height, width: needed } = frameOf(map, width);
   const isTall = down && height > window.innerHeight && !frameOf(map, width, true).down;
