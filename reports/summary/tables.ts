@@ -119,7 +119,7 @@ export function clientTable({ clients, staleness = [] }: RunSummary): SummaryTab
   ]);
 }
 
-const stalenessNote = ({ subject, unit, count, of, longestUs = 0 }: Staleness): string =>
+export const stalenessNote = ({ subject, unit, count, of, longestUs = 0 }: Staleness): string =>
   unit === 'reads'
     ? `${subject}: ${grouped(count)} of ${grouped(of)} reads were stale, by up to ${duration(longestUs)}`
     : `${subject}: lacks ${grouped(count)} of ${grouped(of)} writes at the end`;

@@ -97,7 +97,10 @@ const RESULTS = html`<div id="results">
         <div id="boxes"></div>
       </div>
     </div>
-    <div id="map-foot"></div>
+    <div id="map-foot">
+      <div id="fields" role="group" aria-label="Fields of the selected component"></div>
+      <p id="stale-reads" class="warn" role="status"></p>
+    </div>
     <p id="map-hint" class="quiet">
       Arrow width shows traffic, and red shows errors. Click a component for its charts.
     </p>

@@ -173,7 +173,7 @@ export class MapStage {
   #offer(map: MapData, at: Micros, chosen: MapSelection | undefined): void {
     const part = map.parts.find(({ name }) => name === chosen?.name);
     if (part === undefined || chosen === undefined) {
-      setHtml(this.#tools, html`<p class="quiet">Click a component to crash, slow or isolate it.</p>`.text);
+      setHtml(this.#tools, html`<p class="quiet">Click a component to edit, crash, slow or isolate it.</p>`.text);
       return;
     }
     const on = part.nodes.find(({ id }) => id === chosen.node)?.id ?? part.name;

@@ -71,9 +71,26 @@ export interface Outcome {
   readonly measurements: readonly Measurements[];
   readonly promises: readonly CheckResult[];
   readonly warnings: readonly string[];
+  /** One sentence for each client group that read stale values. */
+  readonly staleReads: readonly string[];
   /** The clients with their endpoints, and the ledger, as the terminal shows them. */
   readonly tables: readonly SummaryTable[];
   readonly isExpected: boolean;
+}
+
+/** A field of a component that the user can change. `section` and `key` are spelt as in the design. */
+export interface Control {
+  readonly section: string;
+  readonly component: string;
+  readonly key: string;
+  /** The value as written, or the default. If it is empty, `absent` describes the behaviour. */
+  readonly value: string;
+  readonly absent: string;
+  readonly help: string;
+  /** The options of a select. */
+  readonly choices?: readonly string[];
+  /** The least value of a number input. */
+  readonly minimum?: number;
 }
 
 /** A fault in the form that a YAML design uses. */
@@ -95,6 +112,7 @@ export type WorkerMessage =
       readonly variants: number;
       /** The map without traffic. Undefined if there are problems. */
       readonly sketch: MapData | undefined;
+      readonly controls: readonly Control[];
     }
   | { readonly kind: 'progress'; readonly variant: number; readonly fraction: number }
   /** The parameters of the `# Fix:` comment do not apply to the design. */

@@ -6,10 +6,11 @@ import type { Design, Problem } from '../../design/core/design.ts';
 import type { MapData } from '../map/map-data.ts';
 import { Editor, type Lines } from './editor/editor.ts';
 import { setHtml, setText, byId } from './elements.ts';
+import { FieldsPane } from './fields-pane.ts';
 import { RunStatus } from './run-status.ts';
 import { SearchPane } from './search-pane.ts';
 import { faultDurationFor, MapStage, type MapSelection } from './map-stage.ts';
-import type { NamedDocument, Outcome, WorkerMessage } from './messages.ts';
+import type { Control, NamedDocument, Outcome, WorkerMessage } from './messages.ts';
 import { checksMarkup, variantsMarkup, verdictText, verdictTone, warningsMarkup } from './checks-table.ts';
 import { encodeShareLink } from './share.ts';
 import { designSchema, Simulator } from './simulator.ts';
@@ -17,6 +18,7 @@ import { narrationAt } from './narration.ts';
 import { TimePane } from './time-pane.ts';
 import { clock } from './format.ts';
 import { withFault, withFinding, type Edit } from './write-fault.ts';
+import { withField } from './write-field.ts';
 
 /** The debounce delay after a keystroke, in milliseconds. */
 const PAUSE = 350;
@@ -69,6 +71,14 @@ export class Workbench {
       this.#write(withFinding(this.#shown.text, this.#shown.design, faults, seed), first.at + first.for / 2);
     },
   });
+  readonly #fields = new FieldsPane((control, value) => {
+    const edit = withField(this.#editor.text, control, value);
+    if (edit === undefined) return this.#status.say(`\`${control.key}\` cannot be set here. Change it in the editor.`);
+    this.#editor.replace(edit.from, edit.until, edit.text);
+    this.#run();
+  });
+  /** The controls of the last valid design. They stay after an invalid value, so that the user can correct it. */
+  #controls: readonly Control[] = [];
   #file: Omit<NamedDocument, 'text'> = { file: 'design.yaml', name: 'design' };
   #shown: Shown | undefined;
   /** The map of a design whose run has not finished. */
@@ -112,7 +122,7 @@ export class Workbench {
     this.#select(undefined);
     this.#map.reset();
     document.body.classList.add('no-result');
-    for (const id of ['verdict', 'clock', 'struck', 'why']) setText(byId(id), '');
+    for (const id of ['verdict', 'clock', 'struck', 'why', 'stale-reads']) setText(byId(id), '');
     setText(byId('question'), file);
     setText(byId('fare'), 'Starting the simulator …');
     byId('now').className = '';
@@ -177,13 +187,22 @@ export class Workbench {
   }
 
   /** Shows the errors of the design, or its map if the result does not follow soon. */
-  #parsed({ design, problems, warnings, sketch, variants }: Extract<WorkerMessage, { readonly kind: 'read' }>): void {
+  #parsed({
+    design,
+    problems,
+    warnings,
+    sketch,
+    variants,
+    controls,
+  }: Extract<WorkerMessage, { readonly kind: 'read' }>): void {
     this.#editor.showProblems(problems, warnings);
     if (sketch === undefined) {
       this.#fail('');
       this.#status.listProblems(problems);
       return;
     }
+    this.#controls = controls;
+    this.#fields.show(controls, this.#chosen?.name);
     const earlier = this.#shown;
     const showSketch = (): void => {
       document.body.classList.remove('stale');
@@ -223,6 +242,7 @@ export class Workbench {
 
   #select(chosen: MapSelection | undefined): void {
     this.#chosen = chosen;
+    this.#fields.show(this.#controls, chosen?.name);
     this.#time.select(chosen?.name);
     this.#draw();
     const lines = this.#chosenLines;
@@ -251,6 +271,7 @@ export class Workbench {
     setText(byId('struck'), story.struck);
     setText(byId('fare'), story.fare);
     setText(byId('why'), story.why);
+    setText(byId('stale-reads'), outcome.staleReads.join('; '));
     byId('now').className = story.isBad ? 'is-bad' : 'is-good';
     setHtml(byId('variants'), variantsMarkup(outcomes, variant, variants, fixError).text);
     setHtml(byId('promises'), checksMarkup(outcomes, variant, design, text).text);

@@ -8,6 +8,7 @@ import { parseDesign } from '../../../design/parse.ts';
 import { ConfigError } from '../../../sim/index.ts';
 import { headerOf } from '../design-header.ts';
 import type { WorkerRequest, WorkerMessage } from '../messages.ts';
+import { controlsOf } from './controls.ts';
 import { sketchOf } from './sketch.ts';
 import { searchFaults } from './search.ts';
 import { outcomeOf } from './observe.ts';
@@ -24,7 +25,8 @@ export function handleRequest(request: WorkerRequest, respond: Respond): void {
     const own = Object.keys(design.uses);
     if (request.kind === 'run') {
       const sketch = problems.length > 0 ? undefined : sketchOf(design);
-      respond({ kind: 'read', design, problems, warnings, variants: choices.length, sketch });
+      const controls = problems.length > 0 ? [] : controlsOf(text, design);
+      respond({ kind: 'read', design, problems, warnings, variants: choices.length, sketch, controls });
     }
     if (problems.length > 0) return;
     if (own.length > 0) throw new Error(`custom components run only on the command line: ${own.join(', ')}`);
