@@ -18,9 +18,8 @@ export const scaleIn = (area: Area, { width, height }: Frame): number =>
 /** Returns the plainest arrangement that is easy to read in the area, or else about the largest. */
 export function fittedFrame(map: MapData, area: Area, compact: boolean): Frame {
   let best = frameOf(map, area.width, compact);
-  for (let columns = map.parts.length; columns >= 3; columns--) {
+  for (let columns = map.parts.length; columns >= 3 && scaleIn(area, best) < COMFORTABLE; columns--) {
     for (let perLayer = map.parts.length; perLayer >= 2; perLayer--) {
-      if (scaleIn(area, best) >= COMFORTABLE) return best;
       const frame = frameOf(map, area.width, compact, { columns, perLayer });
       if (scaleIn(area, frame) > GAIN * scaleIn(area, best)) best = frame;
     }

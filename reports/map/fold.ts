@@ -12,11 +12,11 @@ export interface Fold {
 /** The space above and below each row. */
 const MARGIN = 10;
 
-/** Each row has `columns` layers, whose boxes are `wide` px wide and `gap` px apart. */
+/** Each row has `columns` layers, whose boxes are `wide` px wide and `gap` px apart. The first layer begins at `start`. */
 export function foldOf(
   { layers, boxes, arrows }: Layout,
   heights: readonly number[],
-  { columns, wide, gap }: Readonly<Record<'columns' | 'wide' | 'gap', number>>,
+  { columns, wide, gap, start }: Readonly<Record<'columns' | 'wide' | 'gap' | 'start', number>>,
 ): Fold {
   const width = columns * (wide + gap);
   const spots = [...boxes, ...arrows.flat()].map((spot, i) => ({ ...spot, reach: (heights[i] ?? 0) / 2 + MARGIN }));
@@ -28,14 +28,14 @@ export function foldOf(
     shifts.push(shift);
     height = shift + Math.max(...own.map(({ middle, reach }) => middle + reach));
   }
-  const rowOf = (along: number): number => Math.floor((along + gap / 2) / width);
+  const rowOf = (along: number): number => Math.floor((along - start + gap / 2) / width);
   const isReversed = (along: number): boolean => rowOf(along) % 2 === 1;
   return {
     width,
     height,
     isReversed,
     place(along, across, anchor = along) {
-      const x = along + gap / 2 - rowOf(anchor) * width;
+      const x = along - start + gap / 2 - rowOf(anchor) * width;
       return [isReversed(anchor) ? width - x : x, across + (shifts[rowOf(anchor)] ?? 0)];
     },
   };

@@ -65,6 +65,8 @@ const SIZES = {
 const APART_DOWN = 12;
 /** The least gap between the layers of a folded map, where arrows need space to turn. */
 const TURN = 64;
+/** The arrows of a fan-out overlap, so a label further than this above or below its arrowhead moves next to it. */
+const STEEP = 16;
 
 type Point = readonly [along: number, across: number];
 
@@ -139,7 +141,7 @@ export function frameOf(map: MapData, width: number, compact = isLarge(map), lim
   });
   const across = layout.size + 2 * EDGE;
   const heights = boxes.map(({ height }) => height);
-  const fold = isFolded ? foldOf(layout, heights, { columns, wide, gap }) : undefined;
+  const fold = isFolded ? foldOf(layout, heights, { columns, wide, gap, start: EDGE }) : undefined;
   const folded = (box: FrameBox): FrameBox => {
     if (fold === undefined) return box;
     const [x, y] = fold.place(box.x + wide / 2, box.y);
@@ -225,12 +227,15 @@ class Router {
     // The label is in the middle of a gap: the first, or the last if no other arrow has this target.
     const isAlone = this.#links.every((other) => other === link || other.to !== link.to);
     const [before, after] = (isAlone ? points.slice(-2) : points) as [Point, Point];
+    // Stepping into the gap from both ends moves the label of a U-turn into its bend.
+    const lead = (after[0] - before[0]) / 5;
+    const middle = middleOf(this.#text([before[0] + lead, before[1]]), this.#text([after[0] - lead, after[1]]));
     return {
       link,
       path: (tip) => this.#path([...points.slice(0, -1), [end[0] - step * tip, end[1]]]),
       end: [x, y],
       towards: down ? (forward ? 'down' : 'up') : forward === (fold?.isReversed(end[0]) ?? false) ? 'left' : 'right',
-      label: middleOf(this.#text(before), this.#text(after)),
+      label: isAlone && !down && Math.abs(middle[1] - y) > STEEP ? [middle[0], y] : middle,
     };
   }
 

@@ -142,9 +142,10 @@ function boxOf(map: MapData, whole: FrameBox, at: Micros): Markup {
   const affected = now.some((one) => one.tone === 'bad');
   const among = inner === undefined ? undefined : linkAt(map, inner, at);
   const room = width - 2 * PAD;
+  const subtitle = cut(text, room * 1.1) === text ? text : text.replace(/, (\S+) instances$/, ' ×$1');
   const content = html`
     <text x="${PAD}" y="20" class="name">${cut(part.name, room)}</text>
-    <text x="${PAD}" y="36" class="${tone}">${cut(text, room * 1.1)}</text>
+    <text x="${PAD}" y="36" class="${tone}">${cut(subtitle, room * 1.1)}</text>
     <g transform="translate(0 ${head})">
       ${cells ? cellsOf(box, now, room) : nodes.map((node, i) => row(withoutName(node, part), now[i] as NodeSnapshot, i * ROW, { room, single: whole.nodes.length === 1 }))}
     </g>
