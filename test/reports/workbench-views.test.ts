@@ -62,8 +62,8 @@ describe('an outage of the only server', () => {
     for (const at of [2, 4.05, 5, 7.1, 8]) {
       const [, [, offered]] = readingsAt(panelsOf(clients[0])[0], bins, s(at));
       const rate = Math.round(parseFloat(offered));
-      expect(storyAt(at).fare).toContain(` ${rate} requests`);
-      expect(partAt(outcome.map, outcome.map.parts[0], s(at)).text).toContain(` ${rate}/s`);
+      expect(storyAt(at).fare).toMatch(new RegExp(` ${rate} (requests )?per second`));
+      expect(partAt(outcome.map, outcome.map.parts[0], s(at)).text).toMatch(new RegExp(`\\b${rate}/s`));
     }
   });
 
@@ -71,7 +71,9 @@ describe('an outage of the only server', () => {
     const other = opened(text, { 'buyers.rate': '150/s' }).outcome.dashboard;
     const counterpart = { title: 'more load', bins: other.bins, subject: other.clients[0] };
     const panels = panelsOf(clients[0]).map((panel) => overlaid(panel, [counterpart]));
-    expect(panels.map(({ lines }) => lines.at(-1).name)).toEqual(Array(3).fill('more load'));
+    expect(panels.map(({ lines }) => lines.at(-1).name)).toEqual(
+      ['successful', 'failed', 'p99'].map((line) => `${line} (more load)`),
+    );
     expect(panels[0].axis.ticks.at(-1)).toBeGreaterThanOrEqual(Math.max(...other.clients[0].requests.successful));
     expect(parseFloat(readingsAt(panels[0], bins, s(2)).at(-1)[1])).toBeGreaterThan(100);
   });

@@ -192,7 +192,7 @@ components:
   test('describes the faults and their impact at each time', async () => {
     const { page, close } = await visit(browser(), url);
     await scrub(page, 3);
-    expect(await page.locator('#story').innerText()).toMatch(/No fault has started yet\. All \d+ requests/);
+    expect(await page.locator('#story').innerText()).toMatch(/No fault has started yet\. All requests succeed/);
     await scrub(page, 7);
     expect(await page.locator('#story').innerText()).toMatch(/stock is slow\. None of \d+ requests/);
     expect(await page.locator('.of-fault').innerText()).toContain('slow: stock');
@@ -260,8 +260,8 @@ components:
     await scrub(page, 20);
     expect(await page.locator('#fare').innerText()).toContain('none of');
     await page.locator('.variant').nth(1).click();
-    expect(await page.locator('#fare').innerText()).toMatch(/^All \d+ requests per second succeed\.$/);
-    expect(await page.locator('#time .dash-legend').first().innerText()).toMatch(/retries: 3 0\/s/);
+    expect(await page.locator('#fare').innerText()).toMatch(/^All requests succeed/);
+    expect(await page.locator('#time .dash-legend').first().innerText()).toMatch(/retries: 3\) 0\/s/);
     await close();
   });
 
@@ -296,6 +296,71 @@ faults: [{ crash: bank, at: 3s, for: 3s }]`;
     expect(await page.locator('#time .dash-title').innerText()).not.toContain('pay');
     expect(await page.locator('#totals').innerText()).toMatch(/pay[^]*db: writes/);
     expect(await page.locator('#warnings').innerText()).toContain('forgotten');
+    expect(complaints).toEqual([]);
+    await close();
+  });
+
+  const header = 'question: Why?\nduration: 12s\ncomponents:\n';
+  const names = Array.from({ length: 11 }, (_, i) => `s${i}`);
+  test.each([
+    ['chain', (i) => names[i + 1] ?? 'none'],
+    ['fan-out', (i) => (i === 0 ? `[${names.slice(1)}]` : 'none')],
+  ])('a %s of twelve components is legible on the first screen', async (name, callsOf) => {
+    const servers = names.map((one, i) => `  ${one}: { type: server, instances: 2, calls: ${callsOf(i)} }\n`);
+    const text = `${header}  users: { type: clients, rate: 10/s, calls: s0 }\n${servers.join('')}`;
+    const { page, close } = await visit(browser(), urlOf(name, text));
+    const boxes = await page
+      .locator('#boxes button')
+      .evaluateAll((all) => all.map((one) => ({ ...one.getBoundingClientRect().toJSON(), unscaled: one.offsetWidth })));
+    expect(boxes).toHaveLength(12);
+    for (const a of boxes) {
+      expect([a.right <= 1440, a.bottom <= 900, a.width / a.unscaled > 0.8]).toEqual([true, true, true]);
+      expect(boxes.filter((b) => a.x < b.right && b.x < a.right && a.y < b.bottom && b.y < a.bottom)).toEqual([a]);
+    }
+    await close();
+  });
+
+  test('the sentence and the arrows have the rates of the chart, and shapes follow types', async () => {
+    const text = `${header}  users: { type: clients, rate: 30/s, calls: cache }
+  cache: { type: load balancer, instances: 2, health check: 200ms, calls: database }
+  database: { type: server, instances: 2, service time: exponential 20ms }`;
+    const { page, close } = await visit(browser(), urlOf('numbers', text));
+    const numbers = async (selector) =>
+      (await page.locator(selector).allTextContents())
+        .join(' ')
+        .match(/\d+(\.\d+)?/g)
+        .map(Math.round);
+    for (const at of [3, 6, 9]) {
+      await scrub(page, at);
+      const [successful, offered] = await numbers('#time .dash-legend b');
+      expect(await numbers('#fare')).toEqual([offered, successful]);
+      expect(await numbers('#map-figure .rates')).toEqual([offered, offered]);
+    }
+    expect(await page.locator('[data-shape]').getAttribute('data-shape')).toBe('balancer');
+    await close();
+  });
+
+  test('the controls of a component edit the YAML from the keyboard, and stale reads appear', async () => {
+    const text = `${header}  users: { type: clients, rate: 60/s, reads: 100%, keys: 2, calls: db } # hot keys
+  db: { type: kv store, replicas: "2, async", replication lag: 1s, read from: replicas }`;
+    const { page, complaints, close } = await visit(browser(), urlOf('fields', text));
+    await page.getByTitle('Select users').press('Enter');
+    expect(await page.locator('#stale-reads').innerText()).toBe('');
+    await page.getByLabel('reads of users').focus();
+    for (const [typed, status] of [
+      ['<img src=x> }', 'users.reads'],
+      ['50%', 'digest'],
+    ]) {
+      await page.keyboard.press('ControlOrMeta+a');
+      await page.keyboard.type(`${typed}\n`);
+      await said(page, status);
+      expect(await page.locator('img').count()).toBe(0);
+    }
+    expect(await page.locator('#stale-reads').innerText()).toMatch(/^users: \d+ of \d+/);
+    await page.getByTitle('Select db').press('Enter');
+    await page.getByLabel('read from of db').selectOption('primary');
+    await page.locator('#stale-reads').waitFor({ state: 'hidden' });
+    expect(await textOf(page)).toBe(text.replace('100%', '50%').replace('from: replicas', 'from: primary'));
     expect(complaints).toEqual([]);
     await close();
   });
