@@ -70,8 +70,7 @@ function outcomeOf(
     ? violated(sentence, {
         at: to,
         operations: [],
-        facts: { admitted, allowed },
-        violation: { code: 'limit-exceeded' },
+        facts: { admitted, allowed, kind: 'limit exceeded' },
       })
     : held(`at the peak, ${sentence}`);
 }

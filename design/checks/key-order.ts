@@ -2,7 +2,7 @@
 import { held, violated, type CheckOutcome } from '../../models/base/end-check.ts';
 import { groupBy } from '../../sim/base/collections.ts';
 import { unevaluated } from '../../sim/base/undecided.ts';
-import { durationText, type Check, type Micros, type NodeRef, type Operation } from '../../sim/index.ts';
+import { instantText, type Check, type Micros, type NodeRef, type Operation } from '../../sim/index.ts';
 import {
   idempotencyKeyOf,
   originOf,
@@ -42,11 +42,11 @@ function outcomeOf(calls: readonly ReceivedCall[], jobs: readonly Operation[]): 
     if (newer === undefined) continue;
     compared++;
     if (own.every(({ acknowledgedAt }) => acknowledgedAt >= newer.sentAt)) continue;
-    const sentence = `the message ${id} for ${key} was processed ${durationText(job.completedAt - newer.job.completedAt)} after ${String(newer.job.input)}, which was published later`;
+    const sentence = `the message ${id} for ${key} was processed at ${instantText(job.completedAt)}, after ${String(newer.job.input)}, which was published later`;
     return violated(sentence, {
       at: job.completedAt,
       operations: [newer.job.id, job.id],
-      violation: { code: 'overtaken' },
+      facts: { kind: 'overtaken' },
     });
   }
   return compared === 0

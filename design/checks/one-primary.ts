@@ -58,7 +58,7 @@ export const onePrimary = ({ name, groups, store }: OnePrimaryOptions): Check =>
           at: view.now,
           operations: [],
           nodes: [id, rival],
-          violation: { code: 'split-brain' },
+          facts: { kind: 'split brain' },
         });
       },
       finish: () =>

@@ -74,12 +74,13 @@ function outcomeOf(
     );
     if (start === undefined) continue;
     const sentence = `${nodes.join(' and ')} had different values of ${key} from ${instantText(from)} to at least ${instantText(until)}, which includes over ${durationText(within)} without a fault`;
-    return violated(sentence, { at: start + within, operations: [], nodes, violation: { code: 'diverged' } });
+    return violated(sentence, { at: start + within, operations: [], nodes, facts: { kind: 'diverged' } });
   }
   if (compared === 0) return unevaluated('no key had several replicas at the end');
   if (open.size === 0) return held(`the replicas agree on ${compared} keys`);
   const pending = new Set([...open.values()].map(({ key }) => key)).size;
-  if (healedAt === undefined) return undecided('fault-never-heals', `${pending} keys differ, but a fault never heals`);
+  if (healedAt === undefined)
+    return { ...undecided('fault-never-heals', `${pending} keys differ, but a fault never heals`), unjudged: true };
   if (end - healedAt <= within + within / SAMPLES_IN_LIMIT)
     return undecided(
       'run-too-short',

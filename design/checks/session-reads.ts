@@ -4,7 +4,7 @@
  */
 import { held, violated } from '../../models/base/end-check.ts';
 import { groupBy } from '../../sim/base/collections.ts';
-import { clientNodeOf, durationText, type Micros, type NodeRef, type Verdict } from '../../sim/index.ts';
+import { clientNodeOf, instantText, type Micros, type NodeRef, type Verdict } from '../../sim/index.ts';
 import { notEvaluated } from './component-verdicts.ts';
 import type { Access } from './read-histories.ts';
 
@@ -43,12 +43,12 @@ export function sessionVerdict(
     if (earlier === undefined) continue;
     checked++;
     if (writesOf(read).some(({ to }) => to >= sentAt(earlier))) continue;
-    const sentence = `${read.caller} read ${read.key}=${String(read.value)}, although its session had ${earlier.f === 'read' ? 'read' : 'written'} the newer value ${String(earlier.value)} ${durationText(read.from - earlier.to)} earlier`;
+    const sentence = `${read.caller} read ${read.key}=${String(read.value)} at ${instantText(read.from)}, although its session had ${earlier.f === 'read' ? 'read' : 'written'} the newer value ${String(earlier.value)} by ${instantText(earlier.to)}`;
     const operations = [earlier, read].flatMap(({ op }) => op?.id ?? []);
     return {
       check: name,
       kind: 'history',
-      ...violated(sentence, { at: read.to, operations, violation: { code: 'older-value' } }),
+      ...violated(sentence, { at: read.to, operations, facts: { kind: 'older value' } }),
     };
   }
   const event = guarantee === 'monotonic reads' ? 'read' : 'written';

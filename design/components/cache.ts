@@ -178,7 +178,8 @@ const WRITE_BACK: ComponentType = {
   checks: { writes: IN_LEDGER, reads: linearizabilityCheck() },
   holding(subject) {
     const store = subject.components.get(onlyCall(subject.component).to) as Component;
-    const { shards } = store.type.holding?.({ ...subject, component: store }) as TableHolding;
+    const holding = store.type.holding?.({ ...subject, component: store });
+    const { shards } = holding as TableHolding;
     const node = refOf(subject, subject.component.name);
     const rows = subject.use({ withUnflushed }).withUnflushed(node, ...shards.map((shard) => shard.rows));
     return { unit: 'writes', shards: [{ nodes: [node], rows }], keepers: shards.flatMap(({ nodes }) => nodes) };

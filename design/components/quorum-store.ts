@@ -185,7 +185,8 @@ function validate(store: Component, design: Validation): readonly Inconsistency[
 }
 
 export const QUORUM_STORE: ComponentType = {
-  ...term('quorum store', { synonyms: ['cassandra', 'dynamo'] }),
+  // Only the key is reserved, so a design can still have a custom type with this name.
+  ...term('quorum store', { key: 'leaderless kv store', synonyms: ['cassandra', 'dynamo'] }),
   description:
     'A leaderless key-value store on a hash ring, modelled on Dynamo and Cassandra. Any node coordinates a request, and waits for a quorum of its replicas. A retry is applied again.',
   fields: [

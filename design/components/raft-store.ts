@@ -42,7 +42,7 @@ const OPERATION_TIME = optionalServiceTimeField('The CPU time of one read or wri
 const HEARTBEAT = ms(50);
 
 export const RAFT_STORE: ComponentType = {
-  ...term('raft store', { synonyms: ['raft', 'etcd'] }),
+  ...term('raft store', { key: 'consensus kv store', synonyms: ['raft', 'etcd'] }),
   description:
     'A linearizable key-value store on Raft, like etcd. Its nodes elect a leader and forward requests to it, and a minority serves nothing.',
   fields: [MEMBERS, SHARDS, SHARDING, ELECTION_TIMEOUT, OPERATION_TIME, CORES],

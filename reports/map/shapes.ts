@@ -25,7 +25,7 @@ const CYLINDER: Pick<Shape, 'inset' | 'path'> = {
 const SHAPES: readonly Shape[] = [
   {
     name: 'database',
-    types: ['sql database', 'kv store', 'quorum store', 'event store', 'database', 'store', 'replica'],
+    types: ['sql database', 'kv store', 'quorum store', 'raft store', 'event store', 'database', 'store', 'replica'],
     ...CYLINDER,
   },
   { name: 'cache', types: ['cache', 'cdn'], ...CYLINDER },

@@ -129,7 +129,7 @@ export class MapStage {
   }
 
   /** The height of the first screen below the top of the map. */
-  get #room(): number {
+  get #available(): number {
     return window.innerHeight - this.#stage.getBoundingClientRect().top - window.scrollY - MARGIN;
   }
 
@@ -138,8 +138,8 @@ export class MapStage {
     const width = this.#stage.clientWidth;
     const natural = frame.height * Math.min(1, width / frame.width);
     const least = frame.height * SMALLEST_FITTED;
-    const fitted = Math.max(least, this.#room - byId('map-foot').offsetHeight);
-    const tallest = this.#room >= least ? fitted : frame.down ? Infinity : 0.75 * window.innerHeight;
+    const fitted = Math.max(least, this.#available - byId('map-foot').offsetHeight);
+    const tallest = this.#available >= least ? fitted : frame.down ? Infinity : 0.75 * window.innerHeight;
     const height = Math.max(width < frame.width * SMALLEST_FITTED ? 320 : LEAST_HEIGHT, Math.min(tallest, natural));
     this.#stage.style.height = `${Math.ceil(height)}px`;
   }
@@ -148,7 +148,7 @@ export class MapStage {
   #layOut(map: MapData): Drawn {
     const width = this.#stage.clientWidth;
     if (this.#drawn?.map === map && this.#drawn.width === width) return this.#drawn;
-    const area = { width, height: Math.max(LEAST_AREA, this.#room) };
+    const area = { width, height: Math.max(LEAST_AREA, this.#available) };
     const hasRegions = map.parts.some(({ regions }) => regions !== undefined);
     const view = (this.#view === 'region' && !hasRegions ? undefined : this.#view) ?? defaultView(map, area);
     const shown = view === 'tier' || view === 'region' ? groupedMap(map, view, this.#expanded) : map;

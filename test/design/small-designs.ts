@@ -9,8 +9,8 @@ run: 3s
 parts:
   users: { is: clients, rate: 10/s, reads: 50%, calls: api }
   api: { is: server, calls: [ring, group] }
-  ring: { is: quorum store }
-  group: { is: raft store }
+  ring: { is: leaderless kv store, replication factor: 1 }
+  group: { is: consensus kv store }
 `,
   site: `question: x
 run: 3s

@@ -128,7 +128,7 @@ function storeOf(b: Builder): Stage {
 
 function clusterOf(b: Builder): Stage {
   const type = b.pick('quorum store', 'raft store');
-  const quorums = b.pick<Fields>({}, { 'write quorum': 1 }, { instances: 4, 'sloppy quorum': 'yes' });
+  const quorums = b.trouble(2, { 'write quorum': 1 }, { instances: 4, 'sloppy quorum': 'yes' });
   const name = b.add('db', type, { instances: 3, ...(type === 'quorum store' && quorums) });
   b.checks['writes'] = 'never lost';
   return { calls: { [name]: b.callOptions() }, needs: [name], sinks: [{ name, type }] };

@@ -57,7 +57,9 @@ export function scannerOf(design) {
   const scenario = scenarioFrom(textOf({ ...design, checks: {} }, SECONDS));
   const baseline = baselineRun(scenario, SCAN);
   const singles = singleFaults(scenario, baseline).filter(({ shared }) => shared === undefined);
-  return (nodes, kind) => {
+  return (group, kind) => {
+    // Two of three nodes are a majority.
+    const nodes = group.slice(0, 2);
     const tried = nodes.length === 1 ? singles : pairFaults(singles);
     const fault = tried.find((one) => one.kind === kind && one.nodes.join() === nodes.join());
     const impact = faultImpact(scenario, fault, baseline);
