@@ -1,8 +1,17 @@
 /** Checks what the instances of a rate limiter admit together, in true time. */
 import { held, violated, type CheckOutcome } from '../../models/base/end-check.ts';
+import type { Admission } from '../../models/limiter/policy.ts';
 import { appendTo } from '../../sim/base/collections.ts';
 import { unevaluated } from '../../sim/base/undecided.ts';
-import { instantText, type Check, type Micros, type NodeRef, type RunView } from '../../sim/index.ts';
+import {
+  instantText,
+  parsePeriod,
+  type Check,
+  type Duration,
+  type Micros,
+  type NodeRef,
+  type RunView,
+} from '../../sim/index.ts';
 
 /** The options of `admittedRate`. */
 export interface AdmittedRateOptions {
@@ -17,7 +26,7 @@ export interface AdmittedRateOptions {
   /** The store of shared counters, whose decisions count instead of the forwarded requests. */
   readonly shared?: { readonly store: NodeRef; readonly failsOpen: boolean };
   /** At most `rate` in any period `per` or, with `burst`, that many more than the rate allows in any period. */
-  readonly limit: { readonly rate: number; readonly per: Micros; readonly burst?: number };
+  readonly limit: { readonly rate: number; readonly per: Duration; readonly burst?: number };
 }
 
 function watchAdmissions(
@@ -30,28 +39,28 @@ function watchAdmissions(
     view.observe?.(node, (event, call, at, response) => {
       const { callerNode, message, payload } = call;
       if (message === 'health' || counted.has(call) || !limiters.some(({ id }) => id === callerNode?.id)) return;
-      const isAdmitted =
-        shared === undefined
-          ? event === 'sent'
-          : (event === 'replied' && (response as { readonly admitted: boolean }).admitted) ||
-            (event === 'failed' && shared.failsOpen);
-      if (isAdmitted || event === 'failed') counted.add(call);
-      if (isAdmitted)
-        appendTo(
-          times,
-          shared === undefined ? (keyOf?.(message, payload) ?? '') : (payload as { key: string }).key,
-          at,
-        );
+      if (shared === undefined) {
+        if (event === 'sent') appendTo(times, keyOf?.(message, payload) ?? '', at);
+        return;
+      }
+      // A leaky bucket lets a request pass only after its delay.
+      const { admitted, delay = 0 }: Partial<Admission> =
+        event === 'replied' ? (response as Admission) : { admitted: event === 'failed' && shared.failsOpen };
+      if (admitted || event === 'failed') counted.add(call);
+      if (admitted) appendTo(times, (payload as { readonly key: string }).key, at + delay);
     });
   return times;
 }
 
 function outcomeOf(
   admissions: ReadonlyMap<string, readonly Micros[]>,
-  { rate, per, burst }: AdmittedRateOptions['limit'],
+  limit: AdmittedRateOptions['limit'],
 ): CheckOutcome {
+  const { rate, burst } = limit;
+  const per = parsePeriod(limit.per, 'admittedRate.limit.per');
   let worst = { key: '', from: 0, to: 0, admitted: 0, allowed: Infinity };
-  for (const [key, times] of admissions) {
+  for (const [key, unsorted] of admissions) {
+    const times = unsorted.toSorted((a, b) => a - b);
     let first = 0;
     for (const [i, to] of times.entries()) {
       const elapsed = (): Micros => to - (times[first] as Micros);

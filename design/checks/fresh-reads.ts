@@ -201,7 +201,10 @@ function storeVerdict(
   const { served, copied, waiting, ambiguous } = traffic;
   const sent = traffic.reads.filter(isChecked);
   if (served.length + ambiguous + (session ? waiting.size : sent.length + copied.length) === 0)
-    return { ...notEvaluated(name, `no read was sent to ${store}`), irrelevant: true };
+    return {
+      ...notEvaluated(name, sent.length === 0 ? `no read was sent to ${store}` : `no client read a value of ${store}`),
+      irrelevant: true,
+    };
   const answered = sent.filter(({ to }) => to < Infinity);
   const awaited = [...answered, ...copied].flatMap((read) => {
     const cause = waiting.get(requestIdOf(read.id));

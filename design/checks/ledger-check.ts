@@ -137,7 +137,7 @@ function exampleOf(item: Item): string {
     const { caller, value, node, acknowledgedAt, missingAt } = held.missing;
     return (
       `${caller} wrote ${JSON.stringify(value)} to ${held.missing.key}, acknowledged by ${node} at ${instantText(acknowledgedAt)}, ` +
-      `and at ${instantText(missingAt)} it is missing`
+      (missingAt <= acknowledgedAt ? 'but an older value won' : `and at ${instantText(missingAt)} it is missing`)
     );
   }
   const { request } = entry;

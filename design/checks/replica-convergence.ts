@@ -2,7 +2,17 @@
 import { held, violated, type CheckOutcome } from '../../models/base/end-check.ts';
 import type { DynamoOptions } from '../../models/dynamo/dynamo-settings.ts';
 import { undecided, unevaluated } from '../../sim/base/undecided.ts';
-import { durationText, instantText, type Check, type Micros, type NodeRef, type RunView } from '../../sim/index.ts';
+import {
+  durationText,
+  instantText,
+  parsePeriod,
+  type Check,
+  type Duration,
+  type Micros,
+  type NodeRef,
+  type RunView,
+} from '../../sim/index.ts';
+import { IDEMPOTENCY_ROW } from '../ledger/recorder.ts';
 import { rowText } from '../ledger/table-history.ts';
 import { contentsReader, type ReplicaContents, type ReplicationKind } from '../observation/replica-readers.ts';
 import { notEvaluated } from './component-verdicts.ts';
@@ -15,8 +25,8 @@ export interface ReplicaConvergenceOptions {
   readonly groups: readonly (readonly NodeRef[])[];
   /** The kind of replication, or the options of a Dynamo-style store. */
   readonly store: ReplicationKind | DynamoOptions;
-  /** The limit, in microseconds. */
-  readonly within: Micros;
+  /** The limit. */
+  readonly within: Duration;
 }
 
 const SAMPLES_IN_LIMIT = 8;
@@ -50,7 +60,7 @@ class Divergences {
         const copies = replicas.flatMap(({ id, values, owns }) =>
           owns(key) ? { id, row: rowText(key, values.get(key)) } : [],
         );
-        if (copies.length > 1) this.compared++;
+        if (copies.length > 1 && !key.startsWith(IDEMPOTENCY_ROW)) this.compared++;
         for (const { id, row } of copies) {
           const other = copies.find((copy) => copy.row !== row);
           if (other === undefined) break;
@@ -82,15 +92,21 @@ function outcomeOf(
   if (healedAt === undefined)
     return { ...undecided('fault-never-heals', `${pending} keys differ, but a fault never heals`), unjudged: true };
   if (end - healedAt <= within + within / SAMPLES_IN_LIMIT)
-    return undecided(
-      'run-too-short',
-      `${pending} keys still differ, and the run ends before their limit; raise \`duration\``,
-    );
+    return {
+      ...undecided(
+        'run-too-short',
+        `${pending} keys still differ, and the run ends before their limit; raise \`duration\``,
+      ),
+      unjudged: true,
+    };
   return held(`no difference outlasted the limit; ${pending} of ${compared} keys have writes on their way`);
 }
 
 /** Checks that, while no fault is active, no replica keeps a value that differs from another's for longer than a limit. */
-export const replicaConvergence = ({ name, groups, store, within }: ReplicaConvergenceOptions): Check => ({
+export const replicaConvergence = (options: ReplicaConvergenceOptions): Check =>
+  checkOf(options, parsePeriod(options.within, 'replicaConvergence.within'));
+
+const checkOf = ({ name, groups, store }: ReplicaConvergenceOptions, within: Micros): Check => ({
   name,
   kind: 'eventually',
   promise: `replicas agree within ${durationText(within)} after a write or a fault`,

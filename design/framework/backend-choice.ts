@@ -81,6 +81,9 @@ export function isRouted(balancer: Component, endpoint: string, callee: string):
 export function choiceProblems(balancer: Component, design: Validation): readonly Inconsistency[] {
   if (!design.knowsCalleesOf(balancer)) return [];
   const callees = balancer.calls.map(({ to }) => to);
+  const endpoints = ['', ...(valueOf(balancer, ROUTES) ?? []).map(([name]) => name)];
+  const compete = (...pair: readonly string[]): boolean =>
+    endpoints.some((endpoint) => pair.every((name) => isRouted(balancer, endpoint, name)));
   const unknown = (one: Field, names: readonly string[]): readonly Inconsistency[] =>
     names.flatMap((name) =>
       problemIf(!callees.includes(name), pathTo(balancer, one), `"${name}" is not a backend; add it to \`calls\``),
@@ -94,7 +97,7 @@ export function choiceProblems(balancer: Component, design: Validation): readonl
     ),
     ...design.valuesOf(balancer, WEIGHTS).flatMap((weights) => {
       const names = weights.map(([name]) => name);
-      const missing = callees.find((name) => !names.includes(name));
+      const missing = callees.find((name) => !names.includes(name) && names.some((other) => compete(name, other)));
       return [
         ...unknown(WEIGHTS, names),
         ...problemIf(missing !== undefined, pathTo(balancer, WEIGHTS), `"${missing}" has no weight; list every callee`),

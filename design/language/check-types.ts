@@ -241,7 +241,7 @@ export const CHECK_TYPES: readonly CheckType[] = [
   guarantee(
     'message order',
     oneOf('per key'),
-    'The messages of one key are processed in the order of their publication. A repeat does not count.',
+    'The messages of one key are processed in the order of their publication. A repeat does not count. It also covers a log processor with `calls`.',
     { synonyms: ['order'] },
   ),
   guarantee(

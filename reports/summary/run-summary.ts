@@ -1,4 +1,5 @@
 /** Turns the result of a run into its summary. */
+import { sum } from '../../sim/base/collections.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import { findBottleneck, findFatalKills } from './bottleneck.ts';
 import { summariseClients } from './clients.ts';
@@ -63,6 +64,13 @@ export function summariseLoad(result: RunResult): RunSummary {
   const bottleneck = findFatalKills(components, clients, metrics) ?? findBottleneck(result, owners, groups, run);
   const resources = groups.map(({ summary }) => summary);
   const { ledger, staleness } = result;
+  const counters = result.metrics.counters.filter(({ name }) => name === 'declined');
+  const declined = (result.components ?? [])
+    .map(({ name, instances }) => ({
+      component: name,
+      count: sum(counters.map(({ scope, value }) => (instances.includes(scope) ? value : 0))),
+    }))
+    .filter(({ count }) => count > 0);
   return {
     load,
     clients,
@@ -71,5 +79,6 @@ export function summariseLoad(result: RunResult): RunSummary {
     ...(bottleneck && { bottleneck }),
     ...(ledger && { ledger }),
     ...(staleness && { staleness }),
+    ...(declined.length > 0 && { declined }),
   };
 }

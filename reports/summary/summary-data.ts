@@ -242,4 +242,6 @@ export interface RunSummary {
   readonly ledger?: readonly LedgerRow[];
   /** The stale reads and lagging replicas of a design. */
   readonly staleness?: readonly Staleness[];
+  /** The number of expected rejections of each component that gave any. */
+  readonly declined?: readonly { readonly component: string; readonly count: number }[];
 }

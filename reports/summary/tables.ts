@@ -92,7 +92,7 @@ function requestCells(
   ];
 }
 
-export function clientTable({ clients, staleness = [] }: RunSummary): SummaryTable {
+export function clientTable({ clients, staleness = [], declined = [] }: RunSummary): SummaryTable {
   const shown = clients.slice(0, MAX_COMPONENTS);
   const rows = shown.flatMap((client) => [
     [nameOf(client.name, client.nodes.length), ...requestCells(client, client.attemptsPerCall)],
@@ -115,6 +115,9 @@ export function clientTable({ clients, staleness = [] }: RunSummary): SummaryTab
   return table(header, rows, [
     ...shown.flatMap(clientNotes),
     ...staleness.slice(0, MAX_COMPONENTS).map(stalenessNote),
+    ...declined.map(
+      ({ component, count }) => `${component}: ${counted(count, 'expected rejection')}, not counted as errors`,
+    ),
     ...omitted(clients.length - shown.length),
   ]);
 }

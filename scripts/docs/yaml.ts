@@ -129,7 +129,7 @@ function callRules({ calls }: ComponentType): string {
 function componentSection(type: ComponentType): readonly string[] {
   const checks = namesOf(CHECK_TYPES).filter((check) => supportsCheck(type, check));
   const companions = Object.entries(type.companions ?? {}).map(
-    ([suffix, { instances = 1 }]) => `${code(`<name>.${suffix}`)}${instances === 1 ? '' : ` (${instances} nodes)`}`,
+    ([suffix, { instances }]) => `${code(`<name>.${suffix}`)}${instances === undefined ? '' : ' (several nodes)'}`,
   );
   const facts = [
     `Calls: ${callRules(type)}.`,

@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -394,6 +394,13 @@ describe('conversion and documentation', () => {
       expect(written.digest).toBe(run(scenarioOf(design), { seed: '1' }).digest);
     },
   );
+
+  test.each(readdirSync('examples/classics'))('%s gives the same verdicts as TypeScript @slow', async (file) => {
+    const source = readFileSync(`examples/classics/${file}`, 'utf8');
+    const written = run(await imported(designToTypeScript(parseDesign(source, 'design').design)), { seed: '1' });
+    const read = run(scenarioIn(source), { seed: '1', reruns: false });
+    expect([written.digest, written.verdicts]).toEqual([read.digest, read.verdicts]);
+  });
 
   test('deduplication, retries, reading jobs and a release of workers give the same run as TypeScript', async () => {
     const source = `question: x

@@ -90,7 +90,12 @@ const NO_ROW = { done: 0, repeated: 0, deadLettered: 0, pending: 0, unknown: 0, 
 function disagreementsWithLedger({ ledger = [] }, { sink, ...counted }) {
   const row = ledger.find(({ component }) => component === sink.name) ?? NO_ROW;
   const missing = row.deadLettered + row.pending + row.unknown + row.lost;
-  const isEqual = row.done === counted.once && row.repeated === counted.several && missing === counted.missing;
+  // A write that a quorum store has applied again leaves the same row.
+  const overwritten = sink.type === 'quorum store' ? row.repeated : 0;
+  const isEqual =
+    row.done + overwritten === counted.once &&
+    row.repeated - overwritten === counted.several &&
+    missing === counted.missing;
   return isEqual
     ? []
     : [`${sink.name}: the observer counts ${JSON.stringify(counted)}, the ledger ${JSON.stringify(row)}`];

@@ -147,11 +147,12 @@ function proxyOf(b: Builder, depth: number): Stage {
   const { needs, sinks } = serverOf(b, depth);
   const limit = {
     rate: '100/s',
+    instances: b.pick(1, 2),
     algorithm: b.pick('leaky bucket', 'fixed window'),
     counters: b.pick('local', 'shared'),
   };
   const [type, fields] = b.pick<[string, Fields]>(['rate limiter', limit], ['cache', {}]);
-  const name = b.add('proxy', type, { ...fields, instances: b.pick(1, 2), calls: needs[0] });
+  const name = b.add('proxy', type, { ...fields, calls: needs[0] });
   return { calls: { [name]: b.callOptions() }, needs: [name, ...needs], sinks };
 }
 

@@ -140,7 +140,8 @@ type Outcome = 'shown' | 'unnoticed' | { readonly error: string };
 function outcomeOf(design: Entry, section: EffectCase['section'], entry: Entry, seed: string): Outcome {
   const { design: parsed, problems } = parseDesign(textWith(design, section, entry), 'design');
   const error = problems[0]?.message;
-  if (error !== undefined) return /generates no load|has type|has no replica|each key has/.test(error) ? 'shown' : { error };
+  if (error !== undefined)
+    return /generates no load|has type|has no replica|each key has/.test(error) ? 'shown' : { error };
   const options = { seed, traffic: true };
   const result = run(scenarioOf(parsed), options);
   // An action can add nodes, so its baseline has the same action in the last microsecond.

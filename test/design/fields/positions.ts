@@ -135,7 +135,9 @@ export const CALL_POSITIONS = CALLERS.flatMap((caller) => {
   ).flatMap((callee) =>
     positions(`${caller.name} -> ${callee.name}`, options, [...calls, 'to'], CALL_WITNESSES, (given) =>
       callHost(caller, callee, calls, given),
-    ),
+    )
+      // Only its own code knows which rejections a custom component gives.
+      .filter(({ field }) => field !== 'expected rejection' || callee.name !== 'custom'),
   );
 });
 

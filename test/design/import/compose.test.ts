@@ -175,3 +175,15 @@ test.each([
 test('without access to files, a reference to one is a warning', () => {
   expect(designFromCompose(`include: [other.yaml]\n${compose({ web: {} })}`)).toMatch(/^# warning: .*other\.yaml/m);
 });
+
+test.each([
+  ['cassandra:5', 'quorum store'],
+  ['scylladb/scylla', 'quorum store'],
+  ['quay.io/coreos/etcd:v3.5', 'raft store'],
+  ['mongo:7', 'kv store'],
+])('the image %s becomes a %s', (image, type) => {
+  const { components } = imported(
+    compose({ web: { image: 'shop', ports: ['80:80'], depends_on: ['data'] }, data: { image } }),
+  );
+  expect(components.data.type).toBe(type);
+});

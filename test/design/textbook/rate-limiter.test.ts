@@ -27,6 +27,7 @@ test('a fixed window admits twice its limit at a boundary, a sliding counter les
 test('a token bucket passes a burst, and a leaky bucket delays it', () => {
   expect(peakOf('burst: 50')).toBeCloseTo(50 + 12, -0.5);
   expect(peakOf('algorithm: leaky bucket, burst: 50')).toBe(20);
+  expect(peakOf('algorithm: leaky bucket, burst: 50, counters: shared')).toBe(20);
   for (const name of ['token', 'leaky']) expect(statusOf(limited(`algorithm: ${name} bucket, burst: 5`))).toBe('held');
 });
 
