@@ -119,7 +119,8 @@ function loss(account: Account, balance: Balance, view: RunView): Witness | unde
   const causes = losses.map((one) => (losses.length === 1 ? one.cause : `${one.count} ${one.cause}`)).join(', ');
   const operations = [...new Set(lost.flatMap((one) => one.entry.request?.id ?? []))].slice(0, SHOWN);
   // Reports date a silent loss by the crash or the failover that followed its acknowledgement.
-  const isSilent = failedAt === undefined && accepted !== undefined && request?.outcome === 'ok';
+  const wasStored = held?.missing === undefined || held.missing.missingAt > held.missing.acknowledgedAt;
+  const isSilent = wasStored && failedAt === undefined && accepted !== undefined && request?.outcome === 'ok';
   const stored = accepted && { node: accepted.node, at: accepted.at };
   return {
     sentence: `${count} of ${acknowledged} acknowledged ${account.unit} are lost: ${held?.missing === undefined || losses.length > 1 ? `${causes}. ` : ''}${exampleOf(first)}`,

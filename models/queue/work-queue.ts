@@ -155,10 +155,11 @@ function* depth(settings: Settings, ctx: QueueContext): Flow<number> {
   return ctx.state.ready.length + Object.keys(ctx.state.inFlight).length;
 }
 
-function* publish(request: PublishRequest, settings: Settings, ctx: QueueContext): Flow {
+function* publish(given: PublishRequest, settings: Settings, ctx: QueueContext): Flow {
   yield* handled(settings, ctx);
-  const group = settings.ordered ? (request.body as Partial<MessageBody> | undefined)?.key : undefined;
-  yield* accepted(group === undefined ? request : { ...request, group, priority: 0 }, settings, ctx);
+  const group = settings.ordered ? (given.body as Partial<MessageBody> | undefined)?.key : undefined;
+  const request = group === undefined ? given : { ...given, group, priority: 0 };
+  yield* accepted(request, settings, ctx);
   yield* durable(settings, ctx);
   ctx.signal(ARRIVED);
 }

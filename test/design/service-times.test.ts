@@ -15,6 +15,8 @@ const DESIGNS: readonly (readonly [type: string, parts: readonly string[]])[] = 
   ['store', ['in: { is: server, calls: x }', "x: { is: store, replicas: '1, sync', $ }"]],
   ['database', ['in: { is: server, calls: x }', 'x: { is: database, $ }']],
   ['database', ['in: { is: server, calls: x }', "x: { is: database, replicas: '1, sync', $ }"]],
+  ['leaderless kv store', ['in: { is: server, calls: x }', 'x: { is: quorum store, $ }']],
+  ['consensus kv store', ['in: { is: server, calls: x }', 'x: { is: raft store, $ }']],
   ['cache', ['in: { is: server, calls: x }', 'x: { is: cache, $ }']],
   ['queue', ['in: { is: server, calls: x }', 'x: { is: queue, $ }']],
   ['workers', ['in: { is: queue }', 'x: { is: workers, takes from: in, at once: 8, $ }']],
@@ -58,9 +60,11 @@ const runWith = (parts: readonly string[], fields: string, faults: readonly stri
     seconds: 3,
   });
 
-/** The mean number of busy cores of `x`, or of its primary. */
+/** The mean number of busy cores of `x`, or of its busiest node. */
 const busyCores = ({ metrics }: RunResult): number =>
-  metrics.gauges.find(({ scope, name }) => ['x', 'x.1'].includes(scope) && name === 'cpu.busy')?.mean ?? 0;
+  Math.max(
+    ...metrics.gauges.map(({ scope, name, mean }) => (/^x(\.\d)?$/.test(scope) && name === 'cpu.busy' ? mean : 0)),
+  );
 
 test('the designs cover every type with a service time', () => {
   // The service time of a release applies to its server.

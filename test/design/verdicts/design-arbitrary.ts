@@ -7,7 +7,7 @@
  */
 import fc from 'fast-check';
 import { stringify } from 'yaml';
-import { CALL_SETTINGS, COMPONENT_SETTINGS, CONSUMER_SETTINGS, type Fields, type Groups } from './harmless-settings.ts';
+import { CALL_SETTINGS, COMPONENT_SETTINGS, CONSUMER_SETTINGS, LIMITER_SETTINGS, type Fields, type Groups } from './harmless-settings.ts';
 
 /** Maps the generated name of a component to the name that the design uses. */
 export type Rename = (name: string) => string;
@@ -136,6 +136,26 @@ class Builder {
         return { [this.add('balancer', { calls: [main, backup], backup, embedded: this.pick('yes', 'no') })]: {} };
       },
       () => {
+const limiter = this.addExactly('limiter', { rate: '5000/s', calls: plain(), ...this.mix(LIMITER_SETTINGS) });
+return { [limiter]: { 'expected rejection': 'rate limited' } };
+},
+      () => {
+        const [a, b] = [plain(), plain()];
+        return { [this.add('balancer', { calls: [a, b], weights: { [a]: 3, [b]: 1 } })]: {} };
+      },
+      () => {
+        const [a, b] = [plain({ endpoints: { one: {} } }), plain({ endpoints: { two: {} } })];
+        return { [this.add('balancer', { calls: [a, b], routes: { one: a, two: b } })]: { endpoint: 'one' } };
+      },
+      () => {
+        const cache = this.addExactly('cache', {
+          'write policy': 'write back',
+          'flush interval': '100ms',
+          calls: this.addExactly('store', {}),
+        });
+        return { [cache]: { as: 'read' } };
+      },
+      () => {
         const pooled = plain();
         return { [pooled]: { pool: 5 }, [plain()]: { holding: pooled } };
       },
@@ -242,7 +262,13 @@ const ASYNC_CHECKS = (callee: Callee): readonly string[] =>
 const databaseOf = (b: Builder): string =>
   b.add('database', {
     isolation: b.pick('read committed', 'repeatable read'),
-    ...b.pick({}, {}, { replicas: '1, sync' }, { replicas: '1, sync', strict: 'yes' }),
+    ...b.pick(
+      {},
+      {},
+      { replicas: '1, sync' },
+      { replicas: '1, sync', strict: 'yes' },
+      { replicas: '2, sync', 'failover policy': 'majority' },
+    ),
   });
 
 function queueOf(b: Builder): Callee {
@@ -286,6 +312,8 @@ const BACKENDS: readonly ((b: Builder) => Callee)[] = [
       { replicas: '1, sync' },
       { replicas: '2, sync', strict: 'yes' },
       { shards: 2 },
+      { shards: 2, sharding: 'range' },
+      { replicas: '2, sync', 'failover policy': 'majority' },
       { engine: 'lsm' },
       { engine: 'btree' },
       replicasOf(b),
@@ -304,6 +332,8 @@ const BACKENDS: readonly ((b: Builder) => Callee)[] = [
     const name = b.add('database', { ...b.work(), ...layout });
     return { name, ...replicated(b, name, layout), isRegister: true, stores: true };
   },
+  (b) => ({ name: b.add('consensus kv store', b.work()), checks: ['writes'], isRegister: true, stores: true }),
+  (b) => ({ name: b.add('leaderless kv store', b.work()), checks: ['writes'], stores: true }),
   queueOf,
   queueWithFailures,
   (b) => ({ name: b.add('payments'), checks: ['payments'] }),
@@ -419,7 +449,7 @@ const EXTRAS: readonly ((b: Builder) => unknown)[] = [
 /** Returns a server that calls `callee` from both of its endpoints, and only from them. */
 function withEndpoints(b: Builder, callee: Callee): Callee {
   const endpoints = {
-    first: { calls: callee.name },
+    first: { calls: callee.name, 'rejection rate': '0%' },
     second: { work: '2ms', calls: { ...b.sideCalls(), [callee.name]: b.mix(CALL_SETTINGS) } },
   };
   return { ...callee, name: b.add('server', { endpoints }), isServer: true, endpoints: Object.keys(endpoints) };

@@ -16,7 +16,7 @@ export const COMPONENT_SETTINGS: Readonly<Record<string, Groups>> = {
     [{ 'queue timeout': '800ms' }],
     [{ 'max concurrency': 200 }, { 'max concurrency': 'adaptive' }],
     [{ 'load shedding': 200 }, { 'load shedding': 'yes' }],
-    [{ latency: 'exponential 2ms' }, { 'error rate': '0%' }],
+    [{ latency: 'exponential 2ms' }, { 'error rate': '0%' }, { 'rejection rate': '0%' }],
     [{ parallel: 'yes' }],
     [{ memory: '1Gi', 'memory per request': '1Mi', 'restart backoff': '1s', 'first restart': 'after backoff' }],
     [{ 'startup time': '200ms' }, { 'warm up': '2x for 1s' }],
@@ -67,14 +67,19 @@ export const COMPONENT_SETTINGS: Readonly<Record<string, Groups>> = {
   store: [connections, [{ deduplication: 'yes' }]],
   database: [connections, [{ deduplication: 'yes' }], [{ endpoints: { report: { 'service time': '2ms' } } }]],
   cache: [
-    [{ instances: 3 }],
-    [{ capacity: 5 }],
-    [{ ttl: '500ms' }, { ttl: '500ms', clock: 'wall' }],
+    [{ instances: 3 }, { instances: 3, sharding: 'modulo' }],
+    [{ capacity: 5 }, { capacity: 5, eviction: 'lfu' }],
+    [{ ttl: '500ms' }, { ttl: '500ms', clock: 'wall' }, { ttl: '500ms', 'ttl jitter': '10%' }],
     [{ 'single flight': 'yes' }],
     [{ 'hit rate': '80%', 'working set': 50 }],
     [{ 'service time': '200us', cores: 2 }],
   ],
-  queue: [[{ priorities: 'yes' }], [{ 'max length': 10_000 }], [{ deduplication: 'yes' }], [{ clock: 'wall' }]],
+  queue: [
+    [{ priorities: 'yes' }, { ordered: 'no' }],
+    [{ 'max length': 10_000 }],
+    [{ deduplication: 'yes' }],
+    [{ clock: 'wall' }],
+  ],
   workers: [[{ latency: '3ms' }]],
   limiter: [[{ 'lets in': ['5000/s', '2000/s from 3s'] }]],
   'dns name': [
@@ -89,6 +94,9 @@ export const COMPONENT_SETTINGS: Readonly<Record<string, Groups>> = {
     ],
   ],
 };
+
+/** The fields of a rate limiter whose rate does not change. */
+export const LIMITER_SETTINGS: Groups = [[{ algorithm: 'fixed window' }, { algorithm: 'token bucket', burst: 500 }], [{ per: 'key' }], [{ instances: 2 }, { instances: 2, counters: 'shared', 'on failure': 'fail open' }], [{ clock: 'wall' }]];
 
 /** The fields of workers that have a queue. */
 export const CONSUMER_SETTINGS: Groups = [

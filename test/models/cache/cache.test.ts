@@ -272,7 +272,7 @@ describe('refresh policies', () => {
   test('reject invalid options', () => {
     const store = { id: 's', index: 0 };
     expect(() => cache({ store, capacity: 1, policy: lru(), onWrite: 'updat' as never })).toThrow(
-      'cache.onWrite: got "updat", expected one of invalidate, update; did you mean "update"?',
+      'cache.onWrite: got "updat", expected one of invalidate, update, ignore; did you mean "update"?',
     );
     const made = (options: object) => () => cache({ store, capacity: 1, policy: lru(), ...options });
     expect(made({ policy: 'lru' })).toThrow('cache.policy: got "lru", expected an eviction policy, such as lru()');

@@ -252,7 +252,7 @@ describe('the store', () => {
     [{ quorum: 'strickt' }, 'dynamo.quorum: got "strickt", expected one of sloppy, strict; did you mean "strict"?'],
     [{ fsync: 'allways' }, 'dynamo.fsync: got "allways", expected one of always, group, never'],
     [{ versioning: 'timestamps' }, 'dynamo.versioning: got "timestamps", expected a versioning policy such as'],
-    [{ readRepair: 'none' }, 'dynamo.readRepair: got "none", expected true or false'],
+    [{ readRepair: 'none' }, `dynamo.readRepair: got "none", expected true, false or 'blocking'`],
     [
       { nodes: [1, 2].map(() => ({ id: 'n1', index: 0 })) },
       'dynamo.nodes: got ["n1","n1"], expected no duplicate nodes',
