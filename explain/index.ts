@@ -30,12 +30,13 @@ export function explain(run: RunResult, scenario: Scenario, options: ExplainOpti
   let result = finding === undefined ? run : { ...run, leadingCheck: finding.property };
   if (mayRerun && (finding !== undefined || !run.expectation.met)) {
     result = withDatedLoss(result, scenario);
-    // Shrinking has already removed the faults that a finding does not need.
-    if (finding === undefined) result = withUnneededFaults(result, scenario);
   }
+  // Shrinking has already removed the faults that a finding does not need.
+  if (mayRerun && finding === undefined && (hasSteps || !run.expectation.met))
+    result = withUnneededFaults(result, scenario);
   const recorded = options.record?.(result);
   result = withEvidence(withServiceRequests(result, scenario, recorded), scenario, options);
-  if (hasSteps) result = withSteps(result, scenario, recorded, mayRerun);
+  if (hasSteps) result = withSteps(result, scenario, recorded, options);
   const verdict = result.verdicts.find(({ check }) => check === finding?.property) ?? leadingVerdict(result);
   return { result, verdict, at: verdict && violationTime(verdict, result), recorded };
 }

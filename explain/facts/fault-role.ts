@@ -32,11 +32,22 @@ export const withoutLabel = (without = 'not tested', isKnown?: boolean): string 
  * Returns the heading of the fault table, given the outcome of the run without each fault. If such a run was undecided,
  * the fault may or may not be needed.
  */
-export function necessityTitle(withoutEach: readonly NecessityRow['without'][]): string {
+export function necessityTitle(
+  withoutEach: readonly NecessityRow['without'][],
+  withoutAll?: NecessityRow['without'],
+): string {
   const needed = withoutEach.filter((became) => became === 'passes' || became === 'other failure').length;
   const undecided = withoutEach.filter((became) => became === 'undecided').length;
   if (needed === 0 && undecided > 0)
     return `Faults: ${undecided} of ${withoutEach.length} may be needed for this failure`;
+  if (needed === 0 && withoutEach.length > 1 && withoutAll !== 'still fails') {
+    const [each, all] =
+      withoutEach.length === 2
+        ? ['either one is enough', 'both']
+        : ['no single one is needed', `all ${withoutEach.length}`];
+    if (withoutEach.every((became) => became === 'still fails'))
+      return `Faults: ${each} for this failure${withoutAll === 'passes' ? `, and the run passes without ${all}` : ''}`;
+  }
   const more = undecided === 0 ? '' : `, ${undecided} more may be`;
   return `Faults: ${needed} of ${withoutEach.length} ${needed === 1 ? 'is' : 'are'} needed for this failure${more}`;
 }

@@ -18,7 +18,11 @@ import { runExplained } from './service-requests.ts';
 
 export interface EvidenceOptions {
   /** The finding that the run reproduces. Without its necessity table, the run is compared with one without any fault. */
-  readonly finding?: { readonly property: string; readonly necessity: readonly NecessityRow[] };
+  readonly finding?: {
+    readonly property: string;
+    readonly necessity: readonly NecessityRow[];
+    readonly minimising?: { readonly runs: number };
+  };
   /** Whether the scenario's settings are in a Compose file. */
   readonly isCompose?: boolean;
   /** Whether further runs are allowed. The default is true. */

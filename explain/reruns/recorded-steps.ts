@@ -1,30 +1,51 @@
 /** Adds the steps that explain a violation to its result, so that every reporter shows the same ones. */
 import type { RunResult, Scenario } from '../../sim/index.ts';
 import { proofSteps } from '../proof/proof-steps.ts';
-import { stepsOf } from '../trace/steps.ts';
+import { accountOf, stepsOf } from '../trace/steps.ts';
+import { withHandlerLines } from './handler-lines.ts';
+import type { EvidenceOptions } from './passing-run.ts';
+import { pointOfNoReturn } from './point-of-no-return.ts';
 import { hasPrograms, recordingOf } from './repeat-run.ts';
 import { rerun } from './rerun.ts';
 
 /** A longer run is repeated only for an HTML report. */
 const MOST_EVENTS = 2_000_000;
 
+/** The events that bisection may repeat for a single run, and for a finding whose shrinking took less. */
+const BISECTION_EVENTS = { run: 400_000, finding: 100_000 } as const;
+
 /** `recorded` is the same run with a trace. If there is none, the run is repeated. */
 export function withSteps(
   result: RunResult,
   scenario: Scenario,
   recorded: RunResult | undefined,
-  mayRerun: boolean,
+  { mayRerun = true, finding }: EvidenceOptions,
 ): RunResult {
   if (result.status !== 'violated') return result;
   if (result.evidence?.proof !== undefined) return { ...result, steps: proofSteps(result, recorded?.trace) };
-  const traced = recorded?.trace || !mayRerun ? recorded : repeat(result, scenario);
+  // The calls of programs are explained by the evidence.
+  const canRepeat = mayRerun && !hasPrograms(result) && result.engine.events <= MOST_EVENTS;
+  const traced = recorded?.trace || !canRepeat ? recorded : repeat(result, scenario);
   const { trace, traffic, operations, digest } = traced ?? result;
   if (trace === undefined || digest !== result.digest) return result;
-  return { ...result, steps: stepsOf({ ...result, trace, operations, ...(traffic && { traffic }) }) };
+  const whole = { ...result, trace, operations, ...(traffic && { traffic }) };
+  if (!canRepeat) return { ...result, steps: stepsOf(whole) };
+  const budget = Math.max(
+    finding?.minimising?.runs ?? 0,
+    BISECTION_EVENTS[finding ? 'finding' : 'run'] / result.engine.events,
+  );
+  // A scenario that expects its failure is built to make it inevitable.
+  const isExpected = finding === undefined && result.expectation.met;
+  const { steps, handlers } = accountOf(
+    whole,
+    isExpected ? undefined : pointOfNoReturn(whole, scenario, trace, budget),
+  );
+  return { ...result, steps: withHandlerLines(steps, handlers, result, scenario) };
 }
 
-/** The calls of programs are explained by the evidence. */
+/** An actor that compares parts of its state by identity can notice the proxies of a light recording. */
 function repeat(result: RunResult, scenario: Scenario): RunResult | undefined {
-  if (hasPrograms(result) || result.engine.events > MOST_EVENTS) return undefined;
-  return rerun(result, scenario, { record: { ...recordingOf(result), isLight: true } });
+  const record = recordingOf(result);
+  const light = rerun(result, scenario, { record: { ...record, isLight: true } });
+  return light?.digest === result.digest ? light : rerun(result, scenario, { record });
 }

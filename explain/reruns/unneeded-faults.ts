@@ -33,13 +33,16 @@ export function withUnneededFaults(result: RunResult, scenario: Scenario): RunRe
     hasPrograms(result)
       ? sharedRerun(result, scenario, { faults, ...(isProgress(verdict.kind) && deadline) })
       : rerun(result, scenario, { faults, baseline: false, ...deadline });
-  const unneeded = new Set<string>();
+  const failsWith = (faults: FaultSchedule): boolean =>
+    runWith(faults)?.verdicts.some((other) => isSameFailure(verdict, other, engine.reached)) === true;
+  // Faults that shift each other's effects can all be irrelevant to an invariant.
+  const needsNone = verdict.kind === 'always' && suspects.length > 1 && !hasPrograms(result) && failsWith([]);
+  const unneeded = new Set(needsNone ? effective.map(({ id }) => id) : []);
   let kept = parseSchedule(result.schedule);
-  for (const { id } of suspects) {
+  for (const { id } of needsNone ? [] : suspects) {
     if (verdict.witness?.lost?.by?.faults.join() === id) continue;
     const faults = withoutFault(kept, id);
-    const without = runWith(faults);
-    if (without?.verdicts.some((other) => isSameFailure(verdict, other, engine.reached)) !== true) continue;
+    if (!failsWith(faults)) continue;
     kept = faults;
     unneeded.add(id);
   }
@@ -52,9 +55,11 @@ function isSameFailure(verdict: Verdict, other: Verdict, duration: number): bool
   const [a, b] = [verdict.witness, other.witness];
   if (other.check !== verdict.check || other.status !== 'violated') return false;
   if (a?.isFinalState) return a.sentence === b?.sentence;
+  const delay = (b?.at ?? 0) - (a?.at ?? 0);
   return (
     a?.facts?.['kind'] === b?.facts?.['kind'] &&
-    Math.abs((a?.at ?? 0) - (b?.at ?? 0)) <= duration * TIME_SHIFT &&
+    // A fault that only postpones the violation of an invariant is not its cause.
+    (verdict.kind === 'always' ? delay : Math.abs(delay)) <= duration * TIME_SHIFT &&
     severityOf(other) >= severityOf(verdict) * (1 - SEVERITY_SHIFT)
   );
 }

@@ -1,4 +1,6 @@
 /** Formats a payload or a part of a state in few characters: `{key: x, cell: {at: 3722869, value: c1.18}}`. */
+import { isObject } from '../../sim/base/objects.ts';
+import { isPlainRecord } from '../../sim/base/same-data.ts';
 import { truncate } from '../../sim/base/text.ts';
 import { NEVER } from '../../sim/base/time.ts';
 
@@ -24,19 +26,56 @@ const isPair = (value: unknown): boolean =>
   entriesOf(value as object).every(([, item]) => typeof item === 'number');
 
 const isEmpty = (value: unknown): boolean =>
-  value === undefined || value === '' || (!isScalar(value) && entriesOf(value as object).length === 0);
+  value === undefined ||
+  value === '' ||
+  (!isScalar(value) && !Array.isArray(value) && entriesOf(value as object).length === 0);
+
+/** The models of the library name their fields for times in this way. A smaller number is a position or a count. */
+const TIME_FIELD =
+  /^(?:at|until|since|deadline|expires|time|timestamp|now|watermark|timeout|ttl|booted|filled|arrived|wait|heardFrom)$|[a-z](?:At|Until|Since|Time|Timestamp|Timeout|Deadline)$/;
+const LEAST_TIME = 1_000;
+
+/** Returns the data of a library model without empty lists, and with its times as text: `readyAt: 15s`. */
+export function withTimes(value: unknown, field: unknown): unknown {
+  if (Array.isArray(value)) return value.map((item) => withTimes(item, field));
+  if (isObject(value) && isPlainRecord(value))
+    return Object.fromEntries(
+      Object.entries(value)
+        .filter(([, item]) => !Array.isArray(item) || item.length > 0)
+        .map(([key, item]) => [key, withTimes(item, TIME_FIELD.test(String(field)) ? field : key)]),
+    );
+  const isTime = typeof value === 'number' && value >= LEAST_TIME && value < NEVER && TIME_FIELD.test(String(field));
+  return isTime ? `${Number((value / 1_000_000).toFixed(4))}s` : value;
+}
+
+export const isTimeField = (field: unknown): boolean => TIME_FIELD.test(String(field));
 
 function scalarText(value: unknown): string {
   if (value === undefined) return 'nothing';
   if (value === NEVER) return 'never';
+  if (value === Number.MAX_SAFE_INTEGER) return 'max';
   if (typeof value === 'number') return String(Number(value.toFixed(Math.abs(value) < 100 ? 3 : 0)));
   if (typeof value !== 'string') return String(value);
   const text = truncate(value, LONGEST_STRING);
   return BARE.test(text) ? text : JSON.stringify(text);
 }
 
-/** Returns about `width` characters. Scalars come before nested values, because decisions depend on them. */
+/** Returns about `width` characters. If wanted values are nested too deeply for that, it omits the levels above them. */
 export function compactValue(value: unknown, width: number, isWanted: Wanted): string {
+  const text = nestedText(value, width, isWanted);
+  if (isScalar(value) || text.length <= width + LEAST_WIDTH / 2) return text;
+  const wantedIn = (part: unknown, field: string): (readonly [string, unknown])[] => {
+    if (isScalar(part)) return isWanted(part, field) === 2 ? [[`…${field}`, part]] : [];
+    return entriesOf(part as object).flatMap(([key, item]) => wantedIn(item, Array.isArray(part) ? field : key));
+  };
+  const fields = entriesOf(value as object);
+  const nested = fields.flatMap(([key, item]) => (isScalar(item) ? [] : wantedIn(item, key))).slice(-1);
+  if (Array.isArray(value) || nested.length === 0) return truncate(text, width + LEAST_WIDTH / 2);
+  return nestedText(Object.fromEntries([...nested, ...fields.filter(([, item]) => isScalar(item))]), width, isWanted);
+}
+
+/** Scalars come before nested values, because decisions depend on them. */
+function nestedText(value: unknown, width: number, isWanted: Wanted): string {
   if (isScalar(value)) return scalarText(value);
   if (Array.isArray(value) || value instanceof Set || ArrayBuffer.isView(value))
     return listText([...(value as Iterable<unknown>)], width, isWanted);
@@ -49,7 +88,7 @@ export function compactValue(value: unknown, width: number, isWanted: Wanted): s
   const kept = fields
     .toSorted((a, b) => urgency(b) - urgency(a) || (a.key < b.key ? -1 : 1))
     .flatMap((field, i) => {
-      const text = `${field.key}: ${compactValue(field.item, Math.max(room - field.key.length - 2, LEAST_WIDTH), isWanted)}`;
+      const text = `${field.key}: ${nestedText(field.item, Math.max(room - field.key.length - 2, LEAST_WIDTH), isWanted)}`;
       if (text.length > room && i > 0 && !(field.wanted === 2 && room > -LEAST_WIDTH)) return [];
       room -= text.length + 2;
       return [{ ...field, text }];
@@ -60,10 +99,11 @@ export function compactValue(value: unknown, width: number, isWanted: Wanted): s
 
 function listText(items: readonly unknown[], width: number, isWanted: Wanted): string {
   if (items.length * 2 <= width) {
-    const whole = `[${items.map((item) => compactValue(item, width / Math.min(2, items.length), isWanted)).join(', ')}]`;
+    const whole = `[${items.map((item) => nestedText(item, width / Math.min(2, items.length), isWanted)).join(', ')}]`;
     if (whole.length <= width || items.length <= 1) return whole;
   }
   const wanted = items.filter((item) => isWanted(item) === 2).slice(0, 2);
-  const among = wanted.map((item) => compactValue(item, (width - 20) / wanted.length, isWanted)).join(', ');
-  return `[${items.length} items${among === '' ? '' : ` with ${among}`}]`;
+  const among = wanted.map((item) => nestedText(item, (width - 20) / wanted.length, isWanted)).join(', ');
+  const last = isScalar(items.at(-1)) ? ` up to ${scalarText(items.at(-1))}` : '';
+  return `[${items.length} items${among === '' ? last : ` with ${among}`}]`;
 }

@@ -24,6 +24,8 @@ export interface StepContext {
   /** For data loss, the acknowledged operation. `loss` is the cause. */
   readonly acknowledged: Operation | undefined;
   readonly loss: Loss | undefined;
+  /** The point of no return, if one was found. */
+  readonly decisiveAt: Micros | undefined;
 }
 
 /** Returns the last row at time `at` on one of these nodes, or on any node if none is given. Returns 0 if there is none. */

@@ -5,13 +5,15 @@ import type { Micros } from '../../sim/base/time.ts';
 import type { StateRead, TraceData } from '../../sim/trace/trace.ts';
 import { counted } from '../base/quantity.ts';
 import { causalPast } from '../facts/causal-past.ts';
+import { pathText } from './change-text.ts';
 import { compactValue } from './compact-value.ts';
 import type { Draft, StepContext } from './context.ts';
-import { EventText, listed, pathText } from './event-text.ts';
+import { EventText, listed } from './event-text.ts';
 import { Events } from './events.ts';
 import type { Site } from './fault-steps.ts';
 import { Frequencies } from './frequencies.ts';
-import type { Analysis } from './interest.ts';
+import { notableChanges, type Analysis } from './interest.ts';
+import { Losses } from './losses.ts';
 import { quorumOf } from './quorum.ts';
 import { Relevance, TIE, type Focus } from './relevance.ts';
 import { Selection, type Choice } from './selection.ts';
@@ -41,6 +43,8 @@ export interface EventSteps {
   readonly values: readonly string[];
   /** By the id of an operation: the nodes that responded to it, if not all did. */
   readonly quorums: ReadonlyMap<number, string>;
+  /** By the row of each step that a custom actor handles: the top-level field of its most relevant change, if any. */
+  readonly handlers: ReadonlyMap<number, unknown>;
 }
 
 const MOST_VALUES = 4;
@@ -54,7 +58,13 @@ export function eventSteps(context: StepContext, trace: TraceData, inquiry: Inqu
   const relevance = new Relevance(events, subjects, focus);
   const firstAnchor = relevance.anchors.reduce((first, one) => Math.min(first, events.at(one)), inquiry.latest);
   const disturbedAt = inquiry.faultAt ?? Math.min(firstAnchor, showsOnsets ? firstRoleChange(events) : Infinity);
-  const analysis: Analysis = { events, subjects, relevance, frequencies: new Frequencies(events, disturbedAt) };
+  const analysis: Analysis = {
+    events,
+    subjects,
+    relevance,
+    frequencies: new Frequencies(events, disturbedAt),
+    losses: new Losses(events, context.result),
+  };
   const eligible = eligibleEvents(context, analysis);
   for (const step of described) if (step.operation !== undefined) eligible[events.eventOf[step.row] as number] = 0;
   const choices = new Selection(analysis, {
@@ -65,12 +75,14 @@ export function eventSteps(context: StepContext, trace: TraceData, inquiry: Inqu
     violation: events.eventOf[witness?.violation.row ?? 0] as number,
     isAboutState: focus.reads.length > 0 && !showsOnsets,
     named: focus.named,
+    decisiveAt: context.decisiveAt,
+    ends: showsOnsets ? [] : [...described.map(({ row }) => row).toReversed(), ...relevance.readWriters],
   }).choose(inquiry.most);
   const text = new EventText(analysis, new Set(choices.map(({ event }) => event)));
   const steps = choices.map((choice): Draft => ({
     at: events.at(choice.event),
     kind: events.changesRole(choice.event) ? 'phase' : 'event',
-    text: text.of(choice),
+    ...text.of(choice),
     node: events.node(choice.event),
     row: choice.event,
   }));
@@ -88,6 +100,11 @@ export function eventSteps(context: StepContext, trace: TraceData, inquiry: Inqu
     ),
     sites: (tied.length > 0 ? tied : choices).map(siteOf),
     values: [...valuesRead(analysis, focus.reads), ...relevance.leftovers.map(leftoverText)],
+    handlers: new Map(
+      choices
+        .filter(({ event }) => events.isCustom(event) && events.kind(event) !== 'drop' && events.kind(event) !== 'boot')
+        .map(({ event }) => [event, notableChanges(analysis, event)[0]?.path[0]]),
+    ),
     quorums: quorumsOf(events, showsOnsets ? [] : described),
   };
 }
@@ -148,10 +165,10 @@ function quorumsOf(events: Events, steps: readonly Draft[]): ReadonlyMap<number,
   const quorums = new Map<number, string>();
   for (const { operation, row } of steps) {
     const quorum = operation !== undefined && events.kind(row) === 'complete' ? quorumOf(events, row) : undefined;
-    if (operation !== undefined && quorum !== undefined)
+    if (operation !== undefined && quorum !== undefined && quorum.silent.length > 0)
       quorums.set(
         operation,
-        `, after a response from ${listed(quorum.responded)} but none from ${listed(quorum.silent)}`,
+        `, after a response from ${listed([...new Set(quorum.replies.map((reply) => events.peer(reply)))].toSorted())} but none from ${listed(quorum.silent)}`,
       );
   }
   return quorums;

@@ -1,44 +1,33 @@
 /** Describes an event in the system's own words: its trigger, its changes to the state, and what it sent. */
+import { truncate } from '../../sim/base/text.ts';
 import { errorName } from '../base/error-names.ts';
 import { groupBy } from '../../sim/base/collections.ts';
-import { isSameData } from '../../sim/base/same-data.ts';
-import type { StateChange, StatePath } from '../../sim/trace/state-changes.ts';
 import { untabbed } from '../base/printable.ts';
-import { counted, grouped, instant, length, window } from '../base/quantity.ts';
-import { compactValue } from './compact-value.ts';
-import { notableChanges, type Analysis } from './interest.ts';
+import { counted, instant, length, window } from '../base/quantity.ts';
+import { changeLines, valueText } from './change-text.ts';
+import type { Draft } from './context.ts';
+import type { Analysis } from './interest.ts';
+import { NODE_IS_DOWN } from './losses.ts';
+import { quorumAt, type Quorum } from './quorum.ts';
 import { TIE } from './relevance.ts';
 import type { Choice } from './selection.ts';
 
 /** The widths of values, in characters. */
-const STEP_WIDTH = 230;
-/** In a longer step, messages have no payloads. */
-const LONGEST_STEP = 300;
-const PAYLOAD_WIDTH = 80;
-const VALUE_WIDTH = 56;
-const MOST_CHANGES = 3;
+const LINE_WIDTH = 96;
+const PAYLOAD_WIDTH = 64;
+const VALUE_WIDTH = 48;
+const LONGEST_PAYLOAD = 4_000;
+const MOST_REPLIES = 5;
+const MOST_WRITES = 3;
 const MOST_MESSAGES = 2;
 /** Events within this many µs need no times of their own. */
 const AT_ONCE = 10_000;
 const MOST_NAMES = 3;
 
-export const pathText = (path: StatePath): string =>
-  path.map((key, i) => (typeof key === 'number' || key === '' ? `[${key}]` : i === 0 ? key : `.${key}`)).join('') ||
-  'state';
-
 export const listed = (names: readonly string[]): string =>
   names.length > MOST_NAMES + 1
     ? `${names.slice(0, MOST_NAMES).join(', ')} and ${names.length - MOST_NAMES} more`
     : names.join(', ');
-
-/** A trace that another tool has written can have any text as a payload. */
-function parsed(json = 'null'): unknown {
-  try {
-    return JSON.parse(json);
-  } catch {
-    return json;
-  }
-}
 
 export class EventText {
   private readonly analysis: Analysis;
@@ -50,44 +39,74 @@ export class EventText {
     this.shown = shown;
   }
 
-  of({ event, repeats }: Choice): string {
-    const { events } = this.analysis;
-    const trigger = this.trigger(event);
-    const said = [...this.phases(event), ...this.notes(event)];
-    const changes = this.changes(event);
-    const [change, ...otherChanges] = changes.slice(0, MOST_CHANGES);
-    const isOnlyEffect = events.kind(event) === 'timer' && change === undefined && said.length === 0;
-    const whole = this.messages(event, isOnlyEffect, PAYLOAD_WIDTH);
-    const isTooLong = [trigger, ...said, change, whole[0]].join('').length > LONGEST_STEP;
-    const [message, ...otherMessages] = isTooLong ? this.messages(event, isOnlyEffect, 0) : whole;
-    const writes = this.writes(event);
-    const all = [...said, change, ...otherChanges, writes, message, ...otherMessages].filter(
-      (part) => part !== undefined,
-    );
-    // The first change and the first message come before the others, as long as there is room.
-    let room = STEP_WIDTH - trigger.length;
-    const fitting = [...said, change, message, writes, ...otherChanges, ...otherMessages].filter(
-      (part, i) =>
-        part !== undefined && ((room -= part.length + 2) >= 0 || i <= said.length || (i === 1 && said.length === 0)),
-    );
-    const effects = all.filter((part) => fitting.includes(part));
-    // Without this mark, the changes of a transfer would seem not to add up.
-    const last = effects.findLastIndex((part) => changes.includes(part));
-    if (last >= 0 && changes.some((part) => !effects.includes(part))) effects[last] += '; …';
-    const omitted = this.analysis.relevance.isTied(event) ? this.analysis.frequencies.omittedMessage(event) : undefined;
-    if (omitted !== undefined) effects.push(`omits the usual \`${omitted}\``);
+  of({ event, repeats }: Choice): Pick<Draft, 'text' | 'changes' | 'payload'> {
+    const { events, losses } = this.analysis;
+    const acts = events.next[event] !== 0 || events.changesOf(event).length > 0;
+    const quorum = acts && repeats.length === 0 ? quorumAt(events, event) : undefined;
+    const lines = [...this.replies(quorum), ...this.notes(event), ...changeLines(this.analysis, event)];
+    const effects = this.effects(event, events.kind(event) === 'timer' && lines.length === 0);
+    const trigger =
+      quorum === undefined || quorum.replies.length === 1 ? this.trigger(event) : this.gathering(event, quorum);
+    const isLoss = repeats.length > 0 && losses.groupOf(event)?.includes(repeats[0] as number);
+    const repetition = isLoss ? this.otherLosses(event, repeats) : this.repetitions(event, repeats);
+    const below = [...lines, ...effects];
+    const isBare = trigger === events.node(event);
+    const fits = isBare || (lines.length === 0 && trigger.length + (effects[0]?.length ?? 0) <= LINE_WIDTH);
+    const effect = this.phases(event)[0] ?? (fits ? below.shift() : undefined);
+    const changes = [...below, ...repetition];
+    const payload = events.kind(event) === 'send' ? '' : (events.payload(event) ?? '');
+    return {
+      text: effect === undefined ? trigger : `${trigger}${isBare && effect !== lines[0] ? '' : ':'} ${effect}`,
+      ...(changes.length > 0 && { changes }),
+      ...(payload.length > VALUE_WIDTH && { payload: truncate(payload, LONGEST_PAYLOAD) }),
+    };
+  }
+
+  /** Lists what the event did apart from changing the state, and what it unusually did not do. */
+  private effects(event: number, isOnlyEffect: boolean): string[] {
+    const { events, frequencies, relevance } = this.analysis;
     const isIgnored =
       events.kind(event) === 'deliver' &&
       !events.isResponse(event) &&
       !events.isContinued(event) &&
       events.changesOf(event).length === 0 &&
-      this.analysis.frequencies.usuallyChangesState(event);
-    if (isIgnored) effects.unshift('its state does not change');
-    const separator =
-      trigger === events.node(event) && (change === undefined || !effects[0]?.startsWith(change)) ? ' ' : ': ';
-    const text = effects.length === 0 ? trigger : trigger + separator + effects.join('; ');
-    // An ellipsis also ends a sentence.
-    return text + this.repetitions(event, repeats).slice(text.endsWith('…') ? 1 : 0);
+      frequencies.usuallyChangesState(event);
+    const omitted = relevance.isTied(event) ? frequencies.omittedMessage(event) : undefined;
+    return [
+      isIgnored ? 'its state does not change' : undefined,
+      ...this.writes(event),
+      ...this.messages(event, isOnlyEffect),
+      omitted && `omits the usual \`${omitted}\``,
+    ].filter((effect) => effect !== undefined);
+  }
+
+  private gathering(event: number, { replies, isDivided }: Quorum): string {
+    const { events } = this.analysis;
+    const senders = replies.map((row) => events.peer(row) + (events.isDuplicate(row) ? ' again (a duplicate)' : ''));
+    return `${events.node(event)} has ${this.message(event, isDivided ? 0 : VALUE_WIDTH)} from ${listed(senders)}`;
+  }
+
+  private replies(quorum: Quorum | undefined): string[] {
+    if (quorum === undefined) return [];
+    const { events } = this.analysis;
+    const { replies, winner, silent, isDivided } = quorum;
+    const groups = isDivided ? [...groupBy(replies, (row) => events.payload(row)).values()] : [];
+    const lines = groups
+      .filter((rows, i) => i < MOST_REPLIES || rows[0] === winner)
+      .map(
+        (rows) =>
+          `from ${listed(rows.map((row) => events.peer(row)))}: ${this.payload(rows[0] as number, PAYLOAD_WIDTH)}${rows[0] === winner ? ' (chosen)' : ''}`,
+      );
+    return silent.length === 0 ? lines : [...lines, `no reply yet from ${listed(silent)}`];
+  }
+
+  private otherLosses(event: number, repeats: readonly number[]): string[] {
+    const { events, losses } = this.analysis;
+    const all = [event, ...repeats].toSorted((a, b) => a - b);
+    const drops = all.filter((row) => events.kind(row) === 'drop');
+    const names = listed([...new Set(drops.map((row) => `\`${events.label(row)}\``))]);
+    const timeouts = all.length === drops.length ? '' : `, with ${counted(all.length - drops.length, 'timeout')}`;
+    return [`${losses.faultOf(event)?.id} loses ${counted(drops.length, 'message')} in all (${names})${timeouts}`];
   }
 
   /** Names the sender, and says whether the node has had this message, or one with the same values, before. */
@@ -115,24 +134,21 @@ export class EventText {
     return rival === undefined ? from : `${from}, after one from ${events.peer(rival)}`;
   }
 
-  private value(value: unknown, width: number): string {
-    const { subjects } = this.analysis;
-    return compactValue(value, width, (part, field) => {
-      const bits = subjects.inValue(part, field);
-      return (bits & ~subjects.keys) === 0 ? Math.sign(bits) : 2;
-    });
+  private payload(row: number, width: number): string {
+    const { events } = this.analysis;
+    return valueText(this.analysis, events.sending(row) || row, events.data(row), width);
   }
 
   /** Returns the name of a message with its payload: `` `put` {key: x} ``. */
   private message(row: number, width = PAYLOAD_WIDTH): string {
     const { events } = this.analysis;
     const [, name, outcome] = /^(.*?)(?: (reply|error))?$/s.exec(events.label(row)) as string[];
-    const payload: unknown = parsed(events.payload(row));
+    const payload = events.data(row);
     if (outcome === 'error') {
       const { code, message } = (payload ?? {}) as { readonly code?: string; readonly message?: string };
-      return `${code === 'error' ? 'an error' : `the error ${errorName(code ?? '')}`} for \`${name}\`${!message || message === code || code === 'timeout' || width < PAYLOAD_WIDTH - 30 ? '' : ` (${message.slice(0, PAYLOAD_WIDTH)})`}`;
+      return `${code === 'error' ? 'an error' : `the error ${errorName(code ?? '')}`} for \`${name}\`${!message || message === code || code === 'timeout' || width === 0 ? '' : ` (${message.slice(0, PAYLOAD_WIDTH)})`}`;
     }
-    const text = payload === null || width === 0 ? '{}' : this.value(payload, width);
+    const text = payload === null || width === 0 ? '{}' : this.payload(row, width);
     const body = text === '{}' ? '' : ` ${text}`;
     return outcome === 'reply' ? `the \`${name}\` reply${body}` : `\`${name}\`${body}`;
   }
@@ -197,7 +213,7 @@ export class EventText {
   private lossReason(drop: number): string {
     const { events } = this.analysis;
     const why = events.trace.detail[drop] ?? 'dropped';
-    return why === 'crashed' || why === 'restarting' || why === 'gone' ? `${events.node(drop)} is down` : why;
+    return NODE_IS_DOWN.includes(why) ? `${events.node(drop)} is down` : why;
   }
 
   private phases(event: number): string[] {
@@ -212,20 +228,36 @@ export class EventText {
     return [`becomes ${phase}${before === undefined ? '' : ` (was ${before})`}`];
   }
 
-  /** Names the files that the event wrote, if it matters that they are not yet durable: it responds, or a crash follows. */
-  private writes(event: number): string | undefined {
+  /** Lists a custom actor's writes to its disk, and a model's if it matters that they are not yet durable. */
+  private writes(event: number): string[] {
+    const { events } = this.analysis;
+    const rows = events.rowsOf(event).filter((row) => events.kind(row) === 'write');
+    if (rows.length === 0) return [];
+    const risk = this.riskOfWrites(event);
+    if (!events.isCustom(event))
+      return risk === '' ? [] : [`writes ${listed([...new Set(rows.map((row) => events.label(row)))])}${risk}`];
+    const texts = rows.slice(0, MOST_WRITES).map((row) => {
+      const file = events.label(row);
+      const { op, value, length: kept } = JSON.parse(events.trace.detail[row] ?? '{}') as Record<string, unknown>;
+      if (op === 'remove') return `removes ${file}`;
+      if (op === 'truncate') return `truncates ${file} to ${counted(kept as number, 'record')}`;
+      return value === undefined
+        ? `writes ${file}`
+        : `${op === 'write' ? 'writes' : 'appends'} ${valueText(this.analysis, row, value, PAYLOAD_WIDTH)} to ${file}`;
+    });
+    return texts.map((text, i) => (i === texts.length - 1 ? text + risk : text));
+  }
+
+  private riskOfWrites(event: number): string {
     const { events } = this.analysis;
     const rows = events.rowsOf(event);
-    const files = [...new Set(rows.filter((row) => events.kind(row) === 'write').map((row) => events.label(row)))];
-    if (files.length === 0) return undefined;
-    const next = events.nextSyncOrCrash(event);
-    if (events.kind(next) === 'crash') return `writes ${listed(files)}, not synced before it crashes`;
+    if (events.kind(events.nextSyncOrCrash(event)) === 'crash') return ', not synced before it crashes';
     const isWriter = (row: number): boolean =>
       rows.some(
         (write) => write < row && events.kind(write) === 'write' && events.origin[write] === events.origin[row],
       );
     const sends = rows.some((row) => events.kind(row) === 'send' && events.isResponse(row) && isWriter(row));
-    return sends && events.kind(event) !== 'sync' ? `writes ${listed(files)} without waiting for fsync` : undefined;
+    return sends && events.kind(event) !== 'sync' ? ' without waiting for fsync' : '';
   }
 
   private notes(event: number): string[] {
@@ -234,49 +266,8 @@ export class EventText {
     return notes.slice(-2).map((row) => `“${untabbed(events.label(row))}”`);
   }
 
-  private changes(event: number): string[] {
-    const { events } = this.analysis;
-    const phases = events.rowsOf(event).flatMap((row) => (events.isRoleChange(row) ? events.label(row) : []));
-    const changes = notableChanges(this.analysis, event).filter(({ after }) => !phases.includes(after as string));
-    const payload = events.kind(event) === 'deliver' ? parsed(events.payload(event)) : undefined;
-    return [...groupBy(changes, ({ path }) => pathText(path))]
-      .map(([path, same]) => {
-        const isPayload = typeof payload === 'object' && payload !== null && isSameData(payload, same[0]?.after);
-        return isPayload ? `stores it in ${path}` : this.change(path, same);
-      })
-      .filter((text) => text !== '');
-  }
-
-  private change(path: string, changes: readonly StateChange[]): string {
-    const first = changes[0] as StateChange;
-    if (!first.isItem) {
-      const { after } = changes.at(-1) as StateChange;
-      if (Object.is(first.before, after)) return '';
-      if (first.before === undefined) return `${path} = ${this.value(after, PAYLOAD_WIDTH)}`;
-      if (after === undefined) return `${path} is deleted (was ${this.value(first.before, VALUE_WIDTH / 2)})`;
-      return `${path}: ${this.value(first.before, VALUE_WIDTH / 2)} → ${this.value(after, VALUE_WIDTH / 2)}`;
-    }
-    const part = (verb: string, items: readonly unknown[]): string[] =>
-      items.length === 0
-        ? []
-        : [
-            `${verb} ${this.value(items[0], VALUE_WIDTH)}${items.length > 1 ? ` and ${grouped(items.length - 1)} more` : ''}`,
-          ];
-    const removed = changes.filter(({ after }) => after === undefined).map(({ before }) => before);
-    const added = changes.filter(({ after }) => after !== undefined).map(({ after }) => after);
-    const isOnlyIn = (others: readonly unknown[]) => (item: unknown) =>
-      !others.some((other) => isSameData(item, other));
-    const hasSubject = (item: unknown): number =>
-      Math.sign(this.analysis.subjects.inChange({ ...first, path: [], before: item, after: undefined }));
-    const bySubject = (a: unknown, b: unknown): number => hasSubject(b) - hasSubject(a);
-    const lost = removed.filter(isOnlyIn(added)).sort(bySubject);
-    const gained = added.filter(isOnlyIn(removed)).sort(bySubject);
-    if (lost.length + gained.length === 0) return '';
-    return `${path} ${[...part('loses', lost), ...part('gains', gained)].join(', ')}`;
-  }
-
   /** Lists the messages that the event sent, with those that were lost or delayed. A step may show one as it arrives. */
-  private messages(event: number, isOnlyEffect: boolean, width: number): string[] {
+  private messages(event: number, isOnlyEffect: boolean): string[] {
     const { events, relevance, frequencies } = this.analysis;
     if (events.kind(event) === 'drop') return [];
     const sends = events.rowsOf(event).filter((row) => events.kind(row) === 'send');
@@ -288,9 +279,9 @@ export class EventText {
       const first = rows[0] as number;
       const isShown = rows.some((row) => this.shown.has(events.fate[row] as number));
       if (isShown && rows.length === 1 && !isOnlyEffect) return [];
-      const isRelay = events.payload(first) === events.payload(event);
+      const isRelay = first !== event && events.payload(first) === events.payload(event);
       const isRelevant = (relevance.of[first] as number) >= TIE.shared || byName.size === 1;
-      const what = isShown || isRelay || !isRelevant ? this.message(first, 0) : this.message(first, width);
+      const what = isShown || isRelay || !isRelevant ? this.message(first, 0) : this.message(first);
       const targets = rows.map((row) => {
         const fate = events.fate[row] as number;
         if (events.kind(fate) === 'drop') return `${events.peer(row)} (lost)`;
@@ -302,9 +293,9 @@ export class EventText {
     return texts.slice(0, MOST_MESSAGES);
   }
 
-  private repetitions(event: number, repeats: readonly number[]): string {
+  private repetitions(event: number, repeats: readonly number[]): string[] {
     const { events } = this.analysis;
-    if (repeats.length === 0) return '';
+    if (repeats.length === 0) return [];
     const others = [...new Set(repeats.map((other) => events.node(other)))].filter(
       (node) => node !== events.node(event),
     );
@@ -312,10 +303,10 @@ export class EventText {
     const from = times.reduce((a, b) => Math.min(a, b));
     const to = times.reduce((a, b) => Math.max(a, b));
     if (others.length === repeats.length)
-      return `. Likewise ${listed(others)}${to - from < AT_ONCE ? '' : `, in ${window(from, to)}`}`;
-    if (others.length === 0 && repeats.length === 1)
-      return `. Also at ${instant(from === events.at(event) ? to : from)}`;
+      return [`likewise ${listed(others)}${to - from < AT_ONCE ? '' : `, in ${window(from, to)}`}`];
+    if (others.length === 0 && repeats.length === 1 && instant(from) !== instant(to))
+      return [`also at ${instant(from === events.at(event) ? to : from)}`];
     const also = others.length === 0 ? '' : `, also on ${listed(others)}`;
-    return `. ${counted(times.length, 'time')}${to - from < 1_000 ? '' : ` in ${window(from, to)}`}${also}`;
+    return [`${counted(times.length, 'time')}${to - from < 1_000 ? '' : ` in ${window(from, to)}`}${also}`];
   }
 }

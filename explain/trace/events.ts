@@ -125,6 +125,27 @@ export class Events {
     return this.trace.detail[this.kind(row) === 'send' ? row : this.sending(row)];
   }
 
+  /** Returns that payload as data. A trace that another tool has written can have any text instead. */
+  data(row: number): unknown {
+    const json = this.payload(row) ?? 'null';
+    try {
+      return JSON.parse(json);
+    } catch {
+      return json;
+    }
+  }
+
+  /** Returns the row that sent the request which this row's message answers, or 0. */
+  requestOf(row: number): number {
+    const handler = this.handler[this.sending(row)] as number;
+    return this.peer(handler) === this.node(row) ? this.sending(handler) : 0;
+  }
+
+  /** Returns true unless the row's node runs a model of the library. */
+  isCustom(row: number): boolean {
+    return this.trace.customNodes?.includes(this.node(row)) ?? true;
+  }
+
   isResponse(row: number): boolean {
     return this.responses[this.trace.label[row - 1] as number] === true;
   }
@@ -140,6 +161,14 @@ export class Events {
     const { node } = this.trace;
     for (let next = row + 1; next <= node.length; next++)
       if (node[next - 1] === node[row - 1] && (this.kind(next) === 'sync' || this.kind(next) === 'crash')) return next;
+    return 0;
+  }
+
+  /** Returns the last event before this row in which its node wrote to its disk, or 0. */
+  lastWriteBefore(row: number): number {
+    const { node } = this.trace;
+    for (let last = row - 1; last > 0; last--)
+      if (node[last - 1] === node[row - 1] && this.kind(last) === 'write') return this.eventOf[last] as number;
     return 0;
   }
 

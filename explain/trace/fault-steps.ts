@@ -8,7 +8,7 @@ import { faultEnd } from '../facts/fault-window.ts';
 import type { TraceReader } from '../facts/trace-reader.ts';
 import type { Draft, StepContext } from './context.ts';
 
-const MOST_FAULTS = 3;
+const MOST_FAULTS = 4;
 /** Of faults that are equally close, a short one says more. This fraction of a fault's length counts as distance. */
 const LENGTH_AS_DISTANCE = 0.05;
 
@@ -27,6 +27,7 @@ export interface Site {
 export function faultSteps(context: StepContext, sites: readonly Site[], latest: Micros): Draft[] {
   const { result, loss, until } = context;
   const distance = (fault: FaultOutcome): number => {
+    if (fault.at === context.decisiveAt) return -1;
     const end = faultEnd(fault, result);
     const near = sites.filter(({ nodes }) => fault.nodes.length === 0 || nodes.some((id) => fault.nodes.includes(id)));
     const gaps = near.map(({ at }) => Math.max(0, fault.at - at, at - end));

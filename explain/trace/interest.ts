@@ -3,6 +3,7 @@ import { phaseRank } from '../../sim/base/phases.ts';
 import type { StateChange } from '../../sim/trace/state-changes.ts';
 import type { Events } from './events.ts';
 import { UNUSUAL, type Frequencies } from './frequencies.ts';
+import { Losses } from './losses.ts';
 import type { Relevance } from './relevance.ts';
 import type { Subjects } from './subjects.ts';
 
@@ -11,6 +12,7 @@ export interface Analysis {
   readonly frequencies: Frequencies;
   readonly subjects: Subjects;
   readonly relevance: Relevance;
+  readonly losses: Losses;
 }
 
 /** The interest of each kind of event. */
@@ -23,10 +25,12 @@ const INTEREST = {
   note: 0.85,
   /** A value that the check names is first stored, a read's entry is last changed, or a node omits a message that it usually sends. */
   turningPoint: 0.75,
-  /** A lost message, a timeout, an error, a restart, or a change of phase or mode. */
+  /** A timeout, an error, a restart, or a change of phase or mode. */
   trouble: 0.6,
   /** A change to a value that the check read or names. */
   evidence: 0.55,
+  /** A message is lost. The step of its fault already implies that. */
+  loss: 0.35,
   /** A node sends such a value from its own state, changes what it has under the violation's key, or ignores a message. */
   source: 0.4,
   /** A node changes its state, or sends something other than it received. */
@@ -50,12 +54,18 @@ const isModeChange = ({ frequencies }: Analysis, event: number, change: StateCha
   (typeof change.after !== 'object' || change.after === null) &&
   frequencies.isRareField(event, change);
 
+/** In these fields, the models of the library keep the state of their call policies and their routes. */
+const BOOKKEEPING: readonly unknown[] = ['guard', 'routing'];
+
+const isBookkeeping = (events: Events, event: number, { path }: StateChange): boolean =>
+  BOOKKEEPING.includes(path[0]) && !events.isCustom(event);
+
 /** `keys` are the strings in the event's message. */
 function rate(analysis: Analysis, event: number, change: StateChange, keys: readonly string[]): number {
   const { events, frequencies, subjects, relevance } = analysis;
   const surprise = frequencies.surpriseOf(event, change);
   if (relevance.isRead(event, change)) return RATING.read + surprise;
-  if (events.isOnClient(event)) return RATING.bookkeeping;
+  if (events.isOnClient(event) || isBookkeeping(events, event, change)) return RATING.bookkeeping;
   const bits = subjects.inChanges[event] === 0 ? 0 : subjects.inChange(change);
   if ((bits & ~subjects.keys) !== 0 || (bits !== 0 && subjects.isEntry(change))) {
     // Unrelated events routinely replace old values, as in a table of recent requests.
@@ -77,11 +87,14 @@ function rate(analysis: Analysis, event: number, change: StateChange, keys: read
 /** Returns the changes that are worth showing, the most relevant first. */
 export function notableChanges(analysis: Analysis, event: number): StateChange[] {
   const keys = analysis.relevance.writers.keysOf(event);
-  const rated = analysis.events.changesOf(event).map((change) => ({
-    change,
-    rating: rate(analysis, event, change, keys),
-    name: change.path.join('.'),
-  }));
+  const rated = analysis.events
+    .changesOf(event)
+    .filter((change) => !isBookkeeping(analysis.events, event, change))
+    .map((change) => ({
+      change,
+      rating: rate(analysis, event, change, keys),
+      name: change.path.join('.'),
+    }));
   rated.sort((a, b) => b.rating - a.rating || (a.name < b.name ? -1 : Number(a.name > b.name)));
   // A message that only moves a counter, as an acknowledgement does, has nothing else to show.
   const least =
@@ -96,12 +109,12 @@ export function notableChanges(analysis: Analysis, event: number): StateChange[]
   return rated.filter(({ name }) => names.has(name)).map(({ change }) => change);
 }
 
-const TROUBLE: ReadonlySet<string> = new Set(['drop', 'timeout', 'boot', 'crash']);
+const TROUBLE: ReadonlySet<string> = new Set(['timeout', 'boot', 'crash']);
 
 /** Returns the interest that an event has whatever it is about, or 0. */
 export function troubleOf(analysis: Analysis, event: number): number {
   const { events, subjects } = analysis;
-  let interest = 0;
+  let interest: number = events.kind(event) === 'drop' ? INTEREST.loss : 0;
   for (let row = event; row > 0; row = events.next[row] as number) {
     const kind = events.kind(row);
     if (kind === 'phase' && events.isRoleChange(row)) {
@@ -134,7 +147,8 @@ export function interestOf(analysis: Analysis, event: number): number {
   if (events.isOnClient(event) && trouble === 0 && !isEvidence) return INTEREST.relay;
   const sends = events.rowsOf(event).filter((row) => events.kind(row) === 'send');
   if (
-    (events.isResumed(event) || events.kind(event) === 'timer') &&
+    (events.isResumed(event) || events.kind(event) === 'timer' || events.kind(event) === 'sync') &&
+    !events.rowsOf(event).some((row) => events.kind(row) === 'write') &&
     trouble === 0 &&
     sends.length === 0 &&
     best <= RATING.sameKey

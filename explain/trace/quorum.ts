@@ -1,30 +1,25 @@
-/** Finds out which of the nodes that were asked for an operation had responded when it completed. */
+/** Finds the messages that a node had gathered from its peers when it acted, and the one whose value it used. */
+import { countAtMost } from '../../sim/base/binary-search.ts';
+import { canonicalJson } from '../../sim/base/json.ts';
 import type { Events } from './events.ts';
 
 export interface Quorum {
-  readonly responded: readonly string[];
+  /** The deliveries, in order. The last one is the event in which the node acted. */
+  readonly replies: readonly number[];
+  /** The nodes that were asked, but had not replied. */
   readonly silent: readonly string[];
+  /** Whether the payloads differ in more than the names of their senders. */
+  readonly isDivided: boolean;
+  /** The reply whose own values the node stored or sent. Undefined if it used several different ones. */
+  readonly winner: number | undefined;
 }
 
-/** `completion` is the operation's row. Returns undefined unless its last message to several nodes was answered by only some. */
-export function quorumOf(events: Events, completion: number): Quorum | undefined {
-  const origin = events.origin[completion] as number;
-  // The last response before the completion is the one that made the quorum.
-  const reply = events.reader.causes(completion).find((row) => {
-    const request = events.sending(events.handler[events.sending(row)] as number);
-    return events.kind(row) === 'deliver' && request > origin && siblingsOf(events, request).length > 1;
-  });
-  if (reply === undefined) return undefined;
-  const requests = siblingsOf(events, events.sending(events.handler[events.sending(reply)] as number));
-  const asked = [...new Set(requests.map((row) => events.peer(row)))];
-  const responded = new Set<string>();
-  for (let row = requests[0] as number; row <= reply; row++) {
-    const isReply = events.kind(row) === 'deliver' && events.node(row) === events.node(reply) && !events.isError(row);
-    if (isReply && requests.includes(events.sending(events.handler[events.sending(row)] as number)))
-      responded.add(events.peer(row));
-  }
-  const silent = asked.filter((node) => !responded.has(node)).toSorted();
-  return responded.size > 0 && silent.length > 0 ? { responded: [...responded].toSorted(), silent } : undefined;
+/** Returns the parts of a value as text. A number occurs by chance, so it counts only with the name of its field. */
+function partsOf(value: unknown, field: unknown): string[] {
+  if (typeof value === 'string') return [value];
+  if (typeof value !== 'object' || value === null) return [`${String(field)}: ${String(value)}`];
+  if (Array.isArray(value)) return [canonicalJson(value), ...value.flatMap((item) => partsOf(item, field))];
+  return Object.entries(value).flatMap(([key, item]) => partsOf(item, key));
 }
 
 /** Returns the rows in which the same event sent the same kind of message for the same request. */
@@ -37,3 +32,45 @@ const siblingsOf = (events: Events, send: number): number[] =>
         events.label(row) === events.label(send) &&
         events.origin[row] === events.origin[send],
     );
+
+/** Returns undefined unless the event receives one of several answers to a broadcast. */
+export function quorumAt(events: Events, event: number): Quorum | undefined {
+  if (events.kind(event) !== 'deliver' || events.isError(event)) return undefined;
+  const requests = siblingsOf(events, events.requestOf(event));
+  const asked = new Set(requests.map((row) => events.peer(row)));
+  if (asked.size < 2) return undefined;
+  const between = events.all.slice(countAtMost(events.all, requests[0] as number), countAtMost(events.all, event));
+  const answers = between.filter((row) => events.kind(row) === 'deliver' && requests.includes(events.requestOf(row)));
+  const replies = answers.filter((row) => events.label(row) === events.label(event));
+  for (const row of answers) asked.delete(events.peer(row));
+  const parts = replies.map(
+    (row) => new Set(partsOf(events.data(row), '').filter((part) => part !== events.peer(row))),
+  );
+  const own = parts.map((set) =>
+    [...set].filter((part) => !events.roles.has(part) && !parts.every((other) => other.has(part))),
+  );
+  const used = new Set([
+    ...events.rowsOf(event).flatMap((row) => (events.kind(row) === 'send' ? partsOf(events.data(row), '') : [])),
+    // A handler also stores the reply that it has just received, whether or not that wins.
+    ...(events.isResponse(event)
+      ? events.changesOf(event).flatMap(({ path, after }) => partsOf(after, path.at(-1)))
+      : []),
+  ]);
+  const winners = replies.filter((_, i) => own[i]?.some((part) => used.has(part)));
+  const isAgreed = winners.every((row) => events.payload(row) === events.payload(winners[0] as number));
+  return {
+    replies,
+    silent: [...asked].toSorted(),
+    isDivided: own.some(({ length }) => length > 0),
+    winner: isAgreed ? winners[0] : undefined,
+  };
+}
+
+/** Returns the last quorum that an operation gathered. `completion` is the operation's row. */
+export function quorumOf(events: Events, completion: number): Quorum | undefined {
+  for (const row of events.reader.causes(completion)) {
+    const quorum = events.requestOf(row) > (events.origin[completion] as number) ? quorumAt(events, row) : undefined;
+    if (quorum !== undefined) return quorum;
+  }
+  return undefined;
+}

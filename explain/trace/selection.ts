@@ -6,6 +6,8 @@ import type { Micros } from '../../sim/base/time.ts';
 import type { StateChange } from '../../sim/trace/state-changes.ts';
 import { UNUSUAL } from './frequencies.ts';
 import { interestOf, notableChanges, troubleOf, type Analysis } from './interest.ts';
+import { provenanceOf, reasonsOf } from './provenance.ts';
+import { quorumAt } from './quorum.ts';
 import { INHERITED, TIE } from './relevance.ts';
 import { overlaps } from './writers.ts';
 
@@ -29,6 +31,10 @@ export interface Scope {
   readonly violation: number;
   /** The nodes that the witness names. */
   readonly named: ReadonlySet<string>;
+  /** The rows at which the check saw its values. */
+  readonly ends: readonly number[];
+  /** The point of no return, if one was found. */
+  readonly decisiveAt: Micros | undefined;
 }
 
 /** Events with a lower score are not shown. */
@@ -52,6 +58,9 @@ const FACTOR = {
 /** These have steps of their own as faults, or show in the steps of their messages. */
 const NOT_SHOWN: ReadonlySet<string> = new Set(['fault-begin', 'fault-end', 'restart', 'pause', 'resume', 'hold']);
 const MOST_OVERWRITTEN = 8;
+/** The number of decisions that are always shown, and of the writes behind each. */
+const MOST_DECISIONS = 2;
+const MOST_REASONS = 2;
 
 interface Candidate {
   readonly event: number;
@@ -70,6 +79,8 @@ export class Selection {
   private readonly open: Uint8Array;
   /** The nodes of the events that the check used. */
   private readonly involved: ReadonlySet<string>;
+  /** The last note of another node about each of them, such as the result of a health check. */
+  private readonly lastNotes: ReadonlySet<number>;
   private readonly chosen: (Choice & Candidate & { readonly twin: number })[] = [];
 
   constructor(analysis: Analysis, scope: Scope) {
@@ -78,6 +89,11 @@ export class Selection {
     this.scope = scope;
     this.open = scope.eligible;
     this.involved = new Set(relevance.anchors.map((row) => events.node(row)));
+    const notes = new Map<string, number>();
+    for (const { row, node, label } of events.reader.of('note'))
+      for (const word of row <= relevance.last ? label.split(/[\s,:;']+/) : [])
+        if (word !== node && this.involved.has(word)) notes.set(word, events.eventOf[row] as number);
+    this.lastNotes = new Set(notes.values());
     for (const event of events.all) {
       if (event > relevance.last || !this.canShow(event)) this.open[event] = 0;
       else if (this.open[event] === 1) this.consider(event, this.nearness(event));
@@ -88,17 +104,63 @@ export class Selection {
     const { events } = this.analysis;
     const violation = this.candidates.get(this.scope.violation);
     if (violation && !this.scope.showsOnsets && events.changesOf(violation.event).length > 0) this.take(violation);
+    this.followValues();
     while (this.chosen.length < most) {
       const best = this.best();
       if (best === undefined) break;
       this.take(best);
     }
+    this.addPointOfNoReturn();
     return this.chosen.toSorted((a, b) => a.event - b.event);
+  }
+
+  /** Takes the decisions on the way of the violation's values with their reasons, and raises the other stops. */
+  private followValues(): void {
+    const { relevance } = this.analysis;
+    const { decisions, carriers } = provenanceOf(this.analysis, this.scope.ends);
+    for (const event of carriers) {
+      relevance.raise(event, TIE.direct);
+      relevance.turningPoints.add(event);
+      if (this.open[event] === 1) this.consider(event, 0);
+    }
+    for (const decision of [...decisions].slice(0, MOST_DECISIONS))
+      for (const event of [decision, ...reasonsOf(this.analysis, decision).slice(0, MOST_REASONS)]) {
+        relevance.raise(event, TIE.handling);
+        this.add(event);
+      }
+  }
+
+  /** Other futures can move that point a little, so the nearest changes before and after it in its chain are shown too. */
+  private addPointOfNoReturn(): void {
+    const { events } = this.analysis;
+    const now = events.all.filter((event) => events.at(event) === this.scope.decisiveAt);
+    if (now.some((event) => events.kind(event) === 'fault-begin')) return;
+    const decisive = now.find((event) => this.canShow(event) && events.kind(event) !== 'drop');
+    if (decisive === undefined) return;
+    const chain = events.all.filter(
+      (event) =>
+        events.origin[event] === events.origin[decisive] &&
+        event <= this.analysis.relevance.last &&
+        this.canShow(event) &&
+        notableChanges(this.analysis, event).length > 0,
+    );
+    this.add(decisive);
+    for (const event of [chain.findLast((one) => one < decisive), chain.find((one) => one > decisive)])
+      if (event !== undefined && !this.chosen.some(({ repeats }) => repeats.includes(event))) this.add(event);
+  }
+
+  /** Gives an event a step of its own, whatever its score. */
+  private add(event: number): void {
+    if (this.chosen.some((one) => one.event === event)) return;
+    this.open[event] = 0;
+    this.chosen.push({ event, interest: 0, nearness: 0, values: this.valuesOf(event), twin: 0, repeats: [] });
+    for (const reply of quorumAt(this.analysis.events, event)?.replies ?? []) this.open[reply] = 0;
   }
 
   private canShow(event: number): boolean {
     const { events } = this.analysis;
     const kind = events.kind(event);
+    if (this.analysis.losses.faultOf(event)?.unneeded) return false;
     if (kind === 'crash' || kind === 'gone') return events.kind(events.cause(event)) !== 'fault-begin';
     if (this.scope.showsOnsets && events.at(event) < this.scope.since && !events.changesRole(event)) return false;
     // The first boot changes nothing, and a message without a known trigger is shown where it arrives.
@@ -128,8 +190,12 @@ export class Selection {
     if (kind === 'drop' && events.trace.detail[event] !== 'loss') nearness *= FACTOR.remote;
     // A symptom of overload matters more the more often it occurs, up to a thousand times.
     if (showsOnsets) return nearness * Math.min(1.3, 0.7 + Math.log10(frequencies.patternCount(event)) / 5);
+    if (this.lastNotes.has(event)) return nearness * FACTOR.namedNode;
     const isOfRequest =
-      kind === 'drop' || kind === 'timeout' || events.kind(events.origin[event] as number) === 'invoke';
+      kind === 'drop' ||
+      kind === 'timeout' ||
+      events.errorOf(event) !== undefined ||
+      events.kind(events.origin[event] as number) === 'invoke';
     if (relevance.hasValues && isOfRequest && !events.changesRole(event)) nearness *= FACTOR.unrelated;
     if (!events.changesRole(event) && kind !== 'boot') nearness *= relevance.recency(event);
     if (named.has(events.node(event))) return nearness * FACTOR.namedNode;
@@ -210,8 +276,13 @@ export class Selection {
 
   private take(best: Candidate): void {
     const { events, relevance } = this.analysis;
-    const folded = this.repetitions(best);
-    const event = this.scope.showsOnsets ? (folded[0] as number) : best.event;
+    const losses =
+      this.scope.showsOnsets && events.kind(best.event) !== 'drop'
+        ? undefined
+        : this.analysis.losses.groupOf(best.event);
+    const folded = losses?.filter((loss) => loss <= relevance.last) ?? this.repetitions(best);
+    const event =
+      this.scope.showsOnsets || (losses !== undefined && !this.isTied(best.event)) ? (folded[0] as number) : best.event;
     for (const other of folded) {
       this.open[other] = 0;
       // A timer that only sends a message adds nothing to the step in which that is lost.
@@ -314,6 +385,10 @@ export class Selection {
         tie * INHERITED,
         relevance.writers.ofEntries(event).filter((writer) => events.at(writer) >= this.recently(event)),
       );
+    // A node recovers what it wrote last.
+    const written = events.kind(event) === 'boot' && events.isCustom(event) ? events.lastWriteBefore(event) : 0;
+    if (written > 0) relevance.turningPoints.add(written);
+    relevance.raise(written, tie);
     relevance.raise(event, tie);
     for (const raised of relevance.passBack())
       if (events.eventOf[raised] === raised && this.open[raised] === 1)

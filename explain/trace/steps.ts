@@ -33,30 +33,56 @@ const EVENTS: readonly StepKind[] = ['event', 'phase', 'operation'];
 /** The order of simultaneous steps, with causes first. */
 const ORDER: readonly StepKind[] = ['fault', 'heal', 'event', 'note', 'violation', 'end'];
 
-const NO_EVENTS: EventSteps = { steps: [], lastEvent: undefined, sites: [], values: [], quorums: new Map() };
+const NO_EVENTS: EventSteps = {
+  steps: [],
+  lastEvent: undefined,
+  sites: [],
+  values: [],
+  quorums: new Map(),
+  handlers: new Map(),
+};
 
 /** Returns the numbered steps that explain what happened in a run. Record the run to get the events that caused a violation. */
-export const stepsOf = memoize((result: RunResult): readonly Step[] => {
-  if (result.steps !== undefined) return result.steps;
+export const stepsOf = memoize((result: RunResult): readonly Step[] => result.steps ?? accountOf(result).steps);
+
+interface Account<S> extends Pick<EventSteps, 'handlers'> {
+  readonly steps: readonly S[];
+}
+
+/** Selects the steps. They include the event at `decisiveAt`, which is the point of no return. */
+export function accountOf(result: RunResult, decisiveAt?: Micros): Account<Step> {
   const { verdict, at, acknowledged, loss } = headline(result);
   const reader = result.trace === undefined ? undefined : readerOf(result.trace);
-  const context: StepContext = { result, reader, until: at ?? result.engine.reached, verdict, acknowledged, loss };
-  const drafts = draftsOf(context).map((step) =>
-    isRecorded(result, step.kind === 'violation' && reader ? reader.row(step.row).at : step.at)
-      ? step
-      : { ...step, row: 0 },
-  );
+  const context: StepContext = {
+    result,
+    reader,
+    until: at ?? result.engine.reached,
+    verdict,
+    acknowledged,
+    loss,
+    decisiveAt,
+  };
+  const { steps: all, handlers } = draftsOf(context);
+  const decisive = all.find(({ at, kind }) => at === decisiveAt && kind !== 'violation');
+  const drafts = all
+    .map((step): Draft => (step === decisive ? { ...step, isDecisive: true } : step))
+    .map((step) =>
+      isRecorded(result, step.kind === 'violation' && reader ? reader.row(step.row).at : step.at)
+        ? step
+        : { ...step, row: 0 },
+    );
   const violation = drafts.find(({ kind }) => kind === 'violation');
   const past = result.trace && violation && causalPast(result.trace, [violation.row]);
   const isCause = ({ kind, row }: Draft): boolean => EVENTS.includes(kind) && past?.[row] === 1;
   const rank = ({ kind, row }: Draft): number =>
     ORDER.indexOf(EVENTS.includes(kind) || (kind === 'fault' && row > 0) ? 'event' : kind);
-  return drafts
+  const steps = drafts
     .toSorted((a, b) => a.at - b.at || rank(a) - rank(b) || a.row - b.row)
     .map((step, i) => ({ number: i + 1, ...step, ...(isCause(step) && { isCause: true as const }) }));
-});
+  return { steps, handlers };
+}
 
-function draftsOf(context: StepContext): Draft[] {
+function draftsOf(context: StepContext): Account<Draft> {
   const { result, verdict, until } = context;
   const witness = verdict && witnessSteps(context, verdict);
   const isOverload = verdict?.status === 'violated' && verdict.kind !== 'always' && !isOrderingFailure(result);
@@ -92,7 +118,8 @@ function draftsOf(context: StepContext): Draft[] {
   // The message of a check that fails at an event already has the values that it read.
   const hasValues = Boolean(last.reason) && last.operation === undefined && !verdict?.witness?.isFinalState;
   const values = verdict === undefined || hasValues ? [] : found.values;
-  return [...faults, ...fixed.map((step) => worded(step, found)), ...events, worded(last, found, values)];
+  const steps = [...faults, ...fixed.map((step) => worded(step, found)), ...events, worded(last, found, values)];
+  return { steps, handlers: found.handlers };
 }
 
 /** Joins the parts of a step's text. `values` are those that the check read. */

@@ -42,10 +42,15 @@ export class Writers {
 
   /** Returns the last event before `row` that changed this part of a node's state, or 0. */
   last(node: string, path: StatePath, row = Infinity): number {
+    return this.lastWhere(node, row, (change) => overlaps(change.path, path));
+  }
+
+  /** Returns the last event of a node before `row` that made such a change, or 0. */
+  lastWhere(node: string, row: number, test: (change: StateChange) => boolean): number {
     const writers = this.byNode.get(node) ?? [];
     for (let i = countAtMost(writers, row - 1) - 1; i >= 0; i--) {
       const event = writers[i] as number;
-      if (this.events.changesOf(event).some((change) => overlaps(change.path, path))) return event;
+      if (this.events.changesOf(event).some(test)) return event;
     }
     return 0;
   }

@@ -43,7 +43,11 @@ function timed(fault: FaultOutcome, necessity: readonly NecessityRow[]): FaultOu
 }
 
 function title(result: RunResult, summary: Headline, necessity: readonly NecessityRow[]): string {
-  if (necessity.length === result.faults.length) return necessityTitle(necessity.map(({ without }) => without));
+  if (necessity.length === result.faults.length)
+    return necessityTitle(
+      necessity.map(({ without }) => without),
+      necessity[0]?.withoutAll,
+    );
   const idle = result.faults.filter((fault) => fault.effects === 0).length;
   const effective = result.faults.length - idle;
   const count = `of ${result.faults.length}`;

@@ -13,6 +13,14 @@ export interface Step {
   readonly text: string;
   /** The text without the check's message, for reports that print the message elsewhere. Absent if it equals `text`. */
   readonly briefText?: string;
+  /** The lines below the text: the replies of a quorum, the changes to the state, and the other effects. */
+  readonly changes?: readonly string[];
+  /** The payload of the step's message as JSON, if the text does not show all of it. */
+  readonly payload?: string;
+  /** For a custom actor, the line of its handler: `store.ts:12`. */
+  readonly source?: string;
+  /** Set on the point of no return: after this step, every sampled continuation of the run fails. */
+  readonly isDecisive?: true;
   /** The node on which the step happened. Absent for system-wide steps. */
   readonly node?: string;
   /** The trace row, or 0 if the step was not recorded. */

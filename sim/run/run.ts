@@ -433,11 +433,14 @@ function conclude(scenario: Scenario, world: World, options: RunOptions, run: Fi
     ...(trace === undefined
       ? {}
       : {
-          trace: trace.toData(
-            world.nodes.map((node) => node.id),
-            world.initialStates,
-            engine.reached,
-          ),
+          trace: {
+            ...trace.toData(
+              world.nodes.map((node) => node.id),
+              world.initialStates,
+              engine.reached,
+            ),
+            customNodes: world.nodes.flatMap(({ id, guard }) => (guard === undefined ? [] : id)),
+          },
         }),
     digest: world.isScreening ? '' : digestOf(world),
   };

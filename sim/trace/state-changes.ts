@@ -12,7 +12,21 @@ export interface StateChange {
   readonly after: unknown;
   /** Set if the value is an item that a list or a set gains or loses. `path` is then that of the container. */
   readonly isItem: boolean;
+  /** For an item of a list: the whole list before and after the step, or its length if it is not short. */
+  readonly list?: readonly [before: ListOutline, after: ListOutline];
 }
+
+type ListOutline = readonly unknown[] | number;
+
+/** The most items of a short list, and the most fields of each item. */
+const SHORT = { items: 8, fields: 3 } as const;
+
+const isFlat = (values: readonly unknown[]): boolean => values.length <= SHORT.fields && !values.some(isObject);
+
+const outlineOf = (list: readonly unknown[]): ListOutline =>
+  list.length <= SHORT.items && list.every((item) => !isObject(item) || isFlat(Object.values(item)))
+    ? copyOf(list)
+    : list.length;
 
 export const pathKey = (key: unknown): string | number =>
   typeof key === 'number' || typeof key === 'string' ? key : JSON.stringify(copyOf(key));
@@ -110,10 +124,15 @@ function addListChanges(
     old.length > 1 && fresh.some((item, i) => item !== old[i] && (item === old[i + 1] || item === old[i - 1]));
   if (old.length === fresh.length && !hasMoved) {
     for (let i = 0; i < old.length; i++) addChanges(changes, [...path, start + i], old[i], fresh[i]);
-  } else if (old.length === 0 || fresh.length === 0) {
-    for (const item of old) changes.push(lost(path, item));
-    for (const item of fresh) changes.push(gained(path, item));
-  } else {
-    addSetChanges(changes, path, new Set(old), new Set(fresh));
+    return;
   }
+  const items: StateChange[] = [];
+  if (old.length === 0 || fresh.length === 0) {
+    for (const item of old) items.push(lost(path, item));
+    for (const item of fresh) items.push(gained(path, item));
+  } else {
+    addSetChanges(items, path, new Set(old), new Set(fresh));
+  }
+  const list = [outlineOf(before), outlineOf(after)] as const;
+  for (const item of items) changes.push({ ...item, list });
 }

@@ -124,6 +124,11 @@ export interface TraceData {
   readonly changes?: Readonly<Record<number, readonly StateChange[]>>;
   /** @internal */
   readonly checkReads?: readonly CheckReads[];
+  /**
+   * The nodes whose actors are not models of the library.
+   * @internal
+   */
+  readonly customNodes?: readonly string[];
   /** The state of each node when recording started, by name. */
   readonly initial: Readonly<Record<string, unknown>>;
   readonly from: Micros;

@@ -272,7 +272,7 @@ export class Disk implements DiskView {
     applyWrite(this.cached, write, 'intact');
     this.pending.add(write);
     this.node.world.steps?.note(this.node, 'writes', write.file);
-    this.node.world.trace?.disk('write', this.node, write.file);
+    this.node.world.trace?.written(this.node, write);
   }
 
   /** Adds an fsync to the next group commit, and starts a flush if none is running. */

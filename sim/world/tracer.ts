@@ -126,6 +126,15 @@ export class Tracer {
     return this.trace.add(kind, this.world.now, node?.index ?? -1, -1, label, cause, 0, detail);
   }
 
+  /** Records a write. For a custom actor, the row also says what was written. */
+  written(
+    node: Node,
+    { file, op, value, length }: { file: string; op: string; value?: unknown; length?: number },
+  ): void {
+    const isShown = node.guard !== undefined && this.trace.covers(this.world.now);
+    this.disk('write', node, file, isShown ? this.json.write({ op, value, length }) : undefined);
+  }
+
   /** Records a write to a file, or the end of its fsync. Consecutive writes to one file share a row. */
   disk(kind: 'write' | 'sync', node: Node, file: string, detail?: string): void {
     const { now, queue } = this.world;

@@ -14,7 +14,7 @@ const bundled = (name: string) => stepsFor(bundledScenarios.find((one) => one.na
 
 /** Expects steps that match the patterns, in this order. */
 function expectInOrder(steps, patterns: RegExp[]): void {
-  let rest = steps.map(({ text }) => text);
+  let rest = steps.map(({ text, changes = [] }) => [text, ...changes].join('; '));
   for (const pattern of patterns) {
     expect(rest).toContainEqual(expect.stringMatching(pattern));
     rest = rest.slice(rest.findIndex((text) => pattern.test(text)) + 1);
@@ -121,7 +121,7 @@ describe('a number in the sentence of a check', () => {
     const kept = (state) =>
       state === undefined || state.ids.length === 0 || state.ids[0] === 100 || 'order 100 is gone';
     const { steps } = stepsFor(orders(keep, [crash({ node: 'book', at: '1s', for: '100ms' })], kept));
-    expectInOrder(steps, [/ids gains 100/, /crash book/, /book restarts: ids loses 100/]);
+    expectInOrder(steps, [/ids: \[\] → \[100\]/, /crash book/, /book restarts; ids loses 100/]);
   });
 });
 
@@ -141,8 +141,8 @@ describe('both sides of a conflict @slow', () => {
   test('are two writes with their timestamps', () => {
     expectInOrder(bundled('skewed-clock-update').steps, [
       /clock of n1/,
-      /c1\.17, at: 3943704/,
-      /c1\.18, at: 3722869.*does not change/,
+      /c1\.17, at: 3\.9437s/,
+      /c1\.18, at: 3\.7229s.*does not change/,
     ]);
   });
 

@@ -80,7 +80,7 @@ describe('the steps of a run', () => {
     );
     const steps = stepsOf({ ...result, faults, operations, verdicts });
     expect(steps.length).toBeLessThanOrEqual(13);
-    expect(steps.filter((step) => step.kind === 'fault')).toHaveLength(3);
+    expect(steps.filter((step) => step.kind === 'fault')).toHaveLength(4);
     expect(steps.map((step) => step.at)).toEqual(steps.map((step) => step.at).toSorted((a, b) => a - b));
   });
 });

@@ -22,6 +22,8 @@ export interface NecessityRow {
    * operations. It is `not tested` if shrinking was turned off or interrupted.
    */
   readonly without: 'passes' | 'still fails' | 'other failure' | 'undecided' | 'not tested';
+  /** If the run still fails without each of several faults, its outcome without all of them. */
+  readonly withoutAll?: NecessityRow['without'];
   /** For an `other failure` in a search with known findings, whether they explain all failures of that run. */
   readonly isKnown?: boolean;
   /** The step that the fault must follow, if the failure needs it: `right after it sent “vote”, while it had unsynced writes`. */
@@ -91,10 +93,13 @@ export function necessityOf(
   const answerTo = (without: Trial): NecessityRow['without'] =>
     WITHOUT[answerOf(runs.of({ ...without, ...evaluation }), property, safetyOnly, way)];
   const { limited, ...unlimited } = trial;
-  return trial.faults.map((fault) => {
+  const rows = trial.faults.map((fault) => {
     const faults = withoutFault(trial.faults, fault.id);
     const left = stop() ? 'not tested' : answerTo({ ...trial, faults });
     const without = left === 'undecided' && limited !== undefined ? answerTo({ ...unlimited, faults }) : left;
     return { id: fault.id, text: faultText(fault), fault: faultJson(fault), without };
   });
+  if (rows.length < 2 || rows.some(({ without }) => without !== 'still fails') || stop()) return rows;
+  const withoutAll = answerTo({ ...trial, faults: [] });
+  return rows.map((row) => ({ ...row, withoutAll }));
 }

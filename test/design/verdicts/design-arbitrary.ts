@@ -7,7 +7,14 @@
  */
 import fc from 'fast-check';
 import { stringify } from 'yaml';
-import { CALL_SETTINGS, COMPONENT_SETTINGS, CONSUMER_SETTINGS, LIMITER_SETTINGS, type Fields, type Groups } from './harmless-settings.ts';
+import {
+  CALL_SETTINGS,
+  COMPONENT_SETTINGS,
+  CONSUMER_SETTINGS,
+  LIMITER_SETTINGS,
+  type Fields,
+  type Groups,
+} from './harmless-settings.ts';
 
 /** Maps the generated name of a component to the name that the design uses. */
 export type Rename = (name: string) => string;
@@ -136,9 +143,9 @@ class Builder {
         return { [this.add('balancer', { calls: [main, backup], backup, embedded: this.pick('yes', 'no') })]: {} };
       },
       () => {
-const limiter = this.addExactly('limiter', { rate: '5000/s', calls: plain(), ...this.mix(LIMITER_SETTINGS) });
-return { [limiter]: { 'expected rejection': 'rate limited' } };
-},
+        const limiter = this.addExactly('limiter', { rate: '5000/s', calls: plain(), ...this.mix(LIMITER_SETTINGS) });
+        return { [limiter]: { 'expected rejection': 'rate limited' } };
+      },
       () => {
         const [a, b] = [plain(), plain()];
         return { [this.add('balancer', { calls: [a, b], weights: { [a]: 3, [b]: 1 } })]: {} };

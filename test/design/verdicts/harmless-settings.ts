@@ -96,7 +96,12 @@ export const COMPONENT_SETTINGS: Readonly<Record<string, Groups>> = {
 };
 
 /** The fields of a rate limiter whose rate does not change. */
-export const LIMITER_SETTINGS: Groups = [[{ algorithm: 'fixed window' }, { algorithm: 'token bucket', burst: 500 }], [{ per: 'key' }], [{ instances: 2 }, { instances: 2, counters: 'shared', 'on failure': 'fail open' }], [{ clock: 'wall' }]];
+export const LIMITER_SETTINGS: Groups = [
+  [{ algorithm: 'fixed window' }, { algorithm: 'token bucket', burst: 500 }],
+  [{ per: 'key' }],
+  [{ instances: 2 }, { instances: 2, counters: 'shared', 'on failure': 'fail open' }],
+  [{ clock: 'wall' }],
+];
 
 /** The fields of workers that have a queue. */
 export const CONSUMER_SETTINGS: Groups = [

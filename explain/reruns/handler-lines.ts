@@ -1,0 +1,100 @@
+/** Finds the source line of each step of a custom actor, by repeating the run and watching what those handlers use. */
+import { groupBy } from '../../sim/base/collections.ts';
+import { isObject } from '../../sim/base/objects.ts';
+import { isPlainRecord } from '../../sim/base/same-data.ts';
+import { sourceLines } from '../../sim/base/source-line.ts';
+import type { RunResult, Scenario } from '../../sim/index.ts';
+import type { Step } from '../../sim/run/report-step.ts';
+import type { Node } from '../../sim/world/node.ts';
+import { followed } from './followed-run.ts';
+import { rerun } from './rerun.ts';
+
+/** A handler's line is that of its last use of the highest rank. One that only reads has returned at its last read. */
+const RANK = { read: 0, send: 1, useOfChanged: 2, assignment: 3 } as const;
+
+type Observer = (rank: number) => void;
+
+function stack(): string[] {
+  const limit: unknown = Reflect.get(Error, 'stackTraceLimit');
+  Reflect.set(Error, 'stackTraceLimit', Infinity);
+  const site = new Error('a step');
+  Reflect.set(Error, 'stackTraceLimit', limit);
+  return sourceLines(site);
+}
+
+/** Observes a node until the returned function is called. `field` is the part of the state that its step is about. */
+function watch(node: Node, field: unknown, observe: Observer): () => void {
+  const { state, ctx } = node;
+  const view =
+    isObject(state) && isPlainRecord(state)
+      ? new Proxy(state, {
+          get(target, key): unknown {
+            observe(key === field ? RANK.useOfChanged : RANK.read);
+            return Reflect.get(target, key);
+          },
+          set(target, key, value) {
+            observe(key === field ? RANK.assignment : RANK.read);
+            return Reflect.set(target, key, value);
+          },
+        })
+      : state;
+  node.state = view;
+  const methods = { send: ctx.send, call: ctx.call };
+  for (const [name, method] of Object.entries(methods))
+    Reflect.set(ctx, name, (...args: unknown[]): unknown => {
+      observe(RANK.send);
+      return Reflect.apply(method, ctx, args);
+    });
+  return () => {
+    if (node.state === view) node.state = state;
+    Object.assign(ctx, methods);
+  };
+}
+
+/** `fields` has, by row, the top-level field of each handler's most relevant change. Other steps have no handler. */
+export function withHandlerLines(
+  steps: readonly Step[],
+  fields: ReadonlyMap<number, unknown>,
+  result: RunResult,
+  scenario: Scenario,
+): readonly Step[] {
+  const wanted = groupBy(
+    steps.filter(({ kind, row }) => kind !== 'violation' && kind !== 'fault' && fields.has(row)),
+    ({ at }) => at,
+  );
+  if (wanted.size === 0) return steps;
+  const found = new Map<Step, { readonly rank: number; readonly source: string }>();
+  let isHandling = false;
+  const watched = followed(scenario, {
+    check(_check, run) {
+      const handled = run.handled?.bind(run);
+      if (handled === undefined) return;
+      run.handled = (...args) => {
+        isHandling = false;
+        return handled(...args);
+      };
+    },
+    event(world, dispatch) {
+      const due = wanted.get(world.now);
+      if (due === undefined) return dispatch();
+      // The code that has started the run is on the stack too.
+      const callers = stack().length;
+      const stops = due.map((step) =>
+        watch(world.nodes.find(({ id }) => id === step.node) as Node, fields.get(step.row), (rank) => {
+          if (!isHandling || world.now !== step.at || rank < (found.get(step)?.rank ?? 0)) return;
+          const source = stack().at(-1 - callers);
+          if (source !== undefined) found.set(step, { rank, source });
+        }),
+      );
+      isHandling = true;
+      dispatch();
+      isHandling = false;
+      for (const stop of stops.toReversed()) stop();
+    },
+  });
+  if (rerun(result, watched)?.digest !== result.digest) return steps;
+  return steps.map((step) => {
+    const source = found.get(step)?.source;
+    return source === undefined ? step : { ...step, source };
+  });
+}

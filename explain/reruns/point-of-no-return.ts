@@ -1,0 +1,56 @@
+/** Bisects a failing run for the event after which it fails whatever the later random draws are. */
+import { valueAt } from '../../sim/base/collections.ts';
+import type { Micros, RunResult, Scenario } from '../../sim/index.ts';
+import type { TraceData } from '../../sim/trace/trace.ts';
+import { headline } from '../facts/headline.ts';
+import { rerun } from './rerun.ts';
+
+/** The failure counts as inevitable if the continuations with these salts all fail. */
+const SALTS = [1, 2, 3, 4, 5, 6];
+/** A probe takes about this many runs, because half of the probes end at their first or second run. */
+const RUNS_PER_PROBE = 3;
+/** As many fresh continuations must confirm a point. If one of them passes, the bisection goes on from there. */
+const MOST_ROUNDS = 2;
+
+/**
+ * Returns the time of that event. Returns undefined if the failure is inevitable from the start, if it is avoidable until
+ * it happens, or if `budget` runs do not suffice.
+ */
+export function pointOfNoReturn(
+  result: RunResult,
+  scenario: Scenario,
+  trace: TraceData,
+  budget: number,
+): Micros | undefined {
+  const { verdict, at: failedAt = result.engine.reached } = headline(result);
+  // No single event breaks an SLO, and a recorded order applies only to the events of its own run.
+  if (verdict === undefined || verdict.measured !== undefined || result.order !== undefined) return undefined;
+  const times = [...new Set(trace.at)].filter((at) => at <= failedAt);
+  if (times.length < 3 || Math.log2(times.length) * RUNS_PER_PROBE > budget) return undefined;
+  const futures = new Map<string, boolean>();
+  const fails = (index: number, salt: number): boolean =>
+    valueAt(futures, `${index} ${salt}`, () => {
+      const redraw = { at: (times[index] as Micros) + 1, salt };
+      const future = futures.size < budget ? rerun(result, scenario, { redraw, baseline: false }) : undefined;
+      return future?.verdicts.some(({ check, status }) => check === verdict.check && status === 'violated') === true;
+    });
+  const salts = [...SALTS];
+  const isInevitable = (index: number): boolean => salts.every((salt) => fails(index, salt));
+  if (isInevitable(0)) return undefined;
+  const last = times.length - 1;
+  for (let low = 0, round = 1; round <= MOST_ROUNDS; round++) {
+    let high = last;
+    while (high - low > 1) {
+      const middle = (low + high) >> 1;
+      if (isInevitable(middle)) high = middle;
+      else low = middle;
+    }
+    // If the failure is likely throughout, bisection ends at an arbitrary event.
+    if (high === last || SALTS.filter((salt) => fails(low, salt)).length > SALTS.length / 2) return undefined;
+    const escape = SALTS.map((salt) => salt + round * SALTS.length).find((salt) => !fails(high, salt));
+    if (escape === undefined) return times[high];
+    salts.unshift(escape);
+    low = high;
+  }
+  return undefined;
+}

@@ -1,0 +1,98 @@
+/** Describes the changes of an event as a diff, with one line for each field that matters. */
+import { groupBy } from '../../sim/base/collections.ts';
+import { isSameData } from '../../sim/base/same-data.ts';
+import type { StateChange, StatePath } from '../../sim/trace/state-changes.ts';
+import { counted, grouped } from '../base/quantity.ts';
+import { compactValue, isTimeField, withTimes } from './compact-value.ts';
+import { notableChanges, type Analysis } from './interest.ts';
+
+/** The width of the values of one line, in characters. */
+const WIDTH = 80;
+const MOST_CHANGES = 4;
+
+export const pathText = (path: StatePath): string =>
+  path.map((key, i) => (typeof key === 'number' || key === '' ? `[${key}]` : i === 0 ? key : `.${key}`)).join('') ||
+  'state';
+
+/** Formats a value of the node of `row`. It keeps the parts that the violation is about. */
+export function valueText(
+  { events, subjects }: Analysis,
+  row: number,
+  value: unknown,
+  width: number,
+  path: StatePath = [],
+): string {
+  return compactValue(
+    events.isCustom(row) ? value : withTimes(value, path.slice(-2).find(isTimeField)),
+    width,
+    (part, field) => {
+      const bits = subjects.inValue(part, field);
+      return (bits & ~subjects.keys) === 0 ? Math.sign(bits) : 2;
+    },
+  );
+}
+
+export function changeLines(analysis: Analysis, event: number): string[] {
+  const { events } = analysis;
+  const phases = events.rowsOf(event).flatMap((row) => (events.isRoleChange(row) ? events.label(row) : []));
+  // The author of a custom actor knows all of its fields, so the less notable ones fill the remaining lines.
+  const others =
+    events.isCustom(event) && !events.isOnClient(event)
+      ? events
+          .changesOf(event)
+          .toSorted((a, b) => Number(pathText(a.path) > pathText(b.path)) - Number(pathText(a.path) < pathText(b.path)))
+      : [];
+  const changes = [...new Set([...notableChanges(analysis, event), ...others])].filter(
+    ({ after }) => !phases.includes(after as string),
+  );
+  const lines = [...groupBy(changes, ({ path }) => pathText(path)).keys()].flatMap((path, i) => {
+    if (i > 2 * MOST_CHANGES) return path;
+    const same = events.changesOf(event).filter((change) => pathText(change.path) === path);
+    const text = changeText(analysis, event, same);
+    return text === undefined ? [] : path + text;
+  });
+  // Without the count, the changes of a transfer would seem not to add up.
+  return lines.length <= MOST_CHANGES + 1
+    ? lines
+    : [...lines.slice(0, MOST_CHANGES), `and ${counted(lines.length - MOST_CHANGES, 'more change')}`];
+}
+
+/** Returns what follows the name of a field, or undefined if its changes cancel out. */
+function changeText(analysis: Analysis, event: number, changes: readonly StateChange[]): string | undefined {
+  const first = changes[0] as StateChange;
+  const last = changes.at(-1) as StateChange;
+  const text = (value: unknown, width = WIDTH): string => valueText(analysis, event, value, width, first.path);
+  if (!first.isItem) {
+    if (Object.is(first.before, last.after)) return undefined;
+    if (first.before === undefined) return ` = ${text(last.after)}`;
+    if (last.after === undefined) return ` is deleted (was ${text(first.before, WIDTH * 0.75)})`;
+    return `: ${text(first.before, WIDTH / 2)} → ${text(last.after, WIDTH / 2)}`;
+  }
+  const removed = changes.filter(({ after }) => after === undefined).map(({ before }) => before);
+  const added = changes.filter(({ after }) => after !== undefined).map(({ after }) => after);
+  const hasSubject = (item: unknown): number =>
+    Math.sign(analysis.subjects.inChange({ ...first, path: [], before: item, after: undefined }));
+  const without = (items: readonly unknown[], others: readonly unknown[]): unknown[] =>
+    items
+      .filter((item) => !others.some((other) => isSameData(item, other)))
+      .sort((a, b) => hasSubject(b) - hasSubject(a));
+  const sides = Object.entries({ loses: without(removed, added), gains: without(added, removed) }).filter(
+    ([, items]) => items.length > 0,
+  );
+  if (sides.length === 0) return undefined;
+  const lists = [first.list?.[0], last.list?.[1]];
+  const whole = lists.every(Array.isArray) ? `: ${lists.map((list) => text(list, Infinity)).join(' → ')}` : undefined;
+  if (whole !== undefined && whole.length <= WIDTH) return whole;
+  const parts = sides.map(([verb, items]) => {
+    let width = 0;
+    const shown = items
+      .slice(0, WIDTH)
+      .map((item) => text(item, WIDTH * 0.7))
+      .filter(({ length }, i) => (width += length + 2) <= WIDTH / sides.length || i === 0);
+    return `${verb} ${shown.join(', ')}${shown.length < items.length ? ` and ${grouped(items.length - shown.length)} more` : ''}`;
+  });
+  const lengths = lists.flatMap((list) =>
+    list === undefined ? [] : grouped(typeof list === 'number' ? list : list.length),
+  );
+  return ` ${parts.join('; ')}${lengths.length === 2 ? ` (length ${lengths.join(' → ')})` : ''}`;
+}
