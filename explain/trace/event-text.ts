@@ -3,7 +3,7 @@ import { truncate } from '../../sim/base/text.ts';
 import { errorName } from '../base/error-names.ts';
 import { groupBy } from '../../sim/base/collections.ts';
 import { untabbed } from '../base/printable.ts';
-import { counted, instant, length, window } from '../base/quantity.ts';
+import { counted, grouped, instant, length, window } from '../base/quantity.ts';
 import { changeLines, valueText } from './change-text.ts';
 import type { Draft } from './context.ts';
 import type { Analysis } from './interest.ts';
@@ -18,7 +18,7 @@ const PAYLOAD_WIDTH = 64;
 const VALUE_WIDTH = 48;
 const LONGEST_PAYLOAD = 4_000;
 const MOST_REPLIES = 5;
-const MOST_WRITES = 3;
+const MOST_WRITES = 2;
 const MOST_MESSAGES = 2;
 /** Events within this many µs need no times of their own. */
 const AT_ONCE = 10_000;
@@ -236,7 +236,7 @@ export class EventText {
     const risk = this.riskOfWrites(event);
     if (!events.isCustom(event))
       return risk === '' ? [] : [`writes ${listed([...new Set(rows.map((row) => events.label(row)))])}${risk}`];
-    const texts = rows.slice(0, MOST_WRITES).map((row) => {
+    const texts = rows.slice(-MOST_WRITES).map((row) => {
       const file = events.label(row);
       const { op, value, length: kept } = JSON.parse(events.trace.detail[row] ?? '{}') as Record<string, unknown>;
       if (op === 'remove') return `removes ${file}`;
@@ -245,7 +245,8 @@ export class EventText {
         ? `writes ${file}`
         : `${op === 'write' ? 'writes' : 'appends'} ${valueText(this.analysis, row, value, PAYLOAD_WIDTH)} to ${file}`;
     });
-    return texts.map((text, i) => (i === texts.length - 1 ? text + risk : text));
+    const more = rows.length > MOST_WRITES ? ` (the last of ${grouped(rows.length)} writes)` : '';
+    return texts.map((text, i) => (i === texts.length - 1 ? text + more + risk : text));
   }
 
   private riskOfWrites(event: number): string {

@@ -1,15 +1,16 @@
 /** Follows the values of a violation back through the messages and the writes that carried them. */
+import { isObject } from '../../sim/base/objects.ts';
 import type { StateChange } from '../../sim/trace/state-changes.ts';
 import type { Events } from './events.ts';
 import type { Analysis } from './interest.ts';
-import { quorumAt } from './quorum.ts';
+import { quorumAt, quorumOf } from './quorum.ts';
 
 /** The number of rows of a flow that are searched, and the number of hops of a value. */
 const MOST_ROWS = 400;
 const MOST_HOPS = 40;
 
 export interface Provenance {
-  /** The events that chose among different replies on the way of a value, the latest first. */
+  /** The events that decided on a value, mostly among different replies. The latest comes first. */
   readonly decisions: Set<number>;
   /** The events that created a value, or stored the copy that was passed on. */
   readonly carriers: Set<number>;
@@ -41,8 +42,22 @@ export function provenanceOf(analysis: Analysis, ends: readonly number[]): Prove
       .causes(end)
       .find((row) => events.origin[row] === events.origin[end] && quorumAt(events, row)?.isDivided);
     if (decision !== undefined) found.decisions.add(decision);
+    for (const change of events.changesOf(event))
+      if (analysis.relevance.isRead(event, change)) followRead(analysis, event, change, found);
   }
   return found;
+}
+
+/** Follows a change that the check read, whose value the check need not name. */
+function followRead({ events, relevance }: Analysis, event: number, { path }: StateChange, found: Provenance): void {
+  const data = events.kind(event) === 'deliver' ? events.data(event) : undefined;
+  // A field that is copied from a message was decided by its sender.
+  const isCopied = isObject(data) && String(path[0]) in data;
+  const source = isCopied ? relevance.writers.last(events.peer(event), path, events.sending(event)) : 0;
+  // A response can contradict the one that was stored before it.
+  const earlier = events.isResponse(event) ? relevance.writers.last(events.node(event), path, event) : 0;
+  const decision = source || (earlier > 0 && quorumOf(events, earlier)?.replies.at(-1));
+  if (decision) found.decisions.add(decision);
 }
 
 /** Returns the row from which `row` has the value with this bit, or 0 if the value was created there. */

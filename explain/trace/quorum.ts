@@ -1,6 +1,8 @@
 /** Finds the messages that a node had gathered from its peers when it acted, and the one whose value it used. */
 import { countAtMost } from '../../sim/base/binary-search.ts';
+import { valueAt } from '../../sim/base/collections.ts';
 import { canonicalJson } from '../../sim/base/json.ts';
+import { memoize } from '../base/memoize.ts';
 import type { Events } from './events.ts';
 
 export interface Quorum {
@@ -33,6 +35,15 @@ const siblingsOf = (events: Events, send: number): number[] =>
         events.origin[row] === events.origin[send],
     );
 
+/** Returns the fields in which nodes send their own numbers: each always has the same one, and they are consecutive. */
+const senderFieldsOf = memoize((events: Events): readonly string[] => {
+  const offsets = new Map<string, Set<number>>();
+  for (const { row, detail = '' } of events.reader.of('send'))
+    for (const [, field, value] of events.isCustom(row) ? detail.matchAll(/"(\w+)":(\d+)/g) : [])
+      valueAt(offsets, field as string, () => new Set()).add(Number(value) - (events.trace.node[row - 1] as number));
+  return [...offsets].flatMap(([field, { size }]) => (size === 1 ? field : []));
+});
+
 /** Returns undefined unless the event receives one of several answers to a broadcast. */
 export function quorumAt(events: Events, event: number): Quorum | undefined {
   if (events.kind(event) !== 'deliver' || events.isError(event)) return undefined;
@@ -47,7 +58,12 @@ export function quorumAt(events: Events, event: number): Quorum | undefined {
     (row) => new Set(partsOf(events.data(row), '').filter((part) => part !== events.peer(row))),
   );
   const own = parts.map((set) =>
-    [...set].filter((part) => !events.roles.has(part) && !parts.every((other) => other.has(part))),
+    [...set].filter(
+      (part) =>
+        !events.roles.has(part) &&
+        !senderFieldsOf(events).some((field) => part.startsWith(`${field}: `)) &&
+        !parts.every((other) => other.has(part)),
+    ),
   );
   const used = new Set([
     ...events.rowsOf(event).flatMap((row) => (events.kind(row) === 'send' ? partsOf(events.data(row), '') : [])),

@@ -92,6 +92,7 @@ export class Relevance {
     if (focus.row > 0) this.anchor(focus.row, TIE.direct);
     this.rateReads();
     this.leftovers = this.rateLeftovers();
+    this.rateIgnored();
     this.rateOperations(subjects);
     this.rateSubjects(subjects);
     this.rateSources();
@@ -239,6 +240,27 @@ export class Relevance {
       }
     for (const { node, path, flag } of oldest) if (flag !== undefined) this.stuck.push({ node, path });
     return oldest;
+  }
+
+  /** If a check waited in vain, rates the last message of each kind that a watched node ignored after its last change. */
+  private rateIgnored(): void {
+    const { events } = this;
+    for (const node of this.focus.isLiveness ? [...this.suspects()].slice(0, MOST_LEFTOVERS) : []) {
+      const since = this.writers.last(node, []);
+      const ignored = events.all.filter(
+        (event) =>
+          event > since &&
+          event <= this.last &&
+          events.node(event) === node &&
+          events.kind(event) === 'deliver' &&
+          events.next[event] === 0 &&
+          events.roles.get(events.peer(event)) === events.roles.get(node),
+      );
+      for (const event of new Map(ignored.map((one) => [events.label(one), one])).values()) {
+        this.anchor(event, TIE.direct);
+        this.turningPoints.add(event);
+      }
+    }
   }
 
   private rateOperations({ keys, inRow }: Subjects): void {

@@ -135,11 +135,11 @@ export class Tracer {
     this.disk('write', node, file, isShown ? this.json.write({ op, value, length }) : undefined);
   }
 
-  /** Records a write to a file, or the end of its fsync. Consecutive writes to one file share a row. */
+  /** Records a write to a file, or the end of its fsync. Consecutive writes to one file share a row, unless their details differ. */
   disk(kind: 'write' | 'sync', node: Node, file: string, detail?: string): void {
     const { now, queue } = this.world;
     const name = node.nameOfFile?.(file, true) ?? file;
-    const key = `${now} ${node.index} ${kind} ${name}`;
+    const key = `${now} ${node.index} ${kind} ${name} ${detail}`;
     if (this.lastDisk.row === this.trace.rows && this.lastDisk.key === key) return;
     this.lastDisk = { key, row: this.at(kind, node, name, queue.currentCause, detail) };
   }
