@@ -239,7 +239,7 @@ describe('state checks', () => {
   test('eventually accepts a condition that is true when its window starts, but not one that was true only earlier', () => {
     expect(quiet('2s')).toEqual([
       ['held', 'at 3.0000 s'],
-      ['violated', expect.stringContaining('a is idle had not become true')],
+      ['violated', expect.stringContaining('“a is idle” had not become true')],
     ]);
   });
 

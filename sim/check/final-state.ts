@@ -78,7 +78,7 @@ function evaluate(name: string, predicate: Predicate, view: RunView): Outcome {
 function evidenceOf(name: string, answer: ReturnType<Predicate>): Evidence | undefined {
   const where = `the check “${name}”`;
   if (answer === true) return undefined;
-  if (answer === false) return { sentence: `${name} does not hold at the end of the run` };
+  if (answer === false) return { sentence: `“${name}” does not hold at the end of the run` };
   if (typeof answer === 'string') return { sentence: answer };
   if (Array.isArray(answer)) return answer.length === 0 ? undefined : offendingRows(answer);
   requireSynchronous(answer, where, 'handles do not need await');

@@ -16,6 +16,7 @@ import type { Check, CheckRun, NodeView, RunView } from './core/check.ts';
 import { nodesOfRoles } from './core/roles.ts';
 import { notEvaluated } from './core/not-evaluated.ts';
 import type { Verdict } from './core/verdict.ts';
+import { plural } from './core/plural.ts';
 
 /** The default title of the `noRequestLost` check. Pass it to `violates` to expect a violation. */
 export const NO_REQUEST_LOST = 'no request is lost while a replica is available';
@@ -124,7 +125,7 @@ class Watch implements CheckRun {
     if (operations.length === 0) return notEvaluated({ name: this.name, kind: 'history' }, 'there was no request');
     if (first === undefined) {
       const excused = failed.length === 0 ? '' : `, ${failed.length} lost during a failover`;
-      return { ...base, status: 'held', message: `${operations.length} requests${excused}` };
+      return { ...base, status: 'held', message: `${plural(operations.length, 'request')}${excused}` };
     }
     const up = this.needed.map(({ id }) => id).join(', ');
     const sentence = `${clientText(first)} lost its ${f(first)} at ${instantText(first.invokedAt)}, although a replica was available (one of ${up}); ${lost.length} of ${operations.length} requests were lost in this way`;

@@ -8,6 +8,7 @@ import type { Check, NodeView } from './core/check.ts';
 import { nodesOfRoles } from './core/roles.ts';
 import { notEvaluated } from './core/not-evaluated.ts';
 import type { Verdict, Witness } from './core/verdict.ts';
+import { plural } from './core/plural.ts';
 
 export interface OneLeaderOptions<S> {
   /** Returns the term in which a node with this state is the leader, or undefined if it is not a leader. */
@@ -69,7 +70,12 @@ export function oneLeaderPerTerm<S>(options: OneLeaderOptions<S>): Check {
           if (witness !== undefined)
             return { check: name, kind: 'always', status: 'violated', message: witness.sentence, witness };
           if (leaders.size === 0) return notEvaluated({ name, kind: 'always' }, 'no node ever became leader');
-          return { check: name, kind: 'always', status: 'held', message: `${leaders.size} terms with a leader` };
+          return {
+            check: name,
+            kind: 'always',
+            status: 'held',
+            message: `${plural(leaders.size, 'term')} with a leader`,
+          };
         },
       };
     },

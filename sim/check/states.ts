@@ -13,6 +13,7 @@ import type { PredicateResult, Check, CheckRun, RunView } from './core/check.ts'
 import { nodesOfRoles } from './core/roles.ts';
 import type { Verdict, Witness } from './core/verdict.ts';
 import { endedEarly, isSatisfied, neverHealed, violation } from './core/predicates.ts';
+import { plural } from './core/plural.ts';
 
 export interface StateCheckOptions {
   /**
@@ -40,7 +41,7 @@ const witnessOf = (answer: PredicateResult, name: string, at: Micros): Witness =
     return { ...answer, at, operations: [] };
   }
   if (typeof answer === 'string') return { sentence: answer, at, operations: [] };
-  const sentence = `${name} does not hold at ${instantText(at)}`;
+  const sentence = `“${name}” does not hold at ${instantText(at)}`;
   return { sentence, at, operations: [], violation: { code: 'predicate-false', check: name } };
 };
 
@@ -77,7 +78,7 @@ export function always(
         finish(): Verdict {
           if (evaluations === 0) evaluate();
           if (witness === undefined) {
-            return { check: name, kind: 'always', status: 'held', message: `held in ${evaluations} states` };
+            return { check: name, kind: 'always', status: 'held', message: `held in ${plural(evaluations, 'state')}` };
           }
           return { check: name, kind: 'always', status: 'violated', message: witness.sentence, witness };
         },
@@ -117,7 +118,7 @@ export function sometimes(
           if (first !== undefined) {
             return { check: name, kind: 'sometimes', status: 'held', message: `first at ${instantText(first)}` };
           }
-          const sentence = `${name} never happened in ${instantText(view.end)}, so the run did not test this situation`;
+          const sentence = `“${name}” never happened in ${instantText(view.end)}, so the run did not test this situation`;
           return violation({ name, kind: 'sometimes' }, sentence, view.end, last);
         },
       };
@@ -175,7 +176,7 @@ export function eventually(
             return { check: name, kind: 'eventually', status: 'held', message: `at ${instantText(met)}` };
           if (view.end < deadline) return endedEarly(check, view.end, deadline);
           view.recordReads?.(name, predicate);
-          const sentence = `${name} had not become true by ${instantText(deadline)}, ${durationText(within)} after the last fault healed`;
+          const sentence = `“${name}” had not become true by ${instantText(deadline)}, ${durationText(within)} after the last fault healed`;
           return violation(check, sentence, deadline, last);
         },
       };

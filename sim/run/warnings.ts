@@ -10,6 +10,7 @@ import type { RequiredRecovery } from './required-recovery.ts';
 import type { RunResult } from './result.ts';
 import type { Scenario } from './scenario.ts';
 import { mergeActorWarnings } from '../world/actor-warning.ts';
+import { plural } from '../check/core/plural.ts';
 
 const VARIED_TIMING = warning(
   'varied-timing',
@@ -38,7 +39,7 @@ export function warningsOf(
       warning(
         'unhandled-failure',
         '',
-        `${count} background flows ended with an unhandled failure; the first was in ${first}`,
+        `${plural(count, 'background flow')} ended with an unhandled failure; the first was in ${first}`,
       ),
     );
   if (verdicts.length === 0) warnings.push(warning('no-checks', '', 'no check was evaluated in this run'));

@@ -238,7 +238,7 @@ describe('atomic commitment', () => {
       .set('p1', part('committed'))
       .set('p2', part('committed'));
     expect(committed.violated()).toEqual([]);
-    expect(committed.verdict('all nodes reach the same decision').message).toBe('1 transactions decided');
+    expect(committed.verdict('all nodes reach the same decision').message).toBe('1 transaction decided');
     const aborted = stage().set('c', coordinator()).set('p1', part('prepared')).set('p2', part('aborted'));
     expect(aborted.set('c', coordinator('abort')).set('p1', part('aborted')).violated()).toEqual([]);
   });

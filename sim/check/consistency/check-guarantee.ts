@@ -9,6 +9,7 @@ import { brokenGuarantee } from './session-guarantees.ts';
 import type { BrokenGuarantee, SessionGuarantee } from './session-guarantees.ts';
 import { VERSION_OPTIONS, versionedHistory } from './session-versions.ts';
 import type { VersionedStep, VersionOptions } from './session-versions.ts';
+import { plural } from '../core/plural.ts';
 
 /**
  * Checks one session guarantee against a history of reads, writes and compare-and-sets. The result is undecided if a
@@ -35,7 +36,7 @@ export function checkGuarantee(
   if (broken === undefined) {
     return {
       status: 'held',
-      message: `${guarantee}: ${history.steps.length} operations of ${history.clients} sessions`,
+      message: `${guarantee}: ${plural(history.steps.length, 'operation')} of ${plural(history.clients, 'session')}`,
       steps: 0,
     };
   }

@@ -12,6 +12,7 @@ import { decideSequential, type SequentialDecision } from './sequential-decision
 import { SESSION_OPTIONS, sessionsOf } from './session-steps.ts';
 import type { Sessions, SessionOptions } from './session-steps.ts';
 import { withoutOrphanedReads, shrinkHistory } from './shrink-history.ts';
+import { plural } from '../core/plural.ts';
 
 export interface SequentialOptions extends SessionOptions {
   /**
@@ -92,7 +93,7 @@ function evaluate(
   if (status === 'held') {
     return {
       status,
-      message: `${holding}: ${sessions.steps.length} operations of ${sessions.clients} sessions`,
+      message: `${holding}: ${plural(sessions.steps.length, 'operation')} of ${plural(sessions.clients, 'session')}`,
       steps,
     };
   }

@@ -20,6 +20,7 @@ import { firstValueDifference } from '../core/value-difference.ts';
 import type { Witness } from '../core/verdict.ts';
 import type { ConsistencyResult } from './consistency-witness.ts';
 import { operationWithInterval } from './format-operation.ts';
+import { plural } from '../core/plural.ts';
 
 /** The final state of one replica. */
 export interface ReplicaState {
@@ -81,7 +82,7 @@ export function checkConvergence(
     };
     return { status: 'violated', message: sentence, steps: 0, witness };
   }
-  const agreed = `${states.length} replicas agree`;
+  const agreed = plural(states.length, 'replica agrees', 'replicas agree');
   if (elements === undefined) return { status: 'held', message: agreed, steps: 0 };
   const audit = account(elements.of((states[0] as ReplicaState).state), operations, elements);
   const message = `${agreed}; ${audit.acknowledged} acknowledged, ${audit.indeterminate} indeterminate (${audit.indeterminatePresent} present), ${audit.failed} failed, ${audit.present} present`;
@@ -222,7 +223,7 @@ export class StrongConvergence {
       return { status: 'violated', message: this.witness.sentence, steps: 0, witness: this.witness };
     return {
       status: 'held',
-      message: `same deliveries, same state: ${this.seen.size} sets of updates in ${this.samples} samples`,
+      message: `same deliveries, same state: ${plural(this.seen.size, 'set')} of updates in ${plural(this.samples, 'sample')}`,
       steps: 0,
     };
   }

@@ -24,6 +24,7 @@ import {
   type InvariantOptions,
   type Violations,
 } from './shared-observer.ts';
+import { plural } from '../core/plural.ts';
 
 /**
  * A participant's state in a transaction. `prepared` means that it voted yes. `precommitted` (three-phase commit only)
@@ -98,7 +99,7 @@ export function atomicCommitInvariants<S>(given: AtomicCommitOptions<S>): readon
   const options = checkOptions(given, ATOMIC_COMMIT_OPTIONS, 'atomicCommitInvariants');
   const { maxWait, mayBlock = true } = options;
   const bound = maxWait === undefined ? undefined : parseDuration(maxWait, 'atomicCommitInvariants.maxWait');
-  const decided = ({ decided: count }: CommitReading<S>): string => `${count} transactions decided`;
+  const decided = ({ decided: count }: CommitReading<S>): string => `${plural(count, 'transaction')} decided`;
   return sharedChecks<CommitReading<S>>({
     ...options,
     begin: (view, breaches) => new CommitReading(options, bound, mayBlock, view, breaches),

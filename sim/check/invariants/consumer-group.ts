@@ -16,6 +16,7 @@ import {
   sharedChecks,
   type InvariantOptions,
 } from './shared-observer.ts';
+import { plural } from '../core/plural.ts';
 
 /** The state of a group member that the checks read. */
 export interface ConsumerView {
@@ -62,7 +63,7 @@ const FORWARD = 'committed offsets never go back';
  */
 export function consumerGroupInvariants<S>(given: ConsumerGroupOptions<S>): readonly Check[] {
   const options = checkOptions(given, CONSUMER_GROUP_OPTIONS, 'consumerGroupInvariants');
-  const commits = ({ commits: count }: GroupReading<S>): string => `${count} commits`;
+  const commits = ({ commits: count }: GroupReading<S>): string => plural(count, 'commit');
   return sharedChecks<GroupReading<S>>({
     ...options,
     begin: (view, breaches) => new GroupReading(options, view, breaches),

@@ -16,6 +16,7 @@ import {
   sharedChecks,
   type InvariantOptions,
 } from './shared-observer.ts';
+import { plural } from '../core/plural.ts';
 
 /** The merge function of a state-based CRDT, with its notion of equality. */
 export interface MergeLaws<T> {
@@ -82,7 +83,7 @@ const LAWS = 'merge is commutative, associative and idempotent';
  */
 export function mergeInvariants<S, T>(options: MergeOptions<S, T>): readonly Check[] {
   checkOptions(options, MERGE_OPTIONS, 'mergeInvariants');
-  const states = ({ states: count }: MergeReading<S, T>): string => `${count} states`;
+  const states = ({ states: count }: MergeReading<S, T>): string => plural(count, 'state');
   return sharedChecks<MergeReading<S, T>>({
     ...options,
     begin: (view, breaches) => new MergeReading(options, view, breaches),

@@ -13,6 +13,7 @@ import type { Check, RunView } from '../core/check.ts';
 import { notEvaluated } from '../core/not-evaluated.ts';
 import { messageIdOf as idOf, misnamedPublishes, nameList, requestBehind } from '../core/operation-names.ts';
 import type { Verdict } from '../core/verdict.ts';
+import { plural } from '../core/plural.ts';
 
 export interface MessageOrderOptions {
   /**
@@ -106,7 +107,11 @@ export function messageOrder(given: MessageOrderOptions = {}): Check {
       const why = `no message was published and processed${whose}`;
       return notEvaluated({ name, kind: 'history' }, misnamed === undefined ? why : `${why}: ${misnamed}`);
     }
-    return { ...base, status: 'held', message: `${compared} messages in ${lanes.size} ordering groups` };
+    return {
+      ...base,
+      status: 'held',
+      message: `${plural(compared, 'message')} in ${plural(lanes.size, 'ordering group')}`,
+    };
   };
   return {
     name,

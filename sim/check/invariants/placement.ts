@@ -19,6 +19,7 @@ import {
   sharedChecks,
   type InvariantOptions,
 } from './shared-observer.ts';
+import { plural } from '../core/plural.ts';
 
 /** The shard assignment that a node is acting on. */
 export interface ShardView {
@@ -168,7 +169,8 @@ const MOVES = 'only the keys of a joining or leaving member move';
  */
 export function ringInvariants<S>(options: RingOptions<S>): readonly Check[] {
   checkOptions(options, RING_OPTIONS, 'ringInvariants');
-  const rings = ({ rings: count }: RingReading<S>): string => `${count} sets of members, ${options.keys.length} keys`;
+  const rings = ({ rings: count }: RingReading<S>): string =>
+    `${plural(count, 'set')} of members, ${plural(options.keys.length, 'key')}`;
   return sharedChecks<RingReading<S>>({
     ...options,
     begin: (view, breaches) => new RingReading(options, view, breaches),

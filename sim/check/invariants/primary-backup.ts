@@ -18,6 +18,7 @@ import {
   sharedChecks,
   type InvariantOptions,
 } from './shared-observer.ts';
+import { plural } from '../core/plural.ts';
 
 /** The state of a replica that the checks read. */
 export interface PrimaryBackupView {
@@ -64,8 +65,9 @@ const AGREE = 'copies of an entry agree';
  */
 export function primaryBackupInvariants<S>(options: PrimaryBackupOptions<S>): readonly Check[] {
   checkOptions(options, PRIMARY_BACKUP_OPTIONS, 'primaryBackupInvariants');
-  const primaries = ({ primaries: found }: PrimaryReading<S>): string => `${found} epochs with a primary`;
-  const acknowledged = ({ acknowledged: count }: PrimaryReading<S>): string => `${count} entries acknowledged`;
+  const primaries = ({ primaries: found }: PrimaryReading<S>): string => `${plural(found, 'epoch')} with a primary`;
+  const acknowledged = ({ acknowledged: count }: PrimaryReading<S>): string =>
+    `${plural(count, 'entry', 'entries')} acknowledged`;
   return sharedChecks<PrimaryReading<S>>({
     ...options,
     begin: (view, breaches) => new PrimaryReading(options, view, breaches),

@@ -22,6 +22,7 @@ import {
   type InvariantOptions,
   type Violations,
 } from './shared-observer.ts';
+import { plural } from '../core/plural.ts';
 
 export interface QuorumReplicasOptions<S, T> extends InvariantOptions {
   /** Returns a replica's durable timestamp for each key, or for each key that may have changed. */
@@ -83,7 +84,7 @@ export function quorumReplicaInvariants<S, T>(options: QuorumReplicasOptions<S, 
         : [
             {
               name: ENOUGH,
-              promise: `every acknowledged write is on ${w} replicas`,
+              promise: `every acknowledged write is on ${plural(w, 'replica')}`,
               held: (r: QuorumReading<S, T>) => r.judged,
             },
           ]),

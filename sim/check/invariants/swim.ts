@@ -24,6 +24,7 @@ import {
   type Violations,
 } from './shared-observer.ts';
 import { Completeness, parseDetectionBound, type DetectionBound, type ProtocolPeriods } from './swim-completeness.ts';
+import { plural } from '../core/plural.ts';
 
 /** One member's view of another member. */
 export interface MemberOpinion {
@@ -119,7 +120,7 @@ export function swimInvariants<S>(options: SwimOptions<S>): readonly Check[] {
   const settle = options.settle === undefined ? bound.within : parseDuration(options.settle, 'swimInvariants.settle');
   const accuracy = options.accuracy ?? outsideFaults(settle ?? 0);
   const allowed = options.falsePositives ?? 0;
-  const changes = ({ changes: count }: SwimReading<S>): string => `${count} membership updates`;
+  const changes = ({ changes: count }: SwimReading<S>): string => plural(count, 'membership update');
   return sharedChecks<SwimReading<S>>({
     ...options,
     begin: (view, breaches) => new SwimReading(options, { bound, accuracy, allowed }, view, breaches),

@@ -26,6 +26,7 @@ import { transactionsOf } from './transaction.ts';
 import { pairAnomalies } from './update-anomalies.ts';
 import type { PairAnomaly } from './update-anomalies.ts';
 import { versionOrder } from './version-choices.ts';
+import { plural } from '../core/plural.ts';
 
 /** An isolation anomaly that was found in a history. */
 export interface Anomaly {
@@ -169,7 +170,7 @@ function evaluate(observations: Observations, level: Level): Evaluation {
   const open = openText(level, refuted, unordered, loose);
   if (open !== undefined) return { result: { ...common, status: 'undecided', message: open }, unordered };
   const also = refuted.length === 0 ? '' : `; refuted: ${refuted.join(', ')}`;
-  const message = `${level}: no anomaly in ${transactions.length} transactions on ${keys.length} keys${also}`;
+  const message = `${level}: no anomaly in ${plural(transactions.length, 'transaction')} on ${plural(keys.length, 'key')}${also}`;
   return { result: { ...common, status: 'held', message }, unordered };
 }
 
