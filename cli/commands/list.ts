@@ -1,4 +1,4 @@
-/** `orrery list`: lists the scenarios of a project, or the bundled ones, by topic. Words search the list, best match first. */
+/** `orrery list`: lists the scenarios of a project, or the bundled topics. Words search the list, best match first. */
 import { Chalk, type ChalkInstance } from 'chalk';
 import { ScenarioSearch, type Match, type Searchable } from '../../reports/base/scenario-search.ts';
 import { groupByTopic } from '../../reports/base/scenario-topics.ts';
@@ -50,7 +50,9 @@ export async function listScenarios({ words, json, bundled }: ListArguments, cal
     if (search.caveat(query, matches) !== undefined) terminal.err('These are only weak matches.');
     const blocks = isSearch
       ? matches.map(({ scenario }, i) => linesOf(scenario, style, i < EXPLAINED))
-      : byTopic(listing, style);
+      : own === undefined && words.length === 0
+        ? topicOverview(listing, style, bundled)
+        : byTopic(listing, style);
     for (const [i, lines] of blocks.entries()) for (const line of i > 0 ? ['', ...lines] : lines) terminal.out(line);
   }
   if (!isSearch) return matches.length > 0 || words.length === 0 ? ExitCode.asExpected : ExitCode.nothingMatched;
@@ -94,6 +96,27 @@ function linesOf(scenario: ListedScenario, { bold, dim }: ChalkInstance, isExpla
     ...params.map((param) => dim(`  --param ${param.name}=${param.shown}  ${param.doc}`)),
     hasMore === true && dim('  --param <component>.<field>=<value>  any field of the design'),
   ].filter((line) => line !== false);
+}
+
+/** Fits the bundled topics and the commands that show more into 24 lines of 80 columns. */
+function topicOverview(
+  listing: Listing,
+  { bold, dim }: ChalkInstance,
+  hasFlag: boolean,
+): readonly (readonly string[])[] {
+  const topics = groupByTopic(listing.flat(), ({ tags }) => tags);
+  const width = Math.max(...topics.map(({ heading = '' }) => heading.length));
+  const command = hasFlag ? 'orrery list --bundled' : 'orrery list';
+  return [
+    topics.map(
+      ({ heading = '', items }) => `${bold(heading.padEnd(width))} ${String(items.length).padStart(3)} scenarios`,
+    ),
+    [
+      `${command} caching        ${dim('Search for a topic, or for any words')}`,
+      `${command} system design  ${dim('List the classic system designs')}`,
+      `${command} --json         ${dim('List every scenario')}`,
+    ],
+  ];
 }
 
 /** Returns a block of lines for each topic's heading, and one for each of its files. */

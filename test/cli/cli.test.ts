@@ -313,8 +313,15 @@ describe('a repro of a custom scenario', () => {
 });
 
 describe('orrery list', () => {
-  test('names every bundled scenario with its question', () => {
+  test('shows every topic on one screen, and every scenario with --json', () => {
     const { out } = orrery('list');
-    for (const { name, title, question } of bundledScenarios) expect(out).toContain(`${name}  ${title}\n  ${question}`);
+    expect(out).toMatch(/^(.{0,80}\n){1,23}$/);
+    expect(out).toContain('orrery list system design');
+    for (const { tags } of bundledScenarios) expect(out.toLowerCase()).toContain(tags[0].toLowerCase());
+    expect(JSON.parse(orrery('list', '--json').out).scenarios).toEqual(
+      expect.arrayContaining(
+        bundledScenarios.map(({ name, title, question }) => expect.objectContaining({ name, title, question })),
+      ),
+    );
   });
 });
