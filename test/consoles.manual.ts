@@ -18,7 +18,7 @@ const CONSOLE = /(<!-- (?:console|excerpt)(?: in (\S+))? -->)\n```console\n([\s\
 const EDIT = /<!-- edit: (\S+) -->\n```diff\n([\s\S]*?)```/g;
 const COMMAND = /^\$ (npx )?orrery /;
 /** Matches a search's progress line, which contains the elapsed time, and its early notices, whose order can vary. */
-const PROGRESS = /^ +[\d,]+ schedules? .* \d+:\d\d$|^│ (✗ found|✗ also|shrunk|evidence for|   ) /;
+const PROGRESS = /^ +[\d,]+ schedules? .* \d+:\d\d$|^│ (✗ found|✗ also|shrunk|   ) /;
 
 /** Returns the example folder of each of a page's console blocks, or '' for a block that has none. */
 const foldersOf = (page: string): string[] =>

@@ -192,9 +192,8 @@ function announcer(
     expect: (failure) => files.reserve(searchName(plan), failure),
     note: (failure, note) => early.note(failure, note),
     settle: (finding) => early.settle(finding),
-    async prove(finding, evidence = []) {
+    async prove(finding) {
       early.note(finding, { best: finding });
-      early.note(finding, { evidence });
       const workers = warm();
       if (workers !== undefined) await publishEarly(save(finding), files, { one, kind: pages }, workers);
     },

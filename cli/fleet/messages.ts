@@ -12,7 +12,6 @@ import {
   count,
   coverage,
   divergence,
-  evidence,
   experimentOrigin,
   experimentOutcome,
   finding,
@@ -173,7 +172,7 @@ const answer = v.strictObject({
     }),
     v.strictObject({
       kind: v.literal('experiment'),
-      done: v.strictObject({ outcome: experimentOutcome, evidence, ...observed }),
+      done: v.strictObject({ outcome: experimentOutcome, ...observed }),
     }),
     v.strictObject({
       kind: v.literal('repeat'),

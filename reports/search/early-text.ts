@@ -32,23 +32,11 @@ export function foundText({ finding, replayCommand }: FindingEntry, paint: Paint
 export const alsoFoundText = ({ finding, replayCommand }: FindingEntry, paint: Paint): string =>
   withBar([`${paint.bad('✗ also')} ${titleOf(finding, paint)}  ${printable(replayCommand)}`], paint);
 
-/** `finding` is given if the evidence does not directly follow its announcement. */
-export const earlyEvidenceText = (
-  evidence: NonNullable<FindingEntry['evidence']>,
-  finding: Finding | undefined,
-  paint: Paint,
-): string =>
-  withBar(
-    [
-      ...(finding === undefined ? [] : [`evidence for ${titleOf(finding, paint)}`]),
-      ...evidence.map(([label, text]) => labelledLine(label, text, paint)),
-    ],
-    paint,
-  );
-
 /** Reports that shrinking has removed faults. */
 export const shrunkText = (finding: Finding, paint: Paint): string =>
   withBar(
-    [`shrunk ${titleOf(finding, paint)}  ${finding.drawn.length} → ${counted(finding.schedule.length, 'fault')}`],
+    [
+      `shrunk ${titleOf(finding, paint)}  ${finding.drawn.length} → ${counted(finding.schedule.length, 'fault')} so far`,
+    ],
     paint,
   );

@@ -101,10 +101,14 @@ test('a search of programs has a time limit, only confirms with --no-shrink, and
   });
 }, 120_000);
 
-test('the evidence of a program’s failure is printed before the search ends @slow', async () => {
+test('a program’s failure is announced before the search ends, and its evidence is left to the report @slow', async () => {
   write('app.cjs', APP);
   const { err } = await search('app.ts --schedules 1 --jobs 1 --out early');
-  expect(err).toMatch(/orrery replay [^]*│ shrunk[^]*│ .*out of tea/);
+  expect(err).toMatch(/orrery replay [^]*│ shrunk/);
+  expect(err.match(/│ shrunk/g)).toHaveLength(err.match(/│ ✗ found/g)!.length);
+  expect(err).not.toMatch(/│ +evidence/);
+  const report = /search report: (.*)html/.exec(err)![1];
+  expect(readFileSync(resolve(folder, `${report}md`), 'utf8')).toMatch(/^evidence [^]*out of tea/m);
 }, 120_000);
 
 test.each([

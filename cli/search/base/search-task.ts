@@ -19,7 +19,6 @@ import {
 import { identityOf, type FindingIdentity, type KnownSummary } from '../../../sim/search/known/known-finding.ts';
 import type { TriagedOutcome } from '../../../sim/search/known/triage.ts';
 import type { Wanted } from '../../../sim/search/results/findings.ts';
-import type { FindingEntry } from '../../../reports/index.ts';
 import type { StrategyChoice } from '../../args/order-options.ts';
 import type { LoadedScenario } from '../../load/load-scenario.ts';
 import type { Uses } from '../../load/uses.ts';
@@ -69,7 +68,7 @@ export const Stop = {
 export type SearchTask =
   /** Runs these schedules in order, or fewer if the search stops or has no more. */
   | ({ readonly kind: 'schedules' } & Batch)
-  | ({ readonly kind: 'investigate'; readonly explains: boolean } & InvestigationRequest)
+  | ({ readonly kind: 'investigate' } & InvestigationRequest)
   /** Runs this schedule with tracing. Its faults are generated unless they are given. */
   | { readonly kind: 'record'; readonly index: number; readonly schedule?: ScheduleJson | undefined }
   | { readonly kind: 'experiment'; readonly request: ExperimentRequest }
@@ -117,7 +116,7 @@ export const runNameOf = ({ index, experiment }: Failure): string =>
 export const failureKey = (failure: Failure): string => `${runNameOf(failure)} ${failure.property}`;
 
 /** News from an investigation in progress. */
-export interface InvestigationNote extends Pick<FindingEntry, 'evidence'> {
+export interface InvestigationNote {
   /** The smallest example so far. */
   readonly best?: Finding;
   /** The number of runs so far. */
@@ -125,9 +124,8 @@ export interface InvestigationNote extends Pick<FindingEntry, 'evidence'> {
 }
 
 export interface InvestigationListener {
-  /** Whether the failure is reported before it is shrunk. With `explains`, its evidence follows once it is shrunk. */
+  /** Whether the failure is reported before it is shrunk. */
   readonly isReported: boolean;
-  readonly explains: boolean;
   readonly note: (note: InvestigationNote) => void;
 }
 
@@ -153,8 +151,8 @@ export interface Investigation extends Observed {
   readonly runs: number;
 }
 
-/** The result of one run of the experiments. `evidence` is for the early report of a finding. */
-export interface Experimented extends Observed, Pick<FindingEntry, 'evidence'> {
+/** The result of one run of the experiments. */
+export interface Experimented extends Observed {
   readonly outcome: ExperimentOutcome;
 }
 

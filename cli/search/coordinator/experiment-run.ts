@@ -29,7 +29,7 @@ export interface ExperimentObserver {
   /** Called for each warning of a run about the scenario's set-up. */
   warn(warning: Warning): void;
   /** Called for each finding of an experiment. The worker that has recorded its run stays free until this resolves. */
-  prove(finding: Finding, evidence: Experimented['evidence']): Promise<void>;
+  prove(finding: Finding): Promise<void>;
 }
 
 /** The share of a search's time limit after which its experiments stop. */
@@ -165,16 +165,14 @@ export class ExperimentRun {
     const answer = await Promise.race([this.untilStopped, answered]);
     const { log, observer } = this;
     if (answer === undefined || log === undefined) return;
-    const { outcome, evidence, uses, warnings = [] } = answer;
+    const { outcome, uses, warnings = [] } = answer;
     this.log = { ...log, runs: { ...log.runs, [request.name]: outcome }, uses: { ...log.uses, ...uses } };
     for (const warning of warnings) observer.warn(warning);
     observer.keep();
     const { finding } = outcome;
     if (finding === undefined || this.results?.findings.includes(finding) !== true) return;
-    const { hasBailed } = this;
-    if (hasBailed) this.stop(BAILED);
-    // The final report of a search that has stopped follows at once.
-    await observer.prove(finding, hasBailed ? undefined : evidence);
+    if (this.hasBailed) this.stop(BAILED);
+    await observer.prove(finding);
     observer.keep();
   }
 }

@@ -25,11 +25,6 @@ export class Investigations {
     return this.firsts.get(property) === index;
   }
 
-  /** Whether no other check that fails for the first time comes before this one in its schedule. */
-  leadsSchedule({ index, property }: Wanted): boolean {
-    return [...this.firsts].find(([, first]) => first === index)?.[0] === property;
-  }
-
   note(failure: Wanted, note: InvestigationNote): void {
     const key = failureKey(failure);
     if (this.running.has(key)) this.running.set(key, { ...this.running.get(key), ...note });

@@ -74,7 +74,7 @@ export class SearchPool implements Workers {
     timeout: TimeoutSource,
     listener?: InvestigationListener,
   ): Promise<Investigation> {
-    return this.ask({ kind: 'investigate', ...inquiry, explains: listener?.explains ?? false }, timeout, listener);
+    return this.ask({ kind: 'investigate', ...inquiry }, timeout, listener);
   }
 
   experiment(request: ExperimentRequest, timeout: TimeoutSource, dropped?: AbortSignal): Promise<Experimented> {

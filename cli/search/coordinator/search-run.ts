@@ -18,7 +18,7 @@ import { ExperimentRun, type ExperimentObserver } from './experiment-run.ts';
 import { Investigations } from './investigations.ts';
 import type { Interruptible } from './interruptible.ts';
 import { lostSchedule, notMinimised, slowSchedule, unshrunkFinding } from './lost-schedule.ts';
-import { runsPrograms, shareOf, type SearchPlan } from '../base/search-plan.ts';
+import { shareOf, type SearchPlan } from '../base/search-plan.ts';
 import { SearchPool } from './search-pool.ts';
 import { FailureLog, failuresIn, type ShardRecord } from '../files/shard-record.ts';
 import { withoutSparedRoles } from './spared-roles.ts';
@@ -467,9 +467,6 @@ export class SearchRun implements Interruptible {
     const isUrgent = isLast || this.isAborted;
     const { minimiseRuns, futures } = isUrgent ? { minimiseRuns: 0, futures: 0 } : this.plan;
     const isReported = this.investigations.isFirst(wanted);
-    // Without shrinking, the final report of a search that has stopped follows at once.
-    const isEarly = !isUrgent && (minimiseRuns > 0 || !this.closed);
-    const explains = isEarly && runsPrograms(this.plan.one) && this.investigations.leadsSchedule(wanted);
     try {
       const {
         uses: _,
@@ -478,7 +475,7 @@ export class SearchRun implements Interruptible {
       } = await this.pool.investigate(
         { ...wanted, schedule, minimiseRuns, futures },
         () => (minimiseRuns === 0 ? this.plan.limit : this.timeout),
-        { isReported, explains, note: (note) => this.note(wanted, note) },
+        { isReported, note: (note) => this.note(wanted, note) },
       );
       if (answer.begun) this.answer(wanted, isUrgent && this.plan.minimiseRuns > 0 ? notMinimised(answer) : answer);
       this.keepFindings();

@@ -16,16 +16,14 @@ import { violationName } from '../../../sim/search/known/known-finding.ts';
 import { subjectSignature } from '../../../sim/search/trials/signature.ts';
 import { classifyViolation } from '../../../sim/search/trials/violation-kind.ts';
 import { EXPERIMENT_CHECKS } from '../../../sim/world/experiment.ts';
-import { evidenceLines } from '../../../reports/evidence/text.ts';
 import { messageOf } from '../../host/error-location.ts';
-import { explainRun } from '../../run/explain-run.ts';
 import { recordedRun } from '../../run/recordings.ts';
 import type { Experimented, SearchSetting } from '../base/search-task.ts';
 
 /** A proof is recorded, so that the same run provides its repro, its evidence and its report. */
 export function runExperiment(
   scenario: Scenario,
-  { seed, params, base, source }: SearchSetting,
+  { seed, params, base }: SearchSetting,
   { seedSuffix, task, proves }: ExperimentRequest,
 ): Experimented {
   const options: RunOptions = { seed: `${seed}/${seedSuffix}`, params, faults: [], experiment: task };
@@ -44,9 +42,7 @@ export function runExperiment(
   }
   if (verdict?.status !== 'violated')
     return { outcome: { failure: verdict === undefined ? 'had no verdict' : `was undecided: ${verdict.message}` } };
-  const finding = findingOf(result, verdict, proves);
-  const explained = explainRun(result, { scenario, file: source?.file ?? '' }, { finding, hasSteps: false });
-  return { outcome: { finding }, evidence: evidenceLines(explained.result, verdict) };
+  return { outcome: { finding: findingOf(result, verdict, proves) } };
 }
 
 function reportOf({ experimented, verdicts }: RunResult): ExperimentOutcome {

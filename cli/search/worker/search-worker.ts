@@ -9,7 +9,6 @@ import {
   run,
   scheduleJson,
   SimulationError,
-  type Finding,
   type Scenario,
   type SearchSpace,
   type Trial,
@@ -76,8 +75,6 @@ let observer = new RunObserver();
 let search: MixedSearch | undefined;
 /** The number of runs of the current investigation, or undefined in other tasks. */
 let runs: number | undefined;
-/** Explains the finding of the current task. Its code is loaded on demand. */
-let explain: ((finding: Finding) => InvestigationNote) | undefined;
 
 const post: (note: InvestigationNote) => void = postNote;
 
@@ -102,7 +99,6 @@ serve<[SearchSetting, SearchTask]>(async ([given, task], heartbeat): Promise<Ans
       const done = await inOwnTurn(() => withHostGuard(() => runExperiment(loaded, setting, task.request)));
       return { ...done, ...observer.observed };
     }
-    explain = isInvestigation && task.explains ? (await import('./early-evidence.ts')).earlyEvidence : undefined;
     return await inOwnTurn(() => withHostGuard(() => answer(loaded, task)));
   } catch (error) {
     if (error instanceof ConfigError || error instanceof SimulationError || error instanceof Exit)
@@ -223,7 +219,7 @@ function lookInto(loaded: Scenario, inquiry: InvestigationRequest): Investigatio
   // A failure that a known finding has masked shows only in a rerun.
   if (!outcome.violated.includes(property) && setting.known === undefined) return { begun: true, runs: 0 };
   // An investigation that has timed out is repeated without shrinking. Its recording may have been the cause.
-  const isRecorded = runsPrograms(setting.source ?? {}) && (minimiseRuns > 0 || explain !== undefined);
+  const isRecorded = runsPrograms(setting.source ?? {}) && minimiseRuns > 0;
   const investigated = investigate(space, outcome, property, {
     minimiseRuns,
     futures,
@@ -233,8 +229,6 @@ function lookInto(loaded: Scenario, inquiry: InvestigationRequest): Investigatio
     progress: (best) => post({ best }),
     repeat: isRecorded ? (earlier) => recordAgain(earlier, loaded) : undefined,
   });
-  // The final report of a search that has stopped follows at once.
-  if (explain && investigated.finding && !schedulesStopped()) post(explain(investigated.finding));
   return { begun: true, ...investigated };
 }
 
