@@ -1,5 +1,7 @@
-/** The message of a failed matcher: the failing checks, the fault schedule and the command to reproduce the run. */
+/** The message of a failed matcher: the failing checks, the steps, the fault schedule and the command to reproduce the run. */
 import { runOutline } from '../reports/model/run-outline.ts';
+import { stepRows } from '../reports/model/run-sections.ts';
+import { stepLines } from '../reports/print/terminal.ts';
 import type { RunResult } from '../sim/run/result.ts';
 import type { Verdict } from '../sim/check/core/verdict.ts';
 import { durationText, instantText } from '../sim/base/time.ts';
@@ -32,11 +34,18 @@ const faultLines = ({ faults }: RunResult): string[] =>
 const verdictLines = (verdicts: readonly Verdict[]): string[] =>
   verdicts.flatMap(({ check, status, message }) => [`  ${status}: ${check}`, `    ${message}`]);
 
-const STEPS_ADVICE =
-  'The replay command prints the steps that led to the violation. Add --reporter list --reporter html for a report too.';
+function violationSteps(result: RunResult, verdicts: readonly Verdict[]): string[] {
+  const violated = verdicts.find(({ status }) => status === 'violated');
+  if (violated === undefined) return [];
+  const lines = stepLines(stepRows({ ...result, leadingCheck: violated.check }));
+  return ['', 'Steps:', ...lines, ...((result.trace ?? result.steps) ? [] : [RECORD_ADVICE])];
+}
+
+const RECORD_ADVICE = 'For the events between these steps, run with { record: true }, or use the replay command.';
+const REPORT_ADVICE = 'For an HTML report, add --reporter list --reporter html to the replay command.';
 const FILE_ADVICE = "the replay command needs its file: give the matcher the option { scenario: 'path/to/file.ts' }.";
 
-/** Formats a failure as the headline, the verdicts, the schedule, the seed and the replay command. */
+/** Formats a failure as the headline, the verdicts, the steps, the schedule, the seed and the replay command. */
 export function failureText(
   headline: string,
   result: RunResult,
@@ -47,11 +56,12 @@ export function failureText(
     headline,
     ...verdictLines(verdicts),
     ...runOutline({ result }).warnings.map(({ message }) => `  warning: ${message}`),
+    ...violationSteps(result, verdicts),
     '',
     'Fault schedule:',
     ...faultLines(result),
     '',
-    ...(verdicts.some(({ status }) => status === 'violated') ? [STEPS_ADVICE] : []),
+    ...(verdicts.some(({ status }) => status === 'violated') ? [REPORT_ADVICE] : []),
     ...(scenario === undefined ? [`Unless ${result.scenario} is bundled, ${FILE_ADVICE}`] : []),
     `Seed: ${result.seed}`,
     `Replay: ${commandOf(result, scenario)}`,

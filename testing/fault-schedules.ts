@@ -119,6 +119,12 @@ type Sample = Shrinking & { readonly faults: FaultSchedule };
 /** A storm with more faults is searched again. */
 const FEW_FAULTS = 6;
 
+/** A counterexample prints as the JSON for `--faults`, because a fault that waits for a step has a huge internal time. */
+function scheduleValue(faults: FaultSchedule, context: Shrinking): fc.Value<FaultSchedule> {
+  const value = (): string => JSON.stringify(scheduleJson(faults));
+  return new fc.Value(Object.defineProperty([...faults], fc.toStringMethod, { value }), context);
+}
+
 export class FaultSchedules extends fc.Arbitrary<FaultSchedule> {
   private readonly nemesis: NemesisOf;
   private readonly sample: (random: fc.Random) => Sample;
@@ -131,7 +137,7 @@ export class FaultSchedules extends fc.Arbitrary<FaultSchedule> {
 
   override generate(random: fc.Random): fc.Value<FaultSchedule> {
     const { faults, ...context } = this.sample(random);
-    return new fc.Value(faults, context);
+    return scheduleValue(faults, context);
   }
 
   override canShrinkWithoutContext(value: unknown): value is FaultSchedule {
@@ -153,8 +159,8 @@ export class FaultSchedules extends fc.Arbitrary<FaultSchedule> {
   ): Generator<fc.Value<FaultSchedule>> {
     if (!isMilder) yield* shorter(value, context);
     if (!isMilder && value.length > FEW_FAULTS)
-      for (const faults of context.smaller?.(value.length - 1) ?? []) yield new fc.Value(faults, context);
-    for (const faults of milder(value, this.nemesis)) yield new fc.Value(faults, { ...context, isMilder: true });
+      for (const faults of context.smaller?.(value.length - 1) ?? []) yield scheduleValue(faults, context);
+    for (const faults of milder(value, this.nemesis)) yield scheduleValue(faults, { ...context, isMilder: true });
     if (isMilder) yield* shorter(value, context);
   }
 }
@@ -162,6 +168,6 @@ export class FaultSchedules extends fc.Arbitrary<FaultSchedule> {
 function* shorter(value: FaultSchedule, context: Shrinking): Generator<fc.Value<FaultSchedule>> {
   // Removing the last faults of a storm shifts no step of the others.
   if (context.smaller !== undefined)
-    for (let cut = value.length >> 1; cut > 0; cut >>= 1) yield new fc.Value(value.slice(0, -cut), context);
-  for (const faults of fewerFaults(value, context.times)) yield new fc.Value(faults, context);
+    for (let cut = value.length >> 1; cut > 0; cut >>= 1) yield scheduleValue(value.slice(0, -cut), context);
+  for (const faults of fewerFaults(value, context.times)) yield scheduleValue(faults, context);
 }

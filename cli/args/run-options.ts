@@ -28,7 +28,8 @@ const outputs = <T>(command: Argv<T>) =>
     .option('json', flag('Print the result as JSON (same as --reporter json)'))
     .option('summary', {
       type: 'boolean',
-      describe: 'Print latency, errors, utilisation and every check; --no-summary disables this',
+      describe:
+        'Print latency, errors, utilisation and every check, and the steps and explanation of an expected failure; --no-summary disables this',
       defaultDescription: 'on for a single run',
     })
     .option('out', { ...stringOption('Folder for HTML reports and repro files'), alias: 'o', default: 'orrery-report' })

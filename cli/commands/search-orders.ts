@@ -70,7 +70,9 @@ async function deliver(
   terminal: Terminal,
 ): Promise<void> {
   const print = (entry: OrderEntry): void =>
-    terminal.out(json ? orderJson(entry) : orderText(entry, { paint: paintFor(terminal.colour) }));
+    terminal.out(
+      json ? orderJson(entry) : orderText(entry, { paint: paintFor(terminal.colour), width: terminal.width }),
+    );
   let entry: OrderEntry;
   try {
     const withEngine = file.findings.length > 0 ? await withPageEngine(one) : one;

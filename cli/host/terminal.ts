@@ -18,6 +18,9 @@ export interface Terminal {
   readonly colour: boolean;
   /** Whether stderr supports colour. Absent means false. */
   readonly errColour?: boolean;
+  /** The columns of stdout and of stderr. A pipe or a file has none. */
+  readonly width?: number | undefined;
+  readonly errWidth?: number | undefined;
 }
 
 /** The streams and environment behind a terminal: the process, or a test double. */
@@ -58,5 +61,7 @@ export function terminalOf({ stdout, stderr, env }: Host, argv: readonly string[
     ...(stderr.isTTY === true ? { live } : {}),
     colour,
     errColour,
+    width: stdout.columns || undefined,
+    errWidth: stderr.columns || undefined,
   };
 }

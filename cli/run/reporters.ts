@@ -81,8 +81,9 @@ export function reportEntry(entry: ReportEntry, reporters: readonly Reporter[], 
   const list = reporters.find(({ name }) => name === 'list');
   if (list !== undefined && list.path === undefined) {
     const summary = list.summary ?? runs === 1;
-    if (documentOnStdout(reporters)) terminal.err(entryText(entry, { paint: paintFor(terminal.errColour), summary }));
-    else terminal.out(entryText(entry, { paint: paintFor(terminal.colour), summary }));
+    if (documentOnStdout(reporters))
+      terminal.err(entryText(entry, { paint: paintFor(terminal.errColour), width: terminal.errWidth, summary }));
+    else terminal.out(entryText(entry, { paint: paintFor(terminal.colour), width: terminal.width, summary }));
   }
   if (isBroken(entry)) return;
   const { result } = entry;

@@ -64,7 +64,7 @@ export function junitProblem(
   type: string = status === 'error' ? status : markOfStatus(status),
 ): JunitProblem | undefined {
   if (status === 'passed') return undefined;
-  const lines = sections.flatMap((section) => sectionLines(section, PLAIN));
+  const lines = sections.flatMap((section) => sectionLines(section, PLAIN, Infinity));
   return { element: status === 'error' ? status : 'failure', message, type, lines };
 }
 

@@ -21,6 +21,8 @@ export { PLAIN, type Paint };
 export interface TextOptions {
   /** The colours to use. @defaultValue `PLAIN` */
   readonly paint?: Paint;
+  /** The column at which sentences wrap. Commands, paths and tables never wrap. @defaultValue `120` */
+  readonly width?: number | undefined;
   /**
    * The width of the name column, in characters.
    * @defaultValue The length of the longest name.
@@ -48,18 +50,20 @@ export function textReport(entries: readonly ReportEntry[], options: TextOptions
  * running.
  */
 export function entryText(entry: ReportEntry, options: TextOptions = {}): string {
-  const { paint = PLAIN } = options;
+  const { paint = PLAIN, width } = options;
   const line = lineOf(entry, options);
   // An experiment sends a few requests and then waits, so its rates and latencies mean nothing.
   const summary = options.summary === true && !isBroken(entry) && entry.result.experiment === undefined;
-  const rest = runSections(entry, summary).flatMap((section) => sectionBody(section, paint));
+  const rest = runSections(entry, summary).flatMap((section) => sectionBody(section, paint, width));
   if (!summary) return [line, ...rest].join('\n');
   const { result } = entry;
+  const { failing, others } = checkLines(result, paint, width);
   const blocks = [
+    failing,
+    rest,
     ...summaryBlocks(entry.summary ?? summariseRun(result), paint, result.verdicts),
     sessionLines(result.sessions),
-    checkLines(result, paint),
-    rest,
+    others,
   ];
   return `${[[line], ...blocks.filter((block) => block.length > 0)].map((block) => block.join('\n')).join('\n\n')}\n`;
 }

@@ -44,6 +44,14 @@ export interface Section {
 
 export type Row = readonly [label: string, text: string];
 
+export interface StepRow {
+  readonly time: string;
+  readonly text: string;
+  /** The handler's `file:line`. */
+  readonly source: string | undefined;
+  readonly changes: readonly string[];
+}
+
 /** A part of a section. A block without lines or rows is not shown. */
 export type Block = {
   readonly label?: string;
@@ -52,7 +60,8 @@ export type Block = {
 } & (
   | { readonly style: 'text' | 'list' | 'caveats' | 'literals'; readonly lines: readonly string[] }
   | { readonly style: 'code'; readonly lines: readonly string[]; readonly intro?: string; readonly language?: string }
-  | { readonly style: 'rows' | 'steps'; readonly rows: readonly Row[] }
+  | { readonly style: 'rows'; readonly rows: readonly Row[] }
+  | { readonly style: 'steps'; readonly rows: readonly StepRow[] }
   | {
       readonly style: 'table';
       readonly heads: readonly string[];

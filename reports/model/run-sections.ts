@@ -14,7 +14,16 @@ import { maelstromMetrics } from '../views/maelstrom-metrics.ts';
 import { nodeMetricRows, UNKNOWN } from '../views/node-metrics-table.ts';
 import { usesGo, versionsText } from '../views/versions.ts';
 import { isBroken, seedOf, type ReportEntry, type RunEntry } from './entry.ts';
-import { listBlock, literalBlock, plainSection, tableBlock, type Row, type Section } from './report.ts';
+import {
+  listBlock,
+  literalBlock,
+  plainSection,
+  tableBlock,
+  type Block,
+  type Row,
+  type Section,
+  type StepRow,
+} from './report.ts';
 import { acceptanceSection } from './warning-sections.ts';
 
 /** Returns the final metrics that each node knows, which are shown for every outcome. A summary has the hit rates. */
@@ -35,38 +44,43 @@ function maelstromRows(result: RunResult): Row[] {
 }
 
 /** Explains every violated and undecided check, the leading one first. */
-function checkRows({ result }: RunEntry): Row[] {
+function checkBlocks({ result }: RunEntry): Block[] {
   const reported = headline(result);
-  if (reported.verdict === undefined) return [['why', reported.sentence]];
+  if (reported.verdict === undefined) return [listBlock('why', reported.sentence)];
   const others = result.verdicts.filter((verdict) => verdict.status !== 'held' && verdict !== reported.verdict);
-  return [reported.verdict, ...others].flatMap((verdict): Row[] => {
+  return [reported.verdict, ...others].map((verdict) => {
     const at = verdict === reported.verdict && reported.at !== undefined ? ` ${failureText(reported)}`.trimEnd() : '';
-    const sentence = locatedSentence(result, verdict);
-    const [first = '', ...facts] = checkTexts(verdict, sentence);
-    return [[verdict.status, verdict.check + at], ['', first], ...facts.map((fact): Row => ['', fact])];
+    return listBlock(verdict.status, [verdict.check + at, ...checkTexts(verdict, locatedSentence(result, verdict))]);
   });
 }
 
-/**
- * Returns a label and a line for each step, and for each of `calls`. The check's message precedes them, so the violation
- * does not repeat it.
- */
-export const stepRows = (result: RunResult, calls: readonly Pick<Step, 'at' | 'text' | 'briefText'>[] = []): Row[] =>
+type PrintedStep = Pick<Step, 'at' | 'text' | 'briefText'> & {
+  readonly changes?: readonly string[];
+  readonly source?: string;
+  readonly isDecisive?: true;
+};
+
+/** Returns the steps and `calls` in order. The check's message precedes them, so the violation does not repeat it. */
+export const stepRows = (result: RunResult, calls: readonly PrintedStep[] = []): StepRow[] =>
   [...stepsOf(result), ...calls]
     .sort((a, b) => a.at - b.at)
-    .map(({ at, text, briefText = text }, i) => [`${i + 1}.`, `${instant(at).padStart(12)}  ${briefText}`]);
+    .map(({ at, text, briefText = text, source, changes = [], isDecisive }: PrintedStep) => ({
+      time: instant(at),
+      text: isDecisive ? `▶ point of no return: ${briefText}` : briefText,
+      source,
+      changes,
+    }));
 
-const stepSection = (rows: readonly Row[]): Section => plainSection('What happened', { style: 'steps', rows });
+const stepSection = (rows: readonly StepRow[]): Section => plainSection('What happened', { style: 'steps', rows });
 
 /** Returns the scenario's own explanation, which describes its expected outcome, and the related scenarios. */
-function lessonRows({ explanation, fixedBy = [], fixes = [], expectation }: RunResult): Row[] {
-  const rows: Row[] = [
-    ['why', expectation.met ? (explanation ?? '') : ''],
-    ['fixed by', fixedBy.join(', ')],
-    ['fixes', fixes.join(', ')],
-  ];
-  return rows.filter(([, text]) => text !== '');
-}
+const lessonSection = ({ explanation, fixedBy, fixes }: RunResult): Section =>
+  plainSection(
+    'Explanation',
+    listBlock('why', explanation || []),
+    listBlock('fixed by', fixedBy?.join(', ') || []),
+    listBlock('fixes', fixes?.join(', ') || []),
+  );
 
 const endedRow = ({ node, at, text }: ProgramExit): Row => ['ended', `${node}  at ${instant(at)} with ${text}`];
 
@@ -132,7 +146,7 @@ function faultSection({ result, necessity = [], docker }: RunEntry): Section {
 /** Returns the sections that explain the outcome of a run. The proof of an experiment has its own steps. */
 export function explanationSections(
   entry: RunEntry,
-  steps: readonly Row[] = stepRows(entry.result),
+  steps: readonly StepRow[] = stepRows(entry.result),
 ): readonly Section[] {
   const { result } = entry;
   const { verdict } = headline(result);
@@ -146,10 +160,10 @@ export function explanationSections(
   ];
 }
 
-/** A run with the expected outcome needs no explanation. `hasSummary` says that a summary with all checks precedes them. */
+/** A run with the expected outcome needs no explanation. `hasSummary` says that the caller prints the checks and a summary. */
 export function runSections(entry: ReportEntry, hasSummary = false): readonly Section[] {
   const replay = [literalBlock('seed', seedOf(entry)), literalBlock('replay', entry.replayCommand)];
-  if (isBroken(entry)) return [plainSection('Error', listBlock('error', entry.error), ...replay)];
+  if (isBroken(entry)) return [plainSection('Error', literalBlock('error', entry.error), ...replay)];
   const { result } = entry;
   const metrics = rowSection('Metrics', [...figureRows(entry, hasSummary), ...maelstromRows(result)]);
   const acceptance =
@@ -159,16 +173,16 @@ export function runSections(entry: ReportEntry, hasSummary = false): readonly Se
   if (result.expectation.met) {
     const steps = hasSummary && result.status === 'violated' ? [stepSection(stepRows(result))] : [];
     return [
-      metrics,
       ...steps,
-      rowSection('Remarks', [...(hasSummary ? lessonRows(result) : []), ...endedRows(entry)]),
+      ...(hasSummary ? [lessonSection(result)] : []),
+      rowSection('Programs', endedRows(entry)),
       ...acceptance,
+      metrics,
     ];
   }
   const hasVersions = result.nodes.some(({ service }) => service !== undefined) || usesGo(result);
   return [
-    metrics,
-    rowSection('Checks', hasSummary ? [] : checkRows(entry)),
+    plainSection('Checks', ...(hasSummary ? [] : checkBlocks(entry))),
     ...explanationSections(entry),
     plainSection(
       'Replay',
@@ -176,5 +190,6 @@ export function runSections(entry: ReportEntry, hasSummary = false): readonly Se
       ...replay,
       literalBlock('report', entry.page),
     ),
+    metrics,
   ];
 }

@@ -1,6 +1,6 @@
 /** Prints a report as Markdown. */
 import { printable } from '../../explain/base/printable.ts';
-import { documentSections, type Block, type Report, type Section } from '../model/report.ts';
+import { documentSections, type Block, type Report, type Section, type StepRow } from '../model/report.ts';
 import { warningsSuffix } from '../views/outcome.ts';
 
 /** Escapes the characters that would start an HTML tag, an entity or Markdown formatting. */
@@ -27,6 +27,11 @@ export function code(text: string): string {
 
 const tableRow = (cells: readonly string[]): string => `| ${cells.map(md).join(' | ')} |`;
 
+const stepLines = ({ time, text, source, changes }: StepRow, i: number): readonly string[] => [
+  `${i + 1}. ${time}: ${md(text)}${source === undefined ? '' : ` ${code(source)}`}`,
+  ...changes.map((change) => `    - ${code(change)}`),
+];
+
 function blockText(block: Block): string {
   const label = block.label ? `${block.label}: ` : '';
   switch (block.style) {
@@ -37,7 +42,7 @@ function blockText(block: Block): string {
     case 'rows':
       return codeBlock(block.rows.map(([name, text]) => `${name.padEnd(8)} ${text}`));
     case 'steps':
-      return block.rows.map(([number, text]) => `${number} ${md(text.trim().replace('  ', ': '))}`).join('\n');
+      return block.rows.flatMap(stepLines).join('\n');
     case 'table':
       return [block.heads, block.heads.map(() => '---'), ...block.rows].map(tableRow).join('\n');
     default:

@@ -3,11 +3,13 @@ import { printable } from '../../explain/base/printable.ts';
 import { withUnits } from '../../explain/base/quantity.ts';
 import { table } from '../base/html-table.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';
+import { PLAIN } from '../base/paint.ts';
 import { documentOf } from '../html/document.ts';
 import { statusMark } from '../html/status-mark.ts';
 import { documentSections, markOfStatus, type Block, type Report, type Section } from '../model/report.ts';
 import { warningsSuffix } from '../views/outcome.ts';
 import { curveMarkup } from './curve.ts';
+import { stepLines } from './terminal.ts';
 
 /** Only files in the same folder as the report are linked. */
 const LOCAL_FILE = /^[\w.%-]+$/;
@@ -27,8 +29,9 @@ function blockMarkup(block: Block): Markup | readonly Markup[] {
       return block.lines.map((line) => html`<p>${label}<code>${isolated(line)}</code></p>`);
     case 'code':
       return html`${block.intro && html`<p>${label}${isolated(block.intro)}:</p>`}${codeMarkup(block.lines)}`;
-    case 'rows':
     case 'steps':
+      return codeMarkup(stepLines(block.rows, PLAIN, Infinity));
+    case 'rows':
       return codeMarkup(block.rows.map(([name, text]) => `${name.padEnd(8)} ${text}`));
     case 'table': {
       const rows = block.rows.map((cells) => cells.map(cellMarkup));

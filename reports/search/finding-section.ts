@@ -36,7 +36,7 @@ import type { FindingEntry } from './search-entry.ts';
 const MOST_TRIGGERS = 3;
 
 export function findingSection(entry: FindingEntry, summary: SearchSummary): Section {
-  const { finding, replayCommand, page, pagePath, evidence = [] } = entry;
+  const { finding, replayCommand, page, pagePath, steps = [], evidence = [] } = entry;
   const source = sourceLineOf(evidence);
   const others = otherTriggerTexts(finding);
   return {
@@ -50,16 +50,17 @@ export function findingSection(entry: FindingEntry, summary: SearchSummary): Sec
         ...textBlock(withSourceLine(finding.message, source)),
         brief: [withSourceLine(brief(finding.message, source !== undefined), source)],
       },
-      ...faultBlocks(finding),
-      listBlock('docker', entry.isCompose ? dockerTexts(finding.schedule) : []),
+      { style: 'steps', rows: steps },
       { style: 'rows', rows: evidence },
       listBlock('recovery', recoveryText(finding)),
+      literalBlock('replay', replayCommand),
+      literalBlock('report', page, [pagePath ?? []].flat()),
+      ...faultBlocks(finding),
+      listBlock('docker', entry.isCompose ? dockerTexts(finding.schedule) : []),
       listBlock('also', others, firstLines(others, MOST_TRIGGERS)),
       ...inevitabilityBlocks(finding),
       caveatBlock('note', endedText(finding)),
       snippetBlock('test', regressionOf(finding, entry)),
-      literalBlock('replay', replayCommand),
-      literalBlock('report', page, [pagePath ?? []].flat()),
       snippetBlock('accept', acceptanceOf(finding, summary)),
     ],
   };

@@ -186,12 +186,6 @@ export const targetText = ({ role, phase }: { readonly role: string; readonly ph
 
 export const faultNoun = (kind: string): string => (kind === 'slow' ? 'slowdown' : kind);
 
-/** Lists the scheduled faults that had no effect, by kind: `3 of 12 crash faults`. */
-export const idleFaultTexts = ({ coverage }: SearchSummary): string[] =>
-  Object.entries(coverage.faults).flatMap(([kind, { planned, ineffective }]) =>
-    ineffective === 0 ? [] : [`${ineffective} of ${counted(planned, `${faultNoun(kind)} fault`)}`],
-  );
-
 export function divergenceText(divergence: Divergence): readonly string[] {
   if (divergence.kind === 'outcome')
     return [`${divergence.part} differs`, `reused worker  ${divergence.first}`, `fresh worker   ${divergence.second}`];

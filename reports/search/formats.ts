@@ -14,8 +14,10 @@ import { searchOutline } from './search-outline.ts';
 import { searchReport } from './search-report.ts';
 
 /** Returns the terminal report of a fault search. */
-export const searchText = (entry: SearchEntry, { paint = PLAIN }: Pick<TextOptions, 'paint'> = {}): string =>
-  printTerminal(searchReport(entry), paint);
+export const searchText = (
+  entry: SearchEntry,
+  { paint = PLAIN, width }: Pick<TextOptions, 'paint' | 'width'> = {},
+): string => printTerminal(searchReport(entry), paint, width);
 
 /** Returns the Markdown report of a fault search. */
 export const searchMarkdown = (entry: SearchEntry): string => printMarkdown(searchReport(entry));
@@ -25,8 +27,10 @@ export const searchPage = (entry: SearchEntry, { style }: Pick<PageAssets, 'styl
   printPage(searchReport(entry), style);
 
 /** Returns the terminal report of an exploration of event orders. */
-export const orderText = (entry: OrderEntry, { paint = PLAIN }: Pick<TextOptions, 'paint'> = {}): string =>
-  printTerminal(orderReport(entry), paint);
+export const orderText = (
+  entry: OrderEntry,
+  { paint = PLAIN, width }: Pick<TextOptions, 'paint' | 'width'> = {},
+): string => printTerminal(orderReport(entry), paint, width);
 
 /** Returns the Markdown report, with one section for each violated check. */
 export const orderMarkdown = (entry: OrderEntry): string => printMarkdown(orderReport(entry));

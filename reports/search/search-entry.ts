@@ -1,6 +1,7 @@
 import type { Warning, WarningPolicy } from '../../sim/base/warning.ts';
 import type { Divergence } from '../../sim/search/trials/determinism.ts';
 import type { Finding, SearchSummary } from '../../sim/search/results/summary.ts';
+import type { StepRow } from '../model/report.ts';
 
 /** A fault search to report. */
 export interface SearchEntry {
@@ -62,6 +63,8 @@ export interface FindingEntry {
   readonly isDesign?: boolean;
   /** Whether the scenario is a Compose file, so that the regression test is a fault file. */
   readonly isCompose?: boolean;
+  /** The steps that led to the violation. Programs have `evidence` instead. */
+  readonly steps?: readonly StepRow[];
   /** The offending rows and the related requests to services, as printable lines with their labels. */
   readonly evidence?: readonly (readonly [label: string, text: string])[];
   /** The URL of the finding's HTML report, relative to this report. */

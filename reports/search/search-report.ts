@@ -3,7 +3,6 @@ import { counted, grouped } from '../../explain/base/quantity.ts';
 import { warningKey } from '../../sim/base/warning.ts';
 import type { SessionSummary } from '../../sim/run/session-summary.ts';
 import type { SearchSummary } from '../../sim/search/results/summary.ts';
-import { wrap } from '../base/wrap.ts';
 import {
   caveatBlock,
   listBlock,
@@ -25,7 +24,6 @@ import {
   changedTexts,
   countsText,
   divergenceText,
-  idleFaultTexts,
   notEvaluatedTexts,
   noVerdictBlocks,
   targetText,
@@ -58,7 +56,7 @@ export function searchReport(entry: SearchEntry): Report {
           literalBlock(warningKey(one), entry.warningCommands?.[i], []),
         ),
       ),
-      ...experimentSections(summary),
+      ...experimentSections(summary, outline.status),
       ...totalSections(entry, outline.status),
       ...coverageSections(summary),
     ],
@@ -101,17 +99,22 @@ function sessionSection(load: SessionSummary): Section {
 }
 
 const MOST_REASONS = 5;
-const REASON_WIDTH = 98;
 
-/** Wraps a string, but never between a method and its path. */
-const wrapRoutes = (text: string): string[] =>
-  wrap(text.replace(/(?<=\b[A-Z]+) (?=\/)/g, '\u00a0'), REASON_WIDTH).map((line) => line.replaceAll('\u00a0', ' '));
-
-function experimentSections(summary: SearchSummary): readonly Section[] {
+function experimentSections(summary: SearchSummary, status: ReportStatus): readonly Section[] {
   const shown = firstLines(untestedTexts(summary, truncatedList), MOST_REASONS, 'more reasons in the search report');
-  const brief = shown.flatMap((text) => wrapRoutes(text).map((line, i) => (i === 0 ? line : `  ${line}`)));
-  const blocks = [listBlock('not tested', untestedTexts(summary), brief)];
+  const blocks = [listBlock('not tested', untestedTexts(summary), status === 'passed' ? [] : shown)];
   return experimentCounts(summary).map((title) => ({ kind: 'totals', title, remarks: [], blocks }));
+}
+
+/** Says in one line what a search has left out. Returns no line if it has left out nothing. */
+function untestedLine(summary: SearchSummary): readonly string[] {
+  const kinds = Object.entries({
+    'some faults': gapLine(summary),
+    'excluded faults': excludedFaults(summary),
+    'some experiments': untestedTexts(summary),
+    'checks in some schedules': [...notEvaluatedTexts(summary), ...(summary.coverage.reasons ?? [])],
+  }).flatMap(([kind, { length }]) => (length === 0 ? [] : kind));
+  return kinds.length === 0 ? [] : [`${kinds.join(', ')}; see the search report`];
 }
 
 function totalSections(entry: SearchEntry, status: ReportStatus): readonly Section[] {
@@ -136,16 +139,20 @@ function totalSections(entry: SearchEntry, status: ReportStatus): readonly Secti
       [],
     ),
     listBlock('faults injected', faultTimeTexts(coverage)),
+    joinedBlock('never reached', summary.gaps.sometimes),
+  ];
+  const gaps = [
     ...noVerdictBlocks(coverage.reasons),
     listBlock(
       'scenario limits',
       excludedFaults(summary).map(({ message }) => message),
     ),
     listBlock(summary.experiments === undefined ? 'not tested' : 'untested faults', [], gapLine(summary)),
-    joinedBlock('never reached', summary.gaps.sometimes),
     joinedBlock('not evaluated', notEvaluatedTexts(summary)),
-    { ...joinedBlock('had no effect', idleFaultTexts(summary)), lines: [] },
   ];
+  if (status === 'passed')
+    blocks.push(...gaps.map((block) => ({ ...block, brief: [] })), listBlock('not tested', [], untestedLine(summary)));
+  else blocks.push(...gaps);
   const totals: Section = {
     kind: 'totals',
     title: countsText(entry),

@@ -1,4 +1,4 @@
-/** Lays out the summary of a run for the terminal. Every line is indented and at most 120 columns wide. */
+/** Lays out the summary of a run for the terminal. Every line is indented, and tables are at most 120 columns wide. */
 import { printable } from '../../explain/base/printable.ts';
 import { isStormSeed } from '../../sim/base/run-seed.ts';
 import { locatedSentence } from '../../explain/facts/headline.ts';
@@ -6,6 +6,7 @@ import { wrap } from '../base/wrap.ts';
 import type { Verdict } from '../../sim/check/core/verdict.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import type { Paint } from '../base/paint.ts';
+import { DEFAULT_WIDTH as WIDTH, MIN_TEXT_WIDTH } from './widths.ts';
 import { checkTexts } from './check-texts.ts';
 import { ledgerTable } from './ledger-table.ts';
 import type { RunSummary } from './summary-data.ts';
@@ -19,7 +20,6 @@ import {
   type SummaryTable,
 } from './tables.ts';
 
-const WIDTH = 120;
 const INDENT = '    ';
 const MIN_NAME_WIDTH = 12;
 /** The columns of the client table that are left out, in this order, while it would be too wide. */
@@ -102,25 +102,34 @@ function whySkipped({ seed, faults }: RunResult): string {
 }
 
 /** Lists each check with its measured value, and explains every check that did not hold. */
-export function checkLines(result: RunResult, paint: Paint): readonly string[] {
+export function checkLines(
+  result: RunResult,
+  paint: Paint,
+  width: number = WIDTH,
+): Record<'failing' | 'others', readonly string[]> {
   const { verdicts, notApplicable = [] } = result;
   const lengths = [...verdicts, ...notApplicable].map(({ check }) => printable(check).length);
-  const nameWidth = Math.max(0, ...lengths.filter((length) => length <= MAX_CHECK_WIDTH));
+  const nameWidth = Math.max(0, ...lengths.filter((length) => length <= Math.min(MAX_CHECK_WIDTH, width / 3)));
   const margin = ' '.repeat(INDENT.length + nameWidth + 4);
   const marks = { held: paint.good('✓'), violated: paint.bad('✗'), undecided: paint.warn('?') };
   const skipped = notApplicable.map(
     ({ check, idle, unmet }) =>
       `${INDENT}– ${shorten(printable(check), 2 * MAX_CHECK_WIDTH).padEnd(nameWidth)}  ${idle === true ? 'skipped: it received no such requests' : unmet ? 'not met in this run' : whySkipped(result)}`,
   );
-  const evaluated = verdicts.flatMap((verdict) => {
+  const room = Math.max(MIN_TEXT_WIDTH, width - margin.length);
+  const linesOf = (verdict: Verdict): readonly string[] => {
     const { check, status } = verdict;
     const sentence = locatedSentence(result, verdict);
-    const lines = checkTexts(verdict, sentence).flatMap((text) => wrap(printable(text), WIDTH - margin.length));
+    const lines = checkTexts(verdict, sentence).flatMap((text) => wrap(printable(text), room));
     const name = printable(check);
     const beside = name.length <= nameWidth ? lines.shift() : undefined;
     const title =
       beside === undefined ? shorten(name, WIDTH - INDENT.length - 2) : `${name.padEnd(nameWidth)}  ${beside}`;
     return [`${INDENT}${marks[status]} ${title}`, ...lines.map((line) => margin + line)];
-  });
-  return [...evaluated, ...skipped.map((line) => paint.dim(line))];
+  };
+  const held = verdicts.filter(({ status }) => status === 'held').flatMap(linesOf);
+  return {
+    failing: verdicts.filter(({ status }) => status !== 'held').flatMap(linesOf),
+    others: [...held, ...skipped.map((line) => paint.dim(line))],
+  };
 }

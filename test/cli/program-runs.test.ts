@@ -54,7 +54,7 @@ test('each finding of a run without faults has a report about its own check, and
   });
   const words = ['search', 'app.ts', '--seed=1', '--schedules=1', '--jobs=1'];
   const { stdout } = spawnSync(process.execPath, [BIN, ...words], { cwd, encoding: 'utf8' });
-  const findings = [...stdout.matchAll(/^✗ (\w+)[^]*?^ +report +(\S+)\.html/gm)];
+  const findings = [...stdout.matchAll(/^✗ (\w+)[^]*?^ +report +(\S+)\.html[^]*?^ +accept /gm)];
   expect(findings.map(([, check]) => check).sort()).toEqual(['early', 'late']);
   for (const [text, check, base] of findings) {
     const read = (extension) => readFileSync(join(cwd, `${base}.${extension}`), 'utf8');

@@ -13,7 +13,7 @@ const orrery = (cwd: string, ...args: string[]): string =>
     .stdout;
 
 const printedSteps = (output: string): string[] =>
-  [...output.matchAll(/^ +\d+\. +[\d.]+ s {2}(.*)$/gm)].map(([, text]) => text);
+  [...output.replaceAll(/\n {18,19}(?=\S)/g, ' ').matchAll(/^ +\d+\. +[\d.]+ s {2}(.*)$/gm)].map(([, text]) => text);
 
 /** Each format marks up and escapes the text in its own way. */
 const letters = (text: string): string => text.replace(/<[^>]*>|&#?\w+;/g, '').replace(/[^A-Za-z0-9]/g, '');

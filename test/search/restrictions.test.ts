@@ -83,7 +83,7 @@ describe('a restricted search', () => {
       [/partitions/, /pause.*crashes/, /crash.*store/, /web2/].map((one) => expect.stringMatching(one)),
     );
     const entry = { summary, findings: [] };
-    for (const report of [searchText(entry), searchMarkdown(entry), searchPage(entry, { style: '' })])
+    for (const report of [searchText(entry, { width: 200 }), searchMarkdown(entry), searchPage(entry, { style: '' })])
       for (const text of texts) expect(report).toContain(text);
   });
 

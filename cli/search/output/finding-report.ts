@@ -44,9 +44,9 @@ export function withPage(
   return {
     finding: at === undefined ? finding : { ...finding, at },
     replayCommand,
+    steps: result.evidence === undefined ? stepRows(result) : [],
     evidence: [
       ...(result.diagnostics?.some(({ code }) => code === 'varied-timing') ? [VARIED_TIMING_ROW] : []),
-      ...(result.evidence === undefined ? stepRows(result) : []),
       ...evidenceLines(result, verdict),
     ],
     page,

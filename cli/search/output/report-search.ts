@@ -83,8 +83,9 @@ function printSearch(entry: SearchEntry, reporters: readonly Reporter[], termina
     if (name !== 'list' && name !== 'json' && name !== 'junit') continue;
     const usesStderr = name === 'list' && documentOnStdout(reporters);
     const paint = paintFor(path === undefined && (usesStderr ? terminal.errColour : terminal.colour));
+    const width = path === undefined ? (usesStderr ? terminal.errWidth : terminal.width) : undefined;
     const text =
-      name === 'list' ? searchText(entry, { paint }) : name === 'json' ? searchJson(entry) : searchJunit(entry);
+      name === 'list' ? searchText(entry, { paint, width }) : name === 'json' ? searchJson(entry) : searchJunit(entry);
     if (path !== undefined) writeAtomically(path, `${text}\n`);
     else if (usesStderr) terminal.err(text);
     else terminal.out(text);
