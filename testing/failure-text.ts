@@ -1,7 +1,9 @@
 /** The message of a failed matcher: the failing checks, the steps, the fault schedule and the command to reproduce the run. */
+import { withSteps } from '../explain/reruns/recorded-steps.ts';
 import { runOutline } from '../reports/model/run-outline.ts';
 import { stepRows } from '../reports/model/run-sections.ts';
 import { stepLines } from '../reports/print/terminal.ts';
+import { originOf } from '../sim/run/origins.ts';
 import type { RunResult } from '../sim/run/result.ts';
 import type { Verdict } from '../sim/check/core/verdict.ts';
 import { durationText, instantText } from '../sim/base/time.ts';
@@ -37,8 +39,12 @@ const verdictLines = (verdicts: readonly Verdict[]): string[] =>
 function violationSteps(result: RunResult, verdicts: readonly Verdict[]): string[] {
   const violated = verdicts.find(({ status }) => status === 'violated');
   if (violated === undefined) return [];
-  const lines = stepLines(stepRows({ ...result, leadingCheck: violated.check }));
-  return ['', 'Steps:', ...lines, ...((result.trace ?? result.steps) ? [] : [RECORD_ADVICE])];
+  const scenario = originOf(result);
+  const led = { ...result, leadingCheck: violated.check };
+  // A property test builds this message for every attempt at shrinking, so bisection would be too slow.
+  const explained = scenario === undefined ? led : withSteps(led, scenario, result, { bisects: false });
+  const hasEvents = (explained.trace ?? explained.steps) !== undefined;
+  return ['', 'Steps:', ...stepLines(stepRows(explained)), ...(hasEvents ? [] : [RECORD_ADVICE])];
 }
 
 const RECORD_ADVICE = 'For the events between these steps, run with { record: true }, or use the replay command.';

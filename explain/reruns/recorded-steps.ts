@@ -19,7 +19,7 @@ export function withSteps(
   result: RunResult,
   scenario: Scenario,
   recorded: RunResult | undefined,
-  { mayRerun = true, finding }: EvidenceOptions,
+  { mayRerun = true, finding, bisects = true }: EvidenceOptions & { readonly bisects?: boolean },
 ): RunResult {
   if (result.status !== 'violated') return result;
   if (result.evidence?.proof !== undefined) return { ...result, steps: proofSteps(result, recorded?.trace) };
@@ -38,7 +38,7 @@ export function withSteps(
   const isExpected = finding === undefined && result.expectation.met;
   const { steps, handlers } = accountOf(
     whole,
-    isExpected ? undefined : pointOfNoReturn(whole, scenario, trace, budget),
+    isExpected || !bisects ? undefined : pointOfNoReturn(whole, scenario, trace, budget),
   );
   return { ...result, steps: withHandlerLines(steps, handlers, result, scenario) };
 }

@@ -88,7 +88,8 @@ function answeredText(op: Operation): string {
 function violationReason(result: RunResult, { check, status, witness, message }: Verdict): string {
   if (status === 'undecided') return '';
   const sentence = withUnits(witness?.sentence ?? message).replace(/\n.*/s, '');
-  if (sentence.startsWith(check) || witness?.edges?.length || result.evidence !== undefined) return '';
+  if (sentence.replace(/^“/, '').startsWith(check) || witness?.edges?.length || result.evidence !== undefined)
+    return '';
   return `: ${sentence.length > LONGEST_SENTENCE ? `${sentence.slice(0, LONGEST_SENTENCE).replace(/\s+\S*$/, '')} …` : sentence}`;
 }
 

@@ -54,11 +54,7 @@ function checkBlocks({ result }: RunEntry): Block[] {
   });
 }
 
-type PrintedStep = Pick<Step, 'at' | 'text' | 'briefText'> & {
-  readonly changes?: readonly string[];
-  readonly source?: string;
-  readonly isDecisive?: true;
-};
+type PrintedStep = Pick<Step, 'at' | 'text' | 'briefText' | 'changes' | 'source' | 'isDecisive'>;
 
 /** Returns the steps and `calls` in order. The check's message precedes them, so the violation does not repeat it. */
 export const stepRows = (result: RunResult, calls: readonly PrintedStep[] = []): StepRow[] =>

@@ -1,5 +1,5 @@
 /** The sections about warnings, which every command shares. */
-import { didYouMean } from '../../design/core/suggestions.ts';
+import { hint } from '../../sim/base/nearest.ts';
 import { oneLine } from '../../sim/base/text.ts';
 import {
   onePerSubject,
@@ -34,7 +34,7 @@ export const warningSection = ({ warnings }: WarningReview): Section => ({
 export function acceptanceSection({ warnings, accepted = [], failsStrict }: WarningReview, scenario: string): Section {
   const known = accepted.map(
     ({ code, subject, reason, message }) =>
-      `${code}${subject && ` of ${subject}`}${message === undefined ? ` (did not occur${didYouMean(warningKey({ code, subject }), warnings.map(warningKey))})` : ''}: ${oneLine(reason)}`,
+      `${code}${subject && ` of ${subject}`}${message === undefined ? ` (did not occur${hint(warningKey({ code, subject }), warnings.map(warningKey))})` : ''}: ${oneLine(reason)}`,
   );
   const lines = onePerSubject(failsStrict ? warnings : []).map(
     ({ code, subject }) =>

@@ -56,7 +56,7 @@ export function searchReport(entry: SearchEntry): Report {
           literalBlock(warningKey(one), entry.warningCommands?.[i], []),
         ),
       ),
-      ...experimentSections(summary, outline.status),
+      ...experimentSections(summary),
       ...totalSections(entry, outline.status),
       ...coverageSections(summary),
     ],
@@ -100,9 +100,9 @@ function sessionSection(load: SessionSummary): Section {
 
 const MOST_REASONS = 5;
 
-function experimentSections(summary: SearchSummary, status: ReportStatus): readonly Section[] {
+function experimentSections(summary: SearchSummary): readonly Section[] {
   const shown = firstLines(untestedTexts(summary, truncatedList), MOST_REASONS, 'more reasons in the search report');
-  const blocks = [listBlock('not tested', untestedTexts(summary), status === 'passed' ? [] : shown)];
+  const blocks = [listBlock('not tested', untestedTexts(summary), shown)];
   return experimentCounts(summary).map((title) => ({ kind: 'totals', title, remarks: [], blocks }));
 }
 
@@ -111,7 +111,6 @@ function untestedLine(summary: SearchSummary): readonly string[] {
   const kinds = Object.entries({
     'some faults': gapLine(summary),
     'excluded faults': excludedFaults(summary),
-    'some experiments': untestedTexts(summary),
     'checks in some schedules': [...notEvaluatedTexts(summary), ...(summary.coverage.reasons ?? [])],
   }).flatMap(([kind, { length }]) => (length === 0 ? [] : kind));
   return kinds.length === 0 ? [] : [`${kinds.join(', ')}; see the search report`];

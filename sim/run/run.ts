@@ -30,6 +30,7 @@ import { undecidedIfFaultsMissed, withDefaultFields } from '../check/core/not-ev
 import type { Rerun, Verdict } from '../check/core/verdict.ts';
 import { validateChecks } from '../check/core/validation.ts';
 import { withClearMessage } from './clear-messages.ts';
+import { withOrigin } from './origins.ts';
 import { faultOutcome, nodeOutcome, printedBy } from './outcomes.ts';
 import { steadyStateRules } from '../check/steady-state/steady-state.ts';
 import { runsInSearch, type Audit } from './audit.ts';
@@ -181,7 +182,8 @@ export function run(scenario: Scenario, given: Partial<RunOptions> = {}): RunRes
   const { seed = scenario.seed } = checkOptions(given, RUN_OPTIONS, 'run');
   const options = { ...given, seed };
   const unrecorded = (traced: Scenario): RunResult => runAsGiven(traced, { ...options, record: false });
-  if (options.experiment === undefined) return withSources(runAsGiven(scenario, options), scenario, unrecorded);
+  if (options.experiment === undefined)
+    return withOrigin(withSources(runAsGiven(scenario, options), scenario, unrecorded), scenario);
   return runExperiment(scenario, options.experiment, (adapted) => runAsGiven(adapted, options));
 }
 

@@ -1,6 +1,7 @@
 /** The steps show the wrong decision: the replies behind it, the point of no return, and the handler's line. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
+import { HELD_OUT_BUGS } from '../../bench/deep-bugs/index.ts';
 import { necessityTitle } from '../../explain/facts/fault-role.ts';
 import { explain } from '../../explain/index.ts';
 import { bundledScenarios } from '../../scenarios/index.ts';
@@ -176,6 +177,14 @@ test.each([
   const text = linesOf(stepsOf(bundledScenarios.find((one) => one.name === name))).join('\n');
   expect(text).toMatch(wanted);
   expect(text).not.toMatch(unwanted);
+});
+
+test.each([
+  ['a field that was copied from a message', 'isr-expansion', /b1 receives `fetch`.* from b3\nisr: /],
+  ['a message that a stuck node ignores', 'pre-vote-deadlock', /n2 receives `preVote`.*term: 1/],
+  ['the quorum of an earlier response', 'serial-read', /n2 has the `prepare` reply.*value: null/],
+])('the steps lead to %s', (_what, name, wanted) => {
+  expect(linesOf(stepsOf(HELD_OUT_BUGS.find((one) => one.name === name))).join('\n')).toMatch(wanted);
 });
 
 const ZAB = '../shared/inputs/core/zab-epoch';

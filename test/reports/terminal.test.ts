@@ -54,8 +54,8 @@ test('a passing search leaves the details of its gaps to the documents', () => {
   expect(searchMarkdown(entry)).toMatch(/scenario limits[^]*had no effect/);
 });
 
-test('toHold prints the steps, and says how to get the events of an unrecorded run', () => {
-  expect(orreryMatchers.toHold(result).message()).toMatch(/^1\. .*partition[^]*`election`/m);
+test('toHold prints the steps of an unrecorded run too, and says how to get those of a copy', () => {
+  expect(orreryMatchers.toHold(run(named('split-brain'))).message()).toMatch(/^1\. .*partition[^]*`election`/m);
   expect(orreryMatchers.toHold({ ...result, trace: undefined }).message()).toMatch(/^1\. [^]*record: true/m);
 });
 

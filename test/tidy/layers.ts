@@ -105,7 +105,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   reports: [...ANALYSES, ...RESULT_READERS],
   'reports/page': ['reports/', ...ANALYSES, 'sim/base/', 'sim/metrics/', 'sim/index.ts'],
   'reports/workbench': ['reports/', ...ANALYSES, 'sim/base/', 'sim/metrics/', 'sim/index.ts', 'sim/search/', 'design/'],
-  testing: ['sim/', 'reports/model/', 'reports/print/'],
+  testing: ['sim/', 'explain/reruns/', 'reports/model/', 'reports/print/'],
   programs: ['sim/index.ts', 'programs/'],
   'programs/index.ts': ['sim/check/final-state.ts', 'programs/', 'services/'],
   'programs/os': ['sim/index.ts', 'sim/check/core/assertions.ts'],

@@ -1,0 +1,153 @@
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { describe, expect, test } from '@jest/globals';
+import { run } from '../../sim/index.ts';
+import { designFromCompose, designToTypeScript, parseDesign, scenarioOf } from '../../design/index.ts';
+import { CALL_OPTIONS } from '../../design/framework/calls.ts';
+import { CHECK_TYPES } from '../../design/language/check-types.ts';
+import { COMPONENT_TYPES, fieldsOfType } from '../../design/language/component-types.ts';
+import { FAULT_TYPES } from '../../design/language/fault-types.ts';
+import { NETWORK_FIELDS } from '../../design/language/top-level.ts';
+import { yamlPages } from '../../scripts/docs/yaml.ts';
+import { scenarioIn, STORM } from './language-samples.ts';
+
+describe('conversion and documentation', () => {
+  test('the reference lists every field', () => {
+    const manual = yamlPages()['docs/reference/yaml.md'];
+    const fields = [
+      ...COMPONENT_TYPES.flatMap(fieldsOfType),
+      ...CALL_OPTIONS,
+      ...NETWORK_FIELDS,
+      ...CHECK_TYPES,
+      ...FAULT_TYPES,
+    ];
+    expect(fields.filter(({ name }) => !manual.includes(`| \`${name}\` |`))).toEqual([]);
+  });
+
+  test('a design that is converted to TypeScript gives the same run', async () => {
+    const { design } = parseDesign(STORM, 'design');
+    const scenario = await imported(designToTypeScript(design, { 'app.checkout.retries': '0' }));
+    const written = run(scenario, { seed: '1' });
+    const read = run(scenarioOf(design), { seed: '1', params: { 'app.checkout.retries': '0' } });
+    expect(written.digest).toBe(read.digest);
+    expect(written.verdicts.map(({ check, status }) => [check, status])).toEqual([['recovery', 'held']]);
+  });
+
+  test.each(['unbilled-order', 'slow-provider', 'missed-parcel', 'bad-release', 'counted-twice', 'billed-twice'])(
+    '%s gives the same run as TypeScript @slow',
+    async (file) => {
+      const source = readFileSync(`examples/designs/${file}.yaml`, 'utf8').replace(/duration: .*/, 'duration: 9s');
+      const { design } = parseDesign(source.replaceAll(/until: \d+s/g, 'until: 6s').replace('at: 9s', 'at: 5s'), file);
+      const written = run(await imported(designToTypeScript(design)), { seed: '1' });
+      expect(written.digest).toBe(run(scenarioOf(design), { seed: '1' }).digest);
+    },
+  );
+
+  test.each(readdirSync('examples/classics'))('%s gives the same verdicts as TypeScript @slow', async (file) => {
+    const source = readFileSync(`examples/classics/${file}`, 'utf8');
+    const written = run(await imported(designToTypeScript(parseDesign(source, 'design').design)), { seed: '1' });
+    const read = run(scenarioIn(source), { seed: '1', reruns: false });
+    expect([written.digest, written.verdicts]).toEqual([read.digest, read.verdicts]);
+  });
+
+  test('deduplication, retries, reading jobs and a release of workers give the same run as TypeScript', async () => {
+    const source = `question: x
+duration: 4s
+components:
+  users: { type: clients, rate: 20/s, reads: 20%, calls: lb }
+  lb: { type: load balancer, retry on: rejections, calls: api }
+  api: { type: server, instances: 2, error rate: 10%, calls: [jobs, db] }
+  jobs: { type: queue, visibility timeout: 200ms }
+  crew: { type: workers, queue: jobs, latency: 300ms, grace period: 50ms, calls: [{ db: { for: reads } }, post] }
+  v2: { type: release, target: crew, at: 1500ms, startup time: 100ms, slowdown: 2x }
+  db: { type: kv store, deduplication: no }
+  post: { type: mailer, deduplication: no }
+checks: [effects exactly once, reads never stale, writes never lost]
+`;
+    const written = run(await imported(designToTypeScript(parseDesign(source, 'design').design)), { seed: '1' });
+    const read = run(scenarioIn(source), { seed: '1' });
+    expect([written.digest, written.verdicts]).toEqual([read.digest, read.verdicts]);
+  });
+
+  test('components can have the names of models and of JavaScript keywords', async () => {
+    const source = `question: x
+run: 4s
+parts:
+  client: { is: clients, rate: 50/s, calls: limiter }
+  limiter: { is: limiter, lets in: 100/s, calls: Übergabe }
+  Übergabe: { is: server, calls: [payments, package] }
+  payments: { is: payments }
+  package: { is: courier }
+  node: { is: monitor, calls: limiter }
+promises: { payments: charged once, effects: once each }
+`;
+    const written = run(await imported(designToTypeScript(parseDesign(source, 'design').design)), { seed: '1' });
+    expect(written.digest).toBe(run(scenarioIn(source), { seed: '1' }).digest);
+  });
+
+  test('`expect` applies to the first variants, and other variants may fix the design', async () => {
+    const source = `question: Does a second server help?
+run: 8s
+parts:
+  users: { is: clients, rate: 50/s, calls: { front: { retries: 2, backoff: 10ms } } }
+  front: { is: balancer, calls: api }
+  api: { is: server, copies: 1 | 2 }
+faults: [{ crash: api.1, at: 3s, for: 3s }]
+promises: { latency: 90% within 100ms }
+expect: { broken: latency }
+`;
+    const outcome = (scenario, copies) => {
+      const { status, expectation } = run(scenario, { seed: '1', params: copies });
+      return [status, expectation.met, expectation.text];
+    };
+    const scenario = scenarioIn(source);
+    expect(outcome(scenario, {})).toEqual(['violated', true, 'violates latency']);
+    expect(outcome(scenario, { 'api.copies': '2' })).toEqual(['held', true, 'may violate latency']);
+    const { design } = parseDesign(source, 'design');
+    const fixed = await imported(designToTypeScript(design, { 'api.copies': '2' }));
+    expect(outcome(fixed, {})).toEqual(['held', true, 'may violate latency']);
+  });
+
+  test('a Compose file in which each service depends on all earlier ones is converted quickly', () => {
+    const services = Array.from({ length: 40 }, (_, i) => {
+      const needs = Array.from({ length: i }, (_need, j) => `s${j}`);
+      return `  s${i}: { build: ., depends_on: [${needs.join(', ')}] }`;
+    });
+    expect(designFromCompose(`services:\n${services.join('\n')}\n`)).toContain('s39:');
+  });
+
+  test('a Compose file gives a design that runs', () => {
+    const text = designFromCompose(`
+services:
+  web: { image: "nginx:1.25", depends_on: [api] }
+  api: { build: ., deploy: { replicas: 3 }, environment: ["DATABASE_URL=postgres://u:p@db:5432/x", "REDIS=redis://cache"] }
+  worker: { build: ., depends_on: { rabbit: {}, db: {} } }
+  db: { image: "postgres:16", depends_on: [api] }
+  cache: { image: redis }
+  rabbit: { image: "rabbitmq:3" }
+`);
+    expect(text).toContain('cache: cache');
+    expect(text).toContain('queue: rabbit');
+    const scenario = scenarioIn(text);
+    const { operations } = run(scenario, { seed: '1' });
+    expect(operations.filter(({ outcome }) => outcome === 'ok').length).toBeGreaterThan(2_000);
+  });
+});
+
+/** Imports generated code, with the package's entry points resolved to the sources. */
+async function imported(code) {
+  const folder = mkdtempSync(join(tmpdir(), 'orrery-explained-'));
+  try {
+    const entries = { orrery: 'sim/index.ts', 'orrery/design': 'design/index.ts', 'orrery/models': 'models/index.ts' };
+    const text = code.replaceAll(
+      /from '(orrery[^']*)'/g,
+      (_all, entry) => `from ${JSON.stringify(pathToFileURL(resolve(entries[entry])).href)}`,
+    );
+    writeFileSync(join(folder, 'design.ts'), text);
+    return (await import(pathToFileURL(join(folder, 'design.ts')).href)).default;
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
