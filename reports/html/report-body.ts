@@ -1,12 +1,13 @@
 /**
  * Arranges the sections of a run's report. The first screen has two columns: the verdict and the steps, and the
- * explanation above a figure. The figure is the diagram, or the map and the charts for a service under load.
+ * explanation above a figure. The figure is the diagram and the node states, or the map and the charts for a service
+ * under load. The other sections are in tabs.
  */
 import type { RunResult } from '../../sim/run/result.ts';
 import { headline } from '../../explain/facts/headline.ts';
 import { isMaelstromRun } from '../../explain/facts/maelstrom-run.ts';
 import { isOrderingFailure, isService } from '../../explain/facts/report-focus.ts';
-import { html, type Markup } from '../base/markup.ts';
+import { html, type Markup, type MarkupValue } from '../base/markup.ts';
 import { regressionMarkup, type RegressionText } from '../base/regression-block.ts';
 import { evidenceOf } from '../../explain/evidence/select.ts';
 import { witnessTable } from '../services/witness-rows.ts';
@@ -42,9 +43,18 @@ export function bodyOf(result: RunResult, options: HtmlOptions, writing: Writing
   const isMaelstrom = isMaelstromRun(result);
   const hasDashboard = isService(result) && !isMaelstrom;
   const isAboutLoad = hasDashboard && !isOrderingFailure(result);
-  const diagram = diagramSection(result, trace || worker);
+  const state = (trace || worker) && !isMaelstrom && stateSection(worker);
+  const diagram = html`${diagramSection(result, trace || worker)}${state}`;
   const events = html`${placeSection(parts, 'missing')}${eventsSection(trace || worker)}`;
   const load = [mapSection(result, trace), hasDashboard ? dashboardSection : ''];
+  const faults = html`${witnessSection(result)} ${placeSection(parts, 'faults')}
+    <div id="past"></div>`;
+  const viewer = html`<div class="work">
+    <div class="figure is-diagram">${diagram}</div>
+    <div class="details">${events}</div>
+  </div>`;
+  const services = hasServices(result) && !isMaelstrom && servicesSection(result, !hasDashboard);
+  const inevitability = result.status === 'violated' && inevitabilitySection(options.inevitability, worker);
   return html`<main class="run">
     <div class="work">
       <div class="account">
@@ -54,28 +64,16 @@ export function bodyOf(result: RunResult, options: HtmlOptions, writing: Writing
       <div class="figure ${isAboutLoad ? 'is-load' : 'is-diagram'}">
         ${lessonSection(result, options)} ${codeSection(result.evidence)} ${isAboutLoad ? load : diagram}
       </div>
-      <div class="details">
-        ${witnessSection(result)} ${placeSection(parts, 'faults')}
-        <div id="past"></div>
-        ${!isAboutLoad && events}
-      </div>
+      <div class="details">${isAboutLoad ? faults : [TABS, tab('Faults and events', faults, events)]}</div>
     </div>
-    ${isAboutLoad && componentsSection} ${regressionSection(options.regression)} ${maelstromSection(result)}
-    ${isMaelstrom ? stderrSection(result) : requestsSection(result)} ${placeSection(parts, 'summary')}
-    ${sessionsSection(result.sessions)}
-    ${
-      isAboutLoad
-        ? html`<div class="work">
-            <div class="figure is-diagram">${diagram}</div>
-            <div class="details">${events}</div>
-          </div>`
-        : html`${load}${hasDashboard && componentsSection}`
-    }
-    ${hasServices(result) && !isMaelstrom && servicesSection(result, !hasDashboard)}
-    ${(trace || worker) && !isMaelstrom && stateSection(worker)} ${!isMaelstrom && programsSection(result)}
-    ${result.status === 'violated' && inevitabilitySection(options.inevitability, worker)}
-    ${placeSection(parts, 'measures')} ${placeSection(parts, 'operations')} ${placeSection(parts, 'checks')}
-    ${placeSection(parts, 'environment')}
+    ${isAboutLoad && [componentsSection, TABS, tab('Trace', viewer)]}
+    ${tab('Test', regressionSection(options.regression))} ${tab('Requests', !isMaelstrom && requestsSection(result))}
+    ${tab('Summary', maelstromSection(result), placeSection(parts, 'summary'), sessionsSection(result.sessions))}
+    ${!isAboutLoad && tab(hasDashboard ? 'Dashboard' : 'Map', load, hasDashboard && componentsSection)}
+    ${tab('Programs', isMaelstrom ? stderrSection(result) : programsSection(result))}
+    ${tab('Metrics', services, placeSection(parts, 'measures'))}
+    ${tab('Checks', inevitability, placeSection(parts, 'operations'), placeSection(parts, 'checks'))}
+    ${tab('Environment', placeSection(parts, 'environment'))}
   </main>`;
 }
 
@@ -90,14 +88,23 @@ function experimentBody(result: RunResult, options: HtmlOptions, { trace, parts 
       <div class="account">${placeSection(parts, 'steps')}</div>
       <div class="figure is-diagram">${diagramSection(result, trace)}</div>
       <div class="details">
-        ${witnessSection(result)}
-        <div id="past"></div>
-        ${placeSection(parts, 'missing')}${eventsSection(trace)}
+        ${TABS}
+        ${tab('Events', witnessSection(result), html`<div id="past"></div>`, placeSection(parts, 'missing'), eventsSection(trace))}
       </div>
     </div>
-    ${regressionSection(options.regression)} ${requestsSection(result)} ${programsSection(result)}
-    ${placeSection(parts, 'checks')} ${placeSection(parts, 'environment')}
+    ${tab('Test', regressionSection(options.regression))} ${tab('Requests', requestsSection(result))}
+    ${tab('Programs', programsSection(result))} ${tab('Checks', placeSection(parts, 'checks'))}
+    ${tab('Environment', placeSection(parts, 'environment'))}
   </main>`;
+}
+
+/** The report's script adds a button for each tab. */
+const TABS: Markup = html`<div id="tabs" role="tablist" aria-label="Details"></div>`;
+
+/** Renders the panel of a tab, unless it is empty. */
+function tab(title: string, ...sections: readonly MarkupValue[]): Markup | '' {
+  const content = sections.map((section) => html`${section}`);
+  return content.every(({ text }) => text === '') ? '' : html`<div data-tab="${title}">${content}</div>`;
 }
 
 const MAX_WITNESS_ROWS = 5;

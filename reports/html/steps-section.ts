@@ -1,17 +1,31 @@
 /** The report section with the numbered steps. Each step is a button that jumps to the same number in the diagram. */
-import { html, type Markup, withCode } from '../base/markup.ts';
+import { html, isolated, type Markup, withCode } from '../base/markup.ts';
 import { instant } from '../../explain/base/quantity.ts';
 import type { Step } from '../../explain/trace/steps.ts';
 import { stepStyle } from './step-style.ts';
 
-export function stepsSection(steps: readonly Step[]): Markup {
+type DetailedStep = Step & {
+  readonly changes?: readonly string[];
+  readonly payload?: string;
+  readonly source?: string;
+  readonly isDecisive?: true;
+};
+
+export function stepsSection(steps: readonly DetailedStep[]): Markup {
   const items = steps.map(
     (step) =>
       html`<li class="step is-${stepStyle(step, steps)}">
         <button type="button" data-step="${step.number}">
           <span class="badge">${step.number}</span><time>${instant(step.at)}</time
-          ><span class="what">${withCode(step.text)}</span>
+          ><span class="what">${withCode(step.text)}${annotations(step)}</span>
         </button>
+        ${
+          step.payload !== undefined &&
+          html`<details>
+            <summary>payload</summary>
+            <code>${step.payload}</code>
+          </details>`
+        }
       </li> `,
   );
   const hasAsides = steps.some((step) => stepStyle(step, steps) === 'aside');
@@ -25,3 +39,9 @@ export function stepsSection(steps: readonly Step[]): Markup {
     </ol>
   </section>`;
 }
+
+const annotations = ({ isDecisive, source, changes = [] }: DetailedStep): readonly (Markup | '')[] => [
+  isDecisive ? html` <strong class="decisive">point of no return</strong>` : '',
+  source === undefined ? '' : html` <small class="quiet">${isolated(source)}</small>`,
+  ...changes.map((change) => html`<span class="change">${isolated(change)}</span>`),
+];

@@ -44,33 +44,8 @@ export function diagramSection(result: RunResult, drawn: boolean): Markup {
   const first =
     at === undefined || (result.trace !== undefined && !isRecorded(result, at)) ? 'Initial view' : 'Failure';
   return html`<section id="space-time" aria-labelledby="space-time-title">
-    <div class="bar">
+    <div class="bar" data-opening="${first}">
       <h2 id="space-time-title">Space-time</h2>
-      <div class="tools">
-        <button type="button" id="zoom-out" aria-label="Zoom out of the diagram">−</button
-        ><button type="button" id="zoom-in" aria-label="Zoom into the diagram">+</button
-        ><button type="button" id="zoom-failure">${first} <kbd>f</kbd></button
-        ><button type="button" id="zoom-all">Whole run <kbd>0</kbd></button
-        ><button type="button" id="show-past" aria-pressed="false">Causal past <kbd>c</kbd></button
-        ><button type="button" id="show-keys" aria-expanded="false" aria-controls="keys">Keys <kbd>?</kbd></button>
-      </div>
-    </div>
-    ${keys()}
-    <canvas
-      id="minimap"
-      role="img"
-      aria-label="Activity over the whole run, with the window that the diagram shows"
-    ></canvas>
-    <div id="diagram-frame" tabindex="0">
-      <canvas
-        id="diagram"
-        role="img"
-        aria-label="Space-time diagram: one lane per node, time from left to right, messages as lines, and the numbered steps. The event list has the same information as text."
-      ></canvas>
-    </div>
-    <div class="bar below">
-      <p id="view-said" class="quiet"></p>
-      <ul id="legend" class="legend"></ul>
     </div>
     ${NEEDS_SCRIPT}
   </section>`;
@@ -121,36 +96,14 @@ export function stateSection(able: boolean): Markup {
     <div class="bar">
       <h2 id="state-title">State at the selected event</h2>
       <p id="state-said" class="quiet" role="status"></p>
+      <input type="range" id="scrub" min="1" max="1" step="1" aria-label="Event" />
       <label class="field"><input type="checkbox" id="state-all" />all fields</label>
     </div>
-    <input type="range" id="scrub" min="1" max="1" step="1" aria-label="Event" />
-    <div id="state-changes"></div>
-    <div id="state-nodes" class="states"></div>
-    <div id="state-tracks" class="charts"></div>
+    <div id="state-frame" tabindex="0">
+      <div id="state-changes"></div>
+      <div id="state-nodes" class="states"></div>
+      <div id="state-tracks" class="charts"></div>
+    </div>
     ${NEEDS_SCRIPT}
   </section>`;
 }
-
-const KEYS: readonly (readonly [keys: string, meaning: string])[] = [
-  ['j k', 'next and previous event'],
-  ['p n', 'cause and effect of the event'],
-  ['c', 'show the causal past of the event'],
-  ['w s', 'zoom in and out, as do Ctrl and the wheel'],
-  ['a d', 'pan left and right'],
-  ['f', 'go to the failure'],
-  ['0', 'show the whole run'],
-  ['1–9', 'go to a step; type both digits for a later one'],
-  ['/', 'search events'],
-  ['Esc', 'close this help'],
-];
-
-const keys = (): Markup =>
-  html`<dl id="keys" class="keys" hidden>
-    ${KEYS.map(
-      ([key, meaning]) =>
-        html`<div>
-          <dt>${key.split(' ').map((k) => html`<kbd>${k}</kbd> `)}</dt>
-          <dd>${meaning}</dd>
-        </div>`,
-    )}
-  </dl>`;

@@ -3,6 +3,7 @@ import type { PageData } from '../html/page-data.ts';
 import { element } from './elements.ts';
 import { listenForKeys, numberKeys } from './keys.ts';
 import type { Panes } from './panes.ts';
+import { openTabOf } from './tabs.ts';
 
 /**
  * Returns the row to select first: the violation, otherwise the last role change, otherwise the first recorded step.
@@ -17,6 +18,7 @@ export function wireControls(panes: Panes): void {
   const { stage, store, list } = panes;
   const showFailure = (): void => {
     const { page } = stage;
+    store.step = 0;
     store.select(failureRow(page));
     store.show(page.opening[0], page.opening[1]);
   };
@@ -24,6 +26,7 @@ export function wireControls(panes: Panes): void {
   const goToStep = (number: number): void => {
     const step = stage.page.steps[number - 1];
     if (step === undefined) return;
+    store.step = number;
     if (step.row === 0) return store.goTo(step.at, stage.lastRowAt(step.at));
     list.go(step.row);
     // The violation can be dated later than its event. The map and the charts then show that time.
@@ -41,6 +44,7 @@ export function wireControls(panes: Panes): void {
   toggle?.addEventListener('click', () => showKeys());
   element('zoom-failure', HTMLButtonElement)?.addEventListener('click', showFailure);
   element('show-past', HTMLButtonElement)?.addEventListener('click', () => store.togglePast());
+  element('linear-time', HTMLButtonElement)?.addEventListener('click', () => store.toggleAxis());
   element('zoom-all', HTMLButtonElement)?.addEventListener('click', showAll);
   // Listen on the document, because the steps are re-rendered after a replay.
   document.addEventListener('click', ({ target }) => {
@@ -55,13 +59,12 @@ export function wireControls(panes: Panes): void {
   const zoomOut = (): void => store.zoom(1 / 0.7, selectedAt());
   element('zoom-in', HTMLButtonElement)?.addEventListener('click', zoomIn);
   element('zoom-out', HTMLButtonElement)?.addEventListener('click', zoomOut);
-  const next = (): void => list.step(1);
-  const previous = (): void => list.step(-1);
   listenForKeys({
-    j: next,
-    k: previous,
-    ArrowDown: next,
-    ArrowUp: previous,
+    j: () => list.step(1),
+    k: () => list.step(-1),
+    ArrowDown: () => move(panes, 1, goToStep),
+    ArrowUp: () => move(panes, -1, goToStep),
+    t: () => store.toggleAxis(),
     p: () => list.cause(),
     n: () => list.effect(),
     w: zoomIn,
@@ -70,7 +73,7 @@ export function wireControls(panes: Panes): void {
     d: () => store.pan(0.2),
     c: () => store.togglePast(),
     f: showFailure,
-    '/': () => search?.focus(),
+    '/': () => focusSearch(search),
     '?': () => showKeys(),
     Escape: () => showKeys(false),
     ...numberKeys(
@@ -78,6 +81,19 @@ export function wireControls(panes: Panes): void {
       (number) => (number === 0 ? showAll() : goToStep(number)),
     ),
   });
+}
+
+/** Selects the next or previous step, unless the event list or the state has the focus. */
+function move(panes: Panes, direction: 1 | -1, goToStep: (number: number) => void): void {
+  const { stage, store, list } = panes;
+  const focused = document.activeElement;
+  if (focused?.closest('#events')) return list.step(direction);
+  if (focused?.id === 'state-frame') return focused.scrollBy(0, direction * 40);
+  const now = stage.trace.at[store.row - 1] ?? store.missing ?? 0;
+  const passed = stage.page.steps.filter(({ at }) => at <= now).length;
+  const number = (panes.selectedStep() ?? (direction > 0 ? passed : passed + 1)) + direction;
+  goToStep(number);
+  if (focused?.closest('#steps')) document.querySelector<HTMLElement>(`[data-step="${number}"]`)?.focus();
 }
 
 /** Highlights search matches in the event list and the diagram. Enter zooms to show all matches. */
@@ -99,6 +115,11 @@ function wireSearch(panes: Panes): HTMLInputElement | undefined {
     find();
   }
   return search;
+}
+
+function focusSearch(search: HTMLElement | undefined): void {
+  openTabOf(search);
+  search?.focus();
 }
 
 /** Sets up the button that copies the replay command. */

@@ -15,7 +15,7 @@ import type { Store } from './store.ts';
 import { Tooltip } from './tooltip.ts';
 
 /** The heights of a lane, in px. Lanes shrink with the frame, which scrolls if they still do not fit. */
-const SMALLEST_LANE = 18;
+const SMALLEST_LANE = 15;
 const PREFERRED_LANE = 76;
 /** The maximum distance from the pointer to a line that counts as a hit, in px. */
 const NEAR = 7;
@@ -81,17 +81,18 @@ export class Diagram {
       lanes: page.lanes.length,
       stripRows,
       view: store.view,
+      axis: store.axis,
     });
     this.#geometry = geometry;
     prepare(this.#canvas, context2d, geometry.height);
     const canvas: Canvas = { context2d, palette: this.#parts.palette(), geometry };
     drawGrid(canvas);
-    drawFaults(canvas, page, strips);
     const visible = visibleMessages(canvas, scene.messages);
     const dense = isDense(visible);
     if (dense) drawDensity(canvas, scene.messages, visible);
     drawLanes(canvas, page, scene);
     const messages = drawMessages(canvas, scene, visible, this.#parts.past());
+    drawFaults(canvas, page, strips);
     drawUnrecorded(context2d, canvas.palette, geometry, page);
     drawSelection(canvas, scene, trace, store.row);
     drawViolation(canvas, page);
@@ -107,7 +108,7 @@ export class Diagram {
   /** Returns the fault bars, with a dragged fault at its new position. */
   #strips(): readonly Strip[] {
     const { stage, store } = this.#parts;
-    const strips = stripsIn(stage.page, store.view);
+    const strips = stripsIn(stage.page, store.view, store.axis);
     const held = this.#held;
     if (held === undefined) return strips;
     return strips.map((strip) =>
@@ -147,8 +148,7 @@ export class Diagram {
       const geometry = this.#geometry;
       if (geometry === undefined || (!drag.moved && Math.abs(event.offsetX - drag.x) < 4)) return;
       drag.moved = true;
-      const shift = ((event.offsetX - drag.x) * (drag.to - drag.from)) / (geometry.right - geometry.left);
-      store.show(drag.from - shift, drag.to - shift);
+      store.pan((drag.x - event.offsetX) / (geometry.right - geometry.left), drag);
     });
     canvas.addEventListener('pointerup', (event) => {
       if (this.#put()) return;
@@ -202,7 +202,12 @@ export class Diagram {
   #windowAt(event: PointerEvent): HeldWindow | undefined {
     const geometry = this.#geometry;
     if (geometry === undefined || this.#moved === undefined) return undefined;
-    return windowAt(geometry, stripsIn(this.#parts.stage.page, this.#parts.store.view), event.offsetX, event.offsetY);
+    return windowAt(
+      geometry,
+      stripsIn(this.#parts.stage.page, geometry.view, geometry.axis),
+      event.offsetX,
+      event.offsetY,
+    );
   }
 
   #hover(event: PointerEvent): void {

@@ -41,9 +41,10 @@ export function movedTo(
   geometry: Geometry,
   x: number,
 ): { readonly at: number; readonly until: number } {
-  const perPixel = (geometry.view.to - geometry.view.from) / (geometry.right - geometry.left);
+  const moved = geometry.at(x) - geometry.at(held.x);
+  const perPixel = Math.abs(moved / (x - held.x || 1));
   const grain = perPixel >= 1_000 ? 1_000 : perPixel >= 100 ? 100 : 1;
-  const by = Math.round(((x - held.x) * perPixel) / grain) * grain;
+  const by = Math.round(moved / grain) * grain;
   const { at, until, grip } = held;
   if (grip === 'start') return { at: Math.max(0, Math.min(at + by, until - grain)), until };
   if (grip === 'end') return { at, until: Math.max(at + grain, until + by) };

@@ -1,11 +1,12 @@
 /** Draws all texts of the diagram, the most important first, because a text that would overlap another is dropped. */
 import { printable } from '../../explain/base/printable.ts';
+import { length } from '../../explain/base/quantity.ts';
 import type { PageData } from '../html/page-data.ts';
 import { type Canvas, hueOf } from './draw-lanes.ts';
 import { isStrong } from './draw-messages.ts';
 import { drawBadges, drawCaptions } from './draw-steps.ts';
 import { labelUnrecorded } from './draw-unrecorded.ts';
-import { AXIS, type Geometry, type Strip, stripY, ticks, tickText } from './geometry.ts';
+import { AXIS, foldsIn, type Geometry, type Strip, stripY, ticks, tickText } from './geometry.ts';
 import { Labels } from './labels.ts';
 import { DROPPED, type Scene } from './scene.ts';
 import type { Stage } from './stage.ts';
@@ -82,6 +83,10 @@ function labelFaults(
 }
 
 function labelTicks(labels: Labels, geometry: Geometry): void {
+  for (const { left, right, duration } of foldsIn(geometry)) {
+    const spot = { x: (left + right) / 2, y: geometry.height - 7, align: 0.5 };
+    labels.place(`‹${length(Number(duration.toPrecision(2)))}›`, [spot], { colour: 'quiet', size: 10 });
+  }
   const { at, step } = ticks(geometry);
   for (const tick of at) {
     const spot = { x: geometry.x(tick), y: AXIS / 2 + 1, align: 0.5 };

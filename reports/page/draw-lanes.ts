@@ -1,6 +1,6 @@
 /** Draws the background of the diagram: the time grid, fault bands, lanes, phases, operations and timeouts. */
 import type { PageData } from '../html/page-data.ts';
-import { type Geometry, type Strip, stripY, ticks } from './geometry.ts';
+import { foldsIn, type Geometry, type Strip, stripY, ticks } from './geometry.ts';
 import type { ColourName, Palette } from './palette.ts';
 import type { OperationBar, PhaseBar, Scene } from './scene.ts';
 
@@ -19,6 +19,15 @@ export function drawGrid({ context2d, palette, geometry }: Canvas): void {
     const x = Math.round(geometry.x(tick)) + 0.5;
     line(context2d, x, geometry.top - 4, x, geometry.bottom);
   }
+}
+
+/** Fades the folded intervals, whose many messages would otherwise be the darkest part of the diagram. */
+export function drawFolds({ context2d, palette, geometry }: Canvas): void {
+  context2d.fillStyle = palette.panel;
+  context2d.globalAlpha = 0.7;
+  for (const { left, right } of foldsIn(geometry))
+    context2d.fillRect(left, geometry.top, right - left, geometry.height);
+  context2d.globalAlpha = 1;
 }
 
 export function line(context2d: CanvasRenderingContext2D, x1: number, y1: number, x2: number, y2: number): void {
@@ -58,10 +67,14 @@ export function drawLanes(canvas: Canvas, page: PageData, scene: Scene): void {
     if (client && scene.operations[lane]?.length !== 0) context2d.setLineDash([1, 3]);
     line(context2d, geometry.left, y, geometry.right, y);
     context2d.setLineDash([]);
-    for (const bar of scene.phases[lane] ?? []) drawPhase(canvas, bar, y);
     for (const bar of scene.operations[lane] ?? []) drawOperation(canvas, bar, y);
     for (const at of scene.timeouts[lane] ?? []) drawTimeout(canvas, at, y);
   }
+}
+
+export function drawPhases(canvas: Canvas, { phases }: Scene): void {
+  for (const [lane, bars] of phases.entries())
+    for (const bar of bars) drawPhase(canvas, bar, Math.round(canvas.geometry.y(lane)) + 0.5);
 }
 
 function drawPhase({ context2d, palette, geometry }: Canvas, { from, to, rank }: PhaseBar, y: number): void {

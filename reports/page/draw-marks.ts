@@ -37,6 +37,10 @@ export function drawSelection(
   context2d.arc(x, geometry.y(lane), 4, 0, Math.PI * 2);
   context2d.fill();
   context2d.stroke();
+  // The number of a step covers the dot, but not this ring.
+  context2d.beginPath();
+  context2d.arc(x, geometry.y(lane), 11, 0, Math.PI * 2);
+  context2d.stroke();
 }
 
 function drawSelectedMessage(

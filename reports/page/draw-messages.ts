@@ -2,7 +2,7 @@
  * Draws messages as lines, or as a density plot if there are too many. Drops and the messages that led to the failure
  * are always drawn.
  */
-import { type Canvas, line } from './draw-lanes.ts';
+import { type Canvas, drawFolds, drawPhases, line } from './draw-lanes.ts';
 import { DELIVERED, DROPPED, type Messages, type Scene } from './scene.ts';
 
 /** More lines than this are unreadable and slow to draw. */
@@ -28,6 +28,9 @@ export function drawMessages(
   const usual = strong.some((i) => isStrong(scene, i)) ? 0.55 : 1;
   if (!isDense(strong)) drawLines(canvas, scene, strong, past === undefined ? usual : 1.6);
   drawDrops(canvas, messages, past === undefined ? visible : strong);
+  if (past === undefined) drawFolds(canvas);
+  // A phase that faded in a fold would seem to be interrupted.
+  drawPhases(canvas, scene);
   drawHighlights(canvas, scene, strong);
   return strong;
 }

@@ -227,8 +227,8 @@ export class EventList {
     else this.#list.setAttribute('aria-activedescendant', selected.id);
     const statusLine = element('events-said', HTMLElement);
     const [found, all] = [this.#matching.length, this.#trace.at.length];
-    const text =
-      this.#searched === '' && found === all ? `${grouped(all)} events` : `${grouped(found)} of ${grouped(all)} events`;
+    // One event of the simulator can write several rows, such as a delivery and the sends of its handler.
+    const text = `${this.#searched === '' && found === all ? '' : `${grouped(found)} of `}${grouped(all)} trace rows`;
     if (statusLine !== undefined && statusLine.textContent !== text) statusLine.textContent = text;
   }
 
@@ -282,7 +282,7 @@ export class EventList {
       button.addEventListener('click', () => this.go(target));
       links.append(button);
     }
-    const head = makeElement('span', 'quiet', `event ${row} · ${instant(this.#trace.at[row - 1] as number)}`);
+    const head = makeElement('span', 'quiet', `row ${row} · ${instant(this.#trace.at[row - 1] as number)}`);
     detail.replaceChildren(links, head, makeElement('pre', '', clipped(this.text(row), 20_000)), this.#trail(row));
   }
 

@@ -1,13 +1,15 @@
 /** The geometry of the diagram, in CSS pixels. */
 import { niceWidth } from '../base/nice-width.ts';
 import type { PageData, PageFault } from '../html/page-data.ts';
+import { type Axis, LINEAR } from './axis.ts';
 import type { View } from './store.ts';
 
 const STRIP_ROW = 22;
 /** The height of the time axis. It is at the top, so that it is visible when the lanes need scrolling. */
 export const AXIS = 24;
 const RIGHT = 14;
-const BOTTOM = 8;
+/** The space below the lanes, for the durations of folds. */
+const BOTTOM = 14;
 
 export interface Geometry {
   readonly width: number;
@@ -20,6 +22,7 @@ export interface Geometry {
   /** The bottom edge of the lanes. */
   readonly bottom: number;
   readonly view: View;
+  readonly axis: Axis;
   x(at: number): number;
   at(x: number): number;
   /** Returns the y coordinate of a lane's centre. */
@@ -34,7 +37,8 @@ export interface Strip {
 
 const MOST_STRIPS = 4;
 
-export function stripsIn(page: PageData, view: View): readonly Strip[] {
+export function stripsIn(page: PageData, view: View, { position, time }: Axis): readonly Strip[] {
+  const labelWidth = (position(view.to) - position(view.from)) * 0.3;
   const seen = page.faults.filter((fault) => fault.effective && fault.at <= view.to && fault.until >= view.from);
   const busyUntil: number[] = [];
   const strips: Strip[] = [];
@@ -43,7 +47,7 @@ export function stripsIn(page: PageData, view: View): readonly Strip[] {
     if (row < 0) row = busyUntil.length;
     if (row >= MOST_STRIPS) continue;
     // Leave space for the label, which may be longer than the bar.
-    busyUntil[row] = Math.max(fault.until, Math.max(fault.at, view.from) + (view.to - view.from) * 0.3);
+    busyUntil[row] = Math.max(fault.until, time(position(Math.max(fault.at, view.from)) + labelWidth));
     strips.push({ fault, row });
   }
   return strips;
@@ -56,17 +60,19 @@ export interface GeometryOptions {
   readonly lanes: number;
   readonly stripRows: number;
   readonly view: View;
+  readonly axis: Axis;
 }
 
 /** Returns the height of everything but the lanes. */
 export const chromeHeight = (stripRows: number): number => AXIS + stripRows * STRIP_ROW + 6 + BOTTOM;
 
-export function geometryOf({ width, gutter, laneHeight, lanes, stripRows, view }: GeometryOptions): Geometry {
+export function geometryOf({ width, gutter, laneHeight, lanes, stripRows, view, axis }: GeometryOptions): Geometry {
   const left = gutter;
   const right = Math.max(left + 40, width - RIGHT);
   const top = chromeHeight(stripRows) - BOTTOM;
   const bottom = top + lanes * laneHeight;
-  const scale = (right - left) / (view.to - view.from);
+  const start = axis.position(view.from);
+  const scale = (right - left) / (axis.position(view.to) - start);
   return {
     width,
     height: bottom + BOTTOM,
@@ -76,8 +82,9 @@ export function geometryOf({ width, gutter, laneHeight, lanes, stripRows, view }
     laneHeight,
     bottom,
     view,
-    x: (at) => left + (at - view.from) * scale,
-    at: (x) => view.from + (x - left) / scale,
+    axis,
+    x: (at) => left + (axis.position(at) - start) * scale,
+    at: (x) => axis.time(start + (x - left) / scale),
     y: (lane) => top + (lane + 0.5) * laneHeight,
   };
 }
@@ -85,9 +92,20 @@ export function geometryOf({ width, gutter, laneHeight, lanes, stripRows, view }
 /** Returns the y coordinate of a fault's bar. Its label is above it. */
 export const stripY = (row: number): number => AXIS + 18 + row * STRIP_ROW;
 
-/** Returns round tick times, about one per `spacing` px. */
+/** Returns the edges and the duration of each fold that is completely in view. */
+export const foldsIn = ({ axis, view, x }: Geometry): { left: number; right: number; duration: number }[] =>
+  axis.folds
+    .filter(([from, to]) => from >= view.from && to <= view.to)
+    .map(([from, to]) => ({ left: x(from), right: x(to), duration: to - from }));
+
+/** Returns tick times, about one per `spacing` px. They are round in linear time. */
 export function ticks(geometry: Geometry, spacing = 90): { readonly at: readonly number[]; readonly step: number } {
   const { view, left, right } = geometry;
+  if (geometry.axis !== LINEAR) {
+    const xs = Array.from({ length: Math.ceil((right - left) / spacing) }, (_, i) => left + i * spacing);
+    const shortest = Math.min(...xs.map((x) => geometry.at(x + spacing) - geometry.at(x)));
+    return { at: xs.map(geometry.at).filter((tick) => tick >= 0), step: shortest };
+  }
   const least = ((view.to - view.from) / (right - left)) * spacing;
   const step = niceWidth(least);
   const at: number[] = [];

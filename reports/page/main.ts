@@ -12,16 +12,22 @@ import { rerun } from './rerun.ts';
 import { Stage } from './stage.ts';
 import { Store } from './store.ts';
 import { readSections } from './sections.ts';
+import { mountTabs, showAnchor } from './tabs.ts';
+import { mountDiagram } from './diagram-markup.ts';
 
 async function start(): Promise<void> {
   const page = await readJson<PageData>('page-data');
   if (page === undefined) return;
   // Save the sections before any charts are drawn into them.
   const parts = readSections();
+  // The store overwrites the fragment, and its target may exist only after the replay.
+  const { hash } = location;
+  mountTabs();
+  mountDiagram();
   offerCopy();
   const trace = await readTrace();
-  const store = new Store(page.opening, page.end);
   const stage = new Stage(page, trace);
+  const store = new Store(page.opening, page.end, () => stage.eventAxis);
   const drawn = document.getElementById('event-list') !== null;
   const panes = drawn ? new Panes(stage, store) : undefined;
   if (panes !== undefined) {
@@ -47,6 +53,7 @@ async function start(): Promise<void> {
   const again = engine === undefined || panes === undefined ? undefined : rerun({ engine, panes, parts, trace });
   // A report without a trace is ready only after the replay.
   if (trace === undefined) await again;
+  showAnchor(hash);
   markReady();
 }
 

@@ -1,6 +1,5 @@
 /** Coordinates the diagram, minimap, event list and charts of the displayed run. They share one selection. */
 import { causalPast } from '../../explain/facts/causal-past.ts';
-import type { PageData } from '../html/page-data.ts';
 import type { Dashboard } from './dashboard.ts';
 import { dashboardPane } from './dashboard-pane.ts';
 import { Diagram } from './diagram.ts';
@@ -114,13 +113,24 @@ export class Panes {
     this.#draw();
   }
 
+  /** Returns the number of the step at the selection, if there is one. */
+  selectedStep(): number | undefined {
+    const { row, step, missing, instant } = this.store;
+    const here = this.stage.page.steps.filter((one) =>
+      one.row > 0 ? one.row === row : one.at === (missing ?? instant),
+    );
+    const chosen = here.find(({ number }) => number === step) ?? here.find(({ kind }) => kind === 'violation');
+    return (chosen ?? here[0])?.number;
+  }
+
   #draw(): void {
     this.#diagram?.draw();
     this.#minimap?.draw();
     this.#map.draw();
     this.list.update();
     element('show-past', HTMLButtonElement)?.setAttribute('aria-pressed', String(this.store.past));
-    markStep(this.stage.page, this.store);
+    element('linear-time', HTMLButtonElement)?.setAttribute('aria-pressed', String(this.store.isLinear));
+    markStep(this.selectedStep());
     markOperation(this.stage.trace, this.store.row);
   }
 
@@ -140,14 +150,24 @@ export class Panes {
   }
 }
 
-function markStep(page: PageData, store: Store): void {
-  for (const button of document.querySelectorAll<HTMLButtonElement>('[data-step]')) {
-    const step = page.steps[Number(button.dataset['step']) - 1];
-    const shown =
-      step !== undefined && (step.row > 0 ? step.row === store.row : step.at === (store.missing ?? store.instant));
-    if (shown) button.setAttribute('aria-current', 'true');
-    else button.removeAttribute('aria-current');
-  }
+/** Marks a newly selected step, and scrolls the list to it. `scrollIntoView` would scroll the page too. */
+function markStep(number: number | undefined): void {
+  const marked = document.querySelector('[data-step][aria-current]');
+  const button = document.querySelector(`[data-step="${number}"]`);
+  if (button === marked) return;
+  marked?.removeAttribute('aria-current');
+  button?.setAttribute('aria-current', 'true');
+  const item = button?.parentElement;
+  const list = item?.parentElement;
+  if (!item || !list) return;
+  const least = item.offsetTop + item.offsetHeight - list.clientHeight;
+  const wanted = Math.min(item.offsetTop, Math.max(least, list.scrollTop));
+  // The list starts with a whole step, which can require space after the last one.
+  const items = [...list.querySelectorAll('li')];
+  const top = items.find(({ offsetTop }) => offsetTop >= wanted - 1)?.offsetTop ?? 0;
+  list.style.paddingBottom = '0';
+  list.style.paddingBottom = `${Math.max(0, top + list.clientHeight - list.scrollHeight)}px`;
+  list.scrollTop = top;
 }
 
 /** Highlights the bar of the operation that the selected event invokes or completes. */

@@ -2,6 +2,7 @@
 import { countAtMost } from '../../sim/base/binary-search.ts';
 import type { PageData } from '../html/page-data.ts';
 import type { PageTrace } from '../packing/trace-columns.ts';
+import { type Axis, eventAxis } from './axis.ts';
 import type { RunKind } from './engine/messages.ts';
 import { type Scene, sceneOf } from './scene.ts';
 
@@ -23,6 +24,7 @@ export class Stage {
   /** In a report without an embedded trace, this is empty until the replay finishes. */
   trace: PageTrace;
   scene: Scene;
+  eventAxis: Axis;
   /** Identifies the displayed run. */
   which: RunKind = 'recorded';
   /** Increases whenever the displayed run changes. */
@@ -32,6 +34,7 @@ export class Stage {
     this.page = page;
     this.trace = trace ?? EMPTY;
     this.scene = sceneOf(page, this.trace);
+    this.eventAxis = eventAxis(page, this.trace.at);
   }
 
   /** Returns the last row at or before `at`, or 0 if that time was not recorded. */
@@ -47,5 +50,6 @@ export class Stage {
     this.page = page;
     this.trace = trace ?? EMPTY;
     this.scene = sceneOf(page, this.trace);
+    this.eventAxis = eventAxis(page, this.trace.at);
   }
 }

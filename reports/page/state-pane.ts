@@ -51,8 +51,12 @@ export class StatePane {
     }
     const since = countBelow(stage.trace.at, store.view.from);
     const asked = `${stage.version}:${store.row}:${since}`;
-    if (this.#busy || asked === this.#asked || store.row === 0) return;
+    if (this.#busy || asked === this.#asked) return;
     this.#asked = asked;
+    if (store.row === 0) {
+      for (const id of ['state-changes', 'state-nodes']) element(id, HTMLElement)?.replaceChildren();
+      return this.#showStatus('no recorded event is selected');
+    }
     this.#busy = true;
     const { row } = store;
     const nodes = stage.page.lanes.map(({ node }) => node);
@@ -75,11 +79,12 @@ export class StatePane {
     const { stage, list } = this.#panes;
     const at = stage.trace.at[row - 1] ?? 0;
     const where = stage.page.nodes[stage.trace.node[row - 1] as number] ?? '';
-    this.#showStatus(`after event ${row}, at ${instant(at)}`);
+    this.#showStatus(`after row ${row}, at ${instant(at)}`);
     const changed = element('state-changes', HTMLElement);
     changed?.replaceChildren(...changesOf(where, changes, changedBy === row ? 0 : changedBy));
     const cards = states.map((state) => this.#card(state, at, state.node === where));
     element('state-nodes', HTMLElement)?.replaceChildren(...cards);
+    element('state-frame', HTMLElement)?.scrollTo(0, 0);
     for (const link of document.querySelectorAll<HTMLElement>('#state-nodes [data-row]'))
       link.addEventListener('click', () => list.go(Number(link.dataset['row'])));
   }
@@ -90,7 +95,7 @@ export class StatePane {
     const phase = this.#phase(node, at);
     head.append(makeElement('strong', '', printable(node)), ` `, makeElement('span', 'quiet', phase));
     if (changedBy > 0) {
-      const link = makeElement('button', 'plain', `changed by event ${changedBy}`);
+      const link = makeElement('button', 'plain', `changed in row ${changedBy}`);
       link.type = 'button';
       link.dataset['row'] = String(changedBy);
       head.append(' ', link);
@@ -99,10 +104,13 @@ export class StatePane {
     const own = localClock(this.#panes.stage.page.lanes.find((lane) => lane.node === node)?.clock, at);
     const list = makeElement('dl', '');
     for (const [name, text] of clockLines(own, at)) list.append(entry(makeElement('dt', '', name), text, 'is-changed'));
-    const shown = fields.filter(({ name, changed }) => changed || this.#all?.checked === true || NAMED.test(name));
+    const shown = fields.filter(
+      ({ name, changed, isWritten }) => changed || isWritten || this.#all?.checked === true || NAMED.test(name),
+    );
     for (const field of shown.toSorted((a, b) => namedFirst(a) - namedFirst(b))) {
       const text = instantField(field.name, field.text, own) ?? readable(field.text);
-      list.append(entry(this.#term(node, field.name, field.plain), text, field.changed ? 'is-changed' : ''));
+      const style = field.isWritten ? 'is-changed is-written' : field.changed ? 'is-changed' : '';
+      list.append(entry(this.#term(node, field.name, field.plain), text, style));
     }
     if (list.childElementCount > 0) card.append(list);
     else card.append(makeElement('p', 'quiet', fields.length === 0 ? 'no state' : 'unchanged in this window'));
@@ -142,9 +150,7 @@ const readable = (json: string): string =>
 
 function entry(term: HTMLElement, text: string, className: string): HTMLElement {
   const line = makeElement('div', className);
-  const value = makeElement('dd', '', printable(text));
-  value.title = value.textContent ?? '';
-  line.append(term, value);
+  line.append(term, makeElement('dd', '', printable(text)));
   return line;
 }
 
@@ -164,5 +170,7 @@ function changesOf(node: string, changes: EngineResponse<'states'>['changes'], e
     );
     list.append(item);
   }
-  return event === 0 ? [list] : [makeElement('p', 'quiet', `This is part of event ${event}, which changed:`), list];
+  return event === 0
+    ? [list]
+    : [makeElement('p', 'quiet', `This is part of the event in row ${event}, which changed:`), list];
 }

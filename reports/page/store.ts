@@ -2,6 +2,7 @@
  * The state that all panes share: the selected row, the current time and the visible time window. It is stored in the
  * URL fragment, so that a view can be shared.
  */
+import { type Axis, LINEAR } from './axis.ts';
 
 export interface View {
   readonly from: number;
@@ -14,7 +15,11 @@ const NARROWEST = 20;
 export class Store {
   /** The selected row, or 0 for none. */
   row = 0;
+  /** The number of the step that the user selected, or 0. Several steps can have the same row. */
+  step = 0;
   view: View;
+  /** Whether the diagram shows linear time instead of event order. */
+  isLinear = false;
   /** Whether the causal past of the selected event is highlighted. */
   past = false;
   /** The search query for the event list. */
@@ -24,12 +29,23 @@ export class Store {
   /** A time that the user selected directly. If undefined, the time of the selected event applies. */
   instant: number | undefined;
   end: number;
+  readonly #eventAxis: () => Axis;
   readonly #listeners: (() => void)[] = [];
   #scheduled = false;
 
-  constructor(opening: readonly [number, number], end: number) {
+  constructor(opening: readonly [number, number], end: number, eventAxis: () => Axis) {
+    this.#eventAxis = eventAxis;
     this.end = Math.max(1, end);
     this.view = { from: opening[0], to: Math.max(opening[1], opening[0] + NARROWEST) };
+  }
+
+  get axis(): Axis {
+    return this.isLinear ? LINEAR : this.#eventAxis();
+  }
+
+  toggleAxis(): void {
+    this.isLinear = !this.isLinear;
+    this.changed();
   }
 
   /** Sets the end time after the displayed run has changed. */
@@ -81,23 +97,33 @@ export class Store {
   }
 
   /** Scales the window by `factor`, keeping `at` in the same position. */
-  zoom(factor: number, at = (this.view.from + this.view.to) / 2): void {
-    const { from, to } = this.view;
-    this.show(at - (at - from) * factor, at + (to - at) * factor);
+  zoom(factor: number, at?: number): void {
+    const { from, to } = this.#positions(this.view);
+    const fixed = at === undefined ? (from + to) / 2 : this.axis.position(at);
+    this.#showPositions(fixed - (fixed - from) * factor, (to - from) * factor);
   }
 
-  /** Moves the window by a fraction of its width. */
-  pan(share: number): void {
-    const { from, to } = this.view;
-    this.show(from + (to - from) * share, to + (to - from) * share);
+  /** Shows `view`, moved by a fraction of its width. */
+  pan(share: number, view: View = this.view): void {
+    const { from, to } = this.#positions(view);
+    this.#showPositions(from + (to - from) * share, to - from);
   }
 
-  /** Centres the window on `at` if that time is outside the window or close to its edge. */
+  /** Centres the window on `at` if that time is outside the window. */
   reveal(at: number): void {
-    const { from, to } = this.view;
-    const width = to - from;
-    if (at >= from + width * 0.04 && at <= to - width * 0.04) return;
-    this.show(at - width / 2, at + width / 2);
+    if (at >= this.view.from && at <= this.view.to) return;
+    const { from, to } = this.#positions(this.view);
+    this.#showPositions(this.axis.position(at) - (to - from) / 2, to - from);
+  }
+
+  #positions({ from, to }: View): View {
+    return { from: this.axis.position(from), to: this.axis.position(to) };
+  }
+
+  #showPositions(from: number, width: number): void {
+    const limits = this.#positions({ from: -this.end * 0.01, to: this.end * 1.01 });
+    const start = Math.max(limits.from, Math.min(from, limits.to - width));
+    this.show(this.axis.time(start), this.axis.time(start + width));
   }
 
   changed(): void {
@@ -118,6 +144,7 @@ export class Store {
     const parts = new URLSearchParams(location.hash.slice(1));
     const row = Number(parts.get('e') ?? parts.get('event'));
     this.past = parts.get('c') === '1';
+    this.isLinear = parts.get('l') === '1';
     this.words = parts.get('q') ?? '';
     const [from = NaN, to = NaN] = (parts.get('v') ?? '').split('_').map(Number);
     if (Number.isInteger(row) && row > 0 && row <= rows) this.row = row;
@@ -129,7 +156,7 @@ export class Store {
 
   #writeHash(): void {
     const { from, to } = this.view;
-    const hash = `#e=${this.row}&v=${Math.round(from)}_${Math.round(to)}${this.instant === undefined ? '' : `&t=${this.instant}`}${this.past ? '&c=1' : ''}${this.words === '' ? '' : `&q=${encodeURIComponent(this.words)}`}`;
+    const hash = `#e=${this.row}&v=${Math.round(from)}_${Math.round(to)}${this.instant === undefined ? '' : `&t=${this.instant}`}${this.isLinear ? '&l=1' : ''}${this.past ? '&c=1' : ''}${this.words === '' ? '' : `&q=${encodeURIComponent(this.words)}`}`;
     if (hash !== location.hash) history.replaceState(null, '', hash);
   }
 }

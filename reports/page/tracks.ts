@@ -36,6 +36,7 @@ export class Tracks {
     if (place >= 0) this.#followed.splice(place, 1);
     else this.#followed.push({ node, field });
     await this.#draw();
+    if (place < 0) element('state-tracks', HTMLElement)?.lastElementChild?.scrollIntoView({ block: 'nearest' });
   }
 
   /** Redraws the charts if the displayed run has changed. */

@@ -15,7 +15,11 @@ interface Axe {
 export async function accessibilityViolations(page: Page): Promise<string[]> {
   await page.addScriptTag({ content: axe });
   return page.evaluate(async () => {
+    // Axe skips hidden content, so open all tabs.
+    const closed = document.querySelectorAll('[data-tab].is-closed');
+    for (const panel of closed) panel.classList.remove('is-closed');
     const { violations, passes } = await (globalThis as unknown as { axe: Axe }).axe.run();
+    for (const panel of closed) panel.classList.add('is-closed');
     if (passes.length < 10) throw new Error('the page was not examined');
     const serious = violations.filter(({ impact }) => impact === 'serious' || impact === 'critical');
     return serious.map(({ id, nodes }) => `${id}: ${nodes[0]?.html} ${nodes[0]?.failureSummary}`);

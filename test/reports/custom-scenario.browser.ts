@@ -61,7 +61,7 @@ describeInBrowser('the report of a custom scenario', (browser) => {
       expect(orrery('run', 'own.ts', '--reporter', 'html', '--pages', pages, '--out', pages)).toContain('own-game');
       const { page, complaints, close } = await visit(browser(), pathToFileURL(pageOf(pages)).href);
       expect(await saidAgain(page)).toMatch(/^✓ Replayed in the browser: digest matches/);
-      expect(await page.locator('#events-said').textContent()).toMatch(/^[\d,]+ events$/);
+      expect(await page.locator('#events-said').textContent()).toMatch(/^[\d,]+ trace rows$/);
       await page.locator('.seed-and-parameters summary').click();
       await page.locator('input[name="past.most"]').fill('30');
       await page.keyboard.press('Enter');

@@ -97,6 +97,12 @@ describeInBrowser('the first screen of a report', (browser) => {
       const number = await violation.textContent();
       const texts = await paintedTexts(page);
       expect(texts).toContainEqual(expect.objectContaining({ text: number, isInView: true }));
+      if (!isLoad) {
+        const inView = texts.filter(({ isInView }) => isInView).map(({ text }) => text);
+        expect(inView).toEqual(expect.arrayContaining(await page.locator('.step .badge').allTextContents()));
+        await page.locator('.state').first().waitFor();
+        expect(await cutOff(page, ['#state'])).toEqual([]);
+      }
       expect([...overlaps(texts), ...overlaps(await mapTexts(page))]).toEqual([]);
 
       await page.setViewportSize(PHONE);
@@ -114,6 +120,63 @@ describeInBrowser('the first screen of a report', (browser) => {
       console.log(`The steps scroll in ${scrolling.length} of ${failures.length} reports: ${scrolling.join(', ')}`);
       expect(scrolling.length).toBeLessThanOrEqual(failures.length / 10);
     });
+
+  const opened = (options = {}, hash = '') =>
+    visit(browser(), folder.write(named('skewed-clock-update'), options).url + hash, { viewport: LAPTOP });
+
+  test('arrow keys visit every step, and the state marks the changed fields', async () => {
+    const { page, close } = await opened();
+    const marked = new Set();
+    for (let number = (await page.locator('.step').count()) - 1; number > 0; number--) {
+      await page.keyboard.press('ArrowUp');
+      await page.locator(`[data-step="${number}"][aria-current]`).waitFor();
+      await page.locator('#state-said', { hasText: `row ${/#e=(\d+)/.exec(page.url())[1]},` }).waitFor();
+      expect(await cutOff(page, ['[data-step][aria-current]', '#state-changes'])).toEqual([]);
+      expect(await page.locator('.state:not(.is-here) .is-written').count()).toBe(0);
+      for (const name of await page.locator('.is-written dt').allTextContents()) marked.add(name);
+    }
+    expect(marked).toContain('cells');
+    await close();
+  });
+
+  test('event order separates the steps of one round, and linear time is one click away', async () => {
+    const { page, close } = await opened();
+    const distance = async () => {
+      const [a, b] = (await paintedTexts(page)).filter(({ text }) => text === '2' || text === '3');
+      return Math.abs(a.left - b.left);
+    };
+    const inOrder = await distance();
+    await page.getByRole('button', { name: 'Linear time' }).click();
+    await page.waitForURL(/&l=1/);
+    expect(inOrder).toBeGreaterThan(Math.max(18, await distance()));
+    await close();
+  });
+
+  test('a tab opens by anchor, by arrow key and for a search', async () => {
+    const { page, close } = await opened({ kind: 'quick' }, '#measures');
+    const shown = () =>
+      page
+        .locator(':is(#events, #measures, #checks, #environment):visible')
+        .evaluateAll((all) => all.map(({ id }) => id));
+    expect(await shown()).toEqual(['measures']);
+    await page.getByRole('tab', { selected: true }).press('ArrowRight');
+    expect(await shown()).toEqual(['checks']);
+    await page.evaluate(() => (location.hash = 'environment'));
+    await page.locator('#environment').waitFor();
+    await page.keyboard.press('/');
+    expect(await shown()).toEqual(['events']);
+    await close();
+  });
+
+  test('a step shows its changes, source and label, and its payload on demand', async () => {
+    const details = { changes: ['ballot: 23 → 33'], payload: '<b>x</b>', source: 'a.ts:7', isDecisive: true };
+    const { page, close } = await opened({ steps: (own) => own.with(1, { ...own[1], ...details }) });
+    const step = page.locator('.step').nth(1);
+    expect(await step.innerText()).toMatch(/point of no return a\.ts:7\nballot: 23 → 33\s+payload$/);
+    await step.locator('summary').press('Enter');
+    expect(await step.innerText()).toContain(details.payload);
+    await close();
+  });
 
   test('reveals each step by click and by its number, and keeps the violation in view in a low window', async () => {
     const scenario = named('skewed-clock-update');

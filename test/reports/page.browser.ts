@@ -47,7 +47,7 @@ describeInBrowser('the HTML report of a run', (browser) => {
       const url = write('packed.html', htmlReport(staleRead().result, { assets, replayCommand: 'x', ...packed }));
       const visit = await open(browser(), url);
       await ready(visit.page);
-      expect(await visit.page.locator('#events-said').textContent()).toBe('19 events');
+      expect(await visit.page.locator('#events-said').textContent()).toBe('19 trace rows');
       expect(visit.complaints).toEqual([]);
       await visit.close();
     }
@@ -135,7 +135,7 @@ describeInBrowser('the HTML report of a run', (browser) => {
     await ready(page);
     await page.keyboard.press('/');
     await page.keyboard.type('n1 DROPPED');
-    await expect(page.locator('#events-said').textContent()).resolves.toBe('1 of 19 events');
+    await expect(page.locator('#events-said').textContent()).resolves.toBe('1 of 19 trace rows');
     expect(await page.locator('.event').allTextContents()).toEqual([
       expect.stringContaining('append DROPPED: partition'),
     ]);

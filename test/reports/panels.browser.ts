@@ -29,6 +29,7 @@ describeInBrowser('the panels of a report', (browser) => {
 
   test('an operation’s bar selects its event by pointer and by keyboard, and follows the selection', async () => {
     const { page, complaints, close } = await opened('canary');
+    await page.getByRole('tab', { name: 'Checks' }).click();
     const illegal = page.locator('.op.illegal').last();
     const row = (await illegal.getAttribute('href'))?.slice('#e='.length);
     await illegal.locator('path').click();

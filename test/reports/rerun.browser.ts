@@ -31,7 +31,7 @@ describeInBrowser('replay in the browser', (browser) => {
       await close();
     }
     expect(rows.slice(0, 2)).toEqual(rows.slice(2));
-    expect(rows[0]).toMatch(/^\d,\d{3} events$/);
+    expect(rows[0]).toMatch(/^\d,\d{3} trace rows$/);
   });
 
   test('disabling a necessary fault makes the check hold, and enabling it restores the report', async () => {
@@ -132,6 +132,7 @@ describeInBrowser('replay in the browser', (browser) => {
   test('the inevitability curve is drawn incrementally, and the analysis can be stopped', async () => {
     const { page, complaints, close } = await visit(browser(), folder.write(named('canary')).url);
     await saidAgain(page);
+    await page.getByRole('tab', { name: 'Checks' }).click();
     await page.getByRole('button', { name: 'Run analysis' }).click();
     await page.locator('.probability .dot').nth(3).waitFor();
     await page.getByRole('button', { name: 'Stop' }).click();

@@ -40,15 +40,18 @@ describeInBrowser('the report of a run with a service', (browser) => {
     const { page, complaints, close } = await visit(browser(), url());
     const requests = () => page.locator('#request-rows td:nth-child(4) > code').allInnerTexts();
     expect(await page.locator('#witness table').innerText()).toMatch(/order_id\s+n\s+2\s+2/);
+    await page.getByRole('tab', { name: 'Requests' }).click();
     expect(await requests()).toEqual(['charge order:2', 'charge order:2', 'lock']);
     await page.locator('#request-rows tr[aria-current]:last-child').waitFor();
 
     await page.locator('#request-rows td:nth-child(4)').first().click();
+    await page.getByRole('tab', { name: 'events' }).click();
     await page.locator('#event-detail pre', { hasText: /app-1:\d+ charge order:2/ }).waitFor();
     expect(await page.locator('#event-rows').innerText()).not.toMatch(/ (data|ack)\b/);
     await page.locator('#show-segments').check();
     expect(await page.locator('#event-rows').innerText()).toMatch(/ data\b/);
 
+    await page.getByRole('tab', { name: 'Requests' }).click();
     await page.locator('#request-search').fill('duplicate img');
     expect(await requests()).toEqual(['insert <img src=x>']);
     expect(await page.locator('#requests :is(img, b)').count()).toBe(0);
@@ -81,6 +84,7 @@ describeInBrowser('the report of a run with a service', (browser) => {
 
   test('has the charts of the service, and no serious accessibility violations', async () => {
     const { page, close } = await visit(browser(), url(), { bypassCSP: true });
+    await page.getByRole('tab', { name: 'Metrics' }).click();
     const titles = await page.locator('#services figcaption strong').allInnerTexts();
     expect(titles).toEqual(['Throughput', 'Latency', 'Error responses', 'Waiting for locks']);
     expect(await accessibilityViolations(page)).toEqual([]);

@@ -60,6 +60,14 @@ describe('states reconstructed from patches', () => {
     expect(changes[0]?.after).toBe(abbreviate(change.after));
   });
 
+  test('replacing a long value shows the part that differs', () => {
+    const slots = Array.from({ length: 40 }, () => ({ ballot: 23 }));
+    const patches = { 1: [{ op: 'replace', path: ['slots'], value: slots.with(4, { ballot: 33 }) }] };
+    const trace = { nodes: ['a'], node: [0], initial: { a: { slots } }, patches } as unknown as TraceData;
+    const { changes } = statesAt(new StateHistory(trace), trace, { row: 1, since: 0, nodes: ['a'] });
+    expect(changes).toEqual([{ path: 'slots[4]', before: '{"ballot":23}', after: '{"ballot":33}' }]);
+  });
+
   test('a primitive field can be tracked over time', () => {
     const trace = traceOf(recorded('lease-drift'));
     const history = new StateHistory(trace);

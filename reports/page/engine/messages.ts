@@ -71,6 +71,8 @@ export interface StateField {
   readonly text: string;
   /** True if the value differs from its value at row `since`. */
   readonly changed: boolean;
+  /** True if the selected event changed the value. */
+  readonly isWritten: boolean;
   /** True for a primitive value, which can be charted over time. */
   readonly plain: boolean;
 }

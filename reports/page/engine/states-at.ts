@@ -3,7 +3,7 @@ import { canonicalJson } from '../../../sim/base/json.ts';
 import type { TraceData } from '../../../sim/trace/trace.ts';
 import { abbreviate, isObjectLiteral } from '../../base/abbreviate.ts';
 import type { StateHistory } from '../../views/state-history.ts';
-import type { EngineResponse, NodeState, PlainValue, StateField } from './messages.ts';
+import type { EngineResponse, NodeState, PlainValue, StateChange, StateField } from './messages.ts';
 
 export interface Cursor {
   readonly row: number;
@@ -17,18 +17,47 @@ export function statesAt(
   trace: TraceData,
   { row, since, nodes }: Cursor,
 ): EngineResponse<'states'> {
+  const changedBy = history.changes(row).length > 0 ? row : eventOf(trace, row);
   const states = nodes.map((node): NodeState => {
     const index = trace.nodes.indexOf(node);
-    const fields = fieldsOf(history.at(index, row), history.at(index, since));
+    const fields = fieldsOf(history.at(index, row), history.at(index, since), history.at(index, changedBy - 1));
     return { node, changedBy: history.lastChange(index, row), fields };
   });
-  const changedBy = history.changes(row).length > 0 ? row : eventOf(trace, row);
-  const changes = history.changes(changedBy).map(({ path, before, after }) => ({
-    path: pathText(path),
-    before: abbreviate(before),
-    after: abbreviate(after),
-  }));
+  const changes = history.changes(changedBy).flatMap(({ path, before, after }) => differences(path, before, after));
   return { states, changes, changedBy };
+}
+
+/** A value of up to this many characters is shown whole. */
+const LONGEST = 1_000;
+/** The most differences within a value that are shown one by one. */
+const MOST_PARTS = 12;
+
+function valueText(value: unknown): string {
+  try {
+    const text = canonicalJson(value);
+    if (text.length <= LONGEST) return text;
+  } catch {
+    // `abbreviate` also accepts a value that is not plain data.
+  }
+  return abbreviate(value);
+}
+
+/** Splits the replacement of a long value into the parts that differ, because abbreviation could hide them. */
+function differences(path: readonly (string | number)[], before: unknown, after: unknown): StateChange[] {
+  const whole = { path: pathText(path), before: abbreviate(before), after: valueText(after) };
+  const old = partsOf(before);
+  const now = partsOf(after);
+  const isLong = (abbreviate(before) + abbreviate(after)).includes('…');
+  if (!isLong || old.size === 0 || now.size === 0) return [whole];
+  const keys = [...new Set([...old.keys(), ...now.keys()])].filter((key) => !isEqual(old.get(key), now.get(key)));
+  return keys.length > MOST_PARTS
+    ? [whole]
+    : keys.flatMap((key) => differences([...path, key], old.get(key), now.get(key)));
+}
+
+function partsOf(value: unknown): ReadonlyMap<string | number, unknown> {
+  if (Array.isArray(value) || value instanceof Map) return new Map(value.entries());
+  return new Map(isObjectLiteral(value) ? Object.entries(value) : []);
 }
 
 /**
@@ -58,12 +87,14 @@ const isPlain = (value: unknown): value is PlainValue =>
 /** A sort key that puts primitive values first, because they fit on one line. */
 const isWhole = ([, value]: readonly [string, unknown]): number => Number(typeof value === 'object' && value !== null);
 
-function fieldsOf(state: unknown, earlier: unknown): StateField[] {
+function fieldsOf(state: unknown, earlier: unknown, beforeEvent: unknown): StateField[] {
   const now = entriesOf(state).toSorted((a, b) => isWhole(a) - isWhole(b));
   const then = new Map(entriesOf(earlier));
+  const previous = new Map(entriesOf(beforeEvent));
   return now.map(([name, value]) => {
     const changed = !then.has(name) || !isEqual(then.get(name), value);
-    return { name, text: abbreviate(value), changed, plain: isPlain(value) };
+    const isWritten = !isEqual(previous.get(name), value);
+    return { name, text: valueText(value), changed, isWritten, plain: isPlain(value) };
   });
 }
 
@@ -83,6 +114,7 @@ function entriesOf(state: unknown): [string, unknown][] {
 /** Compares deeply. States share unchanged objects, so identical references need no further comparison. */
 function isEqual(a: unknown, b: unknown): boolean {
   if (a === b) return true;
+  if (a === undefined || b === undefined) return false;
   if (Array.isArray(a) && Array.isArray(b)) return a.length === b.length && a.every((item, i) => isEqual(item, b[i]));
   if (isObjectLiteral(a) && isObjectLiteral(b)) {
     const keys = Object.keys(a);
