@@ -8,7 +8,7 @@ import { notableChanges, type Analysis } from './interest.ts';
 
 /** The width of the values of one line, in characters. */
 const WIDTH = 80;
-const MOST_CHANGES = 4;
+const MOST_CHANGES = { custom: 4, library: 2 } as const;
 
 export const pathText = (path: StatePath): string =>
   path.map((key, i) => (typeof key === 'number' || key === '' ? `[${key}]` : i === 0 ? key : `.${key}`)).join('') ||
@@ -45,16 +45,17 @@ export function changeLines(analysis: Analysis, event: number): string[] {
   const changes = [...new Set([...notableChanges(analysis, event), ...others])].filter(
     ({ after }) => !phases.includes(after as string),
   );
+  const most = MOST_CHANGES[events.isCustom(event) ? 'custom' : 'library'];
   const lines = [...groupBy(changes, ({ path }) => pathText(path)).keys()].flatMap((path, i) => {
-    if (i > 2 * MOST_CHANGES) return path;
+    if (i > 2 * most) return path;
     const same = events.changesOf(event).filter((change) => pathText(change.path) === path);
     const text = changeText(analysis, event, same);
     return text === undefined ? [] : path + text;
   });
   // Without the count, the changes of a transfer would seem not to add up.
-  return lines.length <= MOST_CHANGES + 1
+  return lines.length <= most + 1
     ? lines
-    : [...lines.slice(0, MOST_CHANGES), `and ${counted(lines.length - MOST_CHANGES, 'more change')}`];
+    : [...lines.slice(0, most), `and ${counted(lines.length - most, 'more change')}`];
 }
 
 /** Returns what follows the name of a field, or undefined if its changes cancel out. */

@@ -106,7 +106,7 @@ export class EventText {
     const drops = all.filter((row) => events.kind(row) === 'drop');
     const names = listed([...new Set(drops.map((row) => `\`${events.label(row)}\``))]);
     const timeouts = all.length === drops.length ? '' : `, with ${counted(all.length - drops.length, 'timeout')}`;
-    return [`${losses.faultOf(event)?.id} loses ${counted(drops.length, 'message')} in all (${names})${timeouts}`];
+    return [`${counted(drops.length, 'message')} lost during ${losses.faultOf(event)?.id} (${names})${timeouts}`];
   }
 
   /** Names the sender, and says whether the node has had this message, or one with the same values, before. */
@@ -117,6 +117,7 @@ export class EventText {
     const hasValues = ((subjects.inRow[event] as number) & ~subjects.keys) !== 0;
     const isSame = (other: number): boolean =>
       other < event &&
+      !events.isResponse(event) &&
       events.kind(other) === 'deliver' &&
       events.node(other) === events.node(event) &&
       events.label(other) === events.label(event);

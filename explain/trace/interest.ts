@@ -3,7 +3,7 @@ import { phaseRank } from '../../sim/base/phases.ts';
 import type { StateChange } from '../../sim/trace/state-changes.ts';
 import type { Events } from './events.ts';
 import { UNUSUAL, type Frequencies } from './frequencies.ts';
-import { Losses } from './losses.ts';
+import type { Losses } from './losses.ts';
 import type { Relevance } from './relevance.ts';
 import type { Subjects } from './subjects.ts';
 

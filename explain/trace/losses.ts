@@ -1,29 +1,49 @@
 /** Attributes lost messages, the timeouts that follow them and restarts to the faults that caused them. */
 import { appendTo } from '../../sim/base/collections.ts';
+import type { Fault } from '../../sim/faults/core/fault.ts';
 import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
 import type { Events } from './events.ts';
 
 /** The reasons for which a message to a stopped node is lost. */
 export const NODE_IS_DOWN: readonly unknown[] = ['crashed', 'restarting', 'gone'];
 
+/** The kinds of fault that can cause each other reason for a loss. */
+const CAUSES: Readonly<Record<string, readonly unknown[]>> = {
+  partition: [
+    'partition',
+    'partition-one-way',
+    'partition-partial',
+    'flapping',
+    'isolate',
+    'zone-outage',
+    'region-outage',
+  ],
+  loss: ['loss'],
+  reset: ['connection-reset', 'connection-close'],
+};
+
 export class Losses {
   private readonly faults = new Map<number, FaultOutcome>();
   private readonly byFault = new Map<FaultOutcome | undefined, number[]>();
 
-  constructor(events: Events, { faults }: RunResult) {
+  constructor(events: Events, { faults, schedule }: RunResult) {
     const crashes = new Map<string, FaultOutcome | undefined>();
     /** By the row of a request: the fault that lost it or its response. */
     const requests = new Map<number, FaultOutcome | undefined>();
-    const startedBy = (event: number): FaultOutcome | undefined =>
-      faults.find(({ at, nodes }) => at === events.at(event) && nodes.includes(events.node(event)));
-    const crashing = new Set([...events.reader.of('crash')].map(({ row }) => startedBy(row)));
-    const onLink = (drop: number): FaultOutcome | undefined =>
-      faults.findLast((fault) => {
-        const { at, until = at, nodes, effects } = fault;
+    const kinds = new Map((schedule as readonly Pick<Fault, 'id' | 'kind'>[]).map(({ id, kind }) => [id, kind]));
+    const startedBy = (crash: number): FaultOutcome | undefined => {
+      const cause = events.cause(crash);
+      return events.kind(cause) === 'fault-begin' ? faults.find(({ id }) => id === events.label(cause)) : undefined;
+    };
+    const onLink = (drop: number): FaultOutcome | undefined => {
+      const candidates = faults.filter(({ id, at, until = Infinity, nodes, effects }) => {
         const isActive = at <= events.at(drop) && events.at(events.sending(drop)) <= until;
         const isNear = nodes.length === 0 || nodes.includes(events.node(drop)) || nodes.includes(events.peer(drop));
-        return effects > 0 && isActive && isNear && !crashing.has(fault);
+        return effects > 0 && isActive && isNear && CAUSES[events.trace.detail[drop] ?? '']?.includes(kinds.get(id));
       });
+      // Of overlapping faults, the latest one that the failure needs gets the loss.
+      return candidates.findLast(({ unneeded }) => !unneeded) ?? candidates.at(-1);
+    };
     for (const event of events.all) {
       const kind = events.kind(event);
       let fault: FaultOutcome | undefined;

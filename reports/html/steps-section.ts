@@ -4,14 +4,7 @@ import { instant } from '../../explain/base/quantity.ts';
 import type { Step } from '../../explain/trace/steps.ts';
 import { stepStyle } from './step-style.ts';
 
-type DetailedStep = Step & {
-  readonly changes?: readonly string[];
-  readonly payload?: string;
-  readonly source?: string;
-  readonly isDecisive?: true;
-};
-
-export function stepsSection(steps: readonly DetailedStep[]): Markup {
+export function stepsSection(steps: readonly Step[]): Markup {
   const items = steps.map(
     (step) =>
       html`<li class="step is-${stepStyle(step, steps)}">
@@ -40,8 +33,8 @@ export function stepsSection(steps: readonly DetailedStep[]): Markup {
   </section>`;
 }
 
-const annotations = ({ isDecisive, source, changes = [] }: DetailedStep): readonly (Markup | '')[] => [
+const annotations = ({ isDecisive, source, changes = [] }: Step): readonly (Markup | '')[] => [
   isDecisive ? html` <strong class="decisive">point of no return</strong>` : '',
   source === undefined ? '' : html` <small class="quiet">${isolated(source)}</small>`,
-  ...changes.map((change) => html`<span class="change">${isolated(change)}</span>`),
+  ...changes.map((change) => html`<span class="change">${withCode(change)}</span>`),
 ];

@@ -1,6 +1,5 @@
 /** A small design, and shorthands for parsing one. */
 import { expect } from '@jest/globals';
-import { run } from '../../sim/index.ts';
 import { parseDesign, scenarioOf } from '../../design/index.ts';
 
 export const STORM = `

@@ -170,6 +170,7 @@ test.each([
 
 test.each([
   ['stale-failback', /east is healthy again/, /routing|guard\./],
+  ['paxos-lost-promise', /n2 restarts/, /F2/],
   ['oversold', /`look` reply/, /crash|restarts/],
   ['pub-sub-ephemeral', /offset: max/, /\d{10}/],
   ['scale-up-lag', /readyAt: never → 15s/, /\d{7}/],

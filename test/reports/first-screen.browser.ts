@@ -172,6 +172,8 @@ describeInBrowser('the first screen of a report', (browser) => {
     const details = { changes: ['ballot: 23 → 33'], payload: '<b>x</b>', source: 'a.ts:7', isDecisive: true };
     const { page, close } = await opened({ steps: (own) => own.with(1, { ...own[1], ...details }) });
     const step = page.locator('.step').nth(1);
+    await step.locator('button').click();
+    await step.locator('[aria-current]').waitFor();
     expect(await step.innerText()).toMatch(/point of no return a\.ts:7\nballot: 23 → 33\s+payload$/);
     await step.locator('summary').press('Enter');
     expect(await step.innerText()).toContain(details.payload);

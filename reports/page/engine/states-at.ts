@@ -50,7 +50,7 @@ function differences(path: readonly (string | number)[], before: unknown, after:
   const isLong = (abbreviate(before) + abbreviate(after)).includes('…');
   if (!isLong || old.size === 0 || now.size === 0) return [whole];
   const keys = [...new Set([...old.keys(), ...now.keys()])].filter((key) => !isEqual(old.get(key), now.get(key)));
-  return keys.length > MOST_PARTS
+  return keys.length > MOST_PARTS && path.length > 0
     ? [whole]
     : keys.flatMap((key) => differences([...path, key], old.get(key), now.get(key)));
 }
