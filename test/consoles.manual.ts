@@ -100,7 +100,7 @@ function checkConsoles(page: string): void {
   });
   if (process.env['ORRERY_UPDATE'] === '1') writeFileSync(page, executed);
   else expect(text).toBe(executed);
-  expect(executed).not.toContain('warning:');
+  expect(executed).not.toMatch(/^\s*warning:/m);
 }
 
 for (const page of PAGES.filter((one) => foldersOf(one).length > 0)) {

@@ -48,7 +48,9 @@ export class EventText {
     const trigger =
       quorum === undefined || quorum.replies.length === 1 ? this.trigger(event) : this.gathering(event, quorum);
     const isLoss = repeats.length > 0 && losses.groupOf(event)?.includes(repeats[0] as number);
-    const repetition = isLoss ? this.otherLosses(event, repeats) : this.repetitions(event, repeats);
+    const repetition = isLoss
+      ? this.otherLosses(event, repeats)
+      : this.repetitions(event, repeats).map((text) => text + this.variation(event, repeats));
     const below = [...lines, ...effects];
     const isBare = trigger === events.node(event);
     const fits = isBare || (lines.length === 0 && trigger.length + (effects[0]?.length ?? 0) <= LINE_WIDTH);
@@ -283,7 +285,8 @@ export class EventText {
       if (isShown && rows.length === 1 && !isOnlyEffect) return [];
       const isRelay = first !== event && events.payload(first) === events.payload(event);
       const isRelevant = (relevance.of[first] as number) >= TIE.shared || byName.size === 1;
-      const what = isShown || isRelay || !isRelevant ? this.message(first, 0) : this.message(first);
+      const what =
+        (isShown && !events.isCustom(event)) || isRelay || !isRelevant ? this.message(first, 0) : this.message(first);
       const targets = rows.map((row) => {
         const fate = events.fate[row] as number;
         if (events.kind(fate) === 'drop') return `${events.peer(row)} (lost)`;
@@ -293,6 +296,13 @@ export class EventText {
       return [`sends ${what} to ${listed([...new Set(targets)])}`];
     });
     return texts.slice(0, MOST_MESSAGES);
+  }
+
+  private variation(event: number, repeats: readonly number[]): string {
+    const valuesOf = (one: number): string =>
+      [this.analysis.events.payload(one), ...changeLines(this.analysis, one)].join();
+    const own = valuesOf(event);
+    return repeats.every((other) => valuesOf(other) === own) ? '' : ' (values vary)';
   }
 
   private repetitions(event: number, repeats: readonly number[]): string[] {

@@ -44,6 +44,23 @@ const senderFieldsOf = memoize((events: Events): readonly string[] => {
   return [...offsets].flatMap(([field, { size }]) => (size === 1 ? field : []));
 });
 
+/** Returns what an event sent, and what it stored if that can tell which of the `disputed` values it took. */
+function usedParts(events: Events, event: number, disputed: readonly string[]): string[] {
+  const sent = events
+    .rowsOf(event)
+    .flatMap((row) => (events.kind(row) === 'send' ? partsOf(events.data(row), '') : []));
+  const storedBy = (one: number): string[] =>
+    events.changesOf(one).flatMap(({ path, after }) => partsOf(after, path.at(-1)));
+  const storesDisputed = (one: number): boolean => storedBy(one).some((part) => disputed.includes(part));
+  // A handler stores the message that it has just received, whether or not that wins.
+  if (!events.isResponse(event) || !storesDisputed(event)) return sent;
+  // A node that had such a value before can copy it from its state, or assign it again without a change.
+  const wasKnown = events.all.some(
+    (one) => one < event && events.node(one) === events.node(event) && storesDisputed(one),
+  );
+  return wasKnown ? sent : [...sent, ...storedBy(event)];
+}
+
 /** Returns undefined unless the event receives one of several answers to a broadcast. */
 export function quorumAt(events: Events, event: number): Quorum | undefined {
   if (events.kind(event) !== 'deliver' || events.isError(event)) return undefined;
@@ -65,19 +82,14 @@ export function quorumAt(events: Events, event: number): Quorum | undefined {
         !parts.every((other) => other.has(part)),
     ),
   );
-  const used = new Set([
-    ...events.rowsOf(event).flatMap((row) => (events.kind(row) === 'send' ? partsOf(events.data(row), '') : [])),
-    // A handler also stores the reply that it has just received, whether or not that wins.
-    ...(events.isResponse(event)
-      ? events.changesOf(event).flatMap(({ path, after }) => partsOf(after, path.at(-1)))
-      : []),
-  ]);
+  const isDivided = own.some(({ length }) => length > 0);
+  const used = new Set(isDivided ? usedParts(events, event, own.flat()) : []);
   const winners = replies.filter((_, i) => own[i]?.some((part) => used.has(part)));
   const isAgreed = winners.every((row) => events.payload(row) === events.payload(winners[0] as number));
   return {
     replies,
     silent: [...asked].toSorted(),
-    isDivided: own.some(({ length }) => length > 0),
+    isDivided,
     winner: isAgreed ? winners[0] : undefined,
   };
 }

@@ -90,7 +90,8 @@ describe('a reader that prefers the copy which was touched last', () => {
         fetch: (state) => ({ text: state.text, weight: state.touches }),
       },
     });
-  function* read(ctx, copies) {
+  function* read(ctx, copies, act) {
+    ctx.update((state) => act?.(state));
     for (let round = 0; round < 30; round++) {
       yield* ctx.sleep('10ms');
       for (const to of copies) ctx.send(to, 'ping', {});
@@ -100,23 +101,37 @@ describe('a reader that prefers the copy which was touched last', () => {
       2,
       copies.map((to) => ctx.call(to, 'fetch', {}, { timeout: '50ms' })),
     );
-    ctx.update((state) => (state.shown = replies.toSorted((a, b) => b.weight - a.weight)[0].text));
+    const [{ text }] = replies.toSorted((a, b) => b.weight - a.weight);
+    ctx.update((state) => Object.assign(state, { shown: text, floor: state.known, isDone: true }));
   }
-  const steps = stepsOf(
-    scenarioOf({
-      build({ world }) {
-        const copies = ['rev-2', 'rev-1', 'rev-2'].map((text, i) => world.node(`c${i + 1}`, { actor: copy(text) }));
-        const actor = defineActor({
-          role: 'reader',
-          init: () => ({ shown: '' }),
-          start: (_state, ctx) => ctx.spawn(read(ctx, copies)),
-        });
-        return { reader: world.node('reader', { actor }) };
-      },
-      faults: () => [isolate({ node: 'c3', at: '5ms', for: '900ms' })],
-      checks: ({ reader }) => [always('fresh', (view) => view.state(reader).shown !== 'rev-1' || 'it shows rev-1')],
-    }),
-  );
+  const stepsAfter = (act = undefined) =>
+    stepsOf(
+      scenarioOf({
+        build({ world }) {
+          const copies = ['rev-2', 'rev-1', 'rev-2'].map((text, i) => world.node(`c${i + 1}`, { actor: copy(text) }));
+          const actor = defineActor({
+            role: 'reader',
+            init: () => ({ shown: '' }),
+            start: (_state, ctx) => ctx.spawn(read(ctx, copies, act)),
+          });
+          return { reader: world.node('reader', { actor }) };
+        },
+        faults: () => [isolate({ node: 'c3', at: '5ms', for: '900ms' })],
+        checks: ({ reader }) => [
+          always(
+            'fresh',
+            (view) => !view.state(reader).isDone || view.state(reader).shown !== 'rev-1' || 'it shows rev-1',
+          ),
+        ],
+      }),
+    );
+
+  const steps = stepsAfter();
+
+  test('has no winner if its changes can come from its own state', () => {
+    const lines = linesOf(stepsAfter((state) => Object.assign(state, { shown: 'rev-1', known: 'rev-2' })));
+    expect(lines).toEqual(expect.arrayContaining(['floor = rev-2', 'from c1: {text: rev-2, weight: 8}']));
+  });
 
   test('has both replies in one step, and only the winner is marked', () => {
     const { changes } = steps.findLast(({ kind }) => kind === 'event');
