@@ -40,13 +40,11 @@ export function necessityTitle(
   const undecided = withoutEach.filter((became) => became === 'undecided').length;
   if (needed === 0 && undecided > 0)
     return `Faults: ${undecided} of ${withoutEach.length} may be needed for this failure`;
-  if (needed === 0 && withoutEach.length > 1 && withoutAll !== 'still fails') {
-    const [each, all] =
-      withoutEach.length === 2
-        ? ['either one is enough', 'both']
-        : ['no single one is needed', `all ${withoutEach.length}`];
-    if (withoutEach.every((became) => became === 'still fails'))
-      return `Faults: ${each} for this failure${withoutAll === 'passes' ? `, and the run passes without ${all}` : ''}`;
+  const count = withoutEach.length;
+  if (count > 1 && withoutAll !== 'still fails' && withoutEach.every((became) => became === 'still fails')) {
+    if (withoutAll === 'passes' && count === 2)
+      return 'Faults: either one is enough for this failure, and the run passes without both';
+    return `Faults: no single one is needed for this failure${withoutAll === 'passes' ? `, but the run passes without all ${count}` : ''}`;
   }
   const more = undecided === 0 ? '' : `, ${undecided} more may be`;
   return `Faults: ${needed} of ${withoutEach.length} ${needed === 1 ? 'is' : 'are'} needed for this failure${more}`;

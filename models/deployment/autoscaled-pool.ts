@@ -181,7 +181,7 @@ export function autoscaledPool<P>(given: AutoscaledPoolOptions<P>): Actor<Autosc
       },
     },
     forward: (message, payload, ctx) => pool.forward(message, payload, ctx),
-    phase: ({ wanted }) => `${wanted} replicas`,
+    phase: ({ wanted }) => replicasText(wanted),
   };
   return defineModel(actor) as unknown as Actor<AutoscaledPoolState, P>;
 }
@@ -276,7 +276,7 @@ class Pool {
     const next = desired >= state.wanted ? desired : Math.max(...state.desired.map((one) => one.replicas));
     if (next !== state.wanted) {
       ctx.count('scaled');
-      ctx.note(`${each.toFixed(2)} requests in progress at each of ${state.wanted}: ${next} replicas`);
+      ctx.note(`${each.toFixed(2)} requests in progress at each of ${state.wanted}: ${replicasText(next)}`);
       for (const [i, replica] of state.replicas.entries()) {
         if (i < next && replica.readyAt === NEVER) replica.readyAt = now + startUp;
         if (i >= next) replica.readyAt = NEVER;
@@ -298,3 +298,5 @@ class Pool {
     ctx.gauge('ready', state.replicas.filter(({ readyAt }) => readyAt <= ctx.clock.monotonic).length);
   }
 }
+
+const replicasText = (count: number): string => `${count} ${count === 1 ? 'replica' : 'replicas'}`;

@@ -31,8 +31,10 @@ export function faultsSection(
   const rows = faults.map((fault, i) =>
     faultRow(timed(withEnd(fault, result), necessity), i, faultWindow(fault, result), summary, known),
   );
+  const withoutAll = necessity[0]?.withoutAll;
+  const together = withoutAll && html`data-without-all="${withoutAll}"`;
   return html`<section id="faults" aria-labelledby="faults-title">
-    <h2 id="faults-title">${title(result, summary, necessity)}</h2>
+    <h2 id="faults-title" ${together}>${title(result, summary, necessity)}</h2>
     ${framedTable(heads, rows)}${docker.map((text) => html`<p>In Docker, ${isolated(text)}</p>`)}
   </section>`;
 }

@@ -80,7 +80,8 @@ export class WhatIf {
     if (property === undefined || outcome.status !== 'violated' || outcome.digest !== repro.digest) return;
     const found = (without: ReadonlyMap<string, CheckOutcome>): void => {
       this.#without = new Map(without);
-      this.#drawFaults();
+      // A new table would discard what the user is typing.
+      if (!document.activeElement?.matches('#faults input[name]')) this.#drawFaults();
     };
     await findNecessity({ engine, plan: this.#base, property, elapsedMs: outcome.elapsedMs, known, found });
     this.#parts.panes.fit();
@@ -213,7 +214,10 @@ export class WhatIf {
     const title = document.getElementById('faults-title');
     const all = faultsOf(this.#base).length;
     if (title === null || this.#without?.size !== all) return;
-    title.textContent = necessityTitle([...this.#without.values()]);
+    title.textContent = necessityTitle(
+      [...this.#without.values()],
+      title.dataset['withoutAll'] as CheckOutcome | undefined,
+    );
   }
 
   #pastChildren(): HTMLElement[] {

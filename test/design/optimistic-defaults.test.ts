@@ -187,10 +187,12 @@ describe('a default that hides a failure', () => {
   ])('of a %s causes a warning until the design sets the field @slow', (_type, lines, param, off, on) => {
     const unset = runDesign(lines);
     expect(statusesOf(unset)).toEqual(['held']);
-    expect(unset.warnings).toEqual([expect.stringContaining(`-p ${param}=${off}`)]);
+    // Jobs that outlast their visibility timeout are repeated work, whether or not their effects are deduplicated.
+    const repeats = unset.diagnostics.flatMap(({ code, message }) => (code === 'repeated-work' ? message : []));
+    expect(unset.warnings).toEqual([...repeats, expect.stringContaining(`-p ${param}=${off}`)]);
     expect(statusesOf(runWith(lines, { [param]: off }))).toEqual(['violated']);
     const chosen = runWith(lines, { [param]: on });
-    expect([chosen.digest, chosen.warnings]).toEqual([unset.digest, []]);
+    expect([chosen.digest, chosen.warnings]).toEqual([unset.digest, repeats]);
   });
 
   test('is found behind another one', () => {

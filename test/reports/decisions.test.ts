@@ -1,5 +1,7 @@
 /** The steps show the wrong decision: the replies behind it, the point of no return, and the handler's line. */
-import { readFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { HELD_OUT_BUGS } from '../../bench/deep-bugs/index.ts';
 import { necessityTitle } from '../../explain/facts/fault-role.ts';
@@ -213,5 +215,20 @@ describeIfPresent(ZAB, 'the reference model of Zab @slow', () => {
       'zab.ts:72',
     );
     expect(linesOf(steps)).toContainEqual(expect.stringMatching(/^from s2: \{current: 5.*\(chosen\)$/));
+  });
+});
+
+const BALLOT = '../shared/inputs/core/single-ballot';
+
+describeIfPresent(BALLOT, 'the reference model with one ballot @slow', () => {
+  test('shows both replies, and the promise that raised the rank of the winner', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'orrery-ballot-'));
+    const faults = join(folder, 'faults.json');
+    writeFileSync(faults, JSON.stringify([{ id: 'F14', kind: 'isolate', node: 'r1', at: '133.645ms', for: '1s' }]));
+    const flags = ['--seed', '2/storm18/+375ms', '--faults', faults, '--out', folder, '--json'];
+    const { out } = await attempt(['run', `${BALLOT}/ballot.ts`, ...flags]);
+    rmSync(folder, { recursive: true });
+    const text = linesOf(JSON.parse(out.join('\n')).runs[0].result.steps).join('\n');
+    expect(text).toMatch(/ballot: \d+ → (\d+)\n[^]*\nfrom r1: \{value: cmd-21, rank: \1\} \(chosen\)\nfrom r\d: \{value: cmd-33/);
   });
 });

@@ -101,7 +101,7 @@ goTest('a report has the panic, its frame and the exit code, although the dump h
     const text = textReport([
       { result: { ...result, expectation: { ...result.expectation, met } }, replayCommand: '' },
     ]);
-    expect(text).toMatch(/code 2: panic: .*nil pointer dereference \(in main\.main at \S+main\.go:\d+\)/);
+    expect(text).toMatch(/code 2: panic: .*nil pointer dereference \(in\s+main\.main at\s+\S+main\.go:\d+\)/);
     expect(text).not.toMatch(/goroutine|\\t|time\.Sleep/);
     expect(text.includes(`Go ${result.uses.Go}`)).toBe(!met);
   }

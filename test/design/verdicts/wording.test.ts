@@ -56,6 +56,14 @@ const DESIGNS = [
   designOf(['front: { type: server, service time: 40ms }'], 'checks: { p99: 50ms }'),
   designOf(['front: { type: queue }'], AVAILABLE),
   designOf(
+    [
+      'front: { type: server, calls: [bank, seats] }',
+      'bank: { type: payment service }',
+      'seats: { type: server, error rate: 3% }',
+    ],
+    AVAILABLE,
+  ),
+  designOf(
     ['front: { type: queue }', 'w: { type: workers, queue: front, latency: 80ms }'],
     'checks: { messages: never lost }',
   ),
