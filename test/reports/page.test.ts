@@ -112,7 +112,7 @@ describe('the HTML report', () => {
     const { trace: _trace, ...bare } = staleRead().result;
     const text = htmlReport(bare, options);
     expect(text).toContain('Not recorded');
-    expect(text).not.toContain('<canvas');
+    expect(text).not.toContain('data-opening=');
   });
 
   test('warns about a truncated trace', () => {
@@ -173,7 +173,7 @@ describe('the HTML report', () => {
     const engine = { script: 'self.x = 1;', record: {} };
     const document = htmlReport(bare, { ...options, assets: pageAssets(), repro: {}, engine, compress: gzip });
     expect(document.length).toBeLessThan(130_000);
-    expect(document).toContain('<canvas');
+    expect(document).toContain('data-opening=');
   });
 
   test('summarises the checks of a run that held', () => {

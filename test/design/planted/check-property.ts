@@ -3,6 +3,7 @@ import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { stringify } from 'yaml';
 import { CHECK_TYPES } from '../../../design/language/check-types.ts';
+import { CERTAIN_PLANNERS } from './certain-defects.ts';
 import { PLANNERS } from './check-defects.ts';
 import { recordRun } from './harm-oracles.ts';
 import { RouteBuilder } from './route-builder.ts';
@@ -16,7 +17,12 @@ const weightOf = ({ buildForClients }) => (buildForClients === undefined ? 3 : 1
 
 function trial({ key, buildForClients }, choices) {
   const b = new RouteBuilder(choices);
-  const { target, scopes = ['', '', 'target', 'users'], defects, isHarmed } = PLANNERS[key](b);
+  const {
+    target,
+    scopes = ['', '', 'target', 'users'],
+    defects,
+    isHarmed,
+  } = (PLANNERS[key] ?? CERTAIN_PLANNERS[key])(b);
   if (b.pick(true, true, true, false)) b.pick(...defects)();
   const scope = b.pick(...scopes);
   const checks = { [key]: scope === '' ? target : `${target} for ${scope}` };
