@@ -1,4 +1,5 @@
 /** Runs or replays one scenario, and writes its repro and HTML report. */
+import { leadingVerdict } from '../../explain/facts/headline.ts';
 import { codedWarnings } from '../../reports/model/run-outline.ts';
 import { dockerTexts } from '../../reports/views/docker-terms.ts';
 import { reviewWarnings, type WarningPolicy } from '../../sim/base/warning.ts';
@@ -102,7 +103,14 @@ function runOne(
   const isComplete = recorded !== undefined && !(runsPrograms(one) && needsCallLog(recorded));
   const paged = isComplete ? recorded : pages?.repeatForPage(one, counted, kind);
   const hasSteps = pages !== undefined || plan.summary || !counted.expectation.met;
-  const { result } = explainRun(unrecorded(counted), one, { record: () => paged, hasSteps });
+  // A quick page of an expected failure is worth further runs only if several faults compete to explain an invariant.
+  const isAmbiguous = counted.faults.length > 1 && leadingVerdict(counted)?.kind === 'always';
+  const isQuick = kind === 'quick' && counted.expectation.met && paged?.trace && !runsPrograms(one) && !isAmbiguous;
+  const { result } = explainRun(unrecorded(counted), one, {
+    record: () => paged,
+    hasSteps,
+    ...(isQuick && { mayRerun: false }),
+  });
   const name = nameOfRun(result, Object.keys(params).length > 0 || faults !== undefined);
   let replayCommand = commandOf(one, plan);
   if (!result.expectation.met || (result.status === 'violated' && pages !== undefined)) {

@@ -12,7 +12,7 @@ import { rerun } from './rerun.ts';
 const MOST_EVENTS = 2_000_000;
 
 /** The events that bisection may repeat for a single run, and for a finding whose shrinking took less. */
-const BISECTION_EVENTS = { run: 400_000, finding: 100_000 } as const;
+const BISECTION_EVENTS = { run: 400_000, finding: 20_000 } as const;
 
 /** `recorded` is the same run with a trace. If there is none, the run is repeated. */
 export function withSteps(
