@@ -229,6 +229,8 @@ describeIfPresent(BALLOT, 'the reference model with one ballot @slow', () => {
     const { out } = await attempt(['run', `${BALLOT}/ballot.ts`, ...flags]);
     rmSync(folder, { recursive: true });
     const text = linesOf(JSON.parse(out.join('\n')).runs[0].result.steps).join('\n');
-    expect(text).toMatch(/ballot: \d+ → (\d+)\n[^]*\nfrom r1: \{value: cmd-21, rank: \1\} \(chosen\)\nfrom r\d: \{value: cmd-33/);
+    expect(text).toMatch(
+      /ballot: \d+ → (\d+)\n[^]*\nfrom r1: \{value: cmd-21, rank: \1\} \(chosen\)\nfrom r\d: \{value: cmd-33/,
+    );
   });
 });
