@@ -53,7 +53,7 @@ export function assumptionNotes(design: Design): readonly string[] {
   return all.length === 0 ? [] : [`by default, ${claimsOf(all)}. To search without that, add \`${flagsOf(all)}\``];
 }
 
-/** Returns a function that tells how often an assumption may have taken effect so far. */
+/** Returns a function that counts how often an assumption may have taken effect so far. */
 function watch({ counter }: Assumption, nodes: readonly NodeRef[], view: RunView, counted: CallEvent): () => number {
   if (counter !== undefined) return () => sum(nodes.map(({ id }) => view.metrics.total(id, counter)));
   const calls = new FirstValues<number>();

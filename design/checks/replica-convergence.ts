@@ -1,4 +1,4 @@
-/** Checks that replicas converge while the load goes on, by comparing them at intervals. */
+/** Checks that replicas converge under load, by comparing them at intervals. */
 import { held, violated, type CheckOutcome } from '../../models/base/end-check.ts';
 import type { DynamoOptions } from '../../models/dynamo/dynamo-settings.ts';
 import { undecided, unevaluated } from '../../sim/base/undecided.ts';

@@ -9,7 +9,7 @@ import { rerun } from './rerun.ts';
 const SALTS = [1, 2, 3, 4, 5, 6];
 /** A probe takes about this many runs, because half of the probes end at their first or second run. */
 const RUNS_PER_PROBE = 3;
-/** As many fresh continuations must confirm a point. If one of them passes, the bisection goes on from there. */
+/** Each round confirms its point with six new salts. If one of those runs passes, the next round bisects the rest. */
 const MOST_ROUNDS = 2;
 
 /**

@@ -42,9 +42,9 @@ export function withTimes(value: unknown, field: unknown): unknown {
     return Object.fromEntries(
       Object.entries(value)
         .filter(([, item]) => !Array.isArray(item) || item.length > 0)
-        .map(([key, item]) => [key, withTimes(item, TIME_FIELD.test(String(field)) ? field : key)]),
+        .map(([key, item]) => [key, withTimes(item, isTimeField(field) ? field : key)]),
     );
-  const isTime = typeof value === 'number' && value >= LEAST_TIME && value < NEVER && TIME_FIELD.test(String(field));
+  const isTime = typeof value === 'number' && value >= LEAST_TIME && value < NEVER && isTimeField(field);
   return isTime ? `${Number((value / 1_000_000).toFixed(4))}s` : value;
 }
 

@@ -28,7 +28,7 @@ describeIfPresent(FOLDER, 'a reference design @slow', () => {
     expect((await runOf('audit-skipped-at-scale')).result.staleness).toMatchObject([{ subject: 'shoppers' }]);
   });
 
-  test('is told the error of its longer run', async () => {
+  test('reports the error of its longer run', async () => {
     expect((await runOf('undecided-without-cause')).report.untested[0].message).toContain('sold-out');
   });
 

@@ -63,7 +63,7 @@ test('an accepted warning needs a reason', async () => {
   expect([code, err]).toEqual([2, expect.stringContaining('reason')]);
 });
 
-test('a design over the request limit is told the duration that fits, and runs with a shorter one', async () => {
+test('a design over the request limit reports the duration that fits, and runs with a shorter one', async () => {
   const file = project(`question: q
 duration: 2h
 components:

@@ -25,7 +25,7 @@ test.each(['read your writes', 'monotonic reads'])('%s needs quorums that overla
   expect([1, 2].map((r) => statusOf(store(`read quorum: ${r}`, `${check}: always`, LAGGING)))).toEqual(BOTH_WAYS);
 });
 
-test('writes to all replicas fail while one is down, and a quorum goes on', () => {
+test('writes to all replicas fail while one is down, and quorum writes succeed', () => {
   const text = (w) => store(`write quorum: ${w}`, 'availability: 97%', 'faults: [{ crash: db.2, at: 2s, for: 4s }]');
   expect(['all', 'quorum'].map(text).map(statusOf)).toEqual(BOTH_WAYS);
 });
