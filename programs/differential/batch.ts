@@ -62,6 +62,7 @@ export class Batch {
     this.suspects.push({
       oracle: one.oracle,
       cause,
+      data: evidence.ignore.toSorted(),
       violation,
       route: finding.route ?? (one.script.routes[0] as string),
       message: excuse === undefined ? sentence : `${sentence} (${excuse.text})`,

@@ -2,6 +2,7 @@
 import type { Context, Micros } from '../../sim/index.ts';
 import type { ExperimentReport, ExperimentTask, Oracle } from '../../sim/world/experiment.ts';
 import type { RequestSequence } from '../../sim/world/request-sequence.ts';
+import { isWriteStep } from '../clients/sessions/step-resources.ts';
 import type { Thread } from '../node/runtime/thread.ts';
 import { secretsOf } from '../secrets/run-secrets.ts';
 import { ExploringEngine } from '../clients/exploration/exploring-engine.ts';
@@ -61,6 +62,7 @@ export function experimentRunOf(world: object): ExperimentRun {
 
 export class ExperimentEngine extends ExploringEngine {
   private hasStarted = false;
+  private writes: readonly string[] | undefined;
 
   override start(thread: Thread, ctx: Context<unknown>): void {
     const { shared } = this;
@@ -118,12 +120,18 @@ export class ExperimentEngine extends ExploringEngine {
       services,
       found.filter((one) => !('rejection' in one)),
     );
-    for (const service of services)
-      for (const route of [...writeRoutesOf(service.shared)].map((one) => nameOf(one, service, this)))
-        if (!operations.some((one) => isRequestFor(one, route)))
-          batch.skip('no-successful-request', route, 'the exploration found no request that succeeds');
+    const unreached = services
+      .flatMap((service) => [...writeRoutesOf(service.shared)].map((one) => nameOf(one, service, this)))
+      .filter((route) => !operations.some((one) => isRequestFor(one, route)));
+    for (const route of unreached)
+      batch.skip('no-successful-request', route, 'the exploration found no request that succeeds');
     const survey = new Survey(batch);
     yield* survey.run(operations);
+    const writes = [
+      ...operations.filter(({ step }) => isWriteStep(step)),
+      ...survey.writes.map((one) => one.operation),
+    ];
+    this.writes = [...new Set([...writes.map(({ route }) => route), ...unreached])];
     this.end(batch, batchesOf(survey, lab.habits, experimentRunOf(world).settings.oracles));
   }
 
@@ -141,6 +149,7 @@ export class ExperimentEngine extends ExploringEngine {
       warningsOnly: experimentRunOf(world).settings.defaults,
       executions: batch?.lab.executions ?? 0,
       ...(batch && { interleavings: batch.interleavings }),
+      ...(this.writes && { writes: this.writes }),
       tested: [...(batch?.tested ?? [])],
       untested,
       suspects: batch?.suspects ?? [],

@@ -37,8 +37,15 @@ export interface ExperimentBatch {
 /** A difference that a batch has seen. A program's memory may have caused it, so it needs a proof. */
 export interface Suspect {
   readonly oracle: Oracle;
-  /** The same for all suspects with one cause. */
+  /** Names the route and the kind of the bug. Known findings refer to it. */
   readonly cause: string;
+  /**
+   * The same for all suspects that one piece of code causes, also in several routes. They are one finding, whereas one
+   * `cause` with two sites is two. It is only valid within a search. Without it, the cause is the site.
+   */
+  readonly site?: string;
+  /** The tables, columns and keys that differ, such as `accounts.balance`. Files of 0.5.0 lack it. */
+  readonly data?: readonly string[];
   /** The cause as fields. Files of 0.5.0 lack it. */
   readonly violation?: ViolationIdentity;
   readonly route: string;
@@ -58,6 +65,8 @@ export interface UntestedSubject {
   readonly code?: string;
   readonly subject: string;
   readonly reason: string;
+  /** Set if the subject is data that was not compared, and not a route. */
+  readonly isData?: true;
 }
 
 /** The result of a survey or a batch. */
@@ -70,6 +79,8 @@ export interface ExperimentReport {
   readonly executions: number;
   /** The executions that interleaved two requests, and were compared with the serial orders. */
   readonly interleavings?: number | undefined;
+  /** From a survey: all routes that are known to write, whether or not they can be tested. */
+  readonly writes?: readonly string[];
   /** The routes whose executions were compared. */
   readonly tested: readonly string[];
   readonly untested: readonly UntestedSubject[];
