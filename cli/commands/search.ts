@@ -77,6 +77,7 @@ export async function searchScenario(args: Arguments, terminal: Terminal): Promi
     throw new Exit(ExitCode.usage, '--resume needs the --seed of the earlier search, which is in its first line');
   if (args.order !== undefined) return searchEventOrders(args, args.order, terminal);
   rejectOrderOptions(args);
+  if (schedulesFrom(args) === 0 && skipsExperiments(args)) throw nothingToRun('--profile and --strategy skip them');
   const one = await oneScenario(args.scenario);
   const params = readParams(one.scenario.params, parseParamArguments(args.param ?? []));
   const limit = parseWallTime('--timeout', args.timeout);
@@ -147,7 +148,7 @@ async function searchFaults(given: SearchPlan, args: Arguments, terminal: Termin
   const search: SearchRun = new SearchRun(plan, observer);
   const overrun = watchOverrun(search, plan, terminal);
   try {
-    if (!search.hasTargets && !searchesWorkload(plan))
+    if (plan.schedules > 0 && !search.hasTargets && !searchesWorkload(plan))
       throw new Exit(ExitCode.nothingMatched, `no fault in the profile ${namesOf(plan)} applies to ${args.scenario}`);
     if (earlier !== undefined) await search.resume(earlier);
     const { determinism, broken } = await searchThrough(search, args, terminal);
@@ -328,7 +329,9 @@ function planOf(
   const shard = shardOf(args.shard);
   const { profiles, topology } = nemesisOf(one.scenario, params);
   const strategy = args.strategy ?? 'alternate';
-  const hasExperiments = args.profile === undefined && strategy === 'alternate' && canExperiment(one.scenario, params);
+  const hasExperiments = !skipsExperiments(args) && canExperiment(one.scenario, params);
+  if (schedules === 0 && !hasExperiments)
+    throw nothingToRun(`${one.scenario.name} has none: they need programs with a load of HTTP sessions`);
   return {
     one,
     seed: seedFrom(seed),
@@ -349,12 +352,18 @@ function planOf(
   };
 }
 
+const skipsExperiments = ({ profile, strategy = 'alternate' }: SearchArguments): boolean =>
+  profile !== undefined || strategy !== 'alternate';
+
+const nothingToRun = (reason: string): ConfigError =>
+  new ConfigError('--schedules', 0, `an integer of at least 1, because 0 runs only the experiments, and ${reason}`);
+
 const canExperiment = (scenario: Scenario, params: SearchPlan['params']): boolean =>
   nemesisOf(scenario, params).topology.nodes.some(({ experiments }) => experiments);
 
 function schedulesFrom({ schedules, time, strategy }: SearchArguments): number {
   if (schedules === undefined) return time === undefined && strategy !== 'systematic' ? DEFAULT_SCHEDULES : Infinity;
-  return schedules === Infinity ? schedules : requireInteger('--schedules', schedules);
+  return schedules === Infinity ? schedules : requireInteger('--schedules', schedules, 0);
 }
 
 /** Uses at most one worker per schedule, because starting a worker takes longer than most schedules. */

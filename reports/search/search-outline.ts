@@ -29,7 +29,8 @@ function statusOf({ summary, determinism, extent }: SearchEntry): ReportStatus {
   if (summary.notReproduced.length + (determinism?.diverged.length ?? 0) > 0) return 'not deterministic';
   if (experimentFailures(summary) > 0) return 'failed';
   const status = statusOfCounts({ ...summary, held: summary.held + (summary.known?.schedules ?? 0) });
-  return status ?? (extent?.interrupted ? 'interrupted' : summary.schedules === 0 ? 'empty' : 'passed');
+  const isEmpty = summary.schedules === 0 && !(extent?.planned === 0 && summary.experiments?.tested.length);
+  return status ?? (extent?.interrupted ? 'interrupted' : isEmpty ? 'empty' : 'passed');
 }
 
 /** Leaves out the warning about a route that has become a finding in another schedule. */

@@ -192,8 +192,16 @@ export const finding = v.looseObject({
   ),
 });
 
-const untested = v.array(v.object({ ...coded, subject: v.string(), reason: v.string(), oracle: v.optional(oracle) }));
-const difference = { ...coded, route: v.string(), message: v.string(), ignore: texts };
+const untested = v.array(
+  v.object({
+    ...coded,
+    subject: v.string(),
+    reason: v.string(),
+    isData: v.optional(v.literal(true)),
+    oracle: v.optional(oracle),
+  }),
+);
+const difference = { ...coded, route: v.string(), message: v.string(), data: v.optional(texts), ignore: texts };
 
 export const experimentOutcome = v.object({
   report: v.optional(
@@ -202,12 +210,14 @@ export const experimentOutcome = v.object({
       warningsOnly: v.array(oracle),
       executions: count,
       interleavings: v.optional(count),
+      writes: v.optional(texts),
       tested: texts,
       untested,
       suspects: v.array(
         v.object({
           oracle,
           cause: v.string(),
+          site: v.optional(v.string()),
           violation: v.optional(violation),
           ...difference,
           isHarmless: v.optional(v.literal(true)),
@@ -217,7 +227,7 @@ export const experimentOutcome = v.object({
     }),
   ),
   finding: v.optional(finding),
-  harmless: v.optional(v.object({ ...coded, message: v.string(), ignore: texts })),
+  harmless: v.optional(v.object({ ...coded, message: v.string(), data: v.optional(texts), ignore: texts })),
   failure: v.optional(v.string()),
   isLost: v.optional(v.literal(true)),
 });

@@ -14,7 +14,7 @@ export interface ExperimentOutcome {
   /** From a proof. */
   readonly finding?: Finding;
   /** From a proof whose difference is probably harmless, although that of its batch was not. */
-  readonly harmless?: Pick<Suspect, 'code' | 'message' | 'ignore'>;
+  readonly harmless?: Pick<Suspect, 'code' | 'message' | 'data' | 'ignore'>;
   /** Why the run has no result. It continues "the run …". */
   readonly failure?: string;
   /** Set if it has lost its worker, which can depend on the host. */
