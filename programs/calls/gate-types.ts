@@ -18,11 +18,13 @@ export interface GatedCall extends ExperimentCall {
 /**
  * - `hold`: the callee gets the call only after `release`.
  * - `hold reply`: the callee executes the call, and the caller gets the response only after `release`.
+ * - `hold commit`: like `hold reply`, but a single SQL statement outside a transaction block also commits only after
+ *   `release`. Until then, it keeps its locks and its writes are invisible.
  * - `drop`: the connection is reset, and the callee never gets the call.
  * - `lose reply`: the callee executes the call, and the connection is reset in place of the response.
  * - `kill`: the callee executes the call, and the caller's process is killed before the response, and restarted.
  */
-export type GateAction = 'hold' | 'hold reply' | 'drop' | 'lose reply' | 'kill';
+export type GateAction = 'hold' | 'hold reply' | 'hold commit' | 'drop' | 'lose reply' | 'kill';
 
 export interface Trap {
   /** The call that matched, once one has. */

@@ -3,6 +3,7 @@ import type { World } from '../../sim/index.ts';
 import { restartProcess, signal } from '../../sim/world/process.ts';
 import type { Incarnation, ProgramWorld } from '../os/machine/incarnation.ts';
 import type { ProgramState } from '../os/machine/state.ts';
+import { commitHolders } from './commit-holders.ts';
 import type { Gate, GateAction, GatedCall, Trap } from './gate-types.ts';
 import { GatedConnection, type ArmedTrap, type Checkpoint } from './gated-connection.ts';
 
@@ -95,11 +96,13 @@ export function gatingCalls(
         const next = watcher?.tap(end);
         const caller = callers.get(end.peer);
         if (caller === undefined || end.peerTag === undefined) return next;
-        const { machine, storage } = running.get(name) as Incarnation;
+        const incarnation = running.get(name) as Incarnation;
+        const { machine, storage } = incarnation;
         const valve = new GatedConnection(gate, {
           route: { ...caller, to: name, isToProgram },
           end,
           callee: world.named(name),
+          holdCommit: (ordinal) => commitHolders.get(incarnation)?.(`${caller.from}:${end.peerPort}`, ordinal),
           soon(act) {
             machine.network.loop.soon(act);
             storage.wake?.();

@@ -39,6 +39,8 @@ interface Place {
   readonly route: Route;
   readonly end: TappedEnd;
   readonly callee: ReturnType<World['named']>;
+  /** Returns the function that releases the commit of a call, if the callee can hold it. */
+  holdCommit(ordinal: number): (() => void) | undefined;
   /** Runs `act` in an event of the callee's machine. Any machine can call it. */
   soon(act: () => void): void;
 }
@@ -91,6 +93,7 @@ export class GatedConnection implements Valve, Messages {
   private isHttp = false;
   /** The calls that the current read has completed. */
   private readonly decoded: ArrivedCall[] = [];
+  private callCount = 0;
   /** The number of traps that hold the connection, the read that they hold, and all later input. */
   private holds = 0;
   private held: (() => void) | undefined;
@@ -115,6 +118,7 @@ export class GatedConnection implements Valve, Messages {
     if (this.isReset) return;
     this.decode(true, input);
     for (const call of this.decoded.splice(0)) {
+      this.callCount++;
       const trap = this.gate.arrived(call);
       if (trap !== undefined) this.apply(trap);
     }
@@ -190,13 +194,14 @@ export class GatedConnection implements Valve, Messages {
   private apply(trap: ArmedTrap): void {
     if (trap.action === 'drop') return this.reset(trap, 'drops');
     if (trap.action === 'hold reply') return this.holdResponse(trap);
+    if (trap.action === 'hold commit') return this.holdResponse(trap, this.place.holdCommit(this.callCount));
     if (trap.action !== 'hold') return void (this.onResponse ??= trap);
     this.note(trap, 'holds');
     this.holds++;
     trap.onRelease = () => this.place.soon(() => this.release(trap));
   }
 
-  private holdResponse(trap: ArmedTrap): void {
+  private holdResponse(trap: ArmedTrap, commit?: () => void): void {
     const writes: (() => void)[] = [];
     this.heldWrites = writes;
     this.note(trap, 'holds the response to');
@@ -205,6 +210,7 @@ export class GatedConnection implements Valve, Messages {
         this.note(trap, 'releases the response to');
         this.heldWrites = undefined;
         for (const write of writes) if (!this.isClosed) write();
+        commit?.();
       });
   }
 

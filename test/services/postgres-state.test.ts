@@ -1,43 +1,8 @@
 /** Saving, comparing and restoring the tables of PostgreSQL within a run. */
-import { readFileSync } from 'node:fs';
-import { resolve } from 'node:path';
 import { expect } from '@jest/globals';
 import fc from 'fast-check';
-import { temporaryProjects } from '../programs/project.ts';
-import { simulate } from '../programs/simulate.ts';
 import { withServer } from '../support/postgres-server.ts';
-
-const project = temporaryProjects();
-const SLOT = 200;
-const TIMEOUT = 120_000;
-const DUMP = { dump: true };
-
-/** A string is a statement. Returns the result of each step that has a label `as`, and of all steps as `all`. */
-async function play(script, { options = {}, faults = [], experiment } = {}) {
-  const steps = script.map((step) => (typeof step === 'string' ? { sql: step } : step));
-  const folder = project({
-    'script.json': JSON.stringify({ slot: SLOT, steps, options }),
-    'app.cjs': readFileSync('test/services/postgres/script.cjs', 'utf8').replace(
-      "'pg'",
-      JSON.stringify(resolve('node_modules/pg')),
-    ),
-    'all.mjs': `import { scripted } from ${JSON.stringify(resolve('test/services/postgres/script.ts'))};
-      export const all = () => scripted(import.meta.dirname);`,
-  });
-  const run = await simulate(folder, 'all.mjs#all', {
-    duration: `${steps.length * SLOT + 2000}ms`,
-    faults,
-    experiment,
-  });
-  const printed = run.lines('app').map((line) => JSON.parse(line));
-  const results = JSON.parse(readFileSync(`${folder}/results.json`, 'utf8'));
-  const all = steps.map((_, i) => results[i] ?? printed.find(({ step }) => step === i)?.result);
-  const isFailure = (result) => result?.unrestorable !== undefined || (typeof result === 'string' && result !== 'done');
-  // A step without a label must succeed.
-  expect(steps.flatMap((step, i) => (isFailure(all[i]) && !step.as ? [[step, all[i]]] : []))).toEqual([]);
-  const labelled = Object.fromEntries(steps.flatMap(({ as }, i) => (as ? [[as, all[i]]] : [])));
-  return { ...labelled, all, notified: printed.flatMap(({ notified }) => notified ?? []), digest: run.digest };
-}
+import { DUMP, play, TIMEOUT } from './postgres/play.ts';
 
 withServer(
   'changes are net and committed, and saves nest @slow',
@@ -364,7 +329,7 @@ withServer(
       { experiment: { stage: 'survey', plan: {} } },
     );
     expect(result.view).toEqual({ reads: ['shop.a', 'shop.b'], writes: [] });
-    expect(result.partition).toEqual({ reads: [], writes: [result.changes[0].table], isOpaque: true });
+    expect(result.partition).toEqual({ reads: ['shop.b'], writes: [result.changes[0].table], checksFirst: true });
   },
   TIMEOUT,
 );

@@ -12,6 +12,8 @@ export interface Access {
   readonly isPending?: boolean;
   /** Set if it may also use other data, as a stored procedure does. */
   readonly isOpaque?: boolean;
+  /** Set for an SQL statement that writes, and also reads beyond the rows that it locks, as in a subquery or a trigger. */
+  readonly checksFirst?: true;
   /** Set if it may pass work to a consumer through a key or a channel. */
   readonly mayQueue?: boolean;
 }

@@ -35,6 +35,7 @@ export function activityOf(
     sleeping: ['Timeout', 'PgSleep'],
     syncing: ['IO', 'WALSync'],
     running: [],
+    held: [],
   };
   const [type, event] = events[phase] ?? ['Client', 'ClientRead'];
   return {

@@ -37,6 +37,8 @@ export interface PipelineState {
 
 export class Pipeline {
   readonly types: TypeTracker = new TypeTracker();
+  /** The number of Query and Execute messages that `next` has consumed. */
+  callCount = 0;
   #queue: Buffer[] = [];
   #head = 0;
   #pending: Buffer[] = [];
@@ -59,6 +61,7 @@ export class Pipeline {
   next(state: PipelineState): Batch | undefined {
     while (this.#head < this.#queue.length) {
       const one = this.#queue[this.#head++] as Buffer;
+      if ('QE'.includes(typeOf(one))) this.callCount++;
       const batch = state.copying === undefined ? this.#add(one, state) : this.#addToCopy(one, state.copying);
       if (batch !== undefined) return batch;
     }

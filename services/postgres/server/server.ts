@@ -1,5 +1,6 @@
 /** One process of the simulated server: accepts connections, and decides which session runs next. */
 import type * as Net from 'node:net';
+import { commitHolders } from '../../../programs/calls/commit-holders.ts';
 import type { ServiceHost } from '../../../programs/hosting/host.ts';
 import { Behaviour } from '../../../sim/base/behaviour.ts';
 import { ADMIN } from '../cluster/configuration.ts';
@@ -11,7 +12,8 @@ import type { Database } from './database.ts';
 import { describeCycle, findDeadlock } from './deadlock.ts';
 import { CANCELED, DEADLOCK, fatal, TERMINATED, TOO_MANY_CLIENTS } from './errors.ts';
 import { HEALTH_CHECK_INTERVAL, type Failover } from './failover.ts';
-import { Session, type Postmaster } from './session.ts';
+import type { Postmaster } from './postmaster.ts';
+import { Session } from './session.ts';
 import { Connection, type Listener } from './startup.ts';
 import { idleSessions, type IdleSession } from '../../../programs/hosting/idle-sessions.ts';
 import { Wal } from './wal.ts';
@@ -33,7 +35,7 @@ const RESERVED = fatal('53300', 'remaining connection slots are reserved for non
 /** Matches a PL/pgSQL handler for a lock timeout or a deadlock, in JavaScript and in SQL. */
 const HANDLER = '(when|or)\\s+(others|lock_not_available|deadlock_detected|transaction_rollback|sqlstate)';
 
-export class Server implements Postmaster, Listener {
+export class Server implements Postmaster<Session>, Listener {
   readonly host: ServiceHost;
   readonly database: Database;
   readonly sessions = new Map<number, Session>();
@@ -58,6 +60,10 @@ export class Server implements Postmaster, Listener {
   start(): void {
     const { host, database } = this;
     idleSessions.set(host.thread.machine, () => this.#idleSessions());
+    if (database.config.kind === 'server')
+      commitHolders.set(host.thread.machine, (session, ordinal) =>
+        [...this.sessions.values()].findLast(({ name }) => name === session)?.holdCommit(ordinal),
+      );
     const net = host.require<typeof Net>('net');
     const options = { allowHalfOpen: true, noDelay: true, keepAlive: true };
     net.createServer(options, (socket) => this.#accept(socket)).listen(PORT);

@@ -1,6 +1,6 @@
 /** One client's backend: passes its statements to the engine, and applies its timeouts in virtual time. */
 import type { Socket } from 'node:net';
-import type { ServiceHost, ServiceRequest } from '../../../programs/hosting/host.ts';
+import type { ServiceRequest } from '../../../programs/hosting/host.ts';
 import type { Clock, LockWait, Login, BackendStep } from '../engine/engine.ts';
 import {
   errorIn,
@@ -24,8 +24,9 @@ import { isStandbyLogin, replicationUse, standbyStatus } from '../sql/standby.ts
 import { seedSql } from '../virtual/install.ts';
 import { hostDependence } from '../virtual/rewrite.ts';
 import { activityOf, identityOf } from './activity.ts';
+import { CommitHold } from './commit-hold.ts';
 import { Commits } from './commits.ts';
-import { definesListener, type Database } from './database.ts';
+import { definesListener } from './database.ts';
 import {
   CANCELED,
   fatal,
@@ -37,6 +38,7 @@ import {
   TRANSACTION_TIMEOUT,
 } from './errors.ts';
 import { Pipeline, type Batch, type Query } from './pipeline.ts';
+import type { Postmaster } from './postmaster.ts';
 import { lockText, Outcome, queryText } from './report.ts';
 import { clientDescription, clientError, clientRow, isRealTimeout } from './responses.ts';
 import type { Running } from './running.ts';
@@ -45,27 +47,6 @@ import { SpaceFilter } from './space-filter.ts';
 import { Timers } from './timers.ts';
 import { isOutOfSpace } from './wal.ts';
 
-/** What a session can use of its server. */
-export interface Postmaster {
-  readonly host: ServiceHost;
-  readonly database: Database;
-  readonly sessions: ReadonlyMap<number, Session>;
-  /** Returns a function that runs `act` as an event, after which the sessions continue as far as they can. */
-  event(act: () => void): () => void;
-  /** Returns the rows of pg_stat_activity as JSON. */
-  activity(): string;
-  /** Takes note of the locks and commits of a step, and returns it. */
-  observe(step: BackendStep): BackendStep;
-  /** Calls `done` when a commit is durable, or the disk has failed. */
-  syncCommit(done: (isDurable: boolean) => void): void;
-  noteAsyncCommit(): void;
-  checkDeadlock(session: Session): void;
-  /** Reports a gap if a function of the statement would have handled the error. */
-  checkHandlers(session: Session, error: Fields): void;
-  wake(session: Session): void;
-  remove(session: Session): void;
-}
-
 const PROBE = Buffer.concat(TRACKED.map((name) => statementMessages(`SHOW ${name}`)));
 
 export class Session {
@@ -73,15 +54,16 @@ export class Session {
   readonly key: number;
   readonly name: string;
   readonly login: Login;
-  phase: 'idle' | 'running' | 'copying' | 'blocked' | 'sleeping' | 'syncing' = 'idle';
+  phase: 'idle' | 'running' | 'copying' | 'blocked' | 'sleeping' | 'held' | 'syncing' = 'idle';
   /** The lock for which a blocked session waits. */
   wait: LockWait | undefined;
   lastSql = '';
-  readonly #server: Postmaster;
+  readonly #server: Postmaster<Session>;
   readonly #socket: Socket;
   readonly #pipeline: Pipeline;
   readonly #spaceFilter = new SpaceFilter();
   readonly #commits = new Commits();
+  readonly #hold = new CommitHold();
   readonly #timers: Timers;
   readonly #settings = new SettingScopes((values) => this.#timers.update(values));
   /** The wall-clock times of the login, the transaction, the statement and the last change of state. */
@@ -97,7 +79,7 @@ export class Session {
   #isClosed = false;
   #idleSince = 0;
 
-  constructor(server: Postmaster, socket: Socket, login: Login) {
+  constructor(server: Postmaster<Session>, socket: Socket, login: Login) {
     const { host, database } = server;
     this.#server = server;
     this.#socket = socket;
@@ -152,7 +134,7 @@ export class Session {
       });
       if (batch?.kind === 'terminate') this.close();
       else if (batch?.awaited === 0) this.#flush();
-      else if (batch !== undefined) this.#send(batch);
+      else if (batch !== undefined) this.#send(this.#hold.begin(batch, this.#pipeline.callCount, this.#status !== 'I'));
       return batch !== undefined;
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
@@ -168,10 +150,21 @@ export class Session {
     this.#follow(this.#server.database.engine.call('resume', this.pid, reply, this.#clock()));
   }
 
+  /** Makes a statement wait before its implicit commit, and returns the function that lets it continue. */
+  holdCommit(ordinal: number): () => void {
+    this.#hold.requested.add(ordinal);
+    return this.#server.event(() => {
+      this.#hold.requested.delete(ordinal);
+      if (this.phase !== 'held' || this.#running === undefined) return;
+      this.#running.request?.resumes();
+      this.#complete(this.#running);
+    });
+  }
+
   /** Makes the current statement fail, if there is one. */
   interrupt(cause: Fields): void {
     const running = this.#running;
-    if (running === undefined || this.phase === 'syncing') return;
+    if (running === undefined || this.phase === 'held' || this.phase === 'syncing') return;
     running.cause = cause;
     if (this.phase === 'copying') return this.#send(this.#pipeline.failCopy(running.kind));
     this.#follow(this.#server.database.engine.call('cancel', this.pid, this.#clock()));
@@ -302,6 +295,7 @@ export class Session {
     const type = typeOf(one);
     const rewritten = running.query?.rewritten;
     if (this.#spaceFilter.hides(one, this.#output, running.kind === 'execute')) return;
+    if (this.#hold.hides(type, this.#output)) return;
     if (running.hidden > 0 && 'TDC'.includes(type)) {
       if (type === 'D') running.probe.push(one);
       if (running.probe.length === TRACKED.length && type === 'D') {
@@ -407,6 +401,12 @@ export class Session {
       return this.#flush();
     }
     this.#timers.stop('statement_timeout', 'client_connection_check_interval');
+    if (this.#hold.isHeld && !running.outcome.isError) {
+      this.phase = 'held';
+      return this.#request(running).waits('the experiment to release its commit');
+    }
+    const commit = this.#hold.takeCommit();
+    if (commit !== undefined) return this.#send(commit);
     const cleanUp = this.#isSynced && this.#spaceFilter.takeCleanUp();
     if (cleanUp) this.#probe(statementMessages(cleanUp));
     const canProbe = this.#isSynced ? this.#status !== 'E' : !this.#isSkipping && running.kind === 'execute';
@@ -435,16 +435,11 @@ export class Session {
     if (this.#isClosed) return;
     server.wake(this);
     if (!this.#isSynced) return;
-    if (this.#status === 'I')
-      this.#timers.start(
-        'idle_session_timeout',
-        server.event(() => this.close(IDLE_SESSION)),
-      );
-    else
-      this.#timers.start(
-        'idle_in_transaction_session_timeout',
-        server.event(() => this.close(IDLE_IN_TRANSACTION)),
-      );
+    const isOpen = this.#status !== 'I';
+    this.#timers.start(
+      isOpen ? 'idle_in_transaction_session_timeout' : 'idle_session_timeout',
+      server.event(() => this.close(isOpen ? IDLE_IN_TRANSACTION : IDLE_SESSION)),
+    );
   }
 
   /** Reads the tracked settings. A change lasts at most until the end of its transaction. */

@@ -4,22 +4,44 @@ import { isBuiltIn } from './built-ins.ts';
 import { statementsOf } from './statements.ts';
 import { tableUses, type QualifiedName, type TableUses } from './table-uses.ts';
 
-/** What is known about the names in a database. */
-export interface Names {
-  /** Returns the names in `Change.table` of the tables that a relation stands for. */
-  tablesOf(relation: QualifiedName): readonly string[];
-  /** Whether a function can read or write tables. */
-  usesData(called: QualifiedName): boolean;
+/** The tables of a statement, by their names in `Change.table`. */
+interface Resolved extends Pick<Required<Access>, 'reads' | 'writes' | 'isOpaque'> {
+  /** Whether it runs stored code that may read a table, such as a function or a trigger. */
+  readonly hasIndirectReads: boolean;
 }
 
-/** Assumes that each relation is a table, and that the search path is the default. */
+/** What is known about the names in a database. */
+export interface Names {
+  resolve(uses: TableUses): Resolved;
+}
+
+/** Assumes that the relation is a table, and that the search path is the default. */
+export function tablesByName({ schema = 'public', name }: QualifiedName): string[] {
+  if (/^(pg_|information_schema$)/.test(schema === 'public' ? name : schema)) return [];
+  return [schema === 'public' ? name : `${schema}.${name}`];
+}
+
+const mayUseData = ({ schema, name }: QualifiedName): boolean =>
+  schema !== 'pg_catalog' && (schema !== undefined || !isBuiltIn(name));
+
 export const WITHOUT_CATALOG: Names = {
-  tablesOf({ schema = 'public', name }) {
-    if (/^(pg_|information_schema$)/.test(schema === 'public' ? name : schema)) return [];
-    return [schema === 'public' ? name : `${schema}.${name}`];
+  resolve({ reads, writes, functions, procedure }) {
+    const isOpaque = procedure !== undefined || functions.some(mayUseData);
+    return {
+      reads: reads.flatMap(tablesByName),
+      writes: writes.flatMap(tablesByName),
+      isOpaque,
+      hasIndirectReads: isOpaque,
+    };
   },
-  usesData: ({ schema, name }) => schema !== 'pg_catalog' && (schema !== undefined || !isBuiltIn(name)),
 };
+
+function checksBeforeWriting({ hasSources, writes: targets }: TableUses, resolved: Resolved): boolean {
+  if (resolved.writes.length === 0 && !resolved.isOpaque) return false;
+  // An UPDATE that finds no row locks nothing, and another write of the statement can depend on that.
+  const isConditional = targets.length > 1 || targets[0]?.command === 'merge';
+  return resolved.hasIndirectReads || (resolved.reads.length > 0 && (hasSources || isConditional));
+}
 
 interface Parsed extends Readonly<TableUses> {
   readonly control: 'begin' | 'commit' | 'rollback' | 'savepoint' | 'rollback to' | undefined;
@@ -85,13 +107,15 @@ interface Evaluated {
 
 function evaluate(sql: string, before: Transaction | undefined, names: Names): Evaluated {
   const reads = new Set<string>();
+  let checksFirst = false;
   let open = before;
   let committed: Writes = EMPTY;
   let pending: Writes = EMPTY;
   for (const { control, lastWord, ...uses } of parse(sql)) {
-    for (const table of uses.reads.flatMap((one) => names.tablesOf(one))) reads.add(table);
-    const writes = uses.writes.flatMap((one) => names.tablesOf(one));
-    const own = { writes, isOpaque: uses.isOpaque || uses.functions.some((one) => names.usesData(one)) };
+    const resolved = names.resolve(uses);
+    for (const table of resolved.reads) reads.add(table);
+    checksFirst ||= checksBeforeWriting(uses, resolved);
+    const own = { writes: resolved.writes, isOpaque: uses.isOpaque || resolved.isOpaque };
     if (control === 'begin') open ??= EMPTY;
     else if (open === undefined) committed = joined(committed, own);
     else if (control === 'savepoint') open = { ...open, savepoint: { name: lastWord, before: open } };
@@ -109,7 +133,13 @@ function evaluate(sql: string, before: Transaction | undefined, names: Names): E
   const isPending = open !== undefined && committed.writes.length === 0 && !committed.isOpaque;
   return {
     open,
-    access: { reads: [...reads], writes, ...(isPending && { isPending }), ...(isOpaque && { isOpaque }) },
+    access: {
+      reads: [...reads],
+      writes,
+      ...(isPending && { isPending }),
+      ...(isOpaque && { isOpaque }),
+      ...(checksFirst && { checksFirst }),
+    },
   };
 }
 

@@ -10,9 +10,13 @@ export interface QualifiedName {
   readonly name: string;
 }
 
+export type WriteEvent = 'insert' | 'update' | 'delete' | 'truncate';
+
 export interface Target extends QualifiedName {
   /** The keyword of the write, such as `insert`. */
   readonly command: string;
+  /** The kinds of triggers that it can fire. */
+  readonly events: WriteEvent[];
   /** The position in the SQL after the name. */
   readonly end: number;
 }
@@ -21,7 +25,13 @@ export interface TableUses {
   readonly reads: QualifiedName[];
   readonly writes: Target[];
   readonly functions: QualifiedName[];
-  /** Set if the statement runs code, or changes the schema. */
+  /** The one of `functions` that a CALL names. */
+  procedure?: QualifiedName | undefined;
+  /** Includes each column that an UPDATE sets. It is undefined if any column may be set. */
+  assigned: readonly string[] | undefined;
+  /** Whether it reads a table other than as the target of a write. */
+  hasSources: boolean;
+  /** Set if the statement runs code without a name, or changes the schema. */
   isOpaque: boolean;
 }
 
@@ -33,7 +43,7 @@ interface Scope {
   expected?: 'source' | 'target' | undefined;
   /** What a name after a comma is. */
   list?: 'source' | 'target' | 'query' | undefined;
-  target?: QualifiedName;
+  target?: Target;
   hasUsing?: boolean;
   isRecursive?: boolean;
   /** The names of WITH queries. That of the query being defined joins them after its body, at `end`. */
@@ -43,8 +53,10 @@ interface Scope {
 
 const setOf = (words: string): ReadonlySet<string> => new Set(wordList(words));
 
-const QUERIES = setOf('( select with values table insert update delete merge truncate copy declare lock');
-const OPAQUE = setOf('call do execute create alter drop refresh import');
+const QUERIES = setOf('( select with values table insert update delete merge truncate copy declare lock call');
+const OPAQUE = setOf('do execute create alter drop refresh import');
+/** The words after which a statement can begin in PL/pgSQL. */
+const BEFORE_STATEMENT = setOf('begin then else loop');
 const AFTER_SOURCES = setOf('where group having window order limit offset fetch for union intersect except returning');
 const BEFORE_OTHER_UPDATE = setOf('for key do on of or , before after');
 /** The words that can precede a parenthesis without being a function or a type. */
@@ -53,6 +65,18 @@ const KEYWORDS =
   from group grouping having ilike in include insert intersect is join lateral like limit materialized not offset on only operator or
   over repeatable returning rollup row select set sets similar some symmetric then to union using value values variadic varying
   when where with zone first next if elsif return while`);
+
+const beginsStatement = (words: readonly string[], at: number): boolean =>
+  at === 0 || BEFORE_STATEMENT.has(words[at - 1] as string);
+
+const noUses = (): TableUses => ({
+  reads: [],
+  writes: [],
+  functions: [],
+  assigned: [],
+  hasSources: false,
+  isOpaque: false,
+});
 
 class Reader {
   readonly #words: readonly string[];
@@ -72,7 +96,9 @@ class Reader {
     });
   }
 
-  read(): void {
+  /** An expression of PL/pgSQL is a SELECT without that word, which `command` supplies. */
+  read(command?: 'select'): void {
+    if (command !== undefined) (this.#scopes[0] as Scope).command = command;
     for (let at = 0; at < this.#words.length;) at = this.#readAt(at);
   }
 
@@ -85,6 +111,7 @@ class Reader {
       scope.queries.add(scope.defining.name);
       delete scope.defining;
     }
+    if (scope.target?.events.includes('update')) this.#noteAssignment(at);
     if (word === '(' || word === '[') {
       // Parentheses in place of a table hold a join or a subquery.
       const inner = scope.expected === 'source' ? 'source' : undefined;
@@ -94,6 +121,20 @@ class Reader {
     else if (word === ',') scope.expected = scope.list === 'query' ? undefined : scope.list;
     else if (this.#isName(at) && !this.#readKeyword(at, scope)) return this.#readName(at, scope);
     return at + 1;
+  }
+
+  #noteAssignment(at: number): void {
+    const { [at - 1]: before, [at]: word, [at + 1]: next } = this.#words;
+    const uses = this.#uses;
+    if (before !== 'set' && before !== ',') return;
+    if (word === '(') uses.assigned = undefined;
+    else if (next === '=') uses.assigned &&= [...uses.assigned, unquoteIdentifier(word)];
+  }
+
+  #eventsOf(command: string): WriteEvent[] {
+    if (command === 'merge')
+      return (['insert', 'update', 'delete'] as const).filter((one) => this.#words.includes(one));
+    return [command === 'copy' ? 'insert' : (command as WriteEvent)];
   }
 
   /** Returns whether the word is a keyword here. */
@@ -109,7 +150,8 @@ class Reader {
     if (word === 'delete' && next === 'from') return begin('target');
     if (word === 'update' && !BEFORE_OTHER_UPDATE.has(before) && next !== 'set' && this.#isName(at + 1))
       return begin('target');
-    if (at === 0 && word === 'truncate') return begin('target', 'target');
+    if (word === 'update' && before === 'do') scope.target?.events.push('update');
+    if (word === 'truncate' && beginsStatement(this.#words, at)) return begin('target', 'target');
     if (at === 0 && word === 'lock') return begin('source', 'source');
     if (at === 0 && word === 'copy') return begin(next === '(' ? undefined : this.#isCopyIn() ? 'target' : 'source');
     if (scope.expected !== undefined && /^(only|lateral|into|from|table)$/.test(word)) return true;
@@ -152,15 +194,16 @@ class Reader {
       return body;
     }
     if (expected === 'target') {
-      scope.target = found;
       const { command = '' } = scope;
-      this.#uses.writes.push({ ...found, command, end: (this.#tokens[at] as Token).end });
+      scope.target = { ...found, command, events: this.#eventsOf(command), end: (this.#tokens[at] as Token).end };
+      this.#uses.writes.push(scope.target);
       if (/^(update|delete|merge)$/.test(command)) this.#uses.reads.push(found);
     } else if (words[at + 1] === '(' && scope.command !== 'copy') {
       if (expected === 'source' || !this.#isAliasOrType(start)) this.#uses.functions.push(found);
     } else if (expected === 'source') {
       const isQuery = found.schema === undefined && this.#scopes.some(({ queries }) => queries.has(found.name));
       if (!isQuery) this.#uses.reads.push(found);
+      this.#uses.hasSources ||= !isQuery;
     }
     return at + 1;
   }
@@ -192,16 +235,30 @@ class Reader {
   }
 }
 
+/** Reads an expression, or the body of a function in SQL or PL/pgSQL. The reads can include names of variables. */
+export function bodyUses(body: string): TableUses {
+  const uses = noUses();
+  for (const statement of statementsOf(body)) {
+    const { words } = statement;
+    new Reader(statement, uses).read('select');
+    uses.isOpaque ||= words.some(
+      (word, at) => word === 'execute' || ((OPAQUE.has(word) || word === 'copy') && beginsStatement(words, at)),
+    );
+  }
+  return uses;
+}
+
 /** `sql` is the text in which the statement was found. */
 export function tableUses(sql: string, statement: Statement): TableUses {
   const { words } = statement;
   const [first = ''] = words;
-  const uses: TableUses = { reads: [], writes: [], functions: [], isOpaque: OPAQUE.has(first) };
+  const uses: TableUses = { ...noUses(), isOpaque: OPAQUE.has(first) };
   const isAnalysed = first === 'explain' && words.some((word) => /^analy[sz]e$/.test(word));
   // Sequelize inserts through a temporary function if it expects a conflict.
   const body = first === 'do' || words.slice(0, 5).includes('pg_temp') ? bodyOf(statement) : undefined;
   if (body !== undefined)
     for (const inner of statementsOf(contentOf(sql, body.token).text)) new Reader(inner, uses).read();
   else if (QUERIES.has(first) || isAnalysed) new Reader(statement, uses).read();
+  if (first === 'call') uses.procedure = uses.functions[0];
   return uses;
 }

@@ -25,10 +25,10 @@ export interface Table {
   readonly bytes: number;
 }
 
-const IS_OWN_RELATION = isOfApplication('c.oid', 'c.relnamespace');
+export const IS_OWN_RELATION: string = isOfApplication('c.oid', 'c.relnamespace');
 
 /** Returns the SQL for the name of a relation in reports. */
-const shownName = (oid: string): string => `(select concat(nullif(nspname, 'public') || '.', relname)
+export const shownName = (oid: string): string => `(select concat(nullif(nspname, 'public') || '.', relname)
 from pg_class r join pg_namespace n on n.oid = relnamespace where r.oid = coalesce(pg_partition_root(${oid}), ${oid}))`;
 
 /** Maps each type to itself or, for a domain, to the type on which it is finally based. */
@@ -59,19 +59,6 @@ select json_build_object('oid', c.oid, 'sql', c.oid::regclass, 'name', ${shownNa
   union all select format('rule %I', rulename), ev_enabled from pg_rewrite where ev_class = c.oid) hooks(object, mode)
   where mode in ('A', 'R') order by object))
 from pg_class c where relkind = 'r' and ${IS_OWN_RELATION} order by c.oid`;
-
-/** Returns the name and schema of each relation, once with each table that it stands for. */
-export const RELATIONS: string = `
-with recursive sources(relation, source) as (select oid, oid from pg_class c where relkind in ('r', 'p', 'v', 'm') and ${IS_OWN_RELATION}
-union select relation, refobjid from sources join pg_class v on v.oid = source and relkind = 'v' join pg_rewrite w on ev_class = source
-join pg_depend on classid = 'pg_rewrite'::regclass and objid = w.oid and refclassid = 'pg_class'::regclass)
-select named.relname, nspname, ${shownName('c.oid')} from sources join pg_class named on named.oid = relation
-join pg_namespace s on s.oid = named.relnamespace join pg_class c on c.oid = source
-where c.relkind in ('r', 'p', 'm') and ${IS_OWN_RELATION} order by 1, 2, 3`;
-
-/** Returns the names of the application's functions that can use tables. Those of extensions do not count. */
-export const DATA_FUNCTIONS: string = `select proname from pg_proc p where ${isOfApplication('oid', 'pronamespace')}
-and provolatile <> 'i' and not exists (select from pg_depend where classid = 'pg_proc'::regclass and objid = p.oid and deptype = 'e')`;
 
 /** The search path for the functions that constraints, indexes and generated columns call. */
 export const SEARCH_PATH = `select string_agg(quote_ident(nspname), ',' order by nspname <> 'pg_catalog', nspname <> 'public', oid)

@@ -13,9 +13,9 @@ async function connect(name) {
   return client;
 }
 
-async function run({ sql, session = 'postgres', prepared }, step) {
+async function run({ sql, session = 'postgres', prepared, values }, step) {
   if (!sessions.has(session)) sessions.set(session, connect(session));
-  const result = await (await sessions.get(session)).query({ text: sql, name: prepared }).then(
+  const result = await (await sessions.get(session)).query({ text: sql, name: prepared, values }).then(
     (all) =>
       [all]
         .flat()

@@ -22,6 +22,7 @@ function dump(world) {
 export function scripted(folder) {
   const { slot, steps, options } = JSON.parse(readFileSync(`${folder}/script.json`, 'utf8'));
   const saved = new Map();
+  const traps = [];
   const results = {};
   const perform = (world, step) => {
     const [[, state]] = serviceStatesIn(world);
@@ -29,6 +30,8 @@ export function scripted(folder) {
     else if (step.changes) return saved.get(step.changes).changes();
     else if (step.restore) saved.get(step.restore).restore();
     else if (step.access) return gateOf(world).calls.at(-1).access;
+    else if (step.trap) traps.push(gateOf(world).trap(step.trap, () => true));
+    else if (step.release) traps.shift().release();
     else return dump(world);
     return 'done';
   };
