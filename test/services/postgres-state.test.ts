@@ -40,7 +40,7 @@ withServer(
       { restore: 'base' },
       { ...DUMP, as: 'base' },
       { restore: 'later', as: 'discarded' },
-      { sql: 'create table extra ()', session: 'other' },
+      { sql: 'drop table orders', session: 'other' },
       { save: 'next' },
       'delete from logs.audit',
       { changes: 'base', as: 'lost' },
@@ -65,6 +65,50 @@ withServer(
     expect(result.lost).toHaveProperty('unrestorable');
     expect(result.next).toHaveLength(3);
     expect(result.notified).toEqual(['noted']);
+  },
+  TIMEOUT,
+);
+
+withServer(
+  'all saved states survive additions to the schema, and keep only the seed rows of a new table @slow',
+  async () => {
+    const result = await play([
+      `create table jars (id int primary key, n int); insert into jars values (1, 0), (2, 0);
+    create table days (n int) partition by list (n); create role clerk login; grant create on schema public to clerk`,
+      { save: 'old' },
+      'delete from jars where id = 2',
+      { save: 'new' },
+      'update jars set n = 1',
+      `alter table jars add note text default 'a "b"', add tags int[] default '{1,2}', add flag bool`,
+      'create table plans (id serial primary key, n int); create unique index on plans (n)',
+      { sql: 'create table receipts (n int)', session: 'postgres/clerk' },
+      'insert into plans values (1, 1)',
+      { sql: 'insert into plans values ($1, 2) on conflict do nothing', values: [2] },
+      { sql: 'insert into receipts values ($1)', values: [1] },
+      'update plans set n = 5 where id = 2; insert into receipts values (2)',
+      'create table day1 partition of days default; insert into days values (1)',
+      { changes: 'new', as: 'first' },
+      { additions: true, as: 'additions' },
+      { restore: 'new' },
+      `create table if not exists receipts (n int); update jars set n = 1; insert into receipts values (1), (2);
+    update plans set n = 5 where id = 2; insert into days values (1)`,
+      { changes: 'new', as: 'second' },
+      { additions: true, as: 'later' },
+      { restore: 'old' },
+      DUMP,
+    ]);
+    expect(result.first.map(({ table }) => table)).toEqual(['jars', 'plans', 'receipts', 'receipts', 'days']);
+    expect(result.second).toEqual(result.first);
+    expect(result.additions).toHaveLength(5);
+    expect(result.later).toEqual(result.additions);
+    expect(
+      Object.fromEntries(Object.entries(result.all.at(-1)).map(([name, rows]) => [name, rows.toSorted()])),
+    ).toEqual({
+      'postgres.jars': [1, 2].map((id) => `(${id},0,"a ""b""","{1,2}",)`),
+      'postgres.plans': ['(1,1)', '(2,2)'],
+      'postgres.receipts': [],
+      'postgres.day1': [],
+    });
   },
   TIMEOUT,
 );
@@ -253,8 +297,8 @@ withServer(
   'state that cannot be restored is named, and a later state can be saved @slow',
   async () => {
     const causes = {
-      extra: 'create table extra (id serial)',
-      items: 'alter table items add note text',
+      extra: 'alter table extra drop old',
+      items: 'alter table items rename remark to note',
       totals: 'insert into items values (5); refresh materialized view totals',
       rewritten: 'alter table extra alter id type int using id + 100',
       'table items': 'alter table items disable trigger all; delete from items; alter table items enable trigger all',
@@ -264,7 +308,7 @@ withServer(
     };
     const other = (sql) => ({ sql, session: 'postgres/postgres/2' });
     const result = await play([
-      'create table items (id int primary key); create materialized view totals as select count(*) from items',
+      'create table extra (id serial, old int); create table items (id int primary key, remark text); create materialized view totals as select count(*) from items',
       ...Object.entries(causes).flatMap(([as, sql]) => [
         'refresh materialized view totals',
         { save: as },

@@ -32,6 +32,11 @@ export interface ServiceState {
   readonly kind: 'tables' | 'keys' | 'objects' | 'messages' | 'mail' | 'calls';
   /** @throws UnrestorableState, as do the methods of the result. */
   save(): SavedState;
+  /**
+   * Describes each addition to the schema that `save`, `changes` or `restore` has found. Additions are never undone, so
+   * the execution that has made one can differ from its repetitions.
+   */
+  readonly additions?: readonly string[];
   /** Deletes keys as an eviction does. Returns the time that was left of each that existed, which can be infinite. */
   evict?(keys: readonly string[]): readonly Micros[];
 }

@@ -8,6 +8,8 @@ export interface Column {
   readonly type: number;
   readonly isArray: boolean;
   readonly isGenerated: boolean;
+  /** The value in rows that are older than the column, as the text of a record with one field. */
+  readonly initial: string;
 }
 
 /** A table that stores rows. Each partition is one. */
@@ -42,7 +44,7 @@ with ${BASE_TYPES}
 select json_build_object('oid', c.oid, 'sql', c.oid::regclass, 'name', ${shownName('c.oid')},
 'isUnlogged', relpersistence = 'u', 'bytes', pg_relation_size(c.oid),
 'columns', array(select json_build_object('name', attname, 'sql', quote_ident(attname), 'isGenerated', attgenerated <> '',
-  'isArray', t.typcategory = 'A', 'type', (case when t.typcategory = 'A'
+  'initial', row(array_to_string(attmissingval, ''))::text, 'isArray', t.typcategory = 'A', 'type', (case when t.typcategory = 'A'
   then coalesce((select base from bases where oid = t.typelem), t.typelem) else t.oid end)::int8)
   from pg_attribute join pg_type t on t.oid = coalesce((select base from bases where oid = atttypid), atttypid)
   where attrelid = c.oid and attnum > 0 and not attisdropped order by attnum),
@@ -65,7 +67,7 @@ export const SEARCH_PATH = `select string_agg(quote_ident(nspname), ',' order by
 from pg_namespace where nspname !~ '^pg_(toast|temp)|^information_schema$'`;
 
 /**
- * Returns the objects of the schema, each with a hash of its definition. DDL that leaves them alone is harmless, as when
+ * Returns the objects of the schema, each with the hashes of its parts. DDL that keeps all parts is harmless, as when
  * a program creates its functions again at each start. Constraints and indexes have no names here, because some ORMs
  * add a copy of them each time.
  */
@@ -73,8 +75,9 @@ export const DEFINITIONS: string = `
 with relations as materialized (select c.*, format('%s %s', case relkind when 'v' then 'view' when 'm' then 'materialized view'
 when 'S' then 'sequence' when 'c' then 'type' else 'table' end, concat(nullif(nspname, 'public') || '.', relname)) as object
 from pg_class c join pg_namespace n on n.oid = relnamespace where relkind not in ('i', 'I') and ${IS_OWN_RELATION})
-select 'the ' || object, md5(string_agg(distinct definition, ',' order by definition)) from (
-select object, concat_ws(' ', case when relkind in ('r', 'p') then row(oid, relnatts) end, relrowsecurity, relforcerowsecurity,
+select 'the ' || object, string_agg(distinct md5(definition), ',' order by md5(definition)) from (
+select object, concat_ws(' ', case when relkind in ('r', 'p') then row(oid,
+(select count(*) from pg_attribute where attrelid = relations.oid and attisdropped)) end, relrowsecurity, relforcerowsecurity,
 relacl, pg_partition_root(oid), case when relkind = 'm' and relispopulated then
 query_to_xml(format('select sum(hashtextextended((t.*)::text, 0)) from %s t', oid::regclass), false, true, '') end) from relations
 union all select object, concat_ws(' ', attnum, attname, atttypid, atttypmod, attnotnull, pg_get_expr(adbin, adrelid))

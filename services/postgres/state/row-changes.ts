@@ -40,6 +40,12 @@ function fieldsOf(text: string): (string | null)[] {
   return fields;
 }
 
+/** Appends the columns that were added after the text of a row was logged. */
+export function widened({ columns }: Table, text: string): string {
+  const added = columns.slice(fieldsOf(text).length).map(({ initial }) => `,${initial.slice(1, -1)}`);
+  return `${text.slice(0, -1)}${added.join('')})`;
+}
+
 function rowOf({ columns }: Table, text: string): Row {
   const fields = fieldsOf(text);
   return Object.fromEntries(

@@ -18,12 +18,12 @@ import { changesOf } from './row-changes.ts';
 import { TrackedDatabase, type Run } from './tracked-database.ts';
 import { ADMIN_SETTINGS } from './undo-log.ts';
 
-/** The states that were saved with one schema. */
+/** The states that were saved with one schema, apart from additions to it. */
 interface Series {
   readonly databases: ReadonlyMap<string, TrackedDatabase>;
   /** The names of tables that occur in several databases. */
   readonly clashes: ReadonlySet<string>;
-  readonly names: ReadonlyMap<string, Names>;
+  readonly names: Map<string, Names>;
   /** The states that can be restored. The position of each is its level in the databases. */
   readonly states: SavedState[];
   /** The server's counters when the series began. */
@@ -35,6 +35,7 @@ interface Series {
 
 export class ServerState implements ServiceState {
   readonly kind = 'tables';
+  readonly additions: string[] = [];
   readonly #server: Database;
   readonly #place: ServicePlace;
   #series: Series | undefined;
@@ -78,7 +79,7 @@ export class ServerState implements ServiceState {
     return state;
   }
 
-  /** Returns what the catalog of a database said at the first save, if the machine belongs to this server. */
+  /** Returns what the catalog of a database said when it was last read, if the machine belongs to this server. */
   namesIn(machine: string, database: string): Names | undefined {
     return this.#server.hasMember(machine) ? this.#series?.names.get(database) : undefined;
   }
@@ -94,13 +95,16 @@ export class ServerState implements ServiceState {
     for (const { tables } of databases.values())
       for (const name of new Set([...tables.values()].map((table) => table.name)))
         (seen.has(name) ? clashes : seen).add(name);
-    const namesOf = (name: string): Names => catalogNames(this.#runIn(name), (table) => nameOf(clashes, name, table));
-    const resolvers = new Map(names.map((name) => [name, namesOf(name)]));
+    const resolvers = new Map(names.map((name) => [name, this.#readNames(name, clashes)]));
     return (this.#series = { databases, clashes, names: resolvers, states: [], crashes, resets });
   }
 
+  #readNames(database: string, clashes: Series['clashes']): Names {
+    return catalogNames(this.#runIn(database), (table) => nameOf(clashes, database, table));
+  }
+
   /** Reads the logs, and returns the reason for which the states of the series cannot be restored, if there is one. */
-  #lossOf({ databases, crashes, resets }: Series): string | undefined {
+  #lossOf({ databases, names, clashes, crashes, resets }: Series): string | undefined {
     if (this.#server.resets !== resets) return 'the disk was wiped';
     const all = [...databases.values()];
     const unlogged =
@@ -110,9 +114,11 @@ export class ServerState implements ServiceState {
     if (unlogged !== undefined) return `a crash has emptied the unlogged table ${unlogged.name}`;
     if (this.#commits === this.#server.commits && this.#server.isRunning && this.#server.crashes === crashes)
       return undefined;
-    for (const database of all) {
+    for (const [name, database] of databases) {
       database.update();
       if (database.loss !== undefined) return database.loss;
+      if (database.additions.length > 0) names.set(name, this.#readNames(name, clashes));
+      this.additions.push(...database.additions.splice(0));
     }
     this.#commits = this.#server.commits;
     return undefined;

@@ -41,7 +41,26 @@ export const isOfApplication = (oid: string, schema: string): string =>
 export const DDL_ENTRY = '0';
 export const LOSS_ENTRY = '1';
 
-const DEFINER = `language plpgsql security definer ${Object.entries(TEXT_FORMAT)
+/** The entry for a new table other than a partition. `removed` is its OID. */
+export const TABLE_ENTRY = '2';
+/** The value of `removed` for a row of a new table whose statement satisfies `MAY_SEED`. */
+export const SEED_MARK = 'seed';
+
+/** A statement that seeds a table has no parameters or skips existing rows, and neither returns nor updates rows. */
+const MAY_SEED = String.raw`(current_query() !~ '[$]\d' or current_query() ~* '\mdo\s+nothing\M')
+and (current_query() !~* '\m(returning|do\s+update)\M' or current_query() ~* '\mcreate\s+table\M')`;
+
+const IS_UNWATCHED = `relkind = 'r' and ${isOfApplication('oid', 'relnamespace')}
+and (select count(*) from pg_trigger where tgrelid = c.oid and tgname ~ '^orrery_undo_' and tgenabled = 'A') < 2`;
+
+/** Returns PL/pgSQL that adds the triggers to the table in the variable `name`. */
+const addTriggers = (argument: '' | 'new'): string => `
+execute format('create trigger orrery_undo_row after insert or update or delete on %1$s for each row
+when (session_user <> ''${ADMIN}'') execute function orrery_undo_row(${argument});
+create trigger orrery_undo_truncate before truncate on %1$s execute function orrery_undo_truncate()', name);
+update pg_trigger set tgenabled = 'A', tgisinternal = true where tgrelid = name and tgname ~ '^orrery_undo_';`;
+
+const DEFINER = `language plpgsql security definer set standard_conforming_strings = on ${Object.entries(TEXT_FORMAT)
   .map(([name, value]) => `set ${name} = ${quoteLiteral(value)}`)
   .join(' ')}`;
 
@@ -57,7 +76,8 @@ create table pg_catalog.orrery_undo (relation oid, removed text, added text);
 alter table orrery_undo replica identity full;
 create function pg_catalog.orrery_undo_fail(text) returns void language plpgsql as $$ begin raise using message = $1; end $$;
 create function pg_catalog.orrery_undo_row() returns trigger ${DEFINER} as $$ begin
-insert into orrery_undo values (tg_relid, old::text, new::text);
+insert into orrery_undo values (tg_relid,
+case when tg_nargs > 0 and tg_op = 'INSERT' and ${MAY_SEED} then '${SEED_MARK}' else old::text end, new::text);
 return null;
 end $$;
 create function pg_catalog.orrery_undo_truncate() returns trigger ${DEFINER} as $$ begin
@@ -69,7 +89,7 @@ insert into orrery_undo values (${LOSS_ENTRY}, format('a transaction with an out
 end if;
 return null;
 end $$;
-create function pg_catalog.orrery_undo_ddl() returns event_trigger ${DEFINER} as $$ begin
+create function pg_catalog.orrery_undo_ddl() returns event_trigger ${DEFINER} as $$ declare name regclass; begin
 if session_user = '${ADMIN}' then return;
 elsif tg_event = 'table_rewrite' then
 insert into orrery_undo select ${LOSS_ENTRY}, format('%s has rewritten %s', tg_tag, relname) from pg_class
@@ -78,6 +98,11 @@ elsif tg_event = 'sql_drop' then
 insert into orrery_undo select ${DDL_ENTRY} from pg_event_trigger_dropped_objects() where original and not is_temporary limit 1;
 else
 insert into orrery_undo select ${DDL_ENTRY} from pg_event_trigger_ddl_commands() where schema_name is distinct from 'pg_temp' limit 1;
+for name in select oid from pg_class c where oid in (select objid from pg_event_trigger_ddl_commands()
+where command_tag in ('CREATE TABLE', 'CREATE TABLE AS', 'SELECT INTO')) and ${IS_UNWATCHED} order by 1 loop
+${addTriggers('new')}
+insert into orrery_undo select ${TABLE_ENTRY}, oid::text from pg_class where oid = name and not relispartition;
+end loop;
 end if;
 end $$;
 ${EVENT_TRIGGERS.join('')}`;
@@ -87,15 +112,14 @@ export const INSTALL: string = `
 do $install$ declare name regclass; begin
 if to_regclass('orrery_undo') is null then ${CREATE_LOG} end if;
 delete from orrery_undo;
-for name in select oid from pg_class c where relkind = 'r' and ${isOfApplication('oid', 'relnamespace')}
-and (select count(*) from pg_trigger where tgrelid = c.oid and tgname ~ '^orrery_undo_' and tgenabled = 'A') < 2 order by 1 loop
-execute format('drop trigger if exists orrery_undo_row on %1$s; drop trigger if exists orrery_undo_truncate on %1$s;
-create trigger orrery_undo_row after insert or update or delete on %1$s for each row
-when (session_user <> ''${ADMIN}'') execute function orrery_undo_row();
-create trigger orrery_undo_truncate before truncate on %1$s execute function orrery_undo_truncate()', name);
+for name in select oid from pg_class c where ${IS_UNWATCHED} order by 1 loop
+execute format('drop trigger if exists orrery_undo_row on %1$s; drop trigger if exists orrery_undo_truncate on %1$s', name);
+${addTriggers('')}
 end loop;
-update pg_trigger set tgenabled = 'A', tgisinternal = true where tgname ~ '^orrery_undo_' and not tgisinternal;
 end $install$`;
+
+/** Returns the names of the tables that lack working triggers. */
+export const UNWATCHED_TABLES: string = `select relname from pg_class c where ${IS_UNWATCHED} order by oid`;
 
 export const MAX_ROWS = 50_000;
 export const MAX_MEGABYTES = 32;

@@ -30,6 +30,7 @@ export function scripted(folder) {
     else if (step.changes) return saved.get(step.changes).changes();
     else if (step.restore) saved.get(step.restore).restore();
     else if (step.access) return gateOf(world).calls.at(-1).access;
+    else if (step.additions) return [...state.additions];
     else if (step.trap) traps.push(gateOf(world).trap(step.trap, () => true));
     else if (step.release) traps.shift().release();
     else return dump(world);
