@@ -83,6 +83,7 @@ export function postgres(options: PostgresOptions = {}): Service<PostgresHandle>
       const machine: ServiceMachine = {
         node: options.node,
         replicated: checked.standby?.isReadReplica ? undefined : failover,
+        warnings: () => database.tls.warnings(name),
         start(host) {
           for (const { file, digest } of files) if (digest !== '') host.thread.machine.uses(file, digest);
           new Server(host, database).start();
@@ -129,7 +130,7 @@ function forStandby(files: readonly MigrationFile[], main: string): MigrationFil
 
 const withStandby = (machine: ServiceMachine, failover: Failover): Record<string, ServiceMachine> => ({
   [failover.primary]: { ...machine, successor: () => failover.named(), ttl: () => failover.ttl() },
-  [failover.standby]: { ...machine, part: 'standby' },
+  [failover.standby]: { ...machine, part: 'standby', warnings: () => [] },
 });
 
 /** Only the engine can find mistakes in migrations and settings. Its other failures become gaps when the run starts. */

@@ -60,6 +60,31 @@ withServer(
   TIMEOUT,
 );
 
+withServer(
+  'the gate decodes and holds the statements of a client with TLS @slow',
+  async () => {
+    const result = await play(
+      [
+        'create table t (n int)',
+        { trap: 'hold commit' },
+        { sql: 'insert into t values ($1)', values: [1], session: 'postgres/postgres/tls', as: 'count' },
+        { access: true, as: 'access' },
+        { ...DUMP, as: 'held' },
+        { release: true },
+        { ...DUMP, as: 'released' },
+      ],
+      GATED,
+    );
+    expect(result).toMatchObject({
+      count: 1,
+      access: { writes: ['t'] },
+      held: { 'postgres.t': [] },
+      released: { 'postgres.t': ['(1)'] },
+    });
+  },
+  TIMEOUT,
+);
+
 const SCHEMA = `create table a (id int primary key, n int); create table b (n int); create table log (n int);
   create table kid (id int primary key, a int references a on delete cascade on update cascade);
   create table grandkid (kid int references kid on delete set null); create table strict (a int references a);

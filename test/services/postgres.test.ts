@@ -18,7 +18,7 @@ withServer(
       .map((line) => JSON.parse(line));
     expect(shown).toEqual([
       ['password', '28P01', 0],
-      ['ssl', 'The server does not support SSL connections', 0],
+      ['ssl', 5432, 0],
       ['set local', '55P03', 200],
       ['set_config', '55P03', 100],
       ['function', '55P03', 50],

@@ -23,6 +23,8 @@ export interface MachineServices {
   random(): number;
   /** Runs an outgoing action, or defers it while the process is blocked. A crash discards deferred actions. */
   out(act: () => void): void;
+  /** Whether the program of a machine of this run is WebAssembly, such as a Go program. */
+  runsWebAssembly(machine: string): boolean;
   /** Records the version or digest of something that the run depends on. */
   uses(name: string, version: string): void;
   /** Records the rejection of an addon or a child process, whose error the program may catch. */

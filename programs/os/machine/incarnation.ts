@@ -304,6 +304,10 @@ export class Incarnation implements Host {
   wall(): number {
     return this.settings.epoch + this.ctx.clock.wall;
   }
+  runsWebAssembly(machine: string): boolean {
+    return this.cluster.programs[machine]?.wasi !== undefined;
+  }
+
   random(): number {
     return this.ctx.random.next();
   }

@@ -5,6 +5,7 @@ import { deviceOf, type Storage } from '../../../programs/os/files/storage.ts';
 import { Lease, type EngineOrder } from '../bridge/pool.ts';
 import type { EngineConfig } from '../engine/engine.ts';
 import type { Failover } from './failover.ts';
+import { TlsPolicy } from './tls.ts';
 
 const FIRST_PID = 60;
 
@@ -29,6 +30,7 @@ export class Database {
   /** The databases that the options name. */
   readonly names: readonly string[];
   readonly failover: Failover | undefined;
+  readonly tls: TlsPolicy = new TlsPolicy();
   /** Counts the restarts of the engine. Each ends the sessions of both the primary and the standby. */
   generation = 0;
   /** Counts the engine's recoveries from a crash, and its returns to the initial data. */

@@ -1,8 +1,10 @@
 /** One process of the simulated server: accepts connections, and decides which session runs next. */
 import type * as Net from 'node:net';
+import type { TLSSocket } from 'node:tls';
 import { commitHolders } from '../../../programs/calls/commit-holders.ts';
 import type { ServiceHost } from '../../../programs/hosting/host.ts';
 import { Behaviour } from '../../../sim/base/behaviour.ts';
+import { acceptTls } from '../../base/accept-tls.ts';
 import { ADMIN } from '../cluster/configuration.ts';
 import type { LockWait, Login, BackendStep } from '../engine/engine.ts';
 import { EngineFailure } from '../engine/failures.ts';
@@ -245,6 +247,22 @@ export class Server implements Postmaster<Session>, Listener {
     return (
       this.#unavailable ?? (this.sessions.size >= this.database.config.maxConnections ? TOO_MANY_CLIENTS : undefined)
     );
+  }
+
+  startTls(socket: Net.Socket): boolean {
+    const { host, database } = this;
+    if ('encrypted' in socket || !database.tls.accepts(host, socket)) return false;
+    socket.removeAllListeners('data').write('S');
+    acceptTls(host, socket, (stream) => {
+      if (stream === socket) socket.destroy();
+      else if ('encrypted' in stream) this.#accept(stream as TLSSocket);
+      else host.gap('TLS from a Go program through a proxy is not supported. Connect with sslmode=disable');
+    });
+    return true;
+  }
+
+  noteStartUp(socket: Net.Socket): void {
+    this.database.tls.noteStartUp(this.host, socket);
   }
 
   cancel(pid: number, key: number): void {

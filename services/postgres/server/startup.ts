@@ -18,6 +18,9 @@ export interface Listener {
   readonly needsPassword: boolean;
   /** Returns the reason why the server accepts no connection now. */
   rejection(): Fields | undefined;
+  /** Returns whether the server has accepted a request for TLS. A new `Connection` then gets the cleartext. */
+  startTls(socket: Socket): boolean;
+  noteStartUp(socket: Socket): void;
   cancel(pid: number, key: number): void;
   /** Returns the receiver of the client's messages, or undefined if the login has failed. */
   login(socket: Socket, login: Login): ((messages: readonly Buffer[]) => void) | undefined;
@@ -77,11 +80,16 @@ export class Connection {
   #start(packet: Buffer): void {
     const cursor = new Cursor(packet, 4);
     const code = cursor.int32();
+    if (code === SSL_REQUEST && this.#listener.startTls(this.#socket)) {
+      this.#isClosed = true;
+      return;
+    }
     if (code === SSL_REQUEST || code === GSSENC_REQUEST) return void this.#socket.write('N');
     if (code === CANCEL_REQUEST) {
       this.#listener.cancel(cursor.int32(), cursor.int32());
       return this.#close();
     }
+    this.#listener.noteStartUp(this.#socket);
     const [major, minor] = [code >>> 16, code & 0xffff];
     if (major !== 3)
       return this.#close(

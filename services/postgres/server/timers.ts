@@ -11,6 +11,12 @@ const MIN_COMPUTATION_MS = 50;
 /** The values of the settings in TRACKED. */
 export type SettingValues = readonly (string | null | undefined)[];
 
+/** The handle of a TLS socket has that of its TCP socket as its parent. */
+interface Handle {
+  readonly stream?: Connection;
+  readonly _parent?: Handle;
+}
+
 export class Timers {
   #values: SettingValues = [];
   readonly #host: ServerHost;
@@ -34,7 +40,8 @@ export class Timers {
     this.#socketOptions = options.join();
     const [idle, interval, probes, userTimeout] = options;
     // Node has no methods for most of these options.
-    const connection = (this.#socket as { _handle?: { stream?: Connection } })._handle?.stream;
+    const handle = (this.#socket as { _handle?: Handle })._handle;
+    const connection = (handle?._parent ?? handle)?.stream;
     connection?.setKeepAlive(true, idle, { interval: interval * 1_000_000, probes });
     connection?.setUserTimeout(userTimeout);
   }

@@ -4,10 +4,12 @@ const { slot, steps } = JSON.parse(require('node:fs').readFileSync(`${__dirname}
 
 const sessions = new Map();
 
-/** A session is named `database`, `database/user` or `database/user/anything`. */
+/** A session is named `database`, `database/user` or `database/user/anything`. The last part `tls` requires TLS. */
 async function connect(name) {
-  const [database, user = 'postgres'] = name.split('/');
-  const client = new Client({ host: 'db', user, database }).on('error', () => sessions.delete(name));
+  const [database, user = 'postgres', label] = name.split('/');
+  const client = new Client({ host: 'db', user, database, ssl: label === 'tls' }).on('error', () =>
+    sessions.delete(name),
+  );
   client.on('notification', ({ channel }) => console.log(JSON.stringify({ notified: channel })));
   await client.connect();
   return client;

@@ -85,7 +85,12 @@ function copy(client, sql, data) {
 
 async function main() {
   await show('password', () => connect({ password: 'wrong' }));
-  await show('ssl', () => connect({ ssl: true }));
+  await show('ssl', async () => {
+    const client = await connect({ ssl: true });
+    const port = await value(client, 'select inet_server_port()');
+    await client.end();
+    return port;
+  });
   const [a, b] = [await connect(), await connect()];
   await timeouts(a, b);
   await signals(a, b);
