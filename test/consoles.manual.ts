@@ -2,7 +2,7 @@
  * Writes the manual's examples to an empty folder, runs its commands there, and compares their output with the pages.
  * `<!-- console in examples/name -->` runs a block in a copy of that example. `npm run docs` updates the pages.
  * `<!-- excerpt -->` marks a block that shows only some lines, in which `…` stands for any text. It is not updated.
- * `<!-- edit: examples/name/file -->` applies a diff to the copy, for the rest of its page.
+ * `<!-- edit: path -->` applies a diff to an example's file, for the rest of its page.
  */
 import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -58,6 +58,7 @@ function shownBy(command: string, cwd: string): string {
 /** Returns the output of a command in copies that have the edits of this text. */
 function shownAfter(text: string, command: string, cwd: string): string {
   const edits = [...text.matchAll(EDIT)].map(([, path = '', diff = '']) => ({ path, diff }));
+  const originals = new Map(edits.map(({ path }) => [path, readFileSync(join(folder, path))]));
   try {
     for (const { path, diff } of edits) {
       const side = (other: RegExp): string => diff.replace(other, '').replace(/^./gm, '');
@@ -70,7 +71,7 @@ function shownAfter(text: string, command: string, cwd: string): string {
     }
     return shownBy(command, cwd);
   } finally {
-    for (const { path } of edits) cpSync(path, join(folder, path));
+    for (const [path, code] of originals) writeFileSync(join(folder, path), code);
   }
 }
 
@@ -82,7 +83,7 @@ function checkConsoles(page: string): void {
     expect(commands).not.toEqual([]);
     const isExcerpt = marker.includes('excerpt');
     const lines = commands.flatMap((command) => {
-      const key = `${example} ${edits} ${command}`;
+      const key = `${example} ${edits} ${command.replace(COMMAND, '')}`;
       const output = (isExcerpt ? excerpted.get(key) : undefined) ?? shownAfter(edits, command, join(folder, example));
       excerpted.set(key, output);
       return [command, output];

@@ -1,13 +1,16 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { PAGES } from './support/manual-pages.ts';
+import { isGenerated, PAGES } from './support/manual-pages.ts';
 
 const withoutCode = (page) => readFileSync(page, 'utf8').replace(/```[\s\S]*?```/g, '');
 const headings = (page) => [...withoutCode(page).matchAll(/^#+ (.*)/gm)].map(([, text]) => text.toLowerCase());
 const anchors = (page) => headings(page).map((text) => text.replace(/[^\w -]/g, '').replaceAll(' ', '-'));
 
-test.each(PAGES)('every link in %s leads to an existing file and heading', (page) => {
+/** The notes for maintainers, which are beside their code. */
+const NOTES = ['bench', 'explain', 'programs', 'sim', 'test'].map((folder) => `${folder}/README.md`);
+
+test.each([...PAGES, ...NOTES])('every link in %s leads to an existing file and heading', (page) => {
   const links = [
     ...withoutCode(page)
       .replace(/`[^`\n]*`/g, '')
@@ -26,4 +29,10 @@ test('every page can be reached from the README', () => {
     for (const [, path] of withoutCode(page).matchAll(/\]\((?!https?:)([^)#]+\.md)/g))
       reached.add(join(dirname(page), path));
   expect(PAGES.filter((page) => !reached.has(page))).toEqual([]);
+});
+
+test('every written page is in the table of contents', () => {
+  const contents = readFileSync('docs/README.md', 'utf8');
+  const written = PAGES.filter((page) => /^docs\/(?!README)/.test(page) && !isGenerated(page));
+  expect(written.filter((page) => !contents.includes(`(${page.slice('docs/'.length)})`))).toEqual([]);
 });

@@ -116,7 +116,7 @@ function modelPages(): Record<string, string> {
 
 const OTHER_ENTRY_POINTS = [
   ['search', 'Search API', 'sim/search/index.ts'],
-  ['experiment', 'Experiment API', 'sim/experiment/index.ts'],
+  ['experiment', 'Measurement API', 'sim/experiment/index.ts'],
   ['testing', 'Testing API', 'testing/index.ts'],
   ['programs', 'Programs API', 'programs/index.ts'],
   ['design', 'Design API', 'design/index.ts'],

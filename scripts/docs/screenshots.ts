@@ -28,17 +28,17 @@ function htmlFrom(command: string, out: string, name: RegExp): string {
 const browser = await launchBrowser();
 try {
   if (browser === undefined) throw new Error('Chromium was not found. Install it, or set CHROMIUM to its path.');
-  const [, design = ''] = /```yaml\n([\s\S]*?)```/.exec(readFileSync('docs/getting-started.md', 'utf8')) ?? [];
-  writeFileSync(join(folder, 'orders.yaml'), design);
+  const [, scenario = ''] = /```ts\n([\s\S]*?)```/.exec(readFileSync('docs/tutorials/protocol.md', 'utf8')) ?? [];
+  writeFileSync(join(folder, 'election.orrery.ts'), scenario);
   const pictures = {
-    report: htmlFrom('search orders.yaml --seed 1 --profile crashes --schedules 20', 'search', /_\d+\.html$/),
+    report: htmlFrom('search election.orrery.ts --seed 1 --profile crashes --bail', 'search', /_\d+\.html$/),
     workbench: htmlFrom(`open ${resolve('examples/designs/bookshop.yaml')}`, 'open', /\.html$/),
     playground: htmlFrom('playground site --no-scenarios', 'site', /^index\.html$/),
     gallery: htmlFrom('run --bundled --reporter html --pages quick', 'run', /^index\.html$/),
     'failure-report': htmlFrom(
-      'run skewed-clock-update skewed-clock-update-client --reporter html',
+      'run double-charge double-charge-idempotency-keys --reporter html',
       'orrery-report',
-      /^skewed-clock-update.*\.html$/,
+      /^double-charge.*\.html$/,
     ),
   };
   for (const [name, file] of Object.entries(pictures)) {

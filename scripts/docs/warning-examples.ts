@@ -17,7 +17,7 @@ const FACTS: readonly WarningExample[] = [
   {
     code: 'lost-work',
     meaning:
-      'A write, a message or an effect that a successful request [owes](check-behaviour.md#the-ledger) is lost. This includes those of an `optional` call, and the messages of a second publisher that a queue takes for retries.',
+      'A write, a message or an effect that a successful request [owes](yaml-behaviour.md#the-ledger) is lost. This includes those of an `optional` call, and the messages of a second publisher that a queue takes for retries.',
     components: ['api: { type: server, calls: { db: { async: yes } } }', 'db: { type: kv store }'],
     faults: '{ crash: db, at: 3s, for: 1s }',
     fix: ['async: yes', 'async: yes, retries: 5, backoff: 500ms'],
@@ -58,7 +58,7 @@ const FACTS: readonly WarningExample[] = [
   {
     code: 'stuck-work',
     meaning:
-      'Acknowledged work [may never be done](check-behaviour.md#pending-work), is in a component that is down at the end, or waits in a dead-letter queue although it is no poison message. Or a release never becomes ready.',
+      'Acknowledged work [may never be done](yaml-behaviour.md#pending-work), is in a component that is down at the end, or waits in a dead-letter queue although it is no poison message. Or a release never becomes ready.',
     components: [
       'api: { type: queue, visibility timeout: 100ms, max attempts: 2, dead letter queue: parked }',
       'parked: { type: queue }',

@@ -1,5 +1,5 @@
 /**
- * Experiments: run metrics, parameter sweeps, design comparisons, capacity search and single points of failure.
+ * Measurements: run metrics, parameter sweeps, design comparisons, capacity search and single points of failure.
  *
  * @module orrery/experiment
  */

@@ -14,22 +14,24 @@ import { codeIn, problemAt } from './markdown.ts';
 import { unknownNames } from './names.ts';
 import { typeErrors } from './type-errors.ts';
 
-const GUIDES = PAGES.filter((page) => /^README|^docs\/(getting-started|concepts\/|guides\/)/.test(page));
+const GUIDES = PAGES.filter((page) => /^README|^docs\/(install|tutorials\/|concepts\/|guides\/)/.test(page));
 
 const codeOf = (page) => codeIn(page, readFileSync(page, 'utf8'));
 
-/** Checks a YAML fragment as a part of context.yaml. consoles.manual.ts runs the complete examples. */
+/** Checks a complete design, or a YAML fragment as a part of context.yaml. */
 function yamlProblems(code) {
-  if (code.language !== 'yaml' || code.example !== undefined) return [];
+  if (code.language !== 'yaml') return [];
   const base = parse(readFileSync('test/guides/context.yaml', 'utf8'));
   const fragment = parse(code.text, { merge: true });
+  // consoles.manual.ts runs the examples of other formats.
+  if (code.example !== undefined && !('components' in fragment)) return [];
   // Only a file of known findings is a list. Its parser throws if an entry is invalid.
   if (Array.isArray(fragment) && parseKnownFindings(fragment, 'fragment').length > 0) return [];
   const design = { ...base, ...fragment, components: { ...base.components, ...fragment.components } };
   const problems =
     'x-orrery' in fragment
       ? (v.safeParse(SETTINGS, fragment['x-orrery']).issues ?? [])
-      : parseDesign(stringify(design), 'fragment').problems;
+      : parseDesign(code.example === undefined ? stringify(design) : code.text, 'fragment').problems;
   return problems.map(({ message }) => problemAt(code, message));
 }
 
