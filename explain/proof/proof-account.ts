@@ -42,6 +42,7 @@ export function repeatedWrites(
 
 export const isSameSite = (a: ProgramCall, b: ProgramCall): boolean =>
   a.name === b.name &&
+  a.packageFrame === b.packageFrame &&
   a.stack !== undefined &&
   a.stack.slice(0, SITE_DEPTH).join() === b.stack?.slice(0, SITE_DEPTH).join();
 

@@ -19,9 +19,13 @@ const MAX_SKIPPED = 3;
 const MAX_PREPARATION = 50;
 const GATE_MARKS = { hold: 'delayed', drop: 'dropped', 'lose reply': 'reply lost', kill: 'killed' } as const;
 
-/** The importance of calls. A twin is the same statement as a marked call, in another request or attempt. */
+/**
+ * The importance of calls. A twin is the same statement as a marked call, in another request or attempt.
+ * A rival is the main write of a request in a race.
+ */
 const WEIGHT = {
   marked: 9,
+  rival: 8,
   twin: 7,
   conflict: 6,
   lock: 5,
@@ -56,7 +60,7 @@ export function proofEvidence(result: RunResult, experiment: ExperimentEvidence)
   for (const call of repeated) mark(call, 'repeated');
   if (experiment.oracle === 'cache') for (const [call, name] of cacheMarks(lanes, experiment)) mark(call, name);
   const proof = { graph, experiment, lanes, gated, marks, sitesOf: callSites(graph) };
-  const calls = lanes.flatMap((lane) => lane.calls.map((call) => laneEvent(call, lane, proof)));
+  const calls = lanes.flatMap((lane) => laneEvents(lane, proof));
   const shown = new Set(calls.toSorted((a, b) => (b.weight ?? 0) - (a.weight ?? 0)).slice(0, MAX_CALLS));
   const skipped = experiment.oracle === 'fault' ? skippedWrites(graph, lanes, gated) : [];
   const events = [
@@ -106,6 +110,22 @@ const skippedEvent = (call: ProgramCall, { lanes: [lane], experiment, sitesOf }:
   ...(lane && { lane: lane.label }),
   weight: WEIGHT.marked,
 });
+
+/** A race needs the writes of both requests, however many reads resemble the marked ones. */
+function laneEvents(lane: Lane, proof: Proof): readonly EvidenceEvent[] {
+  const events = lane.calls.map((call) => laneEvent(call, lane, proof));
+  if (proof.experiment.oracle !== 'race') return events;
+  const tables = proof.experiment.cells.map(({ table }) => table);
+  const writes = lane.calls.filter(isWrite);
+  const contested = writes.filter((call) => tables.includes(objectOf(call) ?? ''));
+  const candidates = new Set(contested.length > 0 ? contested : writes);
+  const [rival] = events
+    .filter((_, i) => candidates.has(lane.calls[i] as ProgramCall))
+    .sort((a, b) => (b.weight ?? 0) - (a.weight ?? 0));
+  return events.map((event) =>
+    event === rival && event.marks === undefined ? { ...event, weight: WEIGHT.rival } : event,
+  );
+}
 
 /** A call is dated by the time at which its service began to execute it, so that the order is that of the effects. */
 function laneEvent(call: ProgramCall, lane: Lane, proof: Proof): EvidenceEvent {

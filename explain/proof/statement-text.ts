@@ -14,9 +14,14 @@ export const briefValues = (text: string): string =>
 const CUTS: readonly (readonly [pattern: RegExp, replacement: string])[] = [
   [/"public"\./g, ''],
   [/ returning .*$/i, ''],
-  [/^(select) (?:(?! from ).){30,}? (from) /i, '$1 … $2 '],
+  [/(?<=^|\()(select) (?:(?! from ).){30,}? (from) /gi, '$1 … $2 '],
+  // An outer query without a condition only pages through the rows of the inner one.
+  [/^select (?:(?! from ).)+ from \((select .*)\) (?:as )?"?\w+"?(?: (?:order by|limit) [^()]*)?$/i, '… $1'],
+  [/\b((?:from|join|update) "\w+"(?:\."\w+")?) (?:as )?"\w+"/gi, '$1'],
   [/"\w+"\.(?=")/g, ''],
   [/^(insert into \S+) ?\([^()]{20,}\)/i, '$1 (…)'],
+  [/ (?:(?:left|right|inner|outer) )*(join) .*?(?= where )/i, ' $1 …'],
+  [/ order by [^()']*?(?= for |$)/i, ' …'],
 ];
 
 /** A statement that does not fit keeps the columns of `cells`. */

@@ -44,7 +44,13 @@ export class AsyncStack {
   }
 
   private keep(entry: Entry): void {
-    if (this.entries.length < KEPT_FRAMES || entry.frame.package === undefined) this.entries.push(entry);
+    const { entries } = this;
+    const { package: owner } = entry.frame;
+    const library = entries[0]?.frame.package;
+    // The application can be an installed package too.
+    const isCaller = (): boolean =>
+      library !== undefined && owner !== library && entries.every(({ frame }) => frame.package === library);
+    if (entries.length < KEPT_FRAMES || owner === undefined || isCaller()) entries.push(entry);
   }
 
   private resolve(): readonly Entry[] {

@@ -5,6 +5,7 @@ import type { RecordedRequest, RunResult } from '../../sim/index.ts';
 import type { CallLog, Origin, ProcessEvent, ProgramCall, SourceFrame } from '../../sim/trace/call-log.ts';
 import { cached } from '../node/project/file-view.ts';
 import type { Context } from './async-context.ts';
+import { skipLibraries } from './libraries.ts';
 
 type Draft<T> = { -readonly [K in keyof T]: T[K] };
 
@@ -123,7 +124,7 @@ export class CallBook {
       // A network error has no frames of the program, so it gets those of its call.
       return { ...event, failedCall: id, ...(event.stack === undefined && known({ userFrame, packageFrame, stack })) };
     });
-    return { calls, omitted: this.omitted, events, frames: this.frames };
+    return { calls: skipLibraries(calls, this.frames), omitted: this.omitted, events, frames: this.frames };
   }
 }
 

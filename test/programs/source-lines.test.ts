@@ -1,5 +1,6 @@
 /** Reports name the line that chose a call or a response, and the machine behind an address. */
 import { expect, test } from '@jest/globals';
+import { skipLibraries } from '../../programs/call-log/libraries.ts';
 import { forwardingAt } from '../../programs/node/forwarding.ts';
 import { withSourceLine } from '../../explain/facts/headline.ts';
 import { withClearMessage } from '../../sim/run/clear-messages.ts';
@@ -77,4 +78,36 @@ test.each([
 test('a sentence gets its source line once', () => {
   expect(withSourceLine('failed in api.js:18', 'api.js:18')).toBe('failed in api.js:18');
   expect(withSourceLine('failed in api.js:18', 'api.js:1')).toContain('near api.js:1');
+});
+
+// A frame is a package and a line. The expected one has an asterisk.
+test.each([
+  ['an ORM', { read: 'orm:1 orm:2 *app:1 web:1', write: 'orm:1 orm:3 *app:2 web:1' }],
+  ['an ORM and its adapter', { read: 'orm:1 glue:1 glue:2 *app:1 web:1', write: 'orm:1 glue:1 glue:3 *app:2 web:1' }],
+  ['an ORM with a helper', { read: 'orm:1 app:9 *app:1', write: 'orm:1 app:9 *app:2' }],
+  [
+    'a save',
+    { count: 'orm:1 *app:3', read: 'orm:1 orm:2 *app:1', begin: 'orm:1 orm:3 *app:2', write: 'orm:1 orm:4 *app:2' },
+  ],
+  [
+    'a helper in a hook too',
+    {
+      login: '*app:9 app:3 web:2',
+      user: '*app:9 app:4 web:2',
+      read: '*app:9 app:1 web:1',
+      write: '*app:9 app:2 web:1',
+      log: '*app:9 app:5 web:1',
+    },
+  ],
+  ['one line, with stacks that are cut off', { begin: '*app:1 web:1 web:2', write: '*app:1 web:1' }],
+  ['no library', { read: '*app:1 web:1', write: '*app:2 web:2' }],
+  ['a helper', { migrate: '*app:9', read: '*app:9 app:1 web:1', write: '*app:9 app:2 web:1' }],
+])('a handler in a package that uses %s is located in that package', (_, stacks) => {
+  const places = [...new Set(Object.values(stacks).join(' ').split(' '))];
+  const frames = places.map((place) => ({ package: /\w+/.exec(place)[0] }));
+  const calls = Object.entries(stacks).map(([name, text]) => {
+    const stack = text.split(' ').map((place) => places.indexOf(place));
+    return { name, stack, packageFrame: stack[0] };
+  });
+  for (const { packageFrame } of skipLibraries(calls, frames)) expect(places[packageFrame]).toMatch(/^\*/);
 });

@@ -261,3 +261,34 @@ test('a long headline keeps its values', () => {
   const finding = { property: 'p', message: sentence, seed: '1', at: 0, causes: [], experiment: { route: 'POST /' } };
   expect(foundText({ finding, replayCommand: '' }, PLAIN)).toContain(sentence);
 });
+
+test('keeps the table and the condition of a statement with aliases, joins and an outer query', () => {
+  const inner = `SELECT "ItemEntity"."id" AS "ItemEntity_id", "ItemEntity"."stock" AS "ItemEntity_stock" FROM "item" "ItemEntity" LEFT JOIN "shop" "ItemEntity__shop" ON "ItemEntity__shop"."id"="ItemEntity"."shopId" WHERE (("ItemEntity"."id" = 7))`;
+  const order = 'ORDER BY "ItemEntity_createdAt" DESC, "ItemEntity_id" ASC LIMIT 1';
+  const outer = `SELECT DISTINCT "distinctAlias"."ItemEntity_id" AS "ids" FROM (${inner}) "distinctAlias" ${order}`;
+  for (const text of [`${inner} ${order}`, outer]) expect(briefStatement(text, 76)).toMatch(/FROM "item".*"id" = 7/);
+});
+
+test("shows the other request's write, however often the stale read is repeated", () => {
+  const calls = Array.from({ length: 20 }, (_, i) => read(4 + i / 100, 'api-2', 2));
+  expect(linesOf(race({ calls })).filter((line) => line.includes('update accounts'))).toHaveLength(2);
+});
+
+test.each([
+  [
+    'a package whose handlers one line mounts',
+    (line) => ({ stack: [line + 20, 2], packageFrame: line + 20 }),
+    [30, 30, 32, 32],
+  ],
+  [
+    'the user, who calls a library',
+    (line) => ({ stack: [line + 20, line], packageFrame: line + 20 }),
+    [10, 10, 12, 12],
+  ],
+])('locates calls in the code of %s', (_, originOf, lines) => {
+  const result = race({ edit: (one) => (one.of === undefined ? one : { ...one, ...originOf(one.line) }) });
+  const frames = result.callLog.frames.map((frame, i) =>
+    i === 30 || i === 32 ? { ...frame, package: 'auth' } : frame,
+  );
+  expect(callsOf({ ...result, callLog: { ...result.callLog, frames } }).map(([, line]) => line)).toEqual(lines);
+});

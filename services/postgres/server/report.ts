@@ -13,6 +13,7 @@ import { tokenize } from '../virtual/lexer.ts';
 const MAX_VALUE = 120;
 const MAX_SQL = 600;
 const MAX_BOUND_SQL = 1_000;
+const LONG_SELECT_LIST = /\b(select) (?:(?! from |select )[^']){200,}(?= from )/gi;
 const SHOWN_ROWS = 3;
 
 /** A statement, with its Bind message if it has one. */
@@ -75,7 +76,10 @@ export function queryParameters(query: Bound, name: string): CallParameters {
   const spaced = literals.map((literal) => ` ${literal}`);
   const selectors = selectorsOf(withLiterals(sql, spaced), name.startsWith('INSERT'));
   if (literals.length === 0) return { selectors };
-  const bound = truncate(withLiterals(sql, literals, ' ').trim(), MAX_BOUND_SQL);
+  const whole = withLiterals(sql, literals, ' ').trim();
+  // The columns that an ORM lists would displace the table and the condition.
+  const brief = whole.length > MAX_BOUND_SQL ? whole.replace(LONG_SELECT_LIST, '$1 …') : whole;
+  const bound = truncate(brief, MAX_BOUND_SQL);
   return { selectors, sql: { prepared: lineOf(sql, MAX_SQL), bound } };
 }
 
