@@ -1,5 +1,5 @@
 /** Orders the start of containers by their `depends_on`. */
-import { at, formatList, textAt } from '../../project/base/data.ts';
+import { at, formatList, listAt, textAt, textOf } from '../../project/base/data.ts';
 import { keyed } from '../../project/compose/merge.ts';
 import type { Draft } from '../draft/draft.ts';
 import { AWAITED_JOB, SCRIPT_WAITS } from '../guesses/lifecycle.ts';
@@ -18,10 +18,17 @@ const CONDITIONS: Readonly<Record<string, Condition>> = {
   service_completed_successfully: 'completed',
 };
 
-/** `links` and `volumes_from` imply a dependency too. */
+/** `waitsFor` has `depends_on` and `links`. Sharing the volumes or a namespace of a service implies a dependency too. */
 function statedBy({ service, workload }: Container): [name: string, condition: Condition][] {
   const given = keyed(at(service, 'depends_on'));
-  return workload.waitsFor.map((name) => [name, CONDITIONS[textAt(given[name], 'condition')] ?? 'started']);
+  const shared = [
+    ...listAt(service, 'volumes_from').flatMap((one) => /^(?!container:)[^:]+/.exec(textOf(one))?.[0] ?? []),
+    ...['network_mode', 'ipc', 'pid'].flatMap((key) => /^service:(.+)/.exec(textAt(service, key))?.[1] ?? []),
+  ];
+  return [...new Set([...workload.waitsFor, ...shared])].map((name) => [
+    name,
+    CONDITIONS[textAt(given[name], 'condition')] ?? 'started',
+  ]);
 }
 
 /** Sets `startAfter`, which orders the steps of a container, and which decides what can be a set-up step. */

@@ -86,10 +86,13 @@ export function healthCheckOf(container: Container, image: Image, around: Enviro
   const interval = seconds('interval') ?? 30;
   const timeout = seconds('timeout');
   const retries = Number(textAt(healthcheck, 'retries')) || 3;
+  const test = testOf(container, image, around);
   return {
-    ...testOf(container, image, around),
+    ...test,
     interval: interval < MAX_INTERVAL_SECONDS ? durationOf(interval) : undefined,
     timeout: timeout && durationOf(timeout),
     within: durationOf((seconds('start_period') ?? 0) + retries * interval),
+    // Only a request takes time.
+    retries: test.path === undefined ? undefined : retries,
   };
 }

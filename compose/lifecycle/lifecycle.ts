@@ -10,16 +10,23 @@ import type { NodeProgram } from '../commands/node-programs.ts';
 export const BACKOFF: object = { first: '100ms', max: '1m', forgetAfter: '10s' };
 
 export const durationOf = (seconds: number): string =>
-  Number.isInteger(seconds) ? `${seconds}s` : `${Math.ceil(seconds * 1_000)}ms`;
+  Number.isInteger(seconds) ? `${seconds}s` : `${Math.ceil(Number((seconds * 1_000).toPrecision(12)))}ms`;
 
 /** Returns `no`, `always` or `on-failure[:n]`, or undefined if the service has no policy. As in Compose, `deploy` wins. */
 export function restartOf({ name, service }: Container, around: Environment): string | undefined {
   const deployed = at(service, 'deploy.restart_policy');
   const attempts = textAt(deployed, 'max_attempts');
-  const policy = deployed ? textAt(deployed, 'condition') || 'any' : textAt(service, 'restart');
+  const policy = deployed ? textAt(deployed, 'condition') : textAt(service, 'restart');
+  if (deployed && policy === '') {
+    around.note(name, 'its restart_policy has no condition, so Docker Compose never restarts it. Add condition: any.');
+    return 'no';
+  }
   if (policy === '') return undefined;
-  if (policy === 'any' && Number(attempts) > 0)
-    around.note(name, 'max_attempts is ignored, because Docker limits restarts only with condition: on-failure.');
+  if (!policy.startsWith('on-failure') && Number(attempts) > 0)
+    around.note(
+      name,
+      'Docker rejects its container, because max_attempts needs condition: on-failure. It runs here without max_attempts.',
+    );
   if (/^(?:always|unless-stopped|any)$/.test(policy)) return 'always';
   if (/^on-failure(?::\d+)?$/.test(policy)) return /^\d+$/.test(attempts) ? `on-failure:${attempts}` : policy;
   if (!/^(?:no|none|false)$/.test(policy)) around.note(name, `the restart policy "${policy}" is unknown.`);

@@ -12,6 +12,7 @@ import {
   type Pair,
 } from 'yaml';
 import { at, fieldsOf, formatList } from '../../project/base/data.ts';
+import { toStandardYaml } from '../../project/base/go-yaml.ts';
 import type { SourceDocument } from '../../project/base/sources.ts';
 import type { ConfigFile } from '../../project/base/system.ts';
 import { keyed } from '../../project/compose/merge.ts';
@@ -140,7 +141,7 @@ export class Settings {
     };
     this.trees ??= this.sources.flatMap(({ name, text }) => {
       const lineCounter = new LineCounter();
-      const documents = parseAllDocuments(text.replaceAll(/\r\n?/g, '\n'), { lineCounter });
+      const documents = parseAllDocuments(toStandardYaml(text.replaceAll(/\r\n?/g, '\n')), { lineCounter });
       return documents.map((document) => ({ name, document, lineCounter }));
     });
     for (const { name, document, lineCounter } of this.trees) {

@@ -99,16 +99,20 @@ interface HealthWatch {
 function watchHealth(machine: string, containers: Containers, cluster: ProgramWorld): HealthWatch {
   const { healthcheck } = containers.byMachine.get(machine) ?? {};
   let startedAt: Micros = 0;
+  let durations: Micros[] = [];
   const scheduleTest = (ctx: Ctx): void => {
     const { status = 'starting' } = containers.health.get(machine) ?? {};
     if (healthcheck !== undefined && status === 'starting') ctx.setTimer(HEALTH_CHECK, healthcheck.interval);
   };
   const test = (state: ProgramState, ctx: Ctx): void => {
     const check = healthcheck as HealthCheck;
+    const testedAt = cluster.world.now;
     cluster.running.get(machine)?.step(state, (own) => {
       testHealth(own, check, (failure) => {
         if (containers.health.get(machine)?.status === 'healthy') return;
-        const status = cluster.world.now - startedAt >= check.within ? 'unhealthy' : 'starting';
+        durations = [cluster.world.now - testedAt, ...durations].slice(0, check.retries);
+        const limit = durations.reduce((sum, one) => sum + one, check.within);
+        const status = cluster.world.now - startedAt >= limit ? 'unhealthy' : 'starting';
         containers.health.set(machine, failure === undefined ? { status: 'healthy' } : { status, failure });
         if (failure === undefined) ctx.note('the health check has succeeded');
         scheduleTest(ctx);
@@ -120,6 +124,7 @@ function watchHealth(machine: string, containers: Containers, cluster: ProgramWo
     test,
     started(ctx) {
       startedAt = cluster.world.now;
+      durations = [];
       scheduleTest(ctx);
     },
   };

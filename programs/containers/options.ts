@@ -111,6 +111,11 @@ export interface HealthCheckOptions {
    * @defaultValue `'90s'`
    */
   readonly within?: Duration;
+  /**
+   * The time that this many of the latest tests took extends `within`. Docker starts each interval when a test ends.
+   * @defaultValue `0`
+   */
+  readonly retries?: number;
 }
 
 export type Condition = NonNullable<ContainerOptions['dependsOn']>[string];
@@ -119,6 +124,7 @@ export interface HealthCheck extends Pick<HealthCheckOptions, 'port' | 'path' | 
   readonly interval: Micros;
   readonly timeout: Micros;
   readonly within: Micros;
+  readonly retries: number;
 }
 
 /** The validated options of one machine. */
@@ -155,6 +161,7 @@ const HEALTH_CHECK: OptionFields<HealthCheckOptions> = {
   interval: true,
   timeout: true,
   within: true,
+  retries: true,
 };
 
 const WHERE = 'machines.options.containers';
@@ -252,14 +259,22 @@ function volumeFrom(path: string, given: VolumeOptions, where: string): VolumeMo
 }
 
 function healthCheckFrom(given: HealthCheckOptions, where: string): HealthCheck {
-  const { interval = '1s', timeout = '30s', within = '90s', ...test } = checkOptions(given, HEALTH_CHECK, where);
+  const {
+    interval = '1s',
+    timeout = '30s',
+    within = '90s',
+    retries = 0,
+    ...test
+  } = checkOptions(given, HEALTH_CHECK, where);
   const { port, path, file } = test;
   const isPort = port !== undefined && Number.isInteger(port) && port > 0 && port < 65_536;
   expect(isPort || (port ?? path) === undefined, `${where}.port`, port, 'a port from 1 to 65535');
   expect(path === undefined || /^\/\S*$/.test(path), `${where}.path`, path, "a URL's path, such as '/health'");
   expect(file === undefined || isPath(file), `${where}.file`, file, "an absolute path, such as '/tmp/ready'");
+  expect(Number.isInteger(retries) && retries >= 0, `${where}.retries`, retries, 'an integer of at least 0');
   return {
     ...test,
+    retries,
     interval: parsePeriod(interval, `${where}.interval`),
     timeout: parsePeriod(timeout, `${where}.timeout`),
     within: parsePeriod(within, `${where}.within`),

@@ -5,6 +5,7 @@ import { ConfigError } from '../../sim/index.ts';
 import { dataOfYaml } from '../../models/base/yaml-data.ts';
 import { at, fieldsOf } from './data.ts';
 import { goScalar } from './go-scalars.ts';
+import { toStandardYaml } from './go-yaml.ts';
 import type { ConfigFile, Warn } from './system.ts';
 
 /** A regular file or a folder. */
@@ -65,7 +66,7 @@ export function documentsOf({ name, text }: ConfigFile, warn: Warn): readonly So
     const first = line;
     line += part.split('\n').length - 1;
     const isDirective = /^%YAML/m.test(part) && part.split('\n').every((one) => /^(?:[%#]|\s*$)/.test(one));
-    const data = isDirective ? null : parse(part, name, first, warn);
+    const data = isDirective ? null : parse(toStandardYaml(part), name, first, warn);
     return data === null || data === undefined ? [] : [{ file: name, line: first, data }];
   });
 }

@@ -207,7 +207,7 @@ test.each([
     { api, web: { run: '', depends_on: { api: { condition: 'service_healthy' } } } },
     { files },
   );
-  expect(containers.api.healthcheck).toEqual({ ...expected, within: '90s' });
+  expect(containers.api.healthcheck).toEqual({ ...expected, within: '90s', ...(expected.path && { retries: 3 }) });
 });
 
 test('a server refuses connections while it starts, which only a program without a way to recover fails', async () => {
@@ -367,7 +367,7 @@ test('a container has its host name, and the default name that another mentions 
   expect((await run(planned)).lines('api')).toEqual(['front front']);
 });
 
-test('an ignored max_attempts gets a note, and a script that starts nothing is named', () => {
+test('a max_attempts that Docker rejects gets a note, and a script that starts nothing is named', () => {
   const deploy = { restart_policy: { condition: 'any', max_attempts: 2 } };
   expect(plan({ api: { run: '', deploy } }).notes.join()).toMatch(/max_attempts/);
   const api = { run: '', entrypoint: ['sh', '-c', ': $${NEED:?}; exec node api.js'] };
@@ -383,3 +383,31 @@ test("files in root's home get a note unless HOME is set", () => {
   const notes = (environment) => plan({ api: { run: '', volumes: ['./conf:/root/.conf'], environment } }).notes.join();
   expect([notes({}), notes({ HOME: '/root' })].map((text) => text.includes('HOME='))).toEqual([true, false]);
 });
+
+test('a restart_policy without a condition never restarts, even beside restart', () => {
+  const { containers, notes } = plan({
+    api: { run: '', restart: 'always', deploy: { restart_policy: { max_attempts: 3 } } },
+  });
+  expect(containers).toEqual(plan({ api: { run: '', restart: 'no' } }).containers);
+  expect(notes.join()).toMatch(/condition/);
+});
+
+test.each([{ links: ['api:backend'] }, { volumes_from: ['api:ro'] }, { network_mode: 'service:api' }])(
+  '%j implies depends_on',
+  (setting) => {
+    expect(plan({ api: { run: '' }, web: { run: '', ...setting } }).containers.web.dependsOn).toEqual({
+      api: 'started',
+    });
+  },
+);
+
+test('the time that failed health checks take extends their limit', async () => {
+  const healthcheck = { test: 'wget -q http://localhost/', interval: '100ms', timeout: '1s', retries: 3 };
+  const server = (ignored) => ({
+    run: `let count = 0; require('http').createServer((_, response) => ++count > ${ignored} && response.end()).listen(80)`,
+    healthcheck,
+  });
+  const after = (name) => ({ run: "console.log('up')", depends_on: { [name]: { condition: 'service_healthy' } } });
+  const { lines } = await run(plan({ slow: server(2), stuck: server(3), a: after('slow'), b: after('stuck') }));
+  expect(['a', 'b'].map(lines)).toEqual([['up'], []]);
+}, 30_000);
