@@ -19,10 +19,13 @@ const INPUTS = new Set([
 const IDENTITY = new Set(['id', 'check']);
 /** A single word in one of these fields is one of Orrery's constants, even if a password is the same word. */
 const CONSTANTS = new Set(['status', 'kind', 'kinds', 'outcome', 'type', 'role', 'phase', 'verb']);
+/** These fields of an operation have the data of programs. Any other number, such as a time, equals a secret by chance. */
+const PAYLOADS = new Set(['input', 'output']);
 
 export class Mask {
   readonly #finder = new Finder();
   readonly #labels = new Map<string, string>();
+  readonly #numbers = new Map<number, string>();
   readonly #taken = new Set<string>();
 
   get isEmpty(): boolean {
@@ -39,6 +42,7 @@ export class Mask {
       for (let count = 2; this.#taken.has(label); count++) label = `${plain} ${count}`;
       this.#taken.add(label);
       this.#labels.set(value, label);
+      if (/^[1-9]\d+$/.test(value)) this.#numbers.set(Number(value), `[masked ${label}]`);
       this.#finder.add(value, label);
     }
     return this;
@@ -68,16 +72,22 @@ export class Mask {
   data<T>(data: T, names: Iterable<string> = []): T {
     if (this.isEmpty) return data;
     const known = new Map<unknown, unknown>([...names].map((name) => [name, name]));
-    const visit = (value: unknown, key = ''): unknown => {
+    const visit = (value: unknown, key = '', isInPayload = false): unknown => {
+      const isPayload = isInPayload || PAYLOADS.has(key);
+      if (typeof value === 'number' && isPayload) return this.#numbers.get(value) ?? value;
       if (typeof value === 'string' && CONSTANTS.has(key) && /^[a-z-]{1,12}$/.test(value)) return value;
       if (typeof value !== 'string' && (typeof value !== 'object' || value === null)) return value;
       if (!known.has(value)) {
         // This ends the recursion in a cycle.
         known.set(value, value);
-        known.set(value, typeof value === 'string' ? this.text(value) : copyOf(value, key, visit));
+        known.set(
+          value,
+          typeof value === 'string' ? this.text(value) : copyOf(value, key, isPayload ? visitPayload : visit),
+        );
       }
       return known.get(value);
     };
+    const visitPayload = (value: unknown, key?: string): unknown => visit(value, key, true);
     return visit(data) as T;
   }
 }

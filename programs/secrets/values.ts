@@ -1,6 +1,6 @@
 /**
- * Decides which values of an env file are masked. A program always gets the real values, so a wrong guess costs only
- * readability, and the rule is generous: everything that does not look like an ordinary setting is a secret.
+ * Decides which values of an env file or a recording are masked. A program always gets the real values, so a wrong guess
+ * costs only readability, and the rule is generous: everything that does not look like an ordinary setting is a secret.
  */
 import { isEnvFile, literalVariablesIn, rawVariablesIn, startsLikeEnvFile, variablesIn } from './env-text.ts';
 
@@ -14,7 +14,7 @@ export interface Secret {
 
 export const MIN_LENGTH = 4;
 
-const SECRET_NAME =
+export const SECRET_NAME: RegExp =
   /PASS|PWD|SECRET|TOKEN|KEY|CRED|SALT|PEPPER|AUTH|HOOK|PRIVATE|SIGNATURE|MNEMONIC|LICEN[CS]E|(?:^|[^A-Z])(?:PW|PAT|PIN|SIG|SEED|OTP)(?![A-Z])/i;
 const PASSWORD_NAME = /(?:PASS(?:WORD|WD|CODE)?|PWD?|(?:^|_)PIN|SECRET)$/i;
 /** `REDIS_KEY_PREFIX=post:` names no secret, and masking its word would make routes unreadable. */
@@ -45,7 +45,7 @@ const PARAMETER = /(?:^|[\s?&;,])([\w.-]{1,64})=([^\s&;,=][^\s&;,]*)/g;
 export const isWords = (text: string): boolean =>
   text.split(/[\s_.,:/'"-]+/).every((word) => /^(?:[A-Z]?[a-z]{1,14}|[A-Z]{1,10}|v?\d)?$/.test(word));
 
-function isSecret(name: string, value: string): boolean {
+export function isSecret(name: string, value: string): boolean {
   if (value.length < MIN_LENGTH || COMMON.test(value) || REFERENCE.test(value)) return false;
   if (PASSWORD_NAME.test(name)) return true;
   if (PREFIX_NAME.test(name) && isWords(value)) return false;
@@ -100,7 +100,7 @@ function partsOf(name: string, value: string): readonly (readonly [part: string,
 }
 
 /** Returns a value, if it is secret, and its secret parts. */
-function secretsOf(name: string, value: string, isWhole = isSecret(name, value)): readonly Secret[] {
+export function secretsOf(name: string, value: string, isWhole: boolean = isSecret(name, value)): readonly Secret[] {
   const counts = new Map<string, number>();
   const parts = partsOf(name, value).map(([part, text]): Secret => {
     const count = (counts.get(part) ?? 0) + 1;

@@ -322,3 +322,55 @@ test('a damaged file is read or rejected, and never causes another error @slow',
     numRuns: 60,
   });
 }, 30_000);
+
+test('a recording without credentials gets a note only if the service asks for a login @slow', async () => {
+  const notesOf = async (setup) => (await run(setup)).warnings?.filter((text) => text.includes('session.har')) ?? [];
+  expect(await notesOf('afterLogin')).toHaveLength(1);
+  expect(await notesOf('anonymous')).toEqual([]);
+}, 30_000);
+
+test("Safari's redirected forms get their bodies and their places back", () => {
+  const headers = { 'Content-Type': 'application/x-www-form-urlencoded' };
+  const redirect = (line, Location) =>
+    entry(line, undefined, '', {
+      status: 302,
+      headers,
+      received: { Location },
+      startedDateTime: '1970-01-01T00:00:09Z',
+    });
+  const page = (second, body) =>
+    entry('GET /notes', body, '', { type: '', startedDateTime: `2025-03-01T10:00:0${second}Z` });
+  const { steps, notes } = convert([
+    page(1),
+    redirect('POST /notes', '/saved'),
+    redirect('GET /saved', '/notes#top'),
+    page(2, 'text=milk'),
+    redirect('POST /clear', '/notes'),
+    page(3),
+    redirect('POST /notes', '/notes'),
+    page(4, 'text=tea'),
+  ]);
+  expect(steps.map(({ request, form, body }) => form?.text ?? body ?? request).join()).toBe(
+    'GET /notes,milk,GET /saved,GET /notes,POST /clear,GET /notes,tea,GET /notes',
+  );
+  expect(notes).toEqual([]);
+  expect(convert([page(1, 'text=milk')]).notes).toHaveLength(1);
+});
+
+test('integers above 2^53 keep their digits, whether they are recorded or captured', () => {
+  const textWith = (id) => `{"orderId":${id},"shopId":-9007199254740995,"textId":"9007199254740997"}`;
+  const { steps, values } = convert([
+    entry('POST /orders', {}, '{"id":9007199254740993}'),
+    entry('POST /orders/9007199254740993/pay', textWith('9007199254740993')),
+  ]);
+  const orderId = capture(steps[0].capture.orderId, { body: '{"id":9223372036854775807}' });
+  const all = new Map(Object.entries({ ...values, orderId }));
+  expect(fill(steps[1].request, all)).toBe('POST /orders/9223372036854775807/pay');
+  expect(bodyOf(steps[1], all).body).toBe(textWith('9223372036854775807'));
+});
+
+// A scan of the request for each field would take minutes.
+test('each row of a bulk request gets its own value', () => {
+  const rows = Array.from({ length: 3000 }, (_, i) => ({ name: `row ${i}`, colour: 'red' }));
+  expect(Object.keys(convert([entry('POST /imports', { rows })]).steps[0].set)).toHaveLength(3000);
+});

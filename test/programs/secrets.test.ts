@@ -123,3 +123,8 @@ test('text before a part of a structured secret stays readable', () => {
   const mask = maskOf('user: ann\npassword: Xq7made0up\n', 'login.yml');
   expect(mask.text('the program died: Xq7made0up')).toBe('the program died: [masked login.yml]');
 });
+
+test('a secret number is masked in the data of an operation, and not in its time', () => {
+  const operationWith = (pin) => ({ invokedAt: 4821, input: { cards: [{ pin, limit: 5000 }] }, output: pin });
+  expect(maskOf('PIN=4821').data(operationWith(4821))).toEqual(operationWith('[masked PIN]'));
+});

@@ -17,13 +17,22 @@ export function identityPartOf({ name, value, place, type }: Field): IdentityPar
   return isEmail(value) ? 'email' : USERNAME.test(snakeCase(name)) ? 'username' : undefined;
 }
 
+type Identity = Readonly<Partial<Record<IdentityPart, string>>>;
+
+/** Linking asks for the identity of a request once for each of its fields. */
+const identities = new WeakMap<Call, Identity>();
+
 /** Returns the first value of each part of an identity that a request has. */
-export function identityIn(call: Call): Partial<Record<IdentityPart, string>> {
+export function identityIn(call: Call): Identity {
+  const known = identities.get(call);
+  if (known !== undefined) return known;
   const parts = fieldsOf(call).flatMap((field) => {
     const part = identityPartOf(field);
     return part === undefined ? [] : [[part, field.value] as const];
   });
-  return Object.fromEntries(parts.reverse());
+  const identity = Object.fromEntries(parts.reverse());
+  identities.set(call, identity);
+  return identity;
 }
 
 export function accountRoleOf(call: Call): AccountRole | undefined {

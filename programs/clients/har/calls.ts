@@ -102,6 +102,36 @@ function callOf({ request, response, _resourceType: resourceType }: Entry, har: 
   };
 }
 
+const startOf = ({ startedDateTime }: Entry): number => Date.parse(startedDateTime);
+
+const hasBody = ({ request: { postData } }: Entry): boolean =>
+  Boolean(postData.text) || postData.params.length > 0 || postData['_file'] !== '';
+
+/** Returns a URL without its fragment. */
+const addressOf = (url: string, base?: string): string | undefined => URL.parse(url, base)?.href.replace(/#.*/, '');
+
+/**
+ * Safari dates a redirected request by the time since the recording began, which gives a date in 1970, and leaves its
+ * body on the last request of the chain. Going backwards passes the date and the body up a chain of any length.
+ */
+function restoreRedirects(entries: readonly Entry[]): void {
+  const isDated = (entry: Entry): boolean => startOf(entry) >= Date.UTC(1980, 0);
+  const later = new Map<string | undefined, Entry>();
+  let neighbour = entries.findLast(isDated);
+  for (const entry of entries.toReversed()) {
+    const { request, response } = entry;
+    const location = response.redirectURL || pairsOf(response.headers).find(([name]) => name === 'location')?.[1];
+    if (response.status >= 300 && response.status < 400 && location) {
+      const next = later.get(addressOf(location, request.url));
+      if (!isDated(entry) && neighbour !== undefined) entry.startedDateTime = (next ?? neighbour).startedDateTime;
+      if (next?.request.method === 'GET' && hasBody(next) && !hasBody(entry))
+        [request.postData, next.request.postData] = [next.request.postData, request.postData];
+    }
+    if (isDated(entry)) neighbour = entry;
+    later.set(addressOf(request.url), entry);
+  }
+}
+
 /** Returns the HTTP requests in the order in which they started. @throws ConfigError if the data is not a HAR. */
 export function callsIn(har: HarFile, file: string): Call[] {
   const result = v.safeParse(HAR, har.data, { abortEarly: true });
@@ -113,7 +143,7 @@ export function callsIn(har: HarFile, file: string): Call[] {
   const entries = result.output.log.entries.filter(
     ({ request: { url } }) => /^https?:/i.test(url) && URL.canParse(url),
   );
-  const startOf = ({ startedDateTime }: Entry): number => Date.parse(startedDateTime);
+  restoreRedirects(entries);
   if (entries.every((one) => !Number.isNaN(startOf(one)))) entries.sort((a, b) => startOf(a) - startOf(b));
   return entries.map((entry) => callOf(entry, har));
 }

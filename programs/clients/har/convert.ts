@@ -24,12 +24,16 @@ export interface Script {
   readonly lacksScheme: boolean;
   readonly secrets: readonly Secret[];
   readonly notes: readonly string[];
+  /** The notes for a replay in which the service asks for a login. A sanitised export shows no credentials. */
+  readonly loginNotes: readonly string[];
 }
 
 export type Given = Pick<HttpSessionOptions, 'login' | 'values' | 'openapi'>;
 
 /** With more steps than this, a session may not reach its last write within a run. */
 const MANY_STEPS = 60;
+const AFTER_LOGIN =
+  'it starts after the login, so its credentials may not be valid: record the sign-up too, or set login';
 
 const startsSession = (call: Call): boolean => ['signUp', 'login'].includes(accountRoleOf(call) ?? '');
 
@@ -131,7 +135,11 @@ export function convert({ calls: recorded, services, notes: earlier }: Selection
   const linker = new Linker(calls, options);
   const headers: Record<string, string> = {};
   const drafts = calls.map((call) => {
-    const step = stepOf(call, (field) => linker.replace(field, call));
+    const step = stepOf(
+      call,
+      (field) => linker.replace(field, call),
+      (field, template) => linker.recorded.protect(field, template),
+    );
     const cookie = cookieHeaderOf(call, linker);
     if (cookie !== undefined) step.headers['cookie'] = cookie;
     linker.received(call);
@@ -167,17 +175,19 @@ export function convert({ calls: recorded, services, notes: earlier }: Selection
   const login = stepsOf(requests.slice(0, length));
   const steps = stepsOf(requests.slice(length));
   const used = new Set(placeholdersIn([login, steps]));
-  const values = Object.entries({ ...linker.values, [BRACES]: '{{' }).filter(([name]) => used.has(name));
-  if (options.first === undefined && given.login === undefined && !options.hasToken && recorded.some(isLoggedIn))
-    notes.push('it starts after the login, so its credentials may not be valid: record the sign-up too, or set login');
+  const values = Object.entries({ ...linker.recorded.values, [BRACES]: '{{' }).filter(([name]) => used.has(name));
+  const lacksLogin = options.first === undefined && given.login === undefined && !options.hasToken;
+  const showsLogin = recorded.some(isLoggedIn);
+  if (lacksLogin && showsLogin) notes.push(AFTER_LOGIN);
   return {
     login,
     steps,
     values: Object.fromEntries(values),
     headers,
     lacksScheme,
-    secrets: linker.secrets,
+    secrets: linker.recorded.secrets,
     notes: [...new Set(notes)],
+    loginNotes: lacksLogin && !showsLogin ? [AFTER_LOGIN] : [],
   };
 }
 

@@ -1,8 +1,10 @@
 /** Turns a recorded request into a step, and offers each value in it for replacement by a placeholder. */
 import { groupBy } from '../../../sim/base/collections.ts';
 import { isRecord } from '../../../sim/base/objects.ts';
+import { SECRET_NAME } from '../../secrets/values.ts';
 import { snakeCase } from '../openapi/names.ts';
-import type { HttpRequestStep } from '../sessions/options.ts';
+import { LargeInteger } from '../sessions/large-integers.ts';
+import type { HttpRequestStep, HttpStepFile } from '../sessions/options.ts';
 import { percentDecoded } from '../sessions/template.ts';
 import type { Body } from './bodies.ts';
 import type { Call } from './calls.ts';
@@ -11,7 +13,7 @@ import type { Call } from './calls.ts';
 export interface Field {
   readonly value: string;
   /** `text` is a word within a longer value. */
-  readonly place: 'path' | 'query' | 'header' | 'body' | 'text';
+  readonly place: 'path' | 'query' | 'header' | 'body' | 'text' | 'key';
   /** Its key, or for a segment of the path the segment before it. */
   readonly name: string;
   /** The key of the object that has it. */
@@ -22,6 +24,14 @@ export interface Field {
 
 /** Returns the template that replaces a value, or undefined to keep the value. */
 export type Replace = (field: Field) => string | undefined;
+
+/** Returns the template of a field without the recorded text that a step must not contain. */
+type Protect = (field: Field, template: string) => string;
+
+interface Rewrite {
+  readonly replace: Replace;
+  readonly protect: Protect;
+}
 
 /** The name of a fixed value that stands for two opening braces, so that recorded text is never read as a placeholder. */
 export const BRACES = 'recorded.braces';
@@ -36,34 +46,53 @@ const OWN_HEADER =
 const IN_TEXT =
   /\b(\w{1,64})("?\s{0,8}:\s{0,8})(?:"((?:[^"\\\n]|\\.){0,4000})"|(\d+)(?![\w.:]))|[\w+-]+(?:[.@][\w-]+)*/g;
 
-function withinText(text: string, replace: Replace, isStructured: boolean): string {
+const STRING = /(\w"?\s{0,8}:\s{0,8}|"\w+"\s{0,8}:\s{0,8})?"((?:[^"\\\n]|\\.){0,4000})"/g;
+
+function withinText(text: string, rewrite: Rewrite, isStructured: boolean): string {
   return literal(text).replace(IN_TEXT, (all, name?: string, colon?: string, quoted?: string, number?: string) => {
-    if (name === undefined) return replace({ value: all, place: 'text', name: '' }) ?? all;
+    if (name === undefined) return rewrite.replace({ value: all, place: 'text', name: '' }) ?? all;
     const value = quoted ?? number ?? '';
-    const template = replace({ value, place: isStructured ? 'body' : 'text', name });
-    if (template === undefined) return all;
+    const field: Field = { value, place: isStructured ? 'body' : 'text', name };
+    const template = rewrite.replace(field) ?? rewrite.protect(field, value);
     return name + colon + (quoted === undefined ? template : `"${template}"`);
   });
 }
 
-function templateOf(field: Field, replace: Replace): string {
+function templateOf(field: Field, rewrite: Rewrite): string {
   const { value } = field;
   const isStructured = /^\s*([[{]|(query|mutation)\b[^{]*\{)/.test(value);
-  const whole = isStructured ? undefined : replace(field);
-  return whole ?? (isStructured || /[\s/=,:]/.test(value) ? withinText(value, replace, isStructured) : literal(value));
+  const whole = isStructured ? undefined : rewrite.replace(field);
+  if (whole !== undefined) return whole;
+  const template = isStructured || /[\s/=,:]/.test(value) ? withinText(value, rewrite, isStructured) : literal(value);
+  const isDocument = isStructured || (field.name === 'query' && value.includes('{'));
+  // A password can start with a bracket too.
+  if (!isDocument || SECRET_NAME.test(snakeCase(field.name))) return rewrite.protect(field, template);
+  // A GraphQL document names its route, so only its strings may be hidden. Those with a key have been handled.
+  return template.replace(STRING, (all, key: string | undefined, text: string) =>
+    key === undefined && !text.includes('{{')
+      ? `"${rewrite.protect({ value: text, place: 'text', name: '' }, text)}"`
+      : all,
+  );
 }
 
-function inJson(data: unknown, replace: Replace, name = '', parent?: string): unknown {
-  if (Array.isArray(data)) return data.map((item) => inJson(item, replace, name, parent));
+/** The key of an object, or a parameter without a value, can be a token too. */
+const protectedKey = (key: string, { protect }: Rewrite): string =>
+  protect({ value: key, place: 'key', name: '' }, literal(key));
+
+function inJson(data: unknown, rewrite: Rewrite, name = '', parent?: string): unknown {
+  if (Array.isArray(data)) return data.map((item) => inJson(item, rewrite, name, parent));
   if (typeof data === 'string')
-    return templateOf({ value: data, place: 'body', name, parent, type: 'string' }, replace);
-  if (typeof data === 'number')
-    return replace({ value: `${data}`, place: 'body', name, parent, type: 'number' }) ?? data;
+    return templateOf({ value: data, place: 'body', name, parent, type: 'string' }, rewrite);
+  if (typeof data === 'number' || data instanceof LargeInteger) {
+    const field: Field = { value: `${data}`, place: 'body', name, parent, type: 'number' };
+    const template = rewrite.replace(field) ?? rewrite.protect(field, field.value);
+    return template === field.value ? data : template;
+  }
   if (!isRecord(data)) return data;
   return Object.fromEntries(
     Object.entries(data).map(([key, item]) => [
-      replace({ value: key, place: 'text', name: '' }) ?? literal(key),
-      inJson(item, replace, key, name),
+      rewrite.replace({ value: key, place: 'text', name: '' }) ?? protectedKey(key, rewrite),
+      inJson(item, rewrite, key, name),
     ]),
   );
 }
@@ -83,19 +112,22 @@ function keyOf(name: string): Pick<Field, 'name' | 'parent'> {
   return { name: keys.at(-1) ?? '', parent: keys.at(-2) };
 }
 
-function pathOf({ pathname, search }: URL, replace: Replace): string {
+function pathOf({ pathname, search }: URL, rewrite: Rewrite): string {
   const segments = pathname.replace(/^\/+/, '/').split('/');
   const path = segments.map((segment, i) => {
     const [, value = '', extension = ''] = /^(.*?)(\.(?:json|html|xml|csv|pdf))?$/s.exec(percentDecoded(segment)) ?? [];
-    const template = value === '' ? undefined : replace({ value, place: 'path', name: segments[i - 1] ?? '' });
-    return template === undefined ? segment : template + extension;
+    if (value === '') return segment;
+    const field: Field = { value, place: 'path', name: segments[i - 1] ?? '' };
+    const template = rewrite.replace(field) ?? rewrite.protect(field, literal(value));
+    return template === literal(value) ? segment : template + extension;
   });
   const query = search
     .slice(1)
     .split('&')
     .map((pair) => {
       const [[name, value] = ['', '']] = new URLSearchParams(pair);
-      const template = templateOf({ value, place: 'query', ...keyOf(name) }, replace);
+      if (/^[\w.-]+$/.test(pair)) return protectedKey(pair, rewrite);
+      const template = templateOf({ value, place: 'query', ...keyOf(name) }, rewrite);
       return template === literal(value)
         ? pair.replaceAll('{', '%7B')
         : `${pair.split('=')[0]?.replaceAll('{', '%7B')}=${encoded(template)}`;
@@ -103,15 +135,21 @@ function pathOf({ pathname, search }: URL, replace: Replace): string {
   return path.join('/') + (search === '' ? '' : `?${query.join('&')}`);
 }
 
-function contentOf(body: Body | undefined, replace: Replace): Pick<HttpRequestStep, 'body' | 'form' | 'multipart'> {
+const fileOf = ({ filename, type, text }: HttpStepFile, { protect }: Rewrite): HttpStepFile => ({
+  filename: literal(filename),
+  ...(type !== undefined && { type: literal(type) }),
+  ...(text !== undefined && { text: protect({ value: text, place: 'body', name: 'content' }, literal(text)) }),
+});
+
+function contentOf(body: Body | undefined, rewrite: Rewrite): Pick<HttpRequestStep, 'body' | 'form' | 'multipart'> {
   if (body === undefined) return {};
-  if (body.kind === 'json') return { body: inJson(body.data, replace) };
-  if (body.kind === 'text') return { body: templateOf({ value: body.text, place: 'body', name: '' }, replace) };
-  const text = (name: string, value: string): string => templateOf({ value, place: 'body', ...keyOf(name) }, replace);
+  if (body.kind === 'json') return { body: inJson(body.data, rewrite) };
+  if (body.kind === 'text') return { body: templateOf({ value: body.text, place: 'body', name: '' }, rewrite) };
+  const text = (name: string, value: string): string => templateOf({ value, place: 'body', ...keyOf(name) }, rewrite);
   if (body.kind === 'multipart') {
     const parts = body.fields.map(([name, value]) => ({
       name: literal(name),
-      part: typeof value === 'string' ? text(name, value) : inJson(value, () => undefined),
+      part: typeof value === 'string' ? text(name, value) : fileOf(value, rewrite),
     }));
     const groups = [...groupBy(parts, ({ name }) => name)];
     return {
@@ -127,14 +165,14 @@ function contentOf(body: Body | undefined, replace: Replace): Pick<HttpRequestSt
   return { body: fields.map(([name, value]) => `${encodeURIComponent(name)}=${encoded(value, '|url')}`).join('&') };
 }
 
-function headersOf({ headers, body, url }: Call, replace: Replace): Record<string, string> {
+function headersOf({ headers, body, url }: Call, rewrite: Rewrite): Record<string, string> {
   const own: Record<string, string> = {};
   for (const [name, value] of headers) {
     if (OWN_HEADER.test(name) || !/^[a-z\d][\w-]*$/.test(name) || !/^[\t -~]*$/.test(value)) continue;
     if (name === 'content-type' && (body === undefined || body.kind === 'multipart')) continue;
     const isFixed = name === 'content-type' || name === 'accept';
     const [, scheme = '', rest = value] = (name.endsWith('authorization') && /^(\w+ )(.*)/.exec(value)) || [];
-    own[name] = scheme + (isFixed ? literal(value) : templateOf({ value: rest, place: 'header', name }, replace));
+    own[name] = scheme + (isFixed ? literal(value) : templateOf({ value: rest, place: 'header', name }, rewrite));
   }
   // A defence against CSRF compares the origin with a setting of the service, or with the host.
   const origin = headers.get('origin');
@@ -143,11 +181,16 @@ function headersOf({ headers, body, url }: Call, replace: Replace): Record<strin
   return own;
 }
 
-export function stepOf(call: Call, replace: Replace): HttpRequestStep & { headers: Record<string, string> } {
+export function stepOf(
+  call: Call,
+  replace: Replace,
+  protect: Protect = (_field, template) => template,
+): HttpRequestStep & { headers: Record<string, string> } {
+  const rewrite = { replace, protect };
   return {
-    request: `${call.method} ${pathOf(call.url, replace)}`,
-    ...contentOf(call.body, replace),
-    headers: headersOf(call, replace),
+    request: `${call.method} ${pathOf(call.url, rewrite)}`,
+    ...contentOf(call.body, rewrite),
+    headers: headersOf(call, rewrite),
   };
 }
 

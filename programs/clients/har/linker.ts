@@ -1,6 +1,5 @@
 /** Decides, request by request, which recorded values become placeholders, and where each placeholder gets its value. */
 import { UUID_PATTERN } from '../../../sim/base/text.ts';
-import { secretsOfValue, type Secret } from '../../secrets/values.ts';
 import { normalise, snakeCase, stem } from '../openapi/names.ts';
 import { SECRET } from '../sessions/mail.ts';
 import type { HttpMailStep } from '../sessions/options.ts';
@@ -9,6 +8,7 @@ import { jsonOf, scalarsIn } from '../sessions/template.ts';
 import { accountRoleOf, identityIn, identityPartOf, isEmail, isOtherAccount, type IdentityPart } from './accounts.ts';
 import { changesData, type Call } from './calls.ts';
 import { wordsOf, type Field } from './fields.ts';
+import { RecordedValues } from './recorded-values.ts';
 import { isCredential, isKeyName, isOpaque, isRequestKey, patternLike, UUID, variationOf, wordsIn } from './shapes.ts';
 import { Sources, type Source } from './sources.ts';
 
@@ -40,9 +40,7 @@ interface Own {
 }
 
 export class Linker {
-  /** The recorded credentials that the steps need, by the name of their placeholder. */
-  readonly values: Record<string, string> = {};
-  readonly secrets: Secret[] = [];
+  readonly recorded: RecordedValues = new RecordedValues();
   /** The cookies that responses have set. */
   readonly cookieNames = new Set<string>();
   private readonly calls: readonly Call[];
@@ -53,6 +51,8 @@ export class Linker {
   /** The generated values that the client had before any response. Their echoes are no sources. */
   private readonly constants = new Set<string>();
   private readonly names: Set<string>;
+  /** The last suffix of each name. */
+  private readonly suffixes = new Map<string, number>();
   private readonly uuidCounts = new Map<string, number>();
   /** The requests that use `{{uuid}}` directly. It has one value in a request. */
   private readonly withUuid = new Set<Call>();
@@ -109,6 +109,7 @@ export class Linker {
     if (made !== undefined) return typed(made);
     if (isOpaque(value)) this.constants.add(value);
     const isAccountName = identityPartOf(field) === 'email' && accountRoleOf(call) === 'login';
+    // Stored repros name these placeholders. Any other secret is found by `protect`.
     const isSecret = isCredential(name)
       ? place !== 'path' || isOpaque(value)
       : value.startsWith('eyJ') || (name === 'key' && isOpaque(value));
@@ -163,7 +164,9 @@ export class Linker {
         .replace(/\W/g, '')
         .replace(/_(.)/g, (_all, letter: string) => letter.toUpperCase()) || 'value';
     let name = base;
-    for (let count = 2; this.names.has(name); count++) name = `${base}.${count}`;
+    let suffix = this.suffixes.get(base) ?? 1;
+    while (this.names.has(name)) name = `${base}.${++suffix}`;
+    this.suffixes.set(base, suffix);
     this.names.add(name);
     return name;
   }
@@ -174,15 +177,8 @@ export class Linker {
     return name;
   }
 
-  /** Keeps a recorded credential out of the steps, which reports may show. */
   private credential(label: string, value: string): string {
-    let name = Object.keys(this.values).find((one) => this.values[one] === value);
-    if (name === undefined) {
-      name = `recorded.${this.freeName(`${label} value`)}`;
-      this.values[name] = value;
-      this.secrets.push(...secretsOfValue(`recorded ${snakeCase(label)}`, value));
-    }
-    return `{{${name}}}`;
+    return this.recorded.credential(label, value, () => this.freeName(`${label} value`));
   }
 
   private password({ name, value }: Field, call: Call): string {
@@ -248,9 +244,12 @@ export class Linker {
     }
     const placeholder = this.define(field, call);
     const isOtherEmail = role === 'signUp' && isEmail(value);
+    // A variation keeps the start of the recorded value.
+    const protect = (text: string): string => this.recorded.protect({ name, value, place: 'body' }, text);
+    const varied = protect(template);
     const fallback = (): string =>
-      isOpaque(value) && /key|session/i.test(name) ? this.credential(name, value) : value;
-    this.additionsTo(call).set[placeholder] = isCertain || isOtherEmail ? template : [template, fallback()];
+      isOpaque(value) && /key|session/i.test(name) ? this.credential(name, value) : protect(value);
+    this.additionsTo(call).set[placeholder] = isCertain || isOtherEmail ? varied : [varied, fallback()];
     return placeholder;
   }
 }

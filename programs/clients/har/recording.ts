@@ -92,7 +92,7 @@ export function recordedSettings(
   client: ClientSettings,
   recording: Recording,
 ): SessionSettings {
-  const { login, steps, values, headers, notes, lacksScheme, file } = recording;
+  const { login, steps, values, headers, notes, loginNotes, lacksScheme, file } = recording;
   const account = isRecord(given.login) ? checkAccount(given.login) : undefined;
   const usesAccount = account !== undefined && placeholdersIn([login, steps]).some((name) => name in account);
   if (account !== undefined && !usesAccount && !given.openapi)
@@ -108,7 +108,8 @@ export function recordedSettings(
     values: { ...values, ...given.values, ...(usesAccount && account) },
     ...(ownLogin !== undefined && { login: ownLogin }),
   };
-  const recorded = { lacksScheme, notes: notes.map((note) => `${file}: ${note}`) };
+  const withFile = (note: string): string => `${file}: ${note}`;
+  const recorded = { lacksScheme, notes: notes.map(withFile), loginNotes: loginNotes.map(withFile) };
   return sessionSettings(options, {
     ...client,
     headers: { ...headers, ...client.headers },

@@ -109,6 +109,14 @@ export function select(all: readonly Call[], hosts: Readonly<Record<string, stri
       'uploads whose form was not recorded send one image named file',
       names(calls.filter(({ body }) => body?.kind === 'multipart' && body.fields === GUESSED_UPLOAD)),
     ),
+    ...note(
+      'forms whose redirect was not recorded are missing before',
+      names(
+        calls.filter(
+          ({ method, body, headers }) => method === 'GET' && body !== undefined && !headers.has('content-type'),
+        ),
+      ),
+    ),
     ...note('requests whose body is binary or was not recorded are dropped', names(incomplete)),
     ...note(
       'ids cannot be taken from responses whose content was not recorded',

@@ -4,6 +4,7 @@
  */
 import { isRecord } from '../../../sim/base/objects.ts';
 import { isAccount, stem } from '../openapi/names.ts';
+import { LargeInteger, parseExactly } from '../sessions/large-integers.ts';
 import { jsonOf, percentDecoded } from '../sessions/template.ts';
 import { accountRoleOf } from './accounts.ts';
 import { changesData, type Call } from './calls.ts';
@@ -88,7 +89,7 @@ function sourcesInJson(call: Call): Source[] {
   const visit = (data: unknown, trail: readonly (string | number)[], name: string, kinds: readonly string[]): void => {
     if (found.length > MAX_VALUES || trail.length > MAX_DEPTH) return;
     if (Array.isArray(data)) for (const [i, item] of data.entries()) visit(item, [...trail, i], name, kinds);
-    else if (isRecord(data)) {
+    else if (isRecord(data) && !(data instanceof LargeInteger)) {
       const typeName = typeof data['__typename'] === 'string' ? kindsIn(data['__typename']) : [];
       for (const [key, item] of Object.entries(data)) {
         const own = kindsByKey.get(key) ?? kindsIn(key);
@@ -101,15 +102,23 @@ function sourcesInJson(call: Call): Source[] {
         if (/^[^.[\]{}=/\s]+$/.test(key) && !/^(header|cookie):|^\$$/.test(key))
           visit(item, [...trail, key], key, [...inherited, ...own]);
       }
-    } else if (typeof data === 'string' || typeof data === 'number') {
+    } else if (typeof data === 'string' || typeof data === 'number' || data instanceof LargeInteger) {
       const capture = trail.join('.') || '$';
-      found.push({ call, value: `${data}`, capture, trail, name, kinds, type: typeof data as Source['type'] });
+      found.push({
+        call,
+        value: `${data}`,
+        capture,
+        trail,
+        name,
+        kinds,
+        type: typeof data === 'string' ? 'string' : 'number',
+      });
       if (typeof data === 'string' && /^(https?:\/)?\/\S+$/.test(data)) found.push(...partsOfLink(data, call, capture));
     }
   };
   const text = call.response() ?? '';
   // A response may be only an id or a token.
-  visit(jsonOf(text) ?? (/^[^\s<]{1,4000}$/.test(text) ? text : undefined), [], 'id', ofRoute);
+  visit(jsonOf(text, parseExactly) ?? (/^[^\s<]{1,4000}$/.test(text) ? text : undefined), [], 'id', ofRoute);
   return found;
 }
 

@@ -27,6 +27,8 @@ export interface ClientSettings {
   /** Set if the steps come from a recording. */
   readonly recorded?: {
     readonly notes: readonly string[];
+    /** These apply only if the service asks for a login. */
+    readonly loginNotes: readonly string[];
     /** Whether it does not show how the token is sent. */
     readonly lacksScheme: boolean;
   };

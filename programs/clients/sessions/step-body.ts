@@ -1,6 +1,7 @@
 /** Builds the body of a step's request. */
 import { isRecord } from '../../../sim/base/objects.ts';
 import { uploadFor } from '../openapi/uploads.ts';
+import { stringifyExactly } from './large-integers.ts';
 import type { HttpRequestStep, HttpStepFile } from './options.ts';
 import { fill, fillText, textOf, type Values } from './template.ts';
 
@@ -24,7 +25,7 @@ export function bodyOf(
   values: Values,
 ): { readonly type?: string; readonly body?: string | Uint8Array } {
   if (typeof body === 'string') return { body: fillText(body, values) };
-  if (body !== undefined) return { type: 'application/json', body: JSON.stringify(fill(body, values)) };
+  if (body !== undefined) return { type: 'application/json', body: stringifyExactly(fill(body, values)) };
   if (form !== undefined) {
     const fields = Object.entries(form).map(([name, value]): [string, string] => [
       name,

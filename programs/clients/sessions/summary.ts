@@ -8,6 +8,7 @@ import { SESSION_SUMMARY } from '../../../sim/run/session-summary.ts';
 import type { ReportsSessions, RouteSummary, SessionSummary } from '../../../sim/run/session-summary.ts';
 import { isExcluded } from '../openapi/exclude.ts';
 import { hadEffect, succeeded, type Exchange } from './exchange.ts';
+import { needsLogin } from './exchange.ts';
 import { graphqlErrorsIn } from './graphql.ts';
 import type { Session } from './session.ts';
 import type { Shared } from './shared.ts';
@@ -213,7 +214,11 @@ export function reportsOf(shared: Shared, sessions: readonly Session[]): Reports
         const why = whyUnreachable(target, shared.world);
         return { onlyErrors: { component: target.hostname, since: START_UP, ...why, isUnreachable: true } };
       }
-      const warnings = (settings.recorded?.notes ?? []).map((note) => warning('recording', log.machine, note));
+      const { notes = [], loginNotes = [] } = settings.recorded ?? {};
+      const isRejected = loginNotes.length > 0 && log.exchanges.some(needsLogin);
+      const warnings = [...notes, ...(isRejected ? loginNotes : [])].map((note) =>
+        warning('recording', log.machine, note),
+      );
       return { warnings, onlyErrors: whyUnserved(shared, () => summary().advice) ?? whyNoWrite(shared) };
     },
   };

@@ -2,6 +2,7 @@
 import { isRecord } from '../../../sim/base/objects.ts';
 import { KeyedRandom } from '../../../sim/index.ts';
 import type { Exchange } from './exchange.ts';
+import { isLargeInteger, LargeInteger, parseExactly, stringifyExactly } from './large-integers.ts';
 
 export type Values = ReadonlyMap<string, unknown>;
 
@@ -15,7 +16,7 @@ const ALPHABETS: Readonly<Record<string, string>> = {
   A: 'ABCDEFGHJKMNPQRSTVWXYZ',
 };
 
-export const textOf = (value: unknown): string => (typeof value === 'string' ? value : (JSON.stringify(value) ?? ''));
+export const textOf = (value: unknown): string => (typeof value === 'string' ? value : stringifyExactly(value));
 
 export const placeholdersIn = (value: unknown): string[] =>
   [...textOf(value).matchAll(PLACEHOLDER)].map(([, name]) => name as string);
@@ -24,6 +25,7 @@ function filtered(value: unknown, filter: string | undefined): unknown {
   if (filter === undefined) return value;
   const text = textOf(value);
   if (filter === 'string') return text;
+  if (filter === 'number' && isLargeInteger(text)) return new LargeInteger(text);
   if (filter === 'number') return /^-?\d+(\.\d+)?$/.test(text) ? Number(text) : value;
   if (filter === 'base64') return Buffer.from(text).toString('base64');
   if (filter === 'url') return encodeURIComponent(Buffer.from(text).toString());
@@ -50,9 +52,9 @@ export function fill(template: unknown, values: Values): unknown {
   return Object.fromEntries(Object.entries(template).map(([key, one]) => [fillText(key, values), fill(one, values)]));
 }
 
-export function jsonOf(text: string): unknown {
+export function jsonOf(text: string, parse: (text: string) => unknown = JSON.parse): unknown {
   try {
-    return /^\s*[[{"\d]/.test(text) ? (JSON.parse(text) as unknown) : undefined;
+    return /^\s*[[{"\d]/.test(text) ? parse(text) : undefined;
   } catch {
     return undefined;
   }
@@ -108,7 +110,7 @@ export function capture(
   const read = (): unknown => {
     if (source.startsWith('header:')) return headers?.[source.slice(7).trim().toLowerCase()];
     if (source.startsWith('cookie:')) return cookie(source.slice(7).trim());
-    return source === '' && pattern !== undefined ? body : valueAt(jsonOf(body) ?? body, source, values);
+    return source === '' && pattern !== undefined ? body : valueAt(jsonOf(body, parseExactly) ?? body, source, values);
   };
   const value = read();
   return pattern === undefined || value === undefined ? value : firstMatch(pattern, textOf(value));

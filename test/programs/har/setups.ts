@@ -51,3 +51,10 @@ export const credentials = () => ({
     ]),
   },
 });
+
+/** A sanitised export has no trace of the login before it. */
+const withoutLogin = (main) => () => ({
+  programs: { api: { main, env: { STYLE: '{}' } }, users: loadFrom([entry('POST /notes', { title: 'Milk' })]) },
+});
+export const afterLogin = withoutLogin('../sessions/server.mjs');
+export const anonymous = withoutLogin('echo.mjs');
