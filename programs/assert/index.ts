@@ -1,4 +1,8 @@
-/** `orrery/assert`: assertions for a program's own code. They never throw, and do nothing outside a simulation. */
+/**
+ * Assertions for a program's own code. They never throw, and do nothing outside a simulation.
+ *
+ * @module orrery/assert
+ */
 
 const host = globalThis as {
   readonly orrery?: { assert?(kind: string, condition: unknown, message: string, details?: unknown): void };

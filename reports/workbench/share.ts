@@ -17,7 +17,7 @@ async function through(
   limit = Infinity,
 ): Promise<Uint8Array> {
   const chunks: Uint8Array[] = [];
-  const reader = new Blob([bytes as BlobPart]).stream().pipeThrough<Uint8Array>(stream).getReader();
+  const reader = new Blob([bytes as Uint8Array<ArrayBuffer>]).stream().pipeThrough<Uint8Array>(stream).getReader();
   let size = 0;
   for (let read = await reader.read(); !read.done; read = await reader.read()) {
     size += read.value.length;
@@ -27,7 +27,7 @@ async function through(
     }
     chunks.push(read.value);
   }
-  return new Uint8Array(await new Blob(chunks as BlobPart[]).arrayBuffer());
+  return new Uint8Array(await new Blob(chunks as Uint8Array<ArrayBuffer>[]).arrayBuffer());
 }
 
 /** FNV-1a. Raw deflate has no checksum, so a changed character could otherwise produce a different design. */

@@ -10,9 +10,12 @@ export const oneLine = (text: string): string =>
     .replace(/\s+/g, ' ')
     .trim();
 
+const UNFENCED_EXAMPLE = /@example\s+([^\s`][^]*?)(?=\n@|\s*$)/g;
+
 /** Returns a doc comment as Markdown. Outside of code, `<` is escaped so that it does not start an HTML tag. */
 export const markdownOf = (doc: string): string =>
   doc
+    .replace(UNFENCED_EXAMPLE, '@example\n```ts\n$1\n```')
     .replace(/\s*@(module|defaultValue)\b[^@]*/g, ' ')
     .replace(/\{@link ([^}]+)\}/g, '`$1`')
     .replace(/\s*@throws\b/g, '\n\nThrows')

@@ -1,0 +1,58 @@
+import { readFileSync } from 'node:fs';
+import { defineConfig, type DefaultTheme, type MarkdownRenderer } from 'vitepress';
+import { search } from './search.ts';
+
+/** The sidebar is the manual's table of contents. */
+function readSidebar(): DefaultTheme.SidebarItem[] {
+  const [, ...sections] = readFileSync(new URL('../../../docs/README.md', import.meta.url), 'utf8').split(/^## /m);
+  return sections.map((section, index) => ({
+    text: section.slice(0, section.indexOf('\n')),
+    collapsed: index > 1,
+    items: [...section.matchAll(/^- \[(.*?)\]\((.*?)\.md\)/gm)].map(([, text, path = '']) => ({
+      text,
+      link: new URL(path, 'file:///docs/').pathname,
+    })),
+  }));
+}
+
+/** The manual is plain Markdown: its only HTML is the line break in a table, and `{{…}}` is no Vue template. */
+function renderPlainMarkdown({ renderer }: MarkdownRenderer): void {
+  const render = renderer.render.bind(renderer);
+  renderer.render = (...args) => `<div v-pre>${render(...args).replaceAll('&lt;br&gt;', '<br>')}</div>`;
+}
+
+/** The anchors are GitHub's, so that a link works in both places. */
+const slugify = (heading: string): string =>
+  heading
+    .toLowerCase()
+    .replace(/[^\w -]/g, '')
+    .replaceAll(' ', '-');
+
+export default defineConfig({
+  title: 'Orrery',
+  description: 'A deterministic simulator for testing distributed systems',
+  srcDir: 'pages',
+  outDir: '../../site',
+  head: [['link', { rel: 'icon', href: 'data:,' }]],
+  // links.ts checks them once the playground exists too.
+  ignoreDeadLinks: true,
+  markdown: {
+    html: false,
+    anchor: { slugify },
+    // With the default delimiters, text in braces at the end of a table cell would disappear.
+    attrs: { leftDelimiter: '{:', rightDelimiter: ':}' },
+    config: renderPlainMarkdown,
+  },
+  // The search index is one large chunk, which loads when the search opens.
+  vite: { build: { chunkSizeWarningLimit: 3000 } },
+  themeConfig: {
+    nav: [
+      { text: 'Manual', link: '/docs/' },
+      { text: 'Playground', link: '/playground/index.html', target: '_self' },
+      { text: 'All exports', link: '/api/index.html', target: '_self' },
+    ],
+    sidebar: readSidebar(),
+    outline: [2, 3],
+    search: { provider: 'local', options: search },
+  },
+});
