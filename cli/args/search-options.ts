@@ -9,7 +9,6 @@ import {
   PAGES,
   PARAM,
   repeatable,
-  STRICT,
   stringOption,
   timeoutOption,
   type PageKind,
@@ -17,6 +16,10 @@ import {
 import { orderOptions, type OrderArguments } from './order-options.ts';
 
 export const PROFILE_NAMES = Object.keys(PROFILES);
+
+const STRICT_SEARCH = flag(
+  'Fail for any warning, untested write or uncompared data that orrery.known.yaml does not accept',
+);
 
 export interface SearchArguments extends OrderArguments {
   readonly scenario: string;
@@ -62,7 +65,7 @@ export const searchOptions = <T>(command: Argv<T>) =>
     })
     .option('param', PARAM)
     .option('bail', flag('Stop at the first failure'))
-    .option('strict', STRICT)
+    .option('strict', STRICT_SEARCH)
     .option('known', {
       type: 'boolean',
       default: true,
@@ -96,15 +99,20 @@ export const searchOptions = <T>(command: Argv<T>) =>
     .option('pages', PAGES)
     .option('json', flag('Print the search file and its status as JSON'));
 
-/** Help lists groups in order of first mention. Naming the general group here puts it before the order options. */
+/** Help lists groups in order of first mention. Naming them here puts them before the order options. */
 const scenarioFirst = <T>(command: Argv<T>) =>
   command
     .positional('scenario', {
       type: 'string',
       demandOption: true,
-      describe: 'Scenario name or file (.yaml, .ts, .js). file.ts#name selects one scenario in a file',
+      describe:
+        'Scenario name, scenario file (.yaml, .ts, .js) or Compose file. file.ts#name selects one scenario in a file',
     })
-    .group([], 'Options:');
+    .group(['seed', 'time', 'schedules', 'bail', 'strict'], 'Usual options:')
+    .group(['profile', 'strategy', 'param'], 'Search space:')
+    .group(['known', 'shrink', 'budget', 'futures', 'check-determinism'], 'Findings:')
+    .group(['jobs', 'timeout', 'resume', 'shard', 'fleet'], 'Execution:')
+    .group(['out', 'pages', 'json'], 'Output:');
 
 /** Adds the options that size the search and distribute it. */
 const amountOptions = <T>(command: Argv<T>) =>
@@ -112,7 +120,7 @@ const amountOptions = <T>(command: Argv<T>) =>
     .option('seed', stringOption('Random seed', 'random, and printed first'))
     .option('schedules', {
       ...numberOption(
-        'Number of fault schedules, each with its own seed',
+        'Number of fault schedules, each with its own seed. 0 runs only the experiments',
         '1000; no limit with --time or --strategy systematic',
       ),
       alias: 'seeds',
@@ -120,7 +128,7 @@ const amountOptions = <T>(command: Argv<T>) =>
     .option(
       'time',
       stringOption(
-        'Stop generating schedules after this long, such as 2m, and experiments after 70% of it. Failures already found are still shrunk',
+        'Time limit for exploration, experiments and schedules, such as 2m. Set-up steps and the shrinking of failures come on top',
         '5m for programs, unless --schedules or --strategy systematic is given; otherwise no limit',
       ),
     )
@@ -153,7 +161,7 @@ export const mergeOptions = <T>(command: Argv<T>) =>
       demandOption: true,
       describe: 'Search files written by the shards of one search',
     })
-    .option('strict', STRICT)
+    .option('strict', STRICT_SEARCH)
     .option('out', {
       ...stringOption(
         'Merged search file. Repros and HTML reports are written next to it',

@@ -5,7 +5,7 @@ import { runLength } from '../../sim/base/run-seed.ts';
 import { ConfigError, instantText, parseDuration, type Micros, type Repro } from '../../sim/index.ts';
 import { readParams } from '../../sim/run/params.ts';
 import type { replayOptions } from '../args/run-options.ts';
-import { changedUses } from '../load/uses.ts';
+import { changeLines } from '../run/stale-repro.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { withPageEngine } from '../html/engine.ts';
 import { readRepro } from '../load/read-repro.ts';
@@ -80,20 +80,18 @@ export async function replayFile(args: ReplayArguments, terminal: Terminal): Pro
   );
   if (pages !== undefined && entry.page !== undefined)
     terminal.err(printable(`HTML report: ${join(pages, entry.page)}`));
-  if (repro.code !== undefined && one.code !== undefined && repro.code !== one.code) {
-    terminal.err('the scenario’s code has changed since the repro was written');
-  }
-  const changed = changedUses(repro.uses, result.uses);
-  if (changed.length > 0) terminal.err(printable(`changed since the repro was written: ${changed.join(', ')}`));
+  for (const line of changeLines(repro, one.code, result)) terminal.err(line);
   const debugged = (await debug?.(failureTime(result))) ?? result.digest;
   if (debugged !== result.digest) {
     terminal.err(`replay: the run changed under the debugger (digest ${debugged}, without it ${result.digest})`);
     return ExitCode.diverged;
   }
   const hasGap = result.status === 'undecided' && result.verdicts.some(({ gap }) => gap !== undefined);
-  const line = `replay: ${hasGap ? 'no verdict, because the simulation has a gap' : outcome} (digest ${result.digest}, recorded ${repro.digest})`;
+  const isStale = result.verdicts.some(({ reason }) => reason === 'stale-repro');
+  const obstacle = hasGap ? 'the simulation has a gap' : isStale && 'the repro does not exercise its failure';
+  const line = `replay: ${obstacle ? `no verdict, because ${obstacle}` : outcome} (digest ${result.digest}, recorded ${repro.digest})`;
   if (reporters.some(({ name, path: to }) => name === 'json' && to === undefined)) terminal.err(line);
   else terminal.out(line);
-  if (hasGap) return ExitCode.undecided;
+  if (obstacle) return ExitCode.undecided;
   return outcome === 'identical' ? ExitCode.asExpected : ExitCode.diverged;
 }

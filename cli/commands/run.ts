@@ -25,6 +25,7 @@ import {
   type ReporterArguments,
 } from '../run/reporters.ts';
 import { runAll } from '../run/run-all.ts';
+import { changeLines } from '../run/stale-repro.ts';
 import { RunFiles } from '../run/output-files.ts';
 import type { RunPlan } from '../run/run-one.ts';
 import { runProgress } from '../run/progress.ts';
@@ -152,6 +153,9 @@ async function runLoaded(
     progress.clear();
     entries.push(entry);
     reportEntry(entry, reporters, terminal, loaded.length);
+    if (plan.kept !== undefined && !isBroken(entry))
+      for (const line of changeLines(plan.kept.repro, loaded[entries.length - 1]?.code, entry.result))
+        terminal.err(line);
     progress.show(entries.length);
   }
   progress.clear();

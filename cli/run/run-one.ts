@@ -31,6 +31,7 @@ import type { KeptRepro } from './kept-repro.ts';
 import { runForList } from './listed-run.ts';
 import { noteVerdicts } from './partial-run.ts';
 import { recordedReplay } from './recordings.ts';
+import { undecidedIfStale } from './stale-repro.ts';
 import { commandFor, replayCommandFor } from '../load/command-text.ts';
 import type { PageKind } from '../args/shared-options.ts';
 import { messageOf } from '../host/error-location.ts';
@@ -124,7 +125,7 @@ function runOne(
   const warnings = runWarnings({ ...counted, routeWarnings: result.routeWarnings ?? [] });
   const review = reviewWarnings(codedWarnings(warnings), plan.policies?.get(result.scenario));
   const entry: RunEntry = {
-    result: review.warnings.length > 0 || review.accepted ? { ...result, review } : result,
+    result: undecidedIfStale(review.warnings.length > 0 || review.accepted ? { ...result, review } : result, repro),
     replayCommand,
     ...summary,
     ...inDocker(one, result),
@@ -205,7 +206,7 @@ export async function replayForEntry(
   return inOwnTurn(() => {
     const recorded = atOnce ?? html?.repeatForPage(one, result, kind);
     const bare = {
-      result: explainRun(result, one, { record: () => recorded }).result,
+      result: undecidedIfStale(explainRun(result, one, { record: () => recorded }).result, repro),
       replayCommand: replayCommandFor(path),
       ...inDocker(one, result),
     };

@@ -44,6 +44,9 @@ export function dataOfYaml(text: string, where: string, { allowsUnknownTags = fa
   const [error] = [...parsed.errors, ...(allowsUnknownTags ? [] : parsed.warnings)];
   if (error?.code === 'MULTIPLE_DOCS') reject(error.pos[0], 'one document only');
   if (error?.code === 'RESOURCE_EXHAUSTION') reject(error.pos[0], TOO_DEEP);
+  // After a complete value, the library takes a line that starts with a tab for a continuation of that value.
+  if (error?.code === 'UNEXPECTED_TOKEN' && /^ *\t\s*$/.test(text.slice(0, error.pos[0]).split('\n').at(-1) ?? ''))
+    reject(error.pos[0], 'Tabs are not allowed as indentation');
   if (error !== undefined) reject(error.pos[0], error.message);
   new Validator(reject).measure(parsed.contents, 0);
   try {

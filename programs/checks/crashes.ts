@@ -1,15 +1,41 @@
 /** Finds programs that died of an uncaught error or a panic, or that exited with an error before any fault. */
+import { groupBy } from '../../sim/base/collections.ts';
 import { CONNECTION_ERROR } from '../../sim/base/connection-errors.ts';
+import type { ProgramExit } from '../os/machine/exit-log.ts';
 import { hasSessions, linkName, programsOf, type EndedRun, type Finding, type Problem } from './ended-run.ts';
 import type { CheckSettings } from './options.ts';
 import { serverHeardAt } from './open-calls.ts';
 
-/** One missing error handler shows as a different error for each way in which a connection can fail. */
-function identityOf(run: EndedRun, name: string, at: number, error = ''): Pick<Problem, 'subject'> {
-  if (!hasSessions(run)) return {};
-  const server = serverHeardAt(run.world, name, at);
-  if (server !== undefined && CONNECTION_ERROR.test(error)) return { subject: linkName(name, server) };
-  return { subject: error.replace(/"[^"]*"|\S*\d\S*/g, '#').slice(0, 100) };
+/** The name is the same for all instances. */
+const programOf = (machine: string): string => machine.replace(/-\d+$/, '');
+
+const withoutValues = (error: string): string => error.replace(/"[^"]*"|\S*\d\S*/g, '#').slice(0, 100);
+
+function crashOf(run: EndedRun, name: string, { at, error = '' }: ProgramExit): Problem {
+  const kind = 'uncaught error';
+  // One missing error handler shows as a different error for each way in which a connection can fail.
+  const server = CONNECTION_ERROR.test(error) ? serverHeardAt(run.world, name, at) : undefined;
+  const link = server && linkName(name, server);
+  return {
+    sentence: `the program on ${name} died: ${error || kind}`,
+    kind,
+    at,
+    nodes: [name],
+    subject: link ?? `${programOf(name)}: ${withoutValues(error)}`,
+    formerly: { kind, ...(hasSessions(run) && { subject: link ?? withoutValues(error) }) },
+  };
+}
+
+function failureOf(name: string, { at, code, error }: ProgramExit): Problem {
+  const kind = 'exit without a fault';
+  return {
+    sentence: `the program on ${name} exited with code ${code} without any fault${error ? `: ${error}` : ''}`,
+    kind,
+    at,
+    nodes: [name],
+    subject: `${programOf(name)}: ${error ? withoutValues(error) : `code ${code}`}`,
+    formerly: { kind, subject: programOf(name) },
+  };
 }
 
 export function findCrash(run: EndedRun, settings: CheckSettings): Finding {
@@ -20,30 +46,17 @@ export function findCrash(run: EndedRun, settings: CheckSettings): Finding {
     const failure = startUps.failure(now);
     return gap === undefined && (failure === undefined || (failure.at >= firstFaultAt && !failure.isAtBoot));
   });
-  const crashes = tested.flatMap(({ name, exits }): Problem[] => {
-    // A container that fails fast without its database relies on being restarted.
-    const crash = hasSessions(run) ? exits.crashInService : exits.crash;
-    if (crash === undefined) return [];
-    const sentence = `the program on ${name} died: ${crash.error ?? 'uncaught error'}`;
-    return [
-      {
-        sentence,
-        kind: 'uncaught error',
-        at: crash.at,
-        nodes: [name],
-        ...identityOf(run, name, crash.at, crash.error),
-      },
-    ];
-  });
+  // A container that fails fast without its database relies on being restarted.
+  const crashes = tested.flatMap(({ name, exits }) =>
+    (hasSessions(run) ? exits.crashesInService : exits.crashes).map((exit) => crashOf(run, name, exit)),
+  );
   // After a fault, exiting is a way to recover. Other scenarios may check the exit codes of their scripts themselves.
-  for (const { name, exits } of hasSessions(run) || settings.crashes === true ? tested : []) {
-    if (exits.failure === undefined || exits.failure.at >= firstFaultAt) continue;
-    const { at, code, error } = exits.failure;
-    const sentence = `the program on ${name} exited with code ${code} without any fault${error ? `: ${error}` : ''}`;
-    crashes.push({ sentence, kind: 'exit without a fault', subject: name.replace(/-\d+$/, ''), at, nodes: [name] });
-  }
+  for (const { name, exits } of hasSessions(run) || settings.crashes === true ? tested : [])
+    for (const exit of exits.failures) if (exit.at < firstFaultAt) crashes.push(failureOf(name, exit));
   const isObserved =
-    tested.length > 0 && tested.length === programs.length && tested.every(({ exits }) => !exits.crash);
-  if (crashes.length > 0) return crashes.sort((a, b) => a.at - b.at);
+    tested.length > 0 && tested.length === programs.length && tested.every(({ exits }) => exits.crashes.length === 0);
+  crashes.sort((a, b) => a.at - b.at);
+  const alike = groupBy(crashes, ({ kind, subject }) => `${kind} ${subject}`);
+  if (alike.size > 0) return [...alike.values()].map(([first]) => first as Problem);
   return isObserved ? 'no process ended with an uncaught error' : undefined;
 }

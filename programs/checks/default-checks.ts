@@ -1,7 +1,12 @@
 /** The checks that apply to all programs. They read the machines when the run has ended, and so never change it. */
 import { Behaviour } from '../../sim/base/behaviour.ts';
 import { warning, type Warning } from '../../sim/base/warning.ts';
-import { DEFAULT_CHECKS, type HasDefaultChecks, type RouteWarning } from '../../sim/check/core/default-checks.ts';
+import {
+  DEFAULT_CHECKS,
+  type HasDefaultChecks,
+  type Novelty,
+  type RouteWarning,
+} from '../../sim/check/core/default-checks.ts';
 import type { Verdict, World } from '../../sim/index.ts';
 import { experimentRunOf } from '../differential/engine.ts';
 import type { ProgramWorld } from '../os/machine/incarnation.ts';
@@ -63,12 +68,15 @@ const SESSION_CHECKS: readonly DefaultCheck[] = [
 const CAUSES: readonly Option[] = ['hangs', 'leaks', 'partialWrites'];
 
 /** The kind of violation, as a search determines it. */
-const wayOf = ({ kind, subject }: Problem): string => (subject === undefined ? kind : `${kind}: ${subject}`);
+const wayOf = ({ kind, subject }: Pick<Problem, 'kind' | 'subject'>): string =>
+  subject === undefined ? kind : `${kind}: ${subject}`;
 
-function violation(problem: Problem, known: readonly Problem[]): Pick<Verdict, 'status' | 'message' | 'witness'> {
-  const { kind, isWarning: _, isProvoked: __, ...witness } = problem;
-  const facts = { kind, ...(known.length > 0 && { known: known.map(wayOf) }) };
-  return { status: 'violated', message: witness.sentence, witness: { operations: [], ...witness, facts } };
+const waysOf = (problem: Problem): string[] => [problem, problem.formerly ?? []].flat().map(wayOf);
+
+function violation(problem: Problem, all: readonly Problem[]): Pick<Verdict, 'status' | 'message' | 'witness'> {
+  const { kind, isWarning: _, isProvoked: __, formerly: ___, ...rest } = problem;
+  const witness = { operations: [], ...rest, facts: { kind }, problems: all.map(waysOf) };
+  return { status: 'violated', message: witness.sentence, witness };
 }
 
 export function defaultChecks(world: World, cluster: ProgramWorld, settings: CheckSettings): HasDefaultChecks {
@@ -97,11 +105,18 @@ export function defaultChecks(world: World, cluster: ProgramWorld, settings: Che
     const problems = [finding ?? []].flat();
     const failures = problems.filter(({ isWarning }) => isCheck && !isWarning);
     const hasFaults = run.view.firstFaultAt !== undefined;
-    const known = failures.filter((problem) => search.isKnown?.(check, wayOf(problem), hasFaults));
-    const failure = failures.find((problem) => !known.includes(problem)) ?? failures[0];
-    for (const problem of one.code === undefined ? problems.slice(0, 1) : problems)
-      if (failure === undefined || problem.subject !== failure.subject) warn(one, problem);
-    return failure && { check, id: check, kind, ...violation(failure, known) };
+    const failuresThatAre = (novelty: Novelty): Problem[] =>
+      failures.filter((problem) => (search.noveltyOf?.(check, waysOf(problem), hasFaults) ?? 'new') === novelty);
+    const fresh = failuresThatAre('new');
+    const failure = fresh[0] ?? failuresThatAre('depends on faults')[0] ?? failures[0];
+    // A verdict has one witness, so the other crashes of the run are warnings until that one is fixed or accepted.
+    if (option === 'crashes')
+      for (const problem of isCheck ? fresh.slice(1) : problems)
+        warn(one, { ...problem, ...(isCheck && { isWarning: true }) });
+    else
+      for (const problem of one.code === undefined ? problems.slice(0, 1) : problems)
+        if (failure === undefined || problem.subject !== failure.subject) warn(one, problem);
+    return failure && { check, id: check, kind, ...violation(failure, failures) };
   }
 
   return {

@@ -22,6 +22,8 @@ export interface Problem extends Pick<Witness, 'subject' | 'source'> {
   readonly sentence: string;
   /** Distinguishes the findings of one check. */
   readonly kind: string;
+  /** The broader name by which known findings of 0.5.0 refer to it. */
+  readonly formerly?: Pick<Problem, 'kind' | 'subject'>;
   readonly at: Micros;
   readonly nodes: readonly string[];
   readonly operations?: readonly number[];

@@ -109,7 +109,7 @@ export const trackerOf = (
 /** The server from which a program got data or an error, by the program's machine and the time. */
 const inputs = new WeakMap<World, Map<string, string>>();
 
-/** Known only in a run with sessions. */
+/** A run without sessions can have very many calls, so it notes only errors and the ends of connections. */
 export const serverHeardAt = (world: World, name: string, at: Micros): string | undefined =>
   inputs.get(world)?.get(`${name} ${at}`);
 
@@ -119,7 +119,8 @@ export function trackingCalls(
   { programs, addresses, watcherOf }: Pick<ProgramWorld, 'programs' | 'addresses' | 'watcherOf'>,
 ): ProgramWorld['watcherOf'] {
   const names = new Map(Object.entries(addresses).map(([name, address]) => [address, name]));
-  if (hasSessions({ world })) inputs.set(world, new Map());
+  const notesData = hasSessions({ world });
+  inputs.set(world, new Map());
   return (name, out) => {
     const watcher = watcherOf(name, out);
     if (programs[name]?.builtIn !== undefined) return watcher;
@@ -148,7 +149,7 @@ export function trackingCalls(
             next?.released?.();
           },
           read(bytes) {
-            hear();
+            if (notesData) hear();
             tracker.add('fromServer', bytes);
             next?.read(bytes);
           },

@@ -1,4 +1,4 @@
-/** Records what a set-up step has read of the host's files, and finds out whether that has changed. */
+/** Records what a set-up step or an exploration has read of the host's files, and finds out whether that has changed. */
 import { createHash } from 'node:crypto';
 import { lstatSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { parseTsconfig } from 'get-tsconfig';
@@ -7,7 +7,7 @@ import { parsedTsconfigs } from '../node/project/tsconfig.ts';
 import { asHost } from '../os/base/as-host.ts';
 import { ifReadable, isInPackages, pathFrom } from '../os/base/host-paths.ts';
 import type { HostRead } from '../os/base/program.ts';
-import { REPORTS } from '../os/files/image.ts';
+import { observingHostReads, REPORTS } from '../os/files/image.ts';
 
 const digestOf = (data: string | Uint8Array): string => createHash('sha256').update(data).digest('hex').slice(0, 16);
 
@@ -71,4 +71,10 @@ export class InputLog {
     const configs = parsedTsconfigs().map(({ path, json }): Input => ['tsconfig', path, json]);
     return [...this.reads.values(), ...hostFiles.results(), ...configs];
   }
+}
+
+/** Adds the inputs of all machines to the result of `run`. */
+export function withInputs<T>(run: () => T): T & { readonly inputs: readonly Input[] } {
+  const log = new InputLog();
+  return { ...observingHostReads(log.add.bind(log), run), inputs: log.all() };
 }

@@ -1,4 +1,4 @@
-/** Words the outcome of an experiment: the values that differ, the remedy, and the setting that accepts the difference. */
+/** Words the outcome of an experiment: the values that differ, and the senders of its requests. */
 import type { EvidenceProof } from '../../sim/run/evidence.ts';
 import type { ExperimentEvidence, Oracle } from '../../sim/world/experiment.ts';
 
@@ -49,19 +49,5 @@ export function differencesOf({ experiment, lanes }: EvidenceProof): readonly Di
 /** Returns who sent a request and which instance handled it. The accounts of experiments are `first` and `second`. */
 export const senderText = (user: string, machine: string | undefined): string =>
   `${/^(?:first|second)$/.test(user) ? `${user} user` : user}${machine === undefined ? '' : `, on ${machine}`}`;
-
-interface Ignorable extends Pick<EvidenceProof, 'isCompose'> {
-  readonly experiment: Pick<EvidenceProof['experiment'], 'ignore'>;
-}
-
-/** Returns the setting in a syntax that is valid in both YAML and JavaScript, and the place where it belongs. */
-export function ignoreSetting({ experiment, isCompose }: Ignorable): { place: string; line: string } | undefined {
-  if (experiment.ignore.length === 0) return undefined;
-  const names = experiment.ignore.map((name) => (/^[ -&(-[\]-~]*$/.test(name) ? `'${name}'` : JSON.stringify(name)));
-  return {
-    place: isCompose ? 'under x-orrery' : 'to the options of machines()',
-    line: `defaultChecks: { ignore: [${names.join(', ')}] }`,
-  };
-}
 
 export const capitalised = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);

@@ -9,7 +9,6 @@ import {
   capitalised,
   COMBINATION_NOTE,
   differencesOf,
-  ignoreSetting,
   isOnlyCombination,
   senderText,
   valueLabelsOf,
@@ -31,7 +30,6 @@ const ROUTINE = /^(?:BEGIN|COMMIT|ROLLBACK|OK|(?:UPDATE|DELETE|INSERT 0) 1)$/;
 
 export function proofBlocks(events: readonly EvidenceEvent[], proof: EvidenceProof): readonly Block[] {
   const { experiment, lanes, account } = proof;
-  const setting = ignoreSetting(proof);
   const before: readonly Block[] = [
     ['requests', lanes.flatMap(requestLine)],
     ['fault', experiment.oracle === 'fault' ? wrap(account.join(' '), WIDTH) : []],
@@ -39,14 +37,10 @@ export function proofBlocks(events: readonly EvidenceEvent[], proof: EvidencePro
   const after: readonly Block[] = [
     ['differs', [...differenceLines(proof), ...(isOnlyCombination(experiment) ? [COMBINATION_NOTE] : [])]],
     ['fix', wrap(`${capitalised(experiment.diagnosis)}. ${experiment.remedy}`, WIDTH)],
-    ['ignore', setting ? settingLines(`if this is intended, add ${setting.place}:`, setting.line) : []],
   ];
   const room = Math.max(MIN_CALLS, MAX_LINES - [...before, ...after].flatMap(([, lines]) => lines).length);
   return [...before, ['order', orderLines(events, room, experiment.cells)], ...after];
 }
-
-const settingLines = (advice: string, line: string): readonly string[] =>
-  advice.length + line.length < WIDTH ? [`${advice}  ${line}`] : [advice, line];
 
 function requestLine({ label, machine, request }: EvidenceLane): readonly string[] {
   if (request === undefined) return [];

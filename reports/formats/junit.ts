@@ -72,7 +72,10 @@ export const junitFacts = ({ status, findings, warnings, untested }: Outline): r
   `result: ${status.toUpperCase()}`,
   ...findings.map(({ check, message }) => `violated: ${check}: ${message}`),
   ...warnings.map(({ message }) => `warning: ${message}`),
-  ...untested.map(({ subject, message }) => `not tested: ${[subject, message].filter(Boolean).join(': ')}`),
+  ...untested.map(
+    ({ subject, message, isData }) =>
+      `not ${isData ? 'compared' : 'tested'}: ${[subject, message].filter(Boolean).join(': ')}`,
+  ),
 ];
 
 export function junitDocument(cases: readonly JunitCase[], suite: string): string {

@@ -10,7 +10,6 @@ import {
   capitalised,
   COMBINATION_NOTE,
   differencesOf,
-  ignoreSetting,
   isOnlyCombination,
   senderText,
   valueLabelsOf,
@@ -127,15 +126,9 @@ function differencePart(proof: EvidenceProof): Markup | false {
 
 function remedyPart(proof: EvidenceProof): Markup {
   const { diagnosis, remedy } = proof.experiment;
-  const setting = ignoreSetting(proof);
   return html`<section id="remedy" aria-labelledby="remedy-title">
     <h2 id="remedy-title">How to fix it</h2>
     <p><strong>${isolated(capitalised(diagnosis))}.</strong> ${withCode(remedy)}</p>
-    ${
-      setting &&
-      html`<p class="quiet">If the difference is intended, add this line ${setting.place}:</p>
-        <code class="setting">${setting.line}</code>`
-    }
   </section>`;
 }
 

@@ -21,6 +21,7 @@ export function verdictHeader(result: RunResult, { index }: HtmlOptions): Markup
   // The scenario's question and its load belong to its ordinary runs.
   const isExperiment = result.experiment !== undefined;
   const place = status === 'violated' ? result.evidence?.focus : undefined;
+  const diagnosis = result.evidence?.proof?.experiment.diagnosis;
   const varied = result.diagnostics?.find(({ code }) => code === 'varied-timing');
   return html`<header
     class="run-header is-${runStatus(result) === 'passed' || status === 'undecided' ? status : 'violated'}"
@@ -36,7 +37,7 @@ export function verdictHeader(result: RunResult, { index }: HtmlOptions): Markup
     <div class="outcome">
       <div class="row">
         <p id="verdict">
-          ${mark} ${verdict !== undefined && html`<strong>${isolated(verdict.check)}</strong>`}
+          ${mark} ${verdict !== undefined && html`<strong>${isolated(diagnosis ?? verdict.check)}</strong>`}
           <span class="quiet">${withWritesReached(failureText(summary), isExperiment ? [] : result.sessions)}</span>
           ${place !== undefined && html`<span class="quiet">near <code>${isolated(locationOf(place))}</code></span>`}
           ${varied !== undefined && html`<span class="quiet" title="${varied.message}">with varied timing</span>`}

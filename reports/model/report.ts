@@ -20,8 +20,8 @@ interface OutlineFinding {
 export interface Outline extends WarningReview {
   readonly status: ReportStatus;
   readonly findings: readonly OutlineFinding[];
-  /** The checks without a verdict, and the faults, calls and routes that were not tried. */
-  readonly untested: readonly Warning[];
+  /** The checks without a verdict, and the faults, calls and routes that were not tried. `isData` marks data that was not compared. */
+  readonly untested: readonly (Warning & { readonly isData?: true })[];
 }
 
 export interface Report {

@@ -1,10 +1,9 @@
 /** Formats the experiments of a search. */
 import { groupBy } from '../../sim/base/collections.ts';
-import { warning, type Warning } from '../../sim/base/warning.ts';
-import type { SearchSummary } from '../../sim/search/results/summary.ts';
+import { onePerSubject, warning, type Warning } from '../../sim/base/warning.ts';
+import type { ExperimentSummary, SearchSummary } from '../../sim/search/results/summary.ts';
 import type { Oracle } from '../../sim/world/experiment.ts';
 import { counted } from '../../explain/base/quantity.ts';
-import { ignoreSetting } from '../evidence/proof-outcome.ts';
 import { hasOccurred } from './known-texts.ts';
 import type { SearchEntry } from './search-entry.ts';
 
@@ -23,16 +22,24 @@ export function failuresText(summary: Pick<SearchSummary, 'findings' | 'known'>)
   return counted(all, hasKnown ? 'new failure' : 'distinct failure') + origins;
 }
 
-/** Returns the line `experiments: 412 executions, 9 writes tested, 2 failures`, or no line if there were none. */
+/** Returns `12 of 201 writes tested (3 only in part)`. */
+export function writesTestedText({ writes, tested, untested }: ExperimentSummary): string {
+  const own = tested.filter((route) => writes?.includes(route) ?? !/^(GET|HEAD) /.test(route));
+  // The subject of a race between two routes is `POST /a with POST /b`.
+  const withGaps = new Set(untested.flatMap(({ subject, isData }) => (isData ? [] : subject.split(' with '))));
+  const partly = own.filter((route) => withGaps.has(route)).length;
+  const count = writes?.length ? `${own.length} of ${counted(writes.length, 'write')}` : counted(own.length, 'write');
+  return `${count} tested${partly === 0 ? '' : ` (${partly} only in part)`}`;
+}
+
+/** Returns the line `experiments: 412 executions, 9 of 9 writes tested, 2 failures`, or no line if there were none. */
 export function experimentCounts(summary: SearchSummary): string[] {
   if (summary.experiments === undefined) return [];
-  const { executions, tested, untested } = summary.experiments;
-  const writes = tested.filter((route) => !/^(GET|HEAD) /.test(route));
-  const partly = writes.filter((route) => untested.some(({ subject }) => subject === route)).length;
+  const { executions } = summary.experiments;
   const failures = experimentFailures(summary);
   const parts = [
     counted(executions, 'execution'),
-    `${counted(writes.length, 'write')} tested${partly === 0 ? '' : ` (${partly} only in part)`}`,
+    writesTestedText(summary.experiments),
     ...(failures === 0 ? [] : [counted(failures, 'failure')]),
   ];
   return [`experiments: ${parts.join(', ')}`];
@@ -43,13 +50,16 @@ const subjectText = (subject: string): string => (subject.includes(' ') ? subjec
 
 /** Returns one text for each reason: `the search ended first: POST /orders, POST /carts (races); PUT /prices (stale caches)`. */
 export function untestedTexts(
-  { experiments }: SearchSummary,
+  untested: ExperimentSummary['untested'],
   list = (subjects: readonly string[]): string => subjects.join(', '),
 ): string[] {
-  return [...groupBy(experiments?.untested ?? [], ({ reason }) => reason)].map(([reason, gaps]) => {
+  return [...groupBy(untested, ({ reason }) => reason)].map(([reason, gaps]) => {
     const subjects = [...groupBy(gaps, ({ subject }) => subject)].map(([subject, own]) => {
       const topics = own.flatMap(({ oracle }) => (oracle === undefined ? [] : TOPICS[oracle]));
-      return { text: subjectText(subject), scope: topics.length < own.length ? '' : ` (${topics.sort().join(', ')})` };
+      return {
+        text: own[0]?.isData ? subject : subjectText(subject),
+        scope: topics.length < own.length ? '' : ` (${topics.sort().join(', ')})`,
+      };
     });
     const groups = [...groupBy(subjects, ({ scope }) => scope)].map(
       ([scope, own]) => list(own.map(({ text }) => text)) + scope,
@@ -58,9 +68,27 @@ export function untestedTexts(
   });
 }
 
+/**
+ * Returns the warnings with which `--strict` fails for the gaps of experiments. The routes that a time limit cuts off
+ * depend on the machine, so they are one warning.
+ */
+export function gapWarnings({ experiments }: SearchSummary): Warning[] {
+  const gaps = (experiments?.untested ?? []).filter(({ code }) => code !== 'other-shard');
+  return onePerSubject(
+    gaps.map(({ code = 'inconclusive', subject, reason, isData }) =>
+      code === 'search-stopped'
+        ? warning(code, 'experiments', `some experiments did not run: ${reason}`)
+        : warning(code, subject, `not ${isData ? 'compared' : 'tested'}: ${subject}: ${reason}`),
+    ),
+  );
+}
+
 function ignoreAdvice(ignore: readonly string[], isCompose: boolean): string {
-  const setting = ignoreSetting({ experiment: { ignore }, ...(isCompose && { isCompose }) });
-  return setting === undefined ? '' : `; to ignore it, add ${setting.place}: ${setting.line}`;
+  if (ignore.length === 0) return '';
+  // The syntax is valid in both YAML and JavaScript.
+  const names = ignore.map((name) => (/^[ -&(-[\]-~]*$/.test(name) ? `'${name}'` : JSON.stringify(name)));
+  const place = isCompose ? 'under x-orrery' : 'to the options of machines()';
+  return `; to ignore it, add ${place}: defaultChecks: { ignore: [${names.join(', ')}] }`;
 }
 
 const clause = (sentence: string): string => sentence.replace(/\.$/, '');
@@ -71,7 +99,7 @@ export const experimentWarnings = ({ summary, warnings = [], isCompose = false }
     warning(
       'tolerated-difference',
       finding.experiment?.route ?? '',
-      `"${finding.property}" is violated: ${clause(finding.message)}; replay: ${replayCommand}`,
+      `${finding.experiment?.diagnosis ?? `"${finding.property}" is violated`}: ${clause(finding.message)}; replay: ${replayCommand}`,
     ),
   ),
   ...(summary.experiments?.harmless ?? []).map(({ route, subject = route, message, ignore }) =>

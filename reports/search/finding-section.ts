@@ -14,7 +14,7 @@ import {
   type Section,
 } from '../model/report.ts';
 import { dockerTexts } from '../views/docker-terms.ts';
-import { firstLines } from './brief-lists.ts';
+import { firstLines, joinedBlock } from './brief-lists.ts';
 import {
   endedText,
   headingText,
@@ -52,6 +52,8 @@ export function findingSection(entry: FindingEntry, summary: SearchSummary): Sec
       },
       { style: 'steps', rows: steps },
       { style: 'rows', rows: evidence },
+      joinedBlock('also in', finding.experiment?.otherRoutes ?? []),
+      joinedBlock('new data', finding.experiment?.newData ?? []),
       listBlock('recovery', recoveryText(finding)),
       literalBlock('replay', replayCommand),
       literalBlock('report', page, [pagePath ?? []].flat()),

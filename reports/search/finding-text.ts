@@ -8,7 +8,7 @@ import { caveatBlock, listBlock, type Block } from '../model/report.ts';
 import type { FindingEntry, SearchEntry } from './search-entry.ts';
 import { counted, exactTime, instant, length } from '../../explain/base/quantity.ts';
 import { withWritesReached } from '../views/writes-reached.ts';
-import { failuresText } from './experiment-texts.ts';
+import { failuresText, writesTestedText } from './experiment-texts.ts';
 
 /** Formats a fault's timing as the schedule has it: `at 4.8s for 1.2s`, or `at 4.8s`. */
 export function whenText({ fault }: Pick<NecessityRow, 'fault'>): string {
@@ -17,9 +17,9 @@ export function whenText({ fault }: Pick<NecessityRow, 'fault'>): string {
   return fault['for'] === undefined ? at : `${at} for ${exactTime(String(fault['for']))}`;
 }
 
-/** Returns the heading of a finding: the violated check, after its route or the reason for its rank. */
+/** Returns the heading of a finding: its route and diagnosis, or the violated check after any reason for its rank. */
 export function headingText({ property, recovery, singlePointOfFailure, experiment }: Finding): string {
-  if (experiment !== undefined) return `${experiment.route}: ${property}`;
+  if (experiment !== undefined) return `${experiment.route}: ${experiment.diagnosis ?? property}`;
   if (singlePointOfFailure !== undefined) return `single point of failure ${singlePointOfFailure}: ${property}`;
   return recovery?.status === 'not recovered' ? `does not recover: ${property}` : property;
 }
@@ -113,6 +113,8 @@ export function countsText({ summary, extent }: Pick<SearchEntry, 'summary' | 'e
     broke > 0 ? `${broke} ended with an error` : '',
   ].filter((part) => part !== '');
   const counts = `${extentText(schedules, extent)}: ${parts.join(', ') || (summary.experiments ? 'none ran' : 'nothing ran')}`;
+  const { experiments } = summary;
+  if (experiments?.writes?.length || experiments?.isUndecided) return `${counts}; ${writesTestedText(experiments)}`;
   return withWritesReached(counts, summary.coverage.sessions);
 }
 

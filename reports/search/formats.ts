@@ -7,6 +7,7 @@ import type { Section } from '../model/report.ts';
 import { printMarkdown } from '../print/markdown.ts';
 import { printPage } from '../print/page.ts';
 import { printTerminal } from '../print/terminal.ts';
+import { knownName } from './known-texts.ts';
 import type { OrderEntry } from './order-entry.ts';
 import { orderReport } from './order-report.ts';
 import type { SearchEntry } from './search-entry.ts';
@@ -46,6 +47,12 @@ export const searchJson = (entry: SearchEntry): string =>
 export const orderJson = (entry: OrderEntry): string =>
   JSON.stringify({ ...entry.summary, report: orderReport(entry).outline }, null, 2);
 
+/** CI systems merge test cases that have the same name, so the second one gets ` (2)`. */
+function repeatSuffix(section: Section, all: readonly Section[]): string {
+  const position = all.filter(({ title }) => title === section.title).indexOf(section);
+  return position === 0 ? '' : ` (${position + 1})`;
+}
+
 /** Writes a test case for the search as a whole, one for each distinct failure, and one for each known finding. */
 export function searchJunit(entry: SearchEntry, suite = 'orrery'): string {
   const { scenario, seed, known } = entry.summary;
@@ -58,8 +65,8 @@ export function searchJunit(entry: SearchEntry, suite = 'orrery'): string {
     problem: junitProblem(outline.status, totals.join('; '), ofKind('other', 'totals')),
     facts: [`seed: ${seed}`, ...totals, ...junitFacts(outline)],
   };
-  const findings = ofKind('finding').map((section, i): JunitCase => ({
-    name: `${scenario}: ${section.title}`,
+  const findings = ofKind('finding').map((section, i, all): JunitCase => ({
+    name: `${scenario}: ${section.title}${repeatSuffix(section, all)}`,
     problem: junitProblem('failed', outline.findings[i]?.message ?? '', [section]),
     facts: section.remarks ?? [],
   }));
@@ -67,7 +74,7 @@ export function searchJunit(entry: SearchEntry, suite = 'orrery'): string {
   const accepted = ofKind('known').map(({ title, mark, remarks = [] }, i): JunitCase => ({
     name: `${scenario}: known: ${title}`,
     skipped: mark === 'violated' ? known?.entries[i]?.reason : undefined,
-    facts: remarks,
+    facts: [...remarks, ...(known?.entries[i]?.matched ?? []).map((one) => `matched: ${knownName(one)}`)],
   }));
   return junitDocument([whole, ...findings, ...accepted], suite);
 }

@@ -2,6 +2,7 @@
 import type { FindingIdentity, KnownSummary } from '../../sim/search/known/known-finding.ts';
 import type { Finding, SearchSummary } from '../../sim/search/results/summary.ts';
 import { counted } from '../../explain/base/quantity.ts';
+import type { RegressionText } from '../base/regression-block.ts';
 import { KNOWN_FILE, yamlScalar } from '../model/warning-sections.ts';
 
 const fileOf = ({ known }: SearchSummary): string => known?.file ?? KNOWN_FILE;
@@ -16,8 +17,9 @@ export function knownFileText({ file = KNOWN_FILE, entries, ignored }: KnownSumm
 }
 
 /** Names an entry: `each job runs once (duplicate), with crash on worker`. */
-export function knownName({ check, violation, faults }: FindingIdentity): string {
-  const kind = violation === undefined || violation === 'unclassified' ? '' : ` (${violation})`;
+export function knownName({ check, violation, data, faults }: FindingIdentity): string {
+  const details = [violation === 'unclassified' ? '' : violation, data?.join(', ')].filter(Boolean).join(': ');
+  const kind = details && ` (${details})`;
   if (faults === undefined) return check + kind;
   return `${check}${kind}, ${faults.length === 0 ? 'without a fault' : `with ${faults.join(' + ')}`}`;
 }
@@ -36,19 +38,26 @@ export function knownOccurrence(entry: Entry, summary: SearchSummary): string {
   return `did not occur in ${counted(schedules, 'schedule')}${experiments ? ' or the experiments' : ''}`;
 }
 
+function entryLine({ check, violation, data, faults }: FindingIdentity, scenario: string): string {
+  const fields = [
+    `scenario: ${yamlScalar(scenario)}`,
+    `check: ${yamlScalar(check)}`,
+    ...(violation === undefined ? [] : [`violation: ${yamlScalar(violation)}`]),
+    ...(data === undefined ? [] : [`data: [${data.map(yamlScalar).join(', ')}]`]),
+    ...(faults === undefined ? [] : [`faults: [${faults.map(yamlScalar).join(', ')}]`]),
+  ];
+  return `- { ${fields.join(', ')}, reason: "" }`;
+}
+
 /** Returns the instruction and the YAML lines that accept a finding. The empty reason is an error until it is filled in. */
-export function acceptanceOf(
-  { identities = [] }: Finding,
-  summary: SearchSummary,
-): { readonly advice: string; readonly lines: readonly string[] } | undefined {
-  const lines = identities.map(({ check, violation, faults }) => {
-    const fields = [
-      `scenario: ${yamlScalar(summary.scenario)}`,
-      `check: ${yamlScalar(check)}`,
-      ...(violation === undefined ? [] : [`violation: ${yamlScalar(violation)}`]),
-      ...(faults === undefined ? [] : [`faults: [${faults.map(yamlScalar).join(', ')}]`]),
-    ];
-    return `- { ${fields.join(', ')}, reason: "" }`;
-  });
+export function acceptanceOf({ identities = [] }: Finding, summary: SearchSummary): RegressionText | undefined {
+  const lines = identities.map((one) => entryLine(one, summary.scenario));
   return lines.length === 0 ? undefined : { advice: `add this to ${fileOf(summary)}, with a reason`, lines };
 }
+
+/** Lists all that a broad entry has accepted, as the lines that can replace it. */
+export const narrowingOf = ({ matched }: Entry, { scenario }: SearchSummary): RegressionText | undefined =>
+  matched && {
+    advice: 'this entry can hide new bugs. Replace it with the part of these matches that you accept',
+    lines: matched.map((one) => entryLine(one, scenario)),
+  };

@@ -1,13 +1,13 @@
 /** The status, the findings and the warnings of a fault search, and what it has not tested. */
 import { counted } from '../../explain/base/quantity.ts';
 import { withSourceLine } from '../../explain/facts/headline.ts';
-import { warning, type Warning } from '../../sim/base/warning.ts';
+import { warning, warningKey, type Warning } from '../../sim/base/warning.ts';
 import type { UndecidedReason } from '../../sim/search/coverage/undecided-reasons.ts';
 import type { SearchSummary } from '../../sim/search/results/summary.ts';
 import type { Outline, ReportStatus } from '../model/report.ts';
 import { reviewed } from '../model/warning-sections.ts';
 import { untestedCalls } from './call-texts.ts';
-import { experimentFailures, experimentWarnings } from './experiment-texts.ts';
+import { experimentFailures, experimentWarnings, gapWarnings } from './experiment-texts.ts';
 import { sourceLineOf } from './finding-text.ts';
 import { untestedFaults } from './gap-texts.ts';
 import { excludedFaults } from './restriction-texts.ts';
@@ -29,9 +29,19 @@ function statusOf({ summary, determinism, extent }: SearchEntry): ReportStatus {
   if (summary.notReproduced.length + (determinism?.diverged.length ?? 0) > 0) return 'not deterministic';
   if (experimentFailures(summary) > 0) return 'failed';
   const status = statusOfCounts({ ...summary, held: summary.held + (summary.known?.schedules ?? 0) });
-  const isEmpty = summary.schedules === 0 && !(extent?.planned === 0 && summary.experiments?.tested.length);
-  return status ?? (extent?.interrupted ? 'interrupted' : isEmpty ? 'empty' : 'passed');
+  if (status !== undefined) return status;
+  if (extent?.interrupted) return 'interrupted';
+  if (summary.experiments?.isUndecided) return 'undecided';
+  if (summary.schedules > 0 || (extent?.planned === 0 && summary.experiments?.tested.length)) return 'passed';
+  // A shard may have had nothing to do, whereas a whole search without schedules was to run experiments.
+  return extent?.planned === 0 && extent.shards === extent.of ? 'undecided' : 'empty';
 }
+
+/** The report lists every gap anyway, so a gap is a warning only if the policy has a use for it. */
+const reviewedGaps = ({ summary, policy }: SearchEntry): readonly Warning[] =>
+  gapWarnings(summary).filter(
+    (gap) => policy?.strict || policy?.accepted.some((one) => warningKey(one) === warningKey(gap)),
+  );
 
 /** Leaves out the warning about a route that has become a finding in another schedule. */
 const routeWarnings = ({ summary, findings }: SearchEntry): readonly Warning[] =>
@@ -68,13 +78,15 @@ export function searchOutline(entry: SearchEntry): Outline {
       ...(coverage.actorWarnings ?? []),
       ...experimentWarnings(entry),
       ...routeWarnings(entry),
+      ...reviewedGaps(entry),
     ],
     untested: [
       ...undecidedChecks(coverage.reasons),
       ...unreachedChecks(summary.gaps.sometimes),
-      ...(experiments?.untested ?? []).map(({ code = 'inconclusive', subject, reason }) =>
-        warning(code, subject, reason),
-      ),
+      ...(experiments?.untested ?? []).map(({ code = 'inconclusive', subject, reason, isData }) => ({
+        ...warning(code, subject, reason),
+        ...(isData && { isData }),
+      })),
       ...(coverage.sessions ?? []).flatMap(({ routes }) =>
         routes.flatMap(({ route, reason }) => (reason === undefined ? [] : warning('never-succeeded', route, reason))),
       ),

@@ -8,7 +8,9 @@ import {
   listBlock,
   literalBlock,
   plainSection,
+  snippetBlock,
   tableBlock,
+  type Block,
   type Report,
   type ReportStatus,
   type Section,
@@ -30,7 +32,7 @@ import {
   workTexts,
 } from './finding-text.ts';
 import { gapLine, gapTexts } from './gap-texts.ts';
-import { hasOccurred, knownName, knownOccurrence } from './known-texts.ts';
+import { hasOccurred, knownName, knownOccurrence, narrowingOf } from './known-texts.ts';
 import { excludedFaults } from './restriction-texts.ts';
 import type { SearchEntry } from './search-entry.ts';
 import { searchOutline } from './search-outline.ts';
@@ -69,7 +71,11 @@ const knownSections = (summary: SearchSummary): readonly Section[] =>
     mark: hasOccurred(entry) ? 'violated' : 'undecided',
     title: knownName(entry),
     remarks: [knownOccurrence(entry, summary)],
-    blocks: [listBlock('reason', entry.reason.replaceAll(/\s+/g, ' ')), literalBlock('file', summary.known?.file, [])],
+    blocks: [
+      listBlock('reason', entry.reason.replaceAll(/\s+/g, ' ')),
+      snippetBlock('matched', narrowingOf(entry, summary)),
+      literalBlock('file', summary.known?.file, []),
+    ],
   }));
 
 function determinismSections({ summary: { notReproduced }, determinism }: SearchEntry): readonly Section[] {
@@ -101,8 +107,17 @@ function sessionSection(load: SessionSummary): Section {
 const MOST_REASONS = 5;
 
 function experimentSections(summary: SearchSummary): readonly Section[] {
-  const shown = firstLines(untestedTexts(summary, truncatedList), MOST_REASONS, 'more reasons in the search report');
-  const blocks = [listBlock('not tested', untestedTexts(summary), shown)];
+  const { untested = [], isUndecided } = summary.experiments ?? {};
+  const gapBlock = (label: string, ofData: boolean): Block => {
+    const gaps = untested.filter(({ isData = false }) => isData === ofData);
+    const shown = firstLines(untestedTexts(gaps, truncatedList), MOST_REASONS, 'more reasons in the search report');
+    return listBlock(label, untestedTexts(gaps), shown);
+  };
+  const blocks = [
+    gapBlock('not tested', false),
+    gapBlock('not compared', true),
+    caveatBlock('no verdict', isUndecided && 'the search cannot pass, because its experiments tested no write'),
+  ];
   return experimentCounts(summary).map((title) => ({ kind: 'totals', title, remarks: [], blocks }));
 }
 

@@ -16,6 +16,7 @@ export type UndecidedCode =
   | 'start-up-failed'
   | 'unreachable'
   | 'only-errors'
+  | 'stale-repro'
   | 'simulation-gap'
   | 'inconclusive';
 

@@ -53,6 +53,7 @@ const schema = v.strictObject({
   ),
   status: v.picklist(['held', 'violated', 'undecided']),
   violated: v.array(v.string()),
+  exercised: v.optional(v.strictObject({ faults: v.array(v.string()), routes: v.array(v.string()) })),
   operations: wholeNumber,
   digest: v.pipe(v.string(), v.regex(/^[0-9a-f]{16}$/, '16 hexadecimal digits')),
   engine: v.string(),

@@ -49,6 +49,8 @@ export type Repro = LegacyFlags<true | undefined> & {
   status: 'held' | 'violated' | 'undecided';
   /** The sorted ids of the violated checks. A title is a valid id too. */
   violated: string[];
+  /** For a failure of programs, the ids of the faults that had an effect, and the routes that succeeded. */
+  exercised?: { faults: string[]; routes: string[] } | undefined;
   /** The number of operations that clients started. */
   operations: number;
   /** The digest of the whole run, as 16 hexadecimal digits. */
@@ -86,6 +88,11 @@ const violatedIn = (result: RunResult): string[] =>
     .map(checkIdOf)
     .sort();
 
+const exercisedIn = ({ faults, sessions = [] }: RunResult): Repro['exercised'] => ({
+  faults: faults.flatMap(({ id, effects }) => (effects > 0 ? id : [])),
+  routes: sessions.flatMap(({ routes }) => routes.flatMap(({ route, succeeded }) => (succeeded > 0 ? route : []))),
+});
+
 /** The origin of a scenario that is not bundled. See the fields of `Repro` with the same names. */
 export interface ReproSource {
   readonly file?: string | undefined;
@@ -116,6 +123,7 @@ export function reproOf(result: RunResult, source: ReproSource = {}): Repro {
     ...(result.order === undefined ? {} : { order: { ...result.order, taken: [...result.order.taken] } }),
     status: result.status,
     violated: violatedIn(result),
+    ...(result.status === 'violated' && result.uses && !result.experiment && { exercised: exercisedIn(result) }),
     operations: result.tallies?.reduce((sum, { count }) => sum + count, 0) ?? result.operations.length,
     digest: result.digest,
     engine: result.version,

@@ -27,6 +27,11 @@ export interface SessionSummary {
   readonly routes: readonly RouteSummary[];
   /** The changes that would let the load reach more operations. */
   readonly advice: readonly string[];
+  /**
+   * In the exploration of a search, the part of `advice` that is about one rejected route.
+   * @internal
+   */
+  readonly blocker?: { readonly route?: string; readonly advice: string };
 }
 
 /** The key under which the actor of a load generator reports its sessions. */

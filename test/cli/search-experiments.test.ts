@@ -56,8 +56,9 @@ test('each cause is proven in one run, which also gives its repro and its report
     tested: ['POST /orders', 'POST /coupons', 'PUT /prices'],
     untested: [
       { subject: 'POST /orders', code: 'not-repeated' },
+      { subject: 'POST /coupons', code: 'not-repeated' },
       { subject: 'POST /refunds', oracle: 'fault', code: 'run-failed', reason: expect.stringContaining('out of tea') },
-      { subject: 'kafka' },
+      { subject: 'kafka', isData: true },
     ],
     harmless: [{ code: 'log-table', subject: 'audit', ignore: ['audit'] }],
     warnings: [{ experiment: { cause: 'price' }, violation: { code: 'outdated-read', data: 'price' } }],
@@ -80,7 +81,15 @@ test('every format has the counts, the gaps and the warnings, and no text about 
     warnings: summary.experiments!.warnings.map(entryOf),
   };
   for (const text of [searchText(entry), searchMarkdown(entry), searchJunit(entry), searchPage(entry, { style: '' })]) {
-    for (const part of ['30 executions', 'POST /refunds', 'replay price', 'ignore:']) expect(text).toContain(part);
+    for (const part of [
+      '30 executions',
+      '3 of 4 writes tested',
+      'not compared',
+      'POST /refunds',
+      'replay price',
+      'ignore:',
+    ])
+      expect(text).toContain(part);
     expect(text).not.toMatch(/0 → 0|without any fault|in 0 schedules/);
   }
   expect(searchJunit(entry).match(/<failure/g)).toHaveLength(3);
@@ -151,7 +160,7 @@ test('--bail stops at the first finding, warnings do not fail a search, and --pr
   const fixed = await search('--jobs 1 --out fixed', { env: { FIXED: 'stock,coupon', HARMLESS: 'limit 2' } });
   const { harmless, untested } = parseSearchFile(fixed.file, 'the search file').experiments!;
   expect(harmless).toContainEqual({ subject: 'log', route: 'POST /orders', message: 'limit 2', ignore: ['log'] });
-  expect(untested.filter(({ code }) => code === 'not-repeated')).toHaveLength(1);
+  expect(untested.filter(({ code }) => code === 'not-repeated')).toHaveLength(2);
   expect([fixed.code, fixed.file.experiments?.warnings.length]).toEqual([0, 1]);
   const skipped = await search('--jobs 1 --profile crashes --out skipped');
   expect([skipped.runs, skipped.file.experiments]).toEqual([[], undefined]);

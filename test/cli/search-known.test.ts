@@ -153,3 +153,32 @@ export default defineScenario({
   }
   expect(search()).toMatchObject({ status: 0, file: { known: { entries: [{ count: 1 }, { count: 1 }] } } });
 }, 240_000);
+
+test('each crash of a program needs its own entry, and an entry of 0.5.0 lists them all @slow', () => {
+  const { orrery, accept } = project('crashes', {
+    'job.cjs': `const fs = require('node:fs');
+const Kind = fs.existsSync('/tmp/ran') ? TypeError : RangeError;
+fs.writeFileSync('/tmp/ran', '');
+setTimeout(() => { throw new Kind('at ' + Date.now()); }, 11_000);`,
+    'jobs.ts': `import { defineScenario, holds } from 'orrery';
+import { machines } from 'orrery/programs';
+export default defineScenario({
+  name: 'jobs', question: 'Does the job stay up?', duration: '50s', recovery: false, expect: holds(),
+  build: ({ world }) => machines(world, { job: { main: 'job.cjs', restart: 'always' } }),
+});`,
+  });
+  const search = () => orrery('search src/jobs.ts --seed 1 --schedules 1 --jobs 1 --no-shrink');
+  const matched = ['RangeError', 'TypeError'].flatMap((error) => {
+    const { file, stderr } = search();
+    expect(stderr).toContain('TypeError');
+    expect(file.findings).toMatchObject([{ identities: [{ violation: `uncaught error: job: ${error}: at #` }] }]);
+    accept(file);
+    return file.findings[0].identities;
+  });
+  const former = { check: matched[0].check, violation: 'uncaught error', faults: [] };
+  accept({ scenario: 'jobs', findings: [{ identities: [former] }] });
+  expect(search()).toMatchObject({
+    status: 0,
+    file: { known: { entries: [{ count: 1 }, { count: 1 }, { count: 1, matched }] } },
+  });
+}, 240_000);

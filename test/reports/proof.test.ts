@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { leadingVerdict, locatedSentence } from '../../explain/facts/headline.ts';
-import { ignoreSetting } from '../../reports/evidence/proof-outcome.ts';
+import { experimentWarnings } from '../../reports/search/experiment-texts.ts';
 import { briefRows, briefStatement } from '../../explain/proof/statement-text.ts';
 import { evidenceOf } from '../../explain/evidence/select.ts';
 import { evidenceLines } from '../../reports/evidence/text.ts';
@@ -127,7 +127,8 @@ describe('the proof of a race', () => {
 
   test('prints a setting that YAML reads back', () => {
     const ignore = ['audit', 'session:*', "it's.a\\b", 'größe'];
-    expect(parse(ignoreSetting({ experiment: { ignore } }).line)).toEqual({ defaultChecks: { ignore } });
+    const [{ message }] = experimentWarnings({ summary: { experiments: { harmless: [{ message: '', ignore }] } } });
+    expect(parse(message.slice(message.indexOf('defaultChecks')))).toEqual({ defaultChecks: { ignore } });
   });
 });
 

@@ -42,7 +42,15 @@ const githubSearch = ({
       - if: github.event_name == 'pull_request'
         run: ${quoted(`${command} --time ${SHORT} --seed 1`)}
       - if: github.event_name != 'pull_request'
-        run: ${quoted(`${command} --time ${LONG}`)}`;
+        run: ${quoted(`${command} --time ${LONG} --strict`)}
+      # The summary says how many writes were tested. With --strict, a search fails if it left any out.
+      - if: always()
+        run: ${quoted('cat orrery-report/*.search.md >> "$GITHUB_STEP_SUMMARY" || true')}`;
+
+const reportHint = (search: Search | undefined): string =>
+  search
+    ? 'Open the .search.html file for the findings, and for all that was not tested.'
+    : 'Open index.html for a report of each run and its failures.';
 
 const GITLAB_RULES = `
   # Add a nightly schedule under Build > Pipeline schedules.
@@ -50,7 +58,8 @@ const GITLAB_RULES = `
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
       variables: { SEARCH: --time ${SHORT} --seed 1 }
     - if: $CI_PIPELINE_SOURCE == "schedule"
-      variables: { SEARCH: --time ${LONG} }`;
+      # With --strict, a search fails if it left any write out.
+      variables: { SEARCH: --time ${LONG} --strict }`;
 
 function gitlabSearch({ command, postgres, go }: Search): readonly string[] {
   const packages = [...(postgres ? ['postgresql'] : []), ...(go ? ['golang-go'] : [])].join(' ');
@@ -71,7 +80,7 @@ ${folder === '' ? '' : `    defaults:\n      run:\n        working-directory: ${
           node-version: lts/*
           package-manager-cache: false
 ${commands.map((command) => `      - run: ${quoted(command)}`).join('\n')}${search ? githubSearch(search) : ''}
-      # Open index.html for a report of each run and its failures.
+      # ${reportHint(search)}
       - uses: actions/upload-artifact@v4
         if: always()
         with:
@@ -85,7 +94,7 @@ export const gitlabWorkflow = ({ commands, folder, search }: Steps): string => `
 ${[...(folder === '' ? [] : [`cd ${shellQuoted(folder.replace(/^-/, './-'))}`]), ...commands, ...(search ? gitlabSearch(search) : [])].map((command) => `    - ${quoted(command)}`).join('\n')}
   artifacts:
     when: always
-    # Open index.html for a report of each run and its failures.
+    # ${reportHint(search)}
     paths:
       - ${quoted(gitlabPath(within(folder, 'orrery-report')))}
 `;

@@ -35,6 +35,8 @@ export interface SearchPlan {
   readonly shard: Shard;
   /** The wall-clock time after which no new schedule starts, in milliseconds. */
   readonly time?: number | undefined;
+  /** The part of `time` that the exploration has used. */
+  readonly timeSpent?: number;
   readonly jobs: number;
   /** Whether to stop at the first failure. */
   readonly bail: boolean;
@@ -59,3 +61,7 @@ export interface SearchPlan {
    */
   readonly workersFor?: ((setting: SearchSetting) => Workers) | undefined;
 }
+
+/** Returns the milliseconds that remain for experiments and schedules, or undefined without a time limit. */
+export const timeLeft = ({ time, timeSpent = 0 }: SearchPlan): number | undefined =>
+  time && Math.max(0, time - timeSpent);

@@ -107,10 +107,19 @@ export const experimentOrigin = v.object({
   route: v.string(),
   batch: count,
   suspect: count,
+  diagnosis: v.optional(v.string()),
+  otherRoutes: v.optional(texts),
+  newData: v.optional(texts),
 });
 
-const identityFields = { check: v.string(), violation: v.optional(v.string()), faults: v.optional(texts) };
-export const identities = v.optional(v.array(v.object(identityFields)));
+const identityFields = {
+  check: v.string(),
+  violation: v.optional(v.string()),
+  data: v.optional(texts),
+  faults: v.optional(texts),
+};
+export const identity = v.object(identityFields);
+export const identities = v.optional(v.array(identity));
 
 export const knownSummary = v.object({
   file: v.optional(v.string()),
@@ -122,6 +131,7 @@ export const knownSummary = v.object({
       reason: v.string(),
       count,
       inExperiment: v.optional(v.literal(true)),
+      matched: identities,
       warning: v.optional(v.string()),
       mismatch: v.optional(v.string()),
     }),
@@ -234,6 +244,8 @@ export const experimentOutcome = v.object({
 
 export const experimentSummary = v.object({
   executions: count,
+  writes: v.optional(texts),
+  isUndecided: v.optional(v.literal(true)),
   tested: texts,
   untested,
   harmless: v.array(v.object(difference)),

@@ -9,6 +9,7 @@ import type {
   SearchOutcome,
   SearchStrategy,
 } from '../../../sim/index.ts';
+import type { Input } from '../../../programs/setup/inputs.ts';
 import type { PageKind } from '../../args/shared-options.ts';
 import type { FirstRun } from '../../compose/next-step.ts';
 import {
@@ -204,7 +205,7 @@ export interface WorkerError {
 }
 
 /** The outcome of a run without faults. `run` is absent if it ended with an error. */
-export type Baseline = Observed & { readonly run?: FirstRun };
+export type Baseline = Observed & { readonly run?: FirstRun; readonly inputs?: readonly Input[] };
 
 export interface ReportTarget {
   readonly folder: string;

@@ -8,6 +8,7 @@ import type { Warning } from '../../../sim/base/warning.ts';
 import { canonicalJson, type Finding } from '../../../sim/index.ts';
 import {
   ownsBatch,
+  proofName,
   SURVEY,
   wantedRuns,
   type ExperimentLog,
@@ -18,7 +19,7 @@ import type { SearchProgressInfo } from '../../../reports/index.ts';
 import { LostWorker, TIMED_OUT } from '../../host/watchdog.ts';
 import { conflictingUses } from '../../load/uses.ts';
 import { rejectChanges } from '../files/checkpoint.ts';
-import type { SearchPlan } from '../base/search-plan.ts';
+import { timeLeft, type SearchPlan } from '../base/search-plan.ts';
 import { SearchPool } from './search-pool.ts';
 import type { Experimented } from '../base/search-task.ts';
 import type { Workers } from '../base/workers.ts';
@@ -32,7 +33,7 @@ export interface ExperimentObserver {
   prove(finding: Finding): Promise<void>;
 }
 
-/** The share of a search's time limit after which its experiments stop. */
+/** The share of the time after the exploration that the experiments get, if schedules follow them. */
 const TIME_SHARE = 0.7;
 
 const BAILED = 'the search stopped at its first failure (--bail)';
@@ -97,12 +98,13 @@ export class ExperimentRun {
 
   /** Rethrows the first error other than a lost run. Earlier findings are kept. */
   async run(): Promise<void> {
-    const { time } = this.plan;
+    const time = timeLeft(this.plan);
+    const share = this.plan.schedules === 0 ? 1 : TIME_SHARE;
     const timeUp = (): void => {
       this.isOutOfTime = this.wanted().length > 0;
-      this.stop(`the experiments reached ${100 * TIME_SHARE}% of the time limit (--time)`);
+      this.stop('the experiments used up their share of the time limit (--time)');
     };
-    const timer = time === undefined ? undefined : setTimeout(timeUp, TIME_SHARE * time);
+    const timer = time === undefined ? undefined : setTimeout(timeUp, share * time);
     this.isRunning = true;
     try {
       for (this.dispatch(); this.busy.size > 0; this.dispatch()) await Promise.race(this.busy.values());
@@ -133,7 +135,7 @@ export class ExperimentRun {
     const { log, plan } = this;
     if (log === undefined) return [];
     if (log.runs[SURVEY] === undefined) return [this.survey];
-    const { proofs, batches } = wantedRuns(log, this.owns);
+    const { proofs, batches } = wantedRuns(log, this.owns, plan.known?.entries);
     // Proofs run one at a time with --bail, so that the first finding does not depend on the workers.
     return [...(plan.bail ? proofs.slice(0, 1) : proofs), ...batches];
   }
@@ -169,8 +171,10 @@ export class ExperimentRun {
     this.log = { ...log, runs: { ...log.runs, [request.name]: outcome }, uses: { ...log.uses, ...uses } };
     for (const warning of warnings) observer.warn(warning);
     observer.keep();
-    const { finding } = outcome;
-    if (finding === undefined || this.results?.findings.includes(finding) !== true) return;
+    const finding = this.results?.findings.find(
+      ({ experiment }) => experiment && proofName(experiment) === request.name,
+    );
+    if (finding === undefined) return;
     if (this.hasBailed) this.stop(BAILED);
     await observer.prove(finding);
     observer.keep();

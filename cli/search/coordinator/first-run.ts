@@ -2,57 +2,28 @@
  * Runs a scenario once without faults before its search. A load that explores finds its request sequences in this run,
  * and a wrong set-up of a Compose project is reported at once and is not a finding.
  */
-import { createHash } from 'node:crypto';
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { printable } from '../../../explain/base/printable.ts';
 import { counted } from '../../../explain/base/quantity.ts';
+import { truncatedList } from '../../../reports/search/brief-lists.ts';
 import { sessionLines, sessionsHeadline } from '../../../reports/summary/sessions.ts';
 import { resolveLimits } from '../../../sim/faults/nemesis/limits.ts';
 import { ConfigError, nemesisOf } from '../../../sim/index.ts';
-import { NO_COVERAGE, type Coverage } from '../../../sim/search/coverage/coverage.ts';
+import { NO_COVERAGE } from '../../../sim/search/coverage/coverage.ts';
 import { nextStepLine, setUpProblemsOf, type FirstRun } from '../../compose/next-step.ts';
 import { Exit, ExitCode } from '../../host/exit-codes.ts';
 import { checkWritable, readText, writeAtomically } from '../../host/files.ts';
 import type { Terminal } from '../../host/terminal.ts';
 import { LostWorker } from '../../host/watchdog.ts';
-import { engineDigest } from '../base/code-digest.ts';
 import type { SearchPlan } from '../base/search-plan.ts';
 import type { SearchPool } from './search-pool.ts';
 import type { Baseline } from '../base/search-task.ts';
+import { savedExploration, saveExploration, type Exploration } from '../files/exploration-file.ts';
 import { isEdited, parseSequenceFile, sequenceFileText } from '../files/sequence-file.ts';
 
 /** An exploration sends the requests of many schedules, so it may take this many times as long as one. */
 const PATIENCE = 10;
-
-/** The results of an exploration other than its sequences. */
-interface Exploration {
-  /** The files that the run has read, relative to the scenario, and the digest of all its inputs. */
-  readonly files: readonly string[];
-  readonly inputs: string;
-  /** The lines that it has printed. */
-  readonly lines: readonly string[];
-  readonly coverage: Pick<Coverage, 'sessions' | 'routeWarnings'>;
-}
-
-function digestOfInputs({ one, params }: SearchPlan, files: readonly string[]): string {
-  const hash = createHash('sha256').update(JSON.stringify([one.code, params, engineDigest(), process.version]));
-  for (const file of files) {
-    const path = resolve(dirname(one.file ?? ''), file);
-    hash.update(`\n${file}\n`).update(statSync(path, { throwIfNoEntry: false })?.isFile() ? readFileSync(path) : '');
-  }
-  return hash.digest('hex');
-}
-
-/** Returns undefined if there is none, or if its inputs have changed. */
-function earlierExploration(path: string, plan: SearchPlan): Exploration | undefined {
-  try {
-    const earlier = JSON.parse(readFileSync(path, 'utf8')) as Exploration;
-    return earlier.inputs === digestOfInputs(plan, earlier.files) ? earlier : undefined;
-  } catch {
-    return undefined;
-  }
-}
 
 /** Returns the lines to print. @throws Exit if the run of a Compose project reached nothing that a search could test. */
 function reportOf(run: FirstRun, { one }: SearchPlan): string[] {
@@ -75,10 +46,48 @@ function reportOf(run: FirstRun, { one }: SearchPlan): string[] {
   );
 }
 
-async function baselineOf(pool: SearchPool, limit: number): Promise<Baseline> {
+/** Drops the advice on how to reach a route for which the user has written a sequence. */
+function withoutFollowedAdvice(run: FirstRun, ownRoutes: readonly string[]): FirstRun {
+  const { sessions = [], verdicts } = run;
+  const followed = sessions.flatMap(({ blocker }) =>
+    blocker?.route && ownRoutes.includes(blocker.route) ? blocker.advice : [],
+  );
+  return {
+    ...run,
+    sessions: sessions.map(({ blocker: _, ...load }) => ({
+      ...load,
+      advice: load.advice.filter((text) => !followed.includes(text)),
+    })),
+    verdicts: verdicts.filter(({ reason }) => followed.length === 0 || reason !== 'only-errors'),
+  };
+}
+
+function explorationOf(run: FirstRun, plan: SearchPlan): Exploration {
+  const { seed } = plan.one.scenario;
+  const routeWarnings = run.routeWarnings?.map((warning) => ({
+    ...warning,
+    index: 0,
+    isExplored: true as const,
+    seed,
+  }));
+  return {
+    text: sequenceFileText(run.explored ?? []),
+    lines: reportOf(run, plan),
+    coverage: { ...(run.sessions && { sessions: run.sessions }), ...(routeWarnings && { routeWarnings }) },
+  };
+}
+
+/** @throws Exit if the run has not ended at `deadline`, which is a value of `performance.now()`. */
+async function baselineOf(pool: SearchPool, limit: number, deadline = Infinity): Promise<Baseline> {
+  const isLate = (): boolean => performance.now() >= deadline;
   try {
-    return await pool.baseline(() => limit);
+    return await pool.baseline(() => (isLate() ? 0 : limit));
   } catch (error) {
+    if (error instanceof LostWorker && isLate())
+      throw new Exit(
+        ExitCode.undecided,
+        'no write was tested, because the exploration used up the time limit. Raise --time, or exclude operations from the load',
+      );
     // The search itself reports a run that is slow or hangs.
     if (error instanceof LostWorker) return {};
     throw error;
@@ -94,8 +103,8 @@ export async function runFirst(
   pool: SearchPool,
   out: string,
   { err }: Terminal,
-): Promise<Pick<SearchPlan, 'sequences' | 'explored'>> {
-  const { one, params, limit } = plan;
+): Promise<Pick<SearchPlan, 'sequences' | 'explored' | 'timeSpent'>> {
+  const { one, params, limit, time = Infinity } = plan;
   const { topology, limits } = nemesisOf(one.scenario, params);
   const loads = topology.nodes.filter(({ explores }) => explores).map(({ id }) => id);
   if (loads.length === 0) {
@@ -105,39 +114,41 @@ export async function runFirst(
   }
   checkWritable(out, '--out');
   const name = `${one.scenario.name}.sequences.yaml`;
-  const own = join(dirname(one.file ?? ''), name);
-  const path = existsSync(own) ? own : join(out, name);
+  const committed = join(dirname(one.file ?? ''), name);
+  const path = existsSync(committed) ? committed : join(out, name);
   const recordPath = join(out, `${one.scenario.name}.exploration`);
-  let text = existsSync(path) ? readText(path, 'file of sequences') : undefined;
+  const text = existsSync(path) ? readText(path, 'file of sequences') : undefined;
   const isUsers = text !== undefined && (isEdited(text) || resolve(path) !== resolve(out, name));
-  if (isUsers) parseSequenceFile(text as string, path, loads);
-  let exploration = text === undefined ? undefined : earlierExploration(recordPath, plan);
+  const own = isUsers ? parseSequenceFile(text, path, loads) : [];
+  if (own.length === 0 && isUsers)
+    throw new ConfigError(path, text, 'at least one sequence; delete the file to explore again');
+  const ownRoutes = own.map(({ route }) => route);
+  const began = performance.now();
+  let exploration = text === undefined ? undefined : savedExploration(recordPath, { one, params, ownRoutes });
   const isReused = exploration !== undefined;
   if (exploration === undefined) {
-    const { run, uses = {} } = await baselineOf(pool, PATIENCE * limit);
-    if (run !== undefined) {
-      const files = Object.keys(uses).sort();
-      const routeWarnings = run.routeWarnings?.map((warning) => ({
-        ...warning,
-        index: 0,
-        isExplored: true as const,
-        seed: one.scenario.seed,
-      }));
-      const coverage = { ...(run.sessions && { sessions: run.sessions }), ...(routeWarnings && { routeWarnings }) };
-      exploration = { files, inputs: digestOfInputs(plan, files), lines: reportOf(run, plan), coverage };
-      if (!isUsers) writeAtomically(path, (text = sequenceFileText(run.explored ?? [])));
-      writeAtomically(recordPath, JSON.stringify(exploration));
-    } else if (!isUsers) return {};
+    const baseline = await baselineOf(pool, PATIENCE * limit, began + time);
+    exploration = baseline.run && explorationOf(withoutFollowedAdvice(baseline.run, ownRoutes), plan);
+    if (exploration !== undefined) saveExploration(recordPath, { one, params, ownRoutes }, exploration, baseline);
   }
+  if (exploration !== undefined && !isUsers && (!isReused || text !== exploration.text))
+    writeAtomically(path, exploration.text);
+  const timeSpent = performance.now() - began;
   for (const line of exploration?.lines ?? []) err(printable(line));
-  const found = parseSequenceFile(text ?? '', path, loads);
-  if (found.length === 0 && isUsers)
-    throw new ConfigError(path, text, 'at least one sequence; delete the file to explore again');
-  if (found.length === 0) return {};
+  const added = parseSequenceFile(exploration?.text ?? '', recordPath, loads).filter(
+    ({ route }) => !ownRoutes.includes(route),
+  );
+  const found = [...own, ...added];
+  if (found.length === 0) return { timeSpent };
   const origin = isUsers ? 'your' : isReused ? 'the saved' : 'the';
-  err(printable(`Replaying ${origin} ${counted(found.length, 'request sequence')} in ${path}`));
+  err(printable(`Replaying ${origin} ${counted(own.length || added.length, 'request sequence')} in ${path}`));
+  if (isUsers && added.length > 0)
+    err(
+      printable(`Also testing the operations that the file lacks: ${truncatedList(added.map(({ route }) => route))}`),
+    );
   const { begin: from, heal: until } = resolveLimits(limits, topology, false);
   return {
+    timeSpent,
     sequences: found.map((sequence) => ({ ...sequence, from, until })),
     explored: { ...NO_COVERAGE, ...exploration?.coverage },
   };

@@ -18,7 +18,7 @@ import { ExperimentRun, type ExperimentObserver } from './experiment-run.ts';
 import { Investigations } from './investigations.ts';
 import type { Interruptible } from './interruptible.ts';
 import { lostSchedule, notMinimised, slowSchedule, unshrunkFinding } from './lost-schedule.ts';
-import { shareOf, type SearchPlan } from '../base/search-plan.ts';
+import { shareOf, timeLeft, type SearchPlan } from '../base/search-plan.ts';
 import { SearchPool } from './search-pool.ts';
 import { FailureLog, failuresIn, type ShardRecord } from '../files/shard-record.ts';
 import { withoutSparedRoles } from './spared-roles.ts';
@@ -232,7 +232,7 @@ export class SearchRun implements Interruptible {
    * error that aborted the search, if any; earlier findings are kept.
    */
   async run(): Promise<void> {
-    const { time } = this.plan;
+    const time = timeLeft(this.plan);
     const timeUp = (): void => {
       this.isOutOfTime = !this.complete && !this.isExhausted;
       this.windDown(Stop.schedules);

@@ -10,7 +10,7 @@ import { ConfigError } from '../../../sim/index.ts';
 import type { ExploredSequence } from '../../../sim/world/request-sequence.ts';
 
 const HEADER = `# For each load and operation, the steps that made it succeed. A search replays a few in each schedule.
-# You can correct, add and delete sequences. An edited file is never overwritten: delete it to explore again.
+# You can correct and add sequences. An edited file is never overwritten, and the operations that it lacks are explored.
 # To keep it under version control, move it beside the scenario or Compose file.
 `;
 const CHECKSUM = /^# checksum (\w+)\r?\n/m;

@@ -12,10 +12,9 @@ import {
 import { witnessTime } from '../../../sim/base/witness-time.ts';
 import { isCheckNamed } from '../../../sim/check/core/check-id.ts';
 import type { ExperimentOutcome, ExperimentRequest } from '../../../sim/search/results/experiment-log.ts';
-import { violationName } from '../../../sim/search/known/known-finding.ts';
 import { subjectSignature } from '../../../sim/search/trials/signature.ts';
 import { classifyViolation } from '../../../sim/search/trials/violation-kind.ts';
-import { EXPERIMENT_CHECKS } from '../../../sim/world/experiment.ts';
+import { EXPERIMENT_CHECKS, type ExperimentEvidence } from '../../../sim/world/experiment.ts';
 import { messageOf } from '../../host/error-location.ts';
 import { recordedRun } from '../../run/recordings.ts';
 import type { Experimented, SearchSetting } from '../base/search-task.ts';
@@ -54,6 +53,7 @@ function reportOf({ experimented, verdicts }: RunResult): ExperimentOutcome {
 function findingOf(result: RunResult, verdict: Verdict, proves: NonNullable<ExperimentRequest['proves']>): Finding {
   const { check: property, message, witness } = verdict;
   const { violation, ...origin } = proves;
+  const evidence = witness?.facts?.['experiment'] as ExperimentEvidence | undefined;
   return {
     property,
     ...classifyViolation(result, property),
@@ -61,7 +61,7 @@ function findingOf(result: RunResult, verdict: Verdict, proves: NonNullable<Expe
     signature: subjectSignature(property, origin.cause),
     message,
     at: (witness && witnessTime(witness, result)) ?? result.engine.reached,
-    experiment: origin,
+    experiment: { ...origin, ...(evidence && { diagnosis: evidence.diagnosis }) },
     count: 0,
     index: 0,
     seed: result.seed,
@@ -71,6 +71,5 @@ function findingOf(result: RunResult, verdict: Verdict, proves: NonNullable<Expe
     minimising: { runs: 0, steps: {}, ended: 'done' },
     necessity: [],
     repro: reproOf(result),
-    identities: [{ check: property, violation: violationName(origin.cause) }],
   };
 }

@@ -99,6 +99,10 @@ serve<[SearchSetting, SearchTask]>(async ([given, task], heartbeat): Promise<Ans
       const done = await inOwnTurn(() => withHostGuard(() => runExperiment(loaded, setting, task.request)));
       return { ...done, ...observer.observed };
     }
+    if (task.kind === 'baseline' && runsPrograms(setting.source ?? {})) {
+      const { withInputs } = await import('../../../programs/setup/inputs.ts');
+      return await inOwnTurn(() => withInputs(() => withHostGuard(() => answer(loaded, task))));
+    }
     return await inOwnTurn(() => withHostGuard(() => answer(loaded, task)));
   } catch (error) {
     if (error instanceof ConfigError || error instanceof SimulationError || error instanceof Exit)

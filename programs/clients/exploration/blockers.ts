@@ -56,7 +56,7 @@ export function explainUnreached({ operations, story }: Explorer, first: Service
   const status = exchange.status as number;
   const culprit = switchIn(story, operation.service)?.route.operation.route;
   if (culprit !== undefined) {
-    operation.service.shared.blocker = `every write after ${culprit} got 503: list it in \`exclude\``;
+    operation.service.shared.blocker = { advice: `every write after ${culprit} got 503: list it in \`exclude\`` };
     return;
   }
   const others = count === 0 ? '' : `, which blocks ${count} other ${count === 1 ? 'operation' : 'operations'}`;
@@ -69,5 +69,6 @@ export function explainUnreached({ operations, story }: Explorer, first: Service
           ? "find the error in the program's output"
           : 'set valid fields in `values`, or list `steps` that prepare it and set `openapi` too';
   const response = `${status} ${messageIn(exchange.body)}`.trim();
-  operation.service.shared.blocker = `${name(operation)} gets "${response}"${others}: ${remedy}`;
+  const route = name(operation);
+  operation.service.shared.blocker = { route, advice: `${route} gets "${response}"${others}: ${remedy}` };
 }

@@ -45,7 +45,7 @@ export class Shared {
   /** For each route that lacks a resource, the failed write that should have created it. */
   readonly blocked = new Map<string, string>();
   /** The rejected write that blocks most other operations, and its remedy. */
-  blocker: string | undefined;
+  blocker: { readonly route?: string; readonly advice: string } | undefined;
   /** Whether the load only replays some sequences. */
   isReplaying = false;
   /** The number of times that a sequence has been started. */

@@ -138,7 +138,7 @@ function adviceOf(shared: Shared, routes: readonly RouteSummary[]): string[] {
     advice.push('many operations were denied: set `login` to an account with more rights');
   if (log.exchanges.filter(({ status }) => status === 429).length > log.exchanges.length / 20)
     advice.push("many requests got status 429: raise the service's rate limit, or set `think` to a longer pause");
-  if (shared.blocker !== undefined) advice.push(shared.blocker);
+  if (shared.blocker !== undefined) advice.push(shared.blocker.advice);
   else if (api && count(400, 422) > routes.length / 5)
     advice.push('much data was rejected: set valid fields in `values`');
   if (api?.unresolved.length) advice.push(`the document has unresolved references, such as ${api.unresolved[0]}`);
@@ -203,6 +203,7 @@ export function reportsOf(shared: Shared, sessions: readonly Session[]): Reports
       mostReached: shared.working.size,
       routes,
       advice: adviceOf(shared, routes),
+      ...(world.sequences === 'explore' && shared.blocker && { blocker: shared.blocker }),
     };
   };
   return {

@@ -55,6 +55,18 @@ function typeOf(entry: Dirent | Stats): number | undefined {
   return entry.isFile() ? Type.file : undefined;
 }
 
+let observer: Project['onHostRead'];
+
+/** Reports the reads of the host's files by all machines that `run` creates. */
+export function observingHostReads<T>(onHostRead: Project['onHostRead'], run: () => T): T {
+  observer = onHostRead;
+  try {
+    return run();
+  } finally {
+    observer = undefined;
+  }
+}
+
 export class Image {
   /** The folder of the program's package. */
   readonly home: string;
@@ -73,7 +85,8 @@ export class Image {
     this.store = store;
     this.home = bytesOf(project.root);
     this.mounts = project.mounts;
-    this.onHostRead = project.onHostRead;
+    const listeners = [project.onHostRead ?? [], observer ?? []].flat();
+    if (listeners.length > 0) this.onHostRead = (read, path) => listeners.forEach((listener) => listener(read, path));
     this.folders = project.mounts.folders.map(bytesOf);
     const files = { ...CONFIGURATION, ...project.files };
     this.given = new Map(Object.entries(files).map(([path, text]) => [bytesOf(path), text]));

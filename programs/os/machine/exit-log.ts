@@ -16,13 +16,20 @@ interface Circumstances {
   readonly isTooEarly?: boolean;
 }
 
+export interface ProgramExit {
+  readonly at: Micros;
+  readonly code: number;
+  readonly error: string | undefined;
+  readonly hasListened: boolean;
+}
+
 export class ExitLog {
-  /** The first exit that an uncaught error or a panic caused. */
-  crash: { readonly at: Micros; readonly error: string | undefined } | undefined;
-  /** The first such exit, apart from those of a start-up that could not reach a server or that a restart has completed. */
-  crashInService: (NonNullable<ExitLog['crash']> & { readonly hasListened: boolean }) | undefined;
-  /** The first deliberate exit with a code other than 0 after a start-up. */
-  failure: { readonly at: Micros; readonly code: number; readonly error: string | undefined } | undefined;
+  /** The exits that an uncaught error or a panic caused. */
+  readonly crashes: ProgramExit[] = [];
+  /** The same, apart from those of a start-up that could not reach a server or that a restart has completed. */
+  crashesInService: ProgramExit[] = [];
+  /** The deliberate exits with a code other than 0 after a start-up. */
+  readonly failures: ProgramExit[] = [];
   lastAt: Micros = -1;
   private readonly exits: string[] = [];
 
@@ -32,7 +39,7 @@ export class ExitLog {
   }
 
   listened(): void {
-    if (this.crashInService?.hasListened === false) this.crashInService = undefined;
+    this.crashesInService = this.crashesInService.filter(({ hasListened }) => hasListened);
   }
 
   add(
@@ -42,14 +49,15 @@ export class ExitLog {
     { hasCrashed, hasListened, hasStarted, isTooEarly = false }: Circumstances,
   ): void {
     this.lastAt = at;
-    if (hasCrashed && !isTooEarly) this.crash ??= { at, error };
+    const exit = { at, code, error, hasListened };
+    if (hasCrashed && !isTooEarly) this.crashes.push(exit);
     // A worker never listens, and a server may listen before it has connected.
     const isFailFast = UNREACHABLE.test(error ?? '')
       ? !(hasListened && hasStarted)
       : DISCONNECTED.test(error ?? '') && !hasStarted;
     if (!isFailFast && !isTooEarly) {
-      if (hasCrashed) this.crashInService ??= { at, error, hasListened };
-      else if (code !== 0 && hasStarted) this.failure ??= { at, code, error };
+      if (hasCrashed) this.crashesInService.push(exit);
+      else if (code !== 0 && hasStarted) this.failures.push(exit);
     }
     const cause = code === 0 || error === undefined ? '' : `: ${error}`;
     this.exits[Math.min(this.exits.length, KEPT - 1)] = `${at}us code ${code}${cause}`;

@@ -4,6 +4,9 @@ import type { World } from '../../world/world.ts';
 import type { Check, FaultlessRun, RunView } from './check.ts';
 import type { CallReference, Verdict } from './verdict.ts';
 
+/** Whether a known finding accepts a problem. */
+export type Novelty = 'new' | 'depends on faults' | 'known';
+
 /** The key under which the actors of programs supply their default checks. */
 export const DEFAULT_CHECKS: unique symbol = Symbol.for('orrery.defaultChecks');
 
@@ -23,8 +26,8 @@ interface DefaultChecks {
   finish(view: RunView, hasOwnChecks: boolean, faultless: () => FaultlessRun | undefined): readonly Verdict[];
   readonly warnings: readonly Warning[];
   readonly routeWarnings: readonly RouteWarning[];
-  /** A search sets `isKnown`. A check then prefers other problems as its witness, and lists the known ones in `facts.known`. */
-  readonly search: { isKnown?: (check: string, way: string, hasFaults: boolean) => boolean };
+  /** A search with known findings sets `noveltyOf`. A check then prefers a new problem as its witness. */
+  readonly search: { noveltyOf?: (check: string, ways: readonly string[], hasFaults: boolean) => Novelty };
 }
 
 /** An actor that supplies default checks. */

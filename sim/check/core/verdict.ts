@@ -54,6 +54,11 @@ export interface Witness {
   /** The ids of the relevant trace events. */
   readonly events?: readonly number[];
   readonly facts?: Readonly<Record<string, unknown>>;
+  /**
+   * For a default check of programs, the names by which known findings refer to each of its problems in the run.
+   * @internal
+   */
+  readonly problems?: readonly (readonly string[])[];
   /** The lost operations, if the violation is that acknowledged operations were lost. */
   readonly lost?: Loss;
   readonly nodes?: readonly string[];

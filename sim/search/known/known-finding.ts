@@ -5,6 +5,7 @@ import { hint } from '../../base/nearest.ts';
 import { isRecord } from '../../base/objects.ts';
 import { oneLine } from '../../base/text.ts';
 import type { AcceptedWarning } from '../../base/warning.ts';
+import { EXPERIMENT_CHECKS } from '../../world/experiment.ts';
 import { parseFaultPattern } from './fault-pattern.ts';
 
 /** Identifies a finding in a way that does not depend on the seed, on shrinking or on source lines. */
@@ -16,6 +17,11 @@ export interface FindingIdentity {
    * @defaultValue Any kind.
    */
   readonly violation?: string;
+  /**
+   * For the finding of an experiment, the tables, columns and keys that may differ, such as `accounts.balance`.
+   * @defaultValue Any data.
+   */
+  readonly data?: readonly string[];
   /**
    * The faults that the failure needs together, such as `crash on db`. An empty list stands for a failure that also
    * occurs without any fault.
@@ -43,6 +49,8 @@ export interface KnownSummary {
     readonly count: number;
     /** Set if an experiment has shown it. */
     readonly inExperiment?: true;
+    /** If the entry names no data, program or error: everything that it has accepted, as the entries that do. */
+    readonly matched?: readonly FindingIdentity[];
     /** Set if one of its faults names a place that the scenario does not have with the search's parameters. */
     readonly warning?: string;
     /** A sign that the entry is misspelt, if it did not occur. */
@@ -58,21 +66,30 @@ const UNCLASSIFIED = 'unclassified';
 /** Returns the `violation` for a kind of violation. It is one line, so that it survives an editor. */
 export const violationName = (way: string): string => oneLine(way).replace(/^: /, '') || UNCLASSIFIED;
 
-/** `names` are the title and the id of the violated check. */
-export const isAbout = ({ check, violation }: FindingIdentity, names: readonly string[], way: string): boolean =>
+/** `names` are the title and the id of the violated check, and `ways` the current and former names of its violation. */
+export const isAbout = (
+  { check, violation }: FindingIdentity,
+  names: readonly string[],
+  ...ways: readonly string[]
+): boolean =>
   names.some((name) => oneLine(name) === oneLine(check)) &&
-  (violation === undefined || violationName(violation) === violationName(way));
+  (violation === undefined || ways.some((way) => violationName(violation) === violationName(way)));
 
 /** Returns the fields that determine what an entry accepts. */
-export const identityOf = ({ check, violation, faults }: FindingIdentity): FindingIdentity => ({
+export const identityOf = ({ check, violation, data, faults }: FindingIdentity): FindingIdentity => ({
   check,
   ...(violation !== undefined && { violation }),
+  ...(data && { data }),
   ...(faults && { faults }),
 });
 
 /** Returns a key that is equal for entries that accept the same findings. */
 export const identityKey = (entry: FindingIdentity): string =>
-  canonicalJson({ ...identityOf(entry), ...(entry.faults && { faults: entry.faults.toSorted() }) });
+  canonicalJson({
+    ...identityOf(entry),
+    ...(entry.data && { data: entry.data.toSorted() }),
+    ...(entry.faults && { faults: entry.faults.toSorted() }),
+  });
 
 /** Returns the distinct identities, in an order that does not depend on the given one. */
 export const distinctIdentities = (all: readonly FindingIdentity[]): FindingIdentity[] =>
@@ -86,7 +103,7 @@ const TEXTS = {
   subject: 'the subject of the warning as --strict prints it, such as db',
   reason: 'the reason why this finding is accepted, such as a link to its ticket',
 };
-const KEYS = ['scenario', 'check', 'violation', 'faults', 'reason'];
+const KEYS = ['scenario', 'check', 'violation', 'data', 'faults', 'reason'];
 
 /** Checks the keys and the scenario of an entry, and returns a function that reads its strings. */
 function textsOf(value: unknown, where: string, keys: readonly string[]): (key: keyof typeof TEXTS) => string {
@@ -123,14 +140,23 @@ export function parseKnownWarning(value: unknown, where: string): KnownWarning {
 
 function parseEntry(value: unknown, where: string): KnownFinding {
   const text = textsOf(value, where, KEYS);
-  const { violation, faults } = value as Readonly<Record<string, unknown>>;
+  const { violation, data, faults } = value as Readonly<Record<string, unknown>>;
   return {
     scenario: text('scenario'),
     check: text('check'),
     ...(violation !== undefined && { violation: text('violation') }),
+    ...(data !== undefined && { data: parseData(data, text('check'), `${where}: data`) }),
     ...(faults !== undefined && { faults: parseFaults(faults, `${where}: faults`) }),
     reason: text('reason'),
   };
+}
+
+function parseData(value: unknown, check: string, field: string): string[] {
+  const checks: readonly string[] = Object.values(EXPERIMENT_CHECKS);
+  if (!checks.includes(oneLine(check)))
+    throw new ConfigError(field, value, `no such key, because only these checks compare data: ${checks.join('; ')}`);
+  if (Array.isArray(value) && value.every((name) => typeof name === 'string')) return value;
+  throw new ConfigError(field, value, 'a list of strings as the search prints it, such as [accounts.balance]');
 }
 
 function parseFaults(value: unknown, field: string): string[] {
@@ -161,5 +187,8 @@ export const haveSameEntries = (a: KnownSummary | undefined, b: KnownSummary | u
 export const addOccurrences = (a: KnownSummary, b: KnownSummary | undefined): KnownSummary => ({
   ...a,
   schedules: a.schedules + (b?.schedules ?? 0),
-  entries: a.entries.map((entry, i) => ({ ...entry, count: entry.count + (b?.entries[i]?.count ?? 0) })),
+  entries: a.entries.map((entry, i) => {
+    const matched = distinctIdentities([...(entry.matched ?? []), ...(b?.entries[i]?.matched ?? [])]);
+    return { ...entry, count: entry.count + (b?.entries[i]?.count ?? 0), ...(matched.length > 0 && { matched }) };
+  }),
 });

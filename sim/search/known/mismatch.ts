@@ -47,6 +47,8 @@ function mismatchOf(entry: FindingIdentity, { coverage, findings, experiments }:
   const titles = namesByCheck.find((some) => some.includes(check)) ?? [check];
   const violations = identities.flatMap((one) => (titles.includes(oneLine(one.check)) ? (one.violation ?? []) : []));
   const violation = violationName(entry.violation);
+  if (entry.data !== undefined && violations.includes(violation))
+    return 'a new finding has this violation with other data';
   return violations.includes(violation) ? undefined : similarTo('violation', violation, violations);
 }
 

@@ -5,17 +5,9 @@ import type { World } from '../../world/world.ts';
 import { ANY_FAULT } from './fault-pattern.ts';
 import { isAbout, type FindingIdentity } from './known-finding.ts';
 
-/** Returns the position of the entry that accepts a violation whichever faults its run has, or -1. */
-export const broadEntry = (
-  entries: readonly FindingIdentity[],
-  check: string,
-  way: string,
-  hasFaults: boolean,
-): number =>
-  entries.findIndex(
-    (entry) =>
-      (entry.faults === undefined || (hasFaults && entry.faults.join() === ANY_FAULT)) && isAbout(entry, [check], way),
-  );
+/** Returns whether an entry applies to a run without any rerun that tests its faults. */
+export const appliesAtOnce = ({ faults }: FindingIdentity, hasFaults: boolean): boolean =>
+  faults === undefined || faults.join() === (hasFaults ? ANY_FAULT : '');
 
 /** A check has one witness. In this form of the scenario, it is that of a new problem if the run has one. */
 export const preferringNew = (scenario: Scenario, entries: () => readonly FindingIdentity[]): Scenario => ({
@@ -23,7 +15,11 @@ export const preferringNew = (scenario: Scenario, entries: () => readonly Findin
   build(context) {
     const built = scenario.build(context);
     for (const { search } of entries().length === 0 ? [] : defaultChecksIn(context.world as World))
-      search.isKnown = (check, way, hasFaults) => broadEntry(entries(), check, way, hasFaults) >= 0;
+      search.noveltyOf = (check, ways, hasFaults) => {
+        const own = entries().filter((entry) => isAbout(entry, [check], ...ways));
+        if (own.length === 0) return 'new';
+        return own.some((entry) => appliesAtOnce(entry, hasFaults)) ? 'known' : 'depends on faults';
+      };
     return built;
   },
 });

@@ -20,25 +20,35 @@ import { answerOf, Oracle } from '../trials/oracle.ts';
 import type { TrialRuns } from '../trials/trial-runs.ts';
 import { failuresOf, keyOf, type Trial } from '../trials/trial.ts';
 import { violationKind } from '../trials/violation-kind.ts';
-import { matches, parseFaultPattern, withoutPattern, type FaultPattern } from './fault-pattern.ts';
-import { broadEntry } from './prefer-new.ts';
-import { isAbout, type FindingIdentity } from './known-finding.ts';
+import { ANY_FAULT, matches, parseFaultPattern, withoutPattern, type FaultPattern } from './fault-pattern.ts';
+import { appliesAtOnce } from './prefer-new.ts';
+import { isAbout, violationName, type FindingIdentity } from './known-finding.ts';
 
 /** The outcome of a schedule. `violated` and `ways` list only its new failures. */
 export interface TriagedOutcome extends SearchOutcome {
   /** The positions of the scenario's known findings that have occurred. Absent if none has. */
   readonly known?: readonly number[];
+  readonly matched?: readonly Match[];
+}
+
+/** A problem that the entry at `position` has accepted without naming it, as the entry that names it. */
+interface Match {
+  readonly position: number;
+  readonly identity: FindingIdentity;
 }
 
 interface Violation {
   readonly property: string;
   readonly way: string;
   readonly trial: Trial;
+  /** For a default check, all its problems in the run. Each has its kind of violation, and then any former name. */
+  readonly problems: readonly (readonly string[])[];
 }
 
 export class Triage {
   /** The positions of the entries that have occurred. */
   readonly occurred = new Set<number>();
+  readonly matched: Match[] = [];
   /** For each check, the first violation that no entry explains. */
   readonly open = new Map<string, Violation>();
   private readonly space: SearchSpace;
@@ -66,12 +76,11 @@ export class Triage {
     const shown = this.runs.of(trial);
     const { result } = shown;
     const reruns = failuresOf(shown, this.space.safetyOnly).flatMap((property) => {
-      const violation = { property, way: result === undefined ? '' : violationKind(result, property), trial };
       const verdict = result?.verdicts.find(({ check }) => check === property);
-      for (const way of [verdict?.witness?.facts?.['known'] ?? []].flat()) {
-        const position = broadEntry(this.entries, property, String(way), trial.faults.length > 0);
-        if (position >= 0) this.occurred.add(position);
-      }
+      const way = result === undefined ? '' : violationKind(result, property);
+      const violation = { property, way, trial, problems: verdict?.witness?.problems ?? [] };
+      for (const [position, entry] of this.entries.entries())
+        if (appliesAtOnce(entry, trial.faults.length > 0)) this.noteProblems(violation, position);
       const next = this.open.has(property)
         ? []
         : this.explain(violation, [property, checkIdOf(verdict ?? { check: property })]);
@@ -82,26 +91,39 @@ export class Triage {
     return this;
   }
 
+  /** Notes the problems of a run that an entry is about. The caller has found that its faults apply. */
+  private noteProblems({ property: check, problems }: Violation, position: number): void {
+    const entry = this.entries[position] as FindingIdentity;
+    for (const [way = ''] of problems.filter((ways) => isAbout(entry, [check], ...ways))) {
+      this.occurred.add(position);
+      if (entry.violation !== undefined && isAbout(entry, [check], way)) continue;
+      const faults = entry.faults?.length ? { faults: [ANY_FAULT] } : {};
+      this.matched.push({ position, identity: { check, violation: violationName(way), ...faults } });
+    }
+  }
+
   /** Returns the reruns that remain to be triaged, or undefined if no entry applies. */
   private explain(violation: Violation, names: readonly string[]): readonly Trial[] | undefined {
+    const ways = violation.problems.find(([way]) => way === violation.way) ?? [violation.way];
     const candidates = [...this.entries.entries()]
-      .filter(([, entry]) => isAbout(entry, names, violation.way))
+      .filter(([, entry]) => isAbout(entry, names, ...ways))
       .sort(([, a], [, b]) => (a.faults?.length ?? -1) - (b.faults?.length ?? -1));
     for (const weakens of [false, true]) {
+      let reruns: readonly Trial[] | undefined;
+      // The first entry that applies decides. The others are tested too, because entries can overlap.
       for (const [position, { faults }] of candidates) {
         try {
-          const reruns = this.test(
-            violation,
-            position,
-            faults?.map((text) => parseFaultPattern(text, 'faults')),
-            weakens,
-          );
-          if (reruns !== undefined) return reruns;
+          const patterns = faults?.map((text) => parseFaultPattern(text, 'faults'));
+          const own = this.test(violation, position, patterns, weakens);
+          // The failure remains without this entry's faults, so its rerun is triaged instead.
+          if (reruns === undefined && own !== undefined && !this.occurred.has(position)) return own;
+          reruns ??= own;
         } catch (error) {
           // The remaining faults are no valid schedule, so nothing shows that the entry is the cause.
           if (!(error instanceof ConfigError)) throw error;
         }
       }
+      if (reruns !== undefined) return reruns;
     }
     return undefined;
   }
@@ -128,6 +150,7 @@ export class Triage {
       reruns.push(rest);
     }
     this.occurred.add(position);
+    this.noteProblems(violation, position);
     return reruns;
   }
 
@@ -166,7 +189,7 @@ export function triaged(
 ): TriagedOutcome {
   if (outcome.violated.length === 0 || entries.length === 0) return outcome;
   const trial = { seed: outcome.seed, params: space.params, faults: parseSchedule(outcome.schedule) };
-  const { open, occurred } = new Triage(space, runs, entries, beforeRun).visit(trial);
+  const { open, occurred, matched } = new Triage(space, runs, entries, beforeRun).visit(trial);
   // The failure did not repeat. Its investigation reports that.
   if (open.size + occurred.size === 0) return outcome;
   return {
@@ -174,11 +197,14 @@ export function triaged(
     violated: [...open.keys()],
     ways: [...open.values()].map(({ way }) => way),
     ...(occurred.size > 0 && { known: [...occurred].sort((a, b) => a - b) }),
+    ...(matched.length > 0 && { matched }),
   };
 }
 
 /** Triages a schedule that has killed or hung its worker. It cannot run again, so only an entry without faults applies. */
 export function triagedLoss(outcome: SearchOutcome, entries: readonly FindingIdentity[]): TriagedOutcome {
-  const position = broadEntry(entries, outcome.violated[0] ?? '', '', false);
-  return position < 0 ? outcome : { ...outcome, violated: [], ways: [], known: [position] };
+  const known = entries.flatMap((entry, i) =>
+    entry.faults === undefined && isAbout(entry, outcome.violated, '') ? i : [],
+  );
+  return known.length === 0 ? outcome : { ...outcome, violated: [], ways: [], known };
 }

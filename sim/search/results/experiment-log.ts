@@ -5,6 +5,8 @@
  */
 import { groupBy } from '../../base/collections.ts';
 import type { ExperimentReport, ExperimentTask, Suspect } from '../../world/experiment.ts';
+import type { FindingIdentity } from '../known/known-finding.ts';
+import { accepts } from '../known/known-suspects.ts';
 import type { Finding } from './summary.ts';
 
 /** The result of one run. A proof that showed no difference has none of these fields. */
@@ -43,7 +45,7 @@ export interface ExperimentRequest {
 
 export const SURVEY = 'x';
 
-/** The number of suspects of one cause that get a proof. */
+/** The number of suspects of one group that get a proof. */
 const MOST_PROOFS = 3;
 
 export const proofName = ({ batch, suspect }: Origin): string => `x${batch}-${suspect}`;
@@ -66,32 +68,53 @@ export const suspectsIn = ({ runs }: ExperimentLog, batches: readonly number[]):
     }),
   );
 
-/** Returns, for each check and cause, the suspects that may get a proof. */
-export function candidatesOf(suspects: readonly LoggedSuspect[]): LoggedSuspect[][] {
+/** The suspects that one proof confirms. */
+export interface SuspectGroup {
+  readonly members: readonly LoggedSuspect[];
+  /** The members that may get a proof, and the first of them whose proof has a finding. */
+  readonly candidates: readonly LoggedSuspect[];
+  readonly proven: LoggedSuspect | undefined;
+  readonly reportedAs: 'finding' | 'warning' | 'known';
+}
+
+/** Groups suspects by their site. Those that would fail the search stay apart, so that no other proof stands for them. */
+export function groupsOf(
+  log: ExperimentLog,
+  suspects: readonly LoggedSuspect[],
+  entries: readonly FindingIdentity[],
+): SuspectGroup[] {
+  const reportedAs = (one: Suspect): SuspectGroup['reportedAs'] => {
+    if (entries.some((entry) => accepts(entry, one))) return 'known';
+    return log.runs[SURVEY]?.report?.warningsOnly.includes(one.oracle) ? 'warning' : 'finding';
+  };
   const serious = suspects.filter(({ isHarmless }) => isHarmless !== true);
-  return [...groupBy(serious, ({ oracle, cause }) => `${oracle} ${cause}`).values()].map((own) => {
+  const groups = groupBy(serious, (one) => `${reportedAs(one)} ${one.site ?? `${one.oracle} ${one.cause}`}`);
+  return [...groups.values()].map((members) => {
     // A shard that was cut short leaves suspects without a proof, and they do not use up the attempts.
-    const last = own.filter(({ outcome }) => outcome !== undefined)[MOST_PROOFS - 1];
-    return last === undefined ? own : own.slice(0, own.indexOf(last) + 1);
+    const last = members.filter(({ outcome }) => outcome !== undefined)[MOST_PROOFS - 1];
+    const candidates = last === undefined ? members : members.slice(0, members.indexOf(last) + 1);
+    const proven = candidates.find(({ outcome }) => outcome?.finding !== undefined);
+    return { members, candidates, proven, reportedAs: reportedAs(members[0] as Suspect) };
   });
 }
 
 /**
  * Returns the runs that are needed and whose inputs are known: proofs first, and then batches. The suspects of a batch
- * wait for all earlier batches, which may have an earlier suspect of the same cause.
+ * wait for all earlier batches, which may have an earlier suspect of the same group.
  */
 export function wantedRuns(
   log: ExperimentLog,
   owns: (batch: number) => boolean,
+  entries: readonly FindingIdentity[] = [],
 ): { readonly proofs: readonly ExperimentRequest[]; readonly batches: readonly ExperimentRequest[] } {
   const planned = log.runs[SURVEY]?.report?.batches ?? [];
   const own = [...planned.keys()].filter(owns);
   const open = own.filter((batch) => log.runs[`x${batch}`] === undefined);
   const ready = own.filter((batch) => batch < (open[0] ?? Infinity));
   const suspects = suspectsIn(log, ready);
-  const next = candidatesOf(suspects)
-    .filter((ofCause) => ofCause.every(({ outcome }) => outcome?.finding === undefined))
-    .map((ofCause) => ofCause.find(({ outcome }) => outcome === undefined));
+  const next = groupsOf(log, suspects, entries)
+    .filter(({ proven }) => proven === undefined)
+    .map(({ candidates }) => candidates.find(({ outcome }) => outcome === undefined));
   return {
     proofs: suspects
       .filter((suspect) => next.includes(suspect))

@@ -2,8 +2,16 @@
 import { groupBy } from '../../base/collections.ts';
 import { canonicalJson } from '../../base/json.ts';
 import type { ExperimentReport } from '../../world/experiment.ts';
-import { isAbout, type FindingIdentity } from '../known/known-finding.ts';
-import { candidatesOf, SURVEY, suspectsIn, type ExperimentLog, type LoggedSuspect } from './experiment-log.ts';
+import type { FindingIdentity } from '../known/known-finding.ts';
+import { accepts, entriesFor, newDataOf } from '../known/known-suspects.ts';
+import {
+  groupsOf,
+  SURVEY,
+  suspectsIn,
+  type ExperimentLog,
+  type LoggedSuspect,
+  type SuspectGroup,
+} from './experiment-log.ts';
 import type { ExperimentSummary, Finding, SearchSummary } from './summary.ts';
 
 type Untested = ExperimentSummary['untested'][number];
@@ -24,31 +32,73 @@ const distinct = <T>(values: readonly T[], keyOf: (value: T) => string): T[] =>
 function gapsOfBatches(log: ExperimentLog, survey: ExperimentReport, owns: (batch: number) => boolean): Untested[] {
   return survey.batches.flatMap(({ oracle, routes }, batch) => {
     const { report, failure } = log.runs[`x${batch}`] ?? {};
-    if (report !== undefined) return report.untested.map((gap) => ({ ...gap, oracle }));
+    // A gap in the simulation spoils the whole batch.
+    const subjectsOf = ({ code, subject }: Untested): readonly string[] =>
+      code === 'simulation-gap' && routes.length > 0 ? routes : [subject];
+    if (report !== undefined)
+      return report.untested.flatMap((gap) => subjectsOf(gap).map((subject) => ({ ...gap, subject, oracle })));
     const gap = failure === undefined && !owns(batch) ? OTHER_SHARD : missingRun(log, failure);
     return routes.map((subject) => ({ subject, ...gap, oracle }));
   });
 }
 
-/** Says why none of the suspects of a cause has become a finding. A harmless difference is a verdict, and no gap. */
-function unconfirmed(log: ExperimentLog, suspects: readonly LoggedSuspect[]): Untested[] {
-  const { route: subject, oracle } = suspects[0] as LoggedSuspect;
-  const failure = suspects.find(({ outcome }) => outcome?.failure !== undefined)?.outcome?.failure;
-  const isPending = suspects.some(({ outcome }) => outcome === undefined);
+/** Says why no suspect of a group has become a finding. A harmless difference is a verdict, and no gap. */
+function unconfirmed(log: ExperimentLog, { members, candidates }: SuspectGroup): Untested[] {
+  const gaps = (code: string, reason: string): Untested[] =>
+    members.map(({ route: subject, oracle }) => ({ code, subject, reason, oracle }));
+  const failure = candidates.find(({ outcome }) => outcome?.failure !== undefined)?.outcome?.failure;
+  const isPending = candidates.some(({ outcome }) => outcome === undefined);
   if (isPending || failure !== undefined) {
     const { reason } = missingRun(log, isPending ? undefined : failure);
-    return [{ code: 'not-confirmed', subject, reason: `a difference was not confirmed, because ${reason}`, oracle }];
+    return gaps('not-confirmed', `a difference was not confirmed, because ${reason}`);
   }
-  const isHarmless = suspects.some(({ outcome }) => outcome?.harmless !== undefined);
-  return isHarmless ? [] : [{ code: 'not-repeated', subject, reason: NOT_REPEATED, oracle }];
+  return candidates.some(({ outcome }) => outcome?.harmless !== undefined) ? [] : gaps('not-repeated', NOT_REPEATED);
+}
+
+/** Completes the finding of a group's proof with the routes and the data of all its members. */
+function findingOf({ members, proven }: SuspectGroup, entries: readonly FindingIdentity[]): Finding {
+  const { origin, outcome, site } = proven as LoggedSuspect;
+  const finding = outcome?.finding as Finding;
+  const otherRoutes = [...new Set(members.map(({ route }) => route))].filter((route) => route !== origin.route);
+  const newData = [...new Set(members.flatMap((one) => newDataOf(one, entries)))].sort();
+  return {
+    ...finding,
+    ...(site !== undefined && { signature: `${finding.signature} · ${site}` }),
+    experiment: {
+      ...(finding.experiment ?? origin),
+      ...(otherRoutes.length > 0 && { otherRoutes }),
+      ...(newData.length > 0 && { newData }),
+    },
+    identities: entriesFor(members),
+  };
+}
+
+/** The data of a harmless difference is the subject of its warning, so that one entry accepts it in all routes. */
+function harmlessOf(suspect: LoggedSuspect): ExperimentSummary['harmless'][number] {
+  const { route } = suspect;
+  const { code, message, ignore, data = ignore } = suspect.outcome?.harmless ?? suspect;
+  const subject = data.join(', ') || suspect.data?.join(', ') || route;
+  return { ...(code && { code }), subject, route, message, ignore };
+}
+
+/**
+ * Returns whether the verdict of a search depends on testing some write. It does not if there is no write or no service
+ * with data, if the checks are off or only warn, or if all batches belong to other shards.
+ */
+function mustTestWrites(survey: ExperimentReport, owns: (batch: number) => boolean): boolean {
+  const { batches, warningsOnly, writes, untested } = survey;
+  const ofWrites = batches.flatMap(({ oracle, routes }, batch) => (routes.length > 0 ? { oracle, batch } : []));
+  if (ofWrites.length > 0) return ofWrites.some(({ oracle, batch }) => owns(batch) && !warningsOnly.includes(oracle));
+  if (warningsOnly.length > 0 || writes?.length === 0) return false;
+  return untested.some(({ isData }) => !isData) && untested.every(({ code }) => code !== 'no-data-store');
 }
 
 export interface ExperimentResults {
   /** In the order of their suspects. */
   readonly findings: readonly Finding[];
   readonly summary: ExperimentSummary;
-  /** The positions of the known findings that have occurred. */
-  readonly known?: readonly number[];
+  /** For each known finding, the narrowest entries for all that it has accepted. */
+  readonly known?: readonly (readonly FindingIdentity[])[];
 }
 
 /** `owns` tells the batches of the shards that the log covers. */
@@ -60,49 +110,43 @@ export function resultsOf(
   const { report: survey, failure } = log.runs[SURVEY] ?? {};
   if (survey === undefined) {
     const untested = [{ subject: 'all writes', ...missingRun(log, failure, 'the run that plans the experiments') }];
-    return { findings: [], summary: { executions: 0, tested: [], untested, harmless: [], warnings: [] } };
+    return {
+      findings: [],
+      summary: { executions: 0, isUndecided: true, tested: [], untested, harmless: [], warnings: [] },
+    };
   }
   const batches = [...survey.batches.keys()];
   const reports = [survey, ...batches.flatMap((batch) => log.runs[`x${batch}`]?.report ?? [])];
   const suspects = suspectsIn(log, batches);
-  const causes = candidatesOf(suspects);
-  const proofs = causes.map((ofCause) => ofCause.find(({ outcome }) => outcome?.finding !== undefined));
-  const proven = suspects.filter((suspect) => proofs.includes(suspect));
-  const entryFor = ({ outcome, cause }: LoggedSuspect): number =>
-    entries.findIndex((entry) => !entry.faults?.length && isAbout(entry, [outcome?.finding?.property ?? ''], cause));
-  const known = proven.map(entryFor).filter((position) => position >= 0);
-  const findingsOf = (areWarnings: boolean): Finding[] =>
-    proven
-      .filter((one) => entryFor(one) < 0 && survey.warningsOnly.includes(one.oracle) === areWarnings)
-      .flatMap(({ outcome }) => outcome?.finding ?? []);
-  const unproven = causes.filter((_, i) => proofs[i] === undefined);
+  const groups = groupsOf(log, suspects, entries);
+  const confirmed = suspects.flatMap((suspect) => groups.filter(({ proven }) => proven === suspect));
+  const shown = confirmed.flatMap(({ members }) => members);
+  const findingsOf = (kind: SuspectGroup['reportedAs']): Finding[] =>
+    confirmed.filter(({ reportedAs }) => reportedAs === kind).map((group) => findingOf(group, entries));
+  const unproven = groups.filter(({ proven }) => proven === undefined);
   const harmless = [
-    ...suspects.filter(({ isHarmless, cause }) => isHarmless && proven.every((one) => one.cause !== cause)),
-    ...unproven.flat().flatMap((one) => (one.outcome?.harmless ? { ...one, ...one.outcome.harmless } : [])),
+    ...suspects.filter(({ isHarmless, cause }) => isHarmless && shown.every((one) => one.cause !== cause)),
+    ...unproven.flatMap(({ candidates }) => candidates.filter(({ outcome }) => outcome?.harmless !== undefined)),
   ];
+  const planned = new Set(survey.batches.flatMap(({ routes }) => routes));
   const untested: Untested[] = [
-    ...unproven.flatMap((ofCause) => unconfirmed(log, ofCause)),
+    ...unproven.flatMap((group) => unconfirmed(log, group)),
     ...gapsOfBatches(log, survey, owns),
-    ...survey.untested,
+    // A survey can plan a write that has no sequence, such as the sign-up.
+    ...survey.untested.filter(({ code, subject }) => code !== 'no-successful-request' || !planned.has(subject)),
   ];
+  const tested = [...new Set(reports.flatMap((report) => report.tested))];
   return {
-    findings: findingsOf(false),
-    ...(known.length > 0 && { known }),
+    findings: findingsOf('finding'),
+    known: entries.map((entry) => entriesFor(shown.filter((one) => accepts(entry, one)))),
     summary: {
       executions: reports.reduce((sum, { executions }) => sum + executions, 0),
-      tested: [...new Set(reports.flatMap(({ tested }) => tested))],
+      ...(survey.writes && { writes: survey.writes }),
+      ...(tested.length === 0 && mustTestWrites(survey, owns) && { isUndecided: true }),
+      tested,
       untested: distinct(untested, (gap) => canonicalJson(gap)),
-      // One setting hides all harmless differences in the same data.
-      harmless: distinct(harmless, ({ cause, ignore }) => ignore[0] ?? cause).map(
-        ({ code, route, message, ignore }) => ({
-          ...(code && { code }),
-          subject: ignore[0] ?? route,
-          route,
-          message,
-          ignore,
-        }),
-      ),
-      warnings: findingsOf(true),
+      harmless: distinct(harmless.map(harmlessOf), ({ subject = '' }) => subject),
+      warnings: findingsOf('warning'),
     },
   };
 }
@@ -115,10 +159,12 @@ export function withExperiments<T extends SearchSummary>(summary: T, results: Ex
   const isEmpty = executions + tested.length + untested.length === 0;
   const known = summary.known && {
     ...summary.known,
-    entries: summary.known.entries.map((one, i) => ({
-      ...one,
-      ...(results.known?.includes(i) && { inExperiment: true }),
-    })),
+    entries: summary.known.entries.map((entry, i) => {
+      const matched = results.known?.[i] ?? [];
+      if (matched.length === 0) return entry;
+      const isBroad = entry.violation === undefined || (entry.data === undefined && matched.some(({ data }) => data));
+      return { ...entry, inExperiment: true, ...(isBroad && { matched }) };
+    }),
   };
   return { ...summary, findings, ...(known && { known }), ...(!isEmpty && { experiments: results.summary }) };
 }

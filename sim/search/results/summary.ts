@@ -80,6 +80,12 @@ export interface Finding {
     readonly route: string;
     readonly batch: number;
     readonly suspect: number;
+    /** The class of the bug, such as `lost update`. Files of 0.5.0 lack it. */
+    readonly diagnosis?: string;
+    /** The other routes in which the same code causes a difference. */
+    readonly otherRoutes?: readonly string[];
+    /** If a known finding has the same cause, the differing data that it does not accept. */
+    readonly newData?: readonly string[];
   };
   /**
    * The number of schedules with this failure. If it needs no fault, that includes all later schedules with the same
@@ -130,6 +136,10 @@ export interface Finding {
 export interface ExperimentSummary {
   /** The number of executions from a saved state. */
   readonly executions: number;
+  /** All routes that are known to write. Absent if the survey could not list them, and in files of 0.5.0. */
+  readonly writes?: readonly string[];
+  /** Set if the experiments were to test writes, and have tested none. */
+  readonly isUndecided?: true;
   /** The routes whose executions were compared. */
   readonly tested: readonly string[];
   /** The routes, services and tables that got no verdict. `oracle` is set if that concerns only one kind of experiment. */
@@ -266,11 +276,11 @@ export function groupFindings(findings: readonly Finding[]): readonly Finding[] 
 
 /**
  * Returns the keys of a finding. Findings that share one are duplicates. The failure of an SLO can stand for several
- * checks, so only its signature groups it.
+ * checks, and one entry for several sites of an experiment, so only their signatures group those.
  */
-export const groupKeysOf = ({ signature, identities = [], triggers }: Finding): string[] => [
+export const groupKeysOf = ({ signature, identities = [], triggers, experiment }: Finding): string[] => [
   signature,
-  ...(triggers === undefined ? identities.map(identityKey) : []),
+  ...(triggers === undefined && experiment === undefined ? identities.map(identityKey) : []),
 ];
 
 /** Merges two duplicates. */

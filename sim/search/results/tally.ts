@@ -31,12 +31,16 @@ export class Tally {
     return this.coverage.schedules;
   }
 
-  add({ status, virtualTime, events, coverage, violated, undecided, known = [] }: TriagedOutcome): void {
+  add({ status, virtualTime, events, coverage, violated, undecided, known = [], matched = [] }: TriagedOutcome): void {
     const isAccepted = known.length > 0 && violated.length === 0;
     if (!isAccepted) this.counts[status]++;
     else if (undecided.length > 0) this.counts.undecided++;
     if (this.known !== undefined && known.length > 0) {
-      const entries = this.known.entries.map((entry, i) => ({ ...entry, count: Number(known.includes(i)) }));
+      const entries = this.known.entries.map((entry, i) => ({
+        ...entry,
+        count: Number(known.includes(i)),
+        matched: matched.flatMap(({ position, identity }) => (position === i ? identity : [])),
+      }));
       this.known = addOccurrences(this.known, { schedules: Number(isAccepted && undecided.length === 0), entries });
     }
     this.virtualTime += virtualTime;

@@ -1,0 +1,69 @@
+/** Compares a run with the repro that it comes from. A repro that misses its routes or faults does not show a fix. */
+import { printable } from '../../explain/base/printable.ts';
+import { unmetPrecondition } from '../../sim/check/core/not-evaluated.ts';
+import type { Repro, RunResult } from '../../sim/index.ts';
+import type { RouteSummary } from '../../sim/run/session-summary.ts';
+import { changedUses } from '../load/uses.ts';
+
+const NO_SUCH_ROUTE = [404, 405, 410, 501];
+
+/** A route that has left the document is named after its request, with a base path and other names for its parameters. */
+function isRouteOf(sent: string, sequence: string): boolean {
+  const partsOf = (route: string): string[] =>
+    route
+      .replace(/ at \S+$/, '')
+      .replaceAll(/\{.*?\}/g, '{}')
+      .split(/ (.*)/);
+  const [method, path = ''] = partsOf(sent);
+  const [wantedMethod, wantedPath = ''] = partsOf(sequence);
+  return method === wantedMethod && path.endsWith(wantedPath);
+}
+
+function missedRoutes({ sessions = [] }: RunResult, { exercised, sequences = [] }: Repro): string[] {
+  const routes = sessions.flatMap((load) => load.routes);
+  const isNeeded = ({ route, status = 0, isWrite }: RouteSummary): boolean => {
+    const isReplayed = sequences.some((one) => (one.steps.length === 0 ? isWrite : isRouteOf(route, one.route)));
+    if (exercised === undefined) return isReplayed;
+    // A fix may reject the request that crashed the program, but its route must still exist.
+    return exercised.routes.includes(route) || (isReplayed && NO_SUCH_ROUTE.includes(status));
+  };
+  const failing = routes.filter((one) => one.sent > 0 && one.succeeded === 0 && isNeeded(one));
+  const absent = (exercised?.routes ?? []).filter((name) => routes.every(({ route }) => route !== name));
+  return [
+    ...failing.map(({ route, reason }) => `${route} never succeeded (${reason})`),
+    ...absent.map((route) => `${route} was not sent`),
+  ];
+}
+
+/** If the repro does not say which faults had an effect, at least one must have. */
+function missedFaults({ faults }: RunResult, { exercised }: Repro): string[] {
+  const idle = faults.filter(({ effects }) => effects === 0);
+  return idle
+    .filter(({ id }) => exercised?.faults.includes(id) ?? idle.length === faults.length)
+    .map(({ id, text }) => `fault ${id} (${text}) had no effect`);
+}
+
+/** Makes a passing run undecided if it has not exercised what the failure did. An experiment checks that itself. */
+export function undecidedIfStale(result: RunResult, repro: Repro | undefined): RunResult {
+  if (result.status !== 'held' || repro?.status !== 'violated' || repro.experiment !== undefined) return result;
+  const missed = [...missedRoutes(result, repro), ...missedFaults(result, repro)];
+  if (missed.length === 0) return result;
+  const message = `${missed.join('; ')}, so this run does not show that the bug is fixed. Search again, and replace or delete the repro`;
+  const verdict = unmetPrecondition('the repro', 'still applies', 'stale-repro', message);
+  return {
+    ...result,
+    status: 'undecided',
+    verdicts: [verdict, ...result.verdicts],
+    expectation: { ...result.expectation, met: false, why: `undecided: ${verdict.check}` },
+  };
+}
+
+/** Returns the lines that say what has changed since a repro was written. `code` is the digest of the scenario. */
+export function changeLines(repro: Repro, code: string | undefined, { uses }: RunResult): string[] {
+  const isOtherCode = repro.code !== undefined && code !== undefined && repro.code !== code;
+  const changed = changedUses(repro.uses, uses);
+  return [
+    ...(isOtherCode ? ['the scenario’s code has changed since the repro was written'] : []),
+    ...(changed.length > 0 ? [printable(`changed since the repro was written: ${changed.join(', ')}`)] : []),
+  ];
+}
