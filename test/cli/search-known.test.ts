@@ -164,7 +164,7 @@ setTimeout(() => { throw new Kind('at ' + Date.now()); }, 11_000);`,
 import { machines } from 'orrery/programs';
 export default defineScenario({
   name: 'jobs', question: 'Does the job stay up?', duration: '50s', recovery: false, expect: holds(),
-  build: ({ world }) => machines(world, { job: { main: 'job.cjs', restart: 'always' } }),
+  build: ({ world }) => machines(world, { job: { main: 'job.cjs', node: { supervisor: { first: '1s' } } } }),
 });`,
   });
   const search = () => orrery('search src/jobs.ts --seed 1 --schedules 1 --jobs 1 --no-shrink');

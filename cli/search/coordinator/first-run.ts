@@ -10,6 +10,7 @@ import { truncatedList } from '../../../reports/search/brief-lists.ts';
 import { sessionLines, sessionsHeadline } from '../../../reports/summary/sessions.ts';
 import { resolveLimits } from '../../../sim/faults/nemesis/limits.ts';
 import { ConfigError, nemesisOf } from '../../../sim/index.ts';
+import type { SessionSummary } from '../../../sim/run/session-summary.ts';
 import { NO_COVERAGE } from '../../../sim/search/coverage/coverage.ts';
 import { nextStepLine, setUpProblemsOf, type FirstRun } from '../../compose/next-step.ts';
 import { Exit, ExitCode } from '../../host/exit-codes.ts';
@@ -49,16 +50,16 @@ function reportOf(run: FirstRun, { one }: SearchPlan): string[] {
 /** Drops the advice on how to reach a route for which the user has written a sequence. */
 function withoutFollowedAdvice(run: FirstRun, ownRoutes: readonly string[]): FirstRun {
   const { sessions = [], verdicts } = run;
-  const followed = sessions.flatMap(({ blocker }) =>
-    blocker?.route && ownRoutes.includes(blocker.route) ? blocker.advice : [],
-  );
+  const isFollowed = (blocker: SessionSummary['blocker']): boolean =>
+    ownRoutes.some((route) => route === blocker?.route);
+  const isUnblocked = sessions.some(({ blocker }) => isFollowed(blocker));
   return {
     ...run,
-    sessions: sessions.map(({ blocker: _, ...load }) => ({
+    sessions: sessions.map(({ blocker, ...load }) => ({
       ...load,
-      advice: load.advice.filter((text) => !followed.includes(text)),
+      advice: load.advice.filter((text) => text !== blocker?.advice || !isFollowed(blocker)),
     })),
-    verdicts: verdicts.filter(({ reason }) => followed.length === 0 || reason !== 'only-errors'),
+    verdicts: verdicts.filter(({ reason }) => !isUnblocked || reason !== 'only-errors'),
   };
 }
 
