@@ -171,7 +171,9 @@ export default defineScenario({
   const matched = ['RangeError', 'TypeError'].flatMap((error) => {
     const { file, stderr } = search();
     expect(stderr).toContain('TypeError');
-    expect(file.findings).toMatchObject([{ identities: [{ violation: `uncaught error: job: ${error}: at #` }] }]);
+    expect(file.findings).toMatchObject([
+      { identities: [{ violation: `uncaught error: job: Uncaught ${error}: at #` }] },
+    ]);
     accept(file);
     return file.findings[0].identities;
   });
