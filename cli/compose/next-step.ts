@@ -1,15 +1,19 @@
 /** Chooses the one step that would help a Compose project most, from a run without faults. */
+import { existsSync } from 'node:fs';
+import { folderText } from '../../compose/commands/node-programs.ts';
 import { sampleValueFor } from '../../compose/env/env-examples.ts';
 import { isHttp } from '../../compose/guesses/project.ts';
 import type { Env, ScenarioPlan } from '../../compose/base/model.ts';
 import { noteText } from '../../compose/scenario-text.ts';
 import { serviceSetting } from '../../compose/load/served-documents.ts';
-import { unique } from '../../project/base/data.ts';
+import { textAt, unique } from '../../project/base/data.ts';
+import { joinPath } from '../../project/base/sources.ts';
 import { VARIABLE } from '../../programs/clients/sessions/unreachable.ts';
 import { literalVariablesIn } from '../../programs/secrets/env-text.ts';
 import { exitsOf } from '../../explain/facts/program-exits.ts';
 import { s, type RunResult, type Verdict } from '../../sim/index.ts';
 import type { SessionSummary } from '../../sim/run/session-summary.ts';
+import { findUp } from '../host/find-up.ts';
 import { installCommands } from './needs.ts';
 
 export type FirstRun = Pick<
@@ -25,7 +29,7 @@ export const setUpProblemsOf = ({ verdicts }: FirstRun): readonly Verdict[] =>
   verdicts.filter(({ reason, unjudged }) => unjudged !== true && SET_UP.includes(reason));
 
 /** Returns the Compose service of a verdict about a machine, which may be a replica or a step of an entry script. */
-function serviceOf({ scope: machine = '' }: Verdict, plan: ScenarioPlan): string {
+function serviceOf({ scope: machine = '' }: Pick<Verdict, 'scope'>, plan: ScenarioPlan): string {
   const isOwn = plan.entries.some(({ name }) => name === machine);
   return (isOwn ? machine : machine.replace(/-\d+$/, '')).replace(/-step\d+$/, '');
 }
@@ -70,6 +74,24 @@ function startUpStep(service: string, problems: readonly Verdict[], plan: Scenar
   return `${service} listens on port ${port}, so set ${setting}`;
 }
 
+/** Node's error for an import or a `require` that names a package, as opposed to a path. */
+const MISSING_PACKAGE = /Cannot find (?:package|module) '((?:@[\w.-]+\/)?\w[\w.-]*)[/']/;
+
+/** Returns the step for a program that has failed to load a package. */
+function packageStep(
+  failure: Pick<Verdict, 'scope' | 'message'>,
+  plan: ScenarioPlan,
+  folder: string,
+): string | undefined {
+  const [, name] = MISSING_PACKAGE.exec(failure.message ?? '') ?? [];
+  if (name === undefined) return undefined;
+  const service = serviceOf(failure, plan);
+  const home = joinPath(folder, textAt(plan.entries.find((one) => one.name === service)?.options, 'cwd'));
+  // `src/app` is a path alias, and an installed package may lack only the file.
+  if (existsSync(joinPath(home, name)) || findUp(home, [`node_modules/${name}`]) !== undefined) return undefined;
+  return `install the package ${name}, which ${service} cannot find, in ${folderText(folder, home)}`;
+}
+
 const LOAD_OPTION = /`(openapi|har|think|values|exclude|steps)`/g;
 
 /** A document that the sources show comes first. A service without one may be a gateway, so it comes last. */
@@ -86,8 +108,11 @@ function stepOf(plan: ScenarioPlan, run: FirstRun, folder: string): string | und
   const { sessions = [], diagnostics = [] } = run;
   const install = problems.length > 0 ? installCommands(plan, folder) : [];
   if (install.length > 0) return `install the missing packages: ${install.join(' && ')}`;
+  const exits = exitsOf(run).map(({ node, text }) => ({ scope: node, message: text }));
+  const [missing] = [...problems, ...exits].flatMap((one) => packageStep(one, plan, folder) ?? []);
   const unfaithful = problems.find((one) => one.gap !== undefined);
   if (unfaithful?.gap !== undefined) return withAliasSetting(unfaithful.gap, serviceOf(unfaithful, plan));
+  if (missing !== undefined) return missing;
   if (problems.some(({ message }) => MISSING_TABLE.test(message)))
     return 'create the tables, for example with x-orrery: { setup: [npm run migrate] }';
   const tooEarly = diagnostics.find(({ code }) => code === 'early-start');

@@ -89,8 +89,14 @@ function documentOf(
   { settings, folder }: ComposeProject,
   around: Environment,
 ): string | true | undefined {
-  const { openapi, steps, har } = settings.data.load ?? {};
-  if (openapi === false || (openapi === undefined && (steps ?? har) !== undefined)) return undefined;
+  const { openapi, steps, har, explore } = settings.data.load ?? {};
+  if (steps !== undefined && openapi === undefined && explore === undefined)
+    around.note(
+      container.name,
+      'it gets only load.steps. Set load.explore: true to add its other routes and its login.',
+    );
+  if (openapi === false || (openapi === undefined && explore !== true && (steps ?? har) !== undefined))
+    return undefined;
   if (openapi === true || openapi?.startsWith('/')) return openapi;
   if (openapi !== undefined) {
     if (existsSync(joinPath(folder, openapi))) return pathFrom(around.folder, joinPath(folder, openapi));

@@ -45,6 +45,7 @@ const steps = v.array(
   v.strictObject({
     request: field(text, 'A method and a path, such as POST /articles/{{slug}}.'),
     service: field(text, 'The service that gets the request, such as orders or orders:3000.'),
+    user: field(text, 'Another user who sends the request: other, or a role that the sign-up offers.'),
     body: field(v.unknown(), 'The JSON body.'),
     form: field(anyMap, 'The fields of a form.'),
     multipart: field(anyMap, 'The fields and files of a multipart form.'),
@@ -69,7 +70,10 @@ const load = v.strictObject({
   values: field(anyMap, 'Fixed values, by field name.'),
   headers: field(mapOf(scalar), 'The headers of every request.'),
   duplicates: field(number, 'The share of writes that are retried or sent twice at once.'),
-  explore: field(v.boolean(), 'With false, users send random requests throughout, instead of sequences that worked.'),
+  explore: field(
+    v.boolean(),
+    'With true, steps or a recording add to the discovered routes and login. With false, users send random requests.',
+  ),
   users: field(number, 'The number of concurrent users.'),
   think: field(duration, 'The pause between two requests of a user, such as 200ms.'),
   timeout: field(duration, 'How long a user waits for a response, such as 5s.'),

@@ -191,7 +191,8 @@ export class Lab {
       yield* this.sleep(THROTTLING.most);
       throw new NoVerdict('login-failed', 'a new user could not log in');
     }
-    if (labels.some((label) => label !== undefined && !party.visitor(label).isLoggedIn)) return false;
+    const anonymous = labels.filter((label) => label !== undefined && !party.visitor(label).isLoggedIn);
+    if (!anonymous.every((label) => this.isListedGuest(label as string, steps))) return false;
     this.setup = setup;
     this.bench = benchOn(yield* this.freshStage(SECOND));
     return true;
@@ -199,6 +200,17 @@ export class Lab {
 
   private freshStage(span: Micros): Task<Stage> {
     return this.stages.after(this.setup, span, (player, step) => this.sendPreparing(player, step));
+  }
+
+  /** Without a login, a further user sends only the requests that the load's steps list for that user. */
+  private isListedGuest(label: string, steps: readonly ScriptStep[]): boolean {
+    const loads = this.services.map(({ shared }) => shared);
+    if (loads.some(({ hasLoggedIn }) => hasLoggedIn)) return false;
+    if (!loads.some(({ settings }) => settings.stepUsers.includes(label))) return false;
+    const shapesIn = (list: readonly SequenceStep[]): string[] =>
+      list.filter(({ user }) => user === label).map(({ request, body }) => shapeOf({ request, body }));
+    const listed = shapesIn(loads.flatMap(({ settings }) => settings.steps.filter((step) => 'request' in step)));
+    return shapesIn(steps).every((shape) => listed.includes(shape));
   }
 
   private *sendPreparing(player: Player, step: ScriptStep): Task<Micros> {

@@ -1,5 +1,6 @@
 /** Finds the rejected write that keeps most other operations from succeeding, and the field that it is rejected for. */
 import { hadEffect, isWrite, succeeded } from '../sessions/exchange.ts';
+import { apiRoutesOf } from '../sessions/step-resources.ts';
 import { messageIn } from '../sessions/summary.ts';
 import type { Explorer } from './explorer.ts';
 import { producersFor, type Operation } from './operations.ts';
@@ -26,8 +27,11 @@ function switchIn({ attempts }: Story, service: Service): Attempt | undefined {
 }
 
 /** The load's own steps can reach an operation that the exploration has not. */
-const isReachedBySteps = ({ service, route }: Operation): boolean =>
-  service.shared.log.exchanges.some((one) => one.request.route === route.operation.route && hadEffect(one));
+function isReachedBySteps({ service: { shared }, route }: Operation): boolean {
+  const names = apiRoutesOf(shared.settings.steps, shared.api);
+  const reached = shared.log.exchanges.filter(hadEffect).map(({ request }) => request.route);
+  return reached.some((one) => (names.get(one) ?? one) === route.operation.route);
+}
 
 /** Notes why operations were not sent in earnest, and the change that would help most. */
 export function explainUnreached({ operations, story }: Explorer, first: Service): void {

@@ -14,13 +14,8 @@ export function checkSequenceSteps(steps: unknown, where: string): Record<string
   if (!Array.isArray(steps) || !steps.every((step) => isRecord(step) && !('mail' in step)))
     throw new ConfigError(where, steps, 'a list of requests, such as [{ request: GET /items }]');
   const given = steps as Record<string, unknown>[];
-  const plain = given.map(({ user, ...step }, at) => {
-    if (user !== undefined && typeof user !== 'string')
-      throw new ConfigError(`${where}[${at}].user`, user, 'other, or a role that the sign-up offers');
-    return step;
-  });
   const captured = given.flatMap(({ capture }) => (isRecord(capture) ? Object.keys(capture) : []));
   const others = placeholdersIn(given).filter((name) => !captured.includes(name));
-  checkSteps(plain as unknown as HttpStep[], where, new Set(others));
+  checkSteps(given as unknown as HttpStep[], where, new Set(others));
   return given;
 }

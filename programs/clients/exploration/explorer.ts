@@ -16,6 +16,7 @@ import type { Shared } from '../sessions/shared.ts';
 import type { Task } from '../sessions/task.ts';
 import { userRolesOf } from '../sessions/user-roles.ts';
 import { isKind, operationsOf, producersFor, type Operation, type Stage } from './operations.ts';
+import { borrowing, senderFor } from './owners.ts';
 import { STEP_PAUSE } from './player.ts';
 import { isWriting, samplesOf, Story, type Attempt } from './story.ts';
 import { OTHER_USER, Party, type Service, type Visitor } from './visitor.ts';
@@ -67,7 +68,8 @@ export class Explorer {
     for (const operation of of('ending')) yield* this.reach(operation, true);
     // A made-up id may hit a row that no response has shown.
     for (const operation of this.operations)
-      if (operation.attempts.length === 0) yield* this.attempt(operation, this.party.visitor(), 'newest', true);
+      if (operation.success === undefined && operation.attempts.every(({ visitor }) => visitor.label !== undefined))
+        yield* this.attempt(operation, this.party.visitor(), 'newest', true);
   }
 
   /** Tries the operations in turn, for as long as a success may have prepared another one. */
@@ -86,10 +88,13 @@ export class Explorer {
     if (operation.triedAt === this.writes || isStuck || isSilent) return;
     const tries = stage === 'read' ? TRIES.read : attempts.length === 0 ? TRIES.first : TRIES.later;
     const limit = Math.min(attempts.length + tries, stage === 'read' ? TRIES.read : TRIES.total);
-    let visitor = attempts.findLast((one) => !isDenied(one))?.visitor ?? this.party.visitor();
+    let visitor =
+      attempts.findLast((one) => !isDenied(one))?.visitor ??
+      senderFor(operation, this.party.visitor(), this.operations);
     if (renews && attempts.length < limit) yield* this.renewTarget(operation, visitor);
     for (let i = 0; attempts.length < limit && operation.success === undefined; i++) {
-      const attempt = yield* this.attempt(operation, visitor, i % 2 === 0 ? 'newest' : 'busiest');
+      const sending = this.attempt(operation, visitor, i % 2 === 0 ? 'newest' : 'busiest');
+      const attempt = yield* borrowing(visitor, attempts.find(isDenied), sending);
       if (attempt?.exchange.status === undefined) break;
       if (!succeeded(attempt.exchange)) yield* this.flipNamedFlag(attempt);
       if (!succeeded(attempt.exchange)) yield* this.addressOtherUser(attempt);

@@ -106,7 +106,11 @@ export class Player {
   *send(step: SequenceStep, at?: number): Task<Exchange | undefined> {
     const { shared } = this.serviceOf(step);
     const session = yield* this.sessionFor(step);
-    if ('mail' in step) return void (yield* runStep(step, session, 'load'));
+    if ('mail' in step) {
+      if (shared.settings.stepUsers.length > 0) this.provideValues(step, session);
+      if (yield* runStep(step, session, 'load')) this.shareValues(step.capture, session);
+      return undefined;
+    }
     yield* shared.transport.sleep(STEP_PAUSE);
     const request = this.requestOf(step, session);
     if (request === undefined || shared.backoff(request.route) > MAX_BACKOFF) return undefined;
@@ -150,17 +154,28 @@ export class Player {
 
   /** A request for an operation of the document is tracked like a generated one, so that the default checks apply. */
   private requestOf(step: SequenceStep, session: Session): SessionRequest | undefined {
-    for (const name of placeholdersIn(step)) {
-      const value = this.valueOf(name, step, session);
-      if (value !== undefined) session.values.set(name, value);
-    }
+    this.provideValues(step, session);
     const plain = requestOf(step, session);
+    this.shareValues(step.set, session);
     if (plain === undefined) return undefined;
     // The step may name a service that has no load, or that was not ready in time.
     const isElsewhere = step.service !== undefined && !isNamed(this.serviceOf(step), step.service);
     const isPlain = isElsewhere || step.form !== undefined || step.multipart !== undefined;
     const adopted = isPlain ? undefined : session.user?.adopt(plain, fill(step.body, session.values), session.random);
     return adopted === undefined ? { ...plain, generated: true } : generated(adopted);
+  }
+
+  private provideValues(step: SequenceStep, session: Session): void {
+    for (const name of placeholdersIn(step)) {
+      const value = this.valueOf(name, step, session);
+      if (value !== undefined) session.values.set(name, value);
+    }
+  }
+
+  /** The values from `set` and from mail stay in their session, unless the load's steps have several users. */
+  private shareValues(definitions: object | undefined, { shared, values }: Session): void {
+    if (shared.settings.stepUsers.length === 0) return;
+    for (const name of Object.keys(definitions ?? {})) this.values.set(name, values.get(name));
   }
 
   private valueOf(name: string, step: SequenceStep, session: Session): unknown {

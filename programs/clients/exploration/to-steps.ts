@@ -9,10 +9,7 @@ import { withPlaceholders } from './fresh-values.ts';
 import type { Attempt, Story } from './story.ts';
 import { hostOf, type Service, type Visitor } from './visitor.ts';
 
-export interface SequenceStep extends HttpRequestStep {
-  /** The label of the user who sends it, unless that is the first. */
-  readonly user?: string;
-}
+export type SequenceStep = HttpRequestStep;
 
 const USER_VALUES = ['userId', 'email', 'username', 'password'];
 

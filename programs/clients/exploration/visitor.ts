@@ -2,9 +2,10 @@
 import { idOf, type Pool } from '../openapi/pool.ts';
 import type { Account } from '../sessions/account.ts';
 import { open } from '../sessions/engine.ts';
+import { runListedSteps, shareValues } from '../sessions/listed-steps.ts';
 import { Session, type SessionOptions } from '../sessions/session.ts';
 import type { Shared } from '../sessions/shared.ts';
-import { runStep } from '../sessions/steps.ts';
+import { roleOf } from '../sessions/step-users.ts';
 import type { Task } from '../sessions/task.ts';
 
 /** The load on one service. */
@@ -15,11 +16,7 @@ export interface Service {
 
 type PartyOptions = Pick<SessionOptions, 'sendsOnce' | 'skipsSteps'>;
 
-/**
- * The label of a second user, and with a number that of a further one. Any other label is a role that the sign-up
- * offers. The first user has none.
- */
-export const OTHER_USER = 'other';
+export { OTHER_USER } from '../sessions/step-users.ts';
 
 export const hostOf = ({ shared }: Service): string => (shared.settings.targets[0] as URL).host;
 
@@ -31,18 +28,20 @@ export class Visitor {
   pool: Pool | undefined;
   /** Pauses before each of the load's own steps. */
   think: (() => Task) | undefined;
+  private readonly party: Party;
   private readonly services: readonly Service[];
   private readonly options: SessionOptions;
   private readonly sessions = new Map<Service, Session>();
   private readonly accounts: Account[] = [];
 
-  constructor(services: readonly Service[], label: string | undefined, options: PartyOptions) {
+  constructor(party: Party, services: readonly Service[], label: string | undefined, options: PartyOptions) {
+    this.party = party;
     this.services = services;
     this.label = label;
     this.options = {
       ...options,
       isNewUser: label !== undefined,
-      role: label?.replace(/\d+$/, '') === OTHER_USER ? undefined : label,
+      role: roleOf(label),
     };
   }
 
@@ -56,9 +55,7 @@ export class Visitor {
 
   /** The value of a placeholder that describes this user, such as `email` or `userId`. */
   valueOf(name: string): unknown {
-    if (name !== 'userId') return [...this.sessions.values()][0]?.values.get(name);
-    const self = this.pool?.all('user').find(({ origin }) => origin === 'self');
-    return self?.fields.get('id') ?? self?.fields.get('uuid');
+    return (name === 'userId' ? this.pool?.ownId : undefined) ?? this.openSessions[0]?.values.get(name);
   }
 
   /** Returns the id of a resource that the response to the sign-up or the login had, such as a first workspace. */
@@ -83,16 +80,21 @@ export class Visitor {
     if (lender === undefined) this.accounts.push(...[yield* open(session)].filter((one) => one !== undefined));
     else shared.log.loggedIn.add(session.id);
     if (shared.settings.loginSteps?.length && session.logInAgain === undefined) return session;
-    for (const step of this.options.skipsSteps === true ? [] : shared.settings.steps) {
-      if (this.think !== undefined) yield* this.think();
-      if (!(yield* runStep(step, session, 'load'))) break;
-    }
+    if (this.options.skipsSteps !== true) yield* this.runSteps(service, session);
     return session;
   }
 
   /** Logs out, and sometimes changes or deletes the account. */
   *leave(): Task {
     if (this.isLoggedIn) for (const account of this.accounts) yield* account.close();
+  }
+
+  /** Each user sends the load's steps for itself, unless they name users. Then the party sends them once. */
+  private *runSteps(service: Service, session: Session): Task {
+    const { steps, stepUsers } = service.shared.settings;
+    const join = (label?: string): Task<Session> => this.party.visitor(label).sessionOn(service);
+    if (this.label === undefined || stepUsers.length === 0) yield* runListedSteps(session, join, this.think);
+    else if (!stepUsers.includes(this.label)) shareValues(steps, yield* join(), session);
   }
 
   private *firstLogin(): Task<Session | undefined> {
@@ -120,7 +122,7 @@ export class Party {
   }
 
   visitor(label?: string): Visitor {
-    if (!this.visitors.has(label)) this.visitors.set(label, new Visitor(this.services, label, this.options));
+    if (!this.visitors.has(label)) this.visitors.set(label, new Visitor(this, this.services, label, this.options));
     return this.visitors.get(label) as Visitor;
   }
 

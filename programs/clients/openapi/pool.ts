@@ -87,6 +87,12 @@ export class Pool {
     return (this.kinds.get(kind) ?? []).filter(isAlive);
   }
 
+  /** The id of the user's account, once a response has shown it. */
+  get ownId(): Id | undefined {
+    const self = this.all('user').find(({ origin }) => origin === 'self');
+    return self?.fields.get('id') ?? self?.fields.get('uuid');
+  }
+
   everything(): Entity[] {
     return [...this.kinds.values()].flat().filter(isAlive);
   }

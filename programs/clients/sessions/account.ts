@@ -1,4 +1,5 @@
 /** Signs up, confirms the address, logs in and ends a session, with the operations that the document has for that. */
+import { Behaviour } from '../../../sim/base/behaviour.ts';
 import type { Micros } from '../../../sim/index.ts';
 import type { ApiOperation, Fields } from '../openapi/api.ts';
 import { normalise } from '../openapi/names.ts';
@@ -6,6 +7,7 @@ import type { ApiUser } from '../openapi/user.ts';
 import { PASSWORD, type AuthRole } from './auth-routes.ts';
 import { needsLogin, succeeded, type Exchange } from './exchange.ts';
 import { SECRET, secretIn, type MailSecret } from './mail.ts';
+import { omittingOptionalFields } from './optional-fields.ts';
 import { generated, isIndefinite, SECOND, type Session } from './session.ts';
 import type { Task } from './task.ts';
 import { jsonOf, scalarsIn } from './template.ts';
@@ -169,12 +171,13 @@ export class Account {
   /** Returns undefined if the user must sign up with the default role. */
   private *signUpInRole(): Task<Exchange | undefined> {
     const { shared, user, isAudited, options } = this.session;
-    // A load that explores chooses the roles itself.
-    const role = shared.knowledge.keys
-      ? userRolesOf(shared).find(({ name }) => name === options.role)
-      : isAudited
-        ? undefined
-        : nextUserRole(shared);
+    // A load that explores chooses the roles itself, and so does a step.
+    const role =
+      shared.knowledge.keys || options.isNewUser
+        ? userRolesOf(shared).find(({ name }) => name === options.role)
+        : isAudited
+          ? undefined
+          : nextUserRole(shared);
     if (role === undefined || user === undefined) return undefined;
     const exchange = yield* this.sendRepaired('signUp', role.signUp, { [role.field]: role.value }, 0);
     if (exchange.retryOf === undefined && [400, 401, 403, 422].includes(exchange.status ?? 0)) {
@@ -280,12 +283,27 @@ export class Account {
         if (proven ? i !== proven[1] : texts.indexOf(texts[i] as string) < i) continue;
         if (shared.backoff(operation.route) > 2 * SECOND) return last;
         yield* shared.transport.sleep(shared.backoff(operation.route));
-        last = yield* this.sendRepaired(role, operation, fields, role === 'signUp' ? MAX_REPAIRS : 1);
+        last = yield* this.send(role, operation, fields);
         if (succeeded(last)) shared.proven.set(role, [operation, i]);
         if (succeeded(last) || last.status === undefined || last.status === 429) return last;
       }
     }
     return last;
+  }
+
+  /** A sign-up or a login that has never worked is also tried without optional fields. */
+  private send(role: AuthRole, operation: ApiOperation, fields: Fields): Task<Exchange> {
+    const { proven, world, settings } = this.session.shared;
+    const sendWithout = (omitted: readonly string[]): Task<Exchange> => {
+      for (const name of omitted) this.profile.delete(name);
+      const kept = Object.fromEntries(Object.entries(fields).filter(([name]) => !omitted.includes(name)));
+      return this.sendRepaired(role, operation, kept, role === 'signUp' ? MAX_REPAIRS : 1);
+    };
+    const isEntry = role === 'signUp' || role === 'login';
+    if (!isEntry || proven.has(role) || world.behaviour <= Behaviour.v0_4) return sendWithout([]);
+    // A login, or a sign-up with a fixed name, is usually rejected because of the account.
+    const isNewAccount = role === 'signUp' && !['email', 'username'].some((name) => name in settings.values);
+    return omittingOptionalFields(this.session, operation, isNewAccount, sendWithout);
   }
 
   /** Repeats a request while the service's validation messages change it. */

@@ -13,11 +13,13 @@ import { authRoutesOf } from './auth-routes.ts';
 import { sendAuthorised } from './authorised.ts';
 import { basePathOf, documentInFile, documentOnService } from './document.ts';
 import { sessionLogsOf, type Exchange, type SessionRequest } from './exchange.ts';
-import { generated, SECOND, Session } from './session.ts';
+import { runListedSteps } from './listed-steps.ts';
+import { generated, SECOND, Session, type SessionOptions } from './session.ts';
 import type { SessionSettings } from './settings.ts';
 import { Shared } from './shared.ts';
-import { logInBySteps, requestOf, runStep } from './steps.ts';
+import { logInBySteps, requestOf } from './steps.ts';
 import { routeOf } from './step-resources.ts';
+import { roleOf } from './step-users.ts';
 import { reportsOf } from './summary.ts';
 import { startTask, type Task } from './task.ts';
 import { placeholdersIn } from './template.ts';
@@ -133,9 +135,15 @@ export class SessionEngine implements LoadDriver {
     }
   }
 
-  private addSession(): Session {
-    const session = new Session(this.shared, this.sessions);
+  private addSession(options?: SessionOptions): Session {
+    const session = new Session(this.shared, this.sessions, options);
     this.sessions.push(session);
+    return session;
+  }
+
+  private *join(label: string): Task<Session> {
+    const session = this.addSession({ isNewUser: true, role: roleOf(label) });
+    yield* open(session);
     return session;
   }
 
@@ -157,10 +165,7 @@ export class SessionEngine implements LoadDriver {
         if (previous === undefined || log.closed.has(previous.id) || !(yield* resume(previous))) continue;
         session = previous;
       } else if (isIn) previous = fresh;
-      for (const step of settings.steps) {
-        yield* transport.sleep(think());
-        if (!(yield* runStep(step, session, 'load'))) break;
-      }
+      yield* runListedSteps(session, this.join.bind(this), () => transport.sleep(think()));
       const isLong = isIn
         ? user === 0
         : !shared.hasLoggedIn && (shared.auth.size === 0 || fresh.id >= MAX_FAILED_LOGINS);

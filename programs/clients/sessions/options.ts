@@ -20,6 +20,12 @@ export interface HttpRequestStep {
    * @defaultValue That of `url`.
    */
   readonly service?: string;
+  /**
+   * The user who sends the request, with a login and cookies of their own: `other`, `other2` and so on, or a role that
+   * the sign-up offers. All users share the values that steps define, except `token`. A step of `login` has no user.
+   * @defaultValue The first user.
+   */
+  readonly user?: string;
   /** The request body. A string is sent as it is, and any other value as JSON. */
   readonly body?: unknown;
   /** The fields of a URL-encoded form, instead of `body`. */

@@ -100,6 +100,11 @@ export class Session {
     this.user = api && new ApiUser(api, { values, exclude, identity: this.identity, now, shared: knowledge, pool });
   }
 
+  /** Returns the value of a placeholder that describes this user, such as `email` or `userId`. */
+  valueOf(name: string): unknown {
+    return (name === 'userId' ? this.user?.pool.ownId : undefined) ?? this.values.get(name);
+  }
+
   /** Gives `{{unique}}` its next value. */
   renewUnique(): void {
     this.values.set('unique', `${this.shared.log.machine.replace(/[^a-z\d]/gi, '')}${++this.shared.unique}`);

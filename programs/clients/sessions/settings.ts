@@ -3,6 +3,7 @@ import { isRecord } from '../../../sim/base/objects.ts';
 import { checkOptions, ConfigError, type OptionFields } from '../../../sim/index.ts';
 import { headersOf, type LoadTlsOptions } from '../load/options.ts';
 import type { HttpMailStep, HttpRequestStep, HttpSessionOptions, HttpStep, HttpStepFile } from './options.ts';
+import { FIRST_USER, OTHER_USER, senderOf, usersIn } from './step-users.ts';
 import { partsOfCapture, patternOf, placeholdersIn } from './template.ts';
 
 export const SESSION_OPTIONS: OptionFields<HttpSessionOptions> = {
@@ -40,12 +41,15 @@ export interface SessionSettings extends ClientSettings, Required<Omit<HttpSessi
   readonly documentPaths: readonly string[];
   /** Undefined if the login is inferred. */
   readonly loginSteps: readonly HttpStep[] | undefined;
+  /** The labels of the further users that `steps` name. */
+  readonly stepUsers: readonly string[];
   readonly account: Readonly<Record<string, string>> | undefined;
 }
 
 const REQUEST: OptionFields<HttpRequestStep> = {
   request: "a method and a path, such as 'GET /items'",
   service: true,
+  user: true,
   body: true,
   form: true,
   multipart: true,
@@ -114,14 +118,48 @@ export function sessionSettings(given: HttpSessionOptions, client: ClientSetting
   const known = new Set([...BUILT_IN_PLACEHOLDERS, ...Object.keys({ ...values, ...account })]);
   if (loginSteps !== undefined) checkSteps(loginSteps, 'httpLoad.login', known);
   else if (openapi !== false) known.add('token');
+  const ofLogin = [...known];
+  const ofUsers = userPlaceholders([...ofLogin, ...(openapi !== false && loginSteps === undefined ? ['userId'] : [])]);
+  for (const name of ofUsers) known.add(name);
   checkSteps(steps, 'httpLoad.steps', known);
+  for (const name of ofUsers) known.delete(name);
+  checkUsers(loginSteps ?? [], steps);
+  const stepUsers = usersIn(steps, ofLogin);
   checkPlaceholders(client.headers, 'httpLoad.headers', known);
   const writes = [...(loginSteps ?? []), ...steps].some(
     (one) => 'request' in one && !/^(GET|HEAD|OPTIONS) /i.test(one.request),
   );
   if (openapi === false && !writes && duplicates > 0)
     reject(given, ['duplicates'], 'no value, because no step is a write');
-  return { ...client, openapi, documentPaths, loginSteps, account, steps, exclude, values, duplicates, explore };
+  return {
+    ...client,
+    openapi,
+    documentPaths,
+    loginSteps,
+    account,
+    steps,
+    stepUsers,
+    exclude,
+    values,
+    duplicates,
+    explore,
+  };
+}
+
+/** Returns the placeholders for another user's values, such as `other.email`, given the names that a login defines. */
+const userPlaceholders = (names: readonly string[]): string[] =>
+  names
+    .filter((name) => !['unique', 'uuid', 'session.csrf', 'token'].includes(name))
+    .flatMap((name) => [`${FIRST_USER}.${name}`, `${OTHER_USER}.${name}`])
+    .filter((name) => !names.includes(name));
+
+function checkUsers(loginSteps: readonly HttpStep[], steps: readonly HttpStep[]): void {
+  for (const [i, user] of loginSteps.map(senderOf).entries())
+    if (user !== undefined)
+      throw new ConfigError(`httpLoad.login[${i}].user`, user, 'no value, because every user sends the steps of login');
+  for (const [i, user] of steps.map(senderOf).entries())
+    if (user === FIRST_USER || user === '')
+      throw new ConfigError(`httpLoad.steps[${i}].user`, user, 'other or a role; leave it out for the first user');
 }
 
 /** Returns the origin for the load's `n`th request. A step's `service` takes what it leaves out from `url`. */
@@ -206,11 +244,13 @@ function checkMultipart({ multipart, body, form }: HttpRequestStep, where: strin
 }
 
 function checkRequest(step: HttpRequestStep, where: string): void {
-  const { request, service, body, form, headers, optional = false } = checkOptions(step, REQUEST, where);
+  const { request, service, user, body, form, headers, optional = false } = checkOptions(step, REQUEST, where);
   if (typeof request !== 'string' || !/^[a-z]+ +(\/(?!\/)|\{\{).*$/i.test(request))
     throw new ConfigError(`${where}.request`, request, "a method and a path, such as 'GET /items'");
   if (service !== undefined && !isHost(service))
     throw new ConfigError(`${where}.service`, service, "a host name with an optional port, such as 'orders:3000'");
+  if (user !== undefined && typeof user !== 'string')
+    throw new ConfigError(`${where}.user`, user, 'other, or a role that the sign-up offers');
   if (form !== undefined && (body !== undefined || !isRecord(form)))
     throw new ConfigError(`${where}.form`, form, 'an object of fields, in a step without body');
   if (typeof body === 'function' || ArrayBuffer.isView(body))

@@ -1,7 +1,8 @@
 /** Recognises a resource in steps: `POST /notes` captures `id`, and a later step is `GET /notes/{{id}}`. */
 import { Behaviour } from '../../../sim/base/behaviour.ts';
 import type { World } from '../../../sim/index.ts';
-import type { ApiResource } from '../openapi/api.ts';
+import type { Api, ApiResource } from '../openapi/api.ts';
+import { matchRoute, routesOf } from '../openapi/routes.ts';
 import { isWrite } from './exchange.ts';
 import { graphqlOperationIn, type GraphqlOperation } from './graphql.ts';
 import type { HttpRequestStep, HttpStep } from './options.ts';
@@ -27,6 +28,17 @@ export function routeOf(step: HttpRequestStep, world?: WorldVersion): string {
   return operation === undefined ? route : `${route} (${operation.name})`;
 }
 
+/** Maps the routes of steps to the API's names for them, such as `PUT /v1/notes/{note}` to `PUT /notes/{id}`. */
+export function apiRoutesOf(steps: readonly HttpStep[], api: Api | undefined): ReadonlyMap<string, string> {
+  const names = new Map<string, string>();
+  for (const step of steps) {
+    if (api === undefined || 'mail' in step || step.service !== undefined || graphqlOf(step) !== undefined) continue;
+    const [route] = matchRoute(routesOf(api), api.basePath, methodOf(step), pathOf(step)) ?? [];
+    if (route !== undefined) names.set(routeOf(step), route.operation.route);
+  }
+  return names;
+}
+
 const templateOf = ({ request }: HttpRequestStep): string =>
   request
     .replace(/^(\w+) +/, (_all, method: string) => `${method.toUpperCase()} `)
@@ -44,7 +56,8 @@ export function effectOf(
   const requests = steps.filter((one) => 'request' in one);
   for (const [i, create] of requests.entries()) {
     if (create.capture === undefined || methodOf(create) !== 'POST') continue;
-    const later = requests.slice(i + 1);
+    // The resource may be hidden from other users.
+    const later = requests.slice(i + 1).filter(({ user }) => user === create.user);
     const routes = Object.keys(create.capture).map((name) => `GET ${pathOf(create)}/{${name}}`);
     const read = later.find((one) => routes.includes(templateOf(one)));
     if (read === undefined) continue;

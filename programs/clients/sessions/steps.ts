@@ -1,4 +1,5 @@
 /** Runs the steps that a scenario lists. */
+import { truncate } from '../../../sim/base/text.ts';
 import { mailTo } from '../../os/base/mailbox.ts';
 import { sendAuthorised } from './authorised.ts';
 import { succeeded, type Exchange, type SessionRequest } from './exchange.ts';
@@ -12,6 +13,8 @@ import type { Task } from './task.ts';
 import { capture, fillText, firstMatch, percentDecoded, placeholdersIn, textOf } from './template.ts';
 
 type Phase = 'login' | 'load';
+
+const MAX_EXCERPT = 200;
 
 /** Returns undefined if the session lacks a value that the step needs. */
 export function requestOf(
@@ -46,7 +49,11 @@ export function requestOf(
   };
 }
 
-function noteProblem({ shared: { stepProblems } }: Session, step: HttpStep, problem: string | undefined): boolean {
+export function noteProblem(
+  { shared: { stepProblems } }: Session,
+  step: HttpStep,
+  problem: string | undefined,
+): boolean {
   if (problem === undefined || !stepProblems.has(step)) stepProblems.set(step, problem);
   return problem === undefined;
 }
@@ -86,6 +93,14 @@ function* send(step: HttpRequestStep, session: Session, phase: Phase, mayRepeat:
   return exchange;
 }
 
+/** Shows the part of a response in which a capture has looked. */
+function excerptOf({ status, headers = {}, body }: Exchange, source: string): string {
+  const text = /^(header|cookie):/.test(source)
+    ? `with the headers ${Object.keys(headers).join(', ')}`
+    : body.replace(/\s+/g, ' ').trim() || 'without a body';
+  return `${status} ${truncate(text, MAX_EXCERPT, MAX_EXCERPT)}`;
+}
+
 /** Returns whether the later steps may run: the step succeeded and captured its values, or is optional. */
 export function* runStep(step: HttpStep, session: Session, phase: Phase, mayRepeat = true): Task<boolean> {
   if ('mail' in step) return yield* readMail(step, session);
@@ -99,7 +114,7 @@ export function* runStep(step: HttpStep, session: Session, phase: Phase, mayRepe
   for (const [name, source] of Object.entries(sources)) {
     const value = capture(source, exchange, (cookie) => credentials.cookie(cookie), values);
     if (value === undefined) {
-      problem ??= `the response to ${exchange.request.route} has no ${source} to capture as ${name}`;
+      problem ??= `the response to ${exchange.request.route} has no ${source} to capture as ${name}: ${excerptOf(exchange, source)}`;
       if (optional) continue;
       break;
     }

@@ -12,7 +12,7 @@ import { needsLogin } from './exchange.ts';
 import { graphqlErrorsIn } from './graphql.ts';
 import type { Session } from './session.ts';
 import type { Shared } from './shared.ts';
-import { routeOf } from './step-resources.ts';
+import { apiRoutesOf, routeOf } from './step-resources.ts';
 import { jsonOf, placeholdersIn, scalarsIn } from './template.ts';
 import { whyUnreachable } from './unreachable.ts';
 import { unusedSettings } from './unused-settings.ts';
@@ -79,6 +79,11 @@ function routesOf(shared: Shared): RouteSummary[] {
     if (!byRoute.has(one.request.route)) byRoute.set(one.request.route, []);
     byRoute.get(one.request.route)?.push(one);
   }
+  for (const [listed, route] of apiRoutesOf(settings.steps, api)) {
+    if (listed === route) continue;
+    byRoute.get(route)?.push(...(byRoute.get(listed) ?? []));
+    byRoute.delete(listed);
+  }
   return [...byRoute].map(([route, own]) => {
     const kind = writes.has(route) && { isWrite: true as const };
     const counts = {
@@ -103,12 +108,22 @@ function accountNeedsLogin({ settings: { account, steps, headers }, auth, api }:
   return auth.has('login') || !isSentDirectly;
 }
 
-function loginAdvice({ settings, auth, proven, sendsMail, log }: Shared): string {
+function loginAdvice(shared: Shared): string {
+  const { log, working, auth } = shared;
   // Other credentials would not help a service that cannot reach its database.
   const attempts = log.exchanges.filter(({ phase, status }) => phase === 'login' && status !== undefined);
   const { request, status = 0, body = '' } = attempts[0] ?? {};
   if (status >= 500 && !attempts.some(succeeded))
     return `${request?.route} gets "${`${status} ${messageIn(body)}`.trim()}", so find the error in the program's output`;
+  const failed = attempts.filter((one) => !working.has(one.request.route));
+  const tokenRoutes = auth.get('csrf')?.map(({ route }) => route) ?? [];
+  const route = failed.map((one) => one.request.route).find((one) => !tokenRoutes.includes(one));
+  if (route === undefined) return loginRemedy(shared);
+  const { reason } = failureOf(failed.filter((one) => one.request.route === route));
+  return `${route} gets "${reason}"; ${loginRemedy(shared)}`;
+}
+
+function loginRemedy({ settings, auth, proven, sendsMail }: Shared): string {
   if (settings.loginSteps !== undefined) return 'check the steps in `login`';
   if (!auth.has('login')) return 'the document has no login operation, so list its steps in `login`';
   if (proven.has('login')) return 'the login returned no token or cookie, so list steps in `login` that capture one';
@@ -130,6 +145,8 @@ function adviceOf(shared: Shared, routes: readonly RouteSummary[]): string[] {
     advice.push(
       `${problem}: set \`openapi\` to the document's file or path, set \`har\` to a recording, or list \`steps\``,
     );
+  else if (problem !== undefined && settings.explore)
+    advice.push(`${problem}, so only the steps were sent: set \`openapi\` to the document's file or path`);
   const needsLogin = settings.loginSteps?.length ?? (api && (auth.has('login') || count(401, 403) > 0));
   if (!hasLoggedIn && (needsLogin || accountNeedsLogin(shared)))
     advice.push(`no user logged in: ${loginAdvice(shared)}`);

@@ -5,7 +5,9 @@ import { isExcluded } from '../openapi/exclude.ts';
 import { normalise } from '../openapi/names.ts';
 import { namesIn } from '../openapi/schema.ts';
 import type { Shared } from './shared.ts';
+import { roleOf } from './step-users.ts';
 import { placeholdersIn } from './template.ts';
+import { userRolesOf } from './user-roles.ts';
 
 const IDENTITY = ['email', 'username', 'password'];
 
@@ -56,6 +58,18 @@ function unusedKeys(
     });
 }
 
+function unknownRoles(shared: Shared): string[] {
+  // The roles are unknown while the sign-up is rate limited.
+  if (!shared.hasLoggedIn || shared.limits.size > 0) return [];
+  const offered = userRolesOf(shared).map(({ name }) => name);
+  return shared.settings.stepUsers
+    .filter((label) => roleOf(label) !== undefined && !offered.includes(label))
+    .map((label) => {
+      const suggestion = hint(label, offered) || "; write 'other' for an ordinary user";
+      return `the user '${label}' in \`steps\` is no role that the sign-up offers${suggestion}`;
+    });
+}
+
 export function unusedSettings(shared: Shared): string[] {
   const { settings, api, auth, sentHeaders, hasLoggedIn } = shared;
   const allowed = api?.operations.filter((one) => !isExcluded(one, settings.exclude, api.basePath)) ?? [];
@@ -65,6 +79,7 @@ export function unusedSettings(shared: Shared): string[] {
   const hasLoad = (hasLoggedIn || logins.length === 0) && shared.log.exchanges.some(({ phase }) => phase === 'load');
   return [
     ...unusedPatterns(shared),
+    ...unknownRoles(shared),
     ...unusedKeys('values', Object.keys(settings.values), allowed, shared),
     ...unusedKeys('login', hasSchema ? Object.keys(settings.account ?? {}) : [], logins, shared),
     ...Object.entries(hasLoad ? settings.headers : {})

@@ -62,6 +62,29 @@ test.each([
   expect(Object.keys(settings.services?.api.environment ?? {})).toEqual(names);
 });
 
+test.each([
+  ["package 'teapot' imported from /app/server.js", 'teapot'],
+  ["module '@tea/pot/lid'", '@tea/pot'],
+  ["module './teapot'", undefined],
+  ["module 'src/teapot'", undefined],
+  ["module 'kettle/lid'", undefined],
+])('after "Cannot find %s", the package to install is %s', (error, name) => {
+  const folder = project({ 'src/cup.js': '', 'node_modules/kettle/index.js': '' });
+  const verdicts = [{ scope: 'api', status: 'undecided', reason: 'start-up-failed', message: `Cannot find ${error}` }];
+  const line = nextStepLine(planIn(folder), { nodes: [], verdicts } as never, folder);
+  expect(/install the package ([^\s,]+)/.exec(line)?.[1]).toBe(name);
+});
+
+test.each([{}, { 'openapi.yaml': DOCUMENT }])('steps add to the usual load only with explore, given %j', (files) => {
+  const steps = [{ request: 'POST /tea', user: 'other' }];
+  const [usual, only, both] = [{}, { steps }, { steps, explore: true }].map((load) =>
+    planIn(project({ ...files, 'compose.orrery.yaml': `x-orrery: ${JSON.stringify({ load })}` })),
+  );
+  expect(optionsOf(both, 'users')).toEqual({ ...optionsOf(usual, 'users'), steps });
+  expect(optionsOf(only, 'users').openapi).toBeUndefined();
+  expect([usual, only, both].map(({ notes }) => notes.join().includes('load.explore'))).toEqual([false, true, false]);
+});
+
 test("a program's alias and files are not reported as unknown attributes", () => {
   const settings = 'x-orrery: { services: { api: { alias: { a: ./server.js }, files: { b: c } } } }';
   expect(planIn(project({ 'compose.orrery.yaml': settings })).notes).toEqual(planIn(project()).notes);

@@ -1,0 +1,28 @@
+/** Searches the reference projects whose race is behind a sign-up, a second user or TLS, where they are available. */
+import { spawnSync } from 'node:child_process';
+import { cpSync, rmSync, symlinkSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { expect, test } from '@jest/globals';
+import { describeIfPresent } from '../../support/shared.ts';
+import { projects } from './project.ts';
+
+const FOLDER = '../shared/inputs/requests';
+const SEARCH = 'search compose.yaml --seed 1 --schedules 1 --jobs 1 --bail --json';
+const project = projects();
+
+describeIfPresent(FOLDER, 'the search of a reference project @slow', () => {
+  test.each(['optional-sign-up-field', 'second-user-in-steps', 'postgres-tls'])(
+    '%s finds the race',
+    (name) => {
+      const cwd = project();
+      for (const file of ['Dockerfile', 'server.js']) rmSync(join(cwd, file));
+      cpSync(join(FOLDER, name), cwd, { recursive: true });
+      symlinkSync(resolve('node_modules'), join(cwd, 'node_modules'));
+      const args = [resolve('dist/cli/orrery.js'), ...SEARCH.split(' ')];
+      const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd, encoding: 'utf8' });
+      expect({ status, stderr }).toEqual({ status: 1, stderr });
+      expect(JSON.parse(stdout).findings).toMatchObject([{ experiment: { oracle: 'race', route: 'POST /coins' } }]);
+    },
+    180_000,
+  );
+});
