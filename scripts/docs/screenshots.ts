@@ -49,6 +49,7 @@ try {
     await page.goto(pathToFileURL(file).href);
     // The report and the workbench run the simulation after they have loaded.
     await page.waitForTimeout(8000);
+    await page.getByRole('button', { name: 'Stop the run' }).waitFor({ state: 'hidden', timeout: 300_000 });
     // The manual ships in the package, and a palette makes a picture a third of its size.
     const picture = execFileSync('pngquant', ['--nofs', '-'], { input: await page.screenshot() });
     writeFileSync(`docs/images/${name}.png`, picture);
