@@ -43,9 +43,10 @@ function missedFaults({ faults }: RunResult, { exercised }: Repro): string[] {
     .map(({ id, text }) => `fault ${id} (${text}) had no effect`);
 }
 
-/** Makes a passing run undecided if it has not exercised what the failure did. An experiment checks that itself. */
+/** Makes a passing run of programs undecided if it has missed what the failure did. An experiment checks that itself. */
 export function undecidedIfStale(result: RunResult, repro: Repro | undefined): RunResult {
   if (result.status !== 'held' || repro?.status !== 'violated' || repro.experiment !== undefined) return result;
+  if (repro.uses === undefined) return result;
   const missed = [...missedRoutes(result, repro), ...missedFaults(result, repro)];
   if (missed.length === 0) return result;
   const message = `${missed.join('; ')}, so this run does not show that the bug is fixed. Search again, and replace or delete the repro`;

@@ -2,7 +2,7 @@
 import type { Evidence, EvidenceEvent, EvidenceMark } from '../../sim/run/evidence.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import type { ProgramCall } from '../../sim/trace/call-log.ts';
-import type { ExperimentCall, ExperimentEvidence } from '../../sim/world/experiment.ts';
+import type { ExperimentEvidence } from '../../sim/world/experiment.ts';
 import { formatRequest, formatResponse } from '../base/operation-text.ts';
 import { oneLine, waitText } from '../base/request-text.ts';
 import { callEvent, failureOf } from '../calls/call-events.ts';
@@ -11,6 +11,7 @@ import { accountOf, isSameSite, repeatedWrites, skippedWrites, stepName } from '
 import { cacheMarks } from './proof-cache-calls.ts';
 import { callSites } from '../calls/call-sites.ts';
 import { endOfExperiment, lanesOf, type Lane } from './proof-lanes.ts';
+import { loggedCall } from './proof-source.ts';
 import { briefResult } from './statement-text.ts';
 import { isControl } from '../calls/transactions.ts';
 
@@ -84,16 +85,6 @@ export function proofEvidence(result: RunResult, experiment: ExperimentEvidence)
       preparation: preparationOf(graph, experiment),
     },
   };
-}
-
-/** The gate dates a call by its arrival, and the log by its departure. A dropped call has no arrival in the log. */
-function loggedCall({ calls }: CallGraph, { from, to, name, at }: ExperimentCall): ProgramCall | undefined {
-  const sent = calls.filter((call) => call.name === name && call.from === from && call.to === to && call.at <= at);
-  return (
-    sent.findLast(({ receivedAt }) => receivedAt === at) ??
-    sent.findLast(({ receivedAt = Infinity }) => receivedAt > at) ??
-    sent.at(-1)
-  );
 }
 
 const statementOf = (call: ProgramCall): string =>

@@ -36,6 +36,8 @@ export interface Trap {
 export interface Gate {
   /** The calls in the order of their arrival. Logins and the requests of load generators are left out. */
   readonly calls: GatedCall[];
+  /** The number of times that the process of any program has started. */
+  readonly starts: number;
   /** Applies the action to the next call that matches. `matches` sees each call once. */
   trap(action: GateAction, matches: (call: GatedCall) => boolean): Trap;
   /** Kills the processes of a component and starts them again. */

@@ -12,6 +12,7 @@ type Components = ReadonlyMap<string, string>;
 
 class WorldGate implements Gate, Checkpoint {
   readonly calls: GatedCall[] = [];
+  starts = 0;
   private readonly world: World;
   private readonly components: Components;
   private readonly armed = new Set<ArmedTrap>();
@@ -89,6 +90,7 @@ export function gatingCalls(
   return (name, out) => {
     const watcher = watcherOf(name, out);
     const isToProgram = components.has(name);
+    if (isToProgram) gate.starts++;
     return {
       datagram() {},
       ...watcher,

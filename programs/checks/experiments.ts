@@ -1,8 +1,8 @@
 /** Gives the verdict of a run that proves the finding of an experiment. */
 import type { Verdict, World } from '../../sim/index.ts';
 import { EXPERIMENT_CHECKS, type Oracle } from '../../sim/world/experiment.ts';
-import { experimentRunOf, type ExperimentSettings } from '../differential/engine.ts';
-import type { Case } from '../differential/plan.ts';
+import { experimentRunOf, type ExperimentRun, type ExperimentSettings } from '../differential/engine.ts';
+import type { ProofPlan } from '../differential/proof.ts';
 import type { EndedRun } from './ended-run.ts';
 import type { CheckSettings } from './options.ts';
 
@@ -20,17 +20,26 @@ export function experimentSettingsFrom(settings: CheckSettings): ExperimentSetti
 /** `reference` repeats the run with the executions that the proof is compared with. */
 export function proofVerdicts(world: World, reference: EndedRun['faultless']): Verdict[] {
   if (world.experiment?.stage !== 'proof') return [];
-  const { case: one, cause } = world.experiment.plan as { case: Case; cause: string };
+  const { case: one, cause } = world.experiment.plan as unknown as ProofPlan;
   const check = EXPERIMENT_CHECKS[one.oracle];
   const base = { check, id: check, kind: 'always' } as const;
   const { proof } = experimentRunOf(world);
-  const source = proof === undefined || proof.judge !== undefined ? world : (reference()?.world as World | undefined);
-  const judge = proof?.judge ?? (source && experimentRunOf(source).judge);
-  if (proof === undefined || judge === undefined) {
-    const reason = (source && experimentRunOf(source).report?.untested[0]?.reason) ?? 'the run did not complete it';
-    return [{ ...base, status: 'undecided', message: `the experiment has no verdict: ${reason}` }];
+  const undecided = (reason: string): Verdict[] => [
+    { ...base, status: 'undecided', message: `the experiment has no verdict: ${reason}` },
+  ];
+  const failureOf = (run: ExperimentRun | undefined): string =>
+    run?.report?.untested.at(-1)?.reason ?? 'the run did not complete it';
+  if (proof === undefined) return undecided(failureOf(experimentRunOf(world)));
+  let finding = proof.judge?.(proof.execution);
+  if (proof.judge === undefined || (finding === undefined && one.at !== undefined)) {
+    const source = reference()?.world as World | undefined;
+    const run = source && experimentRunOf(source);
+    if (run?.reference === undefined) return undecided(failureOf(run));
+    const { judge, doubt } = run.reference;
+    finding = judge?.(proof.execution);
+    const passes = finding === undefined || finding.excuse !== undefined;
+    if (passes && doubt !== undefined) return undecided(`${doubt}. Search again`);
   }
-  const finding = judge(proof.execution);
   if (finding === undefined) return [{ ...base, status: 'held', message: 'the experiment showed no difference' }];
   const { sentence, excuse, evidence } = finding;
   const operations = evidence.requests.map(({ operation }) => operation);
@@ -38,10 +47,19 @@ export function proofVerdicts(world: World, reference: EndedRun['faultless']): V
   if (excuse !== undefined) {
     const message = `${sentence}. Probably harmless: ${excuse.text}`;
     // A search turns these facts into a warning.
-    const harmless = { code: excuse.code, message: `${sentence} (${excuse.text})`, ignore: evidence.ignore };
+    const harmless = {
+      code: excuse.code,
+      message: `${sentence} (${excuse.text})`,
+      data: finding.data,
+      ignore: evidence.ignore,
+    };
     return [{ ...base, status: 'held', message, witness: { sentence: message, at, operations, facts: { harmless } } }];
   }
-  const facts = { kind: evidence.diagnosis, experiment: evidence };
+  const facts = {
+    kind: evidence.diagnosis,
+    experiment: evidence,
+    ...(finding.culprits && { culprits: finding.culprits }),
+  };
   return [
     { ...base, status: 'violated', message: sentence, witness: { sentence, at, operations, subject: cause, facts } },
   ];

@@ -8,7 +8,7 @@ import type { Task } from '../clients/sessions/task.ts';
 import type { Finding } from './findings.ts';
 import { LoggedOut, type Lab } from './lab.ts';
 import { Comparison } from './outcomes.ts';
-import { NoVerdict, type Case } from './plan.ts';
+import { NoVerdict, type Baseline, type Case } from './plan.ts';
 import { ignoring } from './rules.ts';
 
 /** The number of suspects with one cause that a batch reports, in case the proof of the first fails. */
@@ -16,8 +16,13 @@ const SUSPECTS_PER_CAUSE = 2;
 const MAX_LOGINS = 4;
 
 /** One setting hides all harmless differences in the same data, so they are one warning. */
-const causeOf = ({ violation, excuse, evidence: { ignore } }: Finding): ViolationIdentity =>
-  excuse === undefined || ignore.length === 0 ? violation : { code: 'harmless-difference', data: ignore[0] };
+function causeOf({ violation, excuse, data, evidence: { ignore } }: Finding): ViolationIdentity {
+  const [first] = [...ignore, ...data];
+  return excuse === undefined || first === undefined ? violation : { code: 'harmless-difference', data: first };
+}
+
+const siteOf = (finding: Finding): string =>
+  [stableName(causeOf(finding)), ...(finding.excuse === undefined && finding.site ? [finding.site] : [])].join(' at ');
 
 export class Batch {
   readonly lab: Lab;
@@ -34,47 +39,60 @@ export class Batch {
     this.ignored = ignored;
   }
 
-  comparison(): Comparison {
-    const comparison = new Comparison(ignoring([...this.lab.habits.volatile, ...this.ignored]));
+  comparison(volatile = this.lab.habits.volatile): Comparison {
+    const { volatileKeys = [] } = this.lab.habits;
+    const isNamed = ignoring([...volatile, ...this.ignored]);
+    const comparison = new Comparison(
+      (change, column) => isNamed(change, column) || (change.kind === 'keys' && volatileKeys.includes(change.table)),
+    );
     this.comparisons.push(comparison);
     return comparison;
   }
 
-  isIgnored({ evidence }: Finding): boolean {
-    return evidence.oracle === 'cache' && evidence.ignore.some((name) => this.ignored.includes(name));
+  isIgnored({ evidence, data }: Finding): boolean {
+    return evidence.oracle === 'cache' && data.some((name) => this.ignored.includes(name));
   }
 
   /** Whether further suspects with this cause would add nothing. */
   hasEnough(finding: Finding): boolean {
-    const { excuse } = finding;
-    const cause = stableName(causeOf(finding));
+    const isHarmless = finding.excuse !== undefined;
     const alike = this.suspects.filter(
-      (one) => one.cause === cause && (one.isHarmless ?? false) === (excuse !== undefined),
+      (one) => one.site === siteOf(finding) && (one.isHarmless ?? false) === isHarmless,
     );
-    return alike.length >= (excuse === undefined ? SUSPECTS_PER_CAUSE : 1);
+    if (isHarmless) return alike.length > 0;
+    const known = alike.flatMap(({ data = [] }) => data);
+    return alike.length >= SUSPECTS_PER_CAUSE && finding.data.every((name) => known.includes(name));
   }
 
   report(one: Case, finding: Finding): void {
-    const { sentence, excuse, evidence } = finding;
+    const { sentence, excuse, evidence, data, trace, isBoundary } = finding;
+    const baseline: Baseline = { data, ...(trace !== undefined && { trace }), ...(isBoundary && { isBoundary }) };
     const violation = causeOf(finding);
     const cause = stableName(violation);
     if (this.isIgnored(finding) || this.hasEnough(finding)) return;
     this.suspects.push({
       oracle: one.oracle,
       cause,
-      data: evidence.ignore.toSorted(),
+      site: siteOf(finding),
+      data,
       violation,
       route: finding.route ?? (one.script.routes[0] as string),
       message: excuse === undefined ? sentence : `${sentence} (${excuse.text})`,
       ...(excuse && { isHarmless: true, code: excuse.code }),
       ignore: evidence.ignore,
-      proof: { stage: 'proof', plan: { case: one, cause, habits: this.lab.habits } },
+      proof: { stage: 'proof', plan: { case: one, cause, baseline, habits: this.lab.habits } },
     });
   }
 
-  skip(code: string, subject: string, reason: string): void {
-    const gap = { code, subject, reason };
+  skip(code: string, subject: string, reason: string, isData?: true): void {
+    const gap = { code, subject, reason, ...(isData && { isData }) };
     if (!this.untested.some((one) => canonicalJson(one) === canonicalJson(gap))) this.untested.push(gap);
+  }
+
+  /** Returns the first items, and reports if there are more. */
+  limited<T>(items: readonly T[], most: number, route: string | undefined, noun: string): readonly T[] {
+    if (items.length > most) this.skip('limit-reached', route ?? '', `only ${most} of its ${noun} were tried`);
+    return items.slice(0, most);
   }
 
   /** Runs a job, and again if its users' logins expire. Returns undefined if it gives no verdict. */
@@ -84,7 +102,7 @@ export class Batch {
       try {
         const value = yield* job();
         for (const table of this.comparisons.flatMap(({ unstable }) => [...unstable]))
-          this.skip('unstable-data', table, `it differs between repetitions of ${subject}, so it was not compared`);
+          this.skip('unstable-data', table, `it differs between repetitions of ${subject}`, true);
         return { value };
       } catch (error) {
         if (!(error instanceof LoggedOut || error instanceof NoVerdict || error instanceof UnrestorableState))

@@ -11,7 +11,7 @@ import type { Case, Job, Operation, Script, ScriptStep } from './plan.ts';
 import { aimed, needsFirst, swapped, withFreshValues } from './scripts.ts';
 import { withOtherValues, withOtherWords } from './values.ts';
 
-const MAX_INTERLEAVINGS = 6;
+const MAX_INTERLEAVINGS = 12;
 
 function* interleavingsOf(lab: Lab, script: Script, write: CacheExecution, isSpread: boolean): Task<Case[]> {
   const read = script.read as ScriptStep;
@@ -73,21 +73,26 @@ export function* searchCaches(batch: Batch, { x, y, cachedIn }: Job & { kind: 'c
     const { b, ...write } = aimed({ ...x, step }, y);
     const script: Script = { ...write, b: b as ScriptStep, read: b as ScriptStep };
     if (!(yield* lab.prepare(script))) return;
-    const isSpread = lab.hasInstances(script.a);
-    const plain: Case = {
-      oracle: 'cache',
-      script: { ...write, read: b as ScriptStep },
-      isSpread,
-      ...(cachedIn && { cachedIn }),
-    };
-    const sequential = yield* checkCache(lab, plain);
-    if (!isOk(sequential.exchanges[0])) continue;
-    if (sequential.finding !== undefined) return batch.report(plain, sequential.finding);
-    const cases = cachedIn === undefined ? yield* interleavingsOf(lab, script, sequential, isSpread) : [];
-    for (const one of cases.slice(0, MAX_INTERLEAVINGS)) {
-      const { finding } = yield* checkCache(lab, one);
-      if (finding !== undefined) return batch.report(one, finding);
-    }
-    return;
+    if (yield* searchCacheScript(batch, script, cachedIn)) return;
   }
+}
+
+/** `a` is the write, and `b` the read. Returns whether the write has succeeded. */
+export function* searchCacheScript(batch: Batch, script: Script, cachedIn?: string): Task<boolean> {
+  const { lab } = batch;
+  const { b: _, ...write } = script;
+  const isSpread = lab.hasInstances(script.a);
+  const plain: Case = { oracle: 'cache', script: write, isSpread, ...(cachedIn && { cachedIn }) };
+  const sequential = yield* checkCache(lab, plain);
+  if (!isOk(sequential.exchanges[0])) return false;
+  if (sequential.finding !== undefined) batch.report(plain, sequential.finding);
+  if (sequential.finding !== undefined || cachedIn !== undefined) return true;
+  const cases = yield* interleavingsOf(lab, script, sequential, isSpread);
+  for (const one of batch.limited(cases, MAX_INTERLEAVINGS, script.routes[0], 'interleavings with a cached read')) {
+    const { finding } = yield* checkCache(lab, one);
+    if (finding === undefined) continue;
+    batch.report(one, finding);
+    break;
+  }
+  return true;
 }

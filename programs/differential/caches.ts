@@ -10,8 +10,8 @@ import { SECOND } from '../clients/sessions/session.ts';
 import type { Task } from '../clients/sessions/task.ts';
 import { jsonOf, textOf } from '../clients/sessions/template.ts';
 import type { GatedCall } from '../calls/gate-types.ts';
-import { tableOf } from './calls.ts';
-import { evidenceOf, requestOf, excerpt, type Finding } from './findings.ts';
+import { footprintOf, tableOf } from './calls.ts';
+import { callOf, evidenceOf, excerpt, requestOf, type Finding } from './findings.ts';
 import { preempt } from './interleave.ts';
 import { isOk, type Acted, type Execution, type Lab } from './lab.ts';
 import { cellsOf } from './outcomes.ts';
@@ -33,7 +33,7 @@ const REMEDIES = {
 };
 
 /** A read, with its calls. */
-interface Reading {
+export interface Reading {
   readonly exchange: Exchange | undefined;
   readonly calls: readonly GatedCall[];
 }
@@ -138,7 +138,7 @@ export function* checkCache(lab: Lab, one: Case): Task<CacheExecution> {
   // The expiry of an entry in a program's memory shows only by waiting.
   if (cachedIn !== undefined) yield* lab.sleep(SHORT_LIFE + SECOND);
   const staleness = yield* stalenessOf(lab, one);
-  return { ...execution, finding: staleness && describe(one, execution, execution.warmUp, staleness) };
+  return { ...execution, finding: staleness && describe(lab, one, execution, execution.warmUp, staleness) };
 }
 
 function diagnose({ script, at, isCold }: Case, { caught, exchanges: [first] }: Execution): keyof typeof REMEDIES {
@@ -149,6 +149,7 @@ function diagnose({ script, at, isCold }: Case, { caught, exchanges: [first] }: 
 }
 
 function describe(
+  lab: Lab,
   one: Case,
   execution: Execution,
   warmUp: Reading,
@@ -163,13 +164,17 @@ function describe(
   const evidence = evidenceOf(one, execution);
   const reads = (list: readonly (Exchange | undefined)[]): typeof evidence.requests =>
     list.flatMap((exchange) => (exchange === undefined ? [] : requestOf(exchange, script.read?.user)));
+  const isBrief = timeLeft <= SHORT_LIFE && diagnosis !== 'incomplete key';
+  const touch = execution.calls.find((call) => lab.isToKeys(call) && footprintOf([call]).writes.has(cache));
+  // The setting `ignore` would also hide a table of this name.
+  const isIgnorable = isBrief && !execution.changes.some(({ kind, table }) => kind !== 'keys' && table === cache);
+  const isMisplaced = diagnosis === 'early invalidation' || diagnosis === 'cache writes out of order';
   return {
+    data: [cache],
+    ...(isMisplaced && touch && { culprits: [callOf(touch)] }),
     violation: { code: diagnosis === 'stale fill' ? 'stale-fill' : 'stale-cache', subject: a, data: cache },
     sentence: `${route} is stale ${order}, ${life}: ${column} is ${actual} in the cache, and ${expected[0]} in its source`,
-    excuse:
-      timeLeft > SHORT_LIFE || diagnosis === 'incomplete key'
-        ? undefined
-        : excuseOf([{ name: 'short-expiry', reason: 'the entry expires within ten minutes' }]),
+    excuse: isBrief ? excuseOf([{ name: 'short-expiry', reason: 'the entry expires within ten minutes' }]) : undefined,
     evidence: {
       ...evidence,
       requests: [
@@ -181,7 +186,7 @@ function describe(
       cells,
       diagnosis,
       remedy: REMEDIES[diagnosis],
-      ignore: [cache],
+      ignore: isIgnorable ? [cache] : [],
     },
   };
 }

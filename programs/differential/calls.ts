@@ -13,8 +13,11 @@ export interface Footprint {
 /** Keys are compared by their patterns, because their ids differ between executions. */
 export const tableOf = (name: string): string => (name.includes(':') ? maskedKey(name) : name);
 
-export const digestOf = ({ component, name, detail }: GatedCall): number =>
-  Math.floor(new KeyedRandom(`${component} ${name} ${detail}`, 'call').next() * 2 ** 32);
+const hashOf = (text: string): number => Math.floor(new KeyedRandom(text, 'call').next() * 2 ** 32);
+
+export const digestOf = ({ component, name, detail }: GatedCall): number => hashOf(`${component} ${name} ${detail}`);
+
+export const traceOf = (calls: readonly GatedCall[]): number => hashOf(calls.map(digestOf).join());
 
 /** A driver reads PostgreSQL's catalogue whenever its pool opens a connection. */
 export function usesData({ access: { reads, writes, isOpaque = false } }: GatedCall): boolean {
@@ -24,17 +27,27 @@ export function usesData({ access: { reads, writes, isOpaque = false } }: GatedC
 
 export const mayWrite = ({ access }: GatedCall): boolean => access.writes.length > 0 || access.isOpaque === true;
 
+/** A COMMIT only repeats the writes of its transaction. */
+export const isWriting = (call: GatedCall): boolean => mayWrite(call) && !call.isToProgram && call.name !== 'COMMIT';
+
+export const countWrites = (calls: readonly GatedCall[], table: string): number =>
+  calls.filter((call) => isWriting(call) && footprintOf([call]).writes.has(table)).length;
+
 /** Whether the call has a lasting effect of its own. Inside a transaction, only the COMMIT has. */
 export const isEffect = (call: GatedCall): boolean => mayWrite(call) && call.access.isPending !== true;
 
+/** A Redis script names its keys, but a stored procedure with dynamic SQL does not name all its tables. */
+const namesItsKeys = ({ name, access }: GatedCall): boolean =>
+  /^(EVAL|FCALL|EXEC\b)/.test(name) && access.writes.length > 0;
+
 /** Calls between programs count through the calls that their callees make. */
 export function footprintOf(calls: readonly GatedCall[]): Footprint {
-  const accesses = calls.filter(({ isToProgram }) => !isToProgram).map(({ access }) => access);
+  const direct = calls.filter(({ isToProgram }) => !isToProgram);
+  const accesses = direct.map(({ access }) => access);
   return {
     reads: new Set(accesses.flatMap(({ reads }) => reads.map(tableOf))),
     writes: new Set(accesses.flatMap(({ writes }) => writes.map(tableOf))),
-    // A script names its keys, but a stored procedure does not name its tables.
-    isOpaque: accesses.some(({ isOpaque, writes }) => isOpaque === true && writes.length === 0),
+    isOpaque: direct.some((call) => call.access.isOpaque === true && !namesItsKeys(call)),
   };
 }
 

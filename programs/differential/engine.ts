@@ -20,9 +20,10 @@ import { searchFaults } from './fault-search.ts';
 import { Lab } from './lab.ts';
 import { isRequestFor, operationsOf } from './operations.ts';
 import type { Case, Habits, Job } from './plan.ts';
-import { prove, referencesFor, type Judge, type Proof } from './proof.ts';
+import { prove, referenceFor, type Proof, type ProofPlan, type Reference } from './proof.ts';
 import { RaceSearch } from './race-search.ts';
 import { batchesOf, routesOf } from './schedule.ts';
+import { scriptOf } from './scripts.ts';
 import { Survey } from './survey.ts';
 
 export interface ExperimentSettings {
@@ -37,7 +38,7 @@ export interface ExperimentRun {
   settings: ExperimentSettings;
   report?: ExperimentReport;
   proof?: Proof | undefined;
-  judge?: Judge | undefined;
+  reference?: Reference | undefined;
 }
 
 interface Plan {
@@ -99,7 +100,8 @@ export class ExperimentEngine extends ExploringEngine {
     }
     const one = plan.case as Case;
     if (stage === 'proof') run.proof = (yield* batch.attempt('the proof', () => prove(batch, one)))?.value;
-    if (stage === 'reference') run.judge = (yield* batch.attempt('the proof', () => referencesFor(batch, one)))?.value;
+    if (stage === 'reference')
+      run.reference = (yield* batch.attempt('the proof', () => referenceFor(batch, plan as ProofPlan)))?.value;
     this.end(batch);
   }
 
@@ -107,8 +109,7 @@ export class ExperimentEngine extends ExploringEngine {
     const { world } = this.shared;
     const { lab } = batch;
     for (const [service, state] of serviceStatesIn(world))
-      if (state === undefined)
-        batch.skip('unsaved-state', service, 'its state cannot be saved, so it was not compared');
+      if (state === undefined) batch.skip('unsaved-state', service, 'its state cannot be saved', true);
     if (lab.stores.length === 0) {
       const reason = "no service holds their data, and a program's memory and files cannot be restored";
       batch.skip('no-data-store', 'all writes', reason);
@@ -132,7 +133,7 @@ export class ExperimentEngine extends ExploringEngine {
       ...survey.writes.map((one) => one.operation),
     ];
     this.writes = [...new Set([...writes.map(({ route }) => route), ...unreached])];
-    this.end(batch, batchesOf(survey, lab.habits, experimentRunOf(world).settings.oracles));
+    this.end(batch, batchesOf(batch, survey, experimentRunOf(world).settings.oracles));
   }
 
   private *awaitStart(): Task {
@@ -162,5 +163,5 @@ function runJob(job: Job, batch: Batch, races: RaceSearch): Task {
   if (job.kind === 'pair') return races.pair(job.x, job.y);
   if (job.kind === 'cache') return searchCaches(batch, job);
   if (job.kind === 'same' || job.kind === 'twice') return races[job.kind](job.x);
-  return searchFaults(batch, job.x, job.kind === 'kills');
+  return searchFaults(batch, scriptOf(job.x), job.kind === 'kills');
 }

@@ -6,23 +6,32 @@ import { listed } from '../os/protocols/decoder.ts';
 import { SECOND } from '../clients/sessions/session.ts';
 import type { Task } from '../clients/sessions/task.ts';
 import type { GateAction, GatedCall } from '../calls/gate-types.ts';
-import { addressOf, callAt, isEffect } from './calls.ts';
-import { cellText, differingCells, evidenceOf, ignoreNamesOf, statusesOf, type Finding } from './findings.ts';
-import { alone, backgroundOf, inTurn, trapAt } from './interleave.ts';
+import type { Batch } from './batch.ts';
+import { addressOf, callAt, isEffect, traceOf } from './calls.ts';
+import { compareSteadyRows } from './drift.ts';
+import {
+  callOf,
+  cellText,
+  dataOf,
+  differingCells,
+  evidenceOf,
+  MAX_CELLS,
+  statusesOf,
+  type Finding,
+} from './findings.ts';
+import { alone, backgroundOf, inTurn, statesDuring, trapAt } from './interleave.ts';
 import { isOk, type Acted, type Execution, type Lab } from './lab.ts';
 import { isNew, NOTHING, type Comparison, type Difference, type Fact, type Omits, type Outcome } from './outcomes.ts';
 import { NoVerdict, type CallAddress, type Case, type Script } from './plan.ts';
 import { unrepeatable } from './races.ts';
+import { attemptCount, isCompensated, RECORDED, type Observed } from './recovery.ts';
 import * as rules from './rules.ts';
 
 /** The time to recover: for a client's retries, for a job whose worker has died, and for a periodic repair. */
 export const RECOVERY = { least: 6 * SECOND, request: 12 * SECOND, job: 70 * SECOND, repair: 330 * SECOND };
-const MAX_POINTS = 12;
+const MAX_POINTS = 24;
 
-const FAILED = /fail|cancel|error|declin|reject|abort|revers|refund|void/i;
-const UNDOES = /refund|void|cancel|revers|release|^DELETE /i;
 const RETRY = { name: 'retry-completes', reason: 'a retry of the request completes it' };
-const RECORDED = { name: 'recorded-failure', reason: 'the application has recorded the failure and left nothing else' };
 
 const ACTIONS: Readonly<Record<string, string>> = {
   drop: 'was lost',
@@ -48,14 +57,14 @@ export interface FaultFinding extends Finding {
 
 export interface FaultExecution extends Execution {
   /** The outcome before the client has retried a request that failed and left changes. */
-  readonly beforeRetry?: Outcome | undefined;
+  readonly beforeRetry?: Observed | undefined;
 }
 
 /** `isDone` may end the wait for the recovery early. */
 export const withFault = (
   lab: Lab,
   { script, action, at, patience = 0 }: Case,
-  isDone?: (outcome: Outcome, isAcknowledged: boolean) => boolean,
+  isDone?: (outcome: Observed, isAcknowledged: boolean) => boolean,
 ): Task<FaultExecution> =>
   lab.execute(function* (): Task<Acted & Pick<FaultExecution, 'beforeRetry'>> {
     const { date, world } = lab;
@@ -70,8 +79,8 @@ export const withFault = (
     trap.release();
     if (action === 'kill') yield* lab.awaitPrograms();
     const acted = { exchanges: [exchange], caught: trap.caught };
-    const beforeRetry = isOk(exchange) ? NOTHING : lab.observe(date);
-    if (beforeRetry.changes.length === 0) return acted;
+    const beforeRetry = isOk(exchange) ? undefined : lab.observe(date);
+    if (beforeRetry === undefined || beforeRetry.changes.length === 0) return acted;
     yield* lab.send(script.a);
     return { ...acted, beforeRetry };
   }, lab.quietAfter(script.a));
@@ -84,14 +93,18 @@ export class FaultReferences {
   private readonly untouched: Outcome[] = [NOTHING];
   /** Whether the request has its effects once if it is sent twice, as with an idempotency key. */
   private isIdempotent = false;
+  /** The data before each effect. Only a difference needs it. */
+  private states: readonly Outcome[] | undefined;
+  private readonly batch: Batch;
   private readonly lab: Lab;
   private readonly script: Script;
-  private readonly comparison: Comparison;
+  readonly comparison: Comparison;
 
-  constructor(lab: Lab, script: Script, comparison: Comparison) {
-    this.lab = lab;
+  constructor(batch: Batch, script: Script) {
+    this.batch = batch;
+    this.lab = batch.lab;
     this.script = script;
-    this.comparison = comparison;
+    this.comparison = batch.comparison();
   }
 
   get first(): Execution {
@@ -105,31 +118,43 @@ export class FaultReferences {
     const [first] = this.executions;
     if (!isOk(execution.exchanges[0]))
       throw first ? unrepeatable(first, execution) : new NoVerdict('request-failed', 'it did not succeed again');
-    if (first === undefined) this.executions.push(execution);
-    else this.comparison.learn(first, execution);
+    if (first !== undefined) return this.comparison.learn(first, execution);
+    this.executions.push(execution);
+    yield* compareSteadyRows(this.batch, this.comparison, this.script, execution.calls);
+  }
+
+  *collectStates(): Task {
+    this.states ??= yield* statesDuring(this.lab, this.script.a, this.first.calls.filter(isEffect).length);
   }
 
   /** Call it once the generated columns are known. */
   *checkIdempotence(): Task {
     const twice = yield* inTurn(this.lab, { ...this.script, b: 'same' });
-    this.isIdempotent = this.comparison.matches(twice, [this.first], rules.omitsOf([rules.LOG_TABLE, rules.TIMESTAMP]));
+    const bookkeeping = [rules.logTable, rules.timestamp, rules.readCounter].map((rule) => rule(this.lab.habits));
+    this.isIdempotent = this.comparison.matches(twice, [this.first], rules.omitsOf(bookkeeping));
   }
 
   /** Allows for what time alone changes, and if it `restarts` for what a program writes whenever it starts. */
-  *collectLate({ action, at, patience = 0, isAcknowledged }: Case, restarts: boolean): Task {
+  *collectLate({ action, at, patience = 0, isAcknowledged, hasCrashed }: Case, restarts: boolean): Task {
     const { lab, script } = this;
+    const restart = (): void => {
+      if (restarts && (action === 'kill' || hasCrashed)) lab.gate.restart((at as CallAddress).component);
+    };
     const late = yield* lab.execute(function* () {
       const exchanges = [yield* lab.send(script.a)];
       yield* lab.settle(lab.quietAfter(script.a));
-      if (restarts && action === 'kill') lab.gate.restart((at as CallAddress).component);
+      restart();
       yield* lab.sleep(patience);
       yield* lab.awaitPrograms();
       return { exchanges };
     }, lab.quietAfter(script.a));
     if (isOk(late.exchanges[0])) this.executions.push(late);
-    if (lab.habits.idle.length === 0 || isAcknowledged === true) return;
+    const isChanged = !this.comparison.matches(late, [this.first]);
+    if ((lab.habits.idle.length === 0 && !isChanged) || isAcknowledged === true) return;
     const waiting = function* (): Task<Acted> {
+      if (isChanged) restart();
       yield* lab.sleep(patience);
+      if (isChanged) yield* lab.awaitPrograms();
       return { exchanges: [] };
     };
     this.untouched.push(yield* lab.execute(waiting, lab.quietAfter(script.a)));
@@ -139,7 +164,8 @@ export class FaultReferences {
   cases(kills: boolean): Case[] {
     const { script, first } = this;
     const background = backgroundOf(first);
-    const effects = (script.a.isTimed ? background : first.calls).filter(isEffect).slice(0, MAX_POINTS);
+    const all = (script.a.isTimed ? background : first.calls).filter(isEffect);
+    const effects = this.batch.limited(all, MAX_POINTS, script.routes[0], 'places for a fault');
     const direct = effects.filter(({ isToProgram }) => !isToProgram);
     const patience = background.length > 0 ? RECOVERY.job : RECOVERY.request;
     return effects.flatMap((call) => {
@@ -160,13 +186,13 @@ export class FaultReferences {
   }
 
   /** Whether the data is as it should be, so that waiting would show nothing. A job queue that is not compared may yet redeliver. */
-  isDone(outcome: Outcome, isAcknowledged: boolean): boolean {
+  isDone(outcome: Observed, isAcknowledged: boolean): boolean {
     const { lab, first } = this;
     const isHidden = (call: GatedCall): boolean =>
       isEffect(call) &&
       (!lab.isToTables(call) ? lab.mayQueue(call) : call.access.writes.some((table) => rules.JOB_QUEUE.test(table)));
     if (!isAcknowledged && this.comparison.matches(outcome, [NOTHING])) return true;
-    const omits = rules.omitsOf([rules.ATTEMPT_COUNT, rules.LOG_TABLE, rules.expiring(Infinity)]);
+    const omits = rules.omitsOf([...this.attemptRule(outcome), rules.logTable(lab.habits), rules.expiring(Infinity)]);
     return !first.calls.some(isHidden) && this.comparison.matches(outcome, this.executions, omits);
   }
 
@@ -182,16 +208,27 @@ export class FaultReferences {
     const lenient = rules.neededRules(leniencies, (some) => comparison.matches(outcome, allowed, some));
     const isComplete = beforeRetry !== undefined && comparison.matches(beforeRetry, [first], omits);
     if (this.isIdempotent && isComplete && !isRetried) return this.describe(faulty, execution, execution, omits);
-    // A job is expected to count its attempts.
-    if (lenient?.every((rule) => rule === rules.ATTEMPT_COUNT)) return undefined;
-    const excuses = lenient ?? (isRetried ? [RETRY] : this.recordsFailure(outcome, omits) ? [RECORDED] : undefined);
-    const finding = this.describe(faulty, execution, outcome, lenient ? rules.ATTEMPT_COUNT.omits : omits);
-    return { ...finding, excuse: excuses && rules.excuseOf(excuses) };
+    if (lenient?.length === 0) return undefined;
+    if (lenient !== undefined) {
+      const matched = comparison.byDistance(outcome, allowed, omits).slice(0, 1);
+      const finding = this.describe(faulty, execution, outcome, () => false, matched);
+      const ignore = rules.ignorableData(comparison, outcome, matched, lenient);
+      return { ...finding, excuse: rules.excuseOf(lenient), evidence: { ...finding.evidence, ignore } };
+    }
+    const ended = { ...outcome, isAcknowledged: isOk(execution.exchanges[0]) };
+    const isUndone = this.states && isCompensated(comparison, ended, { execution: first, states: this.states }, omits);
+    const excuse = isRetried ? RETRY : isUndone ? RECORDED : undefined;
+    return { ...this.describe(faulty, execution, outcome, omits), excuse: excuse && rules.excuseOf([excuse]) };
+  }
+
+  private attemptRule(outcome: Observed): rules.Leniency[] {
+    const { lab, first, states } = this;
+    return states === undefined ? [] : [attemptCount(lab.habits, outcome, { execution: first, states })];
   }
 
   private completes(attempt: Outcome, retried: Outcome, omits: Omits): boolean {
     const { comparison, executions } = this;
-    const isReplaced = rules.replacedByRetry(attempt, retried);
+    const isReplaced = rules.replacedByRetry(comparison, attempt, retried);
     const kept = { ...retried, changes: retried.changes.filter((change) => !isReplaced(change)) };
     return [retried, kept].some((one) => comparison.matches(one, executions, omits));
   }
@@ -213,10 +250,16 @@ export class FaultReferences {
   }
 
   /** `outcome` is the execution's own, or that before its retry. */
-  private describe(faulty: Case, execution: FaultExecution, outcome: Outcome, omits: Omits): FaultFinding {
-    const { comparison, executions, first } = this;
+  private describe(
+    faulty: Case,
+    execution: FaultExecution,
+    outcome: Outcome,
+    omits: Omits,
+    expected: readonly Outcome[] = this.executions,
+  ): FaultFinding {
+    const { comparison, first } = this;
     const point = callAt(faulty.at as CallAddress, first.calls);
-    const nearest = comparison.byDistance(outcome, executions, omits)[0] as Outcome;
+    const nearest = comparison.byDistance(outcome, expected, omits)[0] as Outcome;
     const difference = comparison.differenceOf(outcome, nearest, omits);
     const cells = differingCells(comparison, outcome, [nearest], omits);
     const isRetry = execution.beforeRetry !== undefined && outcome === execution;
@@ -235,22 +278,27 @@ export class FaultReferences {
     // The jobs of many routes share a worker's code.
     const culprit = isWorker ? component : this.brokenRoute(faulty, point, isRepeated);
     const code = isRepeated ? 'repeated-effect' : isWorker ? 'lost-effect' : 'partial-write';
+    const effects = execution.calls.filter((call) => isEffect(call) && call.from === execution.caught?.from);
+    const at = effects.indexOf(execution.caught as GatedCall);
     return {
+      data: dataOf(cells),
+      trace: traceOf(first.calls),
+      ...(at > 0 && { culprits: effects.slice(at - 1, at + 1).map(callOf) }),
       violation: { code, subject: culprit, ...(code !== 'partial-write' && cell && { data: cell.table }) },
       sentence: `${route} ${told} when ${fault}: ${cell && cellText(cell, 'without the fault')}`,
       isIncomplete: !isRepeated,
       evidence: {
         ...evidenceOf(faulty, execution),
         expectedStatuses: [statusesOf(first)],
-        cells,
+        cells: cells.slice(0, MAX_CELLS),
         diagnosis,
         remedy: REMEDIES[diagnosis],
-        ignore: ignoreNamesOf(cells),
+        ignore: [],
       },
     };
   }
 
-  private leniencies(outcome: Outcome, point: GatedCall | undefined): rules.Leniency[] {
+  private leniencies(outcome: Observed, point: GatedCall | undefined): rules.Leniency[] {
     const effects = this.first.calls.filter((call) => isEffect(call) && call.from === point?.from);
     const at = effects.indexOf(point as GatedCall);
     const isBesideMail = effects
@@ -264,28 +312,17 @@ export class FaultReferences {
       reason: 'a sender that does not know whether its message has arrived must send it again',
       omits: ({ kind, table }) => (kind === 'messages' || (kind === 'mail' && isBesideMail)) && isRepeated(table),
     };
-    const { LOG_TABLE, TIMESTAMP, ATTEMPT_COUNT } = rules;
+    const { habits } = this.lab;
     return [
-      LOG_TABLE,
-      TIMESTAMP,
-      ATTEMPT_COUNT,
+      rules.logTable(habits),
+      rules.timestamp(habits),
+      rules.readCounter(habits),
+      ...this.attemptRule(outcome),
       redelivery,
       rules.expiring(Infinity),
-      rules.unreadTable(this.lab.habits),
+      rules.unreadTable(habits),
+      rules.eventLog(habits),
     ];
-  }
-
-  /** A saga or a payment that has failed leaves a row that says so, and undoes its other effects. */
-  private recordsFailure(outcome: Outcome, omits: Omits): boolean {
-    const says = ({ cells }: Fact): boolean =>
-      [...cells].some(([column, value]) => /stat(us|e)/i.test(column) && FAILED.test(value));
-    const facts = this.comparison.factsOf(outcome, omits);
-    const records = facts.filter(says).map(({ change }) => change);
-    const isUndone = facts.some(({ change }) => change.kind === 'calls' && UNDOES.test(change.table));
-    const isOutside = ({ kind }: Fact['change']): boolean => kind === 'objects' || (kind === 'calls' && !isUndone);
-    const isLeft = ({ change }: Fact): boolean =>
-      !records.includes(change) && (change.before !== undefined || isOutside(change));
-    return records.length > 0 && !this.comparison.factsOf(this.first).some(says) && !facts.some(isLeft);
   }
 
   private diagnose(difference: Difference, { calls }: Execution, point: GatedCall | undefined): keyof typeof REMEDIES {

@@ -6,11 +6,25 @@ import type { DifferingCell, ExperimentCall, ExperimentEvidence } from '../../si
 import type { Exchange } from '../clients/sessions/exchange.ts';
 import { textOf } from '../clients/sessions/template.ts';
 import type { Execution } from './lab.ts';
-import { cellsOf, GENERATED, isNew, NOW, type Comparison, type Fact, type Omits, type Outcome } from './outcomes.ts';
-import type { Case } from './plan.ts';
+import {
+  cellsOf,
+  dataName,
+  GENERATED,
+  isNew,
+  type Comparison,
+  type Fact,
+  type Omits,
+  type Outcome,
+} from './outcomes.ts';
+import type { Baseline, Case } from './plan.ts';
+import { NOW } from './times.ts';
 
-export interface Finding {
+export interface Finding extends Baseline {
   readonly violation: ViolationIdentity;
+  /** Distinguishes two bugs with the same violation, such as two races in one handler. */
+  readonly site?: string | undefined;
+  /** The calls whose source lines identify the bug in any route. */
+  readonly culprits?: readonly ExperimentCall[];
   /** The route at fault, unless it is that of the script's first request. */
   readonly route?: string;
   readonly sentence: string;
@@ -19,7 +33,7 @@ export interface Finding {
   readonly evidence: ExperimentEvidence;
 }
 
-const MAX_CELLS = 8;
+export const MAX_CELLS = 8;
 const MAX_TEXT = 80;
 const NOUNS = { tables: 'row', keys: 'key', objects: 'object', messages: 'message', mail: 'mail', calls: 'call' };
 
@@ -61,7 +75,11 @@ export function differingCells(
     const at = (facts: Fact[]): Fact[] => facts.filter((one) => placeOf(one) === place);
     if (column !== undefined) {
       const old = textOf(cellsOf(change.before).get(column) ?? null);
-      return [cell({ table, row: key, column }, (facts) => at(facts)[0]?.cells.get(column) ?? old)];
+      const isRemoval = ({ change: one }: Fact): boolean =>
+        one.table === table && one.identity === change.identity && one.after === undefined;
+      const valueIn = (facts: Fact[]): string =>
+        at(facts)[0]?.cells.get(column) ?? (facts.some(isRemoval) ? 'deleted' : old);
+      return [cell({ table, row: key, column }, valueIn)];
     }
     if (!isNew(fact as Fact))
       return [
@@ -72,8 +90,11 @@ export function differingCells(
       const count = ({ length }: Fact[]): string => `${length} new ${NOUNS[kind]}${length === 1 ? '' : 's'}`;
       return [cell({ table, row: rowText(fact as Fact) }, (facts) => count(at(facts)))];
     }
-    const columns = [...(fact as Fact).cells].filter(([name, value]) => twin.cells.get(name) !== value);
-    return columns.map(([name]) =>
+    const { cells: found } = fact as Fact;
+    const columns = [...new Set([...found.keys(), ...twin.cells.keys()])].filter(
+      (name) => twin.cells.get(name) !== found.get(name),
+    );
+    return columns.map((name) =>
       cell({ table, row: `the new ${NOUNS[kind]}s`, column: name }, (facts) =>
         at(facts)
           .map(({ cells: values }) => values.get(name) ?? 'null')
@@ -84,7 +105,7 @@ export function differingCells(
   });
   const rankOf = ({ column, actual: value }: DifferingCell): number =>
     column === undefined ? 1 : [GENERATED, NOW, 'null'].includes(value) ? 2 : 0;
-  return cells.sort((a, b) => rankOf(a) - rankOf(b)).slice(0, MAX_CELLS);
+  return cells.sort((a, b) => rankOf(a) - rankOf(b));
 }
 
 /** `otherwise` introduces the expected value, as in `in either order`. */
@@ -95,9 +116,8 @@ export function cellText({ table, column, row, actual, expected }: DifferingCell
   return `the row of ${table} with ${row} is ${actual}; ${otherwise} it is ${usual}`;
 }
 
-export const ignoreNamesOf = (cells: readonly DifferingCell[]): string[] => [
-  ...new Set(cells.map(({ table, column }) => (column === undefined ? table : `${table}.${column}`))),
-];
+export const dataOf = (cells: readonly DifferingCell[]): string[] =>
+  [...new Set(cells.map(({ table, column }) => dataName(table, column)))].sort();
 
 export const statusesOf = ({ exchanges }: Pick<Execution, 'exchanges'>): number[] =>
   exchanges.map((one) => one?.status ?? 0);
@@ -110,7 +130,7 @@ export function evidenceOf(
   const steps = [script.a, typeof script.b === 'object' ? script.b : script.a];
   // A call whose response is held takes effect when it arrives.
   const how =
-    action === 'hold reply'
+    action === 'hold reply' || action === 'hold commit'
       ? { action: 'hold' as const }
       : action && { action, ...(releasedAt && { until: releasedAt }) };
   const gate = caught && how && { ...callOf(caught), ...how };

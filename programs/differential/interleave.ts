@@ -5,14 +5,18 @@ import type { Exchange } from '../clients/sessions/exchange.ts';
 import { SECOND } from '../clients/sessions/session.ts';
 import { startTask, type Task } from '../clients/sessions/task.ts';
 import type { GateAction, GatedCall, Trap } from '../calls/gate-types.ts';
-import { addressOf, isNamed } from './calls.ts';
+import { addressOf, isEffect, isNamed } from './calls.ts';
 import { QUIET, type Acted, type Execution, type Lab } from './lab.ts';
+import type { Outcome } from './outcomes.ts';
 import type { CallAddress, Case, Script } from './plan.ts';
 import { needsFirst } from './scripts.ts';
 
 /** A longer hold would cause timeouts, which are faults. */
 const MAX_HOLD: Micros = 1.5 * SECOND;
 const MIN_HOLD: Micros = 150_000;
+
+/** In lockstep, the time in which both requests reach their next calls, and that in which the released calls pass. */
+const ROUND = { gather: 20_000, pass: 20 };
 
 interface Sent {
   isDone: boolean;
@@ -36,13 +40,40 @@ export function trapAt(lab: Lab, action: GateAction, address: CallAddress): Trap
   return lab.gate.trap(action, (call) => isNamed(call, address) && lab.isWork(call) && ++count === address.nth);
 }
 
-const sendSecond = (lab: Lab, script: Script, isSpread: boolean): Task<Exchange | undefined> =>
-  lab.send(script.b === 'same' ? script.a : (script.b as SequenceStep), Number(isSpread), needsFirst(script));
+/** A concurrent request cannot have the cookies from the other's response, so the same request in turn has none either. */
+function sendSecond(lab: Lab, script: Script, isSpread: boolean): Task<Exchange | undefined> {
+  if (!needsFirst(script) && script.read === undefined) lab.restoreCookies();
+  return lab.send(script.b === 'same' ? script.a : (script.b as SequenceStep), Number(isSpread), needsFirst(script));
+}
 
 export const alone = (lab: Lab, a: SequenceStep): Task<Execution> =>
   lab.execute(function* () {
     return { exchanges: [yield* lab.send(a)] };
   }, lab.quietAfter(a));
+
+/** Sends a request alone, and returns the data before each effect of it and of its job. */
+export function* statesDuring(lab: Lab, a: SequenceStep, effects: number): Task<Outcome[]> {
+  const { states } = yield* lab.execute(function* () {
+    const { date } = lab;
+    const holdNext = (): Trap => lab.gate.trap('hold', (call) => isEffect(call) && lab.isWork(call));
+    const seen: Outcome[] = [];
+    let trap = holdNext();
+    const sent = begin(lab.send(a));
+    const isHeld = (): boolean => trap.caught !== undefined;
+    while (seen.length < effects) {
+      yield* until(lab, () => isHeld() || sent.isDone, Infinity);
+      yield* until(lab, isHeld, lab.timeUntilJob + 2 * lab.quietAfter(a));
+      if (!isHeld()) break;
+      seen.push(lab.observe(date));
+      trap.release();
+      trap = holdNext();
+    }
+    trap.release();
+    yield* until(lab, () => sent.isDone, Infinity);
+    return { exchanges: [sent.exchange], states: seen };
+  }, lab.quietAfter(a));
+  return states;
+}
 
 /** Unless it `waits`, the second request does not wait for the background work of the first. */
 export const inTurn = (lab: Lab, script: Script, isSpread = false, waits = true): Task<Execution> =>
@@ -76,10 +107,25 @@ export function stopBefore(
     : { action: 'hold', at: addressOf(call, calls) };
 }
 
+/**
+ * Holds the next calls of both requests and releases them together, again and again. Requests that share a connection
+ * cannot overtake each other on it, but in this way both read before either writes. Returns the time of the first release.
+ */
+function* advanceInLockstep(lab: Lab, held: Trap, requests: readonly Sent[]): Task<Micros> {
+  const start = lab.world.now;
+  while (requests.every(({ isDone }) => !isDone) && lab.world.now < start + MAX_HOLD) {
+    const traps = requests.map(() => lab.gate.trap('hold', (call) => !call.isToProgram && lab.isWork(call)));
+    yield* lab.sleep(ROUND.gather);
+    for (const trap of [held, ...traps]) trap.release();
+    yield* lab.sleep(ROUND.pass);
+  }
+  return start + ROUND.gather;
+}
+
 /** Holds a call of `a` or of its job, sends `b` until it has ended or is blocked, and releases the call. */
 export function* preempt(
   lab: Lab,
-  { script, action = 'hold', at, isSpread = false, patience = MIN_HOLD }: Case,
+  { script, action = 'hold', at, isSpread = false, isLockstep, patience = MIN_HOLD }: Case,
 ): Task<Acted> {
   const trap = trapAt(lab, action, at as CallAddress);
   const first = begin(lab.send(script.a));
@@ -91,10 +137,11 @@ export function* preempt(
   yield* until(lab, () => first.isDone, needsFirst(script) ? MIN_HOLD : 5000);
   const second: Sent =
     needsFirst(script) && !first.isDone ? { isDone: true } : begin(sendSecond(lab, script, isSpread));
+  const firstRelease = isLockstep && (yield* advanceInLockstep(lab, trap, [first, second]));
   yield* until(lab, () => second.isDone, patience);
   const quiet = lab.quietAfter(script.b === 'same' ? script.a : script.b);
   if (first.isDone && second.isDone && quiet > QUIET) yield* lab.sleep(Math.min(quiet, MAX_HOLD));
-  const releasedAt = lab.world.now;
+  const releasedAt = firstRelease ?? lab.world.now;
   trap.release();
   yield* until(lab, () => first.isDone && second.isDone, Infinity);
   return { exchanges: [first.exchange, second.exchange], caught: trap.caught, releasedAt };

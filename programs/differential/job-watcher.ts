@@ -6,9 +6,10 @@ import type { GatedCall } from '../calls/gate-types.ts';
 import { digestOf, footprintOf, intersects, isEffect } from './calls.ts';
 import { backgroundOf } from './interleave.ts';
 import { isOk, QUIET, type Execution, type Lab } from './lab.ts';
-import { cellsOf, timeOf } from './outcomes.ts';
+import { cellsOf } from './outcomes.ts';
 import type { Operation } from './plan.ts';
-import { shapeOf } from './scripts.ts';
+import { scriptOf, shapeOf } from './scripts.ts';
+import { timeOf } from './times.ts';
 
 /** Traffic is idle if it occurs in this time without requests, which covers jobs that run once a minute. */
 export const IDLE_TIME: Micros = 65 * SECOND;
@@ -19,6 +20,8 @@ const REACTION: Micros = 50_000;
 
 const gapsOf = (times: readonly Micros[]): Micros[] => times.slice(1).map((at, i) => at - (times[i] as number));
 
+const linkOf = ({ component, to }: GatedCall): string => `${component} ${to}`;
+
 export class JobWatcher {
   /** The executions in which a timed job has acted. */
   readonly timed = new WeakSet<Execution>();
@@ -28,13 +31,19 @@ export class JobWatcher {
 
   constructor(lab: Lab, idle: readonly GatedCall[]) {
     this.lab = lab;
-    this.idle = idle.filter((call) => lab.isToTables(call));
+    // A consumer that waits in a blocking call reacts at once, however rarely it repeats its other calls.
+    const waiting = new Set(
+      idle.filter(({ at, repliedAt = lab.world.now }) => repliedAt - at > 2 * REACTION).map(linkOf),
+    );
+    this.idle = idle.filter((call) => lab.isToTables(call) || !waiting.has(linkOf(call)));
   }
 
   /** Sends the write, and adds its waiting times to the habits. Returns undefined if its user cannot log in. */
-  *watch({ setup, step, route }: Operation): Task<Execution | undefined> {
+  *watch(operation: Operation): Task<Execution | undefined> {
+    const { step } = operation;
     const { lab } = this;
-    if (!(yield* lab.prepare({ setup, a: step, routes: [route] }))) return undefined;
+    if (!(yield* lab.prepare(scriptOf(operation)))) return undefined;
+    const { additions } = lab;
     const patienceFor = this.patienceFor.bind(this);
     const execution = yield* lab.execute(
       function* () {
@@ -49,6 +58,7 @@ export class JobWatcher {
       QUIET,
       WATCH.most,
     );
+    if (lab.additions.length > additions.length) lab.note('extending', [shapeOf(step)]);
     this.learn(shapeOf(step), execution);
     return execution;
   }
@@ -116,7 +126,7 @@ export class JobWatcher {
       (one) =>
         isRecent(one) &&
         !calls.includes(one) &&
-        this.lab.isToTables(one) &&
+        this.periodOf(one) > 0 &&
         intersects(footprintOf([one]).reads, written),
     );
     return poll === undefined ? 0 : this.periodOf(poll);

@@ -14,6 +14,7 @@ import { digestOf, usesData } from './calls.ts';
 import { NoVerdict, type Habits, type Script, type ScriptStep } from './plan.ts';
 import { shapeOf } from './scripts.ts';
 import { changesSince, Stages, type ServiceChange, type Stage } from './stages.ts';
+import type { Dates } from './times.ts';
 
 /** The silence after which a request without background work has ended. A stub responds within it. */
 export const QUIET: Micros = 60_000;
@@ -29,8 +30,7 @@ export interface Acted {
 
 export interface Execution extends Acted {
   readonly start: Micros;
-  /** The wall-clock times of its start and its end, in milliseconds. */
-  readonly dates: readonly [number, number];
+  readonly dates: Dates;
   /** The calls that use data, without and with the idle traffic. */
   readonly calls: readonly GatedCall[];
   readonly allCalls: readonly GatedCall[];
@@ -68,6 +68,7 @@ export class Lab {
   private readonly stages: Stages;
   private setup: readonly ScriptStep[] = [];
   private bench!: Bench;
+  private readonly warmedUp = new Set<string>();
   private jobDue: Micros = 0;
   private readonly idleByName = new Map<string, boolean>();
 
@@ -87,6 +88,13 @@ export class Lab {
   learn(habits: Partial<Habits>): void {
     this.habits = { ...this.habits, ...habits };
     this.idleByName.clear();
+  }
+
+  note(
+    list: 'volatile' | 'volatileKeys' | 'drifting' | 'extending' | 'read' | 'notCaches',
+    names: Iterable<string>,
+  ): void {
+    this.habits = { ...this.habits, [list]: [...new Set([...(this.habits[list] ?? []), ...names])] };
   }
 
   isWork(call: GatedCall): boolean {
@@ -170,6 +178,15 @@ export class Lab {
     return settings.targets.length > 1 || routeTo(transport.thread, hostname, () => 0) !== undefined;
   }
 
+  changedKeys(): string[] {
+    return this.stages.changedKeys();
+  }
+
+  /** Gives the users the cookies that they had at the start of the execution. */
+  restoreCookies(): void {
+    for (const restore of this.bench.stage.cookies) restore();
+  }
+
   /** Makes the next `prepare` start from the beginning, with new users. */
   logOut(): void {
     this.stages.party = undefined;
@@ -195,7 +212,24 @@ export class Lab {
     if (!anonymous.every((label) => this.isListedGuest(label as string, steps))) return false;
     this.setup = setup;
     this.bench = benchOn(yield* this.freshStage(SECOND));
+    for (const step of steps.slice(setup.length)) yield* this.warmUp(step);
     return true;
+  }
+
+  /** The additions to the schemas that restores keep. */
+  get additions(): string[] {
+    return this.stores.flatMap(({ additions = [] }) => additions);
+  }
+
+  /** The execution that creates a table differs from all later ones, so it is discarded. */
+  private *warmUp(step: ScriptStep): Task {
+    const shape = shapeOf(step);
+    if (!this.habits.extending?.includes(shape) || this.warmedUp.has(shape)) return;
+    this.warmedUp.add(shape);
+    const sending = this.send.bind(this, step);
+    yield* this.execute(function* () {
+      return { exchanges: [yield* sending()] };
+    }, this.quietAfter(step));
   }
 
   private freshStage(span: Micros): Task<Stage> {

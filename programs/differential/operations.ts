@@ -11,8 +11,7 @@ import type { Operation } from './plan.ts';
 import { withFreshValues } from './scripts.ts';
 import { withEachFlagFlipped } from './values.ts';
 
-const KIND_FIELD = /(type|kind|action|operation|direction|side|status|decision)$/i;
-const MAX_KINDS = 3;
+const MAX_MODES = 3;
 
 /** Returns the steps that a service's load lists. */
 function listedSteps(service: Service, first: Service): SequenceStep[] {
@@ -70,7 +69,7 @@ function kindOf({ route, step: { body } }: Operation): string {
   const fields = Object.entries(isRecord(body) ? body : {});
   return JSON.stringify([
     route,
-    ...fields.filter(([name, value]) => KIND_FIELD.test(name) && typeof value === 'string'),
+    ...fields.filter(([, value]) => typeof value === 'string' && /^[\p{L}_.-]+$/u.test(value)),
   ]);
 }
 
@@ -80,13 +79,19 @@ export function otherKindsOf(services: readonly Service[], { route, setup, step 
   const operations = services.flatMap(({ shared }) => shared.api?.operations ?? []);
   const schema = operations.find((one) => one.route === route.replace(/ at .*/, ''))?.body?.schema;
   if (schema === undefined || !isRecord(body)) return [];
-  const field = propertiesOf(flatten(schema)).find(({ name }) => KIND_FIELD.test(name) && name in body);
-  const values = asList(flatten(field?.schema)['enum']).filter((value) => value !== body[field?.name ?? '']);
+  const changes = propertiesOf(flatten(schema))
+    .filter(({ name }) => name in body)
+    .flatMap(({ name, schema: own }) =>
+      asList(flatten(own)['enum'])
+        .filter((value) => value !== body[name])
+        .map((value, rank) => ({ name, value, rank })),
+    )
+    .sort((a, b) => a.rank - b.rank);
   const { capture: __, ...first } = withFreshValues(step, setup, 1);
-  return values.slice(0, MAX_KINDS).map((value) => ({
+  return changes.map(({ name, value }) => ({
     route,
     setup: step.request.startsWith('POST') ? [...setup, first] : setup,
-    step: { ...rest, body: { ...body, [field?.name ?? '']: value } },
+    step: { ...rest, body: { ...body, [name]: value } },
   }));
 }
 
@@ -97,7 +102,7 @@ export function otherModesOf(operation: Operation): Operation[] {
   return [
     ...withEachFlagFlipped(step).map((one) => ({ ...operation, step: one })),
     ...prepared.map((one) => ({ ...operation, setup: setup.with(-1, one) })),
-  ].slice(0, MAX_KINDS);
+  ].slice(0, MAX_MODES);
 }
 
 /** Repeats the sign-up of the first user with a new name. It is the first of several writes that name the user. */

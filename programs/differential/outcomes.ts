@@ -1,12 +1,13 @@
 /**
  * Compares the changes of executions. A column is generated if it differs between repetitions of one execution, as ids,
- * times and tokens do. Of such a column, only the presence of a value counts, and for a time its distance in days.
+ * times and tokens do. Of such a column, only the presence of a value counts, and for a time its distance.
  */
 import { groupBy } from '../../sim/base/collections.ts';
-import type { Row } from '../clients/load/service-state.ts';
+import type { Change, Row } from '../clients/load/service-state.ts';
 import { textOf } from '../clients/sessions/template.ts';
 import type { Execution } from './lab.ts';
 import type { ServiceChange } from './stages.ts';
+import { Deadlines, distanceInDays, isRecent, isSame, NOW, timeOf, type Dates } from './times.ts';
 
 export type Outcome = Pick<Execution, 'changes' | 'dates'>;
 
@@ -27,14 +28,7 @@ export interface Difference {
 }
 
 export const NOTHING: Outcome = { changes: [], dates: [0, 0] };
-/** Stands for a time of the execution or of its preparation. */
-export const NOW = '(now)';
 export const GENERATED = '(generated)';
-
-const ISO_TIME = /^\d{4}-\d\d-\d\d[T ]\d\d:\d\d(:[\d.]+)?(Z|[+-]\d\d(:?\d\d)?)?$/;
-const DAY_MS = 86_400_000;
-/** Days are cut at this odd distance from a whole day, where no usual lifetime ends. */
-const MARGIN_MS = 5_000_000;
 
 const flattened = new WeakMap<Row, ReadonlyMap<string, unknown>>();
 
@@ -49,25 +43,12 @@ export function cellsOf(row: Row | undefined): ReadonlyMap<string, unknown> {
   return flattened.get(row) as ReadonlyMap<string, unknown>;
 }
 
-/** Returns milliseconds since 1970. A number is a time if it is within about ten years of `near`. */
-export function timeOf(value: unknown, near: number): number | undefined {
-  const text = textOf(value);
-  const match = ISO_TIME.exec(text);
-  if (match !== null)
-    return Date.parse(`${text.replace(' ', 'T').replace(/[+-]\d\d$/, '$&:00')}${match[2] ? '' : 'Z'}`);
-  return [Number(text), Number(text) * 1000].find((one) => Math.abs(one - near) < 3650 * DAY_MS);
-}
-
 /** The items of a list, and the members of a map by id, share one column. */
 const columnOf = ({ table }: ServiceChange, path: string): string =>
   `${table}.${path.replace(/(?<=\.)[^.]*\d[^.]*/g, '*')}`;
 
-/** A program that saves a whole row again rounds its times to milliseconds. */
-const isSame = (a: unknown, b: unknown): boolean =>
-  a === b || ([a, b].every((one) => typeof one === 'string' && ISO_TIME.test(one)) && timeOf(a, 0) === timeOf(b, 0));
-
 /** Returns the cells that a change has set. The key of a new item is one of them. */
-function setCells({ kind, key, before, after }: ServiceChange): [string, unknown][] {
+export function setCells({ kind, key, before, after }: ServiceChange): [string, unknown][] {
   const now = cellsOf(after);
   if (before === undefined) return [...now, ...(kind === 'tables' || !key ? [] : [['key', key] as [string, unknown]])];
   const old = cellsOf(before);
@@ -76,11 +57,29 @@ function setCells({ kind, key, before, after }: ServiceChange): [string, unknown
   return paths.filter((path) => !isSame(old.get(path), now.get(path))).map((path) => [path, now.get(path) ?? null]);
 }
 
+/** Names a table or a column as the settings do. The items of a list, and the members of a map by id, have no names. */
+export const dataName = (table: string, column?: string): string =>
+  column === undefined ? table : `${table}.${column.replace(/\.[^.]*\d.*/, '')}`;
+
+export const isInTable = (name: string, table: string): boolean => `${name}.`.startsWith(`${table}.`);
+
+export const nameOfFact = ({ change, column }: Fact): string => dataName(change.table, column);
+
+/** Returns the amount by which a change has raised a number, or NaN. A number that is absent counts as 0. */
+export function increaseOf({ before, after }: Change, column: string): number {
+  const numberIn = (row: Row | undefined): number => Number(textOf(cellsOf(row).get(column) ?? 0) || NaN);
+  return numberIn(after) - numberIn(before);
+}
+
 export class Comparison {
   /** The tables that get different numbers of changes in repetitions of one execution. They are left out. */
   readonly unstable = new Set<string>();
   private readonly generated = new Set<string>();
-  private readonly ignores: Omits;
+  /** The columns whose times have a random distance, as after a backoff with jitter. They are compared in days. */
+  private readonly jittered = new Set<string>();
+  private readonly deadlines = new Map<string, Deadlines>();
+  /** The data that is not compared. */
+  ignores: Omits;
   private readonly checked = new Set<ServiceChange['preparedAt']>();
 
   constructor(ignores: Omits) {
@@ -96,20 +95,36 @@ export class Comparison {
 
   /** Learns from two repetitions of one execution. */
   learn(first: Outcome, second: Outcome): void {
-    const [a = [], b = []] = [first, second].map(({ changes }) => changes.filter((one) => !this.ignores(one)));
+    const [a = [], b = []] = [first, second].map(({ changes }) => changes.filter((one) => this.isCompared(one)));
     const counts = [a, b].map((changes) => groupBy(changes, ({ table }) => table));
     for (const { table } of [...a, ...b])
       if (counts[0]?.get(table)?.length !== counts[1]?.get(table)?.length) this.unstable.add(table);
-    const values = [a, b].map((changes) =>
-      groupBy(
-        changes.flatMap((change) => setCells(change).map(([path, value]) => [columnOf(change, path), textOf(value)])),
-        ([column = '']) => column,
-      ),
-    );
-    for (const column of values.flatMap((one) => [...one.keys()])) {
-      const [x, y] = values.map((one) => JSON.stringify(one.get(column)?.sort()));
-      if (x !== y) this.generated.add(column);
-    }
+    for (const column of this.differingColumns([first, second], (_change, _path, value) => textOf(value)))
+      this.generated.add(column);
+    for (const column of this.differingColumns([first, second], this.textOf.bind(this))) this.jittered.add(column);
+  }
+
+  isGenerated(change: ServiceChange, path: string): boolean {
+    return this.generated.has(columnOf(change, path));
+  }
+
+  private isCompared(change: ServiceChange): boolean {
+    if (this.ignores(change)) return false;
+    return !change.before || !change.after || setCells(change).some(([path]) => !this.ignores(change, path));
+  }
+
+  private differingColumns(outcomes: readonly Outcome[], format: Comparison['textOf']): string[] {
+    const values = outcomes.map(({ changes, dates }) => {
+      const cells = changes.flatMap((change) =>
+        setCells(change)
+          .filter(([path]) => !this.ignores(change) && !this.ignores(change, path))
+          .map(([path, value]) => [columnOf(change, path), format(change, path, value, dates)]),
+      );
+      return groupBy(cells, ([column = '']) => column);
+    });
+    return values
+      .flatMap((one) => [...one.keys()])
+      .filter((column) => new Set(values.map((one) => JSON.stringify(one.get(column)?.sort()))).size > 1);
   }
 
   factsOf({ changes, dates }: Outcome, omits: Omits = () => false): Fact[] {
@@ -145,14 +160,17 @@ export class Comparison {
     return isById ? column.slice(change.table.length + 1) : path;
   }
 
-  private textOf(change: ServiceChange, path: string, value: unknown, [start, end]: Outcome['dates']): string {
-    const time = value === null ? undefined : timeOf(value, start);
+  private textOf(change: ServiceChange, path: string, value: unknown, dates: Dates): string {
+    const column = columnOf(change, path);
+    const time = timeOf(value, dates[0]) ?? NaN;
     // A time from the preparation must not look different in the first execution and in later ones.
-    if (time !== undefined && time >= start - MARGIN_MS && time <= end + 1000) return NOW;
-    if (value === null || !this.generated.has(columnOf(change, path))) return textOf(value);
-    if (time === undefined || Number.isNaN(time)) return GENERATED;
-    const days = Math.floor((time - start + MARGIN_MS) / DAY_MS);
-    return days === 0 ? NOW : `(now ${days < 0 ? '-' : '+'} ${Math.abs(days)} days)`;
+    if (value === null || !this.generated.has(column)) return isRecent(time, dates) ? NOW : textOf(value);
+    if (Number.isNaN(time)) return GENERATED;
+    if (this.jittered.has(column)) return distanceInDays(time, dates);
+    const origins = [timeOf(cellsOf(change.before).get(path), dates[0]) ?? NaN, (change.preparedAt ?? NaN) / 1000];
+    const deadlines = this.deadlines.get(column) ?? new Deadlines();
+    this.deadlines.set(column, deadlines);
+    return deadlines.textOf({ time, dates, origins });
   }
 }
 

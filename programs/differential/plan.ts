@@ -45,22 +45,55 @@ export interface Case {
   readonly at?: CallAddress;
   /** Whether `a` and `b` go to different instances. */
   readonly isSpread?: boolean;
+  /** Whether, from the held call on, both requests advance by one call at a time. */
+  readonly isLockstep?: true;
   /** Whether the cache is empty at the start. */
   readonly isCold?: boolean;
   /** Whether the request succeeded in spite of the fault when the case was found. */
   readonly isAcknowledged?: boolean;
+  /** Set if the fault has made the calling process end, as an unhandled error does. */
+  readonly hasCrashed?: true;
   /** The program whose memory is the cache. */
   readonly cachedIn?: string;
   /** The time that a held call waits for `b`, or that the system gets to recover from a fault. */
   readonly patience?: Micros;
 }
 
+/** How the code behaved when a case was found. A repro compares it with the present code. Those of 0.5.0 lack it. */
+export interface Baseline {
+  /** The data that differed. */
+  readonly data: readonly string[];
+  /** The digest of the calls that the first request makes alone. */
+  readonly trace?: number;
+  /** Set if the second request was rejected after the first. */
+  readonly isBoundary?: true;
+}
+
+/** The roles that tables and columns have shown in the survey. Repros of 0.5.0 lack them. */
+export interface DataRoles {
+  readonly logs: readonly string[];
+  /** The tables that are probably logs, going by the values in their rows. */
+  readonly histories: readonly string[];
+  /** The columns that count reads. */
+  readonly counters: readonly string[];
+  /** The columns with a time by which a statement selects rows, such as that of a soft deletion. */
+  readonly selectors: readonly string[];
+  /** The columns that requests update without any fault. */
+  readonly updated: readonly string[];
+}
+
 /** What the survey has learned about the application. Tables include the patterns of keys. */
-export interface Habits {
+export interface Habits extends Partial<DataRoles> {
   /** The digests of the calls that programs make without any request. */
   readonly idle: readonly number[];
   /** The tables, and `table.column`s, that change without a write request, or that belong to a job queue. */
   readonly volatile: readonly string[];
+  /** The same for whole keys, such as caches. A key can have the name of a table. */
+  readonly volatileKeys?: readonly string[];
+  /** Those of `volatile` in which a periodic job changes rows. Their other rows can be compared. */
+  readonly drifting?: readonly string[];
+  /** The shapes of the steps that extend the schema when they are first sent. */
+  readonly extending?: readonly string[];
   /** The tables that any request, job or poller reads. */
   readonly read: readonly string[];
   /** The patterns of the keys that reads need and do not fill, such as sessions. */

@@ -1,10 +1,20 @@
 /** Names the request, the read and the write that have caused a race. */
 import type { DifferingCell } from '../../sim/world/experiment.ts';
 import type { GatedCall } from '../calls/gate-types.ts';
-import { addressOf, callAt, conflicts, footprintOf, intersects, mayWrite, type Footprint } from './calls.ts';
-import { callOf, cellText, evidenceOf, ignoreNamesOf, statusesOf, type Finding } from './findings.ts';
+import {
+  addressOf,
+  callAt,
+  conflicts,
+  digestOf,
+  footprintOf,
+  intersects,
+  mayWrite,
+  traceOf,
+  type Footprint,
+} from './calls.ts';
+import { callOf, cellText, dataOf, evidenceOf, MAX_CELLS, statusesOf, type Finding } from './findings.ts';
 import { backgroundOf } from './interleave.ts';
-import type { Execution, Lab } from './lab.ts';
+import { isOk, type Execution, type Lab } from './lab.ts';
 import type { Case } from './plan.ts';
 
 const REMEDIES = {
@@ -50,9 +60,20 @@ function blameWithin(side: 0 | 1, earlier: readonly GatedCall[], later: readonly
   };
 }
 
+/** Whether a call only reads one of these keys. A cache has a check of its own. */
+export const checksKey = (lab: Lab, call: GatedCall, keys: ReadonlySet<string>): boolean =>
+  lab.isToKeys(call) &&
+  !mayWrite(call) &&
+  [...footprintOf([call]).reads].some((key) => keys.has(key) && !lab.habits.volatileKeys?.includes(key));
+
 /** The held request acts on outdated data, unless the other one has read such data and then waited for a lock. */
-function blame({ held, execution, footprints }: Race): Blame {
+function blame(lab: Lab, { held, execution, footprints }: Race): Blame {
   const { calls, allCalls, caught, releasedAt = 0, exchanges } = execution;
+  if (held.action === 'hold commit') return { side: 0, write: caught, read: caught };
+  if (held.isLockstep) {
+    const checked = calls.findIndex((call) => checksKey(lab, call, footprints[1].writes)) + 1;
+    return blameWithin(0, calls.slice(0, checked), calls.slice(checked), footprints[1]);
+  }
   const heldAt = calls.indexOf(caught as GatedCall);
   const during = calls.slice(heldAt + 1).filter(({ at }) => at < releasedAt);
   const later = calls.slice(heldAt + 1 + during.length);
@@ -85,7 +106,7 @@ function diagnose(
 export function describeRace(lab: Lab, race: Race, cells: readonly DifferingCell[]): Finding {
   const { held, execution, serial, lone, sameData } = race;
   const { script } = held;
-  const { side, write, read } = blame(race);
+  const { side, write, read } = blame(lab, race);
   const expectedStatuses = [...new Map(serial.map(statusesOf).map((one) => [one.join(), one])).values()];
   const tables = footprintOf(write ? [write] : []).writes;
   // Each value may be that of some order, and only their combination wrong.
@@ -96,9 +117,10 @@ export function describeRace(lab: Lab, race: Race, cells: readonly DifferingCell
   const inTurn = expectedStatuses.map((one) => one.join(' and ')).join(', or ');
   const statuses = `they get ${statusesOf(execution).join(' and ')}; in turn they get ${inTurn}`;
   const mixed = cells.map(({ table, column, actual }) => `${table}${column ? `.${column} is` : ' has'} ${actual}`);
-  const otherwise = race.isAccepted
-    ? `${mixed.slice(0, 3).join(' and ')}, which no serial order gives together`
-    : statuses;
+  const otherwise =
+    race.isAccepted && mixed.length > 0
+      ? `${mixed.slice(0, 3).join(' and ')}, which no serial order gives together`
+      : statuses;
   const twin = callAt(addressOf(execution.caught as GatedCall, execution.calls), lone.calls);
   const [a, b] = script.routes;
   const isJob = twin !== undefined && backgroundOf(lone).includes(twin);
@@ -113,7 +135,16 @@ export function describeRace(lab: Lab, race: Race, cells: readonly DifferingCell
       ? cell && cellText(cell, 'in either order')
       : `they get ${statusesOf(execution).join(' and ')}, but leave the data of the order in which they get ${statusesOf(sameData).join(' and ')}`;
   const route = script.routes[side] as string;
+  const data = cells.length > 0 ? dataOf(cells) : [source];
+  const shown = cell === undefined ? cells : [cell, ...cells.filter((one) => one !== cell)];
   return {
+    data,
+    // Unlike a statement, the name of a Redis command does not say which field it reads.
+    site:
+      read && (lab.isToKeys(read) ? data.find((name) => name.startsWith(`${source}.value.`)) : String(digestOf(read))),
+    trace: traceOf(lone.calls),
+    ...(serial.every(({ exchanges }) => !exchanges.every(isOk)) && { isBoundary: true }),
+    ...(read && write && { culprits: [read, write].map(callOf) }),
     violation: { code: isJob && side === 0 ? 'outdated-read-in-job' : 'outdated-read', subject: route, data: source },
     route,
     sentence: `${subject}${users}: ${damage ?? otherwise}`,
@@ -123,10 +154,10 @@ export function describeRace(lab: Lab, race: Race, cells: readonly DifferingCell
       ...(sameData && { dependsOnStatuses: true }),
       ...(write && (!race.isAccepted || cell === undefined || tables.has(cell.table)) && { staleWrite: callOf(write) }),
       ...(read && { staleRead: callOf(read) }),
-      cells: cell === undefined ? cells : [cell, ...cells.filter((one) => one !== cell)],
+      cells: shown.slice(0, MAX_CELLS),
       diagnosis,
       remedy: REMEDIES[diagnosis],
-      ignore: ignoreNamesOf(cells),
+      ignore: [],
     },
   };
 }

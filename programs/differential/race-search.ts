@@ -5,12 +5,23 @@ import { OTHER_USER } from '../clients/exploration/visitor.ts';
 import type { Task } from '../clients/sessions/task.ts';
 import { placeholdersIn } from '../clients/sessions/template.ts';
 import type { Batch } from './batch.ts';
-import type { Finding } from './findings.ts';
 import { alone, inTurn } from './interleave.ts';
 import { isOk, type Execution } from './lab.ts';
-import { NoVerdict, type Case, type Operation, type Script } from './plan.ts';
-import { interleaved, RaceReferences } from './races.ts';
-import { aimed, halvesOf, needsFirst, providersOf, sharingsOf, twiceWith, withFreshValues } from './scripts.ts';
+import { NoVerdict, type Operation, type Script } from './plan.ts';
+import { searchInterleavings } from './race-causes.ts';
+import { RaceReferences } from './races.ts';
+import {
+  aimed,
+  fills,
+  halvesOf,
+  needsFirst,
+  oneMoreBefore,
+  providersOf,
+  scriptOf,
+  sharingsOf,
+  twiceWith,
+  withFreshValues,
+} from './scripts.ts';
 import { numbersOf, withNewCodes, withNumber, type NumberField } from './values.ts';
 
 /** Limits such as three holds or ten seats are found by repetition, and larger ones by larger amounts. */
@@ -19,7 +30,9 @@ const MAX_DOUBLINGS = 24;
 /** The number of versions of a request whose boundaries are looked for, and of amounts that a pair is tried with. */
 const MAX_BOUNDED = 4;
 const MAX_COMBINATIONS = 9;
-const MAX_FIELDS = { own: 3, setup: 6 };
+const MAX_FIELDS = { own: 8, setup: 16 };
+const FRESH_VALUE = /\{\{\s*(new\.|uuid|unique)/;
+/** It only orders the numbers to try. */
 const SUPPLY = /stock|qty|quantity|capacity|seats|limit|max|avail|balance/i;
 
 const acceptsBoth = ({ exchanges }: Execution): boolean => exchanges.every(isOk);
@@ -76,14 +89,17 @@ export class RaceSearch {
       if (serial !== undefined && acceptsBoth(serial)) unlimited.push(script);
     }
     const kinds = groupBy(unlimited, (script) => `${secondOf(script).user} ${resourcesOf(secondOf(script))}`);
-    for (const [script] of [...kinds.values()].slice(0, MAX_BOUNDED))
-      for (const boundary of yield* this.boundariesOf(x, script as Script)) yield* this.race(boundary, false);
+    for (const alike of [...kinds.values()].slice(0, MAX_BOUNDED)) {
+      // An idempotent request reaches no limit together with its own duplicate.
+      const script = alike.find(({ b }) => b !== 'same') ?? (alike[0] as Script);
+      for (const boundary of yield* this.boundariesOf(x, script)) yield* this.race(boundary, false);
+    }
   }
 
   /** A lock on one resource can hide a race between two, as when two orders use one balance. */
   private variantsOf(x: Operation): Script[] {
     const { headers } = this.batch.lab.services[0]?.shared.settings ?? {};
-    const hasFreshValues = /\{\{\s*(new\.|uuid|unique)/.test(JSON.stringify([x.step, headers]));
+    const hasFreshValues = FRESH_VALUE.test(JSON.stringify([x.step, headers]));
     const users = x.step.user === OTHER_USER ? [undefined] : [OTHER_USER, undefined];
     const scripts = sharingsOf(x).flatMap((shared) => users.map((user) => twiceWith(x, shared, user)));
     const isRepetition = ({ setup, a, b }: Script): boolean =>
@@ -92,6 +108,7 @@ export class RaceSearch {
   }
 
   *pair(x: Operation, y: Operation): Task {
+    if (fills(x, y)) yield* this.raceOneMore(x, y);
     const script = aimed(x, y);
     const serial = yield* this.race(script, false, true);
     if (serial === undefined || !acceptsBoth(serial) || needsFirst(script)) return;
@@ -106,6 +123,15 @@ export class RaceSearch {
     }
   }
 
+  private *raceOneMore(x: Operation, y: Operation): Task {
+    const { lab } = this.batch;
+    for (const script of oneMoreBefore(x, y)) {
+      if (!(yield* lab.prepare(script))) return;
+      const { exchanges, changes } = yield* alone(lab, script.a);
+      if (isOk(exchanges[0]) && changes.length > 0) return void (yield* this.race(script, false, true));
+    }
+  }
+
   /** Returns the execution of `a` and then `b`, or undefined if the script does not work. */
   private *race(script: Script, triesAll: boolean, mustInteract = false): Task<Execution | undefined> {
     const { batch } = this;
@@ -115,35 +141,14 @@ export class RaceSearch {
     let serial: Execution | undefined;
     // A lock in a program's memory fails only on two instances, and a variable there is shared only on one.
     for (const isSpread of hasInstances ? (triesAll ? [true, false] : [true]) : [false]) {
-      const references = new RaceReferences(lab, script, batch.comparison(), isSpread);
+      const references = new RaceReferences(batch, script, isSpread);
       if (!(yield* references.collect())) return undefined;
       serial = references.serial[0];
       if (mustInteract && !references.interact) break;
       yield* references.collectJobOrders();
-      if (yield* this.tryCases(references, triesAll && !isSpread)) break;
+      if (yield* searchInterleavings(batch, references, triesAll && !isSpread)) break;
     }
     return serial;
-  }
-
-  /** Returns whether an interleaving is suspect. Those of one script usually have one cause, so the worst is reported. */
-  private *tryCases(references: RaceReferences, triesAll: boolean): Task<boolean> {
-    const { batch } = this;
-    const suspects: (readonly [Case, Finding])[] = [];
-    for (const [side, held] of references.cases(triesAll)) {
-      const execution = yield* interleaved(batch.lab, side, held);
-      if (execution.caught === undefined || execution.exchanges.includes(undefined)) continue;
-      batch.interleavings++;
-      let finding = references.judge(side, held, execution);
-      if (finding !== undefined && references.comparison.needsRepetition(execution)) {
-        yield* references.repeat();
-        finding = references.judge(side, held, execution);
-      }
-      if (finding?.excuse !== undefined) batch.report(held, finding);
-      else if (finding !== undefined) suspects.push([held, finding]);
-    }
-    const [worst] = suspects.sort(([, a], [, b]) => b.evidence.cells.length - a.evidence.cells.length);
-    if (worst !== undefined) batch.report(...worst);
-    return worst !== undefined;
   }
 
   /** Returns versions of a script in which each request succeeds alone, but the second fails after the first. */
@@ -183,7 +188,12 @@ export class RaceSearch {
       .flatMap((step, at) => numbersOf(step).map((field) => ({ step, at, field, rank: rankOf(step, field) })))
       .filter(({ field }) => field.value > 1)
       .sort((a, b) => a.rank - b.rank);
-    for (const { step, at, field } of fields.reverse().slice(0, MAX_FIELDS.setup))
+    for (const { step, at, field } of this.batch.limited(
+      fields.reverse(),
+      MAX_FIELDS.setup,
+      x.route,
+      'possible limits',
+    ))
       for (const need of needs.filter((one) => one < field.value)) {
         const lowered = { ...script, setup: script.setup.with(at, withNumber(step, field, need)) };
         if (yield* this.isBoundary(lowered)) return lowered;
@@ -201,7 +211,8 @@ export class RaceSearch {
     const own = isOneUser ? script.setup.slice(x.setup.length) : [];
     const { capture: _, ...step } = own.length > 0 ? (script.b as SequenceStep) : script.a;
     const rounds = Array.from({ length: MAX_REPEATS }, (_one, n) => withFreshValues([...own, step], x.setup, n + 2));
-    if (!step.request.startsWith('POST')) return undefined;
+    const isIdempotent = /^(PUT|DELETE) /.test(step.request) && own.length === 0 && !FRESH_VALUE.test(step.request);
+    if (isIdempotent) return undefined;
     const count = yield* this.successesOf(script, rounds);
     const last = yield* this.afterRounds(x, script, rounds, count);
     if (last !== undefined || isOneUser || count === Infinity) return last;
@@ -247,7 +258,7 @@ export class RaceSearch {
     const key = JSON.stringify(x);
     if (this.largest.has(key)) return this.largest.get(key);
     let found: SequenceStep | undefined;
-    for (const field of numbersOf(x.step).slice(0, MAX_FIELDS.own)) {
+    for (const field of this.batch.limited(numbersOf(x.step), MAX_FIELDS.own, x.route, 'amounts')) {
       const step = yield* this.doubled(x, field);
       if (step === undefined || !(yield* this.isBoundary(twiceWith({ ...x, step }, x.setup)))) continue;
       found = step;
@@ -258,11 +269,11 @@ export class RaceSearch {
   }
 
   /** Returns the request with the last doubling of a number that succeeds. Two such amounts exceed what is available. */
-  private *doubled({ setup, step, route }: Operation, field: NumberField): Task<SequenceStep | undefined> {
+  private *doubled(x: Operation, field: NumberField): Task<SequenceStep | undefined> {
     const { lab } = this.batch;
     const after = (doublings: number): SequenceStep =>
-      withNumber(step, field, Math.max(field.value, 1) * 2 ** doublings);
-    if (!(yield* lab.prepare({ setup, a: step, routes: [route] }))) return undefined;
+      withNumber(x.step, field, Math.max(field.value, 1) * 2 ** doublings);
+    if (!(yield* lab.prepare(scriptOf(x)))) return undefined;
     let low = 0;
     for (let high = MAX_DOUBLINGS + 1, middle = 1; high - low > 1; middle = (low + high) >> 1)
       if (isOk((yield* alone(lab, after(middle))).exchanges[0])) low = middle;

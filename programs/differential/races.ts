@@ -6,27 +6,34 @@
 import { SECOND } from '../clients/sessions/session.ts';
 import type { Task } from '../clients/sessions/task.ts';
 import type { GatedCall } from '../calls/gate-types.ts';
-import { conflicts, footprintOf, intersects, type Footprint } from './calls.ts';
+import type { Batch } from './batch.ts';
+import { addressOf, conflicts, footprintOf, intersects, isEffect, mayWrite, type Footprint } from './calls.ts';
+import { compareSteadyRows } from './drift.ts';
 import { differingCells, statusesOf, type Finding } from './findings.ts';
 import { alone, backgroundOf, holdFor, inTurn, preempt, stopBefore } from './interleave.ts';
 import { isOk, QUIET, type Execution, type Lab } from './lab.ts';
-import { NOTHING, NOW, type Comparison, type Outcome } from './outcomes.ts';
+import { NOTHING, type Comparison, type Outcome } from './outcomes.ts';
 import { NoVerdict, type Case, type Script } from './plan.ts';
-import { describeRace } from './race-finding.ts';
+import { checksKey, describeRace } from './race-finding.ts';
+import { RECORDED, recordsRejection } from './recovery.ts';
 import {
   eventLog,
   excuseOf,
   expiring,
-  LOG_TABLE,
+  ignorableData,
+  logTable,
   neededRules,
   omitsOf,
+  readCounter,
   SHORT_LIFE,
-  TIMESTAMP,
+  timestamp,
   unreadTable,
 } from './rules.ts';
 import { needsFirst, swapped } from './scripts.ts';
+import { NOW } from './times.ts';
 
-const MAX_HOLDS = 10;
+/** The calls of a request that are held: those between conflicting calls, and others for a program's memory. */
+const MAX_HOLDS = { conflicting: 40, others: 10 };
 
 const STATUS_ONLY = { name: 'status-only', reason: 'the data is that of a serial order' };
 
@@ -34,12 +41,16 @@ const okFlags = ({ exchanges }: Execution): string => exchanges.map(isOk).join()
 
 const reversed = (execution: Execution): Execution => ({ ...execution, exchanges: execution.exchanges.toReversed() });
 
+/** `side` is 0 if the script's first request is held, and 1 for the second. */
+export type Interleaving = readonly [side: number, Case];
+
 /** The executions with which the interleavings of a script are compared. */
 export class RaceReferences {
   /** Those of `a` and of `b` alone. The second is absent if `b` needs the response to `a`. */
   lone: Execution[] = [];
   serial: Execution[] = [];
   readonly comparison: Comparison;
+  private readonly batch: Batch;
   private readonly lab: Lab;
   private readonly script: Script;
   private readonly isSpread: boolean;
@@ -47,10 +58,11 @@ export class RaceReferences {
   /** The first calls of jobs, whose holding gives a serial order. */
   private readonly jobStarts = new Set<GatedCall>();
 
-  constructor(lab: Lab, script: Script, comparison: Comparison, isSpread: boolean) {
-    this.lab = lab;
+  constructor(batch: Batch, script: Script, isSpread: boolean) {
+    this.batch = batch;
+    this.lab = batch.lab;
     this.script = script;
-    this.comparison = comparison;
+    this.comparison = batch.comparison();
     this.isSpread = isSpread;
   }
 
@@ -71,6 +83,7 @@ export class RaceReferences {
     if (![first.exchanges[1], this.lone.at(-1)?.exchanges[0]].some(isOk) && !hasJob) return false;
     if (directions.length > 1)
       this.serial.push(reversed(yield* this.add(() => inTurn(lab, swapped(script), isSpread))));
+    yield* compareSteadyRows(this.batch, this.comparison, script, first.calls);
     return true;
   }
 
@@ -139,21 +152,56 @@ export class RaceReferences {
    * Returns the interleavings to try. Holding a call matters only if the call before it and a later one conflict with
    * the other request. A program's memory is shared on one instance, so there `triesAll` includes the other calls.
    */
-  cases(triesAll: boolean): (readonly [side: number, Case])[] {
+  cases(triesAll: boolean): Interleaving[] {
     return this.directions.flatMap((_, side) => {
       const { calls } = this.lone[side] as Execution;
       const other = this.footprintOfOther(side);
       const conflicting = calls.map((call) => conflicts(footprintOf([call]), other));
       const background = backgroundOf(this.lone[side] as Execution);
-      const useful = calls.filter((call, at) => {
-        const isBetween = conflicting.slice(0, at).includes(true) && conflicting.slice(at).includes(true);
+      const isPossible = (call: GatedCall): boolean => !needsFirst(this.script) || background.includes(call);
+      const isUseful = (call: GatedCall, at: number): boolean => {
+        const isBetween = conflicting[at - 1] === true && conflicting.includes(true, at);
         const startsJob = background.includes(call) && call.at - (calls[at - 1]?.at ?? 0) > QUIET;
-        const isPossible = !this.jobStarts.has(call) && (!needsFirst(this.script) || background.includes(call));
-        return (
-          isPossible && (triesAll || startsJob || call === background[0] || (isBetween && conflicting[at - 1] === true))
-        );
-      });
-      return useful.slice(0, MAX_HOLDS).map((call) => [side, this.caseOf(side, call)] as const);
+        return isBetween || startsJob || call === background[0];
+      };
+      const useful = calls.filter(isUseful).sort((a, b) => Number(mayWrite(b)) - Number(mayWrite(a)));
+      const chosen = [
+        ...this.batch.limited(useful, MAX_HOLDS.conflicting, this.script.routes[side], 'places for a second request'),
+        ...(triesAll ? calls.slice(0, MAX_HOLDS.others) : []),
+      ];
+      const held = calls.filter((call) => chosen.includes(call) && isPossible(call) && !this.jobStarts.has(call));
+      // One statement that checks and writes can race until it has committed.
+      const checking = calls.filter(
+        (call, at) => call.access.checksFirst && isEffect(call) && conflicting[at] && isPossible(call),
+      );
+      return [
+        ...held.map((call) => this.caseOf(side, call)),
+        ...checking.map((call): Case => ({
+          ...this.caseOf(side, call),
+          action: 'hold commit',
+          at: addressOf(call, calls),
+        })),
+      ].map((one) => [side, one] as const);
+    });
+  }
+
+  /** Returns interleavings in lockstep if a request reads a key that the other writes, and then writes itself. */
+  lockstepCases(): Interleaving[] {
+    const { lab, script } = this;
+    if (needsFirst(script)) return [];
+    const isOneRoute = script.routes[0] === script.routes[1];
+    return this.directions.flatMap((_, side) => {
+      const { calls } = this.lone[side] as Execution;
+      const { writes } = this.footprintOfOther(side);
+      const check = calls.findLastIndex(
+        (call, at) => checksKey(lab, call, writes) && calls.slice(at + 1).some(mayWrite),
+      );
+      // Requests for different routes reach their checks after different numbers of calls.
+      const starts = calls.slice(0, check + 1).slice(0, isOneRoute ? 1 - side : MAX_HOLDS.others);
+      return starts.map((call): Interleaving => [
+        side,
+        { ...this.caseOf(side, call), action: 'hold', at: addressOf(call, calls), isLockstep: true },
+      ]);
     });
   }
 
@@ -167,9 +215,10 @@ export class RaceReferences {
     const survivor = flags[0] ? lone[0] : flags[1] ? (lone[1] ?? lone[0]) : NOTHING;
     const allowed: Outcome[] = [...alike, ...(isBoth || survivor === undefined ? [] : [survivor])];
     if (comparison.matches(execution, allowed)) return undefined;
-    const always = [LOG_TABLE, TIMESTAMP, expiring(SHORT_LIFE)];
+    const { habits } = this.lab;
+    const always = [logTable(habits), timestamp(habits), expiring(SHORT_LIFE)];
     // If both requests got through although one had to be rejected, a second row matters even if nothing reads it.
-    const ifAccepted = [unreadTable(this.lab.habits), eventLog(footprintOf(execution.calls).writes)];
+    const ifAccepted = [readCounter(habits), unreadTable(habits), eventLog(habits)];
     const rules = allowed.length > 0 ? [...always, ...ifAccepted] : always;
     const lenient = neededRules(rules, (omits) => comparison.matches(execution, allowed, omits));
     const asSerial = neededRules(rules, (omits) => comparison.matches(execution, serial, omits));
@@ -177,7 +226,10 @@ export class RaceReferences {
     const isContested = isBoth && !comparison.matches(serial[0] as Execution, serial.slice(1, 2), omitsOf(rules));
     // If a serial order has these statuses and other data, a response has misinformed its user.
     const isBroken = alike.length > 0 || (isContested && this.directions.length > 1);
-    const excuses = lenient ?? (asSerial && !isBroken ? [STATUS_ONLY, ...asSerial] : undefined);
+    const left = isBoth ? undefined : survivor && comparison.differenceOf(execution, survivor, omitsOf(rules));
+    const isRecorded = left !== undefined && recordsRejection(comparison, execution, left, [...lone, ...serial]);
+    const excuses =
+      lenient ?? (asSerial && !isBroken ? [STATUS_ONLY, ...asSerial] : isRecorded ? [RECORDED] : undefined);
     const candidates = allowed.length > 0 ? allowed : serial;
     const cells = differingCells(comparison, execution, candidates, excuses ? undefined : omitsOf(rules));
     const inOrder = (one: Execution): Execution => (side === 0 ? one : reversed(one));
@@ -191,7 +243,9 @@ export class RaceReferences {
       isAccepted: alike.length > 0,
       sameData: alike.length > 0 && twin !== undefined ? inOrder(twin) : undefined,
     };
-    return { ...describeRace(this.lab, race, cells), excuse: excuses && excuseOf(excuses) };
+    const finding = describeRace(this.lab, race, cells);
+    const ignore = lenient ? ignorableData(comparison, execution, allowed, lenient) : [];
+    return { ...finding, excuse: excuses && excuseOf(excuses), evidence: { ...finding.evidence, ignore } };
   }
 
   private footprintOfOther(side: number): Footprint {

@@ -2,26 +2,27 @@
 import type { Micros } from '../../sim/index.ts';
 import { SECOND } from '../clients/sessions/session.ts';
 import { textOf } from '../clients/sessions/template.ts';
-import type { Finding } from './findings.ts';
-import { cellsOf, NOW, type Omits, type Outcome } from './outcomes.ts';
+import { differingCells, type Finding } from './findings.ts';
+import type { Comparison } from './outcomes.ts';
+import { cellsOf, dataName, NOTHING, type Omits, type Outcome } from './outcomes.ts';
 import type { Habits } from './plan.ts';
+import { isTimeText, NOW } from './times.ts';
 
 /** A guess that a difference is harmless. Its name and reason are part of the warning. */
 export interface Leniency {
   readonly name: string;
   readonly reason: string;
   readonly omits: Omits;
+  /** Set if the data is the application's bookkeeping, so that the warning can advise to ignore it. */
+  readonly isBookkeeping?: true;
 }
 
 /** Data that expires within this time is stale or approximate by design. */
 export const SHORT_LIFE: Micros = 600 * SECOND;
 
 /** The effects of jobs are compared, and not the records of the libraries that run them. */
-export const JOB_QUEUE = /^(bull|bq|asynq):|^(pgboss|graphile_worker)\.|^river_/;
-const LOG = /audit|(^|[_.])logs?$|[a-z]Logs?$|activit(y|ies)|analytics|metrics/i;
-const EVENTS = /(^|[_.])(events?|history)$/i;
-const STATISTICS = /(^|[_.])stat(s|istics)?(_|$)/i;
-const ATTEMPTS = /attempt|retr(y|ies)|tries|error|(locked|leased?|claimed)_?(by|at|until)|worker/i;
+export const JOB_QUEUE =
+  /^(?:(?:bull|bq):[^:]+:|asynq:|(?:pgboss|graphile_worker)\.|river_(?:job|leader|queue|client(?:_queue)?)$)/;
 
 /** `names` are tables, or columns such as `products.views`. */
 export function ignoring(names: readonly string[]): Omits {
@@ -29,21 +30,30 @@ export function ignoring(names: readonly string[]): Omits {
   return ({ table }, column) =>
     column === undefined
       ? all.has(table) || JOB_QUEUE.test(table)
-      : all.has(`${table}.${column}`) || all.has(`${table}.${column.replace(/\..*/, '')}`);
+      : [`${table}.${column}`, dataName(table, column), dataName(table, column.replace(/\..*/, ''))].some((name) =>
+          all.has(name),
+        );
 }
 
-export const LOG_TABLE: Leniency = {
+export const logTable = ({ logs = [] }: Habits): Leniency => ({
   name: 'log-table',
-  reason: 'the table is named like a log',
-  omits: ({ kind, table }) => kind === 'tables' && LOG.test(table),
-};
+  reason: 'the table is a log on which no write depends',
+  omits: ({ table }) => logs.includes(table),
+  isBookkeeping: true,
+});
 
-/** `written` are the tables that statements name. A trigger may count the events in another. */
-export const eventLog = (written: ReadonlySet<string>): Leniency => ({
+export const eventLog = ({ histories = [] }: Habits): Leniency => ({
   name: 'event-log',
-  reason: 'only the new rows of a history of events differ',
-  omits: ({ kind, table, before }) =>
-    kind === 'tables' && (EVENTS.test(table) ? before === undefined : STATISTICS.test(table) && !written.has(table)),
+  reason: 'the new rows only describe another change, and no write depends on them',
+  omits: ({ table, before }) => before === undefined && histories.includes(table),
+});
+
+export const readCounter = ({ counters = [] }: Habits): Leniency => ({
+  name: 'read-counter',
+  reason: 'it only counts requests, including reads',
+  omits: (change, column) =>
+    counters.includes(dataName(change.table, column ?? (change.kind === 'keys' ? 'value' : undefined))),
+  isBookkeeping: true,
 });
 
 export const unreadTable = ({ read }: Habits): Leniency => ({
@@ -52,37 +62,38 @@ export const unreadTable = ({ read }: Habits): Leniency => ({
   omits: ({ kind, table }) => kind === 'tables' && !read.includes(table),
 });
 
-export const TIMESTAMP: Leniency = {
+/** Whether a time is set or null is a business value if a statement selects rows by it. */
+export const timestamp = ({ selectors = [] }: Habits): Leniency => ({
   name: 'timestamp',
   reason: 'only a timestamp differs',
-  omits: ({ kind }, column, value) =>
-    kind === 'tables' && (value === NOW || (value === 'null' && /(_at|At|_on|time|date)$/.test(column ?? ''))),
-};
+  omits({ kind, table, before }, column = '', value) {
+    if (kind !== 'tables' || (value !== NOW && value !== 'null')) return false;
+    const old = cellsOf(before).get(column) ?? null;
+    if (value === NOW && old !== null) return true;
+    // A null in a new row still differs from any value other than the current time.
+    return !selectors.includes(dataName(table, column)) && (old === null || isTimeText(old));
+  },
+  isBookkeeping: true,
+});
 
 export const expiring = (within: Micros): Leniency => ({
   name: 'expiring-key',
   reason: 'the key expires',
   omits: ({ expiresIn }) => expiresIn !== undefined && expiresIn <= within,
+  isBookkeeping: true,
 });
-
-export const ATTEMPT_COUNT: Leniency = {
-  name: 'attempt-count',
-  reason: 'a job records its attempts',
-  omits: (_change, column) => column !== undefined && ATTEMPTS.test(column),
-};
-
-const REFERENCE = /(_id|[a-z]I[dD])$/;
 
 /**
  * Omits the rows that a retry has replaced. For example, a failed checkout inserts an address and stores its id in the
  * cart. The retry inserts another address and overwrites that id, so the cart no longer refers to the first one.
  */
-export function replacedByRetry(attempt: Outcome, retried: Outcome): Omits {
-  const replaced = attempt.changes.flatMap(({ table, key, before, after }) => {
+export function replacedByRetry(comparison: Comparison, attempt: Outcome, retried: Outcome): Omits {
+  const replaced = attempt.changes.flatMap((change) => {
+    const { table, key, before, after } = change;
     const final = retried.changes.find((one) => one.table === table && one.key === key)?.after;
     if (before === undefined || final === undefined) return [];
     const isPassing = ([column, value]: readonly [string, unknown]): boolean =>
-      REFERENCE.test(column) && [before, final].every((row) => cellsOf(row).get(column) !== value);
+      comparison.isGenerated(change, column) && [before, final].every((row) => cellsOf(row).get(column) !== value);
     return [...cellsOf(after)].filter(isPassing).map(([, value]) => textOf(value));
   });
   const rows = attempt.changes.filter(
@@ -111,3 +122,25 @@ export const excuseOf = (rules: readonly Pick<Leniency, 'name' | 'reason'>[]): F
   code: rules[0]?.name as string,
   text: `${rules.map(({ reason }) => reason).join(', and ')} [${rules.map(({ name }) => name).join(', ')}]`,
 });
+
+/** Returns the bookkeeping data that has needed these rules to match an allowed outcome. Ignoring it hides nothing else. */
+export function ignorableData(
+  comparison: Comparison,
+  actual: Outcome,
+  allowed: readonly Outcome[],
+  needed: readonly Leniency[],
+): string[] {
+  const [matched = NOTHING] = comparison.byDistance(actual, allowed, omitsOf(needed));
+  const changes = [...actual.changes, ...matched.changes];
+  const names = needed
+    .filter(({ isBookkeeping }) => isBookkeeping)
+    .flatMap((rule) =>
+      differingCells(comparison, actual, [matched], omitsOf(needed.filter((other) => other !== rule))).flatMap(
+        ({ table, column }) => {
+          if (changes.some((change) => change.table === table && rule.omits(change))) return table;
+          return column === undefined ? [] : dataName(table, column);
+        },
+      ),
+    );
+  return [...new Set(names)];
+}

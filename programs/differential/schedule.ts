@@ -1,10 +1,13 @@
 /** Turns a survey into batches of jobs, the most promising first. Each batch is one run, and so pays for one start. */
 import type { ExperimentBatch, Oracle } from '../../sim/world/experiment.ts';
+import { isWriteStep } from '../clients/sessions/step-resources.ts';
+import type { Batch } from './batch.ts';
 import { conflicts, intersects } from './calls.ts';
-import { ORACLE_OF, type Habits, type Job, type Operation } from './plan.ts';
+import { ORACLE_OF, type Job, type Operation } from './plan.ts';
+import type { CachedRead } from './read-survey.ts';
 import { SHORT_LIFE } from './rules.ts';
-import { prepares, sharedSteps } from './scripts.ts';
-import type { CachedRead, Profile, Survey } from './survey.ts';
+import { fills, prepares, sharedSteps } from './scripts.ts';
+import type { Profile, Survey } from './survey.ts';
 
 /** For each kind of job, the number in a batch, and how rarely its batches take a turn. */
 const KINDS: Readonly<Record<Job['kind'], { readonly size: number; readonly stride: number }>> = {
@@ -29,16 +32,18 @@ function promiseOf(a: Profile, b: Profile, common: ReadonlySet<string>): number 
   const isSameRoute = a.operation.route === b.operation.route;
   if (b.operation.step.isTimed || (isSameRoute && (a.isVariant || b.isVariant || a.operation.step.isTimed))) return 0;
   if (a.operation.step.isTimed) return isPrepared && !b.isVariant ? 8 : 0;
-  if (isPrepared && !isJobs && a.updates.size === 0) return 0;
+  const isFilling = fills(a.operation, b.operation) && intersects(a.writes, b.reads);
+  if (isPrepared && !isJobs && a.updates.size === 0 && !isFilling) return 0;
   const affects = (x: Profile, y: Profile): boolean =>
     [...x.updates].some((one) => y.reads.has(one) && !common.has(one));
+  const isMutual = intersects(a.writes, b.reads) && intersects(b.writes, a.reads);
   const shared = Math.min(sharedSteps(a.operation, b.operation), 2);
   const variants = Number(a.isVariant) + Number(b.isVariant);
-  const related = 2 * shared + Number(affects(a, b) || affects(b, a));
+  const related = 2 * shared + Number(affects(a, b) || affects(b, a) || isMutual || isFilling);
   return 3 * Number(intersects(a.updates, b.updates)) + 3 * Number(isJobs) + related - 2.5 * variants;
 }
 
-function pairsOf(writes: readonly Profile[]): Job[] {
+function pairsOf(batch: Batch, writes: readonly Profile[]): Job[] {
   const tables = [...new Set(writes.flatMap(({ reads }) => [...reads]))];
   const isCommon = (table: string): boolean =>
     writes.filter(({ reads }) => reads.has(table)).length > Math.max(4, 0.8 * writes.length);
@@ -49,11 +54,11 @@ function pairsOf(writes: readonly Profile[]): Job[] {
       return conflicts(a, b) ? [{ a, b, promise: promiseOf(a, b, common) }] : [];
     }),
   );
-  return pairs
-    .filter(({ promise }) => promise > 0)
-    .sort((x, y) => y.promise - x.promise)
-    .slice(0, PAIRS_PER_WRITE * new Set(writes.map(({ operation }) => operation.route)).size)
-    .map(({ a, b }) => ({ kind: 'pair', x: a.operation, y: b.operation }));
+  const ranked = pairs.filter(({ promise }) => promise > 0).sort((x, y) => y.promise - x.promise);
+  const omitted = ranked.splice(PAIRS_PER_WRITE * new Set(writes.map(({ operation }) => operation.route)).size);
+  for (const { a } of omitted)
+    batch.skip('limit-reached', a.operation.route, 'it was not raced with every route that uses its data');
+  return ranked.map(({ a, b }) => ({ kind: 'pair', x: a.operation, y: b.operation }));
 }
 
 const duringJobs = (writes: readonly Profile[], rejected: readonly Operation[]): Job[] =>
@@ -62,12 +67,19 @@ const duringJobs = (writes: readonly Profile[], rejected: readonly Operation[]):
   );
 
 /** The job whose `x` is the read itself sends it as two users. */
-function cacheJobsOf({ operation: y, sources, cachedIn, lifetime }: CachedRead, writes: readonly Profile[]): Job[] {
-  const changing = writes
-    .filter((write) => intersects(write.writes, sources) && (!write.isVariant || write.hasJob))
+function cacheJobsOf(
+  batch: Batch,
+  { operation: y, sources, isOpaque, cachedIn, lifetime }: CachedRead,
+  writes: readonly Profile[],
+): Job[] {
+  const all = writes
+    .filter((write) => (isOpaque || intersects(write.writes, sources)) && (!write.isVariant || write.hasJob))
     .sort((a, b) => Number(intersects(b.updates, sources)) - Number(intersects(a.updates, sources)))
-    .slice(0, WRITES_PER_READ[cachedIn === undefined && lifetime > SHORT_LIFE ? 'usual' : 'few'])
     .map(({ operation }) => operation);
+  // An entry that expires soon can only give a warning.
+  const isBrief = cachedIn === undefined && lifetime <= SHORT_LIFE;
+  const most = WRITES_PER_READ[cachedIn === undefined && !isBrief ? 'usual' : 'few'];
+  const changing = isBrief ? all.slice(0, most) : batch.limited(all, most, y.route, "sources' writes");
   if (cachedIn !== undefined) return changing.map((x) => ({ kind: 'cache', x, y, cachedIn }));
   return [...changing, y].map((x) => ({ kind: 'cache', x, y }));
 }
@@ -79,19 +91,25 @@ export function routesOf(job: Job): string[] {
 }
 
 export function batchesOf(
-  { writes, rejected, cachedReads: reads }: Survey,
-  habits: Habits,
+  batch: Batch,
+  { writes: all, rejected, reads: { cachedReads } }: Survey,
   oracles: readonly Oracle[],
 ): ExperimentBatch[] {
+  const { habits } = batch.lab;
+  // A read that only counts can go wrong only at a limit.
+  const writes = all.filter(
+    ({ operation, data }) => isWriteStep(operation.step) || data.some((name) => !habits.counters?.includes(name)),
+  );
+  const reads = oracles.includes('cache') ? cachedReads : [];
   const byEffects = writes.toSorted((a, b) => Number(b.effects > 1) - Number(a.effects > 1));
-  const byUpdates = writes.toSorted((a, b) => Number(b.updates.size > 0) - Number(a.updates.size > 0));
+  const byUpdates = all.toSorted((a, b) => Number(b.updates.size > 0) - Number(a.updates.size > 0));
   const untimed = byUpdates.map(({ operation }) => operation).filter(({ step }) => !step.isTimed);
   const lists: readonly (readonly Job[])[] = [
     untimed.map((x) => ({ kind: 'same', x })),
     untimed.map((x) => ({ kind: 'twice', x })),
-    reads.toSorted((a, b) => b.lifetime - a.lifetime).flatMap((read) => cacheJobsOf(read, writes)),
+    reads.toSorted((a, b) => b.lifetime - a.lifetime).flatMap((read) => cacheJobsOf(batch, read, writes)),
     byEffects.map(({ operation: x }) => ({ kind: 'faults', x })),
-    [...duringJobs(writes, rejected), ...pairsOf(writes)],
+    [...duringJobs(writes, rejected), ...(oracles.includes('race') ? pairsOf(batch, writes) : [])],
     byEffects.filter(({ effects }) => effects > 1).map(({ operation: x }) => ({ kind: 'kills', x })),
   ];
   const batches = lists.flatMap((list) => {
@@ -107,5 +125,5 @@ export function batchesOf(
       };
     });
   });
-  return batches.sort((a, b) => a.turn - b.turn).map(({ batch }) => batch);
+  return batches.sort((a, b) => a.turn - b.turn).map((one) => one.batch);
 }

@@ -6,7 +6,7 @@ import { OTHER_USER } from '../clients/exploration/visitor.ts';
 import { placeholdersIn } from '../clients/sessions/template.ts';
 import { KeyedRandom } from '../../sim/index.ts';
 import type { Operation, Script } from './plan.ts';
-import { withOtherValues } from './values.ts';
+import { withNewCodes, withOtherValues, withOtherWords } from './values.ts';
 
 type Steps = readonly SequenceStep[];
 
@@ -159,4 +159,21 @@ export function towardsOthers(x: Operation): Operation[] {
   );
   const prepared = x.setup.map((step, at) => ({ ...x, setup: x.setup.with(at, { ...step, user: OTHER_USER }) }));
   return [...(JSON.stringify(named) === JSON.stringify(x.step) ? [] : [{ ...x, step: named }]), ...prepared.reverse()];
+}
+
+export const scriptOf = ({ setup, step, route }: Operation): Script => ({ setup, a: step, routes: [route] });
+
+/** Whether `x` prepares `y` without providing a value for it, as adding an item prepares a checkout. */
+export const fills = (x: Operation, y: Operation): boolean =>
+  prepares(x, y) && providersOf(y).every((step) => shapeOf(step) !== shapeOf(x.step));
+
+/** Returns the ways to send one more `x` once `y` is prepared, such as a second item during the checkout. */
+export function oneMoreBefore(x: Operation, y: Operation): Script[] {
+  const twins = y.setup.filter((step) => shapeOf(step) === shapeOf(x.step));
+  const last = twins.at(-1) as SequenceStep;
+  const others = y.setup.filter((step) => step !== last);
+  const pair = { b: y.step, routes: [x.route, y.route] };
+  if (twins.length > 1) return [{ ...pair, setup: others, a: last }];
+  const { capture: _, ...fresh } = withFreshValues(last, others, 1);
+  return [fresh, withOtherWords(withNewCodes(fresh))].map((a) => ({ ...pair, setup: y.setup, a }));
 }

@@ -13,6 +13,8 @@ const MAX_AGE: Micros = 240 * SECOND;
 
 export interface ServiceChange extends Change {
   readonly kind: ServiceState['kind'];
+  /** The position of its service among all. */
+  readonly store?: number;
   /** Like `key`, but the same for an item whose preparation has been repeated. */
   readonly identity?: string | undefined;
   /** The time at which the data was prepared. Each preparation generates other ids. */
@@ -39,10 +41,14 @@ export interface Stage extends Snapshot {
 const itemOf = ({ table, key }: Change): string => `${table} ${key}`;
 
 export const changesSince = ({ states, identities, preparedAt }: Stage): ServiceChange[] =>
-  states.flatMap(([{ kind }, saved]) =>
-    saved
-      .changes()
-      .map((change) => ({ ...change, kind, preparedAt, identity: identities.get(itemOf(change)) ?? change.key })),
+  states.flatMap(([{ kind }, saved], store) =>
+    saved.changes().map((change) => ({
+      ...change,
+      kind,
+      store,
+      preparedAt,
+      identity: identities.get(itemOf(change)) ?? change.key,
+    })),
   );
 
 export class Stages {
@@ -66,6 +72,11 @@ export class Stages {
     this.party = undefined;
     this.stack = [];
     this.restore((this.root ??= this.save()));
+  }
+
+  /** Returns the keys of the items that have changed since before the first login. */
+  changedKeys(): string[] {
+    return (this.root?.states ?? []).flatMap(([, saved]) => saved.changes().flatMap(({ key }) => key ?? []));
   }
 
   /** Logs in the users that are missing. `settle` waits for the jobs of their sign-ups. */

@@ -9,9 +9,14 @@ export interface NumberField {
 }
 
 const NUMBER = /^\d{1,7}(\.\d{1,2})?$/;
+/** Numbers with these names are varied last. */
 const IDENTIFIER = /(^|_)ids?$|[a-z]I[dD]s?$|phone|zip|postal|code|year|version/;
 /** A licence, a serial number or a seat has digits, and is neither an amount nor a date. */
 const CODE = /^(?!\d{4}-\d\d)[A-Za-z\d-]*\d[A-Za-z\d-]*$/;
+
+const isLikeIdentifier = ({ path }: NumberField): boolean => path.some((key) => IDENTIFIER.test(key));
+
+const raised = (step: SequenceStep, field: NumberField): SequenceStep => withNumber(step, field, field.value + 1);
 
 function withValues(step: SequenceStep, change: (value: unknown) => unknown): SequenceStep {
   const visit = (value: unknown): unknown =>
@@ -25,12 +30,18 @@ export function withOtherValues(step: SequenceStep): SequenceStep {
     if (typeof value === 'boolean') return !value;
     return typeof value === 'string' && /^[A-Z][a-z]+ [\w ]+$/.test(value) ? `${value} two` : value;
   });
-  return numbersOf(step).reduce((own, field) => withNumber(own, field, field.value + 1), varied);
+  return numbersOf(step)
+    .filter((field) => !isLikeIdentifier(field))
+    .reduce(raised, varied);
 }
+
+/** Returns a version of a step for each of its numbers, because raising one that is an id can make the request fail. */
+export const withEachNumberRaised = (step: SequenceStep): SequenceStep[] =>
+  numbersOf(step).map((field) => raised(step, field));
 
 /** Changes single words, such as a city. The request fails if one of them had to be one of a few values. */
 export const withOtherWords = (step: SequenceStep): SequenceStep =>
-  withValues(step, (value) => (typeof value === 'string' && /^[A-Za-z][a-z]{2,}$/.test(value) ? `${value}s` : value));
+  withValues(step, (value) => (typeof value === 'string' && /^[A-Za-z][a-z]*$/.test(value) ? `${value}s` : value));
 
 /** Makes the codes of a request generated values, so that two such requests are not duplicates. */
 export const withNewCodes = (step: SequenceStep): SequenceStep =>
@@ -49,11 +60,13 @@ export function withEachFlagFlipped(step: SequenceStep): SequenceStep[] {
 export function numbersOf({ body, form }: SequenceStep): NumberField[] {
   const visit = (value: unknown, path: readonly string[]): NumberField[] => {
     if (typeof value === 'object' && value !== null)
-      return Object.entries(value).flatMap(([key, one]) => (IDENTIFIER.test(key) ? [] : visit(one, [...path, key])));
+      return Object.entries(value).flatMap(([key, one]) => visit(one, [...path, key]));
     const isNumber = typeof value === 'number' || (typeof value === 'string' && NUMBER.test(value));
     return isNumber && Number(value) >= 0 ? [{ path, value: Number(value) }] : [];
   };
-  return [...visit(body, ['body']), ...visit(form, ['form'])];
+  return [...visit(body, ['body']), ...visit(form, ['form'])].sort(
+    (a, b) => Number(isLikeIdentifier(a)) - Number(isLikeIdentifier(b)),
+  );
 }
 
 export function withNumber(step: SequenceStep, { path }: NumberField, number: number): SequenceStep {

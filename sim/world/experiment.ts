@@ -40,8 +40,8 @@ export interface Suspect {
   /** Names the route and the kind of the bug. Known findings refer to it. */
   readonly cause: string;
   /**
-   * The same for all suspects that one piece of code causes, also in several routes. They are one finding, whereas one
-   * `cause` with two sites is two. It is only valid within a search. Without it, the cause is the site.
+   * Suspects with one site share a proof, whereas one `cause` with two sites is two findings. It is only valid within a
+   * search. Without it, the cause is the site.
    */
   readonly site?: string;
   /** The tables, columns and keys that differ, such as `accounts.balance`. Files of 0.5.0 lack it. */
@@ -54,7 +54,7 @@ export interface Suspect {
   readonly isHarmless?: true;
   /** The first rule by which it is probably harmless, such as `log-table`. */
   readonly code?: string;
-  /** The values for the setting `ignore` that hide the difference, such as `audit` or `products.views`. */
+  /** The values for the setting `ignore` that hide a harmless difference in bookkeeping, such as `audit`. */
   readonly ignore: readonly string[];
   readonly proof: ExperimentTask;
 }

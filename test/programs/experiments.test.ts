@@ -3,63 +3,21 @@ import { Comparison } from '../../programs/differential/outcomes.ts';
 import { aimed } from '../../programs/differential/scripts.ts';
 import { checkSettingsFrom } from '../../programs/checks/options.ts';
 import { EXPERIMENT_CHECKS } from '../../sim/world/experiment.ts';
+import { FOLDER, search, sequences } from './experiments/applications.ts';
+import { expectSameVerdicts } from './experiments/renaming.ts';
 import { simulate } from './simulate.ts';
 
-const run = (setup, experiment) => simulate('test/programs/experiments', `setups.ts#${setup}`, { experiment });
-
-const fine = { request: 'POST /fines', capture: { fine: 'id' } };
-const team = { request: 'POST /teams', body: { town: 'leeds', rated: false }, capture: { team: 'id' } };
-const sequences = Object.entries({
-  'POST /rewards': [{ request: 'POST /rewards' }],
-  'POST /spendings': [{ request: 'POST /spendings', body: { points: 1 } }],
-  'POST /rooms/{id}/places': [{ request: 'POST /rooms/{{room}}/places' }],
-  'POST /rooms/{id}/key': [{ request: 'POST /rooms/{{room}}/key' }],
-  'POST /rooms/{id}/chairs': [{ request: 'POST /rooms/{{room}}/chairs' }],
-  'POST /rooms/{id}/gifts': [{ request: 'POST /rooms/{{room}}/gifts' }],
-  'POST /application': [{ request: 'POST /application' }],
-  'POST /fines': [{ request: 'POST /fines' }],
-  'POST /fines/{id}/waive': [fine, { request: 'POST /fines/{{fine}}/waive' }],
-  'POST /teams': [team],
-  'PUT /teams/{id}': [team, { request: 'PUT /teams/{{team}}', body: { town: 'leeds' } }],
-  'GET /teams/leeds': [{ request: 'GET /teams/leeds' }],
-  'POST /teams/{id}/players': [team, { request: 'POST /teams/{{team}}/players', body: { licence: 'AB1234' } }],
-  'PUT /absence': [{ request: 'PUT /absence' }],
-  'POST /badges': [{ request: 'POST /badges' }],
-  'POST /loans/{id}/approval': [
-    { request: 'POST /loans', capture: { loan: 'id' } },
-    { request: 'POST /loans/{{loan}}/approval' },
-  ],
-  'GET /changes': [{ request: 'GET /changes' }],
-  'PUT /name': [{ request: 'PUT /name', body: { name: '{{new.grace}}' } }],
-  'POST /tickets': [{ request: 'POST /tickets', body: { number: '{{new.abcdef}}' } }],
-}).map(([route, steps]) => ({ route, steps }));
-
-const searches = new Map();
-
-/** Runs the survey, and then all its jobs in one batch. */
-function search(setup) {
-  const find = async () => {
-    const { experimented: survey } = await run(setup, { stage: 'survey', plan: { sequences } });
-    const plans = survey.batches.map(({ task }) => task.plan);
-    const plan = { ...plans[0], jobs: plans.flatMap(({ jobs }) => jobs) };
-    const { experimented } = await run(setup, { stage: 'batch', plan });
-    const suspects = experimented.suspects.filter(({ isHarmless }) => !isHarmless);
-    return { ...experimented, survey, failures: suspects };
-  };
-  if (!searches.has(setup)) searches.set(setup, find());
-  return searches.get(setup);
-}
+const run = (setup, experiment) => simulate(FOLDER, `setups.ts#${setup}`, { experiment });
 
 const suspectOf = async (oracle, route) =>
   (await search('broken')).failures.find((one) => one.oracle === oracle && one.route === route);
 const evidenceOf = ({ verdicts }) => verdicts[0].witness.facts.experiment;
 
+const sitesOf = ({ failures }) =>
+  [...new Map(failures.toReversed().map(({ site, oracle, route }) => [site, `${oracle} ${route}`])).values()].sort();
+
 test('each bug is one suspect cause @slow', async () => {
-  const { failures } = await search('broken');
-  const causes = [
-    ...new Map(failures.toReversed().map(({ cause, oracle, route }) => [cause, `${oracle} ${route}`])).values(),
-  ];
-  expect(causes.sort()).toEqual([
+  expect(sitesOf(await search('broken'))).toEqual([
     'cache PUT /rooms/{room}',
     'cache PUT /rooms/{room}',
     'cache PUT /teams/{id}',
@@ -90,8 +48,51 @@ test('the corrected version has only warnings, each with its rule @slow', async 
       'expiring-key',
       'retry-completes',
       'event-log',
+      'attempt-count',
     ]),
   );
+}, 480_000);
+
+test('experiments follow the effects of requests, and two races of a handler are two causes @slow', async () => {
+  expect(sitesOf(await search('brokenDepot'))).toEqual([
+    ...['hires', 'inspections', 'sales', 'tills'].map((name) => `fault POST /${name}`),
+    'race GET /rebates',
+    ...['crates/{id}/goods', 'docks', 'drivers', 'funds', 'permits', 'scales', 'tills', 'tills'].map(
+      (name) => `race POST /${name}`,
+    ),
+  ]);
+}, 480_000);
+
+test('a compensated request is a warning, and the rows of a periodic job are listed @slow', async () => {
+  const { failures, suspects, survey, tested } = await search('fixedDepot');
+  expect(failures.map(({ message }) => message)).toEqual([]);
+  expect(tested.toSorted()).toEqual(survey.writes.toSorted());
+  expect(suspects).toContainEqual(expect.objectContaining({ route: 'POST /hires', code: 'recorded-failure' }));
+  expect(survey.untested).toContainEqual(expect.objectContaining({ subject: 'funds.cents', isData: true }));
+}, 480_000);
+
+test('only bookkeeping is offered for the setting ignore @slow', async () => {
+  const { suspects } = await search('brokenDepot');
+  expect(new Set(suspects.flatMap(({ ignore }) => ignore))).toEqual(new Set(['scales:busy']));
+}, 480_000);
+
+// The validation suite renames both versions of each application, several times.
+test.each(['fixed', 'brokenDepot'])(
+  'the setup %s has the same verdicts under other names @slow',
+  (setup) => expectSameVerdicts(setup, { seed: 1, numRuns: 1 }),
+  480_000,
+);
+
+test('a proof whose call has moved is undecided while the bug remains @slow', async () => {
+  const { proof } = (await search('brokenDepot')).failures.find(({ route }) => route === 'POST /docks');
+  const { case: one, baseline } = proof.plan;
+  const moved = {
+    case: { ...one, action: 'hold' },
+    baseline: { ...baseline, trace: 0 },
+  };
+  const stale = { ...proof, plan: { ...proof.plan, ...moved } };
+  expect((await run('brokenDepot', stale)).status).toBe('undecided');
+  expect((await run('fixedDepot', stale)).status).toBe('held');
 }, 480_000);
 
 test("a route that depends on a program's memory is named and has no verdict @slow", async () => {
@@ -158,6 +159,17 @@ test('generated values are masked, but not their absence, their distance in time
   expect(matches({})).toBe(true);
   expect([{ token: null }, { until: inDays(500, 60) }, { total: 6 }].map(matches)).toEqual([false, false, false]);
   expect(comparison.matches(inserted(500, row(500), row(501)), [reference])).toBe(false);
+});
+
+test('a deadline is compared to the second, unless it has jitter', () => {
+  const due = (second, delay) => inserted(second, { due: inDays(second + delay + 0.001, 0) });
+  const matchesAfter = (repeated) => {
+    const comparison = new Comparison(() => false);
+    comparison.learn(due(1, 600), due(9, repeated));
+    return [600, 630].map((delay) => comparison.matches(due(500, delay), [due(1, 600)]));
+  };
+  expect(matchesAfter(600)).toEqual([true, false]);
+  expect(matchesAfter(660)).toEqual([true, true]);
 });
 
 test('a time of the preparation is the same in early and late executions, and after rounding to milliseconds', () => {

@@ -237,6 +237,7 @@ export const experimentOutcome = v.object({
     }),
   ),
   finding: v.optional(finding),
+  source: v.optional(v.string()),
   harmless: v.optional(v.object({ ...coded, message: v.string(), data: v.optional(texts), ignore: texts })),
   failure: v.optional(v.string()),
   isLost: v.optional(v.literal(true)),

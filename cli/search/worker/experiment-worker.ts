@@ -1,4 +1,5 @@
 /** Makes one run of a search's experiments in a worker: a survey, a batch or a proof. */
+import { culpritLines } from '../../../explain/proof/proof-source.ts';
 import {
   ConfigError,
   reproOf,
@@ -14,7 +15,7 @@ import { isCheckNamed } from '../../../sim/check/core/check-id.ts';
 import type { ExperimentOutcome, ExperimentRequest } from '../../../sim/search/results/experiment-log.ts';
 import { subjectSignature } from '../../../sim/search/trials/signature.ts';
 import { classifyViolation } from '../../../sim/search/trials/violation-kind.ts';
-import { EXPERIMENT_CHECKS, type ExperimentEvidence } from '../../../sim/world/experiment.ts';
+import { EXPERIMENT_CHECKS, type ExperimentCall, type ExperimentEvidence } from '../../../sim/world/experiment.ts';
 import { messageOf } from '../../host/error-location.ts';
 import { recordedRun } from '../../run/recordings.ts';
 import type { Experimented, SearchSetting } from '../base/search-task.ts';
@@ -41,7 +42,9 @@ export function runExperiment(
   }
   if (verdict?.status !== 'violated')
     return { outcome: { failure: verdict === undefined ? 'had no verdict' : `was undecided: ${verdict.message}` } };
-  return { outcome: { finding: findingOf(result, verdict, proves) } };
+  const lines = culpritLines(result, (verdict.witness?.facts?.['culprits'] ?? []) as ExperimentCall[]);
+  const source = lines && [proves.oracle, proves.violation?.code, lines].join(' ');
+  return { outcome: { finding: findingOf(result, verdict, proves), ...(source && { source }) } };
 }
 
 function reportOf({ experimented, verdicts }: RunResult): ExperimentOutcome {

@@ -41,13 +41,22 @@ export class Credentials {
 
   /** Forgets the cookies, as a new browser would. Returns a function that restores them. */
   clearCookies(): () => void {
-    const restore = this.saveCookies();
+    const restore = this.cookieSetter();
     this.cookies.clear();
     return restore;
   }
 
-  /** Returns a function that gives the cookies their present values again. */
+  /** Returns a function that restores exactly the present cookies. */
   saveCookies(): () => void {
+    const set = this.cookieSetter();
+    return () => {
+      this.cookies.clear();
+      set();
+    };
+  }
+
+  /** Returns a function that gives the present cookies their values again, and keeps any others. */
+  private cookieSetter(): () => void {
     const cookies = [...this.cookies];
     const { csrf } = this;
     return () => {

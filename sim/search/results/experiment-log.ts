@@ -15,6 +15,8 @@ export interface ExperimentOutcome {
   readonly report?: ExperimentReport;
   /** From a proof. */
   readonly finding?: Finding;
+  /** Identifies the source lines that have caused the finding, if they are known. */
+  readonly source?: string;
   /** From a proof whose difference is probably harmless, although that of its batch was not. */
   readonly harmless?: Pick<Suspect, 'code' | 'message' | 'data' | 'ignore'>;
   /** Why the run has no result. It continues "the run …". */

@@ -55,6 +55,13 @@ function unconfirmed(log: ExperimentLog, { members, candidates }: SuspectGroup):
   return candidates.some(({ outcome }) => outcome?.harmless !== undefined) ? [] : gaps('not-repeated', NOT_REPEATED);
 }
 
+/** Several routes can share the faulty code. Only their proofs have the source lines that show it. */
+const joinedBySource = (groups: readonly SuspectGroup[]): SuspectGroup[] =>
+  [...groupBy(groups, (group) => group.proven?.outcome?.source ?? group).values()].map((own) => ({
+    ...(own[0] as SuspectGroup),
+    members: own.flatMap(({ members }) => members),
+  }));
+
 /** Completes the finding of a group's proof with the routes and the data of all its members. */
 function findingOf({ members, proven }: SuspectGroup, entries: readonly FindingIdentity[]): Finding {
   const { origin, outcome, site } = proven as LoggedSuspect;
@@ -76,8 +83,8 @@ function findingOf({ members, proven }: SuspectGroup, entries: readonly FindingI
 /** The data of a harmless difference is the subject of its warning, so that one entry accepts it in all routes. */
 function harmlessOf(suspect: LoggedSuspect): ExperimentSummary['harmless'][number] {
   const { route } = suspect;
-  const { code, message, ignore, data = ignore } = suspect.outcome?.harmless ?? suspect;
-  const subject = data.join(', ') || suspect.data?.join(', ') || route;
+  const { code, message, ignore, data = suspect.data } = suspect.outcome?.harmless ?? suspect;
+  const subject = ignore.join(', ') || data?.join(', ') || route;
   return { ...(code && { code }), subject, route, message, ignore };
 }
 
@@ -122,7 +129,7 @@ export function resultsOf(
   const confirmed = suspects.flatMap((suspect) => groups.filter(({ proven }) => proven === suspect));
   const shown = confirmed.flatMap(({ members }) => members);
   const findingsOf = (kind: SuspectGroup['reportedAs']): Finding[] =>
-    confirmed.filter(({ reportedAs }) => reportedAs === kind).map((group) => findingOf(group, entries));
+    joinedBySource(confirmed.filter(({ reportedAs }) => reportedAs === kind)).map((group) => findingOf(group, entries));
   const unproven = groups.filter(({ proven }) => proven === undefined);
   const harmless = [
     ...suspects.filter(({ isHarmless, cause }) => isHarmless && shown.every((one) => one.cause !== cause)),

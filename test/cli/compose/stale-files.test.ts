@@ -56,7 +56,7 @@ test.each([
   [undefined, [0, 0], 'undecided'],
 ])('a repro that exercised %j, and whose faults now have the effects %j, is %s', (ids, counts, status) => {
   const result = { status: 'held', verdicts: [], faults: counts.map((effects, i) => ({ id: `F${i + 1}`, effects })) };
-  const repro = { status: 'violated', exercised: ids && { faults: ids, routes: [] } };
+  const repro = { status: 'violated', uses: {}, exercised: ids && { faults: ids, routes: [] } };
   expect(undecidedIfStale(result, repro).status).toBe(status);
 });
 
@@ -67,7 +67,7 @@ test.each([
   [400, undefined, 'undecided'],
 ])('a repro whose route now gets %d, and that exercised %j, is %s', (status, exercised, expected) => {
   const sessions = [{ routes: [{ route: 'PUT /v1/a/{aId}', sent: 2, succeeded: 0, status }] }];
-  const repro = { status: 'violated', exercised, sequences: [{ route: 'PUT /a/{id} at b:80', steps: [{}] }] };
+  const repro = { status: 'violated', uses: {}, exercised, sequences: [{ route: 'PUT /a/{id} at b:80', steps: [{}] }] };
   expect(undecidedIfStale({ status: 'held', verdicts: [], faults: [], sessions }, repro).status).toBe(expected);
 });
 
@@ -106,6 +106,18 @@ describeIfPresent(FOLDER, 'projects that change between searches', () => {
     },
     240_000,
   );
+
+  test('repro-passes-with-bug @slow', () => {
+    const cwd = copy('repro-passes-with-bug');
+    const rerun = () => orrery(cwd, 'run compose.yaml --faults sales.repro.json').status;
+    expect(rerun()).toBe(3);
+    const file = join(cwd, 'routes/stock.cjs');
+    writeFileSync(
+      file,
+      readFileSync(file, 'utf8').replace(/'HSET', 'shop', 'sold'.*/, "'HINCRBY', 'shop', 'sold', 1);"),
+    );
+    expect(rerun()).toBe(0);
+  }, 120_000);
 
   test('committed-sequences @slow', () => {
     expect(orrery(copy('committed-sequences'), `${SEARCH} 0 --bail`)).toMatchObject(failsFor('POST /votes'));

@@ -1,40 +1,6 @@
 // A club whose routes have silent bugs, unless FIXED is set. The routes after "Intended" must never fail a search.
 const { randomBytes } = require('node:crypto');
-const http = require('node:http');
-const Redis = require('ioredis');
-const { Pool } = require('pg');
-
-const isFixed = process.env.FIXED === '1';
-const pool = new Pool({ host: 'db', user: 'postgres' }).on('error', () => {});
-pool.on('connect', (client) => client.on('error', () => {}));
-const redis = new Redis({ host: 'cache' }).on('error', () => {});
-const firstRow =
-  (client) =>
-  async (text, ...values) =>
-    (await client.query(text, values)).rows[0];
-const sql = firstRow(pool);
-const lock = isFixed ? 'for update' : '';
-const reject = (status) => Promise.reject(Object.assign(new Error('rejected'), { status }));
-const pay = (body, key) =>
-  fetch('http://bank/debits', {
-    method: 'POST',
-    body: JSON.stringify(body),
-    headers: key && { 'idempotency-key': key },
-  });
-
-async function atomically(work) {
-  const client = await pool.connect();
-  try {
-    await client.query('begin');
-    const result = await work(firstRow(client));
-    await client.query('commit');
-    client.release();
-    return result;
-  } catch (error) {
-    client.release(true);
-    throw error;
-  }
-}
+const { isFixed, pool, redis, sql, lock, reject, pay, atomically, serve } = require('./base.cjs');
 
 const tickets = new Set();
 const titles = new Map();
@@ -116,7 +82,7 @@ const routes = {
     }),
   'POST /fines': () => sql('insert into fines (amount) values (7) returning id'),
   'POST /fines/:id/waive': async ({ id }) =>
-    (await sql(`update fines set status = 'waived' where id = $1 and status = 'open' returning id`, id)) ?? reject(409),
+    (await sql(`update fines set stage = 'waived' where id = $1 and stage = 'open' returning id`, id)) ?? reject(409),
   async 'PUT /rooms/:id'({ id, body }) {
     await sql('update rooms set title = $2 where id = $1', id, body.title);
   },
@@ -135,11 +101,12 @@ const routes = {
   },
 
   // Intended.
-  'GET /changes': () => sql('select count(*) from change_log'),
+  'GET /changes': () => sql('select count(*) from change_log, events'),
   async 'PUT /name'({ me, body }) {
     await sql('update members set name = $2 where id = $1', me, body.name);
     await sql('insert into change_log (what) values ($1)', 'name').catch(() => {});
     await sql('insert into notes (body) values ($1)', 'renamed').catch(() => {});
+    await sql('insert into timings (seconds) values (4321)');
     await sql('update members set seen_at = now() where id = $1', me).catch(() => {});
     await redis.set(`renamed:${me}`, 'yes', 'EX', 60).catch(() => {});
   },
@@ -151,10 +118,7 @@ const routes = {
     await sql('update members set has_applied = true where id = $1 and address_id in (select id from addresses)', me);
   },
   async 'PUT /absence'({ me }) {
-    const { is_away: wasAway } = await sql(
-      'select is_away, (select count(*) from events) from members where id = $1',
-      me,
-    );
+    const { is_away: wasAway } = await sql('select is_away from members where id = $1', me);
     await atomically(async (tx) => {
       await tx('update members set is_away = true where id = $1', me);
       if (!wasAway) await tx(`insert into events values ('left')`);
@@ -169,28 +133,14 @@ const routes = {
 
 /** Collects the open fines. The corrected version claims each one first. */
 async function collect() {
-  const fine = await sql(`select * from fines where status in ('open', 'due') order by id limit 1`);
+  const fine = await sql(`select * from fines where stage in ('open', 'due') order by id limit 1`);
   if (fine === undefined) return;
-  const claim = `update fines set status = 'due', tries = tries + 1 where id = $1 and status <> 'waived' returning id`;
+  const claim = `update fines set stage = 'due', tries = tries + 1 where id = $1 and stage <> 'waived' returning id`;
   if (isFixed && !(await sql(claim, fine.id))) return;
-  await pay({ amount: fine.amount }, isFixed ? `fine-${fine.id}` : undefined);
-  await sql(`update fines set status = 'paid' where id = $1`, fine.id);
+  await pay('/debits', { amount: fine.amount }, isFixed ? `fine-${fine.id}` : undefined);
+  await sql(`update fines set stage = 'paid' where id = $1`, fine.id);
 }
 
 const poll = () => setTimeout(() => collect().then(poll, poll), 2000);
 if (process.argv[2] === 'collector') poll();
-else
-  http
-    .createServer(async (request, response) => {
-      const text = Buffer.concat(await request.toArray()).toString();
-      const route = routes[`${request.method} ${request.url.replace(/\d+/, ':id')}`] ?? (() => reject(404));
-      const me = request.headers.authorization?.slice(7);
-      try {
-        response.end(
-          JSON.stringify((await route({ me, id: /\d+/.exec(request.url)?.[0], body: text && JSON.parse(text) })) ?? {}),
-        );
-      } catch (error) {
-        response.writeHead(error.status ?? 503).end('{}');
-      }
-    })
-    .listen(3000);
+else serve(routes);

@@ -33,3 +33,17 @@ export const stateless = () => ({
   programs: { api: { main: '../writes/page.mjs' }, users: httpLoad({ url: 'http://api:3000', steps }) },
   settings: { defaultChecks: true },
 });
+
+const depotWith = (env) => () => ({
+  programs: {
+    db: postgres({ migrations: 'depot.sql' }),
+    cache: redis(),
+    bank: httpStub({ responses: { 'POST /debits': {}, 'POST /credits': {} } }),
+    api: { main: 'depot.cjs', env },
+    users: httpLoad({ url: 'http://api:3000', steps: [{ request: 'GET /sales' }] }),
+  },
+  settings: { defaultChecks: {} },
+});
+
+export const brokenDepot = depotWith({});
+export const fixedDepot = depotWith({ FIXED: '1' });

@@ -1,0 +1,163 @@
+/** Decides from the executions of a survey which data is bookkeeping. Names play no part in it. */
+import { groupBy } from '../../sim/base/collections.ts';
+import type { GatedCall } from '../calls/gate-types.ts';
+import { isWriteStep } from '../clients/sessions/step-resources.ts';
+import type { Task } from '../clients/sessions/task.ts';
+import { textOf } from '../clients/sessions/template.ts';
+import type { Batch } from './batch.ts';
+import { addressOf, footprintOf, intersects, isEffect, isWriting, mayWrite } from './calls.ts';
+import { RECOVERY, withFault } from './faults.ts';
+import { alone } from './interleave.ts';
+import type { Lab } from './lab.ts';
+import { isOk, QUIET, type Execution } from './lab.ts';
+import { dataName, increaseOf, setCells } from './outcomes.ts';
+import type { Operation } from './plan.ts';
+import { scriptOf } from './scripts.ts';
+import type { ServiceChange } from './stages.ts';
+import { isTimeText, timeOf } from './times.ts';
+
+/** A request that has changed data when it was sent alone. */
+export interface Sample {
+  readonly operation: Operation;
+  readonly execution: Execution;
+}
+
+/** Data that this many reads of different routes change belongs to a middleware, such as a rate limiter. */
+const MIDDLEWARE_ROUTES = 3;
+
+const tablesOf = ({ execution }: Sample): string[] => [...new Set(execution.changes.map(({ table }) => table))];
+
+/** Returns the calls on whose results a write of the request may depend. */
+const decidingCalls = ({ execution: { calls } }: Sample): GatedCall[] =>
+  calls.slice(0, calls.findLastIndex(isWriting) + 1);
+
+/** Returns the tables that only get new rows, always beside another change, and on which no write depends. */
+function appendedTables(samples: readonly Sample[]): string[] {
+  const inputs = footprintOf(samples.flatMap(decidingCalls)).reads;
+  const changes = groupBy(
+    samples.flatMap(({ execution }) => execution.changes),
+    ({ table }) => table,
+  );
+  const isResult = (table: string): boolean =>
+    samples.some((one) => isWriteStep(one.operation.step) && tablesOf(one).join() === table);
+  return [...changes]
+    .filter(([, own]) => own.every(({ kind, before }) => kind === 'tables' && before === undefined))
+    .map(([table]) => table)
+    .filter((table) => !inputs.has(table) && !isResult(table));
+}
+
+/** Returns the tables that only the inserts into a log use, such as the statistics of its trigger. */
+function derivedTables(log: string, samples: readonly Sample[]): string[] {
+  const calls = samples.flatMap(decidingCalls).filter((call) => isWriting(call) || !mayWrite(call));
+  const isInsert = ({ name }: GatedCall): boolean => name === `INSERT INTO ${log}`;
+  const others = footprintOf(calls.filter((call) => !isInsert(call)));
+  return [...footprintOf(calls.filter(isInsert)).writes].filter(
+    (one) => !others.writes.has(one) && !others.reads.has(one),
+  );
+}
+
+/** Whether two requests have nothing in common but these tables, or one is a read that changes nothing else. */
+function areUnrelated(writers: readonly Sample[], common: readonly string[]): boolean {
+  const rest = (one: Sample): string[] => tablesOf(one).filter((table) => !common.includes(table));
+  if (writers.some((one) => !isWriteStep(one.operation.step) && rest(one).length === 0)) return true;
+  const own = writers.map(rest).filter((tables) => tables.length > 0);
+  return own.some((a) => own.some((b) => !intersects(a, new Set(b))));
+}
+
+/** Whether the request succeeds, with all its other changes, although its insert into the table is lost. */
+function* isBestEffort(lab: Lab, table: string, sample: Sample): Task<boolean> {
+  const { operation, execution } = sample;
+  const insert = execution.calls.find((call) => isEffect(call) && call.access.writes.join() === table);
+  // A worker that loses its job has not chosen to continue without the row.
+  if (insert === undefined || insert.from !== execution.calls[0]?.from) return false;
+  if (insert.at > (execution.exchanges[0]?.end ?? 0) + QUIET) return false;
+  const script = scriptOf(operation);
+  const at = addressOf(insert, execution.calls);
+  const faulty = yield* withFault(lab, { oracle: 'fault', script, action: 'drop', at, patience: RECOVERY.least });
+  const kept = tablesOf({ operation, execution: faulty });
+  yield* lab.awaitPrograms();
+  return isOk(faulty.exchanges[0]) && tablesOf(sample).every((one) => kept.includes(one) === (one !== table));
+}
+
+/** Whether each new row has words of the program's own, and no number other than ids. An order has a quantity. */
+function* isDescriptive(lab: Lab, table: string, { operation: { step } }: Sample): Task<boolean> {
+  const { changes, dates } = yield* alone(lab, step);
+  const ids = new Set(lab.changedKeys().flatMap((key) => key.match(/(?<== )\d+/g) ?? []));
+  const sent = JSON.stringify([step.body, step.form]);
+  const isAmount = (text: string): boolean =>
+    /^-?[\d.]+$/.test(text) && !ids.has(text) && timeOf(text, dates[0]) === undefined;
+  const isWords = (value: unknown): boolean =>
+    typeof value === 'string' &&
+    /^\p{L}{2,}([\s._:]|-\p{L}+(-|$)|$)/u.test(value) &&
+    !sent.includes(JSON.stringify(value));
+  return changes
+    .filter((change) => change.table === table)
+    .map(({ after = {} }) => Object.values(after))
+    .every((values) => values.some(isWords) && !values.map(textOf).some(isAmount));
+}
+
+interface ChangedCell {
+  readonly name: string;
+  readonly change: ServiceChange;
+  readonly column: string;
+  readonly value: unknown;
+  readonly operation: Operation;
+}
+
+const changedCells = ({ operation, execution }: Sample): ChangedCell[] =>
+  execution.changes.flatMap((change) =>
+    setCells(change).map(([column, value]) => ({
+      name: dataName(change.table, column),
+      change,
+      column,
+      value,
+      operation,
+    })),
+  );
+
+/** Returns the columns that reads change, if requests only ever add 1 to them or a middleware changes them. */
+function countersAmong(cells: readonly ChangedCell[]): string[] {
+  const counting = cells.filter(({ change, operation }) => change.before !== undefined || !isWriteStep(operation.step));
+  return [...groupBy(counting, ({ name }) => name)].flatMap(([name, own]) => {
+    const reads = own.filter(({ operation }) => !isWriteStep(operation.step));
+    const routes = new Set(reads.map(({ operation }) => operation.route)).size;
+    const addsOne = own.every(({ change, column }) => increaseOf(change, column) === 1);
+    return routes >= (addsOne ? 1 : MIDDLEWARE_ROUTES) ? name : [];
+  });
+}
+
+const selectsBy = ({ access, detail }: GatedCall, { change, column }: ChangedCell): boolean =>
+  access.reads.includes(change.table) &&
+  [...detail.matchAll(/(\w+)"?\)? is (?:not )?null/gi)].some(
+    ([, name]) => name?.toLowerCase() === column.toLowerCase(),
+  );
+
+/** `reads` are the calls of the requests that change nothing. */
+export function* learnRoles(batch: Batch, samples: readonly Sample[], reads: readonly GatedCall[]): Task {
+  const { lab } = batch;
+  const logs: string[] = [];
+  const histories: string[] = [];
+  for (const table of appendedTables(samples)) {
+    const writers = samples.filter((one) => tablesOf(one).includes(table));
+    const first = writers[0] as Sample;
+    const family = [table, ...derivedTables(table, samples)];
+    if (areUnrelated(writers, family)) logs.push(...family);
+    else
+      yield* batch.attempt(first.operation.route, function* () {
+        if (!(yield* lab.prepare(scriptOf(first.operation)))) return;
+        if (yield* isBestEffort(lab, table, first)) logs.push(table);
+        else if (yield* isDescriptive(lab, table, first)) histories.push(table);
+      });
+  }
+  const cells = samples.flatMap(changedCells);
+  const calls = [...reads, ...samples.flatMap(({ execution }) => execution.calls)];
+  const namesOf = (some: readonly ChangedCell[]): string[] => [...new Set(some.map(({ name }) => name))];
+  const updates = cells.filter(({ change }) => change.before !== undefined);
+  lab.learn({
+    logs: [...new Set(logs)],
+    histories,
+    counters: countersAmong(cells),
+    selectors: namesOf(updates.filter((cell) => isTimeText(cell.value) && calls.some((call) => selectsBy(call, cell)))),
+    updated: namesOf(updates),
+  });
+}

@@ -1,0 +1,128 @@
+/** Searches small backends from the command line, and checks their findings. */
+import { spawnSync } from 'node:child_process';
+import { cpSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { expect, test } from '@jest/globals';
+import { describeIfPresent } from '../../support/shared.ts';
+import { API, projects } from './project.ts';
+
+const project = projects();
+const SEARCH = 'search compose.yaml --seed 1 --jobs 1 --pages quick --schedules 0';
+
+function search(cwd) {
+  symlinkSync(resolve('node_modules'), join(cwd, 'node_modules'));
+  const { status } = spawnSync(process.execPath, [resolve('dist/cli/orrery.js'), ...SEARCH.split(' ')], { cwd });
+  const folder = join(cwd, 'orrery-report');
+  const file = readdirSync(folder).find((name) => name.endsWith('.search.json'));
+  return { ...JSON.parse(readFileSync(join(folder, file), 'utf8')), status };
+}
+
+const SERVER = `const db = new (require('pg').Pool)({ host: 'db', user: 'postgres', password: 'test' });
+const redis = new (require('ioredis'))({ host: 'cache' });
+const load = async () => (await db.query('select n from tally')).rows[0].n;
+const store = async (n) => void (await db.query('update tally set n = $1', [n]));
+async function raise(amount) {
+  const n = await load();
+  await store(n + amount);
+}
+async function publish(sql) {
+  await redis.del('page');
+  await db.query(sql);
+}
+const routes = {
+  '/a': async () => void (await raise(1)),
+  '/b': async () => void (await raise(2)),
+  '/c': async () => void (await store((await load()) + 3)),
+  '/x': async () => void (await publish('update page set x = x + 1')),
+  '/y': async () => void (await publish('update page set y = y + 1')),
+  async '/page'() {
+    const cached = await redis.get('page');
+    if (cached) return cached;
+    const text = JSON.stringify((await db.query('select * from page')).rows);
+    await redis.set('page', text);
+    return text;
+  },
+};
+require('http').createServer(async ({ url }, response) => response.end(await routes[url]?.())).listen(3000);`;
+
+test('a bug in a shared function is one finding, and the same mistake in another function is a second @slow', () => {
+  const { findings } = search(
+    project({
+      'server.js': SERVER,
+      'schema.sql': `create table tally (id int primary key, n int); insert into tally values (1, 0);
+        create table page (id int primary key, x int, y int); insert into page values (1, 0, 0);`,
+      'compose.yaml': `${API}  cache: { image: 'redis:7' }
+  db:
+    image: postgres:15
+    environment: { POSTGRES_PASSWORD: test }
+    volumes: ['./schema.sql:/docker-entrypoint-initdb.d/schema.sql']
+x-orrery:
+  defaultChecks: { partialWrites: false }
+  load:
+    steps: [{ request: GET /page }, ${[...'abcxy'].map((name) => `{ request: POST /${name} }`)}]`,
+    }),
+  );
+  expect(findings.map(({ experiment: { route, otherRoutes = [] } }) => [route, ...otherRoutes].join()).sort()).toEqual([
+    'POST /a,POST /b',
+    'POST /c',
+    'POST /x,POST /y',
+  ]);
+}, 240_000);
+
+const FOLDER = '../shared/inputs';
+
+describeIfPresent(`${FOLDER}/races`, 'backends with one known result', () => {
+  function searchCopy(name) {
+    const cwd = project();
+    for (const file of readdirSync(cwd)) rmSync(join(cwd, file), { recursive: true });
+    cpSync(join(FOLDER, name), cwd, { recursive: true });
+    spawnSync('chmod', ['-R', 'u+w', cwd]);
+    return search(cwd);
+  }
+
+  test.each([
+    ['races/table-name-hides-bug', 'race', 'catalog.stock'],
+    ['races/column-name-hides-bug', 'fault', 'raffles.entries'],
+    ['races/event-store', 'race', 'account_events.total'],
+    ['races/race-inside-statement', 'race', 'stays'],
+    ['races/redis-check-then-act', 'race', 'room:guests.value'],
+    ['races/background-hides-column', 'race', 'savings.amount'],
+    ['races/cache-of-function', 'cache', 'shop:*'],
+    ['races/limit-of-idempotent-write', 'race', 'guests'],
+    ['races/time-as-value', 'race', 'meters.paid_until'],
+    ['requests/get-that-writes', 'race', 'payouts'],
+    ['requests/race-after-ten-calls', 'race', 'claims'],
+    ['requests/insert-during-closing', 'race', 'vans.departed_with'],
+    ['requests/table-named-catalog', 'race', 'catalog.sold'],
+    ['requests/guest-session-cache', 'race', 'baskets.items'],
+    ['requests/table-created-on-first-use', 'race', 'jars.coins'],
+  ])(
+    '%s has a finding @slow',
+    (name, oracle, data) => {
+      const { status, findings } = searchCopy(name);
+      expect(status).toBe(1);
+      expect(findings[0]).toMatchObject({
+        experiment: { oracle },
+        identities: [{ data: expect.arrayContaining([data]) }],
+      });
+    },
+    120_000,
+  );
+
+  test.each([
+    ['races/name-causes-alarm', []],
+    ['races/ignore-advice', ['lock:bin']],
+    ['races/polled-redis-queue', []],
+    ['races/bookkeeping-of-failure', []],
+    ['requests/first-visit-false-alarm', []],
+  ])(
+    '%s passes @slow',
+    (name, ignorable) => {
+      const { status, experiments } = searchCopy(name);
+      expect(status).toBe(0);
+      expect(experiments.tested).toHaveLength(1);
+      expect(experiments.harmless.flatMap(({ ignore }) => ignore)).toEqual(ignorable);
+    },
+    120_000,
+  );
+});

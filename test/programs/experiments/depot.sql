@@ -1,0 +1,18 @@
+create table tills (id int primary key, takings int, receipts int);
+insert into tills values (1, 0, 0);
+create table funds (id int primary key, cents int);
+insert into funds values (1, 100), (2, 100);
+create table permits (id int primary key, valid_to timestamptz);
+insert into permits values (1);
+create table rebates (id int primary key, spent boolean, claimed int);
+insert into rebates values (1, false, 0);
+create table drivers (nickname text primary key);
+create table docks (bay int, guard int unique);
+create table pallets (id int primary key, spare int, earmarked int);
+insert into pallets values (1, 900, 0), (2, 900, 0), (3, 900, 0);
+create table sales (id serial primary key, pieces int);
+create table hires (id serial primary key, phase text, began timestamptz default now());
+create table crates (id serial primary key, sealed_with int);
+create table goods (id serial primary key, crate int);
+create table scales (id int primary key, weighed int);
+insert into scales values (1, 0);
