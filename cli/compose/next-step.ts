@@ -96,7 +96,9 @@ const LOAD_OPTION = /`(openapi|har|think|values|exclude|steps)`/g;
 
 /** A document that the sources show comes first. A service without one may be a gateway, so it comes last. */
 function loadStep(sessions: readonly SessionSummary[], { documentAdvice }: ScenarioPlan): string | undefined {
-  const lacking = sessions.filter(({ document, advice }) => document === undefined && advice.length > 0);
+  const lacking = sessions.filter(
+    ({ document, hasObservedRoutes, advice }) => document === undefined && !hasObservedRoutes && advice.length > 0,
+  );
   const [known] = lacking.flatMap(({ load }) => documentAdvice.get(load) ?? []);
   const [advice] = [...sessions.filter((one) => !lacking.includes(one)), ...lacking].flatMap((one) => one.advice);
   // Advice has the options of the load in backticks.

@@ -53,7 +53,8 @@ export function findServerErrors(run: EndedRun): Finding {
     const errors = own.filter((one) => {
       const { status = 0, start } = one;
       const isStarting = (status === 502 || status === 503) && start < readyAt;
-      return status >= 500 && status !== 501 && !isStarting && !isThrottled(one);
+      // A request from which the fields were learned has lacked some of them.
+      return status >= 500 && one.isSuperseded !== true && status !== 501 && !isStarting && !isThrottled(one);
     });
     const problem = problemOf(
       errors.filter((one) => !lacksDependency(one)),

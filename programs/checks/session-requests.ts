@@ -1,11 +1,12 @@
 /** Relates the requests of sessions to each other and to the faults. */
 import { truncate } from '../../sim/base/text.ts';
-import { statementLogOf, type LoggedStatement } from '../hosting/statement-log.ts';
+import { statementLogOf } from '../hosting/statement-log.ts';
 import { partitionPoint } from '../../sim/base/binary-search.ts';
 import { groupBy } from '../../sim/base/collections.ts';
 import type { Micros } from '../../sim/index.ts';
 import { isWrite, sessionLogsOf, type Exchange } from '../clients/sessions/exchange.ts';
 import { programsOf, type EndedRun } from './ended-run.ts';
+import type { LoggedStatement } from '../os/base/logged-statement.ts';
 
 /** A fault can still fail requests for this long after it has healed. */
 const AFTERMATH: Micros = 2_000_000;

@@ -9,6 +9,7 @@ import { ExploringEngine } from '../clients/exploration/exploring-engine.ts';
 import { nameOf } from '../clients/exploration/sequences.ts';
 import { serviceStatesIn } from '../clients/load/service-state.ts';
 import { Keys } from '../clients/openapi/keys.ts';
+import { discoveredBy } from '../clients/sessions/learning.ts';
 import { SECOND } from '../clients/sessions/session.ts';
 import { startTask, type Task } from '../clients/sessions/task.ts';
 import { writeRoutesOf } from '../clients/sessions/writes.ts';
@@ -145,15 +146,17 @@ export class ExperimentEngine extends ExploringEngine {
 
   private end(batch?: Batch, batches: ReturnType<typeof batchesOf> = [], untested = batch?.untested ?? []): void {
     const { world } = this.shared;
+    const discovered = discoveredBy(this.members);
+    const complete = (task: ExperimentTask): ExperimentTask => ({ ...task, plan: { ...task.plan, ...discovered } });
     experimentRunOf(world).report = {
-      batches,
+      batches: batches.map((one) => ({ ...one, task: complete(one.task) })),
       warningsOnly: experimentRunOf(world).settings.defaults,
       executions: batch?.lab.executions ?? 0,
       ...(batch && { interleavings: batch.interleavings }),
       ...(this.writes && { writes: this.writes }),
       tested: [...(batch?.tested ?? [])],
       untested,
-      suspects: batch?.suspects ?? [],
+      suspects: batch?.suspects.map((one) => ({ ...one, proof: complete(one.proof) })) ?? [],
     };
     world.queue.isClosed = true;
   }

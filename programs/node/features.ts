@@ -7,6 +7,7 @@ import { isolationFeatures } from './isolation/feature.ts';
 import { modulesFeature } from './modules/feature.ts';
 import { networkFeature } from './network/feature.ts';
 import { processFeatures } from './process/feature.ts';
+import { addedFeatures } from './runtime/added-features.ts';
 import type { Feature, Thread } from './runtime/thread.ts';
 import { sqliteFeature } from './sqlite/feature.ts';
 import { threadsFeature } from './threads/feature.ts';
@@ -33,5 +34,7 @@ export function featuresOf(thread: Thread, kernel: Kernel): readonly Feature[] {
   const parts = partsOf(thread, kernel);
   const { builtIn } = thread.program;
   if (builtIn !== undefined) return [...parts, { install: () => builtIn(thread) }];
-  return [...parts, modulesFeature(thread, parts, (path) => kernel.files.isOwn(path))];
+  const added = addedFeatures.get(thread.machine.run);
+  const all = added === undefined ? parts : [...parts, added(thread)];
+  return [...all, modulesFeature(thread, all, (path) => kernel.files.isOwn(path))];
 }

@@ -7,9 +7,17 @@ import { counted } from '../../explain/base/quantity.ts';
 const MAX_REASONS = 8;
 const MAX_ROUTES = 2;
 
-export function sessionsHeadline({ load, document, sessions, loggedIn, routes }: SessionSummary): string {
+export function sessionsHeadline({
+  load,
+  document,
+  hasObservedRoutes,
+  sessions,
+  loggedIn,
+  routes,
+}: SessionSummary): string {
   const reached = `${routes.filter(({ succeeded }) => succeeded > 0).length} of ${counted(routes.length, 'operation')}`;
-  const source = document === undefined ? '' : ` in ${document}`;
+  const sources = [document, hasObservedRoutes && 'the running program'].filter(Boolean);
+  const source = sources.length === 0 ? '' : ` in ${sources.join(' and ')}`;
   const users =
     loggedIn === 0
       ? counted(sessions, 'anonymous session')

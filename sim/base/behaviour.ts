@@ -1,7 +1,7 @@
 /** A run can behave as an earlier release did, so that the repros of that release keep their verdicts. */
 
 /** The releases after which a behaviour has changed, in order. Old behaviour applies if `behaviour <= Behaviour.v0_3`. */
-export const Behaviour = { v0_2: 2, v0_3: 3, v0_4: 4, current: 5 } as const;
+export const Behaviour = { v0_2: 2, v0_3: 3, v0_4: 4, v0_5: 5, current: 6 } as const;
 export type Behaviour = (typeof Behaviour)[keyof typeof Behaviour];
 
 /** The form of a behaviour in options, results and repros. Each flag implies the later ones. */
@@ -25,6 +25,12 @@ export type LegacyOptions = {
    * @defaultValue `false`
    */
   legacyBehaviour?: boolean | undefined;
+  /**
+   * Whether loads take their routes and fields only from documents, as up to Orrery 0.5.0, for its repros.
+   * `legacyBehaviour` implies it.
+   * @defaultValue `false`
+   */
+  legacyRoutes?: boolean | undefined;
 };
 
 export type LegacyFlags<Flag = true> = { [Name in keyof LegacyOptions]?: Flag };
@@ -33,6 +39,7 @@ const FLAGS = [
   ['legacyPrograms', Behaviour.v0_2],
   ['legacyTiming', Behaviour.v0_3],
   ['legacyBehaviour', Behaviour.v0_4],
+  ['legacyRoutes', Behaviour.v0_5],
 ] as const;
 
 export const behaviourOf = (flags: LegacyOptions): Behaviour =>

@@ -168,6 +168,7 @@ const RUN_OPTIONS: OptionFields<Partial<RunOptions>> = {
   legacyPrograms: true,
   legacyTiming: true,
   legacyBehaviour: true,
+  legacyRoutes: true,
   sequences: true,
   experiment: true,
 };

@@ -12,6 +12,7 @@ export const sequencesSchema = v.array(
     steps: v.array(recordOf(v.unknown())),
     from: wholeNumber,
     until: wholeNumber,
+    discovered: v.optional(recordOf(v.unknown())),
   }),
 );
 

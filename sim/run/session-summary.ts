@@ -19,6 +19,8 @@ export interface SessionSummary {
   readonly load: string;
   /** The file or the path of the OpenAPI document. */
   readonly document?: string;
+  /** Set if some routes come from the running program. */
+  readonly hasObservedRoutes?: true | undefined;
   readonly sessions: number;
   /** The number of sessions that logged in. */
   readonly loggedIn: number;

@@ -181,6 +181,8 @@ export class Node {
   readonly ntp: NtpClient | undefined;
   readonly bootTime: Micros;
   readonly supervisor: Supervisor | undefined;
+  /** @internal While it returns true, an exited process restarts without a delay, whatever its restart policy. */
+  declare restartsAtOnce?: () => boolean;
   /** True if the process has exited while the machine is still running. */
   hasExited = false;
   /** True if the process has exited and will be replaced, as soon as no fault prevents that. */

@@ -41,7 +41,12 @@ export function restartProcess(world: World, node: Node): void {
   const { process } = node.actor.spec;
   if (node.status === 'crashed') return void restart(world, node);
   // A program that has finished by itself stays finished.
-  if (process === undefined || !node.hasExited || !(node.isStopping || node.supervisor !== undefined)) return;
+  if (
+    process === undefined ||
+    !node.hasExited ||
+    !(node.isStopping || node.supervisor !== undefined || node.restartsAtOnce?.())
+  )
+    return;
   const { processes } = node;
   const cause = world.queue.currentCause;
   world.after(node.bootTime, {
@@ -107,8 +112,9 @@ export function exit(world: World, node: Node, why: string): void {
   const { process } = node.actor.spec;
   if (process === undefined) abandonProcess(world, node, why);
   node.hasExited = true;
-  if (!isStopping && process?.mayRestart?.(node.state) === false) return;
-  const wait = isStopping ? 0 : node.supervisor?.exited(world.now);
+  const isAtOnce = isStopping || node.restartsAtOnce?.() === true;
+  if (!isAtOnce && process?.mayRestart?.(node.state) === false) return;
+  const wait = isAtOnce ? 0 : node.supervisor?.exited(world.now);
   if (wait === undefined) return;
   node.awaitsRestart = true;
   world.after(wait, {

@@ -11,11 +11,25 @@ export type RequestSequence = {
   /** In µs. */
   from: number;
   until: number;
+  /** The routes and fields that the exploration has observed, by load. Only the first sequence of a list has them. */
+  discovered?: Record<string, unknown> | undefined;
 };
 
-export interface ExploredSequence extends Pick<RequestSequence, 'load' | 'route' | 'steps'> {
+export interface ExploredSequence extends Pick<RequestSequence, 'load' | 'route' | 'steps' | 'discovered'> {
   /** If the steps are only the closest attempt, why it was rejected. */
   readonly rejection?: string;
+}
+
+type Carrier = Pick<RequestSequence, 'discovered'>;
+
+/** Returns the sequences with the `discovered` of `source` on the first of them. */
+export function carrying<T extends Carrier>(source: Carrier | undefined, sequences: readonly T[]): T[] {
+  const discovered = source?.discovered;
+  if (discovered === undefined) return [...sequences];
+  return sequences.map((sequence, at) => {
+    const { discovered: _, ...rest } = sequence;
+    return { ...rest, ...(at === 0 && { discovered }) } as T;
+  });
 }
 
 /** The key that marks the actor of a load generator that explores. */

@@ -19,7 +19,7 @@ test.each([
   ['documented', 'undecided', ['POST /posts']],
   ['excluded', 'held', []],
   ['notFound', 'undecided', []],
-  ['noWrites', 'held', []],
+  ['unknownRoutes', 'undecided', []],
   ['unknownWrites', 'undecided', []],
   ['twoServices', 'held', ['POST /drafts']],
   ['mutation', 'undecided', ['POST /graphql (publish)']],

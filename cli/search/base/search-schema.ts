@@ -33,6 +33,7 @@ const sessions = v.object({
   sessions: count,
   loggedIn: count,
   mostReached: count,
+  hasObservedRoutes: v.optional(v.literal(true)),
   routes: v.array(
     v.object({
       route: v.string(),

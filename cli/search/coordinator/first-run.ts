@@ -12,6 +12,7 @@ import { resolveLimits } from '../../../sim/faults/nemesis/limits.ts';
 import { ConfigError, nemesisOf } from '../../../sim/index.ts';
 import type { SessionSummary } from '../../../sim/run/session-summary.ts';
 import { NO_COVERAGE } from '../../../sim/search/coverage/coverage.ts';
+import { carrying } from '../../../sim/world/request-sequence.ts';
 import { nextStepLine, setUpProblemsOf, type FirstRun } from '../../compose/next-step.ts';
 import { Exit, ExitCode } from '../../host/exit-codes.ts';
 import { checkWritable, readText, writeAtomically } from '../../host/files.ts';
@@ -73,6 +74,7 @@ function explorationOf(run: FirstRun, plan: SearchPlan): Exploration {
   }));
   return {
     text: sequenceFileText(run.explored ?? []),
+    discovered: run.explored?.[0]?.discovered,
     lines: reportOf(run, plan),
     coverage: { ...(run.sessions && { sessions: run.sessions }), ...(routeWarnings && { routeWarnings }) },
   };
@@ -139,7 +141,7 @@ export async function runFirst(
   const added = parseSequenceFile(exploration?.text ?? '', recordPath, loads).filter(
     ({ route }) => !ownRoutes.includes(route),
   );
-  const found = [...own, ...added];
+  const found = carrying(exploration, [...own, ...added]);
   if (found.length === 0) return { timeSpent };
   const origin = isUsers ? 'your' : isReused ? 'the saved' : 'the';
   err(printable(`Replaying ${origin} ${counted(own.length || added.length, 'request sequence')} in ${path}`));

@@ -12,6 +12,8 @@ import type { Baseline } from '../base/search-task.ts';
 export interface Exploration {
   /** The sequences that it has found, as the text of a sequence file. */
   readonly text: string;
+  /** The routes and fields that it has observed. */
+  readonly discovered?: Record<string, unknown> | undefined;
   /** The lines that it has printed. */
   readonly lines: readonly string[];
   readonly coverage: Pick<Coverage, 'sessions' | 'routeWarnings'>;

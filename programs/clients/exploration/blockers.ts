@@ -1,7 +1,7 @@
 /** Finds the rejected write that keeps most other operations from succeeding, and the field that it is rejected for. */
 import { hadEffect, isWrite, succeeded } from '../sessions/exchange.ts';
 import { apiRoutesOf } from '../sessions/step-resources.ts';
-import { messageIn } from '../sessions/summary.ts';
+import { handlerOf, messageIn } from '../sessions/summary.ts';
 import type { Explorer } from './explorer.ts';
 import { producersFor, type Operation } from './operations.ts';
 import { nameOf } from './sequences.ts';
@@ -71,8 +71,9 @@ export function explainUnreached({ operations, story }: Explorer, first: Service
         ? `set a valid ${rejectedFields.slice(0, 3).join(' or ')} in \`values\``
         : status >= 500
           ? "find the error in the program's output"
-          : 'set valid fields in `values`, or list `steps` that prepare it and set `openapi` too';
+          : 'set valid fields in `values`, or list `steps` that prepare it and set `explore`';
   const response = `${status} ${messageIn(exchange.body)}`.trim();
   const route = name(operation);
-  operation.service.shared.blocker = { route, advice: `${route} gets "${response}"${others}: ${remedy}` };
+  const place = handlerOf(operation.service.shared, operation.route.operation.route);
+  operation.service.shared.blocker = { route, advice: `${route} gets "${response}"${place}${others}: ${remedy}` };
 }

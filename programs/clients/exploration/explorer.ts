@@ -11,11 +11,12 @@ import type { Entity, Preference } from '../openapi/pool.ts';
 import type { ApiUser } from '../openapi/user.ts';
 import { sendAuthorised } from '../sessions/authorised.ts';
 import { hadEffect, succeeded } from '../sessions/exchange.ts';
+import { recogniseAuth } from '../sessions/learning.ts';
 import { generated, SECOND, type Session } from '../sessions/session.ts';
 import type { Shared } from '../sessions/shared.ts';
 import type { Task } from '../sessions/task.ts';
 import { userRolesOf } from '../sessions/user-roles.ts';
-import { isKind, operationsOf, producersFor, type Operation, type Stage } from './operations.ts';
+import { isKind, listsFor, operationsOf, producersFor, type Operation, type Stage } from './operations.ts';
 import { borrowing, senderFor } from './owners.ts';
 import { STEP_PAUSE } from './player.ts';
 import { isWriting, samplesOf, Story, type Attempt } from './story.ts';
@@ -54,9 +55,12 @@ export class Explorer {
   *explore(): Task {
     const of = (...stages: Stage[]): Operation[] => this.operations.filter(({ stage }) => stages.includes(stage));
     for (const service of this.services) yield* this.party.enter(service);
+    for (const { shared } of this.services) recogniseAuth(shared);
     yield* this.settle(of('read').filter(({ route }) => route.slots.length === 0));
     yield* this.settle(of('creation'));
     yield* this.settle(of('read'));
+    // The reads may have shown what a write has waited for.
+    for (const one of of('creation')) if (one.service.shared.hasAddedRoutes && one.lacks.length > 0) one.triedAt = -1;
     yield* this.settle(of('creation', 'action'));
     if (of('creation', 'action').some(({ success }) => success === undefined)) {
       yield* this.shared.transport.sleep(SETTLING);
@@ -217,9 +221,19 @@ export class Explorer {
     operation.lacks = [
       ...new Set([...operation.lacks.filter((kind) => user.pool.similar(kind).length === 0), ...missing]),
     ];
-    const isAwaited = producersFor(operation, this.operations).some(({ triedAt }) => triedAt === undefined);
+    const lists = shared.hasAddedRoutes ? listsFor(operation, this.operations) : [];
+    const isAwaited = [...producersFor(operation, this.operations), ...lists].some(
+      ({ triedAt }) => triedAt === undefined,
+    );
     if (!mustSend && (unknown.length > 0 || (request.guessed && isAwaited))) return undefined;
     const attempt = yield* this.send(operation, visitor, session, request);
+    if (attempt.exchange.isSuperseded === true) {
+      const next = yield* this.attempt(operation, visitor, preference, mustSend);
+      // A request from which the fields were learned does not count against the operation's tries.
+      if (next === undefined) return undefined;
+      operation.attempts.splice(operation.attempts.indexOf(attempt), 1);
+      return next;
+    }
     const read = user.takeReadBack();
     const reader = this.operations.find((one) => one.route.operation === read?.operation);
     if (read !== undefined && reader?.success === undefined && reader) yield* this.send(reader, visitor, session, read);
@@ -260,10 +274,12 @@ export class Explorer {
     this.story.attempts.push(attempt);
     operation.attempts.push(attempt);
     if (exchange.status === 429) this.pause = Math.min(2 * this.pause, MAX_PAUSE);
-    if (exchange.status === undefined) yield* transport.sleep(SETTLING);
+    if (exchange.status === undefined)
+      yield* exchange.isSuperseded === true ? transport.awaitRestart(exchange.url) : transport.sleep(SETTLING);
     if (!hadEffect(exchange)) return attempt;
     if (isWriting(attempt) && operation.success === undefined) this.writes++;
-    operation.success ??= attempt;
+    if (operation.success === undefined || operation.success.exchange.isSuperseded === true)
+      operation.success = attempt;
     this.shareResources();
     return attempt;
   }

@@ -3,7 +3,7 @@
  * requests of all, so that a user's ids and login work across services.
  */
 import { ConfigError, KeyedRandom, type Context, type Micros, type World } from '../../../sim/index.ts';
-import { EXPLORES, type ExploredSequence } from '../../../sim/world/request-sequence.ts';
+import { carrying, EXPLORES, type ExploredSequence } from '../../../sim/world/request-sequence.ts';
 import type { Thread } from '../../node/runtime/thread.ts';
 import { secretsOf } from '../../secrets/run-secrets.ts';
 import { databasesIn } from '../load/databases.ts';
@@ -11,6 +11,7 @@ import type { LoadSchedule } from '../load/options.ts';
 import { tablesOf } from '../openapi/catalogue.ts';
 import { Keys } from '../openapi/keys.ts';
 import { SessionEngine } from '../sessions/engine.ts';
+import { discoveredBy, recogniseAuth } from '../sessions/learning.ts';
 import { SECOND } from '../sessions/session.ts';
 import type { SessionSettings } from '../sessions/settings.ts';
 import { routeOf } from '../sessions/step-resources.ts';
@@ -30,7 +31,7 @@ const SHARES = { exploring: 0.55, proving: 0.9 };
 const applications = new WeakMap<World, ExploringEngine[]>();
 
 export class ExploringEngine extends SessionEngine implements Service {
-  private readonly members: ExploringEngine[];
+  protected readonly members: ExploringEngine[];
   private isReady = false;
 
   constructor(settings: SessionSettings, load: LoadSchedule, world: World, machine: string, folder: string) {
@@ -84,7 +85,7 @@ export class ExploringEngine extends SessionEngine implements Service {
       return yield* replay(services, secretsOf(world).unmask(own), this.load);
     }
     const explored = yield* this.explore(services);
-    if (sequences === 'explore') return void world.explored.push(...explored);
+    if (sequences === 'explore') return void world.explored.push(...carrying(discoveredBy(services), explored));
     const window = { from: world.now, until: Infinity };
     const working = explored.filter(({ rejection }) => rejection === undefined);
     yield* replay(
@@ -113,13 +114,20 @@ export class ExploringEngine extends SessionEngine implements Service {
     const after = (share: number): Micros => start + share * (until - start);
     const services = all.filter(({ isReady }) => isReady);
     const explorer = new Explorer(services, after(SHARES.exploring));
+    const discoveries = services.flatMap(({ shared }) => (shared.settings.explore && shared.discovery) || []);
+    for (const discovery of discoveries) discovery.isLearning = true;
     yield* explorer.explore();
+    for (const discovery of discoveries) discovery.isLearning = false;
+    for (const { shared } of services) recogniseAuth(shared);
     explainUnreached(explorer, this);
     const others: ExploredSequence[] = [];
     for (const service of services) others.push(...(yield* this.plainSequences(service, explorer)));
     const found = yield* new SequenceCutter(explorer, all, after(SHARES.proving)).cut();
     const isOwn = ({ route }: ExploredSequence): boolean => route.startsWith('steps');
-    return [...others.filter(isOwn), ...found, ...others.filter((one) => !isOwn(one))];
+    // A sign-up such as `POST /users` is also an operation, and a sequence file has each route once.
+    const isFound = ({ route }: ExploredSequence): boolean =>
+      found.some((one) => one.route === route && !one.rejection);
+    return [...others.filter(isOwn), ...found, ...others.filter((one) => !isOwn(one) && !isFound(one))];
   }
 
   /** Returns the sequences that no document provides: the load's own steps, its sign-up, or a request for its URL. */

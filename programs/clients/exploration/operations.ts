@@ -53,7 +53,7 @@ export function operationsOf(services: readonly Service[]): Operation[] {
         .filter(({ operation: { method, path, route } }) => {
           const isSwitch = method !== 'GET' && SWITCH.test(path);
           if (isSwitch) service.shared.blocked.set(route, 'not sent: it could switch the application off');
-          return !isSwitch;
+          return !service.shared.blocked.has(route);
         })
         .map((route): Operation => ({ service, route, stage: stageOf(route), attempts: [], lacks: [] }));
     })
@@ -70,3 +70,7 @@ export const producersFor = (operation: Operation, all: readonly Operation[]): O
     (one) =>
       one !== operation && one.stage === 'creation' && operation.lacks.some((kind) => isKind(one.route.kind, kind)),
   );
+
+/** Returns the reads that may show what a write lacks, such as the seats that come with a new event. */
+export const listsFor = ({ stage, lacks }: Operation, all: readonly Operation[]): Operation[] =>
+  stage === 'read' || lacks.length === 0 ? [] : all.filter((one) => one.stage === 'read' && one.route.slots.length > 0);

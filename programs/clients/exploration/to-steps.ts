@@ -122,7 +122,9 @@ export class StepWriter {
         if (!isMeant || original === undefined || String(original) !== String(value)) continue;
         return { name: visitor === attempt.visitor ? key : `${visitor.label ?? 'first'}.${key}`, original };
       }
-    if (binding?.entity.source !== undefined && source === undefined && /^\w+$/.test(binding.entity.kind))
+    // A seeded row also gets a source once a later response has it.
+    const isSeeded = this.story.attempts.some(({ request }) => request === binding?.entity.source);
+    if (binding?.entity.source !== undefined && !isSeeded && source === undefined && /^\w+$/.test(binding.entity.kind))
       return { name: `login.${binding.entity.kind}`, original: idOf(binding.entity) };
     // A fixed value may be a secret, so the steps have only its name.
     const fixed = Object.entries(attempt.service.shared.settings.values).find(

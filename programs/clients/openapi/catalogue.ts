@@ -1,7 +1,7 @@
 /** Reads the tables of the application's databases from PostgreSQL's catalogue, with the keys of their first rows. */
 import { groupBy } from '../../../sim/base/collections.ts';
 import { isRecord } from '../../../sim/base/objects.ts';
-import { quoteIdentifier } from '../../../sim/base/sql-quoting.ts';
+import { quoteIdentifier, quoteLiteral } from '../../../sim/base/sql-quoting.ts';
 import type { ReadableDatabase } from '../load/databases.ts';
 import type { Fields } from './api.ts';
 import { asList, asNumber, asText } from './schema.ts';
@@ -23,6 +23,8 @@ export interface Table {
   readonly columns: readonly Column[];
   /** The unique columns of the first rows that it had when the catalogue was read. */
   readonly seeds: readonly Fields[];
+  /** Returns a few of the values that a column has now, or only those whose text is `equalTo`. */
+  readonly valuesOf: (column: string, equalTo?: string) => unknown[];
 }
 
 const SEEDS_PER_TABLE = 3;
@@ -93,6 +95,14 @@ function seedQuery(relation: string, columns: readonly Column[]): string {
   return `(select json_agg(t) from (select ${list} from ${relation} limit ${SEEDS_PER_TABLE}) t)`;
 }
 
+function valuesIn(database: ReadableDatabase, relation: string, column: string, equalTo?: string): unknown[] {
+  if (SECRET_COLUMN.test(column)) return [];
+  const name = quoteIdentifier(column);
+  const condition = equalTo === undefined ? 'is not null' : `= ${quoteLiteral(equalTo)}`;
+  const sql = `select distinct to_jsonb(${name}) as value from ${relation} where ${name}::text ${condition}`;
+  return (database.query(`${sql} order by 1 limit ${SEEDS_PER_TABLE}`) ?? []).map(({ value }) => value);
+}
+
 export function tablesOf(database: ReadableDatabase): Table[] {
   const relations = groupBy(database.query(COLUMNS) ?? [], (row) => asText(row.relation));
   const tables = [...relations].map(([relation, rows]) => ({
@@ -103,9 +113,10 @@ export function tablesOf(database: ReadableDatabase): Table[] {
   if (tables.length === 0) return [];
   const queries = tables.map(({ relation, columns }) => seedQuery(relation, columns));
   const [row] = database.query(`select to_json(array[${queries.join(', ')}]) as seeds`) ?? [];
-  return tables.map(({ name, columns }, at) => ({
+  return tables.map(({ name, relation, columns }, at) => ({
     name,
     columns,
     seeds: asList(asList(row?.seeds)[at]).filter(isRecord),
+    valuesOf: (column, equalTo) => valuesIn(database, relation, column, equalTo),
   }));
 }

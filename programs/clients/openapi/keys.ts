@@ -15,6 +15,9 @@ export interface Parent {
   readonly column: string;
 }
 
+/** The keyword of a body that may have the columns of its table as further fields. */
+export const OPEN_BODY = 'x-open';
+
 const KEY_WORD = /(^|_)(id|no|nr|num|number|cod|code|key|ref|reference|sku|handle|isbn|uuid)(_|$)/;
 const NOT_A_KEY = /^(status|error|result|response)?_?code$|phone|page|request|trace|correlation/;
 const SET_BY_SERVER = /^(created|updated|deleted|modified|inserted)_?(at|on|by)?$|^version$|hash/i;
@@ -23,7 +26,8 @@ const MIN_OVERLAP = 0.7;
 
 /** `fk_author_id`, `id_author` and `authorId` all give `author`. */
 const subjectOf = (name: string): string => stem(snakeCase(name).replace(/^(fk_)?(id_)?|_(id|uuid|code)s?$/g, ''));
-const camelCase = (name: string): string => name.replace(/_([a-z\d])/g, (_all, next: string) => next.toUpperCase());
+export const camelCase = (name: string): string =>
+  name.replace(/_([a-z\d])/g, (_all, next: string) => next.toUpperCase());
 const primaryOf = (table: Table): Column | undefined => table.columns.find(({ isPrimary }) => isPrimary);
 const hasGenericName = ({ name }: Column): boolean => /^(id|uuid|code|name|key|slug|email)$/i.test(name);
 
@@ -36,7 +40,10 @@ function namesOf({ name, parent }: Column): string[] {
 }
 
 export class Keys {
-  private readonly tables: readonly Table[];
+  readonly tables: readonly Table[];
+  /** The columns in which handlers have looked for the values of fields, by kind of resource and field. */
+  private readonly links = new Map<string, Parent>();
+  private readonly assigned = new Map<string, Table>();
   /** The normalised name of the key of each kind of resource that has no `id`. */
   private readonly keyNames = new Map<string, string>();
 
@@ -59,8 +66,21 @@ export class Keys {
     return second === undefined ? first : undefined;
   }
 
+  /** Returns false if the field has a link already. */
+  link(kind: string, name: string, parent: Parent): boolean {
+    if (this.linkOf(kind, name) !== undefined) return false;
+    this.links.set(`${kind} ${name}`, parent);
+    return true;
+  }
+
+  linkOf(kind: string, name: string): Parent | undefined {
+    return this.links.get(`${kind} ${name}`);
+  }
+
   /** Follows the foreign key with the name of the field, or finds the table whose primary key has that name. */
   parentOf(kind: string, name: string): Parent | undefined {
+    const linked = this.linkOf(kind, name);
+    if (linked !== undefined) return linked;
     const own = this.tableOf(kind);
     const isNamed = (column: Column): boolean => namesOf(column).some((one) => subjectOf(one) === subjectOf(name));
     // The own table may have an ordinary column of that name. The fields of nested objects belong to other tables.
@@ -147,21 +167,32 @@ export class Keys {
     const item = isList ? flatten(schema.items) : schema;
     const isVague =
       propertiesOf(item).length === 0 && (isList || schema.type === undefined || schema.type === 'object');
-    if (!isVague || (isList && !creates) || body?.type.includes('json') === false) return operation;
+    const isOpen = schema[OPEN_BODY] === true;
+    if (!(isVague || isOpen) || (isList && !creates) || body?.type.includes('json') === false) return operation;
+    const known = propertiesOf(item).map(({ name }) => subjectOf(name));
+    // A query builder rejects a field that is no column, so other names for a foreign key come later.
+    const fieldsOf = (column: Column): string[] =>
+      known.includes(subjectOf(column.name)) ? [] : isOpen && variant < 3 ? [column.name] : namesOf(column);
     const columns = table.columns.filter(
       ({ name, isPrimary, isRequired }) => !SET_BY_SERVER.test(name) && (!isPrimary || (isRequired && name !== 'id')),
     );
     const spell = (name: string): string => (variant % 3 === 0 ? camelCase(name) : name);
-    const required = columns.filter((one) => one.isRequired || one.parent !== undefined).flatMap(namesOf);
+    const required = columns.filter((one) => one.isRequired || one.parent !== undefined).flatMap(fieldsOf);
     const properties = columns.flatMap((column) =>
-      namesOf(column).map((name) => [spell(name), column.schema] as const),
+      fieldsOf(column).map((name) => [spell(name), column.schema] as const),
     );
     const row = { type: 'object', properties: Object.fromEntries(properties), required: required.map(spell) };
-    return { ...operation, body: { type: 'application/json', schema: isList ? { type: 'array', items: row } : row } };
+    const whole = isList ? { type: 'array', items: row } : isOpen ? { allOf: [row, item] } : row;
+    return { ...operation, body: { type: 'application/json', schema: whole } };
   }
 
-  private tableOf(kind: string): Table | undefined {
+  /** Notes the table into which a kind of resource is inserted, unless a table has the name of that kind. */
+  assign(kind: string, table: Table): void {
+    this.assigned.set(kind, table);
+  }
+
+  tableOf(kind: string): Table | undefined {
     const names = this.tables.map(({ name }) => stem(name.replace(/^(tbl?|t)_|_?(entity|table|model)$/gi, '')));
-    return this.tables[names.indexOf(kind)];
+    return this.tables[names.indexOf(kind)] ?? this.assigned.get(kind);
   }
 }

@@ -19,6 +19,8 @@ interface Entry {
   readonly node: Fields;
 }
 
+const STREAM = /\/(sse|ws|websocket)$/;
+
 /** @throws ConfigError if the text is not an OpenAPI document with at least one operation. */
 export function readApi(text: string, options: DocumentOptions): Api {
   const { root, unresolved } = readDocument(text, options);
@@ -69,10 +71,28 @@ export function readApi(text: string, options: DocumentOptions): Api {
       ...readInputs(entry, root),
       links: Object.values(responses).flatMap((response) => readLinks(asFields(response), entries, root)),
       auth: isAuth(method, path),
-      streams: '101' in responses || produces[0] === 'text/event-stream' || /\/(sse|ws|websocket)$/.test(path),
+      streams: '101' in responses || produces[0] === 'text/event-stream' || STREAM.test(path),
     };
   });
   return { basePath: isRepeated ? '' : basePath, operations, security: [...schemes.values()], unresolved };
+}
+
+/** Returns an operation of which only the route is known. The path may have a router's syntax. */
+export function bareOperation(method: string, written: string): ApiOperation {
+  const entry = { method, ...readPath(written), item: {}, node: {} };
+  const { path } = entry;
+  return {
+    route: `${method} ${path}`,
+    method,
+    path,
+    id: '',
+    summary: '',
+    security: [],
+    ...readInputs(entry, {}),
+    links: [],
+    auth: isAuth(method, path),
+    streams: STREAM.test(path),
+  };
 }
 
 /** A parameter in a router's syntax: `:id` or `{id}`, with a pattern as in `:id{\d+}`, `:id(\d+)` or `{id:\d+}`. */
@@ -160,14 +180,13 @@ function readInputs(entry: Entry, root: Fields): Pick<ApiOperation, 'fields' | '
     .filter((one) => one.in === 'cookie' && asText(one.name))
     .map((one) => readParameter(one, 'cookie'));
   const body = method === 'GET' ? undefined : readBody(node, parameters, asList(node.consumes ?? root.consumes));
-  if (body === undefined) return { fields, cookies };
-  const outer = propertiesOf(flatten(body.schema));
+  return { ...(body && { body }), cookies, fields: [...fields, ...fieldsOfBody(body)] };
+}
+
+export function fieldsOfBody(body: ApiOperation['body']): ApiField[] {
+  const outer = propertiesOf(flatten(body?.schema));
   const inner = isEnvelope(outer) ? propertiesOf(outer[0]!.schema) : [];
-  return {
-    body,
-    cookies,
-    fields: [...fields, ...[...outer, ...inner].map((one): ApiField => ({ ...one, in: 'body' }))],
-  };
+  return [...outer, ...inner].map((one) => ({ ...one, in: 'body' }));
 }
 
 function readBody(node: Fields, parameters: readonly Fields[], consumes: readonly unknown[]): ApiOperation['body'] {

@@ -67,6 +67,8 @@ export class References {
     const { keys } = shared;
     const words = snakeCase(name);
     if (keys === undefined || typeOf(schema) === 'boolean' || referredKind(name) !== undefined) return undefined;
+    const linked = keys.linkOf(route.kind, name);
+    if (linked !== undefined) return stem(linked.table.name);
     if (/date|time|email|uri/.test(String(schema.format)) || /amount|date|time|email|name|price/.test(words))
       return undefined;
     const parent = keys.parentOf(route.kind, name);
@@ -90,7 +92,8 @@ export class References {
     const { route, scope, random, shared, progress } = this.context;
     const kind = named === '' || named === 'parent' ? this.ownKind : named;
     const isNew = named === '' && route.creates && route.slots.length === 0 && !name.endsWith('s');
-    if (isNew) return this.scalar(name, { format: 'uuid', ...schema, example: 100_000 + shared.serial });
+    if (isNew && shared.keys?.linkOf(route.kind, name) === undefined)
+      return this.scalar(name, { format: 'uuid', ...schema, example: 100_000 + shared.serial });
     const isParent = named.startsWith('parent');
     // Moving a resource below another one could create a cycle.
     if (isParent && !required && !route.creates) return undefined;
@@ -161,7 +164,7 @@ export class References {
     // `payment.methodId` refers to a payment method.
     const qualified = pool.all(enclosing + kind);
     if (keys === undefined) return qualified.length > 0 ? qualified : pool.similar(kind);
-    const parent = referredKind(name) === '' ? undefined : keys.parentOf(route.kind, name);
+    const parent = referredKind(name) === '' ? keys.linkOf(route.kind, name) : keys.parentOf(route.kind, name);
     const lists = [parent ? keys.rowsOf(parent.table, pool) : [], qualified, pool.similar(kind)];
     const found = lists.find((list) => list.length > 0);
     if (found !== undefined || parent !== undefined) return found ?? [];
@@ -178,6 +181,7 @@ export class References {
     if (shared.keys === undefined) return usual;
     const { fields } = entity;
     const column = normalise(shared.keys.parentOf(route.kind, name)?.column ?? 'id');
+    if (shared.keys.linkOf(route.kind, name) !== undefined) return fields.get(column) ?? usual;
     const exact = fields.get(normalise(name)) ?? (column === 'id' ? undefined : fields.get(column));
     if (exact !== undefined && referredKind(name) === undefined) return exact;
     if (referredKind(name) !== undefined || typeOf(schema) !== 'string' || schema.format === 'uuid') return usual;

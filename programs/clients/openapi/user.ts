@@ -199,7 +199,7 @@ export class ApiUser {
     return { resource: { ...read.resource, action: 'create' }, read };
   }
 
-  private progressOf({ operation }: Pick<Route, 'operation'>): Progress {
+  progressOf({ operation }: Pick<Route, 'operation'>): Progress {
     return this.shared.of(operation, operation.auth ? undefined : this.role);
   }
 

@@ -278,13 +278,20 @@ export class Account {
     let last: Exchange | undefined;
     for (const operation of proven ? [proven[0]] : (shared.auth.get(role) ?? []).slice(0, MAX_CANDIDATES)) {
       const variants = variantsOf(operation);
+      const before = { ...operation };
       const texts = variants.map((one) => JSON.stringify(Object.entries(one).sort()));
       for (const [i, fields] of variants.entries()) {
         if (proven ? i !== proven[1] : texts.indexOf(texts[i] as string) < i) continue;
         if (shared.backoff(operation.route) > 2 * SECOND) return last;
         yield* shared.transport.sleep(shared.backoff(operation.route));
         last = yield* this.send(role, operation, fields);
-        if (succeeded(last)) shared.proven.set(role, [operation, i]);
+        // Observed fields replace the guessed ones, and with them the variants.
+        const variant = lacksSchema(before) && !lacksSchema(operation) ? 0 : i;
+        if (succeeded(last)) shared.proven.set(role, [operation, variant]);
+        else if (last.isSuperseded === true) {
+          if (last.status === undefined) yield* shared.transport.awaitRestart(last.url);
+          return yield* this.attempt(role, variantsOf);
+        }
         if (succeeded(last) || last.status === undefined || last.status === 429) return last;
       }
     }
@@ -329,7 +336,7 @@ export class Account {
       const mayLack = role === 'signUp' && last.status === 500 && knowledge.keys !== undefined && !proven.has(role);
       // The even variants from 2 on make up an optional id.
       if (mayLack) knowledge.of(operation).variant = 2 * (repairs + 1);
-      if (!(isInvalid || mayLack) || repairs === maxRepairs) return last;
+      if (!(isInvalid || mayLack) || repairs === maxRepairs || last.isSuperseded === true) return last;
     }
   }
 }

@@ -9,10 +9,10 @@ import { withoutStyles } from '../openapi/styles.ts';
 import { Account } from './account.ts';
 import { audit } from './audit.ts';
 import type { Auditor } from './auditor.ts';
-import { authRoutesOf } from './auth-routes.ts';
 import { sendAuthorised } from './authorised.ts';
-import { basePathOf, documentInFile, documentOnService } from './document.ts';
+import { basePathOf, documentInFile, documentOnService, USUAL_PATHS } from './document.ts';
 import { sessionLogsOf, type Exchange, type SessionRequest } from './exchange.ts';
+import { addDiscovered, discoveryFor, recogniseAuth } from './learning.ts';
 import { runListedSteps } from './listed-steps.ts';
 import { generated, SECOND, Session, type SessionOptions } from './session.ts';
 import type { SessionSettings } from './settings.ts';
@@ -50,6 +50,7 @@ export class SessionEngine implements LoadDriver {
     this.reports = { ...reportsOf(shared, this.sessions), [EXPERIMENTS]: () => this.experimentReport() };
     if (typeof settings.openapi === 'string') shared.api = documentInFile(settings.openapi, folder, world.uses);
     if (shared.api !== undefined) shared.document = settings.openapi as string;
+    shared.discovery = discoveryFor(shared);
     shared.requestsLeft = load.workload.operations;
     shared.until = Math.min(load.workload.until, this.auditAt);
     sessionLogsOf(world).push(shared.log);
@@ -86,7 +87,7 @@ export class SessionEngine implements LoadDriver {
     if (Number.isFinite(this.auditAt)) startTask(this.finish());
   }
 
-  /** Waits for the service, and finds its document. */
+  /** Waits for the service, and finds its document and its routes. */
   protected *prepare(): Task {
     const { shared, load } = this;
     const { transport, settings, world } = shared;
@@ -109,8 +110,10 @@ export class SessionEngine implements LoadDriver {
       );
       const probes = reads.map(({ path }) => path).filter((path) => !/\{|^\/$|health|metrics/.test(path));
       shared.api = { ...api, basePath: yield* basePathOf(api, probes.slice(0, 3), target, get) };
-      shared.auth = authRoutesOf(allowed);
     }
+    if (shared.discovery?.needsProbe === true) yield* get(USUAL_PATHS[0] as string);
+    addDiscovered(shared);
+    recogniseAuth(shared);
   }
 
   private *awaitService(target: URL): Task {
@@ -127,7 +130,9 @@ export class SessionEngine implements LoadDriver {
     const { transport, settings } = this.shared;
     const fixed = Object.entries(settings.headers).filter(([, value]) => placeholdersIn(value).length === 0);
     for (let attempt = 1; ; attempt++) {
+      const endWatch = this.shared.discovery?.watchProbe(url);
       const reply = yield* transport.fetch(url, { method: 'GET', headers: Object.fromEntries(fixed) });
+      endWatch?.();
       if (reply.status === undefined) this.shared.silentSince ??= this.shared.world.now;
       if (attempt === 3 || ![undefined, 429, 502, 503].includes(reply.status)) return reply;
       yield* transport.sleep((attempt * SECOND) / 2);

@@ -56,6 +56,8 @@ export interface Exchange {
   resource?: ApiResource | undefined;
   /** After an acknowledged creation, the request that reads the resource. */
   readBack?: SessionRequest;
+  /** Whether its observation has changed the fields of its operation, so that another request should follow. */
+  isSuperseded?: boolean;
 }
 
 export interface SessionLog {

@@ -36,7 +36,7 @@ export function* omittingOptionalFields(
   let last = yield* send([]);
   const before = new Map(repairs);
   const omitted: string[] = [];
-  while (isRejected(last)) {
+  while (isRejected(last) && last.isSuperseded !== true) {
     const message = normalise(last.body);
     const optional = madeUpFields(session, operation, last).filter((name) => !omitted.includes(name));
     const named = optional.filter((name) => message.includes(normalise(name)));

@@ -108,6 +108,7 @@ export interface HttpSessionOptions {
   /**
    * Whether to find a sequence of requests for each operation first, and then to repeat only those. A search explores
    * once, and gives each schedule a few sequences. The loads that have this option share their users.
+   * With `openapi`, it also discovers the routes and fields of a Node program, so that no document is needed.
    * @defaultValue `false`, but `true` for a Compose project.
    */
   readonly explore?: boolean;

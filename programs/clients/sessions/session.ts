@@ -11,6 +11,7 @@ import { ApiUser } from '../openapi/user.ts';
 import { keyCookies, mergeCookies } from './cookie-header.ts';
 import { Credentials, SCHEMES } from './credentials.ts';
 import { isWrite, succeeded, type Exchange, type SessionRequest } from './exchange.ts';
+import { watchRequest } from './learning.ts';
 import { SessionValues } from './session-values.ts';
 import { targetOf } from './settings.ts';
 import type { Shared } from './shared.ts';
@@ -180,9 +181,11 @@ export class Session {
     const exchange: Exchange = { ...origin, request, url, resource, start: world.now, body: '' };
     shared.log.exchanges.push(exchange);
     const headers = this.authorise(request, url, sending);
+    const learn = watchRequest(shared, this.user, request.source, exchange);
     Object.assign(exchange, yield* transport.fetch(url, { method, headers, body }, exchange), { end: world.now });
     transport.complete(operation, ...endingOf(exchange, sending));
     this.observe(exchange, request.source);
+    learn?.();
     return exchange;
   }
 

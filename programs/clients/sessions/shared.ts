@@ -1,5 +1,7 @@
 /** The state that the sessions of one load generator share during a run. */
 import type { Micros, World } from '../../../sim/index.ts';
+import type { DiscoveredApi } from '../discovery/discovered-api.ts';
+import type { Discovery } from '../discovery/discovery.ts';
 import type { Api, ApiOperation, ApiSecurity } from '../openapi/api.ts';
 import { ApiKnowledge } from '../openapi/knowledge.ts';
 import type { AuthRole } from './auth-routes.ts';
@@ -15,6 +17,11 @@ export class Shared {
   /** That of the generator's current process. */
   transport!: Transport;
   api: Api | undefined;
+  /** Only a run that observes the program has it. */
+  discovery: Discovery | undefined;
+  /** What this run or an earlier exploration has added to the document. */
+  discovered: DiscoveredApi = {};
+  hasAddedRoutes = false;
   /** The file or the path of the document. */
   document: string | undefined;
   /** The reason why the load has no document, or has not started. */

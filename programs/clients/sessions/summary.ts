@@ -16,7 +16,6 @@ import { apiRoutesOf, routeOf } from './step-resources.ts';
 import { jsonOf, placeholdersIn, scalarsIn } from './template.ts';
 import { whyUnreachable } from './unreachable.ts';
 import { unusedSettings } from './unused-settings.ts';
-import { writeHandlerIn } from './write-handlers.ts';
 import { writeRoutesOf } from './writes.ts';
 
 /** A fault after this time, in microseconds, does not explain why a service has not started. */
@@ -35,10 +34,17 @@ export function messageIn(body: string): string {
   return truncate(text, MAX_MESSAGE, MAX_MESSAGE);
 }
 
+/** Returns text such as ` (api.js:12)`, if the handler of a route was observed. */
+export function handlerOf({ discovery }: Shared, route = ''): string {
+  const line = discovery?.lineOf(route);
+  return line === undefined ? '' : ` (${line})`;
+}
+
 /** Describes the most frequent failure. A response to a request with real ids says most. */
 function failureOf(exchanges: readonly Exchange[]): Pick<RouteSummary, 'status' | 'reason'> {
   const wasAuthenticated = exchanges.some(({ status = 401 }) => status !== 401 && status !== 429 && status < 500);
-  const answered = exchanges.filter(({ status }) => status !== undefined && !(wasAuthenticated && status === 401));
+  const final = exchanges.filter((one) => one.isSuperseded !== true || one === exchanges.at(-1));
+  const answered = final.filter(({ status }) => status !== undefined && !(wasAuthenticated && status === 401));
   const linked = answered.filter(({ request }) => request.guessed !== true);
   const counts = new Map<number | undefined, number>();
   let usual: Exchange | undefined;
@@ -111,21 +117,23 @@ function accountNeedsLogin({ settings: { account, steps, headers }, auth, api }:
 function loginAdvice(shared: Shared): string {
   const { log, working, auth } = shared;
   // Other credentials would not help a service that cannot reach its database.
-  const attempts = log.exchanges.filter(({ phase, status }) => phase === 'login' && status !== undefined);
+  const attempts = log.exchanges.filter(
+    ({ phase, status, isSuperseded }) => phase === 'login' && status !== undefined && !isSuperseded,
+  );
   const { request, status = 0, body = '' } = attempts[0] ?? {};
   if (status >= 500 && !attempts.some(succeeded))
-    return `${request?.route} gets "${`${status} ${messageIn(body)}`.trim()}", so find the error in the program's output`;
+    return `${request?.route} gets "${`${status} ${messageIn(body)}`.trim()}"${handlerOf(shared, request?.route)}, so find the error in the program's output`;
   const failed = attempts.filter((one) => !working.has(one.request.route));
   const tokenRoutes = auth.get('csrf')?.map(({ route }) => route) ?? [];
   const route = failed.map((one) => one.request.route).find((one) => !tokenRoutes.includes(one));
   if (route === undefined) return loginRemedy(shared);
   const { reason } = failureOf(failed.filter((one) => one.request.route === route));
-  return `${route} gets "${reason}"; ${loginRemedy(shared)}`;
+  return `${route} gets "${reason}"${handlerOf(shared, route)}; ${loginRemedy(shared)}`;
 }
 
 function loginRemedy({ settings, auth, proven, sendsMail }: Shared): string {
   if (settings.loginSteps !== undefined) return 'check the steps in `login`';
-  if (!auth.has('login')) return 'the document has no login operation, so list its steps in `login`';
+  if (!auth.has('login')) return 'no route was recognised as a login, so list its steps in `login`';
   if (proven.has('login')) return 'the login returned no token or cookie, so list steps in `login` that capture one';
   if (settings.account !== undefined)
     return 'check the credentials in `login`, and that the set-up creates the account';
@@ -143,7 +151,7 @@ function adviceOf(shared: Shared, routes: readonly RouteSummary[]): string[] {
   if (problem !== undefined && log.exchanges.length === 0) return [problem];
   if (problem !== undefined && (settings.openapi !== true || settings.steps.length === 0))
     advice.push(
-      `${problem}: set \`openapi\` to the document's file or path, set \`har\` to a recording, or list \`steps\``,
+      `${problem}${settings.openapi === true ? ', and the routes of the program are unknown' : ''}: set \`openapi\` to the document's file or path, set \`har\` to a recording, or list \`steps\``,
     );
   else if (problem !== undefined && settings.explore)
     advice.push(`${problem}, so only the steps were sent: set \`openapi\` to the document's file or path`);
@@ -201,9 +209,9 @@ function whyNoWrite(shared: Shared): SetUpProblems['onlyErrors'] {
     .filter(({ isWrite }) => isWrite)
     .sort((a, b) => Number(b.sent > 0) - Number(a.sent > 0));
   if (usual !== undefined) return { ...problem, message: `no write succeeded; ${usual.route}: ${usual.reason}` };
-  const handler = isBlind(shared) ? writeHandlerIn(world.uses.keys(), settings.folder) : undefined;
-  if (handler === undefined) return undefined;
-  return { ...problem, message: `no write was sent, although ${handler} handles one: set openapi, har or steps` };
+  if (shared.discovered.hasUnknownWrites !== true || settings.steps.length > 0) return undefined;
+  const remedy = `set ${settings.explore ? '' : 'explore, '}openapi, har or steps`;
+  return { ...problem, message: `no write was sent, and the routes that may write are unknown: ${remedy}` };
 }
 
 export function reportsOf(shared: Shared, sessions: readonly Session[]): ReportsSessions & ReportsSetUp {
@@ -214,6 +222,7 @@ export function reportsOf(shared: Shared, sessions: readonly Session[]): Reports
     return {
       load: log.machine,
       ...(shared.document !== undefined && { document: shared.document }),
+      ...(shared.hasAddedRoutes && { hasObservedRoutes: true }),
       // While sign-up is rate limited, a new session ends before its first request.
       sessions: new Set([...log.loggedIn, ...log.exchanges.map(({ session }) => session)]).size,
       loggedIn: log.loggedIn.size,

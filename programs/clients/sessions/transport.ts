@@ -13,6 +13,7 @@ export type Reply = Pick<Exchange, 'status' | 'headers' | 'body' | 'error' | 'po
 type Message = Pick<SessionRequest, 'method' | 'headers' | 'body'>;
 
 const MAX_REDIRECTS = 3;
+const RESTART = { polls: 30, pause: 100_000 };
 
 /** Returns the URL of a path or link on the target. The host of a link is that of the production site, so it is dropped. */
 export const urlOn = (target: URL, link: string): URL =>
@@ -82,6 +83,11 @@ export class Transport {
       };
       socket.setTimeout(1000, end(false)).on('error', end(false)).on('connect', end(true));
     });
+  }
+
+  /** Waits for a service that a request may have crashed. */
+  *awaitRestart(target: URL): Task {
+    for (let i = 0; i < RESTART.polls && !(yield* this.accepts(target)); i++) yield* this.sleep(RESTART.pause);
   }
 
   /** Follows only the redirects that ask for the same request at another path. */

@@ -60,6 +60,8 @@ export function addEvaluation(Class: ModuleClass, loading: Loading): void {
     sources.uses(file);
     Class._extensions[extensionOf(file, Class)]?.(this, file);
     this.loaded = true;
+    const replacement = loading.hookFor(file)?.loaded(this.exports);
+    if (replacement !== undefined) this.exports = replacement;
     thread.observer?.loaded(file, this.exports);
     for (const recording of thread.program.records) recording.module?.(file, this.exports, thread.machine.recorder);
   };

@@ -105,22 +105,30 @@ function builtinModule(loading: Loading, { url, onBuiltin }: Translation): VmMod
   return module;
 }
 
-function esModule(
-  { sources, thread }: Loading,
-  text: string,
-  { url, isMain, isOfHooks, resolve }: Translation,
-): VmModule {
+/** V8 evaluates a graph of modules at once, so a module that has a hook must call it itself. */
+const hookCallOf = (url: string): string =>
+  `\n;import * as orrery$exports from ${JSON.stringify(url)}; import.meta.loaded(orrery$exports);`;
+
+function esModule(loading: Loading, text: string, { url, isMain, isOfHooks, resolve }: Translation): VmModule {
   const file = fileOf(url);
+  const { sources, thread } = loading;
+  const hook = file === undefined ? undefined : loading.hookFor(file);
   if (file !== undefined) sources.uses(file);
   const key = file === undefined || /[?#]/.test(url) ? undefined : sources.cacheKey(file);
   watchAssignments(thread, url, text, key);
   const paths = file === undefined ? {} : { dirname: dirname(file), filename: file };
   const options = {
     importModuleDynamically: importFromCurrent(url, isOfHooks),
-    initializeImportMeta: (meta: object) => void Object.assign(meta, paths, { main: isMain, resolve, url }),
+    initializeImportMeta: (meta: object) =>
+      void Object.assign(meta, paths, { main: isMain, resolve, url }, hook && { loaded: hook.loaded }),
   };
   try {
-    return sourceModule(forDebugger(withoutBom(text), file, sources), url, options, key);
+    return sourceModule(
+      forDebugger(withoutBom(text), file, sources) + (hook ? hookCallOf(url) : ''),
+      url,
+      options,
+      key,
+    );
   } catch (error) {
     // V8 does not say which module it could not parse.
     if (error instanceof SyntaxError) error.stack = `${error.name}: ${error.message}\n    at ${url}`;

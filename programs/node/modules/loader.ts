@@ -4,7 +4,7 @@ import { dirname, isAbsolute, join } from 'node:path/posix';
 import { fileURLToPath, pathToFileURL } from '../../os/base/file-urls.ts';
 import { nodeError } from '../project/file-view.ts';
 import { typeScriptRunnerOf } from '../project/node-options.ts';
-import type { Feature, Thread } from '../runtime/thread.ts';
+import type { Feature, FileHook, Thread } from '../runtime/thread.ts';
 import { requireOf } from './commonjs.ts';
 import { EsModules, type AsyncHooks } from './es-modules.ts';
 import { HookChain, type Hooks } from './hooks.ts';
@@ -39,6 +39,7 @@ export class Loader implements Loading {
   readonly Module: ModuleClass;
   readonly esModules: EsModules;
   private readonly features: readonly Feature[];
+  private readonly fileHooks: readonly FileHook[];
   private readonly asyncHooks: AsyncHooks;
   private readonly replacement: (request: string) => (() => unknown) | undefined;
   private ofHooks: Loader | undefined;
@@ -48,6 +49,7 @@ export class Loader implements Loading {
     this.thread = thread;
     this.sources = sources;
     this.features = features;
+    this.fileHooks = features.flatMap(({ files = [] }) => files);
     this.asyncHooks = asyncHooks ?? { chain: new HookChain(), ready: undefined };
     this.replacement = replacementsOf(thread, features, () => this.useTypeScript());
     this.Module = createModuleClass(this);
@@ -66,6 +68,10 @@ export class Loader implements Loading {
 
   get hasAsyncHooks(): boolean {
     return this.asyncHooks.ready !== undefined;
+  }
+
+  hookFor(file: string): FileHook | undefined {
+    return this.fileHooks.find((hook) => hook.file.test(file));
   }
 
   isProvided(request: string): boolean {

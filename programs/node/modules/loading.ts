@@ -1,5 +1,5 @@
 /** What the CommonJS loader and the ES module loader of a thread share. */
-import type { Thread } from '../runtime/thread.ts';
+import type { FileHook, Thread } from '../runtime/thread.ts';
 import type { HookChain } from './hooks.ts';
 import type { Sources } from './sources.ts';
 
@@ -8,6 +8,7 @@ export interface Loading {
   readonly sources: Sources;
   /** The hooks of `module.registerHooks`. */
   readonly hooks: HookChain;
+  hookFor(file: string): FileHook | undefined;
   /** Returns a built-in module or the replacement of a package or addon, or undefined if the request names none. */
   provided(request: string): unknown;
   /** Whether `provided` has a result. It does not evaluate the module. */

@@ -59,6 +59,8 @@ export function watchAssignments(machine: RealmMachine, file: string, text: stri
 /** Returns the text that a machine has evaluated for a file of a stack trace. */
 export const evaluatedText = (machine: RealmMachine, file: string): string | undefined => texts.get(machine)?.get(file);
 
+export const evaluatedTexts = (machine: RealmMachine): ReadonlyMap<string, string> => texts.get(machine) ?? new Map();
+
 function callerOf(callee: (...args: never[]) => unknown): NodeJS.CallSite | undefined {
   const { prepareStackTrace, stackTraceLimit } = Error;
   const holder: { stack?: NodeJS.CallSite[] } = {};

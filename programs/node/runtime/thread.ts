@@ -97,6 +97,13 @@ export interface Thread extends RealmMachine {
   onEnd(release: () => void): void;
 }
 
+/** Gets the exports of a package's file as soon as it has been evaluated. */
+export interface FileHook {
+  readonly file: RegExp;
+  /** A result replaces the exports of a CommonJS file. */
+  readonly loaded: (exports: unknown) => unknown;
+}
+
 /** One part of Node, as a thread provides it. Everything is created on first use. */
 export interface Feature {
   /** Node's modules that each thread evaluates for itself, because they use a replaced binding or hold state. */
@@ -111,6 +118,7 @@ export interface Feature {
   readonly addons?: Readonly<Record<string, () => unknown>>;
   /** Functions that adjust a fresh module after it has been evaluated, by module. */
   readonly loaded?: Readonly<Record<string, (exports: Record<string, unknown>) => void>>;
+  readonly files?: readonly FileHook[];
   /** Runs in the thread's first turn, before the program. It defines globals, for example. */
   readonly install?: () => void;
 }

@@ -1,9 +1,11 @@
 /** Logs the statements of a session, and follows its transactions to see which writes commit. */
 import type { ServiceHost } from '../../../programs/hosting/host.ts';
-import { statementLogOf, type LoggedStatement } from '../../../programs/hosting/statement-log.ts';
+import { statementLogOf } from '../../../programs/hosting/statement-log.ts';
+import type { LoggedStatement } from '../../../programs/os/base/logged-statement.ts';
 import { fieldsOf, typeOf } from '../engine/wire.ts';
+import { columnValuesIn } from '../sql/column-values.ts';
 import { changesIn, statementsIn } from '../sql/statement-names.ts';
-import { queryText } from './report.ts';
+import { boundSql, queryText } from './report.ts';
 import type { Running } from './running.ts';
 
 export class Commits {
@@ -28,6 +30,7 @@ export class Commits {
       at: host.ctx.trueTime,
       sql,
       text: () => (query === undefined ? '' : queryText(query, true)),
+      columnValues: () => (query === undefined ? [] : columnValuesIn(boundSql(query))),
       changes: /^(INSERT|UPDATE|DELETE|MERGE|SELECT)/.test(tag) ? changesIn(words).map(({ name }) => name) : [],
       hasRows: !tag.endsWith(' 0\0'),
       hasBadData: type === 'E' && /^2[23]/.test(fieldsOf(one).C ?? ''),

@@ -68,6 +68,13 @@ export function queryText(query: Bound, isWhole = false): string {
   return `${lineOf(query.sql, isWhole ? Infinity : MAX_SQL)} [${values.join(', ')}]`;
 }
 
+/** Returns the SQL with whole values in place of its parameters. */
+export const boundSql = (query: Bound): string =>
+  withLiterals(
+    query.sql,
+    literalsOf(query, true).map((literal) => ` ${literal}`),
+  );
+
 /** Declares a statement's parameters for the call log. `name` is the name of its step. */
 export function queryParameters(query: Bound, name: string): CallParameters {
   const { sql } = query;

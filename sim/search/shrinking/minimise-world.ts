@@ -14,6 +14,7 @@ import { smallestAccepted } from './bisect.ts';
 import { ddmin } from './ddmin.ts';
 import type { ShrinkState } from './shrink-state.ts';
 import type { Trial } from '../trials/trial.ts';
+import { carrying } from '../../world/request-sequence.ts';
 
 const TRIES = 5;
 
@@ -54,7 +55,10 @@ function stopEarlier({ faults }: Trial, low: number, high: number, stopAt: (befo
 export function dropSequences(m: ShrinkState, shown: RunResult): void {
   const { sequences = shown.sequences } = m.trial;
   if (typeof sequences !== 'object') return;
-  ddmin(sequences, (kept) => kept.length > 0 && m.accept('operations', { ...m.trial, sequences: kept }));
+  ddmin(
+    sequences,
+    (kept) => kept.length > 0 && m.accept('operations', { ...m.trial, sequences: carrying(sequences[0], kept) }),
+  );
 }
 
 /** Returns the node of a client name, which may have a session suffix. */

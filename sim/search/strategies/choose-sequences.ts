@@ -1,5 +1,5 @@
 /** Gives each schedule a few of the request sequences that an exploration has found. */
-import type { RequestSequence } from '../../world/request-sequence.ts';
+import { carrying, type RequestSequence } from '../../world/request-sequence.ts';
 
 /** Every schedule has one of this many first writes, which are the most central. */
 const CENTRAL = 3;
@@ -22,5 +22,8 @@ export function sequencesFor(all: readonly RequestSequence[], seed: string): rea
     ...Array.from({ length: WRITES }, (_, i) => writes[turnOf(WRITES * k + i + 1)]),
     reads[k % reads.length],
   ];
-  return [...new Set(chosen)].filter((one) => one !== undefined);
+  return carrying(
+    all[0],
+    [...new Set(chosen)].filter((one) => one !== undefined),
+  );
 }

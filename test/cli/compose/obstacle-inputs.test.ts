@@ -1,4 +1,4 @@
-/** Searches the reference projects whose race is behind a sign-up, a second user or TLS, where they are available. */
+/** Searches the reference projects whose race is behind an obstacle, such as a sign-up or a wrong document, where they are available. */
 import { spawnSync } from 'node:child_process';
 import { cpSync, rmSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -11,9 +11,14 @@ const SEARCH = 'search compose.yaml --seed 1 --schedules 1 --jobs 1 --bail --jso
 const project = projects();
 
 describeIfPresent(FOLDER, 'the search of a reference project @slow', () => {
-  test.each(['optional-sign-up-field', 'second-user-in-steps', 'postgres-tls'])(
+  test.each([
+    ...['optional-sign-up-field', 'second-user-in-steps', 'postgres-tls', 'undocumented-route', 'gateway-prefix'].map(
+      (name) => [name, 'POST /coins'],
+    ),
+    ['reference-by-name', 'POST /invitations'],
+  ])(
     '%s finds the race',
-    (name) => {
+    (name, route) => {
       const cwd = project();
       for (const file of ['Dockerfile', 'server.js']) rmSync(join(cwd, file));
       cpSync(join(FOLDER, name), cwd, { recursive: true });
@@ -21,7 +26,7 @@ describeIfPresent(FOLDER, 'the search of a reference project @slow', () => {
       const args = [resolve('dist/cli/orrery.js'), ...SEARCH.split(' ')];
       const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd, encoding: 'utf8' });
       expect({ status, stderr }).toEqual({ status: 1, stderr });
-      expect(JSON.parse(stdout).findings).toMatchObject([{ experiment: { oracle: 'race', route: 'POST /coins' } }]);
+      expect(JSON.parse(stdout).findings).toMatchObject([{ experiment: { oracle: 'race', route } }]);
     },
     180_000,
   );

@@ -19,7 +19,7 @@ export const onlyLogin = setup({ login, steps: steps('GET /home') });
 export const documented = setup({ openapi: 'openapi.json', login: false });
 export const excluded = setup({ openapi: 'openapi.json', login: false, exclude: ['POST /posts'] });
 export const notFound = setup({ openapi: true, url: 'http://api:3000' }, 'page.mjs');
-export const noWrites = setup({ openapi: true }, 'page.mjs');
+export const unknownRoutes = setup({ openapi: true }, 'page.mjs');
 export const unknownWrites = setup({ openapi: true });
 export const twoServices = setup({ steps: steps('POST /drafts') }, 'api.mjs', {
   page: { main: 'page.mjs' },

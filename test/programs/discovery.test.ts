@@ -1,0 +1,86 @@
+import { expect, test } from '@jest/globals';
+import { withTemplates } from '../../programs/clients/discovery/served-routes.ts';
+import { columnValuesIn } from '../../services/postgres/sql/column-values.ts';
+import { sequencesFor } from '../../sim/search/strategies/choose-sequences.ts';
+import { simulate } from './simulate.ts';
+
+const run = (setup, options) =>
+  simulate('test/programs/discovery', `setups.ts#${setup}`, { duration: '30s', sequences: 'explore', ...options });
+const reached = ({ sessions }) => sessions[0].routes.flatMap(({ route, succeeded }) => (succeeded > 0 ? route : []));
+
+test('fields come from reads and from columns, and their sequences work without observation @slow', async () => {
+  const result = await run('depot');
+  const unreached = result.sessions[0].routes.filter(({ succeeded }) => succeeded === 0);
+  expect(unreached).toMatchObject([{ route: expect.stringContaining('legacy'), sent: 0, isWrite: true }]);
+  const stepsOf = (route) => result.explored.find((one) => one.route === route).steps;
+  expect(stepsOf('POST /quotes')).toMatchObject([{ body: { via: 'road', origin: 'north', area: 77 } }]);
+  expect(stepsOf('POST /dispatch')[0]).toMatchObject({ request: 'POST /crates', user: 'admin' });
+  const sequences = result.explored.map((one) => ({ ...one, from: 0, until: 0 }));
+  expect(reached(await run('depot', { sequences, seed: 'other' }))).toEqual(reached(result));
+}, 60_000);
+
+test('a program cannot tell an observed body from a plain one @slow', async () => {
+  const result = await run('mirror');
+  expect(reached(result)).toEqual(['POST /mirror']);
+  for (const [observed, plain] of result.lines('api').map((line) => JSON.parse(line))) expect(observed).toEqual(plain);
+}, 60_000);
+
+test.each([
+  ['documented', {}, 'held', ['GET /stock', 'POST /stock', 'POST /returns']],
+  ['documented', { legacyRoutes: true }, 'held', ['GET /stock', 'POST /stock']],
+  ['onlySteps', {}, 'held', ['POST /stock']],
+  ['readOnly', {}, 'held', ['GET /stock']],
+  ['middleware', {}, 'undecided', ['GET /stock']],
+  ['notExplored', {}, 'undecided', ['GET /']],
+])(
+  '%s with %j is %s @slow',
+  async (setup, options, status, routes) => {
+    const result = await run(setup, { duration: '3s', sequences: undefined, ...options });
+    expect([result.status, reached(result)]).toEqual([status, routes]);
+  },
+  60_000,
+);
+
+test("the routes overrule the document's base path @slow", async () => {
+  const { explored } = await run('documented');
+  expect(explored.find(({ route }) => route === 'POST /stock').steps[0].request).toBe('POST /stock');
+}, 60_000);
+
+test('each schedule gets the discovered routes once', () => {
+  const all = ['a', 'b', 'c', 'd'].map((name) => ({ route: `POST /${name}`, ...(name === 'a' && { discovered: {} }) }));
+  for (const seed of ['1/0', '1/1', '1/2'])
+    expect(sequencesFor(all, seed).findLastIndex(({ discovered }) => discovered)).toBe(0);
+});
+
+test.each([
+  ['PUT', '/a/:id(\\d+)/:part?', ['PUT /a/{id}/{part}']],
+  ['PUT', '/a{/:id}', ['PUT /a/{id}']],
+  ['PUT', '/a/:from-:to', ['PUT /a/{from}-{to}']],
+  ['PUT', '/files/*name', ['PUT /files/{path}']],
+  ['ALL', '/a', ['GET /a', 'POST /a']],
+  ...['*', '/{*rest}', '/a{/*rest}', '/(.*)', '/a/:rest*'].map((path) => ['ALL', path, []]),
+  ['HEAD', '/a', []],
+])('the templates of %s %s', (method, path, expected) => {
+  expect(withTemplates([{ method, path }]).map((one) => `${one.method} ${one.path}`)).toEqual(expected);
+});
+
+test.each([
+  [
+    `INSERT INTO "public"."Car" ("id","seatCount","kind") VALUES (DEFAULT,4,CAST('a'::text AS "Kind"))`,
+    ['Car.seatCount: 4', 'Car.kind: a'],
+  ],
+  [
+    `SELECT 1 FROM "cars" AS "Car" JOIN owners o ON o.id = "Car".owner WHERE "Car"."plate" = 'a' LIMIT 1`,
+    ['cars.plate = a'],
+  ],
+  [`SELECT * FROM "public"."Car" WHERE ("public"."Car"."id" IN (7))`, ['Car.id = 7']],
+  [
+    `update cars set km = km + 5, name = 'a' where id = any('{"7","8"}') and km >= 2`,
+    ['cars.km: 5', 'cars.name: a', 'cars.id = 7', 'cars.km: 2'],
+  ],
+])('the columns of the values in %s', (sql, expected) => {
+  const texts = columnValuesIn(sql).map(
+    ({ tables, column, isCondition, value }) => `${tables.join()}.${column}${isCondition ? ' =' : ':'} ${value}`,
+  );
+  expect(texts).toEqual(expected);
+});

@@ -1,0 +1,10 @@
+create table users (id serial primary key, email text unique not null, password text not null, full_name text not null, role text not null);
+create table depots (id serial primary key, label text unique not null);
+insert into depots (label) values ('north');
+create table tariffs (zone int not null, cents int not null);
+insert into tariffs values (77, 100);
+create table bays (id int primary key, free boolean not null);
+insert into bays values (41, true);
+create table crates (id serial primary key, serial_no text unique not null, packed_on date not null, depot_id int not null references depots);
+create table shipments (id serial primary key, crate_id int not null references crates, speed text not null check (speed in ('slow', 'fast')), leaves timestamptz not null);
+create table vouchers (code text primary key);

@@ -1,0 +1,17 @@
+/** The machines of discovery.test.ts. */
+import { httpLoad, postgres } from '../../../programs/index.ts';
+
+const load = (options) => httpLoad({ url: 'http://api:3000', openapi: true, explore: true, ...options });
+const plain = (kind, options) => () => ({
+  programs: { api: { main: 'plain.cjs', args: [kind] }, users: load(options) },
+});
+
+export const depot = () => ({
+  programs: { db: postgres({ migrations: 'schema.sql' }), api: { main: 'depot.cjs' }, users: load() },
+});
+export const mirror = () => ({ programs: { api: { main: 'mirror.cjs' }, users: load() } });
+export const documented = plain('routes', { openapi: 'openapi.json' });
+export const onlySteps = plain('routes', { openapi: undefined, steps: [{ request: 'POST /stock' }] });
+export const notExplored = plain('routes', { explore: false });
+export const readOnly = plain('none');
+export const middleware = plain('middleware');
