@@ -83,7 +83,8 @@ export function accountOf(
   const listed = (calls: readonly ProgramCall[]): string =>
     [...new Set(calls.map(({ name }) => stepName(name)))].join(' and ');
   if (repeated.length > 0) return [faultText(gate), `Then ${listed(repeated)} ran again.`];
-  if (skipped.length > 0) return [faultText(gate), `The request never reached ${listed(skipped)}.`];
+  const article = skipped[0]?.name === gate.name ? 'its next ' : '';
+  if (skipped.length > 0) return [faultText(gate), `The request never reached ${article}${listed(skipped)}.`];
   if (gate.action !== 'drop' || gated === undefined) return [faultText(gate)];
   const isRetried = lanes.some(({ calls }) => calls.some(({ id, name }) => id > gated.id && name === gated.name));
   return [faultText(gate), ...(isRetried ? [] : ['It was never sent again.'])];

@@ -18,6 +18,7 @@ const NOTHING = /^(?:(?:SELECT|UPDATE|DELETE|INSERT 0) 0|\(nil\)|\[\]|0)$/;
 const POLLS = 3;
 /** Any other one, such as a heartbeat, needs more repetitions than a job's retries usually make. */
 const HEARTBEATS = 10;
+const MIN_PERIOD: Micros = 1_000_000;
 
 /** Later requests, such as a client's retry or the reads after a cache has been emptied, only test the outcome. */
 export const endOfExperiment = ({ result }: CallGraph, { requests }: ExperimentEvidence): Micros =>
@@ -79,6 +80,17 @@ function isInvolved(
 
 const byId = (a: ProgramCall, b: ProgramCall): number => a.id - b.id;
 
+/** A scheduled job repeats one statement at a fixed interval, which the retries after one fault do not. */
+function isPeriodic(calls: readonly ProgramCall[]): boolean {
+  const gaps = calls.slice(1).map(({ at }, i) => at - (calls[i] as ProgramCall).at);
+  const [period = 0] = gaps;
+  return (
+    period >= MIN_PERIOD &&
+    new Set(calls.map(textOf)).size === 1 &&
+    gaps.every((gap) => Math.abs(gap - period) < period / 20)
+  );
+}
+
 function withoutPolling(
   calls: readonly ProgramCall[],
   graph: CallGraph,
@@ -97,7 +109,7 @@ function withoutPolling(
     if (call.userFrame === undefined && located.has(call.from) && !isAboutCell(call)) return false;
     const same = alike.get(keyOf(call)) ?? [];
     if (hasFailed(call) || same.length < POLLS) return call.outcome !== 'unanswered';
-    if (NOTHING.test(call.result ?? '')) return false;
+    if (NOTHING.test(call.result ?? '') || isPeriodic(same)) return false;
     const later = same.filter(({ at }) => at >= start);
     const isOld = isRead(call) && same.some((other) => other.at < start && textOf(other) === textOf(call));
     return isOld ? later.length < POLLS : later.length < HEARTBEATS || isAboutCell(call);

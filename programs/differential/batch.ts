@@ -73,6 +73,7 @@ export class Batch {
     this.suspects.push({
       oracle: one.oracle,
       cause,
+      ...(finding.formerViolation && { formerCause: stableName(finding.formerViolation) }),
       site: siteOf(finding),
       data,
       violation,

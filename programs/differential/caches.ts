@@ -17,7 +17,7 @@ import { isOk, type Acted, type Execution, type Lab } from './lab.ts';
 import { cellsOf } from './outcomes.ts';
 import type { Case } from './plan.ts';
 import { excuseOf, SHORT_LIFE } from './rules.ts';
-import { shapeOf } from './scripts.ts';
+import { shapeOf, withGivenNames } from './scripts.ts';
 
 const MAX_KEYS = 6;
 const MAX_FIELDS = 5;
@@ -100,7 +100,7 @@ function* stalenessOf(lab: Lab, { script, cachedIn, isSpread }: Case): Task<Stal
       .filter((path) => !unstable.includes(path))
       .slice(0, MAX_FIELDS)
       .map((path) => ({
-        table: cached.exchange?.request.route ?? '',
+        table: withGivenNames(cached.exchange?.request.route ?? ''),
         row: '',
         column: path || 'the body',
         actual: shown(cached, path),

@@ -5,7 +5,7 @@ import { isWriteStep } from '../clients/sessions/step-resources.ts';
 import type { Task } from '../clients/sessions/task.ts';
 import { textOf } from '../clients/sessions/template.ts';
 import type { Batch } from './batch.ts';
-import { addressOf, footprintOf, intersects, isEffect, isWriting, mayWrite } from './calls.ts';
+import { addressOf, footprintOf, intersects, isEffect, isWriting, mayWrite, type Footprint } from './calls.ts';
 import { RECOVERY, withFault } from './faults.ts';
 import { alone } from './interleave.ts';
 import type { Lab } from './lab.ts';
@@ -27,23 +27,27 @@ const MIDDLEWARE_ROUTES = 3;
 
 const tablesOf = ({ execution }: Sample): string[] => [...new Set(execution.changes.map(({ table }) => table))];
 
-/** Returns the calls on whose results a write of the request may depend. */
-const decidingCalls = ({ execution: { calls } }: Sample): GatedCall[] =>
-  calls.slice(0, calls.findLastIndex(isWriting) + 1);
+/** Returns the calls on whose results a change may depend. Renewing a session afterwards is no change. */
+function decidingCalls(sample: Sample): GatedCall[] {
+  const { calls } = sample.execution;
+  const changes = ({ writes, isOpaque }: Footprint): boolean =>
+    tablesOf(sample).some((table) => isOpaque || writes.has(table));
+  const isDecided = (call: GatedCall): boolean => isWriting(call) && changes(footprintOf([call]));
+  const hasOutsideEffect = sample.execution.changes.some(({ kind }) => kind !== 'tables' && kind !== 'keys');
+  return calls.slice(0, calls.findLastIndex(hasOutsideEffect ? isWriting : isDecided) + 1);
+}
 
-/** Returns the tables that only get new rows, always beside another change, and on which no write depends. */
+/** Returns the tables that only get new rows, and on which no write depends. */
 function appendedTables(samples: readonly Sample[]): string[] {
   const inputs = footprintOf(samples.flatMap(decidingCalls)).reads;
   const changes = groupBy(
     samples.flatMap(({ execution }) => execution.changes),
     ({ table }) => table,
   );
-  const isResult = (table: string): boolean =>
-    samples.some((one) => isWriteStep(one.operation.step) && tablesOf(one).join() === table);
   return [...changes]
     .filter(([, own]) => own.every(({ kind, before }) => kind === 'tables' && before === undefined))
     .map(([table]) => table)
-    .filter((table) => !inputs.has(table) && !isResult(table));
+    .filter((table) => !inputs.has(table));
 }
 
 /** Returns the tables that only the inserts into a log use, such as the statistics of its trigger. */
@@ -141,8 +145,9 @@ export function* learnRoles(batch: Batch, samples: readonly Sample[], reads: rea
     const writers = samples.filter((one) => tablesOf(one).includes(table));
     const first = writers[0] as Sample;
     const family = [table, ...derivedTables(table, samples)];
+    const isResult = writers.some((one) => tablesOf(one).length === 1);
     if (areUnrelated(writers, family)) logs.push(...family);
-    else
+    else if (!isResult)
       yield* batch.attempt(first.operation.route, function* () {
         if (!(yield* lab.prepare(scriptOf(first.operation)))) return;
         if (yield* isBestEffort(lab, table, first)) logs.push(table);

@@ -275,16 +275,17 @@ export class FaultReferences {
     const changed = listed(comparison.factsOf(outcome, omits).map(({ change }) => change.table));
     const left = isAcknowledged || isRepeated ? '' : `, after it had changed ${changed}`;
     const fault = `${name} from ${component} ${ACTIONS[faulty.action as string]}${isRetry ? ', and was retried' : left}`;
-    // The jobs of many routes share a worker's code.
-    const culprit = isWorker ? component : this.brokenRoute(faulty, point, isRepeated);
+    const culprit = isWorker ? `the job of ${route}` : this.brokenRoute(faulty, point, isRepeated);
     const code = isRepeated ? 'repeated-effect' : isWorker ? 'lost-effect' : 'partial-write';
     const effects = execution.calls.filter((call) => isEffect(call) && call.from === execution.caught?.from);
-    const at = effects.indexOf(execution.caught as GatedCall);
+    const from = Math.max(0, effects.indexOf(execution.caught as GatedCall) - 1);
+    const violation = { code, subject: culprit, ...(code !== 'partial-write' && cell && { data: cell.table }) };
     return {
       data: dataOf(cells),
       trace: traceOf(first.calls),
-      ...(at > 0 && { culprits: effects.slice(at - 1, at + 1).map(callOf) }),
-      violation: { code, subject: culprit, ...(code !== 'partial-write' && cell && { data: cell.table }) },
+      culprits: effects.slice(from, from + 2).map(callOf),
+      violation,
+      ...(isWorker && { formerViolation: { ...violation, subject: component } }),
       sentence: `${route} ${told} when ${fault}: ${cell && cellText(cell, 'without the fault')}`,
       isIncomplete: !isRepeated,
       evidence: {

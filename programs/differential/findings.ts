@@ -17,10 +17,13 @@ import {
   type Outcome,
 } from './outcomes.ts';
 import type { Baseline, Case } from './plan.ts';
+import { withGivenNames } from './scripts.ts';
 import { NOW } from './times.ts';
 
 export interface Finding extends Baseline {
   readonly violation: ViolationIdentity;
+  /** The broader name that it had in 0.5.0. */
+  readonly formerViolation?: ViolationIdentity;
   /** Distinguishes two bugs with the same violation, such as two races in one handler. */
   readonly site?: string | undefined;
   /** The calls whose source lines identify the bug in any route. */
@@ -145,4 +148,9 @@ export function evidenceOf(
 export const requestOf = (
   { operation, request, status }: Exchange,
   user = 'first',
-): ExperimentEvidence['requests'][number] => ({ operation, route: request.route, user, ...(status && { status }) });
+): ExperimentEvidence['requests'][number] => ({
+  operation,
+  route: withGivenNames(request.route),
+  user,
+  ...(status && { status }),
+});

@@ -44,7 +44,9 @@ export function* prove(batch: Batch, one: Case): Task<Proof> {
       `${one.at.component} did not send ${one.at.name}. If the code has changed, search again`,
     );
   if (cached === undefined) return { execution };
-  if (!cached.exchanges.every(isOk)) throw new NoVerdict('request-failed', 'a request did not succeed');
+  const failed = cached.exchanges.find((exchange) => !isOk(exchange));
+  if (failed !== undefined)
+    throw new NoVerdict('request-failed', `${failed.request.route} got ${failed.status ?? 'no response'}`);
   return { execution, judge: () => (cached.finding && !batch.isIgnored(cached.finding) ? cached.finding : undefined) };
 }
 
@@ -101,7 +103,7 @@ export function* referenceFor(batch: Batch, plan: ProofPlan): Task<Reference> {
 
 function movedBug({ suspects }: Batch, { cause, baseline }: ProofPlan): string | undefined {
   const isSame = (one: Suspect): boolean =>
-    baseline === undefined ? one.cause === cause : intersects(baseline.data, new Set(one.data));
+    baseline === undefined ? (one.formerCause ?? one.cause) === cause : intersects(baseline.data, new Set(one.data));
   const suspect = suspects.find((one) => one.isHarmless !== true && isSame(one));
   return suspect && `the code has changed, and the bug now shows at another call (${suspect.message})`;
 }

@@ -69,7 +69,6 @@ export const checksKey = (lab: Lab, call: GatedCall, keys: ReadonlySet<string>):
 /** The held request acts on outdated data, unless the other one has read such data and then waited for a lock. */
 function blame(lab: Lab, { held, execution, footprints }: Race): Blame {
   const { calls, allCalls, caught, releasedAt = 0, exchanges } = execution;
-  if (held.action === 'hold commit') return { side: 0, write: caught, read: caught };
   if (held.isLockstep) {
     const checked = calls.findIndex((call) => checksKey(lab, call, footprints[1].writes)) + 1;
     return blameWithin(0, calls.slice(0, checked), calls.slice(checked), footprints[1]);
@@ -77,6 +76,12 @@ function blame(lab: Lab, { held, execution, footprints }: Race): Blame {
   const heldAt = calls.indexOf(caught as GatedCall);
   const during = calls.slice(heldAt + 1).filter(({ at }) => at < releasedAt);
   const later = calls.slice(heldAt + 1 + during.length);
+  if (held.action === 'hold commit') {
+    // Even an atomic statement loses to another route that reads and writes in separate steps.
+    const other = blameWithin(1, during, [...during, ...later], footprints[0]);
+    const [a, b] = held.script.routes;
+    return a !== b && other.read !== undefined ? other : { side: 0, write: caught, read: caught };
+  }
   const isWaiting = (exchanges[1]?.end ?? 0) > releasedAt;
   const blockedAt = during.findIndex(
     ({ repliedAt = Infinity, isToProgram }) => isWaiting && !isToProgram && repliedAt >= releasedAt,

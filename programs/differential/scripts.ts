@@ -41,6 +41,9 @@ function withOwnNames({ route, setup, step }: Operation, suffix = 'b'): Operatio
   return { route, setup: setup.map(renamed), step: request };
 }
 
+/** Returns a route without the suffixes that scripts add to its parameters. */
+export const withGivenNames = (route: string): string => route.replace(/(_(b|own|after\d+))+(?=\})/g, '');
+
 /** Gives the generated values of the steps new samples, except those that `kept` uses. Dates stay, so bookings overlap. */
 export function withFreshValues<T>(steps: T, kept: Steps, salt: number): T {
   const used = new Set(placeholdersIn(kept));

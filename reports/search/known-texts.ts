@@ -4,6 +4,7 @@ import type { Finding, SearchSummary } from '../../sim/search/results/summary.ts
 import { counted } from '../../explain/base/quantity.ts';
 import type { RegressionText } from '../base/regression-block.ts';
 import { KNOWN_FILE, yamlScalar } from '../model/warning-sections.ts';
+import { writesTestedText } from './experiment-texts.ts';
 
 const fileOf = ({ known }: SearchSummary): string => known?.file ?? KNOWN_FILE;
 
@@ -35,7 +36,7 @@ export function knownOccurrence(entry: Entry, summary: SearchSummary): string {
   if (entry.inExperiment) return 'occurred in an experiment';
   const mismatch = entry.warning ?? entry.mismatch;
   if (mismatch !== undefined) return `matched nothing: ${mismatch}`;
-  return `did not occur in ${counted(schedules, 'schedule')}${experiments ? ' or the experiments' : ''}`;
+  return `did not occur in ${counted(schedules, 'schedule')}${experiments ? ` or the experiments, with ${writesTestedText(experiments)}` : ''}`;
 }
 
 function entryLine({ check, violation, data, faults }: FindingIdentity, scenario: string): string {

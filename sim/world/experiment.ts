@@ -39,6 +39,8 @@ export interface Suspect {
   readonly oracle: Oracle;
   /** Names the route and the kind of the bug. Known findings refer to it. */
   readonly cause: string;
+  /** The name in known findings of 0.5.0, which for a job had its program and not its route. */
+  readonly formerCause?: string;
   /**
    * Suspects with one site share a proof, whereas one `cause` with two sites is two findings. It is only valid within a
    * search. Without it, the cause is the site.

@@ -2,6 +2,7 @@ import { expect, test } from '@jest/globals';
 import { Comparison } from '../../programs/differential/outcomes.ts';
 import { aimed } from '../../programs/differential/scripts.ts';
 import { checkSettingsFrom } from '../../programs/checks/options.ts';
+import { accepts, entriesFor } from '../../sim/search/known/known-suspects.ts';
 import { EXPERIMENT_CHECKS } from '../../sim/world/experiment.ts';
 import { FOLDER, search, sequences } from './experiments/applications.ts';
 import { expectSameVerdicts } from './experiments/renaming.ts';
@@ -69,6 +70,15 @@ test('a compensated request is a warning, and the rows of a periodic job are lis
   expect(tested.toSorted()).toEqual(survey.writes.toSorted());
   expect(suspects).toContainEqual(expect.objectContaining({ route: 'POST /hires', code: 'recorded-failure' }));
   expect(survey.untested).toContainEqual(expect.objectContaining({ subject: 'funds.cents', isData: true }));
+}, 480_000);
+
+test('the accept line for a job names its route, and an entry of 0.5.0 for the whole worker still matches @slow', async () => {
+  const suspect = await suspectOf('fault', 'POST /fines');
+  const [entry] = entriesFor([suspect]);
+  expect(entry.violation).toContain('POST /fines');
+  expect(accepts({ check: entry.check, violation: 'collector repeats its effect on POST /debits' }, suspect)).toBe(
+    true,
+  );
 }, 480_000);
 
 test('only bookkeeping is offered for the setting ignore @slow', async () => {

@@ -228,6 +228,7 @@ export const experimentOutcome = v.object({
         v.object({
           oracle,
           cause: v.string(),
+          formerCause: v.optional(v.string()),
           site: v.optional(v.string()),
           violation: v.optional(violation),
           ...difference,

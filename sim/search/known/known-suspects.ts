@@ -3,8 +3,8 @@ import { groupBy } from '../../base/collections.ts';
 import { EXPERIMENT_CHECKS, type Suspect } from '../../world/experiment.ts';
 import { isAbout, violationName, type FindingIdentity } from './known-finding.ts';
 
-const namesCause = (entry: FindingIdentity, { oracle, cause }: Suspect): boolean =>
-  !entry.faults?.length && isAbout(entry, [EXPERIMENT_CHECKS[oracle]], cause);
+const namesCause = (entry: FindingIdentity, { oracle, cause, formerCause = cause }: Suspect): boolean =>
+  !entry.faults?.length && isAbout(entry, [EXPERIMENT_CHECKS[oracle]], cause, formerCause);
 
 /** An entry must cover all data of a suspect. A table does not cover its columns, because it stands for whole rows. */
 export const accepts = (entry: FindingIdentity, suspect: Suspect): boolean =>

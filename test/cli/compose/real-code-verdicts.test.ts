@@ -33,6 +33,7 @@ const routes = {
   '/a': async () => void (await raise(1)),
   '/b': async () => void (await raise(2)),
   '/c': async () => void (await store((await load()) + 3)),
+  '/d': async () => void (await db.query('update tally set n = n + 4 where id in (select id from tally)')),
   '/x': async () => void (await publish('update page set x = x + 1')),
   '/y': async () => void (await publish('update page set y = y + 1')),
   async '/page'() {
@@ -59,7 +60,7 @@ test('a bug in a shared function is one finding, and the same mistake in another
 x-orrery:
   defaultChecks: { partialWrites: false }
   load:
-    steps: [{ request: GET /page }, ${[...'abcxy'].map((name) => `{ request: POST /${name} }`)}]`,
+    steps: [{ request: GET /page }, ${[...'abcdxy'].map((name) => `{ request: POST /${name} }`)}]`,
     }),
   );
   expect(findings.map(({ experiment: { route, otherRoutes = [] } }) => [route, ...otherRoutes].join()).sort()).toEqual([
