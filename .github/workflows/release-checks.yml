@@ -21,7 +21,7 @@ jobs:
           - validate
           - all-reports
           - node-26
-          - go-1.24 node-22 node-24
+          - go-1.24 node-22 node-24 site
           - fast start timed
     steps:
       - uses: actions/checkout@v4

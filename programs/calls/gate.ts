@@ -12,7 +12,6 @@ type Components = ReadonlyMap<string, string>;
 
 class WorldGate implements Gate, Checkpoint {
   readonly calls: GatedCall[] = [];
-  starts = 0;
   private readonly world: World;
   private readonly components: Components;
   private readonly armed = new Set<ArmedTrap>();
@@ -20,6 +19,10 @@ class WorldGate implements Gate, Checkpoint {
   constructor(world: World, components: Components) {
     this.world = world;
     this.components = components;
+  }
+
+  get starts(): number {
+    return [...this.components.keys()].reduce((sum, machine) => sum + this.world.named(machine).processes, 0);
   }
 
   trap(action: GateAction, matches: (call: GatedCall) => boolean): Trap {
@@ -90,7 +93,6 @@ export function gatingCalls(
   return (name, out) => {
     const watcher = watcherOf(name, out);
     const isToProgram = components.has(name);
-    if (isToProgram) gate.starts++;
     return {
       datagram() {},
       ...watcher,

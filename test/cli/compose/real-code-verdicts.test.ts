@@ -17,6 +17,11 @@ function search(cwd) {
   return { ...JSON.parse(readFileSync(join(folder, file), 'utf8')), status };
 }
 
+const DATABASE = `  db:
+    image: postgres:15
+    environment: { POSTGRES_PASSWORD: test }
+    volumes: ['./schema.sql:/docker-entrypoint-initdb.d/schema.sql']`;
+
 const SERVER = `const db = new (require('pg').Pool)({ host: 'db', user: 'postgres', password: 'test' });
 const redis = new (require('ioredis'))({ host: 'cache' });
 const load = async () => (await db.query('select n from tally')).rows[0].n;
@@ -53,10 +58,7 @@ test('a bug in a shared function is one finding, and the same mistake in another
       'schema.sql': `create table tally (id int primary key, n int); insert into tally values (1, 0);
         create table page (id int primary key, x int, y int); insert into page values (1, 0, 0);`,
       'compose.yaml': `${API}  cache: { image: 'redis:7' }
-  db:
-    image: postgres:15
-    environment: { POSTGRES_PASSWORD: test }
-    volumes: ['./schema.sql:/docker-entrypoint-initdb.d/schema.sql']
+${DATABASE}
 x-orrery:
   defaultChecks: { partialWrites: false }
   load:
@@ -69,6 +71,27 @@ x-orrery:
     'POST /x,POST /y',
   ]);
 }, 240_000);
+
+test('the rows that a program writes at each start are no effect of a request that crashed it @slow', () => {
+  const { status, experiments } = search(
+    project({
+      'server.js': `const db = new (require('pg').Pool)({ host: 'db', user: 'postgres', password: 'test' });
+const handle = async (_, response) => {
+  await db.query('update tally set n = n + 1 where exists (select from boots)');
+  response.end();
+};
+db.query('insert into boots values (1)').then(() => require('http').createServer(handle).listen(3000));`,
+      'schema.sql':
+        'create table boots (n int); create table tally (id int primary key, n int); insert into tally values (1, 0);',
+      'compose.yaml': `services:
+  api: { build: ., restart: always, ports: ['3000:3000'] }
+${DATABASE}
+x-orrery:
+  load: { steps: [{ request: POST /a }] }`,
+    }),
+  );
+  expect({ status, ...experiments }).toMatchObject({ status: 0, tested: ['POST /a'], untested: [] });
+}, 120_000);
 
 const FOLDER = '../shared/inputs';
 
