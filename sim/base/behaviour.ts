@@ -26,8 +26,8 @@ export type LegacyOptions = {
    */
   legacyBehaviour?: boolean | undefined;
   /**
-   * Whether loads take their routes and fields only from documents, as up to Orrery 0.5.0, for its repros.
-   * `legacyBehaviour` implies it.
+   * Whether loads take their routes and fields only from documents, as up to Orrery 0.5.0, for its repros. Sessions also
+   * behave as they did then, and PostgreSQL declines TLS. `legacyBehaviour` implies it.
    * @defaultValue `false`
    */
   legacyRoutes?: boolean | undefined;

@@ -77,13 +77,12 @@ const streamsOf = ({ schemaVersion, streams }: Pick<Repro, 'schemaVersion' | 'st
   streams ?? (schemaVersion === 1 ? 1 : 2);
 
 /** Returns the options that the engine version of a repro implies. */
-function legacyOf({ engine, uses, file, sequences, experiment }: Repro): LegacyFlags {
+function legacyOf({ engine, uses, file }: Repro): LegacyFlags {
   if (!Object.keys(uses ?? {}).some((name) => /^(Node$|Go\b)/.test(name)))
     return file !== undefined && /^0\.[1-4]\./.test(engine) ? { legacyBehaviour: true } : {};
   if (engine === '0.2.0') return { legacyPrograms: true };
   if (engine === '0.4.0') return { legacyBehaviour: true };
-  // A repro with its own requests does not explore.
-  if (engine === '0.5.0' && (sequences ?? experiment) === undefined) return { legacyRoutes: true };
+  if (engine === '0.5.0') return { legacyRoutes: true };
   return engine === '0.3.0' ? { legacyTiming: true } : {};
 }
 

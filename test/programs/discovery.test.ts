@@ -19,6 +19,37 @@ test('fields come from reads and from columns, and their sequences work without 
   expect(reached(await run('depot', { sequences, seed: 'other' }))).toEqual(reached(result));
 }, 60_000);
 
+test('a creation that starts a session is the sign-up, and its name fills paths @slow', async () => {
+  const result = await run('diary');
+  const all = [
+    'DELETE /entries/{id}',
+    'GET /entries',
+    'PATCH /users/{username}',
+    'POST /entries',
+    'POST /users',
+    'PUT /entries/{id}',
+  ];
+  expect(reached(result).sort()).toEqual(all);
+  const sequences = result.explored.map((one) => ({ ...one, from: 0, until: 0 }));
+  const replayed = await run('diary', { sequences, seed: 'other' });
+  expect([replayed.status, reached(replayed).sort()]).toEqual(['held', all]);
+}, 60_000);
+
+test('a cookie in every response makes no creation a sign-up @slow', async () => {
+  const { explored } = await run('tracking');
+  expect(explored.find(({ route }) => route === 'POST /users').steps).toMatchObject([{ request: 'POST /users' }]);
+}, 60_000);
+
+test('a user pauses after a failed login, except in the repros of 0.5.0 @slow', async () => {
+  const sequences = [{ load: 'users', route: 'steps', steps: [], from: 0, until: 3_000_000 }];
+  const logins = async (legacyRoutes) => {
+    const { sessions } = await run('brokenLogin', { duration: '4s', sequences, legacyRoutes });
+    return sessions[0].routes.find(({ route }) => route === 'PUT /sessions').sent;
+  };
+  expect(await logins(false)).toBeLessThan(40);
+  expect(await logins(true)).toBeGreaterThan(60);
+}, 60_000);
+
 test('a program cannot tell an observed body from a plain one @slow', async () => {
   const result = await run('mirror');
   expect(reached(result)).toEqual(['POST /mirror']);

@@ -26,6 +26,8 @@ export interface DiscoveredApi {
   routes?: Record<string, DiscoveredRoute>;
   /** The header in which the service expects its token, if that is not `Authorization`. */
   tokenHeader?: string;
+  /** The route that creates an account and starts its session, if neither its path nor its fields show that. */
+  signUp?: string;
   /** Set if a service without a document may have writes that are not among the routes. */
   hasUnknownWrites?: true;
 }
@@ -69,11 +71,13 @@ export function withDiscovered(document: Api | undefined, discovered: Discovered
   const api = document ?? EMPTY_API;
   const added = [...routes].filter(([name]) => !api.operations.some(({ route }) => route === name));
   const operations = [...api.operations, ...added.map(([name, route]) => operationOf(name, route))];
-  const { basePath = api.basePath, tokenHeader } = discovered;
+  const { basePath = api.basePath, tokenHeader, signUp } = discovered;
   return {
     ...api,
     basePath: asText(basePath),
-    operations: operations.map((one) => withInputs(one, routes.get(one.route) ?? {})),
+    operations: operations.map((one) =>
+      withInputs(one.route === signUp ? { ...one, auth: true } : one, routes.get(one.route) ?? {}),
+    ),
     ...(tokenHeader !== undefined && { security: [{ in: 'header', name: asText(tokenHeader), prefix: '' }] }),
   };
 }

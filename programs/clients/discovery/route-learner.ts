@@ -174,18 +174,25 @@ export class RouteLearner {
     const named = guesses.filter(({ path }) => words.includes(`_${snakeCase(nameOf(path))}_`));
     // A handler that has gone on to its database has accepted the types, unless it then fails.
     const hasGoneOn = statements.some(({ at }) => at > (reads.at(-1)?.at ?? Infinity));
-    const hasFailed = status >= 500 || statements.some(({ hasBadData }) => hasBadData);
+    const hasBadData = statements.some((one) => one.hasBadData);
+    const hasFailed = status >= 500 || hasBadData;
     const missed = flows.filter(({ isMiss }) => isMiss).flatMap(guessAt);
     const isAboutTypes = !NOT_ABOUT_TYPES.includes(status) && (hasFailed || !hasGoneOn) && missed.length === 0;
     const stored = flows.flatMap(guessAt);
     const isNumber = ({ schema = {}, path }: Guess): boolean =>
       /integer|number/.test(typeOf(schema)) && referredKind(nameOf(path)) === undefined;
     const suspects = [...new Set([...named, ...guesses])].filter((one) => !stored.includes(one) || isNumber(one));
+    // A small number cannot be traced to its column, so it may be the value that a constraint has rejected.
+    const untraced = hasBadData ? guesses.filter((one) => isNumber(one) && !stored.includes(one)) : [];
     return {
       depth: reads.length + statements.filter(({ state }) => state !== 'failed').length,
       named,
       suspects: isAboutTypes ? suspects : [],
-      doubted: [...missed, ...named.filter((one) => !isNumber(one) && referredKind(nameOf(one.path)) === undefined)],
+      doubted: [
+        ...missed,
+        ...untraced,
+        ...named.filter((one) => !isNumber(one) && referredKind(nameOf(one.path)) === undefined),
+      ],
     };
   }
 

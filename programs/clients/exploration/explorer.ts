@@ -16,8 +16,9 @@ import { generated, SECOND, type Session } from '../sessions/session.ts';
 import type { Shared } from '../sessions/shared.ts';
 import type { Task } from '../sessions/task.ts';
 import { userRolesOf } from '../sessions/user-roles.ts';
+import { adoptSignUp } from './implicit-sign-up.ts';
 import { isKind, listsFor, operationsOf, producersFor, type Operation, type Stage } from './operations.ts';
-import { borrowing, senderFor } from './owners.ts';
+import { borrowing, claimListed, senderFor } from './owners.ts';
 import { STEP_PAUSE } from './player.ts';
 import { isWriting, samplesOf, Story, type Attempt } from './story.ts';
 import { OTHER_USER, Party, type Service, type Visitor } from './visitor.ts';
@@ -52,7 +53,8 @@ export class Explorer {
     this.party = new Party(services, { sendsOnce: true });
   }
 
-  *explore(): Task {
+  /** Returns the explorer that has finished. If a write turns out to be the sign-up, a new one starts with an account. */
+  *explore(): Task<Explorer> {
     const of = (...stages: Stage[]): Operation[] => this.operations.filter(({ stage }) => stages.includes(stage));
     for (const service of this.services) yield* this.party.enter(service);
     for (const { shared } of this.services) recogniseAuth(shared);
@@ -62,6 +64,8 @@ export class Explorer {
     // The reads may have shown what a write has waited for.
     for (const one of of('creation')) if (one.service.shared.hasAddedRoutes && one.lacks.length > 0) one.triedAt = -1;
     yield* this.settle(of('creation', 'action'));
+    if (adoptSignUp(of('creation'), this.story.attempts))
+      return yield* new Explorer(this.services, this.deadline).explore();
     if (of('creation', 'action').some(({ success }) => success === undefined)) {
       yield* this.shared.transport.sleep(SETTLING);
       // The pause counts as a change of state, so that every unreached write gets another turn.
@@ -74,6 +78,7 @@ export class Explorer {
     for (const operation of this.operations)
       if (operation.success === undefined && operation.attempts.every(({ visitor }) => visitor.label !== undefined))
         yield* this.attempt(operation, this.party.visitor(), 'newest', true);
+    return this;
   }
 
   /** Tries the operations in turn, for as long as a success may have prepared another one. */
@@ -277,6 +282,7 @@ export class Explorer {
     if (exchange.status === undefined)
       yield* exchange.isSuperseded === true ? transport.awaitRestart(exchange.url) : transport.sleep(SETTLING);
     if (!hadEffect(exchange)) return attempt;
+    if (!isWriting(attempt)) claimListed(attempt, this.story.writesBefore(attempt));
     if (isWriting(attempt) && operation.success === undefined) this.writes++;
     if (operation.success === undefined || operation.success.exchange.isSuperseded === true)
       operation.success = attempt;

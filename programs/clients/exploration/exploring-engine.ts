@@ -113,10 +113,9 @@ export class ExploringEngine extends SessionEngine implements Service {
     const start = world.now;
     const after = (share: number): Micros => start + share * (until - start);
     const services = all.filter(({ isReady }) => isReady);
-    const explorer = new Explorer(services, after(SHARES.exploring));
     const discoveries = services.flatMap(({ shared }) => (shared.settings.explore && shared.discovery) || []);
     for (const discovery of discoveries) discovery.isLearning = true;
-    yield* explorer.explore();
+    const explorer = yield* new Explorer(services, after(SHARES.exploring)).explore();
     for (const discovery of discoveries) discovery.isLearning = false;
     for (const { shared } of services) recogniseAuth(shared);
     explainUnreached(explorer, this);

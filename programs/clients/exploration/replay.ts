@@ -1,4 +1,5 @@
 /** Sends each sequence once, so that the checks know its normal behaviour, and then repeats it while faults may occur. */
+import { Behaviour } from '../../../sim/base/behaviour.ts';
 import { KeyedRandom, type Micros } from '../../../sim/index.ts';
 import type { RequestSequence } from '../../../sim/world/request-sequence.ts';
 import type { LoadSchedule } from '../load/options.ts';
@@ -67,11 +68,16 @@ class ReplayingUser {
     };
     yield* transport.sleep(mean * this.random.next());
     for (let n = 0; world.now < until && !shared.isOver; n++) {
+      let hasPaused = false;
       // The load's own steps may be many, so they are spread over the time for faults.
-      const think = (): Task => pause(Math.min(mean / 2, span / (settings.steps.length + 1)));
+      const think = (): Task => {
+        hasPaused = true;
+        return pause(Math.min(mean / 2, span / (settings.steps.length + 1)));
+      };
       const turn = turns[n % turns.length] as Turn;
       yield* this.pass(turn, false, think);
-      const hasPaused = turn.sequence.steps.length === 0 && settings.steps.length > 0;
+      // Release 0.5.0 assumes a pause even if a failed login has skipped the steps.
+      if (world.behaviour <= Behaviour.v0_5) hasPaused = turn.sequence.steps.length === 0 && settings.steps.length > 0;
       yield* hasPaused ? transport.sleep(STEP_PAUSE) : pause(mean);
     }
   }

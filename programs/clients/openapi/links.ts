@@ -32,7 +32,10 @@ export function candidates(route: Route, slot: Slot, pool: Pool, routes: readonl
   const exact = slot.kinds.flatMap((kind) => pool.all(kind));
   const isProduced = routes.some((one) => one.creates && one.collection === slot.collection);
   const known = exact.length > 0 || isProduced ? exact : slot.kinds.flatMap((kind) => pool.similar(kind));
-  return known.filter((entity) => mayUse(route, slot, entity, routes));
+  const { caller } = pool;
+  const isNamed = caller?.fields.has(normalise(slot.field.name)) === true && slot.kinds.some(isAccount);
+  const all = isNamed && known.every(({ origin }) => origin === 'seen') ? [...known, caller] : known;
+  return all.filter((entity) => mayUse(route, slot, entity, routes));
 }
 
 /** Returns the resource that contains `inner` and fits an earlier parameter of the path. */

@@ -78,6 +78,8 @@ const isAlive = (entity: Entity): boolean => entity.gone !== true && entity.scop
 export class Pool {
   /** The request whose response is being added. */
   source: ApiRequest | undefined;
+  /** The names with which the user has logged in. They fill a path such as `/users/{username}`. */
+  caller: Entity | undefined;
   private readonly kinds = new Map<string, Entity[]>();
   /** The e-mail addresses and the names by which the user's accounts are recognised. */
   readonly names: unknown[] = [];

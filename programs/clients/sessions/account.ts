@@ -307,7 +307,7 @@ export class Account {
       return this.sendRepaired(role, operation, kept, role === 'signUp' ? MAX_REPAIRS : 1);
     };
     const isEntry = role === 'signUp' || role === 'login';
-    if (!isEntry || proven.has(role) || world.behaviour <= Behaviour.v0_4) return sendWithout([]);
+    if (!isEntry || proven.has(role) || world.behaviour <= Behaviour.v0_5) return sendWithout([]);
     // A login, or a sign-up with a fixed name, is usually rejected because of the account.
     const isNewAccount = role === 'signUp' && !['email', 'username'].some((name) => name in settings.values);
     return omittingOptionalFields(this.session, operation, isNewAccount, sendWithout);

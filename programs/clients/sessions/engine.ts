@@ -5,6 +5,7 @@ import { EXPERIMENTS, type ExperimentReport } from '../../../sim/world/experimen
 import type { Thread } from '../../node/runtime/thread.ts';
 import type { LoadDriver, LoadSchedule } from '../load/options.ts';
 import { isExcluded } from '../openapi/exclude.ts';
+import { newEntity } from '../openapi/pool.ts';
 import { withoutStyles } from '../openapi/styles.ts';
 import { Account } from './account.ts';
 import { audit } from './audit.ts';
@@ -254,11 +255,16 @@ export function* open(session: Session): Task<Account | undefined> {
   const {
     settings: { loginSteps },
     log,
+    world,
   } = session.shared;
   const account = loginSteps === undefined ? new Account(session) : undefined;
   if (account !== undefined) yield* account.open();
   else if (loginSteps?.length) yield* logInBySteps(loginSteps, session);
-  if (session.logInAgain !== undefined) log.loggedIn.add(session.id);
+  if (session.logInAgain === undefined) return account;
+  log.loggedIn.add(session.id);
+  const { username, email } = session.identity;
+  if (session.user !== undefined && world.behaviour > Behaviour.v0_5)
+    session.user.pool.caller = { ...newEntity('user', { username, email }), origin: 'self' };
   return account;
 }
 

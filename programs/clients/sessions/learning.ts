@@ -55,6 +55,8 @@ export function recogniseAuth(shared: Shared): void {
   // Without a login, a `POST /accounts` whose fields are unknown is an ordinary write.
   const isPlain = document === undefined && !all.has('login');
   shared.auth = isPlain ? authRoutesOf(allowed.filter(({ auth }) => auth)) : all;
+  const signUp = allowed.find(({ route }) => route === shared.discovered.signUp);
+  if (signUp !== undefined) shared.auth = new Map(shared.auth).set('signUp', [signUp]);
   for (const [role, [operation]] of proven) if (!shared.auth.get(role)?.includes(operation)) proven.delete(role);
 }
 

@@ -14,7 +14,7 @@ export class TlsPolicy {
   readonly #started = new Set<string>();
 
   accepts(host: ServiceHost, socket: Socket): boolean {
-    if (host.behaviour <= Behaviour.v0_4) return false;
+    if (host.behaviour <= Behaviour.v0_5) return false;
     const client = clientOf(host, socket);
     if (!host.thread.machine.runsWebAssembly(client)) return true;
     this.#declined.add(client);

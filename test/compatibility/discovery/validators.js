@@ -45,6 +45,8 @@ const ofYup = yup.object({
     .required(),
 });
 route('yup', (req) => ofYup.isValid(req.body));
+route('yup-envelope', ({ body: { parcel = {} } }) => ofYup.isValid(parcel));
+route('yup-copy', (req) => req.body.note !== null && ofYup.isValid({ ...req.body }));
 
 route(
   'express-validator',

@@ -56,6 +56,12 @@ post('/dispatch', async ({ body: { items, mode, when, promo } }) => {
   );
 });
 
+// No carrier exists, so only a request without `choice` succeeds.
+post('/reroute', async ({ body: { shipmentId, choice = null } }) => {
+  const text = 'update shipments set carrier_id = $1 where id = $2 returning speed';
+  return (await first(text, choice, shipmentId)) ?? reject(404);
+});
+
 post('/quotes', async ({ body }) => {
   if (!['road', 'rail'].includes(body.via)) reject(400);
   if (!(await first('select 1 from depots where lower(label) = lower($1)', body.origin))) reject(404);

@@ -8,3 +8,5 @@ insert into bays values (41, true);
 create table crates (id serial primary key, serial_no text unique not null, packed_on date not null, depot_id int not null references depots);
 create table shipments (id serial primary key, crate_id int not null references crates, speed text not null check (speed in ('slow', 'fast')), leaves timestamptz not null);
 create table vouchers (code text primary key);
+create table carriers (id serial primary key);
+alter table shipments add column carrier_id int references carriers;

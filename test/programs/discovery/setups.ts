@@ -15,3 +15,11 @@ export const onlySteps = plain('routes', { openapi: undefined, steps: [{ request
 export const notExplored = plain('routes', { explore: false });
 export const readOnly = plain('none');
 export const middleware = plain('middleware');
+export const diary = () => ({ programs: { api: { main: 'diary.cjs' }, users: load() } });
+export const tracking = () => ({ programs: { api: { main: 'diary.cjs', args: ['tracking'] }, users: load() } });
+export const brokenLogin = plain('middleware', {
+  openapi: undefined,
+  users: 1,
+  login: [{ request: 'POST /accounts' }, { request: 'PUT /sessions' }],
+  steps: [{ request: 'POST /stock' }],
+});

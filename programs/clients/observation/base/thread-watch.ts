@@ -6,7 +6,8 @@ import { captureSites } from '../../../node/realm/stack-traces.ts';
 import type { FileHook, Thread } from '../../../node/runtime/thread.ts';
 import { SourceFrames } from '../../../node/source-frames.ts';
 import type { Fields } from '../../openapi/api.ts';
-import { asFields, asList } from '../../openapi/schema.ts';
+import { asFields } from '../../openapi/schema.ts';
+import { schemaOfCopy } from './copies.ts';
 import { watchProperty } from './hooks.ts';
 import { literalsNear } from './literals.ts';
 import type { FieldPath, Locator, Observation, Reader, ServedRoute } from './observation.ts';
@@ -93,14 +94,9 @@ export class ThreadWatch {
     for (const { name, path } of parts) current.schemas.push([path, asFields(asFields(describe().properties)[name])]);
     const { lastUsed } = current;
     if (parts.length > 0 || lastUsed === undefined || !isNew(lastUsed.path)) return;
-    // The values that the program has added to its copy, such as the caller's id, are no fields of the request.
-    const isField = (name: unknown): boolean =>
-      !members.some(([key, { value }]) => key === name && value !== undefined && !(key in lastUsed.data));
-    const schema = describe();
-    const properties = Object.entries(asFields(schema.properties)).filter(([name]) => isField(name));
-    if (properties.length === 0) return;
-    const required = asList(schema.required).filter(isField);
-    current.schemas.push([lastUsed.path, { type: 'object', properties: Object.fromEntries(properties), required }]);
+    const values = new Map<string, unknown>(members.map(([name, { value }]) => [name, value]));
+    const found = schemaOfCopy(lastUsed, current, values, describe());
+    if (found !== undefined) current.schemas.push(found);
   }
 
   /** Locates the nearest of the project's own lines on the stack. */

@@ -6,6 +6,8 @@ import type { Adapter } from '../base/thread-watch.ts';
 import { choicesIn, objectOf, schemaOfType, withRules, type Rule } from './rules.ts';
 
 function ruleOf(test: unknown): Rule {
+  // Before version 0.27, a test is described by its name alone.
+  if (typeof test === 'string') return [/^(required|email|url|integer)$/.test(test) ? test : ''];
   const { min, max, more, less, length, regex } = asFields(at(test, 'params'));
   if (more !== undefined) return ['greater', more];
   return less === undefined ? [asText(at(test, 'name')), min ?? max ?? length ?? regex, length] : ['less', less];
@@ -13,7 +15,7 @@ function ruleOf(test: unknown): Rule {
 
 const isRequired = (description: unknown): boolean =>
   at(description, 'optional') === false ||
-  asList(at(description, 'tests')).some((one) => at(one, 'name') === 'required');
+  asList(at(description, 'tests')).some((one) => ruleOf(one)[0] === 'required');
 
 /** Converts the result of Yup's `describe`. */
 function convert(description: unknown): Fields {
