@@ -92,7 +92,7 @@ function packageStep(
   return `install the package ${name}, which ${service} cannot find, in ${folderText(folder, home)}`;
 }
 
-const LOAD_OPTION = /`(openapi|har|think|values|exclude|steps)`/g;
+const LOAD_OPTION = /`(openapi|har|think|values|exclude|explore|steps)`/g;
 
 /** A document that the sources show comes first. A service without one may be a gateway, so it comes last. */
 function loadStep(sessions: readonly SessionSummary[], { documentAdvice }: ScenarioPlan): string | undefined {

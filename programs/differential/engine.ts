@@ -2,7 +2,7 @@
 import type { Context, Micros } from '../../sim/index.ts';
 import type { ExperimentReport, ExperimentTask, Oracle } from '../../sim/world/experiment.ts';
 import type { RequestSequence } from '../../sim/world/request-sequence.ts';
-import { isWriteStep } from '../clients/sessions/step-resources.ts';
+import { isWriteStep, routeOf } from '../clients/sessions/step-resources.ts';
 import type { Thread } from '../node/runtime/thread.ts';
 import { secretsOf } from '../secrets/run-secrets.ts';
 import { ExploringEngine } from '../clients/exploration/exploring-engine.ts';
@@ -122,9 +122,13 @@ export class ExperimentEngine extends ExploringEngine {
       services,
       found.filter((one) => !('rejection' in one)),
     );
+    const logins = services
+      .flatMap(({ shared }) => shared.settings.loginSteps ?? [])
+      .filter(isWriteStep)
+      .map((step) => routeOf(step));
     const unreached = services
       .flatMap((service) => [...writeRoutesOf(service.shared)].map((one) => nameOf(one, service, this)))
-      .filter((route) => !operations.some((one) => isRequestFor(one, route)));
+      .filter((route) => !logins.includes(route) && !operations.some((one) => isRequestFor(one, route)));
     for (const route of unreached)
       batch.skip('no-successful-request', route, 'the exploration found no request that succeeds');
     const survey = new Survey(batch);

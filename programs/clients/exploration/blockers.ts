@@ -66,7 +66,7 @@ export function explainUnreached({ operations, story }: Explorer, first: Service
   const others = count === 0 ? '' : `, which blocks ${count} other ${count === 1 ? 'operation' : 'operations'}`;
   const remedy =
     status === 401 || status === 403
-      ? 'set `login` to an account with that right'
+      ? 'set `login` to an account with that right, or list `steps` with another `user` and set `explore`'
       : rejectedFields.length > 0
         ? `set a valid ${rejectedFields.slice(0, 3).join(' or ')} in \`values\``
         : status >= 500
