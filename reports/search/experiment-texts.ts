@@ -6,6 +6,7 @@ import type { Oracle } from '../../sim/world/experiment.ts';
 import { counted } from '../../explain/base/quantity.ts';
 import { hasOccurred } from './known-texts.ts';
 import type { SearchEntry } from './search-entry.ts';
+import { writesTestedText } from './writes-tested.ts';
 
 const TOPICS: Readonly<Record<Oracle, string>> = { race: 'races', fault: 'partial writes', cache: 'stale caches' };
 
@@ -20,16 +21,6 @@ export function failuresText(summary: Pick<SearchSummary, 'findings' | 'known'>)
   if (all === 0) return hasKnown ? 'no new failures' : 'no failures';
   const origins = proven === 0 ? '' : `: ${proven} in experiments, ${all - proven || 'none'} in schedules`;
   return counted(all, hasKnown ? 'new failure' : 'distinct failure') + origins;
-}
-
-/** Returns `12 of 201 writes tested (3 only in part)`. */
-export function writesTestedText({ writes, tested, untested }: ExperimentSummary): string {
-  const own = tested.filter((route) => writes?.includes(route) ?? !/^(GET|HEAD) /.test(route));
-  // The subject of a race between two routes is `POST /a with POST /b`.
-  const withGaps = new Set(untested.flatMap(({ subject, isData }) => (isData ? [] : subject.split(' with '))));
-  const partly = own.filter((route) => withGaps.has(route)).length;
-  const count = writes?.length ? `${own.length} of ${counted(writes.length, 'write')}` : counted(own.length, 'write');
-  return `${count} tested${partly === 0 ? '' : ` (${partly} only in part)`}`;
 }
 
 /** Returns the line `experiments: 412 executions, 9 of 9 writes tested, 2 failures`, or no line if there were none. */

@@ -8,7 +8,8 @@ import { caveatBlock, listBlock, type Block } from '../model/report.ts';
 import type { FindingEntry, SearchEntry } from './search-entry.ts';
 import { counted, exactTime, instant, length } from '../../explain/base/quantity.ts';
 import { withWritesReached } from '../views/writes-reached.ts';
-import { failuresText, writesTestedText } from './experiment-texts.ts';
+import { failuresText } from './experiment-texts.ts';
+import { writesTestedText } from './writes-tested.ts';
 
 /** Formats a fault's timing as the schedule has it: `at 4.8s for 1.2s`, or `at 4.8s`. */
 export function whenText({ fault }: Pick<NecessityRow, 'fault'>): string {

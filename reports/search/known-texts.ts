@@ -4,7 +4,7 @@ import type { Finding, SearchSummary } from '../../sim/search/results/summary.ts
 import { counted } from '../../explain/base/quantity.ts';
 import type { RegressionText } from '../base/regression-block.ts';
 import { KNOWN_FILE, yamlScalar } from '../model/warning-sections.ts';
-import { writesTestedText } from './experiment-texts.ts';
+import { writesTestedText } from './writes-tested.ts';
 
 const fileOf = ({ known }: SearchSummary): string => known?.file ?? KNOWN_FILE;
 
