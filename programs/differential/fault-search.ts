@@ -3,7 +3,6 @@ import type { Task } from '../clients/sessions/task.ts';
 import type { Batch } from './batch.ts';
 import { FaultReferences, RECOVERY, withFault, type FaultFinding } from './faults.ts';
 import { isOk } from './lab.ts';
-import { isInTable } from './outcomes.ts';
 import type { Case, Script } from './plan.ts';
 import { shapeOf } from './scripts.ts';
 
@@ -29,14 +28,9 @@ export function* searchFaults(batch: Batch, script: Script, kills: boolean): Tas
     // Waiting is expensive, so only the proof allows for changes by time that the survey has not seen.
     if (hasTimers && isNewHorizon) yield* references.collectLate(faulty, false);
     // Changes in tables that the request does not write may come from the start of the program.
-    const isForeign = execution.changes.some(
-      (one) =>
-        references.first.changes.every(({ table }) => table !== one.table) &&
-        finding.data.some((name) => isInTable(name, one.table)),
-    );
-    if (isForeign && lab.gate.starts > starts && !hasRestarted) {
+    if (references.foreignTables(execution).length > 0 && lab.gate.starts > starts && !hasRestarted) {
       hasRestarted = true;
-      yield* references.collectLate({ ...found, isAcknowledged: false }, true);
+      yield* references.collectLate(found, true);
     }
     return [found, references.judge(faulty, execution)];
   };

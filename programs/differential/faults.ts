@@ -7,7 +7,7 @@ import { SECOND } from '../clients/sessions/session.ts';
 import type { Task } from '../clients/sessions/task.ts';
 import type { GateAction, GatedCall } from '../calls/gate-types.ts';
 import type { Batch } from './batch.ts';
-import { addressOf, callAt, isEffect, traceOf } from './calls.ts';
+import { addressOf, callAt, footprintOf, isEffect, traceOf } from './calls.ts';
 import { compareSteadyRows } from './drift.ts';
 import {
   callOf,
@@ -137,27 +137,41 @@ export class FaultReferences {
   /** Allows for what time alone changes, and if it `restarts` for what a program writes whenever it starts. */
   *collectLate({ action, at, patience = 0, isAcknowledged, hasCrashed }: Case, restarts: boolean): Task {
     const { lab, script } = this;
-    const restart = (): void => {
-      if (restarts && (action === 'kill' || hasCrashed)) lab.gate.restart((at as CallAddress).component);
-    };
+    const isRestarted = restarts && (action === 'kill' || hasCrashed === true);
     const late = yield* lab.execute(function* () {
       const exchanges = [yield* lab.send(script.a)];
       yield* lab.settle(lab.quietAfter(script.a));
-      restart();
+      if (isRestarted) lab.gate.restart((at as CallAddress).component);
       yield* lab.sleep(patience);
       yield* lab.awaitPrograms();
       return { exchanges };
     }, lab.quietAfter(script.a));
     if (isOk(late.exchanges[0])) this.executions.push(late);
-    const isChanged = !this.comparison.matches(late, [this.first]);
-    if ((lab.habits.idle.length === 0 && !isChanged) || isAcknowledged === true) return;
+    if (isRestarted) this.omitStartUpData(late);
+    if (lab.habits.idle.length === 0 || isAcknowledged === true) return;
     const waiting = function* (): Task<Acted> {
-      if (isChanged) restart();
       yield* lab.sleep(patience);
-      if (isChanged) yield* lab.awaitPrograms();
       return { exchanges: [] };
     };
     this.untouched.push(yield* lab.execute(waiting, lab.quietAfter(script.a)));
+  }
+
+  /** Returns the compared tables that an execution has changed, and that the request alone leaves as they are. */
+  foreignTables(outcome: Outcome): string[] {
+    const own = new Set([...this.first.changes.map(({ table }) => table), ...footprintOf(this.first.calls).writes]);
+    return this.comparison
+      .factsOf(outcome)
+      .map(({ change }) => change.table)
+      .filter((table) => !own.has(table));
+  }
+
+  /** What a start writes, as in a backfill, depends on how far the request has got, so no reference can match it. */
+  private omitStartUpData(restarted: Execution): void {
+    const { batch, comparison } = this;
+    const { ignores } = comparison;
+    const tables = this.foreignTables(restarted);
+    for (const table of tables) batch.skip('start-up-data', table, 'a program changes it after each restart', true);
+    comparison.ignores = (change, column) => tables.includes(change.table) || ignores(change, column);
   }
 
   /** A request with one effect can go wrong only by repeating it, and its last effect leaves nothing to interrupt. */

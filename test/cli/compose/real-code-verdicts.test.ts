@@ -80,7 +80,7 @@ const handle = async (_, response) => {
   await db.query('update tally set n = n + 1 where exists (select from boots)');
   response.end();
 };
-db.query('insert into boots values (1)').then(() => require('http').createServer(handle).listen(3000));`,
+db.query('insert into boots values (random() * 1e6)').then(() => require('http').createServer(handle).listen(3000));`,
       'schema.sql':
         'create table boots (n int); create table tally (id int primary key, n int); insert into tally values (1, 0);',
       'compose.yaml': `services:
@@ -90,7 +90,11 @@ x-orrery:
   load: { steps: [{ request: POST /a }] }`,
     }),
   );
-  expect({ status, ...experiments }).toMatchObject({ status: 0, tested: ['POST /a'], untested: [] });
+  expect({ status, ...experiments }).toMatchObject({
+    status: 0,
+    tested: ['POST /a'],
+    untested: [{ subject: 'boots' }],
+  });
 }, 120_000);
 
 const FOLDER = '../shared/inputs';
