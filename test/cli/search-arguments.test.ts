@@ -8,7 +8,7 @@ import { crash, orderRules, schedule, type Finding } from '../../sim/index.ts';
 import { attempt } from '../support/attempt-command.ts';
 
 test.each([
-  [['--schedules', '1e17'], '--schedules: got 100000000000000000, expected an integer of at least 1 and at most'],
+  [['--schedules', '1e17'], '--schedules: got 100000000000000000, expected an integer of at least 0 and at most'],
   [['--jobs', 'Infinity'], '--jobs: got Infinity'],
   [['--budget', 'Infinity'], '--budget: got Infinity'],
   [['--futures', 'Infinity'], '--futures: got Infinity'],
