@@ -1,6 +1,6 @@
 /**
  * Recognises a library, such as an ORM, by how a run has used it: it sends different statements from one line, and the
- * lines of the package that calls it tell these statements apart. A framework that calls a handler does not tell them apart.
+ * lines of the package that calls it distinguish these statements. A framework that calls a handler does not.
  */
 import { groupBy } from '../../sim/base/collections.ts';
 import type { ProgramCall, SourceFrame } from '../../sim/trace/call-log.ts';

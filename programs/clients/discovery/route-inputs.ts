@@ -70,7 +70,7 @@ export class RouteInputs {
     const inputs: Inputs = {};
     for (const { path, schema, isRequired } of this.guesses.values()) {
       const [place, ...names] = path;
-      if (schema !== undefined && !this.isKnown(path) && this.hasRoomFor(path))
+      if (schema !== undefined && !this.isKnown(path) && this.hasContainerFor(path))
         inputs[place] = merged(inputs[place], withField(names, schema, isRequired));
     }
     for (const [place, schema] of [this.validated, this.existing].flatMap((one) => Object.entries(one)))
@@ -80,7 +80,7 @@ export class RouteInputs {
   }
 
   /** Whether each enclosing field is at present sent as an object or as a list of them. */
-  private hasRoomFor(path: FieldPath): boolean {
+  private hasContainerFor(path: FieldPath): boolean {
     return path.every((name, at) => {
       const outer = this.guesses.get(path.slice(0, at).join('.'));
       return (

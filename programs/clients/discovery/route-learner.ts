@@ -172,12 +172,12 @@ export class RouteLearner {
     const guesses = [...observation.reads.values()].flatMap(guessAt).reverse();
     const words = `_${snakeCase(response.replace(/"(?:message|status|code|name|data|type)":/g, ''))}_`;
     const named = guesses.filter(({ path }) => words.includes(`_${snakeCase(nameOf(path))}_`));
-    // A handler that has gone on to its database has accepted the types, unless it then fails.
-    const hasGoneOn = statements.some(({ at }) => at > (reads.at(-1)?.at ?? Infinity));
+    // A handler that has queried its database has accepted the types, unless it then fails.
+    const hasQueried = statements.some(({ at }) => at > (reads.at(-1)?.at ?? Infinity));
     const hasBadData = statements.some((one) => one.hasBadData);
     const hasFailed = status >= 500 || hasBadData;
     const missed = flows.filter(({ isMiss }) => isMiss).flatMap(guessAt);
-    const isAboutTypes = !NOT_ABOUT_TYPES.includes(status) && (hasFailed || !hasGoneOn) && missed.length === 0;
+    const isAboutTypes = !NOT_ABOUT_TYPES.includes(status) && (hasFailed || !hasQueried) && missed.length === 0;
     const stored = flows.flatMap(guessAt);
     const isNumber = ({ schema = {}, path }: Guess): boolean =>
       /integer|number/.test(typeOf(schema)) && referredKind(nameOf(path)) === undefined;

@@ -47,7 +47,7 @@ export function discoveredBy(loads: readonly { readonly shared: Shared }[]): { d
   return entries.length === 0 ? {} : { discovered: Object.fromEntries(entries) };
 }
 
-/** Finds the operations that manage accounts. Their fields tell, so it is repeated when those change. */
+/** Finds the operations that manage accounts. It uses their fields, so it is repeated when those change. */
 export function recogniseAuth(shared: Shared): void {
   const { api, settings, document, proven } = shared;
   const allowed = api?.operations.filter((one) => !isExcluded(one, settings.exclude, api.basePath)) ?? [];
