@@ -30,7 +30,7 @@ function isBusinessData(name: string, value: string): boolean {
   return isText(value) || value.split(/[_.,:;/+=&?'’、。，-]/).every((word) => WORD.test(word));
 }
 
-/** The words of a text are checked one by one. */
+/** The words of prose or markup are checked one by one. */
 const isText = (value: string): boolean => /\s|^[[{<]/.test(value);
 
 /** Returns the secrets in a value of a request. `field` is its name in snake case. */

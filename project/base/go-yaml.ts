@@ -48,7 +48,7 @@ function firstUnclosed(text: string): number | undefined {
   return undefined;
 }
 
-/** Returns the value that starts a text, where no indentation is required. It must be closed, and end its line. */
+/** Returns the first value of `text`, where no indentation is required. It must be closed, and end its line. */
 function leadingValue(text: string): string | undefined {
   for (const token of tokensOf(text)) {
     const { end, depth } = token;
