@@ -38,5 +38,7 @@ export function explain(run: RunResult, scenario: Scenario, options: ExplainOpti
   result = withEvidence(withServiceRequests(result, scenario, recorded), scenario, options);
   if (hasSteps) result = withSteps(result, scenario, recorded, options);
   const verdict = result.verdicts.find(({ check }) => check === finding?.property) ?? leadingVerdict(result);
-  return { result, verdict, at: verdict && violationTime(verdict, result), recorded };
+  const step = result.experiment === undefined ? result.steps?.find(({ kind }) => kind === 'violation') : undefined;
+  const at = verdict?.witness && (step?.at ?? violationTime(verdict, result));
+  return { result, verdict, at, recorded };
 }

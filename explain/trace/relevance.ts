@@ -327,6 +327,11 @@ export class Relevance {
         victims.set(origin, row);
     }
     if (victims.size === 0 || victims.size > MOST_VICTIMS) return;
+    // If the witness's own request is among them, those of other clients were only hit by the same fault.
+    const own = this.focus.operations.map(({ id }) => events.reader.operation(id, 'invoke'));
+    if (own.some((origin) => victims.has(origin)))
+      for (const origin of victims.keys())
+        if (events.kind(origin) === 'invoke' && !own.includes(origin)) victims.delete(origin);
     for (const event of events.all)
       if (event >= (victims.get(events.origin[event] as number) ?? Infinity) && !events.isOnClient(event)) {
         this.raise(event, TIE.handling * this.recency(event));

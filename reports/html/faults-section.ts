@@ -3,7 +3,8 @@ import { framedTable, numeric } from '../base/html-table.ts';
 import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
 import { faultRole, necessityTitle, roleTitle, withoutLabel } from '../../explain/facts/fault-role.ts';
 import type { NecessityRow } from '../../sim/search/shrinking/necessity.ts';
-import { headline, type Headline } from '../../explain/facts/headline.ts';
+import { type Headline } from '../../explain/facts/headline.ts';
+import { datedHeadline } from '../../explain/trace/dated-headline.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';
 import { FAULT_HUES } from './page-data.ts';
 import { faultWindow, withEnd, withTiming } from '../../explain/facts/fault-window.ts';
@@ -16,7 +17,7 @@ export function faultsSection(
   docker: readonly string[] = [],
 ): Markup {
   const { faults } = result;
-  const summary = headline(result);
+  const summary = datedHeadline(result);
   if (faults.length === 0) {
     return html`<section id="faults" aria-labelledby="faults-title">
       <h2 id="faults-title">Faults</h2>

@@ -6,7 +6,8 @@ import { isService } from '../../explain/facts/report-focus.ts';
 import { type DashboardData, dashboardOf } from '../dashboard/dashboard-data.ts';
 import { faultEnd, withEnd } from '../../explain/facts/fault-window.ts';
 import { faultRole } from '../../explain/facts/fault-role.ts';
-import { headline, type Headline } from '../../explain/facts/headline.ts';
+import { type Headline } from '../../explain/facts/headline.ts';
+import { datedHeadline } from '../../explain/trace/dated-headline.ts';
 import { bandNodes, type Lane, lanesOf } from '../views/lanes.ts';
 import { idleOptionalNodes } from '../../explain/facts/maelstrom-run.ts';
 import { type MapData, mapOf } from '../map/map-data.ts';
@@ -94,12 +95,10 @@ export function pageData(result: RunResult): PageData {
 
 /** Returns the data that does not require a pass over all operations. */
 export function unmeasuredData(result: RunResult): Omit<PageData, 'charts' | 'map' | 'dashboard'> {
-  const reported = headline(result);
-  const { verdict } = reported;
+  const reported = datedHeadline(result);
+  const { verdict, at } = reported;
   const recorded = recordedWindowOf(result);
   const steps = stepsOf(result);
-  // A job can do the damage long after the responses by which a proof dates its violation.
-  const at = result.evidence?.proof ? steps.at(-1)?.at : reported.at;
   const lanes = lanesOf(result, steps, at ?? result.engine.reached);
   return {
     nodes: result.trace?.nodes ?? result.nodes.map((node) => node.id),

@@ -1,7 +1,8 @@
 /** The report header: the scenario's title and question, and the leading verdict. */
 import { clipped } from '../../explain/base/printable.ts';
 import type { RunResult } from '../../sim/run/result.ts';
-import { failureText, headline } from '../../explain/facts/headline.ts';
+import { failureText } from '../../explain/facts/headline.ts';
+import { datedHeadline } from '../../explain/trace/dated-headline.ts';
 import { locationOf } from '../../explain/base/source-location.ts';
 import { runStatus } from '../model/run-outline.ts';
 import type { HtmlOptions } from './report.ts';
@@ -11,7 +12,7 @@ import { withWritesReached } from '../views/writes-reached.ts';
 import { outcomeMark, statusMark } from './status-mark.ts';
 
 export function verdictHeader(result: RunResult, { index }: HtmlOptions): Markup {
-  const summary = headline(result);
+  const summary = datedHeadline(result);
   const { status, verdict, sentence } = summary;
   const { expectation, scenario, title, question } = result;
   // An unexpected outcome is more important than the status, and nothing has held in a run without checks.

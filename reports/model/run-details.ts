@@ -3,6 +3,7 @@ import { clipped } from '../../explain/base/printable.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import type { RunEntry } from './entry.ts';
 import { failureInstants, headline, locatedSentence } from '../../explain/facts/headline.ts';
+import { datedHeadline } from '../../explain/trace/dated-headline.ts';
 import { explainOperations } from '../../explain/facts/operation-explanation.ts';
 import { formatResponse, formatRequest } from '../../explain/base/operation-text.ts';
 import { inScript } from '../base/markup.ts';
@@ -84,7 +85,7 @@ const verdictSection = ({ result, replayCommand }: RunEntry): Section =>
     literalBlock('fixed by', result.fixedBy),
     literalBlock('fixes', result.fixes),
     listBlock('outcome', formatOutcome(result)),
-    ...failureInstants(headline(result)).map(([name, at]) => listBlock(name, at)),
+    ...failureInstants(datedHeadline(result)).map(([name, at]) => listBlock(name, at)),
     literalBlock('seed', result.seed),
     literalBlock('digest', result.digest),
     listBlock('versions', [`Orrery ${result.version}`, versionsText(result)].filter(Boolean).join(', ')),

@@ -4,6 +4,7 @@ import { counted, instant } from '../../explain/base/quantity.ts';
 import { faultRole, withoutLabel } from '../../explain/facts/fault-role.ts';
 import { faultWindow, withEnd, withTiming } from '../../explain/facts/fault-window.ts';
 import { experimentOf, failureText, headline, locatedSentence } from '../../explain/facts/headline.ts';
+import { datedHeadline } from '../../explain/trace/dated-headline.ts';
 import { exitsOf, type ProgramExit } from '../../explain/facts/program-exits.ts';
 import { errorLinesIn, stderrExcerpt } from '../../explain/facts/stderr-excerpt.ts';
 import { stepsOf, type Step } from '../../explain/trace/steps.ts';
@@ -45,7 +46,7 @@ function maelstromRows(result: RunResult): Row[] {
 
 /** Explains every violated and undecided check, the leading one first. */
 function checkBlocks({ result }: RunEntry): Block[] {
-  const reported = headline(result);
+  const reported = datedHeadline(result);
   if (reported.verdict === undefined) return [listBlock('why', reported.sentence)];
   const others = result.verdicts.filter((verdict) => verdict.status !== 'held' && verdict !== reported.verdict);
   return [reported.verdict, ...others].map((verdict) => {
@@ -115,7 +116,7 @@ const stderrRows = (result: RunResult): Row[] =>
 const rowSection = (title: string, rows: readonly Row[]): Section => plainSection(title, { style: 'rows', rows });
 
 function faultSection({ result, necessity = [], docker }: RunEntry): Section {
-  const summary = headline(result);
+  const summary = datedHeadline(result);
   const effectOf = ({ effects }: FaultOutcome): string =>
     effects === 0 ? 'had no effect' : `affected ${counted(effects, 'event')}`;
   const rows = result.faults.map((fault) => {

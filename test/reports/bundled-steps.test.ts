@@ -38,6 +38,7 @@ test.each(failures.map((scenario) => [scenario.name, scenario]))('%s shows why @
 
   const page = pageData(result);
   expect(failureRow(page)).toBe(violation.row);
+  expect(page.failedAt).toBe(violation.at);
   expect(trace.at[violation.row - 1]).toBeGreaterThanOrEqual(page.opening[0]);
   expect(trace.at[violation.row - 1]).toBeLessThanOrEqual(page.opening[1]);
 

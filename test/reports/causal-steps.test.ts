@@ -177,3 +177,11 @@ describe('overload shows the order in which things gave way @slow', () => {
     expectInOrder(bundled('cascading-failure').steps, [/slow ratings/, /^ratings/, /^reviews/, /^shop/, /times out/]);
   });
 });
+
+test('the steps of a request leave out other requests that the same fault hit', () => {
+  const { result, steps } = bundled('double-charge');
+  const [id] = result.verdicts.find(({ status }) => status === 'violated').witness.operations;
+  const events = steps.filter(({ kind }) => kind === 'event');
+  expect(events.length).toBeGreaterThanOrEqual(3);
+  for (const { text } of events) expect(text).toContain(`order: ${result.operations[id].key},`);
+});

@@ -9,7 +9,8 @@ import {
   type Scenario,
 } from '../../../sim/index.ts';
 import type { Status, Verdict } from '../../../sim/check/core/verdict.ts';
-import { failureText, headline } from '../../../explain/facts/headline.ts';
+import { failureText } from '../../../explain/facts/headline.ts';
+import { datedHeadline } from '../../../explain/trace/dated-headline.ts';
 import { pageData } from '../../html/page-data.ts';
 import { renderSections } from '../../html/sections.ts';
 import type { Plan } from '../../views/plan.ts';
@@ -59,7 +60,7 @@ export function checkOutcome(scenario: Scenario, plan: Plan, property: string, a
 }
 
 export function outcomeOf(result: RunResult, elapsedMs: number): Outcome {
-  const summary = headline(result);
+  const summary = datedHeadline(result);
   const { verdict, sentence, status } = summary;
   const named = (picked: (verdict: Verdict) => boolean): string[] => result.verdicts.filter(picked).map((v) => v.check);
   return {
