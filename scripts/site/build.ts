@@ -19,7 +19,7 @@ await copyPages();
 runNode(`${TOOLS}/vitepress/bin/vitepress.js`, 'build', 'scripts/site', '--base', base);
 const pages = readdirSync(OUT, { recursive: true, encoding: 'utf8' }).filter((path) => path.endsWith('.html'));
 runNode('dist/cli/orrery.js', 'playground', `${OUT}/playground`, '--no-scenarios');
-runNode(`${TOOLS}/typedoc/bin/typedoc`, '--options', 'scripts/site/typedoc.json');
+runNode(`${TOOLS}/typedoc/bin/typedoc`, '--options', 'scripts/site/typedoc.json', '--titleLink', base);
 
 const broken = brokenLinks(OUT, pages, base);
 for (const link of broken) console.error(`broken link in ${link}`);

@@ -46,7 +46,8 @@ export async function copyPages(): Promise<void> {
       cpSync(target, join(FOLDER, 'public', `${target}.txt`));
       return `${match}.txt`;
     });
-    const markdown = await addWorkbenchLinks(page, linked);
+    // Under this name of the language, the copy button leaves out the prompt.
+    const markdown = await addWorkbenchLinks(page, linked.replaceAll('```console', '```shellsession'));
     mkdirSync(join(FOLDER, dirname(page)), { recursive: true });
     writeFileSync(join(FOLDER, sitePath(page)), markdown.replace(/^<!-- .* -->\n/gm, ''));
   }

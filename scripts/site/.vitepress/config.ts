@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { defineConfig, type DefaultTheme, type MarkdownRenderer } from 'vitepress';
+import { copyableCode } from './copyable-code.ts';
 import { search } from './search.ts';
 
 /** The sidebar is the manual's table of contents. */
@@ -42,6 +43,7 @@ export default defineConfig({
     // With the default delimiters, text in braces at the end of a table cell would disappear.
     attrs: { leftDelimiter: '{:', rightDelimiter: ':}' },
     config: renderPlainMarkdown,
+    codeTransformers: [copyableCode],
   },
   // The search index is one large chunk, which loads when the search opens.
   vite: { build: { chunkSizeWarningLimit: 3000 } },
