@@ -36,10 +36,20 @@ export const optionsOf = (command?: Declaring): readonly KnownOption[] => declar
 /** Returns the positional arguments of a command. */
 export const positionalsOf = (command: Declaring): readonly KnownOption[] => declared(command, true);
 
-function declared(command: Declaring | undefined, isPositional: boolean): readonly KnownOption[] {
+/** Returns the names of a command's options by the heading that they have in its help. */
+export function optionGroupsOf(command: Declaring): Readonly<Record<string, readonly string[]>> {
+  const { 'Positionals:': _, ...groups } = parserOf(command).getGroups();
+  return groups;
+}
+
+function parserOf(command: Declaring | undefined): Inside {
   const parser = commonOptions(yargs([]).locale('en'));
   command?.options(parser);
-  const inside = parser as unknown as Inside;
+  return parser as unknown as Inside;
+}
+
+function declared(command: Declaring | undefined, isPositional: boolean): readonly KnownOption[] {
+  const inside = parserOf(command);
   const { key, alias, boolean: flags, array, choices, default: defaults, defaultDescription } = inside.getOptions();
   const descriptions = inside.getInternalMethods().getUsageInstance().getDescriptions();
   const positionals = inside.getGroups()['Positionals:'] ?? [];

@@ -23,13 +23,13 @@ import { stabilitySection } from './stability-section.ts';
 import { capacityCells, comparisonCells, loadText, formatConfiguration, sweepCells } from './rows.ts';
 
 export interface ExperimentHeader {
-  /** The title of the experiment, such as `sweep retry-storm`. */
+  /** The title of the measurement, such as `sweep retry-storm`. */
   readonly title: string;
   readonly question: string;
   readonly seed: string;
   /** The number of runs for each parameter combination. */
   readonly replications: number;
-  /** The command that repeats the experiment. */
+  /** The command that repeats the measurement. */
   readonly command: string;
 }
 

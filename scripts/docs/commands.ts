@@ -1,6 +1,6 @@
 /** Generates the command-line reference from the command definitions. */
 import { DEPRECATED_FLAGS } from '../../cli/args/deprecated-flags.ts';
-import { optionsOf, positionalsOf, type KnownOption } from '../../cli/args/known-options.ts';
+import { optionGroupsOf, optionsOf, positionalsOf, type KnownOption } from '../../cli/args/known-options.ts';
 import { EXAMPLES } from '../../cli/commands/examples.ts';
 import { COMMAND_GROUPS, COMMANDS, type Command } from '../../cli/commands/registry.ts';
 import { ExitCode } from '../../cli/host/exit-codes.ts';
@@ -58,9 +58,21 @@ function commandSection(command: Command): readonly string[] {
     `${prose(command.describe)}.`,
     fenced('text', `orrery ${command.usage}${options.length > 0 ? ' [options]' : ''}`),
     ...(positionals.length > 0 ? [table(['Argument', 'Description', 'Default'], positionals)] : []),
-    ...(options.length > 0 ? [optionTable(options)] : []),
+    ...optionTables(command, options),
     ...(examples.length > 0 ? [fenced('sh', examples.join('\n\n'))] : []),
   ];
+}
+
+/** Groups the options as the command's help does. */
+function optionTables(command: Command, options: readonly KnownOption[]): readonly string[] {
+  const groups = Object.entries(optionGroupsOf(command));
+  const tables = groups.flatMap(([heading, names]) => [
+    `**${heading}**`,
+    optionTable(names.flatMap((name) => options.filter((option) => option.name === name))),
+  ]);
+  const others = options.filter(({ name }) => !groups.some(([, names]) => names.includes(name)));
+  if (others.length === 0) return tables;
+  return [...tables, ...(groups.length > 0 ? ['**Other options:**'] : []), optionTable(others)];
 }
 
 const optionTable = (options: readonly KnownOption[]): string =>

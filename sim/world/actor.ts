@@ -160,7 +160,7 @@ export interface Actor<S, P> {
   /** @deprecated Use `conservation`. */
   readonly books?: ConservationRule<S>;
   /**
-   * Computes named metrics at the end of the run. Reports show them, and experiments compare them as `<node>/<name>`.
+   * Computes named metrics at the end of the run. Reports show them, and measurements compare them as `<node>/<name>`.
    * `state` is undefined if the node is down. Return undefined for a value that is unknown.
    */
   figures?(state: S | undefined, end: EndOfRun): Readonly<Record<string, number | undefined>>;
