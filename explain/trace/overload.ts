@@ -96,20 +96,25 @@ export function risingCalls(result: RunResult, since: Micros): Symptom[] {
   const start = Math.max(width, Math.floor(since / every));
   const requests = Array.from({ length: intervals + 1 }, () => 0);
   for (const { invokedAt } of operations) (requests[Math.floor(invokedAt / every)] as number)++;
+  // The idle time before the first request says nothing about the usual rates.
+  const begin = Math.max(
+    0,
+    requests.slice(0, start).findIndex((count) => count > 0),
+  );
   const mean = (counts: readonly number[], from: number, to: number): number =>
     sum(counts.slice(from, to)) / (to - from);
   const rate = (count: number): string => `${grouped(Math.round((count * 1e6) / every))}/s`;
   const rises = [...groupBy(traffic.links, ({ from, to }) => `${componentOf(result, from)} to ${to}`)].flatMap(
     ([link, links]) => {
       const calls = requests.map((_, i) => sum(links.map((one) => one.calls?.[i] ?? 0)));
-      const before = mean(calls, 0, start);
+      const before = mean(calls, begin, start);
       const levels = calls.map((_, i) =>
         i < start ? 0 : Math.min(mean(calls, i, i + width), mean(calls, i + width, i + 2 * width)),
       );
       const peak = Math.max(...levels);
       // A rare call, such as a name lookup, can multiply without adding load.
       if (
-        before * WINDOWS < mean(requests, 0, start) ||
+        before * WINDOWS < mean(requests, begin, start) ||
         before === 0 ||
         peak < before * RISE ||
         peak * width < LEAST_CALLS
@@ -120,7 +125,7 @@ export function risingCalls(result: RunResult, since: Micros): Symptom[] {
       // A short burst around the end of the faults is the system catching up.
       const isBrief = levels.filter((level) => level >= before * RISE).length < 4 * width;
       if (isBrief && result.healedAt && first * every > (since + result.healedAt) / 2) return [];
-      const usual = before / mean(requests, 0, start);
+      const usual = before / mean(requests, begin, start);
       const highest = peak / mean(requests, top, top + width);
       const ratio = Number.isFinite(highest) && highest >= Math.max(1.3, usual * RISE);
       const each = ratio ? `: from ${usual.toFixed(1)} to ${highest.toFixed(1)} for each client request` : '';
