@@ -22,6 +22,19 @@ function renderPlainMarkdown({ renderer }: MarkdownRenderer): void {
   renderer.render = (...args) => `<div v-pre>${render(...args).replaceAll('&lt;br&gt;', '<br>')}</div>`;
 }
 
+/** Gives each cell the heading of its column, which a phone shows beside it. */
+function labelCells({ core }: MarkdownRenderer): void {
+  core.ruler.push('label-cells', ({ tokens }) => {
+    const headings: string[] = [];
+    let column = 0;
+    for (const [index, token] of tokens.entries()) {
+      if (token.type === 'tr_open') column = 0;
+      else if (token.type === 'th_open') headings[column++] = tokens[index + 1]?.content.replaceAll('`', '') ?? '';
+      else if (token.type === 'td_open') token.attrSet('data-label', headings[column++] ?? '');
+    }
+  });
+}
+
 /** The anchors are GitHub's, so that a link works in both places. */
 const slugify = (heading: string): string =>
   heading
@@ -42,7 +55,7 @@ export default defineConfig({
     anchor: { slugify },
     // With the default delimiters, text in braces at the end of a table cell would disappear.
     attrs: { leftDelimiter: '{:', rightDelimiter: ':}' },
-    config: renderPlainMarkdown,
+    config: (markdown) => markdown.use(renderPlainMarkdown).use(labelCells),
     codeTransformers: [copyableCode],
   },
   // The search index is one large chunk, which loads when the search opens.
