@@ -48,7 +48,7 @@ const ROUND_TRIP = 500;
 const RATE = field(
   'rate',
   rateSchedule,
-  'The request rate. Clients keep to it whether or not they get responses (open loop). A map is a daily cycle, which can also be a step.',
+  'The mean request rate, with Poisson arrivals. Clients keep to it whether or not they get responses (open loop). A map is a daily cycle, which can also be a step.',
   {
     absent: 'required without `users`',
     synonyms: ['rps', 'qps'],

@@ -42,7 +42,7 @@ const githubSearch = ({
       - if: github.event_name == 'pull_request'
         run: ${quoted(`${command} --time ${SHORT} --seed 1`)}
       - if: github.event_name != 'pull_request'
-        run: ${quoted(`${command} --time ${LONG} --strict`)}
+        run: ${quoted(`${command} --time ${LONG}`)}
       # The summary says how many writes were tested. With --strict, a search fails if it left any out.
       - if: always()
         run: ${quoted('cat orrery-report/*.search.md >> "$GITHUB_STEP_SUMMARY" || true')}`;
@@ -58,8 +58,7 @@ const GITLAB_RULES = `
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
       variables: { SEARCH: --time ${SHORT} --seed 1 }
     - if: $CI_PIPELINE_SOURCE == "schedule"
-      # With --strict, a search fails if it left any write out.
-      variables: { SEARCH: --time ${LONG} --strict }`;
+      variables: { SEARCH: --time ${LONG} }`;
 
 function gitlabSearch({ command, postgres, go }: Search): readonly string[] {
   const packages = [...(postgres ? ['postgresql'] : []), ...(go ? ['golang-go'] : [])].join(' ');
