@@ -87,7 +87,7 @@ test('only bookkeeping is offered for the setting ignore @slow', async () => {
 }, 480_000);
 
 // The validation suite renames both versions of each application, several times.
-test.each(['fixed', 'brokenDepot'])(
+test.each(['fixedDepot', 'brokenDepot'])(
   'the setup %s has the same verdicts under other names @slow',
   (setup) => expectSameVerdicts(setup, { seed: 1, numRuns: 1 }),
   480_000,
