@@ -1,5 +1,5 @@
 // Prints everything by which a program could tell that its request is observed.
-const { inspect, isDeepStrictEqual, types } = require('node:util');
+const { format, inspect, isDeepStrictEqual, types } = require('node:util');
 const v8 = require('node:v8');
 const express = require('express');
 
@@ -14,7 +14,8 @@ function traitsOf(body) {
     Array.isArray(body.tags),
     body.own === own,
     Object.keys(body),
-    inspect(body),
+    inspect(body, { depth: inspect.defaultOptions.depth }),
+    format('%o', body),
     isDeepStrictEqual(structuredClone({ body }).body, body),
     v8.deserialize(v8.serialize(body)),
     Object.freeze(body).tags,

@@ -5,7 +5,7 @@
 import { viewOf } from '../../../node/realm/turn.ts';
 import type { Thread } from '../../../node/runtime/thread.ts';
 import { clone } from '../../../node/threads/clone.ts';
-import { watchMethod } from './hooks.ts';
+import { watchedFunction, watchMethod } from './hooks.ts';
 import { ITEM, type FieldPath, type Observation, type Reader } from './observation.ts';
 
 export interface Origin {
@@ -27,6 +27,7 @@ function isData(value: unknown): value is object {
 
 export class WatchedData {
   private readonly proxies = new WeakMap<object, object>();
+  private readonly targets = new WeakMap<object, object>();
   private readonly origins = new WeakMap<object, Origin>();
   private readonly readerOf: (field: string) => Reader;
 
@@ -43,6 +44,7 @@ export class WatchedData {
     if (!this.proxies.has(value)) {
       const proxy = new Proxy(value, this.trapsFor(origin));
       this.proxies.set(value, proxy);
+      this.targets.set(proxy, value);
       this.origins.set(proxy, origin);
     }
     return this.proxies.get(value);
@@ -72,6 +74,21 @@ export class WatchedData {
       unwatch(args);
       return (copy) => origin && this.watch(copy, origin);
     });
+    this.hideFromFormatting(thread);
+  }
+
+  /** Node 26 prints `Proxy(…)` around the target. */
+  private hideFromFormatting(thread: Thread): void {
+    const util = thread.library('util');
+    for (const name of ['inspect', 'format', 'formatWithOptions']) {
+      const original = Reflect.get(util, name) as object;
+      const watched = watchedFunction(original, (_, args) => {
+        for (const [index, value] of args.entries()) args[index] = this.targets.get(value as object) ?? value;
+      });
+      viewOf(thread).patches.claim(util, name);
+      // The prototype provides the accessor `inspect.defaultOptions`.
+      Reflect.set(util, name, Object.setPrototypeOf(watched, original));
+    }
   }
 
   private isWithin(root: unknown): boolean {
