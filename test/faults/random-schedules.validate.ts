@@ -48,7 +48,7 @@ describe('for any schedule', () => {
   });
 
   test('all effects are undone once the last fault has ended', () => {
-    const instants = ['restart', 'rolling-restart', 'destroy', 'bit-rot', 'connection-reset'];
+    const instants = ['restart', 'rolling-restart', 'destroy', 'bit-rot', 'connection-reset', 'connection-close'];
     const lasting = soon.map((faults) =>
       faults.map((fault) => (instants.includes(fault.kind) ? fault : ({ for: ms(50), ...fault } as Fault))),
     );
