@@ -119,8 +119,8 @@ function hostOf({ type, name: fault }: EffectCase, round: number) {
   };
 }
 
-/** The requests and the metrics of the components. It omits all records of the fault or the action itself. */
-function measurements({ operations, metrics, verdicts, traffic }: RunResult): unknown {
+/** The requests, the ledger and the metrics of the components. It omits all records of the fault or the action itself. */
+function measurements({ operations, metrics, verdicts, traffic, ledger }: RunResult): unknown {
   const own = <T extends { scope: string }>(all: readonly T[]) =>
     all.filter(({ scope }) => scope !== 'operator.actions');
   return {
@@ -130,6 +130,7 @@ function measurements({ operations, metrics, verdicts, traffic }: RunResult): un
     histograms: own(metrics.histograms),
     links: traffic?.links.filter(({ from, to }) => ![from, to].includes('operator.actions')),
     verdicts: verdicts.map(({ status }) => status),
+    ledger,
   };
 }
 
