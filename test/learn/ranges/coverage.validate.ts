@@ -3,7 +3,8 @@ import { testCoverage } from './coverage.ts';
 
 testCoverage({
   first: Number(process.env['ORRERY_FIRST_SYSTEM'] ?? 1001),
-  count: Number(process.env['ORRERY_SYSTEMS'] ?? 20),
+  // Fewer than a third have queues, and the median width of their ranges needs more than a few.
+  count: Number(process.env['ORRERY_SYSTEMS'] ?? 60),
   requests: 2000,
   report: (text) => process.stderr.write(`${text}\n`),
 });
