@@ -35,6 +35,7 @@ describeInBrowser('replay in the browser', (browser) => {
     await page.locator('#state-nodes .state').first().waitFor();
     const messages = /([\d,]+) sent, /.exec((await page.locator('main').textContent()) ?? '')?.[1];
     expect(Number(messages?.replaceAll(',', ''))).toBeGreaterThan(100_000);
+    await page.getByRole('tab', { name: 'Checks' }).click();
     await page.getByRole('button', { name: 'Run analysis' }).click();
     // The machine may be busy, so take the best of three rounds, each with different times.
     let longest = Infinity;
