@@ -13,7 +13,7 @@ async function scrubTo(share: number): Promise<number> {
   scrub.value = String(row);
   scrub.dispatchEvent(new Event('input'));
   const said = (): string => document.getElementById('state-said')?.textContent ?? '';
-  while (!said().includes(`event ${row},`)) await new Promise((done) => setTimeout(done, 5));
+  while (!said().includes(`row ${row},`)) await new Promise((done) => setTimeout(done, 5));
   return performance.now() - began;
 }
 
