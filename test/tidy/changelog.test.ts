@@ -12,7 +12,10 @@ test('the first release is the current version', () => {
   expect(titleOf(releases[0])).toBe(VERSION);
 });
 
-test.each(releases.map((text) => [titleOf(text), text]))(
+// The section of the current version is empty until its first change.
+const written = releases.filter((text) => text.trim() !== VERSION);
+
+test.each(written.map((text) => [titleOf(text), text]))(
   '%s has at most ten highlights, then upgrade notes',
   (_, text) => {
     const [, ...sections] = text.split(/^### /m);
