@@ -13,10 +13,10 @@ import { FRESH, toyChecks } from '../check/raft-toy.ts';
 import { Stage } from '../check/stage.ts';
 import { parseModule } from '../tidy/module.ts';
 import { walk } from '../tidy/syntax.ts';
-import { literalText, missing, released } from './surface.ts';
+import { literalText, missing, released, releasedEntries } from './surface.ts';
 
 // No set of runs has every title, kind and code, so this reads the source. If one moves to another file, move its entry.
-test.each(Object.entries(released('finding-texts.json', '0.5.0')))('%s keeps the texts of findings', (path, texts) => {
+test.each(releasedEntries('finding-texts.json', '0.5.0'))('%s keeps the texts of findings', (path, texts) => {
   const current = [];
   walk(parseModule(path, readFileSync(path, 'utf8')).program, (node) => current.push(literalText(node)));
   expect(missing(texts, current)).toEqual([]);
@@ -24,7 +24,9 @@ test.each(Object.entries(released('finding-texts.json', '0.5.0')))('%s keeps the
 
 const nodes = ['a', 'b', 'c'].map((id) => ({ id, role: 'server', zone: id === 'b' ? 'z2' : 'z1', region: 'region-1' }));
 
-test.each(Object.values(released('fault-patterns.json', '0.5.0')).flat())('%j is accepted as %j', (data, patterns) => {
+const FAULT_PATTERNS = releasedEntries('fault-patterns.json', '0.5.0').flatMap(([, cases]) => cases);
+
+test.each(FAULT_PATTERNS)('%j is accepted as %j', (data, patterns) => {
   const faults = parseSchedule([data]);
   expect(patternsOf(faults, nodes)).toEqual(patterns);
   expect(patterns.filter((text) => !matches(parseFaultPattern(text, 'faults'), faults[0], nodes))).toEqual([]);

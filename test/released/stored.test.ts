@@ -3,8 +3,10 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { afterAll, expect, test } from '@jest/globals';
+import { afterAll, describe, expect, test } from '@jest/globals';
+import { decodeShareLink } from '../../reports/workbench/share.ts';
 import { attempt } from '../support/attempt-command.ts';
+import { checkNames, missing } from './surface.ts';
 
 const out = mkdtempSync(join(tmpdir(), 'orrery-stored-'));
 afterAll(() => rmSync(out, { recursive: true }));
@@ -12,8 +14,22 @@ afterAll(() => rmSync(out, { recursive: true }));
 const pathOf = (name) => `test/released/${name}`;
 const read = (name) => JSON.parse(readFileSync(pathOf(name), 'utf8'));
 
-const REPROS = ['0.4.0/stored/shop.repro.json', '0.4.0/stored/race.repro.json', '0.5.0/stored/shop.repro.json'];
-const SEARCHES = ['0.4.0/stored/canary.search.json', '0.5.0/stored/likes/likes.search.json'];
+const REPROS = [
+  '0.4.0/stored/shop.repro.json',
+  '0.4.0/stored/race.repro.json',
+  '0.5.0/stored/shop.repro.json',
+  '0.6.0/stored/actors/relay-1-storm-point_true-af24a1_2.repro.json',
+  '0.6.0/stored/actors/relay-1-storm-point_true-af24a1_4.repro.json',
+  '0.6.0/stored/design/stores-stores.repro.json',
+  '0.6.0/stored/design/notes-1-mixed-storm_1.repro.json',
+];
+const SEARCHES = [
+  '0.4.0/stored/canary.search.json',
+  '0.5.0/stored/likes/likes.search.json',
+  '0.6.0/stored/actors/relay-1-storm-point_true-af24a1.search.json',
+  '0.6.0/stored/design/notes-1-mixed-storm.search.json',
+  '0.6.0/stored/jars/jars-1.search.json',
+];
 
 test.each(REPROS)('%s replays with its digest @slow', async (name) => {
   const replayed = await attempt(['replay', pathOf(name), '--json', '--out', out]);
@@ -41,13 +57,15 @@ test.each(SEARCHES)('%s is merged with its findings @slow', async (name) => {
   expect(repros(JSON.parse(readFileSync(merged, 'utf8')))).toEqual(stored);
 });
 
-/** Runs a command in a copy of the Compose project of 0.5.0, and returns its JSON output. */
-function inLikes(command) {
-  const cwd = mkdtempSync(join(out, 'likes-'));
-  cpSync(pathOf('0.5.0/stored/likes'), cwd, { recursive: true });
+/** Runs a command in a copy of a stored folder, and returns its JSON output. */
+function inCopyOf(folder, command) {
+  const cwd = mkdtempSync(join(out, 'copy-'));
+  cpSync(pathOf(folder), cwd, { recursive: true });
   const args = [resolve('dist/cli/orrery.js'), ...command.split(' '), '--json'];
   return JSON.parse(spawnSync(process.execPath, args, { cwd, encoding: 'utf8' }).stdout);
 }
+
+const inLikes = (command) => inCopyOf('0.5.0/stored/likes', command);
 
 test('the repro of a race experiment keeps its verdict @slow', () => {
   const [{ result }] = inLikes('run compose.yaml --faults race.repro.json').runs;
@@ -62,4 +80,51 @@ test('a search replays an edited sequence file, and accepts a known race @slow',
   expect(known.entries).toMatchObject([{ inExperiment: true }, { count: 0 }]);
   // Only the sequence file has this route.
   expect(coverage.sessions[0].routes.map(({ route }) => route)).toContain('POST /shares');
+});
+
+describe('the files of 0.6.0 @slow', () => {
+  const orrery = (command) => inCopyOf('0.6.0/stored', command);
+
+  // The digest of a program depends on the version of Node.
+  test.each([
+    ['run jars/compose.yaml --faults', 'jars/jars-1_x0-0.repro.json'],
+    ['replay', 'crash/pinger-1_1.repro.json'],
+  ])('%s %s keeps its verdict', (command, repro) => {
+    const [{ result }] = orrery(`${command} ${repro}`).runs;
+    const violated = result.verdicts.filter(({ status }) => status === 'violated');
+    expect(violated.map(({ check, id = check }) => id)).toEqual(read(`0.6.0/stored/${repro}`).violated);
+  });
+
+  test.each([
+    ['actors/relay.orrery.mjs -p point=true --strategy storm --schedules 100 --strict', 2],
+    ['jars/compose.yaml --schedules 0 --strict', 1],
+    ['crash/pinger.orrery.mjs --schedules 4', 1],
+  ])('search %s has only its known findings', (args, entries) => {
+    const { known, findings, report } = orrery(`search ${args} --seed 1 --jobs 1 --pages quick`);
+    expect(findings).toEqual([]);
+    expect(known.entries.filter(({ count, inExperiment }) => count > 0 || inExperiment)).toHaveLength(entries);
+    expect(report.status).toBe('passed');
+  });
+
+  test('a warning fails a strict run unless it is accepted', () => {
+    expect(orrery('run design/drafts.yaml --strict').runs[0].report.status).toBe('passed');
+    // The known findings are outside this folder.
+    const [{ report }] = inCopyOf('0.6.0/stored/design', 'run drafts.yaml --strict').runs;
+    expect(report).toMatchObject({ status: 'failed', warnings: [{ code: 'lost-work', subject: 'memory' }] });
+  });
+
+  test('a share link has its design, whose checks keep their names', async () => {
+    const link = readFileSync(pathOf('0.6.0/stored/share-address.txt'), 'utf8').trim();
+    const { text } = await decodeShareLink(link.slice(link.indexOf('#')));
+    expect(text).toBe(readFileSync(pathOf('0.6.0/stored/design/gateway.yaml'), 'utf8'));
+    const [{ result }] = orrery('run design/gateway.yaml').runs;
+    expect(result.status).toBe('held');
+    expect(missing(['message order (jobs)', 'message order (mailer)', 'rate limit'], checkNames(result))).toEqual([]);
+  });
+
+  test('the checks of replicated stores keep their names', () => {
+    const [{ result }] = orrery('run design/stores.yaml').runs;
+    const names = ['convergence (carts)', 'primaries (stock)', 'monotonic reads', 'read your writes'];
+    expect(missing(names, checkNames(result))).toEqual([]);
+  });
 });

@@ -11,11 +11,13 @@ export function released<T>(file: string, release = '0.2.0'): T {
 }
 
 /** The folder of each release lists only what it added. */
-export const RELEASES = ['0.2.0', '0.3.0', '0.4.0', '0.5.0'];
+export const RELEASES = ['0.2.0', '0.3.0', '0.4.0', '0.5.0', '0.6.0'];
 
-/** Returns the entries of a list in all releases. */
-export const releasedEntries = <T>(file: string): [string, T][] =>
-  RELEASES.flatMap((release) => Object.entries(released<Record<string, T>>(file, release)));
+/** Returns the entries of a list in all releases, from the first one that has the list. */
+export const releasedEntries = <T>(file: string, since = '0.2.0'): [string, T][] =>
+  RELEASES.slice(RELEASES.indexOf(since)).flatMap((release) =>
+    Object.entries(released<Record<string, T>>(file, release)),
+  );
 
 /** The released names that are not among the current ones. */
 export function missing(releasedNames: readonly string[], currentNames: Iterable<string | undefined>): string[] {

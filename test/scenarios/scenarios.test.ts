@@ -114,10 +114,12 @@ describe.each(RELEASES)('release %s', (release) => {
   const checks = released<Record<string, { checks: string[] }>>('scenarios.json', release);
   const { metrics, fields } = released<{ metrics: string[]; fields: string[] }>('scenario-results.json', release);
 
-  test.each(Object.keys(checks))('%s keeps its check names', (name) => {
-    const scenario = bundledScenarios.find((one) => one.name === currentName(name)) as Scenario;
-    expect(missing(checks[name]?.checks ?? [], checkNames(atItsSeed(scenario)))).toEqual([]);
-  });
+  // A release may add no name, and `test.each` rejects an empty table.
+  for (const name of Object.keys(checks))
+    test(`${name} keeps its check names`, () => {
+      const scenario = bundledScenarios.find((one) => one.name === currentName(name)) as Scenario;
+      expect(missing(checks[name]?.checks ?? [], checkNames(atItsSeed(scenario)))).toEqual([]);
+    });
 
   test('results keep every metric name and every field', () => {
     const results = bundledScenarios.map(atItsSeed);
