@@ -1,13 +1,11 @@
-/** Runs the reference designs, where they are available. */
-import { expect, test } from '@jest/globals';
+/** Runs small designs whose warnings or results are easy to get wrong. */
+import { describe, expect, test } from '@jest/globals';
 import { attempt } from '../support/attempt-command.ts';
-import { describeIfPresent } from '../support/shared.ts';
 
-const FOLDER = '../shared/inputs/designs';
-const fileOf = (name) => `${FOLDER}/${name}/${name}.yaml`;
+const fileOf = (name) => `test/fixtures/designs/${name}.yaml`;
 const runOf = async (name) => JSON.parse((await attempt(['run', fileOf(name), '--json'])).out.join('\n')).runs[0];
 
-describeIfPresent(FOLDER, 'a reference design @slow', () => {
+describe('a reference design @slow', () => {
   test.each([
     ['loss-exits-zero', ['lost-work']],
     ['outside-every-zone', ['unplaced-component']],

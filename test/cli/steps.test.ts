@@ -2,9 +2,8 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { temporaryProjects } from '../programs/project.ts';
-import { casesFolder, describeIfPresent } from '../support/shared.ts';
 
 const project = temporaryProjects();
 
@@ -71,9 +70,9 @@ test('the steps of a token ring name the lost token and both timers @slow', () =
   expect(steps.at(-1)).toMatchObject({ kind: 'violation', row: steps.at(-2).row });
 });
 
-const protocol = join(casesFolder, '../inputs/reports/viewstamped-replication/vr.ts');
+const protocol = 'test/fixtures/protocols/vr.ts';
 
-describeIfPresent(protocol, 'Viewstamped Replication', () => {
+describe('Viewstamped Replication', () => {
   test('the steps of a shrunk failure show the votes of a wrong view change @slow', () => {
     const cwd = project({
       'vr.ts': readFileSync(protocol, 'utf8'),

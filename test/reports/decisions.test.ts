@@ -19,7 +19,6 @@ import {
   schedule,
 } from '../../sim/index.ts';
 import { attempt } from '../support/attempt-command.ts';
-import { describeIfPresent } from '../support/shared.ts';
 
 const scenarioOf = (spec) =>
   defineScenario({ name: 'sample', question: 'Why?', duration: '1s', expect: holds(), ...spec });
@@ -205,28 +204,26 @@ test.each([
   expect(linesOf(stepsOf(HELD_OUT_BUGS.find((one) => one.name === name))).join('\n')).toMatch(wanted);
 });
 
-const ZAB = '../shared/inputs/core/zab-epoch';
+const PROTOCOLS = 'test/fixtures/protocols';
 
-describeIfPresent(ZAB, 'the reference model of Zab @slow', () => {
+describe('the reference model of Zab @slow', () => {
   test('shows the epoch that is saved alone, and the reply that wins with it', async () => {
-    const { out } = await attempt(['run', `${ZAB}/zab.ts`, '--faults', `${ZAB}/trigger.json`, '--json']);
+    const { out } = await attempt(['run', `${PROTOCOLS}/zab.ts`, '--faults', `${PROTOCOLS}/zab-faults.json`, '--json']);
     const { steps } = JSON.parse(out.join('\n')).runs[0].result;
     expect(steps.find(({ node, changes }) => node === 's2' && changes?.includes('current: 1 → 5')).source).toBe(
-      'zab.ts:72',
+      'zab.ts:91',
     );
     expect(linesOf(steps)).toContainEqual(expect.stringMatching(/^from s2: \{current: 5.*\(chosen\)$/));
   });
 });
 
-const BALLOT = '../shared/inputs/core/single-ballot';
-
-describeIfPresent(BALLOT, 'the reference model with one ballot @slow', () => {
+describe('the reference model with one ballot @slow', () => {
   test('shows both replies, and the promise that raised the rank of the winner', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'orrery-ballot-'));
     const faults = join(folder, 'faults.json');
     writeFileSync(faults, JSON.stringify([{ id: 'F14', kind: 'isolate', node: 'r1', at: '133.645ms', for: '1s' }]));
     const flags = ['--seed', '2/storm18/+375ms', '--faults', faults, '--out', folder, '--json'];
-    const { out } = await attempt(['run', `${BALLOT}/ballot.ts`, ...flags]);
+    const { out } = await attempt(['run', `${PROTOCOLS}/ballot.ts`, ...flags]);
     rmSync(folder, { recursive: true });
     const text = linesOf(JSON.parse(out.join('\n')).runs[0].result.steps).join('\n');
     expect(text).toMatch(

@@ -1,12 +1,11 @@
-/** The default search on protocols that are not part of the repository. */
+/** The default search on protocols with one known bug each. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, test } from '@jest/globals';
-import { casesFolder, describeIfPresent } from '../support/shared.ts';
+import { describe, expect, test } from '@jest/globals';
 
-const folder = join(casesFolder, '../inputs/core');
+const folder = 'test/fixtures/protocols';
 
 function search(file, ...flags) {
   const out = mkdtempSync(join(tmpdir(), 'orrery-core-'));
@@ -27,12 +26,12 @@ function search(file, ...flags) {
   return { status, ...JSON.parse(stdout) };
 }
 
-describeIfPresent(folder, 'the default search @slow', () => {
-  test.each(['fault-window/scenario.ts', 'shared-payload/scenario.ts'])('finds the bug of %s', (file) => {
+describe('the default search @slow', () => {
+  test.each(['fault-window.ts', 'shared-payload.ts'])('finds the bug of %s', (file) => {
     expect(search(file, '--schedules=50')).toMatchObject({ status: 1, findings: [{ schedule: { length: 1 } }] });
   });
 
-  test.each(['ledger-fencing/ledger.ts', 'zab-epoch/zab.ts'])('finds the bug of %s, and passes its fix', (file) => {
+  test.each(['ledger.ts', 'zab.ts'])('finds the bug of %s, and passes its fix', (file) => {
     const [{ schedule, index }] = search(file).findings;
     expect(schedule.length).toBeLessThanOrEqual(6);
     expect(search(file, '--param=fixed=true', `--schedules=${index + 1}`)).toMatchObject({

@@ -1,14 +1,13 @@
 /** A view change that takes the longest log needs two faults at the right steps, which random times miss. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { expect, test } from '@jest/globals';
+import { join, resolve } from 'node:path';
+import { describe, expect, test } from '@jest/globals';
 import { assertHolds } from '../../programs/index.ts';
-import { casesFolder, describeIfPresent } from '../support/shared.ts';
 
-const file = join(casesFolder, '../inputs/reports/viewstamped-replication/vr.ts');
+const file = resolve('test/fixtures/protocols/vr.ts');
 
-describeIfPresent(file, 'Viewstamped Replication @slow', () => {
+describe('Viewstamped Replication @slow', () => {
   test('fails the test of the guide, and passes the same schedules once it is fixed', () => {
     const out = mkdtempSync(join(tmpdir(), 'orrery-vr-'));
     const options = { seed: '1', schedules: 14, jobs: 1, out };
