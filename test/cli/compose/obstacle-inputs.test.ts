@@ -1,16 +1,14 @@
-/** Searches the reference projects whose race is behind an obstacle, such as a sign-up or a wrong document, where they are available. */
+/** Searches the reference projects whose race is behind an obstacle, such as a sign-up or a wrong document. */
 import { spawnSync } from 'node:child_process';
-import { cpSync, rmSync, symlinkSync } from 'node:fs';
+import { symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { expect, test } from '@jest/globals';
-import { describeIfPresent } from '../../support/shared.ts';
-import { projects } from './project.ts';
+import { describe, expect, test } from '@jest/globals';
+import { backends } from './project.ts';
 
-const FOLDER = '../shared/inputs/requests';
 const SEARCH = 'search compose.yaml --seed 1 --schedules 1 --jobs 1 --bail --json';
-const project = projects();
+const backend = backends();
 
-describeIfPresent(FOLDER, 'the search of a reference project @slow', () => {
+describe('the search of a reference project @slow', () => {
   test.each([
     ...['optional-sign-up-field', 'second-user-in-steps', 'postgres-tls', 'undocumented-route', 'gateway-prefix'].map(
       (name) => [name, 'POST /coins'],
@@ -19,9 +17,7 @@ describeIfPresent(FOLDER, 'the search of a reference project @slow', () => {
   ])(
     '%s finds the race',
     (name, route) => {
-      const cwd = project();
-      for (const file of ['Dockerfile', 'server.js']) rmSync(join(cwd, file));
-      cpSync(join(FOLDER, name), cwd, { recursive: true });
+      const cwd = backend(`express/${name}`);
       symlinkSync(resolve('node_modules'), join(cwd, 'node_modules'));
       const args = [resolve('dist/cli/orrery.js'), ...SEARCH.split(' ')];
       const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd, encoding: 'utf8' });

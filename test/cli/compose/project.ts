@@ -1,5 +1,5 @@
 /** Small Compose projects in temporary folders. */
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll } from '@jest/globals';
@@ -13,12 +13,28 @@ const FILES = {
   Dockerfile: 'FROM node:22\nWORKDIR /app\nCOPY . .\nCMD node server.js',
 };
 
-/** Returns a function that writes a project with further or other files, and returns its folder. */
-export function projects() {
+function temporaryFolders() {
   const scratch = realpathSync(mkdtempSync(join(tmpdir(), 'orrery-compose-')));
   afterAll(() => rmSync(scratch, { recursive: true, force: true }));
+  return () => mkdtempSync(join(scratch, 'project-'));
+}
+
+/** Returns a function that copies a fixture, such as `http/event-store`, over its `base`, and returns the folder. */
+export function backends() {
+  const newFolder = temporaryFolders();
+  return (name) => {
+    const folder = newFolder();
+    for (const layer of [join(dirname(name), 'base'), name])
+      cpSync(join('test/fixtures/backends', layer), folder, { recursive: true });
+    return folder;
+  };
+}
+
+/** Returns a function that writes a project with further or other files, and returns its folder. */
+export function projects() {
+  const newFolder = temporaryFolders();
   return (files = {}) => {
-    const folder = mkdtempSync(join(scratch, 'project-'));
+    const folder = newFolder();
     for (const [name, text] of Object.entries({ ...FILES, ...files })) {
       mkdirSync(dirname(join(folder, name)), { recursive: true });
       writeFileSync(join(folder, name), text);

@@ -1,12 +1,12 @@
 /** Searches small backends from the command line, and checks their findings. */
 import { spawnSync } from 'node:child_process';
-import { cpSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { expect, test } from '@jest/globals';
-import { describeIfPresent } from '../../support/shared.ts';
-import { API, projects } from './project.ts';
+import { describe, expect, test } from '@jest/globals';
+import { API, backends, projects } from './project.ts';
 
 const project = projects();
+const backend = backends();
 const SEARCH = 'search compose.yaml --seed 1 --jobs 1 --pages quick --schedules 0';
 
 function search(cwd) {
@@ -97,37 +97,27 @@ x-orrery:
   });
 }, 120_000);
 
-const FOLDER = '../shared/inputs';
-
-describeIfPresent(`${FOLDER}/races`, 'backends with one known result', () => {
-  function searchCopy(name) {
-    const cwd = project();
-    for (const file of readdirSync(cwd)) rmSync(join(cwd, file), { recursive: true });
-    cpSync(join(FOLDER, name), cwd, { recursive: true });
-    spawnSync('chmod', ['-R', 'u+w', cwd]);
-    return search(cwd);
-  }
-
+describe('backends with one known result', () => {
   test.each([
-    ['races/table-name-hides-bug', 'race', 'catalog.stock'],
-    ['races/column-name-hides-bug', 'fault', 'raffles.entries'],
-    ['races/event-store', 'race', 'account_events.total'],
-    ['races/race-inside-statement', 'race', 'stays'],
-    ['races/redis-check-then-act', 'race', 'room:guests.value'],
-    ['races/background-hides-column', 'race', 'savings.amount'],
-    ['races/cache-of-function', 'cache', 'shop:*'],
-    ['races/limit-of-idempotent-write', 'race', 'guests'],
-    ['races/time-as-value', 'race', 'meters.paid_until'],
-    ['requests/get-that-writes', 'race', 'payouts'],
-    ['requests/race-after-ten-calls', 'race', 'claims'],
-    ['requests/insert-during-closing', 'race', 'vans.departed_with'],
-    ['requests/table-named-catalog', 'race', 'catalog.sold'],
-    ['requests/guest-session-cache', 'race', 'baskets.items'],
-    ['requests/table-created-on-first-use', 'race', 'jars.coins'],
+    ['http/table-name-hides-bug', 'race', 'catalog.stock'],
+    ['http/column-name-hides-bug', 'fault', 'raffles.entries'],
+    ['http/event-store', 'race', 'account_events.total'],
+    ['http/race-inside-statement', 'race', 'stays'],
+    ['http/redis-check-then-act', 'race', 'room:guests.value'],
+    ['http/background-hides-column', 'race', 'savings.amount'],
+    ['http/cache-of-function', 'cache', 'shop:*'],
+    ['http/limit-of-idempotent-write', 'race', 'guests'],
+    ['http/time-as-value', 'race', 'meters.paid_until'],
+    ['express/get-that-writes', 'race', 'payouts'],
+    ['express/race-after-ten-calls', 'race', 'claims'],
+    ['express/insert-during-closing', 'race', 'vans.departed_with'],
+    ['express/table-named-catalog', 'race', 'catalog.sold'],
+    ['express/guest-session-cache', 'race', 'baskets.items'],
+    ['express/table-created-on-first-use', 'race', 'jars.coins'],
   ])(
     '%s has a finding @slow',
     (name, oracle, data) => {
-      const { status, findings } = searchCopy(name);
+      const { status, findings } = search(backend(name));
       expect(status).toBe(1);
       expect(findings[0]).toMatchObject({
         experiment: { oracle },
@@ -138,15 +128,15 @@ describeIfPresent(`${FOLDER}/races`, 'backends with one known result', () => {
   );
 
   test.each([
-    ['races/name-causes-alarm', []],
-    ['races/ignore-advice', ['lock:bin']],
-    ['races/polled-redis-queue', []],
-    ['races/bookkeeping-of-failure', []],
-    ['requests/first-visit-false-alarm', []],
+    ['http/name-causes-alarm', []],
+    ['http/ignore-advice', ['lock:bin']],
+    ['http/polled-redis-queue', []],
+    ['http/bookkeeping-of-failure', []],
+    ['express/first-visit-false-alarm', []],
   ])(
     '%s passes @slow',
     (name, ignorable) => {
-      const { status, experiments } = searchCopy(name);
+      const { status, experiments } = search(backend(name));
       expect(status).toBe(0);
       expect(experiments.tested).toHaveLength(1);
       expect(experiments.harmless.flatMap(({ ignore }) => ignore)).toEqual(ignorable);

@@ -1,13 +1,13 @@
 /** A saved exploration, a sequence file or a repro never lets changed code pass untested. */
 import { spawnSync } from 'node:child_process';
-import { cpSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { undecidedIfStale } from '../../../cli/run/stale-repro.ts';
-import { describeIfPresent } from '../../support/shared.ts';
-import { API, projects } from './project.ts';
+import { API, backends, projects } from './project.ts';
 
 const project = projects();
+const backend = backends();
 const SEARCH = 'search compose.yaml --seed 1 --jobs 1 --no-shrink --pages quick --schedules';
 const orrery = (cwd, args) =>
   spawnSync(process.execPath, [resolve('dist/cli/orrery.js'), ...args.split(' ')], { cwd, encoding: 'utf8' });
@@ -71,16 +71,8 @@ test.each([
   expect(undecidedIfStale({ status: 'held', verdicts: [], faults: [], sessions }, repro).status).toBe(expected);
 });
 
-const FOLDER = '../shared/inputs/gate';
-
-describeIfPresent(FOLDER, 'projects that change between searches', () => {
-  function copy(name) {
-    const cwd = project();
-    rmSync(join(cwd, 'server.js'));
-    cpSync(join(FOLDER, name), cwd, { recursive: true });
-    spawnSync('chmod', ['-R', 'u+w', cwd]);
-    return cwd;
-  }
+describe('projects that change between searches', () => {
+  const copy = (name) => backend(`redis/${name}`);
   const failsFor = (text) => ({ status: 1, stdout: expect.stringContaining(text) });
 
   test.each([
