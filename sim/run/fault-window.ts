@@ -39,6 +39,20 @@ function statedRecoveryTime({ checks, recovery, hasClients, end }: Requirements)
   return Math.max(byDefault <= end ? byDefault : 0, ...own.filter((time) => time <= LONGEST_EXTENSION * end));
 }
 
+/** Returns whether the usual quiet time is too short for a recovery check that the scenario declares. */
+export const lacksRecoveryTime = (requirements: Requirements): boolean =>
+  statedRecoveryTime({
+    ...requirements,
+    checks: requirements.checks.filter(({ kind }) => kind === 'slo'),
+    recovery: false,
+  }) > usualQuietTime(requirements.recovery, requirements.end);
+
+/** Returns whether the scenario declares SLOs or a recovery check, and nothing else that a search evaluates. */
+export const hasOnlySlos = ({ checks, hasPrograms }: Requirements): boolean =>
+  !hasPrograms &&
+  checks.some(({ kind }) => kind === 'slo') &&
+  checks.every(({ kind }) => kind === 'slo' || kind === 'sometimes');
+
 /** Returns the extension with which faults can last until the end of the workload. */
 export function extensionFor(requirements: Requirements): Extension {
   const { checks, recovery, end } = requirements;

@@ -3,6 +3,7 @@
  */
 import { guarded } from '../base/guarded.ts';
 import type { Extension } from '../base/run-seed.ts';
+import type { Micros } from '../base/time.ts';
 import { validateChecks } from '../check/core/validation.ts';
 import { scheduleStream, generateSchedule } from '../faults/nemesis/generate-schedule.ts';
 import type { NemesisLimits } from '../faults/nemesis/limits.ts';
@@ -106,10 +107,13 @@ const generatorOf =
   (profile, seed, k) =>
     generateSchedule(topology, profile, limits, scheduleStream(seed, profile, k));
 
-/** Returns the nemesis of a run with this extension. Its faults can cover the whole workload, within the declared limits. */
-export function extendedNemesis(nemesis: NemesisOf, extension: Extension | undefined): NemesisOf {
+/**
+ * Returns the nemesis of a run with this extension. Its faults can cover the workload from the time `from` on, within the
+ * declared limits.
+ */
+export function extendedNemesis(nemesis: NemesisOf, extension: Extension | undefined, from: Micros = 0): NemesisOf {
   if (extension === undefined) return nemesis;
-  const { quietBefore = 0, quietAfter = extension.by } = nemesis.declared;
+  const { quietBefore = from, quietAfter = extension.by } = nemesis.declared;
   const topology = { ...nemesis.topology, end: nemesis.topology.end + extension.by };
   const limits = { ...nemesis.limits, quietBefore, quietAfter };
   return { ...nemesis, topology, limits, draw: generatorOf(topology, limits) };

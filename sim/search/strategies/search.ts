@@ -14,9 +14,9 @@ import { withExtension, type Extension } from '../../base/run-seed.ts';
 import type { Micros } from '../../base/time.ts';
 import { isObjective } from '../../check/core/applicability.ts';
 import { schedule, scheduleJson } from '../../faults/core/schedule.ts';
-import { resolveLimits } from '../../faults/nemesis/limits.ts';
+import { resolveLimits, usualQuietBefore } from '../../faults/nemesis/limits.ts';
 import type { NemesisProfile } from '../../faults/nemesis/profile.ts';
-import { extensionFor, hasStormChecks, measuresRecovery } from '../../run/fault-window.ts';
+import { extensionFor, hasOnlySlos, hasStormChecks, lacksRecoveryTime, measuresRecovery, type Requirements } from '../../run/fault-window.ts';
 import { readParams } from '../../run/params.ts';
 import { evaluatedPilotRun } from '../../run/pilot-verdicts.ts';
 import { pilotRun } from '../../run/pilot.ts';
@@ -152,6 +152,12 @@ const screening = (scenario: Scenario): Scenario => ({
   },
 });
 
+function subjectOf({ topology }: NemesisOf, requirements: Requirements): Subject {
+  if (topology.nodes.some((node) => node.hasSockets === true)) return 'programs';
+  if (!hasStormChecks(requirements)) return 'objectives';
+  return hasOnlySlos(requirements) ? 'recovery' : 'actors';
+}
+
 /** Generates the trials of a search. */
 export class SearchSpace {
   readonly scenario: Scenario;
@@ -165,6 +171,7 @@ export class SearchSpace {
   private readonly extension: Extension;
   private readonly subject: Subject;
   private readonly measuresRecovery: boolean;
+  private readonly lacksRecoveryTime: boolean;
 
   /** @throws ConfigError if a parameter is invalid. */
   constructor(scenario: Scenario, options: SearchOptions) {
@@ -174,14 +181,14 @@ export class SearchSpace {
     this.options = options;
     this.params = readParams(scenario.params, options.params);
     this.nemesis = nemesisOf(scenario, this.params);
-    const { declared, topology } = this.nemesis;
+    const { declared } = this.nemesis;
     const requirements = this.nemesis.requirements();
     const keepsLength = declared.quietAfter !== undefined || this.safetyOnly;
     this.extension = keepsLength ? { by: 0, hasLoad: false } : extensionFor(requirements);
     this.objectives = requirements.checks.filter(isObjective).map(({ name }) => name);
     this.measuresRecovery = measuresRecovery(requirements);
-    const hasSockets = topology.nodes.some((node) => node.hasSockets === true);
-    this.subject = hasSockets ? 'programs' : hasStormChecks(requirements) ? 'actors' : 'objectives';
+    this.lacksRecoveryTime = this.extension.by > 0 && lacksRecoveryTime(requirements);
+    this.subject = subjectOf(this.nemesis, requirements);
     if (options.strategy === 'storm' && this.subject === 'objectives')
       throw new ConfigError(
         'strategy',
@@ -213,13 +220,17 @@ export class SearchSpace {
 
   /** @internal */
   extensionAt(index: number): Extension | undefined {
+    const needsTime = this.lacksRecoveryTime && this.options.strategy !== 'random';
+    return needsTime || this.coversWorkload(index) ? this.extension : undefined;
+  }
+
+  /** Returns whether the faults of this schedule may leave out the usual quiet periods. */
+  private coversWorkload(index: number): boolean {
     const turn = this.turnAt(index);
     // If the end is fixed, only the start remains to be covered. Storms do that.
     const isWider =
       this.extension.by > 0 || (turn.source === 'storm' && this.nemesis.declared.quietBefore === undefined);
-    return isWider && isExtended(this.options.strategy ?? 'alternate', turn, this.measuresRecovery)
-      ? this.extension
-      : undefined;
+    return isWider && isExtended(this.options.strategy ?? 'alternate', turn, this.measuresRecovery);
   }
 
   /**
@@ -283,7 +294,10 @@ export class SearchSpace {
 
   private sourcesAt(index: number): ScheduleSources {
     const { seed, profile, freeze = true } = this.options;
-    const nemesis = extendedNemesis(this.nemesis, this.extensionAt(index));
+    // An earlier fault leaves recovery without a baseline, which pays only if the run has other checks to decide.
+    const startsEarly = this.subject !== 'recovery' && this.coversWorkload(index);
+    const from = startsEarly ? 0 : usualQuietBefore(this.nemesis.topology.end);
+    const nemesis = extendedNemesis(this.nemesis, this.extensionAt(index), from);
     return new ScheduleSources(nemesis, { seed, profile, freeze, recovery: this.scenario.recovery });
   }
 

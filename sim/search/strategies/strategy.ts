@@ -28,8 +28,11 @@ interface Phase {
   readonly rounds: number;
 }
 
-/** The kinds of scenario whose schedules take turns differently. `objectives` has only SLOs, which a storm does not evaluate. */
-export const SUBJECTS = ['actors', 'objectives', 'programs'] as const;
+/**
+ * The kinds of scenario whose schedules take turns differently. `objectives` has only SLOs, which a storm does not evaluate.
+ * In `recovery`, the recovery check is the only one that a storm evaluates.
+ */
+export const SUBJECTS = ['actors', 'objectives', 'recovery', 'programs'] as const;
 export type Subject = (typeof SUBJECTS)[number];
 
 /** The first schedules have few faults, because a shallow bug is then quick to shrink. */
@@ -56,6 +59,7 @@ const PROGRAM_PHASES: readonly Phase[] = [
 const PHASES: Readonly<Record<Subject, readonly Phase[]>> = {
   actors: ACTOR_PHASES,
   objectives: [{ sources: ['random', 'reactive'], rounds: Infinity }],
+  recovery: [{ sources: ['random', 'reactive', 'random', 'reactive', 'storm'], rounds: Infinity }],
   programs: PROGRAM_PHASES,
 };
 
