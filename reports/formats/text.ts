@@ -11,10 +11,12 @@ import { warningSection } from '../model/warning-sections.ts';
 import { sectionBody, TERMINAL_MARKS } from '../print/terminal.ts';
 import { outcomeDetail, outcomeOf, warningsSuffix } from '../views/outcome.ts';
 import { PLAIN, type Paint } from '../base/paint.ts';
+import { wrap } from '../base/wrap.ts';
 import { counted, grouped, length } from '../../explain/base/quantity.ts';
 import { summariseRun } from '../summary/run-summary.ts';
 import { sessionLines } from '../summary/sessions.ts';
 import { checkLines, summaryBlocks } from '../summary/text.ts';
+import { DEFAULT_WIDTH, MIN_TEXT_WIDTH } from '../summary/widths.ts';
 
 export { PLAIN, type Paint };
 
@@ -68,7 +70,10 @@ export function entryText(entry: ReportEntry, options: TextOptions = {}): string
   return `${[[line], ...blocks.filter((block) => block.length > 0)].map((block) => block.join('\n')).join('\n\n')}\n`;
 }
 
-function lineOf(entry: ReportEntry, { paint = PLAIN, nameWidth = 0 }: TextOptions): string {
+const INDENT = '    ';
+
+/** The parts that do not fit in the width continue on indented lines. */
+function lineOf(entry: ReportEntry, { paint = PLAIN, nameWidth = 0, width = DEFAULT_WIDTH }: TextOptions): string {
   const name = printable(nameOf(entry)).padEnd(nameWidth);
   if (isBroken(entry)) return `${paint.bad('✗')} ${paint.strong(name)}  ${paint.bad(runOutline(entry).status)}`;
   const { result } = entry;
@@ -79,12 +84,20 @@ function lineOf(entry: ReportEntry, { paint = PLAIN, nameWidth = 0 }: TextOption
     counted(result.engine.events, 'event'),
     printable(result.digest),
   ].join('  ');
-  return [
-    `${paint[colour](mark)} ${paint.strong(name)}`,
-    paint[colour](outcome.toUpperCase() + warningsSuffix(runOutline(entry))),
-    printable(outcomeDetail(result)),
-    paint.dim(numbers),
-  ].join('  ');
+  const parts: readonly (readonly [string, (text: string) => string])[] = [
+    [outcome.toUpperCase() + warningsSuffix(runOutline(entry)), paint[colour]],
+    [printable(outcomeDetail(result)), (text) => text],
+    [numbers, paint.dim],
+  ];
+  let line = `${paint[colour](mark)} ${paint.strong(name)}`;
+  let column = `${mark} ${name}`.length;
+  for (const [text, style] of parts)
+    for (const piece of wrap(text, Math.max(MIN_TEXT_WIDTH, width - INDENT.length))) {
+      const fits = column + 2 + piece.length <= width;
+      line += (fits ? '  ' : `\n${INDENT}`) + style(piece);
+      column = (fits ? column + 2 : INDENT.length) + piece.length;
+    }
+  return line;
 }
 
 /** Formats the totals of a suite: `4 runs: 3 as expected, 1 failed  12,345 events  40 s virtual`. */

@@ -19,9 +19,9 @@ const entryWith = (step) => ({
   },
 });
 
-test.each([60, 80, undefined])('the answer precedes the tables, and loses no word at the width %s', (width) => {
+test.each([60, 80, 100, undefined])('the answer precedes the tables, and loses no word at the width %s', (width) => {
   const answerAt = (columns) =>
-    /\n([^]*)\n +client +requests/.exec(entryText({ result, replayCommand }, { summary: true, width: columns }))[1];
+    /([^]*)\n +client +requests/.exec(entryText({ result, replayCommand }, { summary: true, width: columns }))[1];
   const answer = answerAt(width);
   expect(answer).toMatch(/✗ [^]* 1\. [^]* why [^]* fixed by /);
   expect(answer.split('\n').filter(({ length }) => length > (width ?? 120))).toEqual([]);
