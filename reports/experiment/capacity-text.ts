@@ -1,9 +1,9 @@
-/** Formats a capacity search for the terminal: all probes in order of load, followed by the result. */
+/** Formats a capacity search for the terminal: the result, followed by all probes in order of load. */
 import type { Capacity, Probe } from '../../sim/experiment/capacity.ts';
 import { formatMetric } from './metric-text.ts';
 import { capacityCells, loadText } from './rows.ts';
 import { narrowIntervalWarning } from './interval-warning.ts';
-import { textTable } from './text-table.ts';
+import { paragraph, textTable } from './text-table.ts';
 
 /** Formats a capacity search as a table. `load` is the name of the parameter that was varied. */
 export function capacityText(load: string, probes: readonly Probe[], answer: Capacity): string {
@@ -13,10 +13,10 @@ export function capacityText(load: string, probes: readonly Probe[], answer: Cap
     probes.map((probe) => `${load}=${loadText(probe)}`),
   );
   return [
-    textTable(head, rows, 0),
-    ...(narrow === undefined ? [] : [narrow]),
-    ...violatedChecksWarning(probes.find((probe) => probe.load === answer.highest)),
     capacityConclusion(load, probes, answer),
+    textTable(head, rows, 0),
+    ...(narrow === undefined ? [] : [paragraph(narrow)]),
+    ...violatedChecksWarning(probes.find((probe) => probe.load === answer.highest)),
   ].join('\n\n');
 }
 

@@ -3,7 +3,7 @@ import type { Comparison } from '../../sim/experiment/compare.ts';
 import { formatVerdictCounts } from './metric-text.ts';
 import { comparisonCells } from './rows.ts';
 import { narrowIntervalWarning } from './interval-warning.ts';
-import { textTable } from './text-table.ts';
+import { paragraph, textTable } from './text-table.ts';
 
 /** Formats a comparison as a table with one row for each metric. `names` are the names of the two designs. */
 export function comparisonText(comparison: Comparison, names: readonly [string, string]): string {
@@ -11,5 +11,5 @@ export function comparisonText(comparison: Comparison, names: readonly [string, 
   const { first, second } = comparison;
   const answers = ['verdicts', formatVerdictCounts(first.answers), formatVerdictCounts(second.answers), '', ''];
   const narrow = narrowIntervalWarning([first, second], names);
-  return `${textTable(head, [...rows, answers], 1)}${narrow === undefined ? '' : `\n\n${narrow}`}`;
+  return `${textTable(head, [...rows, answers], 1)}${narrow === undefined ? '' : `\n\n${paragraph(narrow)}`}`;
 }

@@ -3,7 +3,7 @@ import { csvLine } from '../base/csv.ts';
 import { grouped, length } from '../../explain/base/quantity.ts';
 import { evaluateSteps, type Fault, type JourneyStep, type EvaluatedStep } from './journey-steps.ts';
 import type { Cells } from './rows.ts';
-import { textTable } from './text-table.ts';
+import { paragraph, textTable, wrappedTable } from './text-table.ts';
 
 const YEAR_US = 365 * 86_400_000_000;
 
@@ -57,22 +57,21 @@ export function journeySentence(all: readonly EvaluatedStep[]): string {
   const worse = all.filter(({ isWorse }) => isWorse).map(({ step }) => step.name);
   const sustained = all.find(({ step }) => step.answered >= 0.99);
   const load = `${grouped(Math.round(first.step.load))} requests per second`;
-  const enough =
-    sustained === undefined
-      ? `no step sustains ${load}`
-      : `${sustained.step.name} is enough for ${load}: later steps add fault tolerance and headroom`;
+  const enough = sustained === undefined ? `no step sustains ${load}` : `${sustained.step.name} is enough for ${load}`;
   return [
     enough,
     ...(worse.length === 0 ? [] : [`${worse.join(', ')} ${worse.length === 1 ? 'reduces' : 'reduce'} availability`]),
   ].join('; ');
 }
 
-/** Formats a journey for the terminal: a table of the steps, the faults that each survives, and the conclusion. */
+/** Formats a journey for the terminal: the conclusion, a table of the steps, and the faults that each survives. */
 export function journeyText(steps: readonly JourneyStep[]): string {
   const all = evaluateSteps(steps);
   const { head, rows } = journeyCells(all);
   const changes = all.map((one) => [one.step.name, changesOf(one).join('; ')]);
-  return `${textTable(head, rows, 1)}\n\n${textTable(['step', 'faults'], changes, 2)}\n\n${journeySentence(all)}`;
+  return [paragraph(journeySentence(all)), textTable(head, rows, 1), wrappedTable(['step', 'faults'], changes, 2)].join(
+    '\n\n',
+  );
 }
 
 /** The CSV names of faults. They are part of the released format, so they differ from the names in reports. */

@@ -6,7 +6,7 @@ import type { ClassService } from '../../sim/run/outage.ts';
 import { csvLine } from '../base/csv.ts';
 import { counted, length } from '../../explain/base/quantity.ts';
 import type { ReportStatus } from '../model/report.ts';
-import { textTable } from './text-table.ts';
+import { paragraph, wrappedTable } from './text-table.ts';
 
 /**
  * Returns false for faults that no design can survive: losing the network, all disks or all instances of a component.
@@ -107,8 +107,8 @@ const COLUMNS: Readonly<Record<string, (damage: FaultImpact) => string>> = {
   'data lost': dataLossText,
   violated: ({ broke }) => broke.join(', '),
   'responses lost': lostText,
-  'longest outage': outageText,
-  'recovery after fault': recoveryText,
+  outage: outageText,
+  recovery: recoveryText,
 };
 /** The last columns are numbers. */
 const NUMBER_COLUMNS = 3;
@@ -120,7 +120,7 @@ function faultTable(title: string, damages: readonly FaultImpact[]): string {
     damages.some((damage) => text(damage) !== ''),
   );
   const rows = damages.map((damage) => columns.map(([, text]) => text(damage)));
-  return textTable(
+  return wrappedTable(
     columns.map(([head]) => head),
     rows,
     columns.length - NUMBER_COLUMNS,
@@ -191,19 +191,61 @@ export function weakPointsStatus(
   return damages.some(isUndecided) ? 'undecided' : 'passed';
 }
 
-/** Formats a scan for single points of failure for the terminal: the harmful faults and the conclusion. */
+/** Returns the kinds of harm that a fault does, without their amounts. */
+const harmsOf = (damage: FaultImpact): readonly string[] =>
+  [
+    serviceText(damage) !== 'up' && serviceText(damage),
+    damage.dataLoss !== undefined && 'data loss',
+    damage.backAfter === 'never' && 'no recovery',
+    ...damage.broke,
+  ].filter((harm) => harm !== false);
+
+/** A pair is worse than a part if it does another kind of harm, or loses more data or a further 1 % of the responses. */
+const isWorseThanParts = (pair: FaultImpact, singles: readonly FaultImpact[]): boolean =>
+  singles
+    .filter(({ kind, nodes }) => kind === pair.kind && nodes.every((node) => pair.nodes.includes(node)))
+    .every(
+      (part) =>
+        harmsOf(pair).some((harm) => !harmsOf(part).includes(harm)) ||
+        (pair.dataLoss?.count ?? 0) > (part.dataLoss?.count ?? 0) ||
+        pair.lost > part.lost + pair.of / 100,
+    );
+
+/** Keeps every harmful fault of one component. A pair or an unavoidable failure gets a further row only for another kind of harm. */
+function withoutRepetition(all: readonly FaultImpact[]): readonly FaultImpact[] {
+  const singles = all.filter((one) => one.shared === undefined && !isPair(one));
+  const kept: FaultImpact[] = [];
+  for (const damage of all.filter(isHarmful)) {
+    const isRepeated = kept.some(
+      (one) =>
+        componentText(one) === componentText(damage) && harmsOf(damage).every((harm) => harmsOf(one).includes(harm)),
+    );
+    if (isPair(damage) ? !isRepeated && isWorseThanParts(damage, singles) : isAvoidable(damage) || !isRepeated)
+      kept.push(damage);
+  }
+  return kept;
+}
+
+/** Formats a scan for single points of failure for the terminal: the conclusion, then the harmful faults. */
 export function weakPointsText(damages: readonly FaultImpact[]): string {
-  const reported = damages.filter(isHarmful);
-  const quiet = damages.length - reported.length;
+  const reported = withoutRepetition(damages);
+  const omitted = damages.length - reported.length;
+  const pairs = faultTable('pair', reported.filter(isPair));
   const unavoidable = faultTable(
     'dependency',
     reported.filter((damage) => !isAvoidable(damage)),
   );
   return [
-    faultTable('component', reported.filter(isAvoidable)),
+    paragraph(weakPointsConclusion(damages)),
+    faultTable(
+      'component',
+      reported.filter((damage) => isAvoidable(damage) && !isPair(damage)),
+    ),
+    pairs && `Pairs that are worse than each of their parts:\n${pairs}`,
     unavoidable && `Faults of the whole network, of all disks or of every instance do not count:\n${unavoidable}`,
-    quiet > 0 && reported.length > 0 ? `${counted(quiet, 'other fault')} lost at most 1 % of the responses` : '',
-    weakPointsConclusion(damages),
+    omitted > 0 && reported.length > 0
+      ? `${counted(omitted, 'other fault')} did little harm, or the same kind as above; --reporter csv lists all`
+      : '',
   ]
     .filter((block) => block !== '')
     .join('\n\n');

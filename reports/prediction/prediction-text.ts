@@ -3,7 +3,7 @@ import { printable } from '../../explain/base/printable.ts';
 import type { Cells } from '../experiment/rows.ts';
 import type { Metric, Prediction } from '../../learn/predict/prediction.ts';
 import { csvLine } from '../base/csv.ts';
-import { textTable } from '../experiment/text-table.ts';
+import { paragraph, textTable } from '../experiment/text-table.ts';
 import { bottleneckSentence, legendOf, metricCells, saturationCells, type View } from './cells.ts';
 
 const tableOf = ({ head, rows }: Cells): readonly string[] =>
@@ -21,10 +21,11 @@ export function predictionText(prediction: Prediction, view: View = 'predicted')
   if (prediction.rows.length === 0) return 'The clients sent no request. Raise the load or the duration.';
   const warnings = prediction.warnings.map(({ message }) => `warning: ${message}`);
   return [
+    paragraph(printable(bottleneckSentence(prediction))),
     ...tableOf(metricCells(prediction, view)),
     legendOf(prediction, view).join('\n'),
     ...tableOf(saturationCells(prediction)),
-    [bottleneckSentence(prediction), ...warnings].map(printable).join('\n'),
+    ...(warnings.length === 0 ? [] : [warnings.map(printable).join('\n')]),
   ].join('\n\n');
 }
 

@@ -123,7 +123,7 @@ describe('orrery capacity', () => {
   test('finds the highest load that meets the objectives @slow', async () => {
     const { code, out } = await orrery(...words, '--slo', 'latency.p50 <= 10ms', '--from', '100', '--precision', '0.1');
     expect(code).toBe(0);
-    expect(out).toMatch(/capacity: rate = \d+ \(missed at \d+\)$/);
+    expect(out).toMatch(/^capacity: rate = \d+ \(missed at \d+\)\n/);
   });
 
   test('exits with code 1 if even the lowest load misses them', async () => {

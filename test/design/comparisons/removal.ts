@@ -63,6 +63,6 @@ export function scannerOf(design) {
     const tried = nodes.length === 1 ? singles : pairFaults(singles);
     const fault = tried.find((one) => one.kind === kind && one.nodes.join() === nodes.join());
     const impact = faultImpact(scenario, fault, baseline);
-    return impact.takesDown && weakPointsText([impact]).split('\n').at(-1).includes(nodes.join(' + '));
+    return impact.takesDown && weakPointsText([impact]).split('\n')[0].includes(nodes.join(' + '));
   };
 }

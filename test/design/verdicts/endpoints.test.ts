@@ -106,7 +106,7 @@ components:
       { kind: 'reads', level: 'degraded' },
       { kind: 'writes', level: 'down' },
     ]);
-    expect(weakPointsText([impact])).toMatch(/single point of failure: orders$/);
+    expect(weakPointsText([impact])).toMatch(/single point of failure: orders\n/);
     const blamed = (node) =>
       singlePointOf({
         trial: { faults: schedule([crash({ node, at: '3s', for: '1s' })]) },

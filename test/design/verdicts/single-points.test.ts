@@ -42,13 +42,13 @@ function killed(text, ...targets) {
 }
 
 const down = ({ service }) => service.filter(({ level }) => level === 'down');
-const lastLine = (impacts) => weakPointsText(impacts).split('\n').at(-1);
+const conclusion = (impacts) => weakPointsText(impacts).split('\n')[0];
 
 describe('weak-points', () => {
   test.each([2, 48])('finds that one of %i shards without replicas is a single point of failure @slow', (shards) => {
     const [impact] = killed(design(store(`shards: ${shards}`)), 'rows-2');
     expect(down(impact)).toMatchObject([{ shard: 'rows-2' }]);
-    expect(lastLine([impact])).toMatch(/single point of failure: rows-2$/);
+    expect(conclusion([impact])).toMatch(/single point of failure: rows-2$/);
   });
 
   test('clears a replicated shard, but not both of its nodes @slow', () => {
@@ -99,7 +99,7 @@ describe('weak-points', () => {
       (replicas) => killed(design(store(`replicas: ${replicas}`), { seconds: 16 }), 'rows.1')[0],
     );
     expect(lagging).toMatchObject({ takesDown: false, dataLoss: { component: 'rows', unit: 'writes' } });
-    expect(lastLine([lagging])).toMatch(/data is lost if rows\.1 fails/);
+    expect(conclusion([lagging])).toMatch(/data is lost if rows\.1 fails/);
     expect([lagging, synchronous].map(isWeakPoint)).toEqual([true, false]);
   });
 
