@@ -4,6 +4,8 @@ import { ScenarioSearch, type Match, type Searchable } from '../../reports/base/
 import { groupByTopic } from '../../reports/base/scenario-topics.ts';
 import { correctedQuery } from '../../reports/base/search-typos.ts';
 import { VOCABULARY } from '../../reports/base/search-words.ts';
+import { wrap } from '../../reports/base/wrap.ts';
+import { DEFAULT_WIDTH, MIN_TEXT_WIDTH } from '../../reports/summary/widths.ts';
 import { bundledList } from '../load/bundled-list.ts';
 import { listedClassics } from '../load/classic-designs.ts';
 import type { Call } from './registry.ts';
@@ -22,8 +24,8 @@ interface ListArguments {
   readonly bundled: boolean;
 }
 
-/** A search shows the explanations of this many of its best matches. */
-const EXPLAINED = 5;
+/** A search lists this many matches, so that it fits on one screen. */
+const MAX_MATCHES = { alone: 20, belowDetails: 5 };
 
 /** The commands that answer a question about any scenario or design. A search for their topics points to them. */
 const COMMANDS: readonly Searchable[] = [
@@ -48,10 +50,11 @@ export async function listScenarios({ words, json, bundled }: ListArguments, cal
   else {
     const style = new Chalk({ level: terminal.colour ? 1 : 0 });
     if (search.caveat(query, matches) !== undefined) terminal.err('These are only weak matches.');
+    const command = bundled ? 'orrery list --bundled' : 'orrery list';
     const blocks = isSearch
-      ? matches.map(({ scenario }, i) => linesOf(scenario, style, i < EXPLAINED))
+      ? matchBlocks(matches, { command, query }, style, terminal.width)
       : own === undefined && words.length === 0
-        ? topicOverview(listing, style, bundled)
+        ? topicOverview(listing, style, command)
         : byTopic(listing, style);
     for (const [i, lines] of blocks.entries()) for (const line of i > 0 ? ['', ...lines] : lines) terminal.out(line);
   }
@@ -85,12 +88,39 @@ const toJson = (listing: Listing, matches: Matches): readonly object[] =>
     };
   });
 
-function linesOf(scenario: ListedScenario, { bold, dim }: ChalkInstance, isExplained: boolean): readonly string[] {
+/** Returns the details of an exact name or of the only match, and a line for each other match. A topic is listed in full. */
+function matchBlocks(
+  matches: Matches,
+  { command, query }: Readonly<Record<'command' | 'query', string>>,
+  style: ChalkInstance,
+  width: number | undefined,
+): readonly (readonly string[])[] {
+  const all = matches.map(({ scenario }) => scenario);
+  const exact = all.find(({ name, aliases }) => all.length === 1 || name === query || aliases?.includes(query));
+  const details = exact === undefined ? [] : [linesOf(exact, style, true, width)];
+  const others = all.filter((one) => one !== exact);
+  const limit = exact === undefined ? MAX_MATCHES.alone : MAX_MATCHES.belowDetails;
+  const shown = others.filter(({ tags }, i) => i < limit || tags[0]?.toLowerCase() === query.toLowerCase());
+  if (shown.length === 0) return details;
+  const nameWidth = Math.max(...shown.map(({ name }) => name.length));
+  const lines = shown.map(({ name, title, question }) => `${style.bold(name.padEnd(nameWidth))}  ${title ?? question}`);
+  if (others.length > shown.length) lines.push(`and ${others.length - shown.length} more: add a word, or use --json`);
+  return [...details, lines, [style.dim(`For the explanation and parameters: ${command} <name>`)]];
+}
+
+function linesOf(
+  scenario: ListedScenario,
+  { bold, dim }: ChalkInstance,
+  isExplained: boolean,
+  width: number = DEFAULT_WIDTH,
+): readonly string[] {
+  const paragraph = (text: string): readonly string[] =>
+    wrap(text.trim().replaceAll(/\s+/g, ' '), Math.max(MIN_TEXT_WIDTH, width - 2)).map((line) => `  ${line}`);
   const { name, title, question, explanation, fixedBy, fixes, params, hasMore } = scenario;
   return [
     title === undefined ? bold(name) : `${bold(name)}  ${title}`,
-    `  ${question}`,
-    isExplained && explanation !== undefined && `  ${explanation.trim().replaceAll(/\s+/g, ' ')}`,
+    ...paragraph(question),
+    ...(isExplained && explanation !== undefined ? paragraph(explanation) : []),
     isExplained && fixedBy.length > 0 && `  Fixed by: ${fixedBy.join(', ')}`,
     isExplained && fixes.length > 0 && `  Fixes: ${fixes.join(', ')}`,
     ...params.map((param) => dim(`  --param ${param.name}=${param.shown}  ${param.doc}`)),
@@ -102,11 +132,10 @@ function linesOf(scenario: ListedScenario, { bold, dim }: ChalkInstance, isExpla
 function topicOverview(
   listing: Listing,
   { bold, dim }: ChalkInstance,
-  hasFlag: boolean,
+  command: string,
 ): readonly (readonly string[])[] {
   const topics = groupByTopic(listing.flat(), ({ tags }) => tags);
   const width = Math.max(...topics.map(({ heading = '' }) => heading.length));
-  const command = hasFlag ? 'orrery list --bundled' : 'orrery list';
   return [
     topics.map(
       ({ heading = '', items }) => `${bold(heading.padEnd(width))} ${String(items.length).padStart(3)} scenarios`,

@@ -13,7 +13,7 @@ Each section is one design problem. Its variants have the same seed and differ i
 expected to violate the listed checks, and a **correct** variant to pass all of them.
 
 \`\`\`sh
-orrery list rate limit                                  # search for a topic; show explanations, fixes and parameters
+orrery list rate limit                                  # search for a topic; an exact name shows details
 orrery run dead-backend                                 # run one scenario
 orrery compare dead-backend dead-backend-health-checks  # compare a broken design with its fix
 \`\`\`

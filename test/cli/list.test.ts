@@ -13,18 +13,25 @@ const listIn = (cwd: string, ...args: string[]): { status: number | null; stdout
   spawnSync(process.execPath, [resolve('dist/cli/orrery.js'), 'list', ...args], { cwd, encoding: 'utf8' });
 const list = (...args: string[]): ReturnType<typeof listIn> => listIn('.', '--bundled', ...args);
 
-test('shows the best match first, with its question, explanation, fix and parameters', () => {
+test('shows an exact name first, with its question, explanation, fix and parameters', () => {
   const { name, title, question, explanation } = bundledScenarios.find((one) => one.name === 'skewed-clock-update')!;
   const { status, stdout } = list('skewed-clock-update');
   expect(status).toBe(0);
-  expect(stdout.split('\n').slice(0, 5)).toEqual([
-    `${name}  ${title}`,
-    `  ${question}`,
-    `  ${explanation}`,
-    expect.stringContaining('skewed-clock-update-client'),
-    expect.stringContaining('--param ahead=400ms'),
-  ]);
+  expect(stdout.replaceAll(/\s+/g, ' ').indexOf(`${name} ${title} ${question} ${explanation}`)).toBe(0);
+  expect(stdout).toMatch(/skewed-clock-update-client.*\n.*--param ahead=400ms/);
   expect(stdout).not.toContain('split-brain');
+});
+
+test.each(['quorum', 'write'])('the matches for %s fit on one screen', (word) => {
+  const { stdout } = list(word);
+  expect(stdout.split('\n').length).toBeLessThanOrEqual(24);
+  expect(stdout).not.toContain('--param');
+});
+
+test('a topic is listed in full', () => {
+  const names = bundledScenarios.filter(({ tags }) => tags[0] === 'replication').map(({ name }) => name);
+  expect(names.length).toBeGreaterThan(20);
+  expect(list('replication').stdout.match(/^\S+/gm)).toEqual(expect.arrayContaining(names));
 });
 
 test('--json has only the matches, best first, with their labels, links and old names', () => {
