@@ -47,7 +47,7 @@ function withHelpAsked(argv: readonly string[]): readonly string[] {
 /** Builds the command's context. Loads the project's configuration only if the command uses it. */
 async function callOf(argv: readonly string[], known: readonly string[], terminal: Terminal): Promise<Call> {
   const command = commandIn(argv);
-  const isAsked = known.some((name) => name === 'bundled' || name === 'out');
+  const isAsked = command?.inferred !== undefined || known.some((name) => name === 'bundled' || name === 'out');
   if (command === undefined || !isAsked || argv.includes('--help') || argv.includes('-h')) return { argv, terminal };
   const root = findUp(process.cwd(), CONFIGURATIONS);
   if (root === undefined) return { argv, terminal };

@@ -85,17 +85,18 @@ export const compareOptions = <T>(command: Argv<T>) =>
 export const capacityOptions = <T>(command: Argv<T>) =>
   shared(command)
     .positional('scenario', SCENARIO)
-    .option('load', {
-      ...stringOption(
+    .option(
+      'load',
+      stringOption(
         'Parameter that sets the load: a number, or a rate, count or duration in a YAML design, such as users.rate',
+        'the load of a design’s only client group',
       ),
-      demandOption: true,
-    })
+    )
     .option('slo', {
       ...repeatable(
         'SLO as in a YAML design, such as "p99 <= 50ms", or a limit on a metric, such as "goodput >= 100". Repeatable',
       ),
-      demandOption: true,
+      defaultDescription: 'a design’s SLOs',
     })
     .option('from', stringOption('Lowest load to try, such as 20/s', 'the parameter’s minimum, or found by halving'))
     .option('to', stringOption('Highest load to try', 'the parameter’s maximum, or found by doubling'))

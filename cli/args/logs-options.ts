@@ -6,7 +6,7 @@ export const logsOptions = <T>(command: Argv<T>) =>
   command
     .positional('file', {
       type: 'string',
-      demandOption: true,
+      default: 'last',
       describe: 'Repro file, HTML report, or "last" for the latest repro in --out',
     })
     .option('grep', stringOption('Print only the lines that match this regular expression, ignoring case', 'all lines'))

@@ -62,7 +62,7 @@ export const replayOptions = <T>(command: Argv<T>) =>
   outputs(
     command.positional('file', {
       type: 'string',
-      demandOption: true,
+      default: 'last',
       describe: 'Repro file, HTML report, or "last" for the latest repro in --out',
     }),
   )

@@ -2,14 +2,14 @@
  * `orrery capacity`: finds the highest load that meets the SLOs. Exits with code 1 if even the lowest load misses them.
  */
 import { capacity, type Capacity, type Probe } from '../../sim/index.ts';
+import { counted } from '../../explain/base/quantity.ts';
 import { inOwnTurn } from '../../programs/node/realm/own-turn.ts';
 import { capacityPage, capacityText, experimentCsv } from '../../reports/index.ts';
 import { ExitCode } from '../host/exit-codes.ts';
-import { withSlos } from '../experiment/objectives.ts';
+import { loadAndSlos } from '../experiment/capacity-defaults.ts';
 import { deliver, experimentJson, outputTargetsOf } from '../experiment/output.ts';
 import { commandText, replicationOptions } from '../experiment/plan.ts';
 import { pageStyle } from '../html/write-reports.ts';
-import { parseParamArguments } from '../args/parse-params.ts';
 import type { Terminal } from '../host/terminal.ts';
 import type { CapacityArguments } from '../args/experiment-options.ts';
 import { oneScenario } from '../args/parse-values.ts';
@@ -27,9 +27,9 @@ export async function findCapacity(
   terminal: Terminal,
 ): Promise<ExitCode> {
   const loaded = await oneScenario(args.scenario);
-  const { scenario, objectives, params } = withSlos(loaded.scenario, parseParamArguments(args.param ?? []), args.slo);
+  const { scenario, objectives, params, load } = await loadAndSlos(loaded, args, terminal);
   const outlets = outputTargetsOf(args, `${scenario.name}-capacity`);
-  const { load, from, to, precision } = args;
+  const { from, to, precision } = args;
   const isAdaptive = args.replications === undefined;
   const options = {
     ...replicationOptions(args),
@@ -43,7 +43,7 @@ export async function findCapacity(
   };
   const { seed, replications = 0 } = options;
   const more = isAdaptive ? `, up to ${MAX_REPLICATIONS} near the limit` : '';
-  terminal.err(`seed ${seed} · ${scenario.name} · ${replications} runs per load${more}`);
+  terminal.err(`seed ${seed} · ${scenario.name} · ${counted(replications, 'run')} per load${more}`);
   printScenarioWarnings(scenario, [params], terminal);
   const probes: Probe[] = [];
   const search = capacity(scenario, options);

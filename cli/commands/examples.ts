@@ -45,6 +45,7 @@ export const EXAMPLES: Readonly<Record<string, readonly Example[]>> = {
     ['orrery compare old.yaml new.yaml --metric ok', 'Compare only their success rates'],
   ],
   capacity: [
+    ['orrery capacity url-shortener', 'Use the design’s client group and SLOs'],
     ["orrery capacity shop.yaml --load users.rate --slo 'ok >= 0.999'", 'Find the highest rate with 99.9% success'],
   ],
   'weak-points': [['orrery weak-points shop.yaml --no-pairs', 'Fail each component on its own']],

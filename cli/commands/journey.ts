@@ -6,6 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { Tinypool } from 'tinypool';
 import { paramsOf } from '../../design/parameters.ts';
 import { warningsOf } from '../../design/scenario.ts';
+import { counted } from '../../explain/base/quantity.ts';
 import { journeyCsv, journeyPage, journeyText, type JourneyStep } from '../../reports/index.ts';
 import { ConfigError, findParam, readParams, type ParamSpecs } from '../../sim/index.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
@@ -17,7 +18,7 @@ import { inPackage } from '../host/package-paths.ts';
 import type { StepDone, StepTask } from '../experiment/journey-worker.ts';
 import { pageStyle } from '../html/write-reports.ts';
 import { parseParamArguments } from '../args/parse-params.ts';
-import { isYamlFile, readDesign } from '../load/yaml-designs.ts';
+import { designFile, readDesign } from '../load/yaml-designs.ts';
 import { STACK } from '../host/run-thread.ts';
 import { disableHelperThreads } from '../host/worker-threads.ts';
 import type { Terminal } from '../host/terminal.ts';
@@ -35,7 +36,7 @@ export async function showJourney(
   const jobs = requireInteger('--jobs', args.jobs ?? availableParallelism());
   const tasks = await tasksOf(args);
   const { seed } = args;
-  terminal.err(`seed ${seed} · ${tasks.length} steps`);
+  terminal.err(`seed ${seed} · ${counted(tasks.length, 'step')}`);
   for (const { design, params, path } of tasks)
     printScenarioWarnings(
       { params: paramsOf(design), diagnostics: warningsOf(design) },
@@ -68,7 +69,7 @@ async function tasksOf({ designs = [], seed, spike, param = [] }: JourneyArgumen
   const folder = inPackage('examples/journey');
   const paths =
     designs.length > 0
-      ? designs
+      ? designs.map(designFile)
       : readdirSync(folder)
           .toSorted()
           .map((file) => join(folder, file));
@@ -76,7 +77,6 @@ async function tasksOf({ designs = [], seed, spike, param = [] }: JourneyArgumen
   const tasks: StepTask[] = [];
   const unknown = new Map<string, ConfigError>();
   for (const path of paths) {
-    if (!isYamlFile(path)) throw new ConfigError('design', path, 'a YAML design (.yaml or .yml)');
     const design = await readDesign(path);
     const specs = paramsOf(design);
     // A parameter applies to the steps that have its field.

@@ -1,5 +1,4 @@
 /** `orrery logs`: replays a repro and prints what all its machines did, in virtual time. */
-import { join } from 'node:path';
 import { ConfigError, SimulationError } from '../../sim/index.ts';
 import { logLine, type LogEntry } from '../../reports/log/log-entries.ts';
 import type { logsOptions } from '../args/logs-options.ts';
@@ -7,7 +6,7 @@ import { parseWallTime, parseWindow } from '../args/parse-values.ts';
 import type { ArgumentsOf } from '../args/shared-options.ts';
 import { ExitCode } from '../host/exit-codes.ts';
 import type { Terminal } from '../host/terminal.ts';
-import { readRepro } from '../load/read-repro.ts';
+import { readRepro, reproPath } from '../load/read-repro.ts';
 import { scenarioFrom } from '../load/scenario-source.ts';
 import { execute } from '../run/run-threads.ts';
 
@@ -16,7 +15,7 @@ const LINES_PER_WRITE = 1_000;
 export async function printLog(args: ArgumentsOf<typeof logsOptions>, terminal: Terminal): Promise<ExitCode> {
   const limit = parseWallTime('--timeout', args.timeout);
   const filters = { ...parseWindow(args), grep: parsePattern(args.grep), machines: args.machine ?? [] };
-  const path = args.file === 'last' ? join(args.out, 'last.repro.json') : args.file;
+  const path = reproPath(args.file, args.out);
   const repro = readRepro(path);
   const one = await scenarioFrom(repro, path, args.scenario, terminal);
   const { entries, outcome, error } = await execute('replayLog', one, { ...filters, repro, limit });

@@ -4,27 +4,18 @@ import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { openOptions } from '../args/open-options.ts';
 import type { ArgumentsOf } from '../args/shared-options.ts';
-import { ConfigError } from '../../sim/index.ts';
 import { parseDesign } from '../../design/parse.ts';
 import { counted } from '../../explain/base/quantity.ts';
 import { ExitCode } from '../host/exit-codes.ts';
 import { writeAtomically } from '../host/files.ts';
-import { classicFile } from '../load/classic-designs.ts';
-import { isYamlFile } from '../load/yaml-designs.ts';
+import { designFile } from '../load/yaml-designs.ts';
 import type { Terminal } from '../host/terminal.ts';
 import { readNamed, renderWorkbench } from '../html/workbench.ts';
 
 type OpenArguments = ArgumentsOf<typeof openOptions>;
 
-export async function openDesigns(
-  { designs: given, out, browser }: OpenArguments,
-  terminal: Terminal,
-): Promise<ExitCode> {
-  const designs = given.map((word) => classicFile(word) ?? word);
-  for (const path of designs) {
-    if (!isYamlFile(path)) throw new ConfigError('design', path, 'a YAML design (.yaml or .yml)');
-  }
-  const documents = designs.map(readNamed);
+export async function openDesigns({ designs, out, browser }: OpenArguments, terminal: Terminal): Promise<ExitCode> {
+  const documents = designs.map(designFile).map(readNamed);
   for (const { file, name, text } of documents) {
     const { problems } = parseDesign(text, name);
     if (problems.length > 0)

@@ -17,7 +17,7 @@ import { pageStyle } from '../html/write-reports.ts';
 import { parseFactor, parseSlower } from '../learn/arguments.ts';
 import { withProgress } from '../learn/progress.ts';
 import { runPrediction } from '../learn/run-prediction.ts';
-import { isYamlFile, readDesign } from '../load/yaml-designs.ts';
+import { designFile, readDesign } from '../load/yaml-designs.ts';
 
 /** Fewer runs give no useful interval. */
 const REPLICATIONS = { min: 3, max: 1_000 };
@@ -38,9 +38,8 @@ export async function predictDesign(
   const params = parseParamArguments(args.param ?? []);
   const replications = args.replications === undefined ? undefined : checkedReplications(args.replications);
   const seed = seedFrom(args.seed);
-  if (!isYamlFile(args.design))
-    throw new ConfigError('design', args.design, 'a .yaml file; `orrery learn` writes one from traces');
-  const design = await readDesign(args.design);
+  const path = designFile(args.design);
+  const design = await readDesign(path);
   const outlets = outputTargetsOf(args, `${design.name}-predict`);
   const changes = [
     `${load}× load`,
@@ -51,7 +50,7 @@ export async function predictDesign(
   printScenarioWarnings({ params: paramsOf(design), diagnostics: warningsOf(design) }, [params], terminal);
   const hasCurve = outlets.some(({ format }) => format === 'html');
   const question = { seed, load, slower, params, replications, hasCurve };
-  const prediction = await runPrediction(design, dirname(args.design), question, terminal);
+  const prediction = await runPrediction(design, dirname(path), question, terminal);
   const head = {
     title: `predict ${design.name}`,
     question: `What if: ${changes}`,

@@ -44,6 +44,11 @@ interface Form {
   /** The command name and its positional arguments, such as `run [scenarios..]`. */
   readonly usage: string;
   readonly describe: string;
+  /**
+   * The positional argument that defaults to the project's only scenario. The command always receives a value, so the
+   * argument is declared with `demandOption`, which affects only the type of a positional.
+   */
+  readonly inferred?: string;
   /** Completion candidates for the positional arguments: the bundled scenarios, or a fixed list. */
   readonly takes?: 'scenarios' | readonly string[];
   /** Completion candidates for options that have no yargs `choices`. */
@@ -71,12 +76,22 @@ const command = <T>(
       if (call.argv.includes('--help') || call.argv.includes('-h')) addHelpFooter(own, this);
       return options(own).config(call.defaults ?? {});
     };
-    parser.command(form.usage, form.describe, withDefaults, async (args) => done(await run(args, call)));
+    parser.command(form.usage, form.describe, withDefaults, async (args) =>
+      done(await run({ ...args, ...(await inferArgument(this, args, call)) }, call)),
+    );
   },
 });
 
-/** Adds a command's examples to its help, and a pointer from each deprecated flag to its replacement. */
+async function inferArgument({ name, inferred }: Command, args: ArgumentsCamelCase, call: Call): Promise<object> {
+  if (inferred === undefined || [args[inferred] ?? []].flat().length > 0) return {};
+  const { onlyScenario } = await import('../project/project-scenarios.ts');
+  const word = await onlyScenario(name, call, args['bundled'] === true);
+  return { [inferred]: Array.isArray(args[inferred]) ? [word] : word };
+}
+
+/** Adds a command's examples and default scenario to its help, and a pointer from each deprecated flag to its replacement. */
 function addHelpFooter(parser: Argv, described: Command): void {
+  if (described.inferred !== undefined) parser.epilogue('Without an argument, it uses the project’s only scenario.');
   parser.example(EXAMPLES[described.name] ?? []);
   for (const [old, current] of deprecatedFlagsOf(optionsOf(described).map(({ name }) => name)))
     parser.epilogue(`Deprecated: --${old} (use --${current})`);
@@ -112,7 +127,8 @@ export const COMMAND_GROUPS: Readonly<Record<string, readonly Command[]>> = {
     ),
     ofScenarios(
       {
-        usage: 'search <scenario>',
+        usage: 'search [scenario]',
+        inferred: 'scenario',
         describe: 'Search fault schedules or event orders for failures, and shrink them',
         values: { profile: PROFILE_NAMES },
       },
@@ -121,7 +137,7 @@ export const COMMAND_GROUPS: Readonly<Record<string, readonly Command[]>> = {
     ),
     command(
       {
-        usage: 'replay <file>',
+        usage: 'replay [file]',
         describe: 'Replay a repro file or HTML report, and verify that the run is identical',
         takes: ['last'],
         values: { reporter: REPORTERS },
@@ -131,7 +147,7 @@ export const COMMAND_GROUPS: Readonly<Record<string, readonly Command[]>> = {
     ),
     command(
       {
-        usage: 'logs <file>',
+        usage: 'logs [file]',
         describe: 'Print the output, requests, faults and exits of a repro as one log',
         takes: ['last'],
       },
@@ -151,7 +167,7 @@ export const COMMAND_GROUPS: Readonly<Record<string, readonly Command[]>> = {
             default: [] as string[],
             defaultDescription: 'all scenarios',
             describe:
-              'A topic, a name or a symptom to search for; the best matches come first, with their explanations',
+              'A topic, a name or a symptom to search for; an exact name shows the explanation and the parameters',
           })
           .option('json', {
             type: 'boolean',
@@ -201,7 +217,8 @@ export const COMMAND_GROUPS: Readonly<Record<string, readonly Command[]>> = {
     ),
     command(
       {
-        usage: 'explain <design>',
+        usage: 'explain [design]',
+        inferred: 'design',
         describe: 'Convert a YAML design to a TypeScript scenario',
       },
       (parser) =>
@@ -214,7 +231,8 @@ export const COMMAND_GROUPS: Readonly<Record<string, readonly Command[]>> = {
   'Measure capacity and availability': [
     ofScenarios(
       {
-        usage: 'capacity <scenario>',
+        usage: 'capacity [scenario]',
+        inferred: 'scenario',
         describe: 'Find the highest load that meets your SLOs',
         values: { reporter: EXPERIMENT_REPORTERS },
       },
@@ -223,7 +241,8 @@ export const COMMAND_GROUPS: Readonly<Record<string, readonly Command[]>> = {
     ),
     ofScenarios(
       {
-        usage: 'weak-points <scenario>',
+        usage: 'weak-points [scenario]',
+        inferred: 'scenario',
         describe: 'Find single points of failure by failing each component and each pair',
         values: { reporter: EXPERIMENT_REPORTERS },
       },
@@ -241,7 +260,8 @@ export const COMMAND_GROUPS: Readonly<Record<string, readonly Command[]>> = {
     ),
     ofScenarios(
       {
-        usage: 'sweep <scenario>',
+        usage: 'sweep [scenario]',
+        inferred: 'scenario',
         describe: 'Run a parameter sweep, with confidence intervals',
         values: { reporter: EXPERIMENT_REPORTERS },
       },
@@ -250,7 +270,8 @@ export const COMMAND_GROUPS: Readonly<Record<string, readonly Command[]>> = {
     ),
     command(
       {
-        usage: 'predict <design>',
+        usage: 'predict [design]',
+        inferred: 'design',
         describe: 'Predict latency, errors and saturation under more load or after a change',
         values: { reporter: EXPERIMENT_REPORTERS },
       },
@@ -313,7 +334,8 @@ export const COMMAND_GROUPS: Readonly<Record<string, readonly Command[]>> = {
   'Explore and share results': [
     command(
       {
-        usage: 'open <designs..>',
+        usage: 'open [designs..]',
+        inferred: 'designs',
         describe: 'Write the workbench: an offline HTML page to edit and run a YAML design and inject faults',
       },
       openOptions,
@@ -329,7 +351,8 @@ export const COMMAND_GROUPS: Readonly<Record<string, readonly Command[]>> = {
     ),
     ofScenarios(
       {
-        usage: 'export <source>',
+        usage: 'export [source]',
+        inferred: 'source',
         describe: 'Export a run for Perfetto, ShiViz or OpenTelemetry, or as CSV',
       },
       exportOptions,

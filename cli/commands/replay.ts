@@ -8,7 +8,7 @@ import type { replayOptions } from '../args/run-options.ts';
 import { changeLines } from '../run/stale-repro.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { withPageEngine } from '../html/engine.ts';
-import { readRepro } from '../load/read-repro.ts';
+import { readRepro, reproPath } from '../load/read-repro.ts';
 import { chosenReporters, folderOf, reportAll, reportEntry } from '../run/reporters.ts';
 import { debugReplay, failureTime } from '../run/debug-replay.ts';
 import { messageOf } from '../host/error-location.ts';
@@ -45,7 +45,7 @@ function debuggerFor(
 export async function replayFile(args: ReplayArguments, terminal: Terminal): Promise<ExitCode> {
   const limit = parseWallTime('--timeout', args.timeout);
   const reporters = chosenReporters(args, process.env['GITHUB_ACTIONS'] === 'true');
-  const path = args.file === 'last' ? join(args.out, 'last.repro.json') : args.file;
+  const path = reproPath(args.file, args.out);
   const repro = readRepro(path);
   const one = await scenarioFrom(repro, path, args.scenario, terminal);
   const { file } = one;

@@ -14,15 +14,24 @@ const ERROR_REWRITES: readonly (readonly [RegExp, (rest: string, typed: Typed) =
   [/^Not enough arguments following: /, (name) => `${dashed(name)} needs a value`],
   [
     /^Missing required arguments?: /,
-    (names, { command }) => `${command?.name} needs ${names.split(', ').map(dashed).join(' and ')}`,
+    (names, { command }) =>
+      `${command?.name} needs ${names
+        .split(', ')
+        .map((name) => withChoices(name, command))
+        .join(' and ')}`,
   ],
   [
     /^Not enough non-option arguments: /,
-    (_, { command }) => `${command?.name} needs ${command?.usage.replace(/^\S+ /, '').replaceAll('> <', '> and <')}`,
+    (_, { command }) => `${command?.name} needs ${command?.usage.match(/<.*?>/g)?.join(' and ')}`,
   ],
 ];
 
 const dashed = (name: string): string => (name.length === 1 ? `-${name}` : `--${name}`);
+
+function withChoices(name: string, command: Command | undefined): string {
+  const choices = optionsOf(command).find((option) => option.name === name)?.choices;
+  return choices === undefined ? dashed(name) : `${dashed(name)} ${choices.join('|')}`;
+}
 
 export function usageText(message: string, argv: readonly string[]): string {
   const command = commandIn(argv);

@@ -9,11 +9,12 @@ import { ConfigError, forClients, topologyOf } from '../../sim/index.ts';
 import type { Check, Objective, Scenario } from '../../sim/index.ts';
 import { hasOpenParams } from '../../sim/run/params.ts';
 import { DEFAULT_SCOPE, eachTarget } from '../../sim/slo/scoped-target.ts';
+import { isPercentile } from '../../sim/slo/slo-targets.ts';
 
 type Params = Readonly<Record<string, unknown>>;
 
 /** The objectives, and the scenario and parameters with the checks that they need. */
-interface Slos {
+export interface Slos {
   readonly objectives: readonly Objective[];
   readonly scenario: Scenario;
   readonly params: Params;
@@ -27,15 +28,11 @@ export function withSlos(scenario: Scenario, given: Params, texts: readonly stri
   const objectives: Objective[] = [];
   const targets: Record<string, string[]> = {};
   const added: Check[] = [];
-  const isClient = (name: string): boolean =>
-    topologyOf(scenario, given).nodes.some(({ id, role }) => id === name && role === 'client');
   for (const text of texts) {
     const sentence = parseCheckSentence(text, FLAG);
     if (sentence === undefined) throw new ConfigError(FLAG, text, EXPECTED);
-    const limits = eachTarget(sentence.value).map(([scope, target]) =>
-      scope === DEFAULT_SCOPE || isClient(scope) ? objectiveOf(sentence.type.name, scope, target) : undefined,
-    );
-    if (limits.every((limit) => limit !== undefined)) objectives.push(...limits);
+    const limits = limitsOf(sentence, scenario, given);
+    if (limits !== undefined) objectives.push(...limits);
     else if (hasOpenParams(scenario.params)) (targets[CHECK_METRIC + sentence.type.name] ??= []).push(sentence.text);
     else if (!added.some(({ name }) => name.startsWith(`${text} (`))) {
       added.push(...checksInCode(sentence, text));
@@ -53,7 +50,22 @@ export function withSlos(scenario: Scenario, given: Params, texts: readonly stri
   };
 }
 
-const alwaysHolds = (figure: string): Objective => ({ figure, relation: '>=', limit: 1 });
+/** Returns the limits on metrics that equal a check, or undefined if one of its targets has none. */
+export function limitsOf(
+  { type, value }: Pick<CheckSentence, 'type' | 'value'>,
+  scenario: Scenario,
+  given: Params,
+): readonly Objective[] | undefined {
+  const isClient = (name: string): boolean =>
+    topologyOf(scenario, given).nodes.some(({ id, role }) => id === name && role === 'client');
+  const check = isPercentile(type.name) ? 'latency' : type.name;
+  const limits = eachTarget(value).map(([scope, target]) =>
+    scope === DEFAULT_SCOPE || isClient(scope) ? objectiveOf(check, scope, target) : undefined,
+  );
+  return limits.every((limit) => limit !== undefined) ? limits : undefined;
+}
+
+export const alwaysHolds = (figure: string): Objective => ({ figure, relation: '>=', limit: 1 });
 
 function checksInCode(sentence: CheckSentence, text: string): readonly Check[] {
   const { buildForClients, name } = sentence.type;

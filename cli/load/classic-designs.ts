@@ -1,4 +1,4 @@
-/** The classic system designs that come with Orrery. `run`, `search` and `open` take them by name. */
+/** The classic system designs that come with Orrery. Commands take them by name. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { headerOf } from '../../reports/workbench/design-header.ts';

@@ -11,9 +11,9 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, extname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { inspect } from 'node:util';
-import { currentName, SCENARIO_FILES, SCENARIO_NAMES, underOldName } from '../../compat/scenario-names.ts';
+import { currentName, SCENARIO_FILES, underOldName } from '../../compat/scenario-names.ts';
 import { matchesWildcards } from '../../sim/base/text.ts';
-import { ConfigError, nearest, textDigest, type Scenario } from '../../sim/index.ts';
+import { ConfigError, textDigest, type Scenario } from '../../sim/index.ts';
 import type { ScenarioPlan } from '../../compose/base/model.ts';
 import { isComposeFile } from '../compose/files.ts';
 import { bundler } from './bundler.ts';
@@ -162,14 +162,16 @@ async function byName(word: string): Promise<readonly LoadedScenario[]> {
   }
   if (unreported.length > 0) throw new Exit(ExitCode.usage, unreported.join('\n'));
   if (word.includes('*')) throw new Exit(ExitCode.nothingMatched, `no scenario matches ${word}; see orrery list`);
-  const names = [...loaded, ...bundled].map(({ scenario }) => scenario.name);
-  const meant = nearest(word, names) ?? SCENARIO_NAMES.get(nearest(word, [...SCENARIO_NAMES.keys()]) ?? '');
   if (existsSync(word))
     throw new Exit(
       ExitCode.usage,
       `${word} is not a scenario file; expected one of the extensions ${[...EXTENSIONS, '.yaml'].join(', ')}`,
     );
-  const hint = meant === undefined ? 'see orrery list, or give the path of a file' : `did you mean ${meant}?`;
+  const { suggestScenarios } = await import('./suggest-scenarios.ts');
+  const hint = suggestScenarios(
+    word,
+    [...loaded, ...bundled].map(({ scenario }) => scenario),
+  );
   throw new Exit(ExitCode.usage, `unknown scenario ${JSON.stringify(word)}: ${hint}`);
 }
 

@@ -1,4 +1,6 @@
 /** Reads repros from files. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { ConfigError, parseRepro, type Repro } from '../../sim/index.ts';
 import { parseJson, readText } from '../host/files.ts';
 
@@ -22,4 +24,12 @@ export function readRepro(path: string): Repro {
       'the repro of one finding, but this is a search file; use a .repro.json file from the same folder',
     );
   return parseRepro(value, path);
+}
+
+/** Resolves `last` to the latest repro in the folder `out`. */
+export function reproPath(file: string, out: string): string {
+  if (file !== 'last') return file;
+  const path = join(out, 'last.repro.json');
+  if (existsSync(path)) return path;
+  throw new ConfigError('repro file', path, 'an existing file; orrery search writes it for a failure');
 }

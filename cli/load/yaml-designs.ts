@@ -6,11 +6,20 @@ import { existsSync } from 'node:fs';
 import { basename, dirname, extname, resolve } from 'node:path';
 import type { Plugin } from 'esbuild';
 import type { Design, Problem } from '../../design/core/design.ts';
+import { ConfigError } from '../../sim/base/errors.ts';
 import { readText } from '../host/files.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
+import { classicFile } from './classic-designs.ts';
 import { designJson } from './design-bundle.ts';
 
 export const isYamlFile = (path: string): boolean => ['.yaml', '.yml'].includes(extname(path).toLowerCase());
+
+/** Resolves the argument of a command that takes only designs: a YAML file, or the name of a classic design. */
+export function designFile(word: string): string {
+  const path = classicFile(word) ?? word;
+  if (isYamlFile(path)) return path;
+  throw new ConfigError('design', word, 'a YAML design (.yaml or .yml), such as those of orrery list system design');
+}
 
 /** `Flash Sale.orrery.yaml` → `flash-sale`. */
 export const designName = (path: string): string =>

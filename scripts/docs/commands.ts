@@ -50,7 +50,11 @@ function commandSection(command: Command): readonly string[] {
   const positionals = positionalsOf(command).map((one) => [
     code(one.name),
     description(one),
-    command.usage.includes(`<${one.name}`) ? 'required' : defaultText(one),
+    command.usage.includes(`<${one.name}`)
+      ? 'required'
+      : one.name === command.inferred
+        ? 'the project’s only scenario'
+        : defaultText(one),
   ]);
   const examples = (EXAMPLES[command.name] ?? []).map(([line, purpose]) => `# ${purpose}\n${line}`);
   return [

@@ -46,6 +46,9 @@ export function loadAxis(scenario: Scenario, options: AxisOptions): LoadAxis {
 const isNumeric = (param: Param<unknown> | undefined): boolean =>
   param?.kind === 'count' || param?.kind === 'number' || param?.scale !== undefined;
 
+export const numericParams = (params: Scenario['params']): readonly string[] =>
+  Object.keys(params).filter((name) => isNumeric(params[name]));
+
 function loadParam({ params }: Scenario, load: string): ReturnType<typeof findParam> {
   if (hasOpenParams(params)) {
     const found = findParam(params, load, load, 'load');
@@ -53,7 +56,7 @@ function loadParam({ params }: Scenario, load: string): ReturnType<typeof findPa
     throw new ConfigError('load', load, 'a field that is a rate, a count, a duration, a percentage or a factor');
   }
   if (Object.hasOwn(params, load) && isNumeric(params[load])) return findParam(params, load, load);
-  const numeric = Object.keys(params).filter((name) => isNumeric(params[name]));
+  const numeric = numericParams(params);
   const expected = `a numeric parameter: ${numeric.join(', ') || 'there is none'}${hint(load, numeric)}`;
   throw new ConfigError('load', load, expected);
 }

@@ -44,6 +44,42 @@ function orrery(folder: string, ...args: string[]): { code: number | null; out: 
 /** Returns the names of the scenarios that ran, in order. */
 const ranIn = (out: string): string[] => [...out.matchAll(/^[✓✗?] (\S+)/gm)].map(([, name = '']) => name);
 
+describe('a command for one scenario, without an argument', () => {
+  const design = `question: Is it up?
+duration: 6s
+components: { users: { type: clients, rate: 10/s, calls: api }, api: { type: server } }
+checks: { p99: 50ms }`;
+
+  test.each([
+    'search --schedules 1 --seed 1 --no-shrink',
+    'capacity -n 1 --to 20/s',
+    'weak-points -j 1',
+    'sweep -n 1',
+    'predict -n 3',
+    'export --format csv',
+    'explain',
+    'open',
+  ])('%s uses the only scenario, and names it @slow', (command) => {
+    const { code, out, err } = orrery(folderWith({ 'shop.orrery.yaml': design }), ...command.split(' '));
+    expect(code).not.toBe(2);
+    expect(out).not.toBe('');
+    expect(err.split('\n')[0]).toContain('shop.orrery.yaml');
+  });
+
+  test.each([
+    ['no scenario', {}, [], /orrery list/],
+    ['several', { 'a.orrery.yaml': design, 'b.orrery.yaml': design }, [], /sweep a.orrery.yaml\n.*sweep b.orrery.yaml/],
+    ['a broken file', { 'a.orrery.yaml': design, 'b.orrery.yaml': 'a: 1' }, [], /b.orrery.yaml:1/],
+    ['--bundled', { 'a.orrery.yaml': design }, ['--bundled'], /orrery list/],
+  ])('does not guess with %s @slow', (_, files, flags, advice) => {
+    expect(orrery(folderWith(files), 'sweep', ...flags)).toEqual({
+      code: 2,
+      out: '',
+      err: expect.stringMatching(advice),
+    });
+  });
+});
+
 describe('orrery run without arguments', () => {
   test('runs the folder’s scenario files and names the project first @slow', () => {
     const folder = folderWith({ 'b.orrery.ts': scenario('b'), 'deep/er/a.orrery.mjs': scenario('a'), 'c.ts': 'no' });

@@ -327,7 +327,7 @@ describe('orrery search', () => {
   });
 
   test.each([
-    [['search'], 2, 'search needs <scenario>'],
+    [['search'], 2, 'search needs a scenario'],
     [['search', 'split-brian'], 2, 'did you mean split-brain?'],
     [['search', 'split-brain', '--shedules', '3'], 2, 'did you mean --schedules?'],
     [['search', 'split-brain', '--schedules', '0'], 2, '--schedules: got 0, expected an integer of at least 1'],
