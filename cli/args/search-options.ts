@@ -75,12 +75,12 @@ export const searchOptions = <T>(command: Argv<T>) =>
       alias: ['minimise', 'minimize'],
       type: 'boolean',
       default: true,
-      describe: 'Shrink each distinct failure; --no-shrink reports one unshrunk failure per check',
+      describe: 'Shrink failures; --no-shrink reports one unshrunk failure per check',
     })
     .option(
       'budget',
       numberOption(
-        'Maximum runs spent on shrinking one failure. Programs need more than 30 to shrink durations and the load too',
+        'Maximum runs spent on shrinking one failure; its whole analysis takes up to about twice as many. Programs need more than 30 to shrink durations and the load too',
         '300; 30 for programs',
       ),
     )
@@ -121,7 +121,7 @@ const amountOptions = <T>(command: Argv<T>) =>
     .option('schedules', {
       ...numberOption(
         'Number of fault schedules, each with its own seed. 0 runs only the experiments',
-        '1000; no limit with --time or --strategy systematic',
+        '1000, or fewer once a failed search finds nothing new; no limit with --time or --strategy systematic',
       ),
       alias: 'seeds',
     })

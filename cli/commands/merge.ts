@@ -77,7 +77,7 @@ async function asOneSearch(
     one === undefined ? undefined : new Investigator({ one, search: joined, budget: record, limit: LIMIT_MS });
   const found = await mergeFindings(record, {
     wasEnded: file.unexamined > 0 || file.parts.some(({ interrupted = false }) => interrupted),
-    lookInto: investigator && ((wanted) => investigator.lookInto(wanted)),
+    lookInto: investigator && ((wanted, schedule) => investigator.lookInto(wanted, schedule)),
   }).finally(() => investigator?.end());
   const more = investigator?.count ?? 0;
   if (found === undefined)
@@ -86,8 +86,9 @@ async function asOneSearch(
     terminal.err(`investigated ${more} more ${more === 1 ? 'failure' : 'failures'} to match an unsharded search`);
   const source = one === undefined ? {} : sourceFor(one, folder);
   const owns = (batch: number): boolean => file.parts.some((part) => ownsBatch(part, batch));
+  const reruns = file.scheduleReruns ?? 0;
   const merged = withExperiments(
-    { ...file, ...found },
+    { ...file, ...(found && { ...found, extraRuns: found.extraRuns + reruns }) },
     record.experiments && resultsOf(record.experiments, owns, file.known?.entries),
   );
   const whole = withRepros(merged, (repro) => ('file' in repro ? repro : { ...repro, ...source }));

@@ -17,7 +17,8 @@ import { parseParamArguments } from '../args/parse-params.ts';
 import { readFaults } from '../args/parse-faults.ts';
 import { nameOfOrders } from '../html/file-names.ts';
 import { sourceFor } from '../load/scenario-source.ts';
-import { runToEnd } from '../search/coordinator/interruptible.ts';
+import { handleSignals } from '../search/coordinator/interruptible.ts';
+import { withProgress } from '../search/coordinator/progress.ts';
 import { readKnownFile } from '../search/files/known-file.ts';
 import type { OrderFile } from '../search/files/order-file.ts';
 import { OrderSearch, type OrderPlan } from '../search/coordinator/order-search.ts';
@@ -48,8 +49,9 @@ export async function searchEventOrders(
   };
   printSearchCaveats(plan.one.scenario, plan.params, caveats.policy, terminal);
   const search = new OrderSearch(plan);
+  const restoreSignals = handleSignals(search, terminal);
   try {
-    const answer = await runToEnd(search, terminal, () => search.run());
+    const answer = await withProgress(search, terminal, () => search.run());
     const path = `${plan.keep.path}.json`;
     const file = fileOf(answer, plan, dirname(path));
     await deliver(file, path, plan.one, { ...args, caveats }, terminal);
@@ -57,6 +59,7 @@ export async function searchEventOrders(
       ? ExitCode.interrupted
       : exitCodeFor(orderReport({ summary: file, findings: [], ...caveats }).outline.status);
   } finally {
+    restoreSignals();
     await search.end();
   }
 }

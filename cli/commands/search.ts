@@ -20,7 +20,7 @@ import { counted } from '../../explain/base/quantity.ts';
 import { changedParams } from '../load/command-text.ts';
 import { quoted } from '../host/shell-quote.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
-import { checkWritable, writeAtomically } from '../host/files.ts';
+import { checkWritable } from '../host/files.ts';
 import type { Fleet } from '../fleet/open-fleet.ts';
 import { parseParamArguments } from '../args/parse-params.ts';
 import { nameOfSearch } from '../html/file-names.ts';
@@ -28,13 +28,14 @@ import { sourceFor } from '../load/scenario-source.ts';
 import type { DeterminismReport } from '../search/base/double-run.ts';
 import type { KeptFinding } from '../search/base/search-task.ts';
 import { checkSample } from '../search/coordinator/determinism-guard.ts';
-import { runToEnd } from '../search/coordinator/interruptible.ts';
+import { handleSignals } from '../search/coordinator/interruptible.ts';
+import { withProgress } from '../search/coordinator/progress.ts';
 import { warningPolicyOf } from '../search/files/warning-policy.ts';
 import { publishEarly } from '../search/output/publish.ts';
 import { deliverSearch, searchExitCode, type Outputs } from '../search/output/report-search.ts';
 import { nameIn, withRepros, type SearchFile } from '../search/files/search-file.ts';
-import { readCheckpoint, type Checkpoint } from '../search/files/checkpoint.ts';
-import { EarlyReport } from '../search/output/early-report.ts';
+import { readCheckpoint, writeCheckpoint, type Checkpoint } from '../search/files/checkpoint.ts';
+import { earlyReporter } from '../search/output/early-report.ts';
 import { codeOf, type Code } from '../search/base/code-digest.ts';
 import { identifyCode, poolFor } from '../search/coordinator/identify-code.ts';
 import { knownFileText } from '../../reports/search/known-texts.ts';
@@ -123,16 +124,7 @@ async function searchFaults(given: SearchPlan, args: Arguments, terminal: Termin
   const soFar = (): SearchFile => fileOf(search, plan, args.out, { isOver: false });
   const ownCode = code ?? codeOf(plan.one);
   const checkpoint = (file: SearchFile): void => {
-    if (args.resume === undefined) return;
-    const { record, ...state } = search.state;
-    const whole: Checkpoint = {
-      ...file,
-      findings: [],
-      ...state,
-      record: { ...record, code: ownCode },
-      reports: files.reports,
-    };
-    writeAtomically(`${path}.checkpoint`, JSON.stringify(whole));
+    if (args.resume !== undefined) writeCheckpoint(`${path}.checkpoint`, file, search.state, ownCode, files.reports);
   };
   const notices = [...scenarioWarnings(plan.one.scenario, readParams(plan.one.scenario.params, plan.params))];
   const observer: Observer = {
@@ -147,13 +139,15 @@ async function searchFaults(given: SearchPlan, args: Arguments, terminal: Termin
   };
   const search: SearchRun = new SearchRun(plan, observer);
   const overrun = watchOverrun(search, plan, terminal);
+  let restoreSignals: (() => void) | undefined;
   try {
     if (plan.schedules > 0 && !search.hasTargets && !searchesWorkload(plan))
       throw new Exit(ExitCode.nothingMatched, `no fault in the profile ${namesOf(plan)} applies to ${args.scenario}`);
     if (earlier !== undefined) await search.resume(earlier);
+    restoreSignals = handleSignals(search, terminal);
     const { determinism, broken } = await searchThrough(search, args, terminal);
     const isOver = broken === undefined && !search.interrupted;
-    const warm = isOver ? warmWorkers(search, plan) : undefined;
+    const warm = broken === undefined ? warmWorkers(search, plan) : undefined;
     // Release the workers first, so that other searches can use them while the reports are written.
     if (warm === undefined) await search.end();
     const file = fileOf(search, plan, args.out, { determinism, isOver });
@@ -170,6 +164,7 @@ async function searchFaults(given: SearchPlan, args: Arguments, terminal: Termin
     if (isOver) fleet?.forget();
     return search.interrupted ? ExitCode.interrupted : searchExitCode(file, { notices, policy });
   } finally {
+    restoreSignals?.();
     clearInterval(overrun);
     await search.end();
   }
@@ -188,13 +183,12 @@ function announcer(
 ): Omit<Observer, 'warn' | 'keep'> {
   const { one } = plan;
   const save = (finding: Finding): KeptFinding => saveRepro(finding, soFar(), plan, files);
-  const early = new EarlyReport(terminal, (finding) => save(finding).replayCommand);
+  const note = earlyReporter(terminal, (finding) => save(finding).replayCommand);
   return {
     expect: (failure) => files.reserve(searchName(plan), failure),
-    note: (failure, note) => early.note(failure, note),
-    settle: (finding) => early.settle(finding),
+    note,
     async prove(finding) {
-      early.note(finding, { best: finding });
+      note(finding);
       const workers = warm();
       if (workers !== undefined) await publishEarly(save(finding), files, { one, kind: pages }, workers);
     },
@@ -203,22 +197,33 @@ function announcer(
   };
 }
 
-/** Local workers have compiled the programs and started their servers, which this thread would have to repeat. */
+/**
+ * Local workers have compiled the code and started the servers, which this thread would have to repeat. A recorded run of
+ * models is known to end, and may take longer than the timeout of a plain one.
+ */
 const warmWorkers = ({ workers: pool }: SearchRun, { one, limit }: SearchPlan): Outputs['warm'] =>
-  runsPrograms(one) && pool instanceof SearchPool ? { pool, limit } : undefined;
+  pool instanceof SearchPool ? { pool, limit: runsPrograms(one) ? limit : Infinity } : undefined;
 
-/** Returns the plan for a resumed search. If the default number of schedules has run, it adds that many again. */
-function extended(plan: SearchPlan, { schedules: done, parts, unexamined }: Checkpoint, args: Arguments): SearchPlan {
+/**
+ * Returns the plan for a resumed search. If the default number of schedules has run, it adds that many again. A search that
+ * has stopped early continues to its end.
+ */
+function extended(plan: SearchPlan, earlier: Checkpoint, args: Arguments): SearchPlan {
+  const { schedules: done, parts, unexamined, stoppedEarly } = earlier;
   let { schedules } = plan;
-  const least = parts[0]?.interrupted === true || unexamined > 0 ? done : done + 1;
+  const wasInterrupted = parts[0]?.interrupted === true;
+  const isUnfinished =
+    wasInterrupted || (stoppedEarly !== true && (done < schedules || earlier.violated + earlier.broke === 0));
+  const stopsEarly = plan.stopsEarly === true && earlier.stopsEarly === true && isUnfinished;
+  const least = wasInterrupted || unexamined > 0 ? done : done + 1;
   if (args.schedules === undefined) while (shareOf(plan.shard, schedules) < least) schedules += DEFAULT_SCHEDULES;
-  if (shareOf(plan.shard, schedules) >= done) return { ...plan, schedules };
+  if (shareOf(plan.shard, schedules) >= done) return { ...plan, schedules, stopsEarly };
   throw new ConfigError('--schedules', schedules, `a total that includes the ${done} schedules that have run`);
 }
 
 /** Prints why the search has left work undone, and how to continue it. */
 function printEarlyEnd(search: SearchRun, plan: SearchPlan, { resume }: Arguments, { err }: Terminal): void {
-  const hasRest = search.tally.schedules < shareOf(plan.shard, plan.schedules) || search.findings.unexamined > 0;
+  const hasRest = search.tally.schedules < search.planned || search.findings.unexamined > 0;
   const isOutOfTime = search.isOutOfTime && hasRest;
   if (resume === undefined || !(search.interrupted || isOutOfTime || search.experiments.isOutOfTime)) return;
   const reached = isOutOfTime ? 'reached' : 'the experiments used up their share of';
@@ -233,7 +238,7 @@ function watchOverrun(search: SearchRun, plan: SearchPlan, { err }: Terminal): N
   const timer = setInterval(() => {
     if (!search.isOutOfTime || (search.progress.shrinking ?? 0) === 0) return;
     clearInterval(timer);
-    const budget = `up to ${counted(plan.minimiseRuns, 'run')} per failure (--budget), plus those that verify it`;
+    const budget = `up to about ${counted(2 * plan.minimiseRuns, 'run')} per failure (twice --budget)`;
     err(
       `the ${timeLimitText(plan)} (--time) does not stop shrinking, which takes ${budget}; Ctrl-C keeps the smallest example so far`,
     );
@@ -302,7 +307,7 @@ async function searchThrough(
   terminal: Terminal,
 ): Promise<Outcome> {
   try {
-    const determinism = await runToEnd(search, terminal, async () => {
+    const determinism = await withProgress(search, terminal, async () => {
       await search.run();
       if (!checkDeterminism || search.interrupted) return undefined;
       terminal.err('repeating some of the schedules in a fresh worker');
@@ -344,6 +349,8 @@ function planOf(
     time: timeFrom(time),
     jobs: jobsFrom(args.jobs, hasExperiments ? Infinity : shareOf(shard, schedules)),
     bail: args.bail,
+    // A shard cannot know what the others have found.
+    stopsEarly: isUnsized && args.time === undefined && !args.bail && shard.of === 1,
     known: args.known === false ? undefined : readKnownFindings(one, topology.nodes),
     needsDigests: args.checkDeterminism,
     minimiseRuns: minimiseRunsFrom(args, defaultBudget(topology)),
@@ -406,7 +413,9 @@ function openingLine(plan: SearchPlan, isForFleet: boolean): string {
     one.scenario.name,
     ...(searchesWorkload(plan) ? [] : [namesOf(plan)]),
     `strategy ${strategy}`,
-    ...(schedules === Infinity ? [] : [`${schedules} ${schedules === 1 ? 'schedule' : 'schedules'}`]),
+    ...(schedules === Infinity
+      ? []
+      : [`${plan.stopsEarly ? 'up to ' : ''}${schedules} ${schedules === 1 ? 'schedule' : 'schedules'}`]),
     ...(plan.time === undefined ? [] : [timeLimitText(plan)]),
     ...(shard.of === 1 ? [] : [`shard ${shard.number}/${shard.of}`]),
     ...(known === undefined ? [] : [knownFileText(known)]),
@@ -451,7 +460,7 @@ function fileOf(
     ],
     ...place,
     unexamined: findings.unexamined,
-    ...(determinism === undefined ? {} : { determinism }),
+    ...(determinism && { determinism }),
     ...(record === undefined ? {} : { record }),
   };
   return withRepros(file, (repro) => ({ ...repro, ...source }));

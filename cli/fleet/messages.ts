@@ -19,6 +19,7 @@ import {
   identity,
   violation,
   schedule,
+  stage,
   uses,
 } from '../search/base/search-schema.ts';
 import type {
@@ -114,6 +115,7 @@ const milliseconds = v.pipe(v.number(), v.minValue(1));
 const inquiry = v.strictObject({
   index: count,
   property: v.string(),
+  stage,
   schedule: v.optional(schedule),
   minimiseRuns: count,
   futures: count,
@@ -146,6 +148,7 @@ const outcome = v.strictObject({
   ways: texts,
   known: v.optional(v.array(count)),
   matched: v.optional(v.array(v.strictObject({ position: count, identity }))),
+  reruns: v.optional(count),
   undecided: texts,
   unjudged: texts,
   error: v.optional(v.string()),
@@ -181,6 +184,7 @@ const answer = v.strictObject({
       done: v.strictObject({
         divergence: v.optional(divergence),
         digest: v.string(),
+        runs: count,
         reached: v.optional(v.array(v.string())),
       }),
     }),

@@ -32,6 +32,18 @@ const FOR_BROWSERS = {
 /** Returns one script per scenario. Rejects if a scenario needs an API that browsers lack. */
 export async function bundleForPages(scenarios: readonly PageScenario[]): Promise<string[]> {
   if (scenarios.length === 0) return [];
+  try {
+    return await bundle(scenarios);
+  } catch (error) {
+    if (error instanceof Error && 'errors' in error) throw error;
+    // Ctrl-C reaches the whole process group, and ends esbuild's child process. After `stop`, it starts another.
+    engine = undefined;
+    await bundler().stop();
+    return bundle(scenarios);
+  }
+}
+
+async function bundle(scenarios: readonly PageScenario[]): Promise<string[]> {
   const { outputFiles } = await bundler().build({
     ...FOR_BROWSERS,
     entryPoints: scenarios.map((_, i) => ({ in: `page:${i}`, out: String(i) })),

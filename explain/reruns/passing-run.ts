@@ -21,7 +21,7 @@ export interface EvidenceOptions {
   readonly finding?: {
     readonly property: string;
     readonly necessity: readonly NecessityRow[];
-    readonly minimising?: { readonly runs: number };
+    readonly minimising?: { readonly runs: number; readonly budget?: number };
   };
   /** Whether the scenario's settings are in a Compose file. */
   readonly isCompose?: boolean;

@@ -30,10 +30,11 @@ export function withSteps(
   if (trace === undefined || digest !== result.digest) return result;
   const whole = { ...result, trace, operations, ...(traffic && { traffic }) };
   if (!canRepeat) return { ...result, steps: stepsOf(whole) };
-  const budget = Math.max(
+  const affordable = Math.max(
     finding?.minimising?.runs ?? 0,
     BISECTION_EVENTS[finding ? 'finding' : 'run'] / result.engine.events,
   );
+  const budget = Math.min(affordable, finding?.minimising?.budget ?? Infinity);
   // A scenario that expects its failure is built to make it inevitable.
   const isExpected = finding === undefined && result.expectation.met;
   const { steps, handlers } = accountOf(

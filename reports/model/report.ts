@@ -3,6 +3,7 @@ import type { ViolationIdentity } from '../../sim/base/violation-identity.ts';
 import type { Warning, WarningReview } from '../../sim/base/warning.ts';
 import type { Status } from '../../sim/check/core/verdict.ts';
 import type { InevitabilityPoint } from '../../sim/search/results/inevitability.ts';
+import type { Overview } from './overview.ts';
 import type { RegressionText } from '../base/regression-block.ts';
 
 /** The exit code follows from it. A run has `passed` if its outcome is the one that its scenario expects. */
@@ -16,10 +17,19 @@ interface OutlineFinding {
   readonly otherChecks?: readonly string[];
 }
 
+/** Findings that a search presents together, by their positions in `findings`. The first is the example. */
+interface OutlineGroup {
+  readonly impact: 'safety' | 'outage' | 'slo';
+  readonly checks: readonly string[];
+  readonly findings: readonly number[];
+}
+
 /** The part of a report that programs read. */
 export interface Outline extends WarningReview {
   readonly status: ReportStatus;
   readonly findings: readonly OutlineFinding[];
+  /** For a fault search, what broke, the worst first. */
+  readonly groups?: readonly OutlineGroup[];
   /** The checks without a verdict, and the faults, calls and routes that were not tried. `isData` marks data that was not compared. */
   readonly untested: readonly (Warning & { readonly isData?: true })[];
 }
@@ -27,7 +37,9 @@ export interface Outline extends WarningReview {
 export interface Report {
   readonly outline: Outline;
   readonly title: string;
-  /** In the order of the terminal. Documents put the totals and the warnings first. */
+  /** The first screen of a page. */
+  readonly overview?: Overview;
+  /** In the order of the terminal. Other documents put the totals and the warnings first. */
   readonly sections: readonly Section[];
 }
 
@@ -37,6 +49,8 @@ export interface Section {
   /** The short facts beside the title. The terminal prints a heading only for a section that has this list. */
   readonly remarks?: readonly string[];
   readonly mark?: Status;
+  /** The anchor to which the overview links. */
+  readonly id?: string;
   /** The URL of the section's own HTML report. */
   readonly page?: string | undefined;
   readonly blocks: readonly Block[];
@@ -66,6 +80,8 @@ export type Block = {
       readonly style: 'table';
       readonly heads: readonly string[];
       readonly rows: readonly (readonly string[])[];
+      /** The anchor of each row. Such a table has prose, and a command in its last column. */
+      readonly ids?: readonly string[];
       /** The same data, for a format that can draw it. */
       readonly curve?: readonly InevitabilityPoint[];
     }
@@ -101,17 +117,16 @@ export const snippetBlock = (label: string, snippet: RegressionText | undefined)
 
 export const plainSection = (title: string, ...blocks: readonly Block[]): Section => ({ kind: 'other', title, blocks });
 
-/** The last of these comes first. */
 const LEADING: readonly Section['kind'][] = ['warnings', 'totals'];
 
 const hasContent = (block: Block): boolean => ('rows' in block ? block.rows : block.lines).length > 0;
 
-/** Returns the sections of a document, without the empty ones. */
-export const documentSections = ({ sections }: Report): readonly Section[] =>
+/** Returns the sections of a document, without the empty ones. The last of the `leading` kinds comes first. */
+export const documentSections = ({ sections }: Report, leading = LEADING): readonly Section[] =>
   sections
     .map((section) => ({ ...section, blocks: section.blocks.filter(hasContent) }))
     .filter(({ blocks, remarks }) => blocks.length > 0 || remarks !== undefined)
-    .sort((a, b) => LEADING.indexOf(b.kind) - LEADING.indexOf(a.kind));
+    .sort((a, b) => leading.indexOf(b.kind) - leading.indexOf(a.kind));
 
 /** Returns the status of a verdict that has the same mark and colour. */
 export const markOfStatus = (status: ReportStatus): Status =>

@@ -1,7 +1,7 @@
 /** Prints a report as an HTML page without scripts. */
 import { printable } from '../../explain/base/printable.ts';
 import { withUnits } from '../../explain/base/quantity.ts';
-import { table } from '../base/html-table.ts';
+import { framedTable, table } from '../base/html-table.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';
 import { PLAIN } from '../base/paint.ts';
 import { documentOf } from '../html/document.ts';
@@ -9,16 +9,21 @@ import { statusMark } from '../html/status-mark.ts';
 import { documentSections, markOfStatus, type Block, type Report, type Section } from '../model/report.ts';
 import { warningsSuffix } from '../views/outcome.ts';
 import { curveMarkup } from './curve.ts';
+import { LOCAL_FILE, overviewMarkup } from './overview.ts';
 import { stepLines } from './terminal.ts';
-
-/** Only files in the same folder as the report are linked. */
-const LOCAL_FILE = /^[\w.%-]+$/;
 
 const codeMarkup = (lines: readonly string[]): Markup =>
   html`<pre class="replay regression"><code>${lines.map((line) => html`<span>${line}</span>`)}</code></pre>`;
 
 const cellMarkup = (text: string): Markup =>
   text === 'held' || text === 'violated' ? statusMark(text) : isolated(text);
+
+const anchoredRow = ([first = '', ...cells]: readonly string[], id = ''): Markup =>
+  html`<tr id="${id}">
+    <th scope="row">${isolated(first)}</th>
+    ${cells.slice(0, -1).map((cell) => html`<td>${isolated(cell)}</td>`)}
+    <td><code>${isolated(cells.at(-1) ?? '')}</code></td>
+  </tr>`;
 
 function blockMarkup(block: Block): Markup | readonly Markup[] {
   const label = block.label ? html`<span class="quiet">${block.label}:</span> ` : '';
@@ -34,6 +39,8 @@ function blockMarkup(block: Block): Markup | readonly Markup[] {
     case 'rows':
       return codeMarkup(block.rows.map(([name, text]) => `${name.padEnd(8)} ${text}`));
     case 'table': {
+      const anchored = block.ids?.map((id, i) => anchoredRow(block.rows[i] ?? [], id));
+      if (anchored !== undefined) return html`<div class="triggers">${framedTable(block.heads, anchored)}</div>`;
       const rows = block.rows.map((cells) => cells.map(cellMarkup));
       return html`${block.curve && curveMarkup(block.curve)}${table(block.heads, rows)}`;
     }
@@ -44,22 +51,27 @@ function blockMarkup(block: Block): Markup | readonly Markup[] {
   }
 }
 
-function sectionMarkup({ kind, title, remarks = [], mark, page = '', blocks }: Section, i: number): Markup {
+function sectionMarkup(section: Section, i: number): Markup {
+  const { kind, title, remarks = [], mark, page = '', id = `section-${i}`, blocks } = section;
   const name = LOCAL_FILE.test(page) ? html`<a href="${page}">${isolated(title)}</a>` : isolated(title);
-  return html`<section class="${kind}" aria-labelledby="section-${i}">
-    <h2 id="section-${i}">${kind === 'known' ? 'Known:' : mark && statusMark(mark)} ${name}</h2>
+  return html`<section class="${kind}" aria-labelledby="${id}">
+    <h2 id="${id}">${kind === 'known' ? 'Known:' : mark && statusMark(mark)} ${name}</h2>
     ${remarks.length > 0 && html`<p class="quiet">${isolated(remarks.join(' · '))}</p>`} ${blocks.flatMap(blockMarkup)}
   </section>`;
 }
 
 export function printPage(report: Report, style: string): string {
   const { status } = report.outline;
+  const { overview } = report;
+  const sections = documentSections(report, overview && ['totals', 'warnings', 'known', 'finding']);
   const body = html`<header class="verdict is-${markOfStatus(status)}">
       <h1>${isolated(report.title)}</h1>
       <p class="sentence mark ${markOfStatus(status)}">
         <strong>${status.toUpperCase()}</strong>${warningsSuffix(report.outline)}
+        ${overview && html`<span class="question">${isolated(overview.question)}</span>`}
       </p>
+      ${overview && html`<p class="quiet">${isolated(overview.totals.join(' · '))}</p>`}
     </header>
-    <main class="search">${documentSections(report).map(sectionMarkup)}</main>`;
+    <main class="search">${overview && overviewMarkup(overview)}${sections.map(sectionMarkup)}</main>`;
   return documentOf({ title: printable(`${report.title} · ${status}`), body, assets: { style } });
 }

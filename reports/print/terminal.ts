@@ -52,7 +52,8 @@ function rowsOf(block: Block): readonly Row[] {
 }
 
 function blockLines(block: Block, { kind }: Section, paint: Paint, width: number): readonly string[] {
-  if (block.style === 'steps') return stepLines(block.rows, paint, width - 4).map((line) => `    ${line}`);
+  if (block.style === 'steps' && block.brief === undefined)
+    return stepLines(block.rows, paint, width - 4).map((line) => `    ${line}`);
   const hasLabels = Boolean(block.label) || block.style === 'rows';
   const format = (label: string, text: string, colours: Paint): string =>
     hasLabels ? labelledLine(label, text, colours, kind === 'totals' ? 15 : 8) : `    ${text}`;

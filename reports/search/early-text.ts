@@ -27,16 +27,3 @@ export function foundText({ finding, replayCommand }: FindingEntry, paint: Paint
     paint,
   );
 }
-
-/** Announces another distinct failure of a check. */
-export const alsoFoundText = ({ finding, replayCommand }: FindingEntry, paint: Paint): string =>
-  withBar([`${paint.bad('✗ also')} ${titleOf(finding, paint)}  ${printable(replayCommand)}`], paint);
-
-/** Reports that shrinking has removed faults. */
-export const shrunkText = (finding: Finding, paint: Paint): string =>
-  withBar(
-    [
-      `shrunk ${titleOf(finding, paint)}  ${finding.drawn.length} → ${counted(finding.schedule.length, 'fault')} so far`,
-    ],
-    paint,
-  );

@@ -2,6 +2,7 @@
 import { groupBy } from '../../sim/base/collections.ts';
 import { onePerSubject, warning, type Warning } from '../../sim/base/warning.ts';
 import type { ExperimentSummary, SearchSummary } from '../../sim/search/results/summary.ts';
+import { failureGroups } from '../../sim/search/results/groups.ts';
 import type { Oracle } from '../../sim/world/experiment.ts';
 import { counted } from '../../explain/base/quantity.ts';
 import { hasOccurred } from './known-texts.ts';
@@ -13,14 +14,14 @@ const TOPICS: Readonly<Record<Oracle, string>> = { race: 'races', fault: 'partia
 export const experimentFailures = ({ findings }: Pick<SearchSummary, 'findings'>): number =>
   findings.filter(({ experiment }) => experiment !== undefined).length;
 
-/** Returns `3 distinct failures`, and says where they were found if experiments have found any. */
+/** Returns `3 failures`, and says where they were found if experiments have found any. */
 export function failuresText(summary: Pick<SearchSummary, 'findings' | 'known'>): string {
-  const all = summary.findings.length;
+  const all = failureGroups(summary.findings).length;
   const proven = experimentFailures(summary);
   const hasKnown = summary.known?.entries.some(hasOccurred) === true;
   if (all === 0) return hasKnown ? 'no new failures' : 'no failures';
   const origins = proven === 0 ? '' : `: ${proven} in experiments, ${all - proven || 'none'} in schedules`;
-  return counted(all, hasKnown ? 'new failure' : 'distinct failure') + origins;
+  return counted(all, hasKnown ? 'new failure' : 'failure') + origins;
 }
 
 /** Returns the line `experiments: 412 executions, 9 of 9 writes tested, 2 failures`, or no line if there were none. */

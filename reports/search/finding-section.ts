@@ -1,7 +1,9 @@
-/** The section of a search's report about one finding. */
+/** The section of a search's report about one failure: its example, and its further triggers. */
 import { withoutLabel } from '../../explain/facts/fault-role.ts';
 import { withTiming } from '../../explain/facts/fault-window.ts';
 import { brief, withSourceLine } from '../../explain/facts/headline.ts';
+import { groupBy } from '../../sim/base/collections.ts';
+import { isSloMiss, kindKey } from '../../sim/search/results/groups.ts';
 import type { Finding, SearchSummary } from '../../sim/search/results/summary.ts';
 import {
   caveatBlock,
@@ -17,10 +19,8 @@ import { dockerTexts } from '../views/docker-terms.ts';
 import { firstLines, joinedBlock } from './brief-lists.ts';
 import {
   endedText,
-  headingText,
   momentText,
   originText,
-  otherTriggerTexts,
   recoveryText,
   seedText,
   shrinkText,
@@ -32,40 +32,90 @@ import { barsOf, noReturnText, POINT_HEADS, pointCells, spanText } from './inevi
 import { acceptanceOf } from './known-texts.ts';
 import { regressionOf } from './regression-text.ts';
 import type { FindingEntry } from './search-entry.ts';
+import type { GroupEntry } from './failure-groups.ts';
+import { triggerBlocks } from './trigger-table.ts';
 
-const MOST_TRIGGERS = 3;
+/** The number of examples that the terminal shows in full. */
+const MOST_EXAMPLES = 3;
+/** The number of `accept` lines that it shows for one failure. */
+const MOST_ENTRIES = 3;
 
-export function findingSection(entry: FindingEntry, summary: SearchSummary): Section {
-  const { finding, replayCommand, page, pagePath, steps = [], evidence = [] } = entry;
+/** `position` is that of the failure in the report. Beside a worse failure, missed SLOs are only a table in the terminal. */
+export function findingSection(group: GroupEntry, position: number, summary: SearchSummary): Section {
+  const { id, title, example, entries } = group;
+  const { finding, replayCommand, page, pagePath, steps = [], evidence = [] } = example;
   const source = sourceLineOf(evidence);
-  const others = otherTriggerTexts(finding);
+  const isFull = position < (isSloMiss(finding) ? 1 : MOST_EXAMPLES);
+  const details = (...blocks: readonly Block[]): readonly Block[] =>
+    isFull ? blocks : blocks.map((block) => ({ ...block, brief: [] }));
   return {
     kind: 'finding',
     mark: 'violated',
-    title: headingText(finding),
-    remarks: [`seed ${seedText(finding)}`, momentText(finding), originText(finding)],
+    id,
+    title,
+    remarks: [
+      `seed ${seedText(finding)}`,
+      momentText(finding),
+      ...((entries.length === 1 && !summary.stoppedEarly) || finding.experiment ? [originText(finding)] : []),
+    ],
     page,
     blocks: [
       {
         ...textBlock(withSourceLine(finding.message, source)),
         brief: [withSourceLine(brief(finding.message, source !== undefined), source)],
       },
-      { style: 'steps', rows: steps },
-      { style: 'rows', rows: evidence },
+      ...details({ style: 'steps', rows: steps }, { style: 'rows', rows: evidence }),
       joinedBlock('also in', finding.experiment?.otherRoutes ?? []),
       joinedBlock('new data', finding.experiment?.newData ?? []),
-      listBlock('recovery', recoveryText(finding)),
+      ...details(listBlock('recovery', recoveryText(finding))),
       literalBlock('replay', replayCommand),
       literalBlock('report', page, [pagePath ?? []].flat()),
       ...faultBlocks(finding),
-      listBlock('docker', entry.isCompose ? dockerTexts(finding.schedule) : []),
-      listBlock('also', others, firstLines(others, MOST_TRIGGERS)),
-      ...inevitabilityBlocks(finding),
-      caveatBlock('note', endedText(finding)),
-      snippetBlock('test', regressionOf(finding, entry)),
-      snippetBlock('accept', acceptanceOf(finding, summary)),
+      ...details(
+        listBlock('docker', example.isCompose ? dockerTexts(finding.schedule) : []),
+        ...inevitabilityBlocks(finding),
+        caveatBlock('note', endedText(finding)),
+        snippetBlock('test', regressionOf(finding, example)),
+      ),
+      ...joinedViolations(group),
+      ...triggerBlocks(group),
+      acceptBlock(group, summary),
     ],
   };
+}
+
+/** Describes the other kinds of violation in a group. The terminal gives a repro for a check that the example does not violate. */
+function joinedViolations({ entries, example }: GroupEntry): readonly Block[] {
+  const [, ...others] = groupBy(entries, ({ finding }) => kindKey(finding)).values();
+  const shown = [example.finding, ...(example.finding.alsoViolates ?? [])].map(({ property }) => property);
+  return others.flatMap((alike) => {
+    const { finding, replayCommand } = alike[0] as FindingEntry;
+    const { property, way, message } = finding;
+    const text = `violates “${property}”${property === example.finding.property && way ? ` (${way})` : ''}: ${message}`;
+    return [
+      listBlock('also', text, [brief(text, true)]),
+      literalBlock('replay', replayCommand, shown.includes(property) ? [] : undefined),
+    ];
+  });
+}
+
+function acceptBlock({ entries, example: { finding } }: GroupEntry, summary: SearchSummary): Block {
+  const snippet = acceptanceOf(
+    entries.map((one) => one.finding),
+    summary,
+  );
+  if (snippet === undefined) {
+    const isOutOfRuns = finding.minimising.ended === 'budget' && finding.patterns !== undefined;
+    return listBlock(
+      'accept',
+      isOutOfRuns ? 'finding the faults for its entry needs shrinking with a larger --budget' : [],
+    );
+  }
+  // The last line is a comment, so that it can be pasted with the others.
+  const shown = firstLines(snippet.lines, MOST_ENTRIES, 'more in the search report').map((line, i) =>
+    line === snippet.lines[i] ? line : `# ${line}`,
+  );
+  return { ...snippetBlock('accept', snippet), brief: [`${snippet.advice}:`, ...shown] };
 }
 
 function faultBlocks(finding: Finding): readonly Block[] {

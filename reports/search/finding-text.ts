@@ -18,11 +18,17 @@ export function whenText({ fault }: Pick<NecessityRow, 'fault'>): string {
   return fault['for'] === undefined ? at : `${at} for ${exactTime(String(fault['for']))}`;
 }
 
-/** Returns the heading of a finding: its route and diagnosis, or the violated check after any reason for its rank. */
-export function headingText({ property, recovery, singlePointOfFailure, experiment }: Finding): string {
+/** Returns the heading of a finding: its route and diagnosis, or the violated check after any reason for its rank. `isAlone` is false if it stands for other findings too. */
+export function headingText(
+  { property, recovery, singlePointOfFailure, experiment, severity }: Finding,
+  isAlone = true,
+): string {
   if (experiment !== undefined) return `${experiment.route}: ${experiment.diagnosis ?? property}`;
-  if (singlePointOfFailure !== undefined) return `single point of failure ${singlePointOfFailure}: ${property}`;
-  return recovery?.status === 'not recovered' ? `does not recover: ${property}` : property;
+  if (singlePointOfFailure !== undefined && isAlone)
+    return `single point of failure ${singlePointOfFailure}: ${property}`;
+  return recovery?.status === 'not recovered' && (isAlone || severity !== undefined)
+    ? `does not recover: ${property}`
+    : property;
 }
 
 /** Returns the most relevant source line of a finding, such as `api.js:18`. */
@@ -39,16 +45,6 @@ export function recoveryText({ recovery, schedule }: Finding): string | undefine
     return `never (metastable): goodput is still low ${length(recovery.observedUs)} after the last fault, and is not improving`;
   const since = schedule.some(({ stays }) => stays === true) ? 'although a fault remains' : 'after the last fault';
   return `goodput is back ${recovery.timeUs === 0 ? 'immediately' : length(recovery.timeUs)} ${since}`;
-}
-
-/** Lists the other faults and checks that a finding stands for, mildest first: `pause db at 4s for 1s violates latency`. */
-export function otherTriggerTexts({ triggers = [], property, schedule }: Finding): string[] {
-  const own = JSON.stringify(schedule);
-  const others = triggers.filter((one) => one.property !== property || JSON.stringify(one.schedule) !== own);
-  return others.map((one) => {
-    const faults = one.schedule.map((fault, i) => `${one.texts[i]} ${whenText({ fault })}`);
-    return `${faults.join(' and ')} violates ${one.property}`;
-  });
 }
 
 /** Formats the seed, such as `1/15`. If shrinking used another seed, both are given. */
@@ -113,7 +109,7 @@ export function countsText({ summary, extent }: Pick<SearchEntry, 'summary' | 'e
     unjudged > 0 ? `${unjudged} not evaluated` : '',
     broke > 0 ? `${broke} ended with an error` : '',
   ].filter((part) => part !== '');
-  const counts = `${extentText(schedules, extent)}: ${parts.join(', ') || (summary.experiments ? 'none ran' : 'nothing ran')}`;
+  const counts = `${extentText(schedules, extent)}${summary.stoppedEarly ? ', stopped early' : ''}: ${parts.join(', ') || (summary.experiments ? 'none ran' : 'nothing ran')}`;
   const { experiments } = summary;
   if (experiments?.writes?.length || experiments?.isUndecided) return `${counts}; ${writesTestedText(experiments)}`;
   return withWritesReached(counts, summary.coverage.sessions);
@@ -132,7 +128,7 @@ function extentText(schedules: number, extent: SearchEntry['extent']): string {
 export const changedTexts = ({ changed = {} }: Pick<SearchEntry, 'changed'>): string[] =>
   Object.entries(changed).map(([name, value]) => `${name}=${value}`);
 
-/** Formats the totals of a search: `2 distinct failures`, `10 min virtual`, `412 runs to analyse failures`. */
+/** Formats the totals of a search: `2 failures`, `10 min virtual`, `412 further runs`. */
 export const workTexts = ({
   findings,
   virtualTime,
@@ -142,7 +138,7 @@ export const workTexts = ({
 }: SearchSummary): [string, ...string[]] => [
   failuresText({ findings, ...(known && { known }) }),
   ...(experiments && virtualTime === 0 ? [] : [`${length(virtualTime)} virtual`]),
-  ...(extraRuns === 0 ? [] : [`${counted(extraRuns, 'run')} to analyse failures`]),
+  ...(extraRuns === 0 ? [] : [counted(extraRuns, 'further run')]),
 ];
 
 /**

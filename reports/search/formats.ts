@@ -53,7 +53,7 @@ function repeatSuffix(section: Section, all: readonly Section[]): string {
   return position === 0 ? '' : ` (${position + 1})`;
 }
 
-/** Writes a test case for the search as a whole, one for each distinct failure, and one for each known finding. */
+/** Writes a test case for the search as a whole, one for each failure, and one for each known finding. */
 export function searchJunit(entry: SearchEntry, suite = 'orrery'): string {
   const { scenario, seed, known } = entry.summary;
   const { outline, sections } = searchReport(entry);
@@ -67,7 +67,7 @@ export function searchJunit(entry: SearchEntry, suite = 'orrery'): string {
   };
   const findings = ofKind('finding').map((section, i, all): JunitCase => ({
     name: `${scenario}: ${section.title}${repeatSuffix(section, all)}`,
-    problem: junitProblem('failed', outline.findings[i]?.message ?? '', [section]),
+    problem: junitProblem('failed', outline.findings[outline.groups?.[i]?.findings[0] ?? i]?.message ?? '', [section]),
     facts: section.remarks ?? [],
   }));
   // As pytest does for an expected failure, a known finding is skipped if it occurred, and passes otherwise.

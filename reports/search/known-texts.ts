@@ -50,9 +50,11 @@ function entryLine({ check, violation, data, faults }: FindingIdentity, scenario
   return `- { ${fields.join(', ')}, reason: "" }`;
 }
 
-/** Returns the instruction and the YAML lines that accept a finding. The empty reason is an error until it is filled in. */
-export function acceptanceOf({ identities = [] }: Finding, summary: SearchSummary): RegressionText | undefined {
-  const lines = identities.map((one) => entryLine(one, summary.scenario));
+/** Returns the instruction and the YAML lines that accept some findings. The empty reason is an error until it is filled in. */
+export function acceptanceOf(findings: readonly Finding[], summary: SearchSummary): RegressionText | undefined {
+  const lines = [
+    ...new Set(findings.flatMap(({ identities = [] }) => identities.map((one) => entryLine(one, summary.scenario)))),
+  ];
   return lines.length === 0 ? undefined : { advice: `add this to ${fileOf(summary)}, with a reason`, lines };
 }
 

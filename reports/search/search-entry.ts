@@ -59,6 +59,10 @@ export interface FindingEntry {
   readonly finding: Finding;
   /** The shell command that replays the failure. */
   readonly replayCommand: string;
+  /** The command that repeats each of the finding's `triggers`. */
+  readonly triggerCommands?: readonly string[];
+  /** The number of simulations that its report took. */
+  readonly runs?: number;
   /** Whether the scenario is a YAML design, so that a regression test is shown in YAML. */
   readonly isDesign?: boolean;
   /** Whether the scenario is a Compose file, so that the regression test is a fault file. */

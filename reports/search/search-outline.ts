@@ -8,6 +8,7 @@ import type { Outline, ReportStatus } from '../model/report.ts';
 import { reviewed } from '../model/warning-sections.ts';
 import { untestedCalls } from './call-texts.ts';
 import { experimentFailures, experimentWarnings, gapWarnings } from './experiment-texts.ts';
+import { groupEntries } from './failure-groups.ts';
 import { sourceLineOf } from './finding-text.ts';
 import { untestedFaults } from './gap-texts.ts';
 import { excludedFaults } from './restriction-texts.ts';
@@ -69,8 +70,13 @@ export function searchOutline(entry: SearchEntry): Outline {
       violation: finding.violation,
       otherChecks: [...new Set(finding.triggers?.map((one) => one.property))].filter((one) => one !== finding.property),
     })),
+    groups: groupEntries(findings).map(({ impact, checks, entries }) => ({
+      impact,
+      checks,
+      findings: entries.map((one) => findings.indexOf(one)),
+    })),
     warnings: [
-      ...(unexamined > 0 ? [warning('not-analysed', '', notAnalysed)] : []),
+      ...(unexamined > 0 && !summary.stoppedEarly ? [warning('not-analysed', '', notAnalysed)] : []),
       ...notices,
       ...(coverage.workWarnings ?? []).map(({ code, subject, message, count }) =>
         warning(code, subject, `in ${count} of ${counted(summary.schedules, 'schedule')}, for example: ${message}`),

@@ -1,4 +1,4 @@
-/** The report of a fault search: its distinct failures, its warnings, its totals and its coverage. */
+/** The report of a fault search: its failures, its warnings, its totals and its coverage. */
 import { counted, grouped } from '../../explain/base/quantity.ts';
 import { warningKey } from '../../sim/base/warning.ts';
 import type { SessionSummary } from '../../sim/run/session-summary.ts';
@@ -15,11 +15,13 @@ import {
   type ReportStatus,
   type Section,
 } from '../model/report.ts';
+import type { CheckRow } from '../model/overview.ts';
 import { acceptanceSection, warningSection } from '../model/warning-sections.ts';
 import { failedRouteLines, rejectionNotes, sessionsHeadline } from '../summary/sessions.ts';
 import { firstLines, joinedBlock, truncatedList } from './brief-lists.ts';
 import { callSection } from './call-texts.ts';
 import { experimentCounts, experimentFailures, untestedTexts } from './experiment-texts.ts';
+import { groupEntries } from './failure-groups.ts';
 import { faultTimeTexts } from './fault-times.ts';
 import { findingSection } from './finding-section.ts';
 import {
@@ -36,16 +38,20 @@ import { hasOccurred, knownName, knownOccurrence, narrowingOf } from './known-te
 import { excludedFaults } from './restriction-texts.ts';
 import type { SearchEntry } from './search-entry.ts';
 import { searchOutline } from './search-outline.ts';
+import { searchOverview } from './search-overview.ts';
 
 export function searchReport(entry: SearchEntry): Report {
   const { summary, findings } = entry;
   const { calls = [], sessions = [] } = summary.coverage;
   const outline = searchOutline(entry);
+  const groups = groupEntries(findings);
+  const overview = searchOverview(entry, groups);
   return {
     outline,
+    overview,
     title: `search: ${summary.scenario}`,
     sections: [
-      ...findings.map((one) => findingSection(one, summary)),
+      ...groups.map((one, i) => findingSection(one, i, summary)),
       ...knownSections(summary),
       ...determinismSections(entry),
       ...(summary.strategy === 'systematic' ? [callSection(calls)] : []),
@@ -59,7 +65,7 @@ export function searchReport(entry: SearchEntry): Report {
         ),
       ),
       ...experimentSections(summary),
-      ...totalSections(entry, outline.status),
+      ...totalSections(entry, outline.status, overview.checks),
       ...coverageSections(summary),
     ],
   };
@@ -131,7 +137,28 @@ function untestedLine(summary: SearchSummary): readonly string[] {
   return kinds.length === 0 ? [] : [`${kinds.join(', ')}; see the search report`];
 }
 
-function totalSections(entry: SearchEntry, status: ReportStatus): readonly Section[] {
+/** Says which checks of a failed search were violated and which were not, and how to continue after an early stop. */
+function failureBlocks(
+  { summary, extent, unexamined = 0 }: SearchEntry,
+  checks: readonly CheckRow[],
+): readonly Block[] {
+  const textsOf = (status: 'held' | 'violated'): readonly string[] =>
+    checks
+      .filter((one) => one.status === status && one[status] > 0)
+      .map((one) => `${one.check} (${counted(one[status], 'schedule')})`);
+  const skipped = unexamined === 0 ? '' : `; ${counted(unexamined, 'violation')} may have further triggers`;
+  const advice = [
+    `the last schedules showed no new kind of failure${skipped}`,
+    `for everything, repeat the command with the same --seed and --schedules ${extent?.planned ?? 'N'}`,
+  ];
+  return [
+    joinedBlock('violated', textsOf('violated')),
+    listBlock('held so far', textsOf('held').join(', ') || (summary.stoppedEarly && 'no check')),
+    listBlock('stopped early', summary.stoppedEarly && advice),
+  ];
+}
+
+function totalSections(entry: SearchEntry, status: ReportStatus, checks: readonly CheckRow[]): readonly Section[] {
   const { summary } = entry;
   const { coverage, question, seed, profile, strategy = 'random' } = summary;
   const [failures, ...work] = workTexts(summary);
@@ -141,6 +168,7 @@ function totalSections(entry: SearchEntry, status: ReportStatus): readonly Secti
   const isUnknown = status === 'not deterministic' && summary.findings.length === 0;
   // Documents have sections of their own for the gaps and for the faults without an effect.
   const blocks = [
+    ...(summary.findings.length > 0 ? failureBlocks(entry, checks) : []),
     listBlock('question', question, []),
     listBlock(
       'settings',
@@ -164,7 +192,7 @@ function totalSections(entry: SearchEntry, status: ReportStatus): readonly Secti
     listBlock(summary.experiments === undefined ? 'not tested' : 'untested faults', [], gapLine(summary)),
     joinedBlock('not evaluated', notEvaluatedTexts(summary)),
   ];
-  if (status === 'passed')
+  if (status === 'passed' || summary.stoppedEarly)
     blocks.push(...gaps.map((block) => ({ ...block, brief: [] })), listBlock('not tested', [], untestedLine(summary)));
   else blocks.push(...gaps);
   const totals: Section = {

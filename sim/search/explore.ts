@@ -1,12 +1,13 @@
 /** A complete fault search: runs fault schedules, shrinks and groups the failures, and summarises the results. */
 import { checkOptions, type OptionFields } from '../base/options.ts';
+import { countingRuns } from '../run/counting-runs.ts';
 import type { Scenario } from '../run/scenario.ts';
 import { parseKnownFindings, type KnownFinding } from './known/known-finding.ts';
 import { preferringNew } from './known/prefer-new.ts';
 import { selectKnown } from './known/select.ts';
 import { triaged, type TriagedOutcome } from './known/triage.ts';
 import { Findings } from './results/findings.ts';
-import { investigate, sharedRuns } from './results/investigate.ts';
+import { investigate, runnerFor } from './results/investigate.ts';
 import { SEARCH_OPTIONS, SearchSpace, searchSchedules, type SearchOptions } from './strategies/search.ts';
 import { groupKeysOf, type Finding, type SearchSummary } from './results/summary.ts';
 import { emptySummary, Tally } from './results/tally.ts';
@@ -47,7 +48,7 @@ const EXPLORE_OPTIONS: OptionFields<ExploreOptions> = {
 /** A progress event of `explore`. */
 export type SearchEvent =
   | { readonly kind: 'schedule'; readonly outcome: TriagedOutcome }
-  /** A new, distinct failure, after shrinking. */
+  /** A new violation or trigger, after shrinking. */
   | { readonly kind: 'finding'; readonly finding: Finding };
 
 /**
@@ -73,9 +74,13 @@ export function* explore(
   const { nodes } = space.nemesis.topology;
   const findings = new Findings({ nodes, minimised: minimiseRuns !== 0 });
   const tally = new Tally(all.length > 0 ? selectKnown(all, scenario, nodes, (i) => `explore.known[${i}]`) : undefined);
-  for (const drawn of searchSchedules(space.scenario, searched, stop)) {
-    const outcome = triaged(drawn, space, sharedRuns(space, drawn.seed), known);
-    tally.add(outcome);
+  let simulated = 0;
+  const counting = countingRuns(space.scenario, () => simulated++);
+  for (const drawn of searchSchedules(counting, searched, stop)) {
+    const runs = runnerFor(space, drawn.seed);
+    const outcome = triaged(drawn, space, runs, known);
+    tally.add({ ...outcome, reruns: Math.max(0, simulated + runs.count - 1) });
+    simulated = 0;
     findings.add(outcome);
     yield { kind: 'schedule', outcome };
     for (let [next] = findings.wanted(1, false); next !== undefined; [next] = findings.wanted(1, false)) {

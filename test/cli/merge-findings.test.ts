@@ -23,6 +23,7 @@ function examinedOf({ index, causes, ways }: FailedSchedule, { property }: Wante
     way: ways[0] ?? '',
     index,
     count: 1,
+    minimising: {},
     causes: left,
     schedule: left.map((kind) => ({ kind })),
     signature: [property, ways[0], ...left].join(' · '),

@@ -44,7 +44,7 @@ test('one recording confirms a finding and provides its reports, and a replay wi
   expect(orrery(...kept, '-r', 'html')).toMatchObject({ status: 0, runs: 'R' });
 }, 120_000);
 
-test('each finding of a run without faults has a report about its own check, and says that the timing varies @slow', () => {
+test('two checks that fail without faults share an example, whose report is about its own check and says that the timing varies @slow', () => {
   const cwd = project({
     'app.cjs': 'setInterval(() => {}, 1000);',
     'app.ts': scenario(
@@ -55,7 +55,8 @@ test('each finding of a run without faults has a report about its own check, and
   const words = ['search', 'app.ts', '--seed=1', '--schedules=1', '--jobs=1'];
   const { stdout } = spawnSync(process.execPath, [BIN, ...words], { cwd, encoding: 'utf8' });
   const findings = [...stdout.matchAll(/^✗ (\w+)[^]*?^ +report +(\S+)\.html[^]*?^ +accept /gm)];
-  expect(findings.map(([, check]) => check).sort()).toEqual(['early', 'late']);
+  expect(findings.map(([, check]) => check).sort()).toEqual(['early']);
+  expect(stdout).toMatch(/^ +also .*late/m);
   for (const [text, check, base] of findings) {
     const read = (extension) => readFileSync(join(cwd, `${base}.${extension}`), 'utf8');
     expect(read('md').split('\n')[0]).toContain(check);

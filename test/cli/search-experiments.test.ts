@@ -112,7 +112,7 @@ test('the terminal wraps the gaps after their reason, and ends with the origins 
   expect(lines.filter((line) => line.includes('inventory') && (line.length > 120 || line.endsWith('POST')))).toEqual(
     [],
   );
-  expect(lines.filter((line) => line.includes('distinct'))).toEqual([lines.at(-2)]);
+  expect(lines.filter((line) => line.includes('in experiments'))).toEqual([lines.at(-2)]);
   expect(lines.at(-2)).toContain('2 in experiments');
 }, 120_000);
 

@@ -23,7 +23,7 @@ function project(name: string, files: Record<string, string>) {
       return { status, stderr, file: JSON.parse(stdout || '{}') as SearchFile };
     },
     accept(file: SearchFile, reason = 'T-1') {
-      for (const line of acceptanceOf(file.findings[0]!, file)!.lines) accepted.add(line);
+      for (const line of acceptanceOf(file.findings.slice(0, 1), file)!.lines) accepted.add(line);
       writeFileSync(
         join(cwd, 'orrery.known.yaml'),
         [...accepted].join('\n').replaceAll('reason: ""', `reason: "${reason}"`),

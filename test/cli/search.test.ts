@@ -169,8 +169,8 @@ describe('orrery search', () => {
     expect(await replayed(pages[0] as string)).toContain('replay: identical');
     const page = readFileSync(join(folder, 'one/pair-y-crashes-zones.search.html'), 'utf8');
     expect(page.includes('<script')).toBe(false);
-    const linked = [...page.matchAll(/href="([^"]*)"/g)].map(([, path]) => `one/${path}`);
-    expect(linked).toEqual(pages);
+    const linked = [...page.matchAll(/href="([^"#]*)"/g)].map(([, path]) => `one/${path}`);
+    expect([...new Set(linked)]).toEqual(pages);
   });
 
   test('merged shards equal an unsharded search, and a shard cannot be merged twice @slow', async () => {

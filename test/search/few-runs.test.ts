@@ -129,10 +129,10 @@ describe('a failure of programs', () => {
     expect(look({ minimiseRuns: 300 }).finding.repro.sequences).toMatchObject([{ route: 'POST /b' }]);
   });
 
-  test('is only verified, run without faults and without each of its three kinds, and has no note, without shrinking', () => {
+  test('is only verified, run without faults and without halves of its kinds, and has no note, without shrinking', () => {
     const { look, ends } = system();
     const { finding, runs } = look({ minimiseRuns: 0 });
-    expect([ends.length, runs, endedText(finding)]).toEqual([2 + 1 + 3, 0, undefined]);
+    expect([ends.length, runs, endedText(finding)]).toEqual([2 + 1 + 2, 5, undefined]);
     expect(finding.necessity.map(({ without }) => without)).toEqual(FAULTS.map(() => 'not tested'));
   });
 

@@ -80,7 +80,8 @@ const entry = (...faults: string[]): KnownFinding => ({ scenario: 'jobs', check:
 const triggersOf = ({ findings }: SearchSummary) =>
   findings.flatMap(({ identities = [] }) => identities.map(({ faults }) => faults?.join(' + ')));
 const pasted = (summary: SearchSummary, finding: Finding): KnownFinding[] =>
-  parseKnownFile(acceptanceOf(finding, summary)!.lines.join('\n').replaceAll('reason: ""', 'reason: T-1'), 'f').entries;
+  parseKnownFile(acceptanceOf([finding], summary)!.lines.join('\n').replaceAll('reason: ""', 'reason: T-1'), 'f')
+    .entries;
 
 const crash = (node: string, at = '1s') => ({ kind: 'crash', node, at, for: '500ms' });
 
@@ -103,7 +104,7 @@ describe('a search of actors', () => {
     expect(known).toEqual([{ ...entry('crash on db'), violation: 'a job ran twice' }]);
     for (const seed of ['a', 'b']) {
       const summary = search(oneBug, { seed, known, bail: true });
-      expect(summary).toMatchObject({ schedules: 16, violated: 0, findings: [], extraRuns: 0 });
+      expect(summary).toMatchObject({ schedules: 16, violated: 0, findings: [] });
       expect(summary.known!.schedules).toBe(search(oneBug, { seed, minimiseRuns: 0 }).violated);
       expect(summary.held + summary.known!.schedules).toBe(16);
     }

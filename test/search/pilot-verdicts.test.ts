@@ -120,7 +120,7 @@ describe('a reactive search', () => {
     const space = spaceOf(scenario);
     for (let index = 1; index <= 10; index++) {
       const trial = space.trial(index);
-      const plain = outcomeFrom(index, trial, attempt(scenario, trial), false);
+      const plain = outcomeFrom(index, trial, attempt(scenario, trial), false, space);
       expect(space.outcome(index)).toEqual(plain);
       expect(space.evaluate(index, { needsDigest: false })).toEqual({ ...plain, digest: '' });
     }

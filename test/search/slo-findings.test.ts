@@ -88,7 +88,8 @@ describe('a design with one database and two web servers', () => {
     const { scenario, found } = searched();
     const summary = { ...emptySummary(scenario, '1', {}, [profileNamed('crashes')]), findings: found };
     const entry = { summary, findings: found.map((finding) => ({ finding, replayCommand: '' })) };
-    for (const text of [searchText(entry), searchMarkdown(entry), searchPage(entry, { style: '' })])
+    expect(searchText(entry)).toMatch(/^ +db +crash, /m);
+    for (const text of [searchMarkdown(entry), searchPage(entry, { style: '' })])
       for (const { texts } of found[1].triggers) expect(text).toContain(texts[0]);
   });
 });

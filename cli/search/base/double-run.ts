@@ -7,6 +7,8 @@ export interface Repeated {
   readonly divergence?: Divergence;
   /** The digest of the fresh worker's run, or '' if that run threw an error. */
   readonly digest: string;
+  /** The number of simulations, including a pilot run. */
+  readonly runs: number;
   /** The host APIs that the scenario's programs accessed, with source locations. It is absent if there were none. */
   readonly reached?: readonly string[];
 }
@@ -15,7 +17,12 @@ export function compareRecordings(reused: Recording, fresh: Recording): Repeated
   const divergence = compare(reused, fresh);
   const digest = 'result' in fresh ? fresh.result.digest : '';
   const reached = 'reached' in fresh && fresh.reached.length > 0 ? { reached: fresh.reached } : {};
-  return { ...(divergence === undefined ? {} : { divergence }), digest, ...reached };
+  return {
+    ...(divergence === undefined ? {} : { divergence }),
+    digest,
+    runs: (reused.runs ?? 1) + (fresh.runs ?? 1),
+    ...reached,
+  };
 }
 
 function compare(reused: Recording, fresh: Recording): Divergence | undefined {

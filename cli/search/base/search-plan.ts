@@ -40,6 +40,8 @@ export interface SearchPlan {
   readonly jobs: number;
   /** Whether to stop at the first failure. */
   readonly bail: boolean;
+  /** Whether a failed search ends once it finds nothing new, and spends few runs on further triggers. */
+  readonly stopsEarly?: boolean;
   /** The maximum number of runs for shrinking one failure. 0 disables shrinking. */
   readonly minimiseRuns: number;
   /** The number of re-randomised runs at each point of a finding's inevitability curve. 0 disables the curve. */

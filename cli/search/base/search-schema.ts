@@ -3,6 +3,8 @@ import * as v from 'valibot';
 import { recordOf } from '../../../sim/base/record-schema.ts';
 import { experimentSchema } from '../../../sim/run/sequences-schema.ts';
 import { CALL_FAILURES, CALL_STATUSES } from '../../../sim/search/coverage/call-coverage.ts';
+import { FAULT_FAMILIES } from '../../../sim/faults/nemesis/family.ts';
+import { IMPACTS } from '../../../sim/search/results/groups.ts';
 import { ACTOR_WARNING_CODES } from '../../../sim/world/actor-warning.ts';
 
 const WHOLE = 'an integer of at least 0';
@@ -73,6 +75,8 @@ export const coverage = v.object({
   sometimes: recordOf(v.object({ runs: count, held: count })),
   unjudged: v.optional(counts, {}),
   checks: v.optional(recordOf(counts)),
+  verdicts: v.optional(recordOf(v.object({ held: count, violated: count }))),
+  targets: v.optional(recordOf(recordOf(v.object({ runs: count, held: count, failed: count })))),
   reasons: v.optional(
     v.array(v.object({ ...coded, text: v.string(), runs: count, isGap: v.optional(v.literal(true)) })),
   ),
@@ -140,10 +144,19 @@ export const knownSummary = v.object({
   ignored: v.optional(v.object({ count, similar: v.optional(v.string()) })),
 });
 
+export const stage = v.optional(v.picklist(['trigger', 'example']));
+
+const places = {
+  patterns: v.optional(texts),
+  targets: v.optional(v.array(v.object({ component: v.string(), family: v.picklist(FAULT_FAMILIES) }))),
+};
+
 export const finding = v.looseObject({
   property: v.string(),
   violation: v.optional(violation),
   signature: v.string(),
+  impact: v.optional(v.picklist(IMPACTS)),
+  alsoViolates: v.optional(v.array(v.object({ property: v.string(), way: v.optional(v.string()) }))),
   message: v.string(),
   at: v.optional(count),
   experiment: v.optional(experimentOrigin),
@@ -153,6 +166,7 @@ export const finding = v.looseObject({
   drawn: schedule,
   schedule,
   faultsUnknown: v.optional(v.literal(true)),
+  ...places,
   causes: v.array(v.string()),
   minimising: v.looseObject({ runs: count, ended: v.picklist(['done', 'budget', 'stopped']) }),
   necessity: v.array(
@@ -199,7 +213,7 @@ export const finding = v.looseObject({
   severity: v.optional(severity),
   singlePointOfFailure: v.optional(v.string()),
   triggers: v.optional(
-    v.array(v.object({ property: v.string(), causes: texts, seed: v.string(), schedule, texts, severity })),
+    v.array(v.object({ property: v.string(), causes: texts, seed: v.string(), schedule, texts, severity, ...places })),
   ),
 });
 

@@ -94,9 +94,7 @@ export interface Batch {
 }
 
 /** A request to shrink the violation of one check in one schedule. */
-export interface InvestigationRequest {
-  readonly index: number;
-  readonly property: string;
+export interface InvestigationRequest extends Wanted {
   /** The schedule's faults, if they are known. Generating them again may take a pilot run. */
   readonly schedule?: ScheduleJson | undefined;
   /**
@@ -189,8 +187,8 @@ export interface OrderResult {
   readonly events: number;
 }
 
-/** A traced run, or the error that it threw, with its faults. */
-export type Recording = { readonly schedule: ScheduleJson } & (
+/** A traced run, or the error that it threw, with its faults and the number of simulations that it took. */
+export type Recording = { readonly schedule: ScheduleJson; readonly runs?: number } & (
   | {
       readonly result: RunResult;
       /** The host APIs that the scenario's programs accessed. */

@@ -24,6 +24,7 @@ export async function checkSample(search: SearchRun): Promise<DeterminismReport 
     const repeated = await Promise.race([search.workers.repeat(index), search.untilInterrupted]);
     if (repeated === undefined) break;
     checked++;
+    search.tally.reruns += repeated.runs;
     const divergence = repeated.divergence ?? compareDigests(digests[position] as string, repeated);
     if (divergence !== undefined) diverged.push({ index, divergence });
     for (const one of repeated.reached ?? []) reached.add(one);

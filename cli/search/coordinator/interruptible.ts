@@ -1,7 +1,7 @@
-/** Runs interruptible work with progress output and signal handling. */
+/** Handles the signals that interrupt a search. */
 import { ExitCode } from '../../host/exit-codes.ts';
 import type { Terminal } from '../../host/terminal.ts';
-import { reportProgress, type InProgress } from './progress.ts';
+import type { InProgress } from './progress.ts';
 
 export interface Interruptible extends InProgress {
   readonly interrupted: boolean;
@@ -15,8 +15,11 @@ const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 /** Signals this close together count as one: `timeout`, npm and shells signal both the process and its group. */
 const SAME_MS = 500;
 
-/** Runs `work`. The first signal stops the search and keeps its findings, and the second exits immediately. */
-export async function runToEnd<T>(search: Interruptible, terminal: Terminal, work: () => Promise<T>): Promise<T> {
+/**
+ * Makes the first signal stop the search and keep its findings, and the second exit immediately. Returns the function that
+ * restores the default.
+ */
+export function handleSignals(search: Interruptible, terminal: Terminal): () => void {
   let first: number | undefined;
   const interrupt = (): void => {
     const now = performance.now();
@@ -28,14 +31,10 @@ export async function runToEnd<T>(search: Interruptible, terminal: Terminal, wor
     terminal.err('interrupted: saving the findings so far; press Ctrl-C again to exit immediately');
     search.interrupt();
   };
-  const done = reportProgress(search, terminal);
   for (const signal of SIGNALS) process.on(signal, interrupt);
-  try {
-    return await work();
-  } finally {
+  return () => {
     for (const signal of SIGNALS) process.off(signal, interrupt);
-    done();
-  }
+  };
 }
 
 /** Resolves when the first of these signals arrives. */

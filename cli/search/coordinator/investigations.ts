@@ -1,42 +1,68 @@
-/** The intermediate and complete results of the investigations of a search. */
+/** Has the workers investigate the failures of a search, and keeps their intermediate and complete results. */
 import type { Finding } from '../../../sim/index.ts';
-import type { Examined, FailedSchedule, Wanted } from '../../../sim/search/results/findings.ts';
+import {
+  wantedKey,
+  type Examined,
+  type FailedSchedule,
+  type Findings,
+  type Wanted,
+} from '../../../sim/search/results/findings.ts';
+import type { Investigated } from '../../../sim/search/results/investigate.ts';
+import { groupFindings } from '../../../sim/search/results/summary.ts';
+import type { MixedSearch } from '../../../sim/search/strategies/mixed-search.ts';
 import type { SearchProgressInfo } from '../../../reports/index.ts';
-import { failureKey, type InvestigationNote } from '../base/search-task.ts';
+import { LostWorker } from '../../host/watchdog.ts';
+import type { SearchPlan } from '../base/search-plan.ts';
+import type { InvestigationNote, ScheduleJson } from '../base/search-task.ts';
+import type { Workers } from '../base/workers.ts';
+import { notMinimised, unshrunkFinding } from './lost-schedule.ts';
+
+export interface InvestigationObserver {
+  /** Saves the results. */
+  keep(): void;
+  /** Called in schedule order for the first failure of each check. `note` then receives each better example. */
+  expect(failure: Wanted): void;
+  note(best: Finding): void;
+}
+
+/** The search whose failures are investigated. */
+interface Search {
+  readonly plan: SearchPlan;
+  readonly workers: Workers;
+  readonly findings: Findings;
+  readonly mixed: MixedSearch;
+  /** Whether it has been interrupted or has met an error. */
+  readonly isAborted: boolean;
+  /** The time after which a run counts as hung, in milliseconds. */
+  readonly timeout: number;
+}
 
 export class Investigations {
-  /** The latest news of each investigation in progress, by `failureKey`. */
-  readonly running = new Map<string, InvestigationNote>();
-  /** The investigations that nothing has cut short, by `failureKey`. A resumed search reuses them. */
+  /** The investigations that nothing has cut short, by `wantedKey`. A resumed search reuses them. */
   readonly complete = new Map<string, Examined>();
+  private readonly search: Search;
+  private readonly observer: InvestigationObserver;
+  /** The latest news of each investigation in progress, by `wantedKey`. */
+  private readonly running = new Map<string, InvestigationNote>();
   /** The index of each check's first failure. That one is always investigated, for any number of workers. */
   private readonly firsts = new Map<string, number>();
-  /** The best example of each check's first failure, until it has been attributed to a finding. */
+  /** The best example of each check's first failure. It counts until that has been attributed to a finding. */
   private readonly drafts = new Map<string, Finding>();
+  /** A key that identifies the set of findings last saved. */
+  private kept = '';
+  /** Whether investigations have stopped, which happens after an error in an aborted search. */
+  private isStopped = false;
 
-  /** Adds a failing schedule, in schedule order. Returns the failures of the checks that fail for the first time. */
-  add({ index, violated }: FailedSchedule): readonly Wanted[] {
-    const properties = violated.filter((property) => !this.firsts.has(property));
-    for (const property of properties) this.firsts.set(property, index);
-    return properties.sort().map((property) => ({ index, property }));
+  constructor(search: Search, observer: InvestigationObserver) {
+    this.search = search;
+    this.observer = observer;
   }
 
-  isFirst({ index, property }: Wanted): boolean {
-    return this.firsts.get(property) === index;
-  }
-
-  note(failure: Wanted, note: InvestigationNote): void {
-    const key = failureKey(failure);
-    if (this.running.has(key)) this.running.set(key, { ...this.running.get(key), ...note });
-    if (note.best !== undefined && this.isFirst(failure)) this.drafts.set(key, note.best);
-  }
-
-  settle(failure: Wanted): void {
-    this.drafts.delete(failureKey(failure));
-  }
-
-  get unsettled(): readonly Finding[] {
-    return [...this.drafts.values()];
+  /** The findings, including the confirmed failures that are still being shrunk. */
+  get found(): readonly Finding[] {
+    const { found, examined } = this.search.findings;
+    const settled = new Set(examined.filter((one) => this.isFirst(one)).map(({ property }) => property));
+    return groupFindings([...found, ...[...this.drafts.values()].filter(({ property }) => !settled.has(property))]);
   }
 
   /** The progress of the oldest investigation. */
@@ -46,5 +72,94 @@ export class Investigations {
       shrinking: this.running.size,
       ...(best && runs > 0 && { shrunk: { from: best.drawn.length, to: best.schedule.length, runs } }),
     };
+  }
+
+  /** Adds a failing schedule, in schedule order. */
+  add({ index, violated }: FailedSchedule): void {
+    for (const property of violated.filter((one) => !this.firsts.has(one)).sort()) {
+      this.firsts.set(property, index);
+      this.observer.expect({ index, property });
+    }
+  }
+
+  /** Takes the results of an earlier search, after its failing schedules. */
+  restore(examined: readonly Examined[]): void {
+    for (const one of examined) {
+      this.complete.set(wantedKey(one), one);
+      const { index, property, stage, ...answer } = one;
+      this.search.findings.answer({ index, property, stage }, answer);
+    }
+  }
+
+  /** Starts the wanted investigations that are not running. */
+  start(isIdle: boolean): readonly Promise<void>[] {
+    const { findings, workers, isAborted } = this.search;
+    return (this.isStopped ? [] : findings.wanted(workers.size, isIdle)).flatMap((one) => {
+      const key = wantedKey(one);
+      if (this.running.has(key) || (isAborted && one.stage === 'example')) return [];
+      this.running.set(key, {});
+      return this.investigate(one, findings.scheduleOf(one)).finally(() => this.running.delete(key));
+    });
+  }
+
+  answer(failure: Wanted, answer: Investigated): void {
+    if (!this.search.isAborted) this.complete.set(wantedKey(failure), { ...failure, ...answer });
+    if (answer.finding !== undefined && this.isFirst(failure)) {
+      this.drafts.set(failure.property, answer.finding);
+      this.observer.note(answer.finding);
+    }
+    this.search.findings.answer(failure, answer);
+    this.keepFindings();
+  }
+
+  private isFirst({ index, property, stage }: Wanted): boolean {
+    return this.firsts.get(property) === index && stage !== 'example';
+  }
+
+  private note(failure: Wanted, note: InvestigationNote): void {
+    const key = wantedKey(failure);
+    if (this.running.has(key)) this.running.set(key, { ...this.running.get(key), ...note });
+    if (!this.isFirst(failure) || note.best === undefined) return;
+    this.drafts.set(failure.property, note.best);
+    this.keepFindings();
+    this.observer.note(note.best);
+  }
+
+  private keepFindings(): void {
+    const found = this.found
+      .map(({ signature, index, minimising }) => `${index} ${minimising.ended} ${signature}`)
+      .join('\n');
+    if (found === this.kept) return;
+    this.kept = found;
+    this.observer.keep();
+  }
+
+  private async investigate(wanted: Wanted, schedule: ScheduleJson | undefined, isLast = false): Promise<void> {
+    const { search } = this;
+    const { plan, workers, mixed } = search;
+    const isUrgent = isLast || search.isAborted;
+    const { minimiseRuns, futures } = isUrgent ? { minimiseRuns: 0, futures: 0 } : plan;
+    try {
+      const {
+        uses: _,
+        warnings: __,
+        ...answer
+      } = await workers.investigate(
+        { ...wanted, schedule, minimiseRuns, futures },
+        () => (minimiseRuns === 0 ? plan.limit : search.timeout),
+        { isReported: this.isFirst(wanted), note: (note) => this.note(wanted, note) },
+      );
+      if (answer.begun) this.answer(wanted, isUrgent && plan.minimiseRuns > 0 ? notMinimised(answer) : answer);
+    } catch (error) {
+      if (!(error instanceof LostWorker)) {
+        this.isStopped ||= search.isAborted;
+        throw error;
+      }
+      const { best, runs = 0 } = this.running.get(wantedKey(wanted)) ?? {};
+      if (isUrgent && best !== undefined) return this.answer(wanted, { finding: best, runs });
+      if (!isUrgent) return this.investigate(wanted, schedule, true);
+      const finding = unshrunkFinding(mixed.spaceAt(wanted.index), wanted, { message: error.message, schedule });
+      this.answer(wanted, { finding, runs: 0 });
+    }
   }
 }

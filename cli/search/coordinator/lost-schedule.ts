@@ -42,7 +42,7 @@ export function lostSchedule(
   const trial = trialOf(space, index, schedule);
   const finding = asDrawn(space, trial, { index, property }, `it ${why}, so its worker was terminated`);
   return {
-    outcome: triagedLoss(outcomeFrom(index, trial, { error: why, broken: property }, space.safetyOnly), known),
+    outcome: triagedLoss(outcomeFrom(index, trial, { error: why, broken: property }, space.safetyOnly, space), known),
     // Failures with the same reason form one finding, regardless of their faults.
     finding: { ...finding, violation: { code }, causes: [], identities: [{ check: property }] },
   };

@@ -1,35 +1,36 @@
 /**
  * The progress of a search on stderr. A terminal gets a status line that updates every second; other outputs get a line
- * every ten seconds and for each finding.
+ * after 10 seconds, and then less and less often.
  */
 import { searchProgress, type SearchProgressInfo } from '../../../reports/index.ts';
 import type { Terminal } from '../../host/terminal.ts';
 
 const EVERY_MS = 1_000;
-/** Without a terminal, a line is printed after this many ticks, or when there is a new finding. */
-const QUIET = 10;
+/** Without a terminal, the ticks between two lines double from the first of these numbers up to the second. */
+const QUIET = { least: 10, most: 60 } as const;
 
 export interface InProgress {
   readonly progress: Omit<SearchProgressInfo, 'elapsedMs'>;
 }
 
-/** Starts reporting progress. The returned function stops it and prints a final line. */
-export function reportProgress(search: InProgress, terminal: Terminal): () => void {
+/** Reports progress while `work` runs, and then prints a final line. */
+export function withProgress<T>(search: InProgress, terminal: Terminal, work: () => Promise<T>): Promise<T> {
   const began = performance.now();
   const { live, err } = terminal;
   const line = (): string => searchProgress({ ...search.progress, elapsedMs: performance.now() - began });
   let ticks = 0;
-  let shown = 0;
+  let due: number = QUIET.least;
   const timer = setInterval(() => {
-    const { findings } = search.progress;
     ticks++;
     if (live !== undefined) live(line());
-    else if (ticks % QUIET === 0 || findings > shown) err(line());
-    shown = findings;
+    else if (ticks === due) {
+      err(line());
+      due += Math.min(due, QUIET.most);
+    }
   }, EVERY_MS);
-  return () => {
+  return work().finally(() => {
     clearInterval(timer);
     live?.('');
     err(line());
-  };
+  });
 }

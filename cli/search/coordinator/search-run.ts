@@ -3,44 +3,33 @@
  *
  * Schedules are sent out in batches, and their results are processed in schedule order. Failures are investigated
  * concurrently (sim/search/results/findings.ts). The result depends only on how many schedules ran, not on the number or the
- * speed of the workers. If the search stops early, batches that come after a gap are discarded.
+ * speed of the workers. If the search is stopped, batches that come after a gap are discarded.
  */
 import { topologyOf, type Finding, type SearchOutcome, type SearchSummary } from '../../../sim/index.ts';
-import { Findings, type FailedSchedule, type Wanted } from '../../../sim/search/results/findings.ts';
-import type { Investigated } from '../../../sim/search/results/investigate.ts';
+import { Findings, type FailedSchedule } from '../../../sim/search/results/findings.ts';
+import { EarlyStop } from '../../../sim/search/results/early-stop.ts';
 import { withExperiments } from '../../../sim/search/results/experiment-summary.ts';
-import { groupFindings } from '../../../sim/search/results/summary.ts';
+import { failureGroups } from '../../../sim/search/results/groups.ts';
+import { hasPrograms } from '../../../sim/search/trials/shrink-budget.ts';
 import { MixedSearch } from '../../../sim/search/strategies/mixed-search.ts';
 import { emptySummary, Tally } from '../../../sim/search/results/tally.ts';
 import type { SearchProgressInfo } from '../../../reports/index.ts';
 import { verifyProbes, type Checkpoint, type SearchState } from '../files/checkpoint.ts';
 import { ExperimentRun, type ExperimentObserver } from './experiment-run.ts';
-import { Investigations } from './investigations.ts';
+import { Investigations, type InvestigationObserver } from './investigations.ts';
 import type { Interruptible } from './interruptible.ts';
-import { lostSchedule, notMinimised, slowSchedule, unshrunkFinding } from './lost-schedule.ts';
+import { lostSchedule, slowSchedule } from './lost-schedule.ts';
 import { shareOf, timeLeft, type SearchPlan } from '../base/search-plan.ts';
 import { SearchPool } from './search-pool.ts';
 import { FailureLog, failuresIn, type ShardRecord } from '../files/shard-record.ts';
 import { withoutSparedRoles } from './spared-roles.ts';
-import {
-  failureKey,
-  knownSetting,
-  Stop,
-  type InvestigationNote,
-  type ScheduleJson,
-  type SearchSetting,
-} from '../base/search-task.ts';
+import { knownSetting, Stop, type SearchSetting } from '../base/search-task.ts';
 import { LostWorker } from '../../host/watchdog.ts';
 import type { Workers } from '../base/workers.ts';
 
-export interface Observer extends ExperimentObserver {
+export interface Observer extends ExperimentObserver, InvestigationObserver {
   /** Called when a schedule has killed or hung its worker. */
   lose(finding: Finding): void;
-  /** Called in schedule order for the first failure of each check. `note` then receives its news. */
-  expect(failure: Wanted): void;
-  note(failure: Wanted, note: InvestigationNote): void;
-  /** Called in schedule order for each investigated failure. */
-  settle(finding: Finding): void;
 }
 
 /** A run counts as hung once it takes this many times as long as the others, but never before LEAST_LIMIT_MS. */
@@ -77,30 +66,28 @@ export class SearchRun implements Interruptible {
   isOutOfTime = false;
   /** Whether a systematic search has reached the end of its schedules. */
   isExhausted = false;
-  private readonly plan: SearchPlan;
+  readonly plan: SearchPlan;
   private readonly observer: Observer;
   /** The findings of schedules that lost their worker, by index, until their outcomes are processed. */
   private readonly lost = new Map<number, Finding>();
-  /** A key that identifies the set of findings last saved. */
-  private kept = '';
-  private readonly mixed: MixedSearch;
+  readonly mixed: MixedSearch;
+  /** The SLOs whose misses are not each shrunk. */
+  private readonly objectives: readonly string[];
+  private readonly earlyStop: EarlyStop;
   private readonly empty: SearchSummary;
   private readonly nodes: ReturnType<typeof topologyOf>['nodes'];
   private readonly pool: Workers;
   private readonly stopFlag: Int32Array<SharedArrayBuffer>;
   private readonly busy = new Set<Promise<void>>();
   private readonly arrived = new Map<number, SearchOutcome>();
-  private readonly investigations = new Investigations();
-  /** The number of investigated failures that the observer has received. */
-  private settled = 0;
+  private readonly investigations: Investigations;
   /** Resolves `untilInterrupted`. */
   private notifyInterrupted: () => void = () => undefined;
   /** The first error. */
   private broken: { readonly error: unknown } | undefined;
-  /** Whether investigations have stopped, which happens after a second error. */
-  private investigationsStopped = false;
   /** Whether a run that still made progress has exceeded the shortened timeout. */
   private needsFullTimeout = false;
+  private hasRun = false;
   private batches = 0;
   /** The next position to dispatch. */
   private next = 0;
@@ -129,7 +116,11 @@ export class SearchRun implements Interruptible {
     this.mixed = new MixedSearch(scenario, { seed, params, profiles, strategy });
     this.stopFlag = new Int32Array(new SharedArrayBuffer(4));
     this.nodes = topologyOf(scenario, params).nodes;
-    this.findings = new Findings({ nodes: this.nodes, minimised: plan.minimiseRuns > 0 });
+    const { nodes } = this;
+    const objectives = (this.objectives = plan.bail ? [] : this.mixed.spaceAt(0).objectives);
+    this.findings = new Findings({ nodes, objectives, minimised: plan.minimiseRuns > 0, isFrugal: plan.stopsEarly });
+    this.earlyStop = new EarlyStop(hasPrograms({ nodes }) ? 'programs' : 'models');
+    this.investigations = new Investigations(this, observer);
     this.setting = {
       scenario: scenario.name,
       ...(bundle === undefined || file === undefined ? {} : { source: { bundle, file } }),
@@ -157,18 +148,22 @@ export class SearchRun implements Interruptible {
     const { schedules, virtualTime, coverage } = this.tally;
     const warnings = coverage.routeWarnings?.length ?? 0;
     const shrinking = this.plan.minimiseRuns === 0 || this.isAborted ? {} : this.investigations.progress;
-    const findings = this.found.length + (this.experiments.results?.findings.length ?? 0);
+    const findings = failureGroups(this.investigations.found).length + (this.experiments.results?.findings.length ?? 0);
     return { schedules, virtualTime, findings, warnings, ...shrinking, ...this.experiments.progress };
   }
 
   get summary(): SearchSummary {
     const summary = this.tally.summary(withoutSparedRoles(this.empty, this.nodes), this.findings);
-    return withExperiments({ ...summary, findings: this.found }, this.experiments.results);
+    const { found: findings } = this.investigations;
+    const stoppedEarly =
+      summary.schedules >= this.planned && this.planned < shareOf(this.plan.shard, this.plan.schedules);
+    return withExperiments({ ...summary, findings, ...(stoppedEarly && { stoppedEarly }) }, this.experiments.results);
   }
 
-  /** The findings, including the confirmed failures that are still being shrunk. */
-  private get found(): readonly Finding[] {
-    return groupFindings([...this.findings.found, ...this.investigations.unsettled]);
+  /** The number of schedules that this shard is to run, as far as that is known. */
+  get planned(): number {
+    const { schedules, shard, stopsEarly } = this.plan;
+    return Math.min(shareOf(shard, schedules), stopsEarly ? this.earlyStop.end : Infinity);
   }
 
   /** The data that `orrery merge` needs, or undefined for an unsharded search. */
@@ -183,6 +178,7 @@ export class SearchRun implements Interruptible {
       record: {
         minimiseRuns,
         futures,
+        objectives: this.objectives,
         failures: this.failures.failures,
         examined,
         code,
@@ -193,6 +189,7 @@ export class SearchRun implements Interruptible {
       probes: [...this.probes],
       digests: this.digests.slice(-KEPT_DIGESTS),
       lost: [...this.lostIndices],
+      stopsEarly: this.plan.stopsEarly === true,
     };
   }
 
@@ -210,16 +207,11 @@ export class SearchRun implements Interruptible {
     Object.assign(this.uses, record.uses);
     for (const [index, events] of probes) this.probes.set(index, events);
     for (const index of lost) this.lostIndices.add(index);
-    const { complete } = this.investigations;
-    for (const one of record.examined) complete.set(failureKey(one), one);
     for (const failed of failuresIn(record)) {
       this.findings.addFailed(failed);
       this.addFailure(failed);
-      for (const property of failed.violated) {
-        const known = complete.get(failureKey({ index: failed.index, property }));
-        if (known !== undefined) this.answer(known, known);
-      }
     }
+    this.investigations.restore(record.examined);
   }
 
   indexOf(position: number): number {
@@ -234,6 +226,8 @@ export class SearchRun implements Interruptible {
   async run(): Promise<void> {
     const time = timeLeft(this.plan);
     const timeUp = (): void => {
+      // The remaining work has a budget of runs, and cutting it short would make the findings depend on the clock.
+      if (this.plan.stopsEarly && this.complete) return;
       this.isOutOfTime = !this.complete && !this.isExhausted;
       this.windDown(Stop.schedules);
     };
@@ -242,12 +236,14 @@ export class SearchRun implements Interruptible {
     try {
       await this.experiments.run().catch((error: unknown) => this.breakOff(error));
       if (this.experiments.hasBailed) this.closed = this.complete = true;
+      if (this.experiments.results?.findings.length) this.earlyStop.addExperiments();
       for (;;) {
         this.dispatch();
         if (this.busy.size === 0) break;
         await Promise.race(this.busy);
       }
     } finally {
+      this.hasRun = true;
       clearTimeout(timer);
       clearInterval(keeping);
     }
@@ -256,11 +252,13 @@ export class SearchRun implements Interruptible {
 
   interrupt(): void {
     this.interrupted = true;
+    this.notifyInterrupted();
+    // The results are final, and saving them as unfinished would replace them while their reports are written.
+    if (this.hasRun) return;
     this.experiments.stop();
     this.windDown(Stop.everything);
     // A second signal may end the process before the workers have stopped.
     this.observer.keep();
-    this.notifyInterrupted();
   }
 
   /** The workers that ran this search's schedules. */
@@ -273,7 +271,7 @@ export class SearchRun implements Interruptible {
     return this.ended;
   }
 
-  private get isAborted(): boolean {
+  get isAborted(): boolean {
     return this.interrupted || this.broken !== undefined;
   }
 
@@ -288,7 +286,6 @@ export class SearchRun implements Interruptible {
   private windDown(stop: number): void {
     this.stop(stop);
     this.findings.expedite();
-    this.reportSettled();
   }
 
   /** Aborts the search on the first error, because an error in the user's code would recur. */
@@ -298,23 +295,15 @@ export class SearchRun implements Interruptible {
   }
 
   private dispatch(): void {
-    const { size } = this.pool;
-    const { running } = this.investigations;
-    const wanted = this.investigationsStopped ? [] : this.findings.wanted(size, this.closed || this.left() <= 0);
-    for (const one of wanted) {
-      const key = failureKey(one);
-      if (running.has(key)) continue;
-      running.set(key, {});
-      const schedule = this.findings.scheduleOf(one);
-      this.follow(this.investigate(one, schedule).finally(() => running.delete(key)));
-    }
-    while (!this.closed && this.batches < size * 2 && this.left() > 0) this.follow(this.runBatch());
+    const isIdle = this.closed || this.left() <= 0;
+    if (this.complete || (isIdle && this.batches === 0)) this.findings.close();
+    for (const work of this.investigations.start(isIdle)) this.follow(work);
+    while (!this.closed && this.batches < this.pool.size * 2 && this.left() > 0) this.follow(this.runBatch());
   }
 
   /** Returns the number of this shard's schedules that have not been dispatched. */
   private left(): number {
-    const { schedules, shard } = this.plan;
-    return shareOf(shard, schedules) - this.next;
+    return this.planned - this.next;
   }
 
   private follow(work: Promise<void>): void {
@@ -330,7 +319,10 @@ export class SearchRun implements Interruptible {
     this.next += size;
     this.batches++;
     const indices = Array.from({ length: size }, (_, i) => this.indexOf(first + i));
-    const outcomes = await this.outcomesOf(indices);
+    const outcomes = await this.outcomesOf(indices).catch((error: unknown) => {
+      this.breakOff(error);
+      return [];
+    });
     this.batches--;
     // Only the workers know how many schedules a systematic search has.
     if (outcomes.length < size && !this.closed && this.plan.strategy === 'systematic')
@@ -390,7 +382,7 @@ export class SearchRun implements Interruptible {
   }
 
   /** The time after which a run counts as hung, in milliseconds. */
-  private get timeout(): number {
+  get timeout(): number {
     const { ms, schedules } = this.measured;
     const stuck = schedules === 0 || this.needsFullTimeout ? Infinity : (STUCK * ms) / schedules;
     return Math.min(this.plan.limit, Math.max(LEAST_LIMIT_MS, stuck));
@@ -408,88 +400,27 @@ export class SearchRun implements Interruptible {
       const failed = this.findings.add(outcome);
       if (failed !== undefined) this.addFailure(failed);
       this.explainLost(outcome);
+      if (this.tally.schedules >= this.planned && this.plan.stopsEarly) this.finishSchedules();
     }
   }
 
   private addFailure(failed: FailedSchedule): void {
     this.failures.add(failed);
-    for (const first of this.investigations.add(failed)) this.observer.expect(first);
-    if (!this.plan.bail) return;
+    this.investigations.add(failed);
+    this.earlyStop.add(failed);
+    if (this.plan.bail) this.finishSchedules();
+  }
+
+  /** Ignores the schedules that are still running. */
+  private finishSchedules(): void {
     this.stop(Stop.schedules);
     this.complete = true;
-  }
-
-  private note(failure: Wanted, note: InvestigationNote): void {
-    this.investigations.note(failure, note);
-    if (!this.investigations.isFirst(failure)) return;
-    if (note.best !== undefined) this.keepFindings();
-    this.observer.note(failure, note);
-  }
-
-  private answer(failure: Wanted, answer: Investigated): void {
-    const { investigations } = this;
-    if (!this.isAborted) investigations.complete.set(failureKey(failure), { ...failure, ...answer });
-    if (answer.finding !== undefined && investigations.isFirst(failure)) {
-      investigations.note(failure, { best: answer.finding });
-      this.observer.note(failure, { best: answer.finding });
-    }
-    this.findings.answer(failure, answer);
-    this.reportSettled();
-  }
-
-  private reportSettled(): void {
-    const { examined } = this.findings;
-    for (const one of examined.slice(this.settled)) {
-      this.investigations.settle(one);
-      if (one.finding !== undefined) this.observer.settle(one.finding);
-    }
-    this.settled = examined.length;
-  }
-
-  private keepFindings(): void {
-    const found = this.found
-      .map(({ signature, index, minimising }) => `${index} ${minimising.ended} ${signature}`)
-      .join('\n');
-    if (found === this.kept) return;
-    this.kept = found;
-    this.observer.keep();
   }
 
   private explainLost({ index, violated: [property = ''] }: SearchOutcome): void {
     const finding = this.lost.get(index);
     if (finding === undefined) return;
     this.lost.delete(index);
-    this.answer({ index, property }, { finding, runs: 0 });
-    this.keepFindings();
-  }
-
-  private async investigate(wanted: Wanted, schedule: ScheduleJson | undefined, isLast = false): Promise<void> {
-    const isUrgent = isLast || this.isAborted;
-    const { minimiseRuns, futures } = isUrgent ? { minimiseRuns: 0, futures: 0 } : this.plan;
-    const isReported = this.investigations.isFirst(wanted);
-    try {
-      const {
-        uses: _,
-        warnings: __,
-        ...answer
-      } = await this.pool.investigate(
-        { ...wanted, schedule, minimiseRuns, futures },
-        () => (minimiseRuns === 0 ? this.plan.limit : this.timeout),
-        { isReported, note: (note) => this.note(wanted, note) },
-      );
-      if (answer.begun) this.answer(wanted, isUrgent && this.plan.minimiseRuns > 0 ? notMinimised(answer) : answer);
-      this.keepFindings();
-    } catch (error) {
-      if (error instanceof LostWorker) {
-        const { best, runs = 0 } = this.investigations.running.get(failureKey(wanted)) ?? {};
-        if (isUrgent && best !== undefined) return this.answer(wanted, { finding: best, runs });
-        if (!isUrgent) return this.investigate(wanted, schedule, true);
-        const finding = unshrunkFinding(this.mixed.spaceAt(wanted.index), wanted, { message: error.message, schedule });
-        this.answer(wanted, { finding, runs: 0 });
-        return this.keepFindings();
-      }
-      this.investigationsStopped ||= this.broken !== undefined;
-      throw error;
-    }
+    this.investigations.answer({ index, property }, { finding, runs: 0 });
   }
 }

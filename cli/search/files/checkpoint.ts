@@ -8,10 +8,10 @@ import { canonicalJson, ConfigError } from '../../../sim/index.ts';
 import { recordOf } from '../../../sim/base/record-schema.ts';
 import { haveSameEntries } from '../../../sim/search/known/known-finding.ts';
 import { Exit, ExitCode } from '../../host/exit-codes.ts';
-import { readJson } from '../../host/files.ts';
+import { readJson, writeAtomically } from '../../host/files.ts';
 import { LostWorker } from '../../host/watchdog.ts';
 import { conflictingUses } from '../../load/uses.ts';
-import { codeOf, differences, differencesText } from '../base/code-digest.ts';
+import { codeOf, differences, differencesText, type Code } from '../base/code-digest.ts';
 import type { ResultFiles } from './result-files.ts';
 import { parseSearchFile, type SearchFile } from './search-file.ts';
 import type { SearchPlan } from '../base/search-plan.ts';
@@ -27,6 +27,8 @@ export interface SearchState {
   readonly digests: readonly string[];
   /** The indices of the schedules that killed or hung their worker. */
   readonly lost: readonly number[];
+  /** Whether the search was to stop early after a failure. */
+  readonly stopsEarly?: boolean;
 }
 
 export type Checkpoint = SearchFile & SearchState & { readonly reports?: ResultFiles['reports'] };
@@ -36,7 +38,8 @@ const state = v.object({
   probes: v.array(v.tuple([count, count])),
   digests: v.array(v.string()),
   lost: v.array(count),
-  reports: v.optional(recordOf(v.object({ page: v.string(), evidence }))),
+  stopsEarly: v.optional(v.boolean()),
+  reports: v.optional(recordOf(v.object({ page: v.string(), evidence, runs: v.optional(count) }))),
 });
 
 /** @throws Exit if there is a name. */
@@ -46,6 +49,18 @@ export function rejectChanges(names: readonly string[]): void {
     ExitCode.usage,
     `cannot resume, because the search has changed: ${differencesText(names)}. Omit --resume to start from the beginning`,
   );
+}
+
+/** Leaves out the findings, which follow from the investigations in the record. */
+export function writeCheckpoint(
+  path: string,
+  file: SearchFile,
+  { record, ...rest }: SearchState,
+  code: Code,
+  reports: ResultFiles['reports'],
+): void {
+  const whole: Checkpoint = { ...file, findings: [], ...rest, record: { ...record, code }, reports };
+  writeAtomically(path, JSON.stringify(whole));
 }
 
 /** @throws ConfigError or Exit if the file is missing or invalid, or belongs to other code or settings. */

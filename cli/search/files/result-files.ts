@@ -6,6 +6,7 @@ import { rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Finding } from '../../../sim/index.ts';
 import type { FindingEntry } from '../../../reports/index.ts';
+import { failureGroups } from '../../../sim/search/results/groups.ts';
 import { strategyOf } from '../../../sim/search/results/summary.ts';
 import { changedParams, commandFor, nameOnCommandLine, replayCommandFor } from '../../load/command-text.ts';
 import { quoted } from '../../host/shell-quote.ts';
@@ -18,7 +19,7 @@ export class ResultFiles {
   /** The path of the search file. The other files go in the same folder. */
   readonly path: string;
   /** The HTML reports that were written while the search ran, by the base name of their finding. */
-  readonly reports: Record<string, Pick<FindingEntry, 'page' | 'evidence'>> = {};
+  readonly reports: Record<string, Pick<FindingEntry, 'page' | 'evidence' | 'runs'>> = {};
   private readonly one: LoadedScenario | undefined;
   /** The content already written, by path. */
   private readonly written = new Map<string, string>();
@@ -43,6 +44,7 @@ export class ResultFiles {
 
   /** Writes one repro. Its replay command stays valid even if a smaller example replaces the finding. */
   announce(finding: Finding, file: SearchFile): KeptFinding {
+    this.keepLast([finding], this.announced);
     return this.writeFinding(finding, this.reserve(nameIn(file), finding), file, this.announced);
   }
 
@@ -54,9 +56,10 @@ export class ResultFiles {
       const base = this.reserved.get(failureKey(finding)) ?? freeName(`${nameIn(file)}_${runNameOf(finding)}`, taken);
       return this.writeFinding(finding, base, file, current);
     };
-    // The findings come last, so that last.repro.json is one of theirs.
     const warnings = (file.experiments?.warnings ?? []).map(keepFinding);
     const findings = file.findings.map(keepFinding);
+    const examples = failureGroups(file.findings).map(({ example }) => example);
+    this.keepLast([...examples, ...(file.experiments?.warnings ?? [])], current);
     this.keep(this.path, file, current);
     for (const path of this.written.keys()) {
       if (current.has(path)) continue;
@@ -72,8 +75,13 @@ export class ResultFiles {
     const path = join(folder, `${base}.${repro === undefined ? 'faults' : 'repro'}.json`);
     this.keep(path, repro ?? schedule, paths);
     if (repro === undefined) return { finding, base, replayCommand: runCommand(finding, path, this.one, file) };
-    this.keep(join(folder, 'last.repro.json'), repro, paths);
     return { finding, base, replayCommand: replayCommandFor(path) };
+  }
+
+  /** Writes the first repro of these findings as the one that `orrery replay` takes by default. */
+  private keepLast(findings: readonly Finding[], paths: Set<string>): void {
+    const repro = findings.find((one) => one.repro !== undefined)?.repro;
+    if (repro !== undefined) this.keep(join(dirname(this.path), 'last.repro.json'), repro, paths);
   }
 
   /** Writes a file if it has changed, and adds it to `paths`. */

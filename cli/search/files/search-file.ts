@@ -69,6 +69,8 @@ const schema = v.looseObject({
   virtualTime: count,
   events: count,
   extraRuns: count,
+  scheduleReruns: v.optional(count),
+  stoppedEarly: v.optional(v.literal(true)),
   findings: v.array(finding),
   known: v.optional(knownSummary),
   experiments: v.optional(experimentSummary),
@@ -76,6 +78,7 @@ const schema = v.looseObject({
   coverage,
   reach: recordOf(v.array(v.string())),
   components: v.optional(recordOf(v.array(v.string()))),
+  componentReach: v.optional(recordOf(v.array(v.string()))),
   restrictions: v.optional(
     v.object({
       unclaimedProfiles: v.array(v.string()),

@@ -9,7 +9,7 @@ import { joinedLogs, type ExperimentLog } from '../../../sim/search/results/expe
 import type { Examined, FailedSchedule } from '../../../sim/search/results/findings.ts';
 import type { Uses } from '../../load/uses.ts';
 import type { Code } from '../base/code-digest.ts';
-import { code, count, experimentOutcome, finding, uses } from '../base/search-schema.ts';
+import { code, count, experimentOutcome, finding, stage, uses } from '../base/search-schema.ts';
 import type { RequestSequence } from '../../../sim/world/request-sequence.ts';
 import { sequencesSchema } from '../../../sim/run/sequences-schema.ts';
 
@@ -17,6 +17,8 @@ export interface ShardRecord {
   /** The search's configured number of runs for shrinking one failure. */
   readonly minimiseRuns: number;
   readonly futures: number;
+  /** The SLOs whose misses it has only reduced to their triggers. Files from before version 0.7.0 lack them. */
+  readonly objectives?: readonly string[] | undefined;
   readonly failures: readonly FailureGroup[];
   readonly examined: readonly Examined[];
   /** The shard's code, and the files and versions that its runs used. Files from before version 0.4.0 have neither. */
@@ -38,6 +40,7 @@ const texts = v.array(v.string());
 export const shardRecord = v.object({
   minimiseRuns: count,
   futures: count,
+  objectives: v.optional(texts),
   code: v.optional(code),
   uses,
   sequences: v.optional(sequencesSchema),
@@ -52,7 +55,7 @@ export const shardRecord = v.object({
       indices: v.pipe(v.string(), v.regex(/^\d+( \d+)*$/, 'integers separated by spaces')),
     }),
   ),
-  examined: v.array(v.object({ index: count, property: v.string(), runs: count, finding: v.optional(finding) })),
+  examined: v.array(v.object({ index: count, property: v.string(), stage, runs: count, finding: v.optional(finding) })),
 });
 
 /** Collects failures, and groups those that failed in the same way. */

@@ -2,6 +2,8 @@
 import { join } from 'node:path';
 import { stepRows } from '../../../reports/model/run-sections.ts';
 import { replay } from '../../../sim/index.ts';
+import { countingRuns } from '../../../sim/run/counting-runs.ts';
+import { withSharedBaseline } from '../../../sim/run/shared-baseline.ts';
 import type { FindingEntry } from '../../../reports/index.ts';
 import { dockerTexts } from '../../../reports/views/docker-terms.ts';
 import { regressionOf, type ScenarioFormat } from '../../../reports/search/regression-text.ts';
@@ -23,11 +25,15 @@ const VARIED_TIMING_ROW = ['timing', 'varied by this seed, as on a busy machine'
 /** A run that threw an error has no result, and therefore no report. */
 export function withPage(
   { finding, base, replayCommand }: KeptFinding,
-  { folder, index, one, kind }: ReportTarget,
+  { folder, index, one: given, kind }: ReportTarget,
 ): FindingEntry {
   const { repro } = finding;
   if (repro === undefined) return { finding, replayCommand };
-  const whole = runsPrograms(one) ? (keptRecording(repro) ?? recordedReplay(one.scenario, repro)) : undefined;
+  const whole = runsPrograms(given) ? (keptRecording(repro) ?? recordedReplay(given.scenario, repro)) : undefined;
+  // The count must not depend on what this thread has kept from earlier tasks.
+  let runs = whole === undefined ? 0 : 1;
+  const scenario = runsPrograms(given) ? withSharedBaseline(given.scenario) : given.scenario;
+  const one = { ...given, scenario: countingRuns(scenario, () => runs++) };
   const replayed = whole === undefined ? replay(one.scenario, repro).result : unrecorded(whole);
   const { result, verdict, at, recorded } = explainRun(replayed, one, {
     finding,
@@ -49,6 +55,7 @@ export function withPage(
       ...(result.diagnostics?.some(({ code }) => code === 'varied-timing') ? [VARIED_TIMING_ROW] : []),
       ...evidenceLines(result, verdict),
     ],
+    runs,
     page,
     pagePath: join(folder, page),
   };

@@ -1,16 +1,18 @@
 /**
  * Writes the results of a search, smallest files first: repros and the search file, the search's HTML and Markdown
- * reports, and then a report for each finding.
+ * reports, and then a report for the example of each group.
  */
 import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { Finding } from '../../../sim/index.ts';
+import { failureGroups } from '../../../sim/search/results/groups.ts';
 import { inOwnTurn } from '../../../programs/node/realm/own-turn.ts';
 import type { FindingEntry, SearchEntry } from '../../../reports/index.ts';
 import { commandFor } from '../../load/command-text.ts';
 import type { LoadedScenario } from '../../load/load-scenario.ts';
 import type { PageKind } from '../../args/shared-options.ts';
 import { LostWorker } from '../../host/watchdog.ts';
+import { withPageEngine } from '../../html/engine.ts';
 import { writeSearch } from '../../html/write-reports.ts';
 import type { KeptFinding, ReportTarget } from '../base/search-task.ts';
 import { formatOf, withPage } from './finding-report.ts';
@@ -68,8 +70,12 @@ export async function publishEarly(
   { one, kind }: Pick<ReportTarget, 'one' | 'kind'>,
   warm: WarmWorkers,
 ): Promise<void> {
-  const { page, evidence = [] } = (await reportOnWorker(finding, { ...placeOf(files, kind), one }, warm)) ?? {};
-  if (page !== undefined) files.reports[finding.base] = { page, evidence };
+  const {
+    page,
+    evidence = [],
+    runs = 0,
+  } = (await reportOnWorker(finding, { ...placeOf(files, kind), one }, warm)) ?? {};
+  if (page !== undefined) files.reports[finding.base] = { page, evidence, runs };
 }
 
 function earlyReportOf({ finding, base, replayCommand }: KeptFinding, files: ResultFiles): FindingEntry | undefined {
@@ -78,6 +84,12 @@ function earlyReportOf({ finding, base, replayCommand }: KeptFinding, files: Res
   const pagePath = join(dirname(files.path), report.page);
   return existsSync(pagePath) ? { finding, replayCommand, ...report, pagePath } : undefined;
 }
+
+const commandWith = (
+  { seed, schedule }: { readonly seed: string; readonly schedule: readonly unknown[] },
+  one: LoadedScenario,
+  { changed = {} }: SearchFile,
+): string => commandFor(one, { seed, params: changed, faults: JSON.stringify(schedule) });
 
 /** If `one` is undefined, the scenario is not available and the findings get no reports. */
 export async function publish(
@@ -97,13 +109,20 @@ export async function publish(
   );
   writeSearch(folder, name, { ...entry, ...caveats });
   if (one === undefined || kept.length === 0) return entry;
-  const where = { ...placeOf(files, kind), one };
+  const where = { ...placeOf(files, kind), one: await withPageEngine(one) };
+  const examples = new Set(failureGroups(file.findings).map(({ example }) => example));
   const findings: FindingEntry[] = [];
-  for (const finding of kept) {
-    const written = earlyReportOf(finding, files) ?? (warm && (await reportOnWorker(finding, where, warm)));
-    findings.push({ ...(written ?? (await inOwnTurn(() => withPage(finding, where)))), ...formatOf(one) });
+  for (const own of kept) {
+    const { finding, replayCommand } = own;
+    const written = examples.has(finding)
+      ? (earlyReportOf(own, files) ?? (warm && (await reportOnWorker(own, where, warm))))
+      : { finding, replayCommand };
+    const triggerCommands = (finding.triggers ?? []).map((trigger) => commandWith(trigger, one, file));
+    findings.push({ ...(written ?? (await inOwnTurn(() => withPage(own, where)))), ...formatOf(one), triggerCommands });
   }
-  const paged = entryOf(file, one, findings, warnings);
+  const counted = { ...file, extraRuns: findings.reduce((sum, { runs = 0 }) => sum + runs, file.extraRuns) };
+  files.write(counted);
+  const paged = entryOf(counted, one, findings, warnings);
   writeSearch(folder, name, { ...paged, ...caveats });
   return paged;
 }
@@ -133,8 +152,8 @@ function entryOf(
     summary: file,
     findings,
     warnings,
-    warningCommands: (file.coverage.workWarnings ?? []).flatMap(({ seed, schedule }) =>
-      one === undefined ? [] : commandFor(one, { seed, params: changed ?? {}, faults: JSON.stringify(schedule) }),
+    warningCommands: (file.coverage.workWarnings ?? []).flatMap((example) =>
+      one === undefined ? [] : commandWith(example, one, file),
     ),
     isCompose: formatOf(one).isCompose === true,
     unexamined,

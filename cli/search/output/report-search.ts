@@ -9,7 +9,6 @@ import type { PageKind } from '../../args/shared-options.ts';
 import { Exit, ExitCode, exitCodeFor } from '../../host/exit-codes.ts';
 import { writeAtomically } from '../../host/files.ts';
 import type { LoadedScenario } from '../../load/load-scenario.ts';
-import { withPageEngine } from '../../html/engine.ts';
 import type { Terminal } from '../../host/terminal.ts';
 import { documentOnStdout, paintFor, type Reporter } from '../../run/reporters.ts';
 import { publish, searchReportPath, unpublished, type Caveats, type WarmWorkers } from './publish.ts';
@@ -57,11 +56,7 @@ export async function deliverSearch(
   const notices = printed.toSorted((a, b) => (a.message < b.message ? -1 : 1));
   let entry: SearchEntry;
   try {
-    // Save the findings first, because bundling the report script takes a while.
-    files.write(file);
-    const hasPages = one !== undefined && file.findings.length > 0;
-    const withEngine = hasPages ? await withPageEngine(one) : one;
-    entry = await publish(file, files, withEngine, { kind: pages, warm, notices, policy });
+    entry = await publish(file, files, one, { kind: pages, warm, notices, policy });
   } catch (error) {
     printSearch({ ...unpublished(file, one), notices, policy }, reporters, terminal);
     // The replays for its report are the first runs whose digests an unshrunk finding compares.

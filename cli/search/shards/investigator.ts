@@ -8,7 +8,7 @@ import type { LoadedScenario } from '../../load/load-scenario.ts';
 import { notMinimised, unshrunkFinding } from '../coordinator/lost-schedule.ts';
 import type { SearchFile } from '../files/search-file.ts';
 import { SearchPool } from '../coordinator/search-pool.ts';
-import { knownSetting } from '../base/search-task.ts';
+import { knownSetting, type ScheduleJson } from '../base/search-task.ts';
 import { compareRun } from './shard-code.ts';
 import type { ShardRecord } from '../files/shard-record.ts';
 import { LostWorker } from '../../host/watchdog.ts';
@@ -32,7 +32,7 @@ export class Investigator {
     this.options = options;
   }
 
-  async lookInto(wanted: Wanted, isLast = false): Promise<Examined> {
+  async lookInto(wanted: Wanted, schedule: ScheduleJson | undefined, isLast = false): Promise<Examined> {
     const { budget, limit } = this.options;
     const { minimiseRuns, futures } = isLast ? { minimiseRuns: 0, futures: 0 } : budget;
     this.pool ??= this.begin();
@@ -42,12 +42,14 @@ export class Investigator {
         uses,
         warnings: _,
         ...answer
-      } = await this.pool.investigate({ ...wanted, minimiseRuns, futures }, () => limit);
+      } = await this.pool.investigate({ ...wanted, schedule, minimiseRuns, futures }, () => limit);
       compareRun(this.options.search, uses);
       return { ...wanted, ...(isLast && budget.minimiseRuns > 0 ? notMinimised(answer) : answer) };
     } catch (error) {
       if (!(error instanceof LostWorker)) throw error;
-      return isLast ? { ...wanted, finding: this.drawn(wanted, error), runs: 0 } : this.lookInto(wanted, true);
+      return isLast
+        ? { ...wanted, finding: this.drawn(wanted, error), runs: 0 }
+        : this.lookInto(wanted, schedule, true);
     }
   }
 

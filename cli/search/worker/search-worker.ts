@@ -16,14 +16,15 @@ import {
 } from '../../../sim/index.ts';
 import { inOwnTurn } from '../../../programs/node/realm/own-turn.ts';
 import { reachingTheHost } from '../../../programs/node/realm/host-resources.ts';
+import { countingRuns } from '../../../sim/run/counting-runs.ts';
 import { withSharedBaseline } from '../../../sim/run/shared-baseline.ts';
 import { preferringNew } from '../../../sim/search/known/prefer-new.ts';
-import { triaged } from '../../../sim/search/known/triage.ts';
-import { sharedRuns } from '../../../sim/search/results/investigate.ts';
+import { triaged, type TriagedOutcome } from '../../../sim/search/known/triage.ts';
+import { runnerFor } from '../../../sim/search/results/investigate.ts';
 import { MixedSearch } from '../../../sim/search/strategies/mixed-search.ts';
 import type { PilotProgress } from '../../../sim/search/strategies/sources.ts';
 import { outcomeFrom } from '../../../sim/search/strategies/search.ts';
-import { attempt, optionsOf, type Attempt } from '../../../sim/search/trials/trial.ts';
+import { attempt, optionsOf } from '../../../sim/search/trials/trial.ts';
 import type { FindingEntry } from '../../../reports/index.ts';
 import { messageOf } from '../../host/error-location.ts';
 import { Exit } from '../../host/exit-codes.ts';
@@ -73,20 +74,31 @@ let scenario: Promise<Scenario> | undefined;
 let observer = new RunObserver();
 /** The fault search, created by its first task. */
 let search: MixedSearch | undefined;
-/** The number of runs of the current investigation, or undefined in other tasks. */
-let runs: number | undefined;
+/** The number of runs of the current task. */
+let runs = 0;
+let isInvestigating = false;
 
 const post: (note: InvestigationNote) => void = postNote;
+
+function countRun(): void {
+  runs++;
+  if (isInvestigating) post({ runs });
+}
 
 // User errors are returned, and only internal errors are thrown.
 serve<[SearchSetting, SearchTask]>(async ([given, task], heartbeat): Promise<Answer | FindingEntry | WorkerError> => {
   [setting, pulse, stopFlag] = [given, heartbeat, new Int32Array(given.stop)];
   try {
     const loaded = await (scenario ??= loadWorkerScenario(setting).then((one) =>
-      observed(preferringNew(one, () => setting.known ?? [])),
+      observed(
+        countingRuns(
+          preferringNew(one, () => setting.known ?? []),
+          countRun,
+        ),
+      ),
     ));
-    const isInvestigation = task.kind === 'investigate';
-    runs = isInvestigation ? 0 : undefined;
+    isInvestigating = task.kind === 'investigate';
+    runs = 0;
     if (task.kind === 'report') {
       const { withPage } = await import('../output/finding-report.ts');
       const where = { ...task.where, one: { ...task.source, scenario: loaded } };
@@ -137,7 +149,11 @@ function answer(loaded: Scenario, task: Exclude<SearchTask, { kind: 'report' | '
     case 'investigate':
       return { ...lookInto(loaded, task), ...observer.observed };
     case 'record':
-      return record(loaded, task.index, task.schedule);
+      // A worker keeps the baseline of programs and the plan of a systematic search, so their runs would vary.
+      return {
+        ...record(loaded, task.index, task.schedule),
+        runs: runsPrograms(setting.source ?? {}) || setting.strategy === 'systematic' ? 1 : runs,
+      };
     case 'orders':
       return runOrderSearch(loaded, setting, task, stopped);
   }
@@ -152,10 +168,6 @@ const observed = (loaded: Scenario): Scenario =>
         observer.follow(world);
         if (world.experiment === undefined)
           world.sequences ??= setting.sequences && sequencesFor(setting.sequences, world.seed);
-        // A world that is only built for its topology does not advance.
-        world.cleanUps.push(() => {
-          if (runs !== undefined && world.now > 0) post({ runs: ++runs });
-        });
         return loaded.build(context);
       },
     },
@@ -193,37 +205,50 @@ function warnOfDivergence(seed: string): void {
 
 function runSchedules(loaded: Scenario, { indices, again = false }: Batch): Schedules {
   const began = performance.now();
-  const evaluating = { progress: publish, needsDigest: setting.needsDigests === true };
   const outcomes = indices.flatMap((index) => {
     if (!again && schedulesStopped()) return [];
     pulse.beginSchedule();
     const space = searchOf(loaded).spaceAt(index);
-    const confirm = (trial: Trial): Attempt => sharedRuns(space, trial.seed).of(trial);
-    const keep = (trial: Trial, failed: Attempt): void => sharedRuns(space, trial.seed).add(trial, failed);
-    const diverged = (): void => warnOfDivergence(space.seedAt(index));
-    if (index >= space.size) return [];
-    const outcome = withLocatedWarnings(space.evaluate(index, { ...evaluating, confirm, keep, diverged }), space);
-    return triaged(outcome, space, sharedRuns(space, outcome.seed), setting.known ?? [], ({ faults }) => {
-      pulse.beat();
-      publish(faults);
-    });
+    return index < space.size ? runSchedule(space, index) : [];
   });
   return { outcomes, took: performance.now() - began };
 }
 
+function runSchedule(space: SearchSpace, index: number): TriagedOutcome {
+  const seed = space.seedAt(index);
+  const runner = runnerFor(space, seed);
+  const before = runs;
+  const evaluated = space.evaluate(index, {
+    progress: publish,
+    needsDigest: setting.needsDigests === true,
+    confirm: (trial) => runner.of(trial),
+    keep: (trial, failed) => runner.add(trial, failed),
+    diverged: () => warnOfDivergence(seed),
+  });
+  // These schedules share one run without faults, so its place in the count would depend on the workers.
+  const sharesBaseline = setting.strategy === 'systematic' && runsPrograms(setting.source ?? {});
+  const unknownToRunner = sharesBaseline ? 1 : runs - before - runner.count;
+  const outcome = triaged(withLocatedWarnings(evaluated, space), space, runner, setting.known ?? [], ({ faults }) => {
+    pulse.beat();
+    publish(faults);
+  });
+  return { ...outcome, reruns: Math.max(0, unknownToRunner + runner.count - 1) };
+}
+
 function lookInto(loaded: Scenario, inquiry: InvestigationRequest): Investigation {
-  const { index, property, schedule, minimiseRuns, futures } = inquiry;
+  const { index, property, schedule, stage, minimiseRuns, futures } = inquiry;
   if (stopped() && minimiseRuns > 0) return { begun: false, runs: 0 };
   pulse.beginSchedule();
   const space = searchOf(loaded).spaceAt(index);
   const trial = trialAt(space, index, schedule);
   publish(trial.faults);
-  const drawn = sharedRuns(space, trial.seed).of(trial);
-  const outcome = outcomeFrom(index, trial, drawn, space.safetyOnly);
-  // A failure that a known finding has masked shows only in a rerun.
-  if (!outcome.violated.includes(property) && setting.known === undefined) return { begun: true, runs: 0 };
+  const isTriggerOnly = stage === 'trigger';
   // An investigation that has timed out is repeated without shrinking. Its recording may have been the cause.
-  const isRecorded = runsPrograms(setting.source ?? {}) && minimiseRuns > 0;
+  const isRecorded = runsPrograms(setting.source ?? {}) && minimiseRuns > 0 && !isTriggerOnly;
+  const runner = runnerFor(space, trial.seed, isRecorded ? (earlier) => recordAgain(earlier, loaded) : undefined);
+  const outcome = outcomeFrom(index, trial, runner.of(trial), space.safetyOnly);
+  // A failure that a known finding has masked shows only in a rerun.
+  if (!outcome.violated.includes(property) && setting.known === undefined) return { begun: true, runs: runner.count };
   const investigated = investigate(space, outcome, property, {
     minimiseRuns,
     futures,
@@ -231,7 +256,8 @@ function lookInto(loaded: Scenario, inquiry: InvestigationRequest): Investigatio
     known: setting.known,
     errorText: textOf,
     progress: (best) => post({ best }),
-    repeat: isRecorded ? (earlier) => recordAgain(earlier, loaded) : undefined,
+    runs: runner,
+    isTriggerOnly,
   });
   return { begun: true, ...investigated };
 }

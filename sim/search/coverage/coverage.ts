@@ -41,6 +41,13 @@ export interface Coverage {
   readonly unjudged: Readonly<Record<string, number>>;
   /** The number of runs that had each check, by its title and id. Search files from before release 0.5.0 do not have it. */
   readonly checks?: Readonly<Record<string, Readonly<Record<string, number>>>>;
+  /** For each check, the number of runs in which it held and was violated. Search files from before release 0.7.0 do not have it. */
+  readonly verdicts?: Readonly<Record<string, Counts<'held' | 'violated'>>>;
+  /**
+   * For each component and fault family, the number of runs in which such a fault had an effect, and of those that held
+   * and that failed. Search files from before release 0.7.0 do not have it.
+   */
+  readonly targets?: Readonly<Record<string, Readonly<Record<string, Counts<'runs' | 'held' | 'failed'>>>>>;
   /** The reasons why runs were undecided or not evaluated. Absent if there are none. */
   readonly reasons?: readonly UndecidedReason[];
   /** The calls of a systematic search, and the ways in which it has failed them. Absent for other strategies. */

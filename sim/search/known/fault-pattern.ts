@@ -8,7 +8,8 @@ import { FAULT_KINDS, type Fault, type FaultKind } from '../../faults/core/fault
 import type { FaultSchedule } from '../../faults/core/schedule.ts';
 import type { NemesisNode } from '../../faults/nemesis/topology.ts';
 import { effectOf, familyOf } from '../trials/families.ts';
-import { affectedNodes, componentOf } from '../trials/signature.ts';
+import { commonEnds, faultTargets, groupOf, groupsOf, linksOf, type FaultTarget } from '../trials/fault-places.ts';
+import { affectedNodes } from '../trials/signature.ts';
 
 type Nodes = readonly NemesisNode[];
 
@@ -40,27 +41,7 @@ export function parseFaultPattern(value: unknown, field: string): FaultPattern {
   return { kind: kind as FaultPattern['kind'], names: names.filter((name) => name !== undefined) };
 }
 
-/** Returns the node's component, or its name without the instance number. */
-export const groupOf = (node: NemesisNode): string => node.component ?? componentOf(node).replace(/(?<=.)[-_]$/, '');
-
 const isNamed = (node: NemesisNode, name: string): boolean => node.id === name || groupOf(node) === name;
-
-/** Returns the two ends of the links that a fault affects, or undefined if it affects nodes. */
-function linksOf(fault: Fault, nodes: Nodes): readonly (readonly [Nodes, Nodes])[] | undefined {
-  const named = (ids: '*' | readonly string[] = '*'): Nodes =>
-    ids === '*' ? nodes : nodes.filter(({ id }) => ids.includes(id));
-  if ('pairs' in fault) return fault.pairs.map(([a, b]) => [named([a]), named([b])]);
-  if ('groups' in fault) {
-    const listed = new Set(fault.groups.flat());
-    const sides = fault.groups.map((ids) => (ids[0] === '*' ? nodes.filter(({ id }) => !listed.has(id)) : named(ids)));
-    return sides.flatMap((side, i) => sides.slice(i + 1).map((other) => [side, other] as const));
-  }
-  if ('from' in fault || 'to' in fault) return [[named(fault.from), named(fault.to)]];
-  if (!['partition', 'clog', 'bandwidth'].includes(familyOf({ kind: effectOf(fault) })) && fault.kind !== 'clog')
-    return undefined;
-  const inside = new Set(affectedNodes(fault, nodes));
-  return [[[...inside], fault.kind === 'clog' ? nodes : nodes.filter((node) => !inside.has(node))]];
-}
 
 /** Returns the kind that stands for all faults with the same effect on a system. */
 function classOf(fault: Fault): FaultKind {
@@ -106,7 +87,6 @@ export function withoutPattern(faults: FaultSchedule, pattern: FaultPattern, nod
 
 /** Returns the narrowest patterns that describe these faults, sorted. */
 export function patternsOf(faults: FaultSchedule, nodes: Nodes): string[] {
-  const groupsOf = (some: Nodes): string[] => [...new Set(some.map(groupOf))];
   const texts = faults.flatMap((fault) => {
     const kind = classOf(fault);
     const links = linksOf(fault, nodes);
@@ -116,11 +96,18 @@ export function patternsOf(faults: FaultSchedule, nodes: Nodes): string[] {
         ? kind
         : groupsOf(hit).map((name) => `${kind} on ${name}`);
     }
-    const pairs = links.flatMap(([x, y]) => groupsOf(x).flatMap((a) => groupsOf(y).map((b) => [a, b].sort())));
-    const [a, b] = pairs[0]?.filter((name) => pairs.every((pair) => pair.includes(name))) ?? [];
-    if (b !== undefined && pairs.every((pair) => pair[0] === a && pair[1] === b))
-      return `${kind} between ${a} and ${b}`;
+    const [a, b] = commonEnds(links);
+    if (b !== undefined) return `${kind} between ${a} and ${b}`;
     return a === undefined ? kind : `${kind} on ${a}`;
   });
   return [...new Set(texts)].sort();
 }
+
+/** Describes where some faults are, for the trigger table and the grid of a report. */
+export const placesOf = (
+  faults: FaultSchedule,
+  nodes: Nodes,
+): { patterns: string[]; targets: readonly FaultTarget[] } => ({
+  patterns: patternsOf(faults, nodes),
+  targets: faultTargets(faults, nodes),
+});

@@ -1,14 +1,16 @@
 /** Derives the entry that accepts a finding. */
 import { isAccepted } from '../../base/errors.ts';
+import type { FaultSchedule } from '../../faults/core/schedule.ts';
 import { isCheckNamed } from '../../check/core/check-id.ts';
 import { topologyOf } from '../../run/topology-of.ts';
 import type { Minimised } from '../shrinking/minimise.ts';
 import type { SearchSpace } from '../strategies/search.ts';
 import type { Trial } from '../trials/trial.ts';
+import { groupOf } from '../trials/fault-places.ts';
 import { answerOf } from '../trials/oracle.ts';
 import type { TrialRuns } from '../trials/trial-runs.ts';
 import { violationKind } from '../trials/violation-kind.ts';
-import { ANY_FAULT, groupOf, parseFaultPattern, patternsOf, withoutPattern } from './fault-pattern.ts';
+import { ANY_FAULT, parseFaultPattern, patternsOf, withoutPattern } from './fault-pattern.ts';
 import { identityKey, violationName, type FindingIdentity } from './known-finding.ts';
 import { Triage } from './triage.ts';
 
@@ -22,7 +24,7 @@ interface IdentifyOptions {
 
 /**
  * Returns the identity of a failure, or undefined if it was stopped first. It names only the faults that the failure
- * needs. That takes a run for each pattern if there are several, because the trial may not have been shrunk.
+ * needs. If there are several patterns, that takes some runs, because the trial may not have been shrunk.
  */
 export function identify(
   runs: TrialRuns,
@@ -41,13 +43,19 @@ export function identify(
     return { ...named, faults: [`${ANY_FAULT} on ${isOnly ? groupOf(single) : single.id}`] };
   }
   let { faults } = trial;
-  for (const text of patternsOf(faults, nodes)) {
-    const rest = withoutPattern(faults, parseFaultPattern(text, 'faults'), nodes);
-    if (rest.length === 0) continue;
-    if (stop()) return undefined;
-    isAccepted(() => {
-      if (answerOf(runs.of({ ...trial, faults: rest }), property, safetyOnly, way) === 'same') faults = rest;
-    });
+  const fails = (rest: FaultSchedule): boolean => {
+    let isSame = false;
+    isAccepted(() => (isSame = answerOf(runs.of({ ...trial, faults: rest }), property, safetyOnly, way) === 'same'));
+    return isSame;
+  };
+  // A storm has dozens of patterns, and needs few of them. Removing them by halves takes fewer runs.
+  const pending = [patternsOf(faults, nodes)];
+  for (let texts = pending.pop(); texts !== undefined; texts = pending.pop()) {
+    const rest = texts.reduce((left, text) => withoutPattern(left, parseFaultPattern(text, 'faults'), nodes), faults);
+    if (rest.length > 0 && stop()) return undefined;
+    const half = texts.length >> 1;
+    if (rest.length > 0 && fails(rest)) faults = rest;
+    else if (half > 0) pending.push(texts.slice(half), texts.slice(0, half));
   }
   return { ...named, faults: patternsOf(faults, nodes) };
 }
@@ -55,16 +63,16 @@ export function identify(
 const MOST_TRIGGERS = 8;
 
 /**
- * Returns the further entries that a storm needs beside `accepted`. It can trigger one failure with several kinds of fault,
+ * Yields the further entries that a storm needs beside `accepted`. It can trigger one failure with several kinds of fault,
  * and its shrunk example may come from another storm.
  */
-export function otherTriggers(
+export function* otherTriggers(
   space: SearchSpace,
   runs: TrialRuns,
   storm: Trial,
   accepted: readonly FindingIdentity[],
   options: IdentifyOptions & { readonly way?: string },
-): FindingIdentity[] {
+): Generator<FindingIdentity> {
   const added: FindingIdentity[] = [];
   while (added.length < MOST_TRIGGERS && !options.stop()) {
     const entries = [...accepted, ...added];
@@ -73,6 +81,6 @@ export function otherTriggers(
     const next = identify(runs, { trial: open.trial, ...runs.of(open.trial) }, options);
     if (next === undefined || entries.some((entry) => identityKey(entry) === identityKey(next))) break;
     added.push(next);
+    yield next;
   }
-  return added;
 }

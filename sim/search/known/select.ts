@@ -3,7 +3,8 @@ import { ConfigError } from '../../base/errors.ts';
 import { hint, nearest } from '../../base/nearest.ts';
 import type { NemesisNode } from '../../faults/nemesis/topology.ts';
 import type { Scenario } from '../../run/scenario.ts';
-import { groupOf, parseFaultPattern } from './fault-pattern.ts';
+import { groupOf } from '../trials/fault-places.ts';
+import { parseFaultPattern } from './fault-pattern.ts';
 import type { KnownFinding, KnownSummary } from './known-finding.ts';
 
 /** The number of places that an error lists. */

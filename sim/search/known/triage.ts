@@ -29,6 +29,8 @@ export interface TriagedOutcome extends SearchOutcome {
   /** The positions of the scenario's known findings that have occurred. Absent if none has. */
   readonly known?: readonly number[];
   readonly matched?: readonly Match[];
+  /** The number of simulations beyond the first that it took to get this outcome. */
+  readonly reruns?: number;
 }
 
 /** A problem that the entry at `position` has accepted without naming it, as the entry that names it. */

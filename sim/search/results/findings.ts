@@ -11,20 +11,36 @@
  * a run for each, and would split a race into one finding for every fault that shifts its timing.
  *
  * A finding can stand for several checks and causes, as a single point of failure does. It counts each schedule once.
+ *
+ * A report shows one example for each group (groups.ts), so an investigation can stop at the trigger. After the last
+ * schedule, the simplest finding of each group is then shrunk in full.
  */
 import type { NemesisTopology } from '../../faults/nemesis/topology.ts';
 import { parseSchedule } from '../../faults/core/schedule.ts';
 import type { Investigated } from './investigate.ts';
 import type { SearchOutcome } from '../strategies/search.ts';
+import { hasPrograms } from '../trials/shrink-budget.ts';
 import { causesOf, componentCauses, subjectSignature } from '../trials/signature.ts';
-import { groupFindings, joinFindings, type Finding } from './summary.ts';
+import { NOT_RECOVERED } from '../trials/violation-kind.ts';
+import { failureGroups, kindKey } from './groups.ts';
+import { groupFindings, type Finding } from './summary.ts';
 
 export interface FindingsOptions {
   /** The scenario's nodes, which give the roles of fault targets. */
   readonly nodes: NemesisTopology['nodes'];
   /** Whether failures are shrunk. If not, they are grouped by check only. */
   readonly minimised: boolean;
+  /** The SLOs whose misses are only reduced to their triggers, unless the system does not recover. */
+  readonly objectives?: readonly string[] | undefined;
+  /**
+   * Whether to spend few runs. All failures are then only reduced to their triggers. After the first of its kind, a failure
+   * waits for `close`, so that the runs go to those with the fewest kinds of fault.
+   */
+  readonly isFrugal?: boolean | undefined;
 }
+
+/** The runs that a frugal search spends on the further triggers of each check. */
+const FURTHER_RUNS = { models: 60, programs: 15 } as const;
 
 /** A failing schedule, reduced to the fields needed to detect duplicates. */
 export interface FailedSchedule {
@@ -37,20 +53,19 @@ export interface FailedSchedule {
 }
 
 /** The result of investigating one violation of a schedule. */
-export interface Examined extends Investigated {
-  readonly index: number;
-  readonly property: string;
-}
+export interface Examined extends Investigated, Wanted {}
 
 interface Violation {
   readonly property: string;
   readonly way: string;
 }
 
-/** A violation that has been investigated, with the causes that it needs and the signature of its finding. */
+/** A violation that has been investigated, with the causes that it needs and its finding. */
 interface Explanation extends Violation {
   readonly causes: readonly string[];
-  readonly signature: string;
+  finding: Finding;
+  /** Whether the finding has been shrunk as an example, successfully or not. */
+  wasExample?: true;
 }
 
 interface Failure {
@@ -60,14 +75,34 @@ interface Failure {
   readonly schedule: SearchOutcome['schedule'] | undefined;
   /** The violations that are not yet attributed to a finding. */
   readonly open: Violation[];
-  /** The results of investigations, by check. */
-  readonly answers: Map<string, Investigated>;
+  /** Whether it has waited for `close`. */
+  readonly isDeferred: boolean;
 }
 
 /** A failure that needs to be investigated, or may need to be. */
 export interface Wanted {
   readonly index: number;
   readonly property: string;
+  /** `trigger` only finds the faults that it needs, and `example` continues from those. By default, both are done at once. */
+  readonly stage?: 'trigger' | 'example' | undefined;
+}
+
+export const wantedKey = ({ index, property, stage }: Wanted): string => `${index} ${stage ?? 'whole'} ${property}`;
+
+/** The many brief misses of an SLO must not use up the runs for its lasting outages. */
+const accountOf = ({ property, way }: Violation): string => `${way === NOT_RECOVERED} ${property}`;
+
+const exampleRequest = ({ finding: { index, property } }: Explanation): Wanted => ({
+  index,
+  property,
+  stage: 'example',
+});
+
+/** Returns the finding that results from shrinking the faults of a trigger further. */
+function continued(trigger: Finding, example: Finding | undefined): Finding {
+  if (example?.repro === undefined && trigger.repro !== undefined) return trigger;
+  const { count, drawn, identities } = trigger;
+  return { ...(identities && { identities }), ...(example ?? trigger), count, drawn };
 }
 
 export class Findings {
@@ -80,20 +115,29 @@ export class Findings {
   /** The investigations that produced the findings. */
   readonly examined: Examined[] = [];
   private readonly options: FindingsOptions;
-  private readonly bySignature = new Map<string, Finding>();
-  private readonly queue: Failure[] = [];
+  private queue: Failure[] = [];
+  private readonly deferred: Failure[] = [];
+  /** The results of investigations, by `wantedKey`. */
+  private readonly answers = new Map<string, Investigated>();
   private readonly explanations: Explanation[] = [];
   /** The index of the last schedule that was counted for each signature. */
   private readonly counted = new Map<string, number>();
+  /** The kinds of violation that have occurred. */
+  private readonly kinds = new Set<string>();
+  /** The runs spent on deferred failures, by `accountOf`. */
+  private readonly spent = new Map<string, number>();
+  /** The examples that are being shrunk. */
+  private examples: Explanation[] = [];
+  private isClosed = false;
   private isExpedited = false;
 
   constructor(options: FindingsOptions) {
     this.options = options;
   }
 
-  /** The distinct failures found so far. */
+  /** The findings so far. */
   get found(): readonly Finding[] {
-    return groupFindings([...this.bySignature.values()]);
+    return groupFindings(this.explanations.map(({ finding }) => finding));
   }
 
   /** Adds the outcome of a schedule. Call it in schedule order. Returns the stored record if the schedule failed. */
@@ -108,18 +152,25 @@ export class Findings {
   /** Adds a failing schedule that ran elsewhere. */
   addFailed({ index, violated, ways, causes }: FailedSchedule, schedule?: SearchOutcome['schedule']): void {
     const open = violated.map((property, i) => ({ property, way: ways[i] ?? '' }));
-    this.queue.push({ index, causes, schedule, open, answers: new Map() });
+    const { isFrugal = false, minimised } = this.options;
+    const fresh = open.filter((one) => !this.kinds.has(kindKey(one)));
+    for (const one of fresh) this.kinds.add(kindKey(one));
+    const waiting = isFrugal && minimised && !this.isClosed ? open.filter((one) => !fresh.includes(one)) : [];
+    const failure = { index, causes, schedule };
+    this.queue.push({ ...failure, open: open.filter((one) => !waiting.includes(one)), isDeferred: false });
+    if (waiting.length > 0) this.deferred.push({ ...failure, open: waiting, isDeferred: true });
     this.settle();
   }
 
-  /** Returns the faults of a wanted failure, if they are known. */
-  scheduleOf({ index }: Wanted): SearchOutcome['schedule'] | undefined {
-    return this.queue.find((one) => one.index === index)?.schedule;
+  /** Returns the faults from which the investigation of a wanted failure starts, if they are known. */
+  scheduleOf(wanted: Wanted): SearchOutcome['schedule'] | undefined {
+    if (wanted.stage !== 'example') return this.queue.find(({ index }) => index === wanted.index)?.schedule;
+    return this.explanationOf(wanted)?.finding.schedule;
   }
 
-  answer({ index, property }: Wanted, answer: Investigated): void {
-    const failure = this.queue.find((one) => one.index === index);
-    failure?.answers.set(property, answer);
+  /** Takes the result of an investigation, which may not be wanted yet. */
+  answer(wanted: Wanted, answer: Investigated): void {
+    this.answers.set(wantedKey(wanted), answer);
     this.settle();
   }
 
@@ -129,22 +180,47 @@ export class Findings {
     this.settle();
   }
 
+  /** Declares that no schedule follows. The deferred failures and the examples are then wanted. */
+  close(): void {
+    if (this.isClosed) return;
+    this.isClosed = true;
+    this.queue = this.queue.concat(this.deferred.sort((a, b) => a.causes.length - b.causes.length));
+    this.settle();
+  }
+
   /**
    * Returns up to `most` failures to investigate next. The first is certainly needed, and the others are speculative.
    * If workers are `idle`, it includes failures of a check that is already being investigated, although most of those
    * are duplicates.
    */
   wanted(most: number, idle: boolean): readonly Wanted[] {
-    const wanted: Wanted[] = [];
-    for (const { index, open, causes, answers } of this.queue) {
-      for (const violation of open) {
-        const { property } = violation;
-        if (answers.has(property) || this.isKnown(violation, causes)) continue;
-        if (idle || wanted.every((one) => one.property !== property)) wanted.push({ index, property });
+    const wanted = this.examples.map(exampleRequest).filter((one) => !this.answers.has(wantedKey(one)));
+    for (const failure of this.queue) {
+      for (const violation of failure.open) {
+        const request = this.requestFor(failure, violation);
+        if (this.answerTo(request) !== undefined || this.isNeedless(failure, violation)) continue;
+        if (idle || wanted.every(({ property }) => property !== request.property)) wanted.push(request);
         if (wanted.length >= (this.isExpedited ? 1 : most)) return wanted;
       }
     }
-    return wanted;
+    return wanted.slice(0, most);
+  }
+
+  private requestFor({ index, isDeferred }: Failure, { property, way }: Violation): Wanted {
+    const { minimised, isFrugal = false, objectives = [] } = this.options;
+    const isSloMiss = objectives.includes(property) && way !== NOT_RECOVERED;
+    // The default budget of programs only removes faults, so a second stage would repeat the first.
+    const isStaged = isDeferred || isSloMiss || (isFrugal && !hasPrograms(this.options));
+    return { index, property, ...(minimised && isStaged && { stage: 'trigger' }) };
+  }
+
+  /** A schedule that has lost its worker gets a whole answer, whichever stage was wanted. */
+  private answerTo(request: Wanted): Investigated | undefined {
+    return this.answers.get(wantedKey(request)) ?? this.answers.get(wantedKey({ ...request, stage: undefined }));
+  }
+
+  private explanationOf({ index, property }: Wanted): Explanation | undefined {
+    return this.explanations.find(({ finding }) => finding.index === index && finding.property === property);
   }
 
   /** Attributes queued failures to findings in order, until one has to wait for its investigation. */
@@ -154,43 +230,64 @@ export class Findings {
       if (failure.open.length > 0) return;
       this.queue.shift();
     }
+    if (this.isClosed) this.settleExamples();
+  }
+
+  /** A shrunk example may violate fewer checks, which divides its group. The examples are therefore chosen in rounds. */
+  private settleExamples(): void {
+    do {
+      for (let one = this.examples[0]; one !== undefined; one = this.examples[0]) {
+        const request = exampleRequest(one);
+        const answer = this.answers.get(wantedKey(request));
+        if (answer === undefined) return;
+        this.record(request, answer);
+        one.finding = continued(one.finding, answer.finding);
+        one.wasExample = true;
+        this.examples.shift();
+      }
+      this.examples = failureGroups(this.found)
+        .flatMap(({ example }) => this.explanationOf(example) ?? [])
+        .filter(({ finding, wasExample }) => finding.minimising.isTriggerOnly === true && wasExample !== true);
+    } while (this.examples.length > 0);
   }
 
   /** Attributes the first open violation of a failure. Returns false if its investigation has not finished. */
-  private attribute({ index, causes, open, answers }: Failure): boolean {
+  private attribute(failure: Failure): boolean {
+    const { index, causes, open, isDeferred } = failure;
     const violation = open[0] as Violation;
-    const { property } = violation;
     const known = this.explanations.find((one) => this.explains(one, violation, causes));
     if (known !== undefined) {
-      const { signature } = known;
-      const finding = this.bySignature.get(signature) as Finding;
-      this.bySignature.set(signature, { ...finding, count: finding.count + this.count(signature, index) });
+      const { finding } = known;
+      known.finding = { ...finding, count: finding.count + this.count(finding.signature, index) };
       return true;
     }
-    if (this.isKnown(violation, causes)) {
+    if (this.isNeedless(failure, violation)) {
       this.unexamined++;
       return true;
     }
-    const answer = answers.get(property);
+    const request = this.requestFor(failure, violation);
+    const answer = this.answerTo(request);
     if (answer === undefined) return false;
-    const { finding, runs } = answer;
-    this.runs += runs;
-    this.examined.push({ index, property, ...answer });
-    if (finding === undefined) this.lose(index);
-    else this.keep(this.named(finding), violation);
+    this.record(request, answer);
+    if (isDeferred) this.spent.set(accountOf(violation), this.spentOn(violation) + answer.runs);
+    if (answer.finding === undefined) this.lose(index);
+    else this.keep(this.named(answer.finding), violation);
     return true;
   }
 
-  private keep(finding: Finding, { property, way }: Violation): void {
-    const { signature, index, triggers: [trigger] = [] } = finding;
+  private record(request: Wanted, answer: Investigated): void {
+    this.runs += answer.runs;
+    this.examined.push({ ...request, ...answer });
+  }
+
+  private keep(found: Finding, { property, way }: Violation): void {
+    const { signature, index, triggers: [trigger] = [] } = found;
+    const finding = { ...found, count: this.count(signature, index) };
     this.explanations.push(
       trigger === undefined
-        ? { property, way: finding.way ?? '', causes: finding.causes, signature }
-        : { property, way, causes: trigger.causes, signature },
+        ? { property, way: finding.way ?? '', causes: finding.causes, finding }
+        : { property, way, causes: trigger.causes, finding },
     );
-    const earlier = this.bySignature.get(signature);
-    const counted = { ...finding, count: this.count(signature, index) };
-    this.bySignature.set(signature, earlier === undefined ? counted : joinFindings(earlier, counted));
   }
 
   /** Returns 1 the first time that a schedule is attributed to a signature, and 0 after that. */
@@ -207,11 +304,18 @@ export class Findings {
   private explains(known: Explanation, { property, way }: Violation, causes: readonly string[]): boolean {
     if (known.property !== property) return false;
     if (!this.options.minimised) return true;
-    if (known.signature === subjectSignature(property, way)) return true;
+    if (known.finding.signature === subjectSignature(property, way)) return true;
     return known.way === way && known.causes.every((cause) => causes.includes(cause));
   }
 
-  private isKnown(violation: Violation, causes: readonly string[]): boolean {
+  private spentOn(violation: Violation): number {
+    return this.spent.get(accountOf(violation)) ?? 0;
+  }
+
+  /** Returns whether a violation is a duplicate, or there are no runs left for it. */
+  private isNeedless({ causes, isDeferred }: Failure, violation: Violation): boolean {
+    const most = FURTHER_RUNS[hasPrograms(this.options) ? 'programs' : 'models'];
+    if (isDeferred && this.spentOn(violation) >= most) return true;
     return this.explanations.some(
       (one) => this.explains(one, violation, causes) || (this.isExpedited && one.property === violation.property),
     );

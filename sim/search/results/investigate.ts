@@ -2,31 +2,35 @@
 import { isCheckNamed } from '../../check/core/check-id.ts';
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { isStormSeed } from '../../base/run-seed.ts';
-import { witnessTime } from '../../base/witness-time.ts';
-import type { Verdict } from '../../check/core/verdict.ts';
-import { parseSchedule, scheduleJson, withoutFault, type FaultSchedule } from '../../faults/core/schedule.ts';
-import { reproOf } from '../../run/repro.ts';
-import { topologyOf } from '../../run/topology-of.ts';
+import { parseSchedule, scheduleJson, withoutFault } from '../../faults/core/schedule.ts';
+import { withSharedBaseline } from '../../run/shared-baseline.ts';
+import { describe, remainingOf } from './describe.ts';
 import { identify, otherTriggers } from '../known/identify.ts';
 import { identityKey, type FindingIdentity } from '../known/known-finding.ts';
 import { Triage } from '../known/triage.ts';
-import { evenlySpacedInstants, inevitability, type Inevitability } from './inevitability.ts';
+import { evenlySpacedInstants, inevitability } from './inevitability.ts';
 import { shrink, type Minimised } from '../shrinking/minimise.ts';
-import { isSafetyFailure, type NecessityRow } from '../shrinking/necessity.ts';
+import { isSafetyFailure, type NecessityOptions, type NecessityRow } from '../shrinking/necessity.ts';
 import { answerOf } from '../trials/oracle.ts';
 import { RegressionTests } from '../shrinking/regression.ts';
 import { searchAgain } from '../shrinking/second-search.ts';
 import { removeUnnecessaryFaults } from '../shrinking/unnecessary-faults.ts';
 import type { SearchOutcome, SearchSpace } from '../strategies/search.ts';
 import type { StormPlan } from '../strategies/storm.ts';
-import { defaultBudget, hasPrograms, onlyRemovesFaults } from '../trials/shrink-budget.ts';
-import { causesOf, signatureOf } from '../trials/signature.ts';
+import {
+  defaultBudget,
+  hasPrograms,
+  onlyRemovesFaults,
+  runLimitsOf,
+  TRIGGER_BUDGET,
+  type RunLimits,
+} from '../trials/shrink-budget.ts';
 import { describeSloFailure, FullLoadRuns, hasSlo, recoveryOf, withoutBystanders } from './slo-finding.ts';
 import type { Finding } from './summary.ts';
 import { Timing } from '../shrinking/timing.ts';
 import { TrialRuns, type RecentRuns, type Repeat } from '../trials/trial-runs.ts';
-import { classifyError, type ErrorText, type Trial } from '../trials/trial.ts';
-import { classifyViolation, NOT_RECOVERED, violationKind } from '../trials/violation-kind.ts';
+import type { ErrorText, Trial } from '../trials/trial.ts';
+import { NOT_RECOVERED, violationKind } from '../trials/violation-kind.ts';
 
 /** The options of `investigate`. */
 export interface InvestigateOptions {
@@ -58,10 +62,20 @@ export interface InvestigateOptions {
    */
   readonly progress?: ((best: Finding) => void) | undefined;
   /**
-   * Does the run that confirms the finding, so that the caller can record it for a report.
+   * Does the run that confirms the finding of programs, unless `runs` is given.
    * @internal
    */
   readonly repeat?: Repeat | undefined;
+  /**
+   * The runner of the investigation, if the caller has already used it to repeat the schedule.
+   * @internal
+   */
+  readonly runs?: TrialRuns | undefined;
+  /**
+   * Whether only to find out which faults trigger the failure. The finding then has no necessity table or regression test.
+   * @internal
+   */
+  readonly isTriggerOnly?: boolean | undefined;
   /**
    * The scenario's known findings. The investigation starts from the rerun that they do not explain.
    * @internal
@@ -76,6 +90,8 @@ const INVESTIGATE_OPTIONS: OptionFields<InvestigateOptions> = {
   errorText: true,
   progress: true,
   repeat: true,
+  runs: true,
+  isTriggerOnly: true,
   known: true,
 };
 
@@ -83,18 +99,24 @@ const INVESTIGATE_OPTIONS: OptionFields<InvestigateOptions> = {
 export interface Investigated {
   /** The finding. Absent if the violation could not be reproduced. */
   readonly finding?: Finding;
-  /** The number of runs used, or 0 if there is no finding. */
+  /** The number of simulations. */
   readonly runs: number;
 }
 
 const INSTANTS = 9;
+const OUT_OF_RUNS = 'the analysis used up its runs; raise --budget';
+const ONLY_TRIGGER = 'another finding is the example of its group';
 const NEEDS_REQUESTS = "its faults need the repro's requests, which pasted faults cannot set";
 
 /** The runs of the schedule that was investigated last. Its other violations need many of the same ones. */
 const lastRuns = new WeakMap<SearchSpace, { readonly seed: string; readonly recent: RecentRuns }>();
 
-/** Returns a runner that shares its results with the investigations of the schedule that has this seed. */
-export function sharedRuns(space: SearchSpace, seed: string, repeat?: Repeat): TrialRuns {
+/**
+ * Returns a runner for one analysis of the schedule that has this seed. Runs of programs are expensive, so their
+ * analyses share results. `repeat` does the run that confirms a finding, so that the caller can record it for a report.
+ */
+export function runnerFor(space: SearchSpace, seed: string, repeat?: Repeat): TrialRuns {
+  if (!hasPrograms(space.nemesis.topology)) return new TrialRuns(withSharedBaseline(space.scenario));
   const last = lastRuns.get(space);
   const recent: RecentRuns = last?.seed === seed ? last.recent : new Map();
   lastRuns.set(space, { seed, recent });
@@ -112,45 +134,54 @@ export function investigate(
   options: InvestigateOptions = {},
 ): Investigated {
   checkOptions(options, INVESTIGATE_OPTIONS, 'investigate');
-  const { known = [], stop } = options;
-  const storm = space.stormAt(outcome.index);
-  if (known.length === 0) return analyse(space, outcome, property, options, storm);
-  const drawn = { seed: outcome.seed, params: space.params, faults: parseSchedule(outcome.schedule) };
-  const { open } = new Triage(space, sharedRuns(space, outcome.seed), known, stop).visit(drawn);
-  const { trial, way = '' } = open.get(property) ?? {};
-  if (trial === undefined) return { runs: 0 };
-  const rerun = { ...outcome, schedule: scheduleJson(trial.faults), violated: [property], ways: [way] };
-  const hasSlipped = ({ finding }: Investigated): boolean =>
-    finding?.identities?.some((one) => known.some((entry) => identityKey(entry) === identityKey(one))) === true;
-  let answer = analyse(space, rerun, property, options, storm);
-  if (options.minimiseRuns === 0) return answer;
-  // The second search of a storm can find the known failure instead.
-  if (storm !== undefined && hasSlipped(answer)) answer = analyse(space, rerun, property, options);
-  if (!hasSlipped(answer)) return answer;
-  // Shrinking has turned the failure into a known one, for example by changing the load.
-  return { ...analyse(space, rerun, property, { ...options, minimiseRuns: 0 }), runs: answer.runs };
+  const { runs = runnerFor(space, outcome.seed, options.repeat) } = options;
+  const finding = findNew({ space, runs, property, options }, outcome);
+  return { ...(finding && { finding }), runs: runs.count };
 }
 
-function analyse(
-  space: SearchSpace,
-  outcome: SearchOutcome,
-  property: string,
-  options: InvestigateOptions,
-  storm?: StormPlan,
-): Investigated {
-  const { scenario, safetyOnly, nemesis } = space;
-  const { minimiseRuns: budget = defaultBudget(nemesis.topology), futures = 0, stop = () => false } = options;
+interface Inquiry {
+  readonly space: SearchSpace;
+  readonly runs: TrialRuns;
+  readonly property: string;
+  readonly options: InvestigateOptions;
+}
+
+/** Analyses the violation in a form that no known finding explains. */
+function findNew(inquiry: Inquiry, outcome: SearchOutcome): Finding | undefined {
+  const { space, runs, property, options } = inquiry;
+  const { known = [], stop, isTriggerOnly } = options;
+  const storm = isTriggerOnly ? undefined : space.stormAt(outcome.index);
+  if (known.length === 0) return analyse(inquiry, outcome, storm);
+  const drawn = { seed: outcome.seed, params: space.params, faults: parseSchedule(outcome.schedule) };
+  const { trial, way = '' } = new Triage(space, runs, known, stop).visit(drawn).open.get(property) ?? {};
+  if (trial === undefined) return undefined;
+  const rerun = { ...outcome, schedule: scheduleJson(trial.faults), violated: [property], ways: [way] };
+  const hasSlipped = (one: Finding | undefined): boolean =>
+    one?.identities?.some((own) => known.some((entry) => identityKey(entry) === identityKey(own))) === true;
+  let finding = analyse(inquiry, rerun, storm);
+  if (options.minimiseRuns === 0) return finding;
+  // The second search of a storm can find the known failure instead.
+  if (storm !== undefined && hasSlipped(finding)) finding = analyse(inquiry, rerun);
+  // Shrinking has turned the failure into a known one, for example by changing the load.
+  return hasSlipped(finding) ? analyse({ ...inquiry, options: { ...options, minimiseRuns: 0 } }, rerun) : finding;
+}
+
+function analyse(inquiry: Inquiry, outcome: SearchOutcome, storm?: StormPlan): Finding | undefined {
+  const { space, runs, property, options } = inquiry;
+  const { safetyOnly, nemesis } = space;
+  const { minimiseRuns = defaultBudget(nemesis.topology), isTriggerOnly = false, stop = () => false } = options;
   const { errorText = ({ message }) => message, progress } = options;
+  const budget = isTriggerOnly ? Math.min(minimiseRuns, TRIGGER_BUDGET) : minimiseRuns;
   const isQuick = budget > 0 && onlyRemovesFaults(nemesis.topology, budget);
-  const limits = { budget, ...(isQuick && { onlyRemoves: true as const }) };
-  const keepsAll = (): boolean => budget === 0 || stop();
-  const runs = sharedRuns(space, outcome.seed, options.repeat);
-  const fullLoad = new FullLoadRuns(runs);
+  const limits = { budget, ...(isQuick && { onlyRemoves: true as const }), ...(isTriggerOnly && { isTriggerOnly }) };
   let drawn: Trial = { seed: outcome.seed, params: space.params, faults: parseSchedule(outcome.schedule) };
   const operations = runs.of(drawn).result?.operations.length ?? 0;
-  const findingOf = (minimised: Minimised, table: readonly NecessityRow[] = [], future?: Inevitability): Finding =>
-    describe(space, outcome, property, { drawn, minimised, table, future, errorText, limits, operations });
+  const most = runLimitsOf(budget, runs.count);
+  const fullLoad = new FullLoadRuns(runs);
+  const findingOf = (minimised: Minimised, table: readonly NecessityRow[] = []): Finding =>
+    describe(space, outcome, property, { drawn, minimised, table, errorText, limits, operations });
   const report = (best: Minimised): void => progress?.(findingOf(best));
+  runs.limit = most.secondSearch;
   if (storm !== undefined && budget > 0 && answerOf(runs.of(drawn), property, safetyOnly) === 'same') {
     const keep = (trial: Trial): void => {
       drawn = trial;
@@ -159,71 +190,107 @@ function analyse(
     const keepsSeed = hasPrograms(nemesis.topology);
     drawn = searchAgain(runs, storm, drawn, { property, safetyOnly, stop, budget, keepsSeed, progress: keep });
   }
+  runs.limit = most.shrinking;
   const staysDown = outcome.ways[outcome.violated.indexOf(property)] === NOT_RECOVERED;
   const start = staysDown && !stop() ? withoutBystanders(drawn, property, fullLoad) : drawn;
   const found =
     budget === 0
       ? unshrunk(runs, start, { property, safetyOnly, stop })
       : shrink(runs, start, { property, safetyOnly, stop, ...limits, progress: report });
-  if (found === undefined) return { runs: 0 };
+  if (found === undefined) return undefined;
   if (budget === 0) report({ ...found, ended: 'stopped' });
+  const isOver = (): boolean => budget === 0 || stop() || runs.count >= most.explaining;
   const evaluation = { property, safetyOnly, way: found.result && violationKind(found.result, property) };
-  const ignoresHealing = isQuick && isSafetyFailure(found.result, property);
-  const { minimised, table } = removeUnnecessaryFaults(runs, found, { ...evaluation, ignoresHealing }, keepsAll);
+  const testing = { ...evaluation, ignoresHealing: isQuick && isSafetyFailure(found.result, property) };
+  const { minimised, table } = removeUnnecessaryFaults(runs, found, testing, () => isTriggerOnly || isOver());
+  const shrunk = { drawn, minimised, table, evaluation, budget, isQuick, most };
+  const impact = (isThorough: boolean): Partial<Finding> =>
+    serviceImpact(space, drawn, property, { minimised, fullLoad, isThorough });
+  const finding: Finding = {
+    ...findingOf(minimised, table),
+    ...(runs.within(most.explaining, () => impact(!isOver())) ?? impact(false)),
+    ...(isTriggerOnly ? { noRegression: ONLY_TRIGGER } : regressionFields(inquiry, shrunk)),
+  };
+  return { ...finding, ...identitiesOf(inquiry, finding, shrunk), ...futureOf(inquiry, minimised) };
+}
+
+/** A failure after shrinking, and the settings with which it was shrunk. */
+interface Shrunk {
+  readonly drawn: Trial;
+  readonly minimised: Minimised;
+  readonly table: readonly NecessityRow[];
+  readonly evaluation: NecessityOptions;
+  readonly budget: number;
+  readonly isQuick: boolean;
+  readonly most: RunLimits;
+}
+
+/** Returns the regression test, and the necessity table with the timing of its faults. */
+function regressionFields(inquiry: Inquiry, shrunk: Shrunk): Partial<Finding> {
+  const { runs, property, options } = inquiry;
+  const { drawn, minimised, table, evaluation, budget, isQuick, most } = shrunk;
+  if (budget === 0) return { noRegression: 'shrinking is turned off' };
+  const { stop = () => false } = options;
   const { trial, result } = minimised;
   const verdict = result?.verdicts.find((one) => isCheckNamed(one, property));
   // Pasted faults would meet generated requests instead of these, so stating them by steps is not worth its runs.
   const hasOwnRequests = result?.sequences !== undefined;
   // An SLO failure has been shrunk to its threshold, where any change can remove it.
-  const isTimed = !keepsAll() && verdict?.kind !== 'slo' && !(isQuick && hasOwnRequests);
-  const timing = isTimed ? new Timing(scenario, trial, evaluation, runs) : undefined;
-  const obstacle = budget === 0 ? 'shrinking is turned off' : hasOwnRequests ? NEEDS_REQUESTS : undefined;
-  const regression =
-    obstacle ?? new RegressionTests(runs, evaluation).find({ drawn, shrunk: trial, timing, isQuick, budget }, stop);
-  const at = verdict?.witness?.at;
-  const instants = evenlySpacedInstants(at === undefined || at <= 0 ? nemesis.topology.end : at, INSTANTS);
-  const redrawn = { property, safetyOnly, instants, samples: futures, stop };
-  const future = futures === 0 ? undefined : inevitability(scenario, trial, redrawn);
-  const finding: Finding = {
-    ...findingOf(minimised, withKnown(timing?.explained(table) ?? table, space, trial, options), future),
-    ...(typeof regression === 'string' ? { noRegression: regression } : { regression }),
-    ...serviceImpact(space, drawn, property, { minimised, fullLoad, isThorough: !keepsAll() }),
-  };
-  // Without shrinking, the runs only produce and verify the repro.
+  const isTimed = !stop() && verdict?.kind !== 'slo' && !(isQuick && hasOwnRequests);
+  const afford = <T>(work: () => T): T | undefined => runs.within(most.explaining, work);
+  const timing = isTimed ? afford(() => new Timing(runs.scenario, trial, evaluation, runs)) : undefined;
+  const failure = { drawn, shrunk: trial, timing, isQuick, budget };
+  const regression = hasOwnRequests
+    ? NEEDS_REQUESTS
+    : (afford(() => new RegressionTests(runs, evaluation).find(failure, stop)) ?? OUT_OF_RUNS);
+  const timed = timing?.explained(table) ?? table;
   return {
-    finding: { ...finding, ...identitiesOf(space, finding, minimised, options) },
-    runs: (budget === 0 ? 0 : runs.count) + (future?.runs ?? 0),
+    necessity: afford(() => withKnown(timed, inquiry, trial)) ?? timed,
+    ...(typeof regression === 'string' ? { noRegression: regression } : { regression }),
   };
 }
 
-/** Returns the entries that accept a finding, and the schedule in which it was found. */
+/** The user has asked for these runs by their number, so no budget limits them. */
+function futureOf({ space, runs, property, options }: Inquiry, { trial, result }: Minimised): Partial<Finding> {
+  const { futures: samples = 0, isTriggerOnly, stop } = options;
+  if (samples === 0 || isTriggerOnly) return {};
+  const at = result?.verdicts.find((one) => isCheckNamed(one, property))?.witness?.at;
+  const instants = evenlySpacedInstants(at === undefined || at <= 0 ? space.nemesis.topology.end : at, INSTANTS);
+  const redrawn = { property, safetyOnly: space.safetyOnly, instants, samples, ...(stop && { stop }) };
+  const future = inevitability(runs.scenario, trial, redrawn);
+  runs.noteRuns(future.runs);
+  return { inevitability: future };
+}
+
+/** Returns the entries that accept a finding and, as far as the runs suffice, the storm in which it was found. */
 function identitiesOf(
-  space: SearchSpace,
+  { space, runs, options: { known = [], isTriggerOnly, stop = () => false } }: Inquiry,
   finding: Finding,
-  minimised: Minimised,
-  { known = [], stop = () => false }: InvestigateOptions,
+  { minimised, budget, most }: Shrunk,
 ): Pick<Finding, 'identities'> {
   const { seed, drawn } = finding;
-  const runs = sharedRuns(space, seed);
   const options = { ...finding, safetyOnly: space.safetyOnly, stop };
-  const identity = identify(runs, minimised, options);
+  const identity = runs.within(most.identifying, () => identify(runs, minimised, options));
   if (identity === undefined) return {};
-  const trial = { seed, params: space.params, faults: parseSchedule(drawn) };
-  const others = isStormSeed(seed) ? otherTriggers(space, runs, trial, [...known, identity], options) : [];
-  return { identities: [identity, ...others] };
+  const identities = [identity];
+  const storm = { seed, params: space.params, faults: parseSchedule(drawn) };
+  if (isStormSeed(seed) && budget > 0 && !isTriggerOnly)
+    runs.within(most.explaining, () => {
+      for (const other of otherTriggers(space, runs, storm, [...known, identity], options)) identities.push(other);
+    });
+  return { identities };
 }
 
 /** Notes for each run that has failed in a different way whether that failure is accepted. */
 function withKnown(
   table: readonly NecessityRow[],
-  space: SearchSpace,
+  { space, runs, options: { known = [], stop } }: Inquiry,
   trial: Trial,
-  { known = [], stop }: InvestigateOptions,
 ): readonly NecessityRow[] {
   return table.map((row) => {
     if (row.without !== 'other failure' || known.length === 0 || stop?.() === true) return row;
     const rest = { ...trial, faults: withoutFault(trial.faults, row.id) };
-    const { open, occurred } = new Triage(space, sharedRuns(space, trial.seed), known, stop).visit(rest);
+    const { open, occurred } = new Triage(space, runs, known, stop).visit(rest);
     return open.size + occurred.size === 0 ? row : { ...row, isKnown: open.size === 0 };
   });
 }
@@ -243,10 +310,6 @@ function unshrunk(
   const shown = runs.of(trial);
   return runs.repeats(trial, shown) ? { trial, ...shown, runs: runs.count, steps: {}, ended: 'budget' } : undefined;
 }
-
-/** Returns the faults that remain after shrinking, as they were generated. */
-const remainingOf = ({ faults }: Trial, { trial }: Minimised): FaultSchedule =>
-  faults.filter(({ id }) => trial.faults.some((fault) => fault.id === id));
 
 interface ImpactInputs {
   readonly minimised: Minimised;
@@ -274,53 +337,4 @@ function serviceImpact(
   const whole = { seed: trial.seed, params, faults: trial.faults };
   const loaded = fullLoad.of(whole, whole.faults).result;
   return loaded === undefined ? {} : { recovery: recoveryOf(whole, loaded, fullLoad) };
-}
-
-interface Evidence {
-  /** The trial from which shrinking started. */
-  readonly drawn: Trial;
-  readonly minimised: Minimised;
-  readonly table: readonly NecessityRow[];
-  readonly future: Inevitability | undefined;
-  readonly errorText: ErrorText;
-  readonly limits: Pick<Finding['minimising'], 'budget' | 'onlyRemoves'>;
-  /** The number of client operations before shrinking. */
-  readonly operations: number;
-}
-
-function describe(
-  { scenario, nemesis }: SearchSpace,
-  outcome: SearchOutcome,
-  property: string,
-  { drawn, minimised, table, future, errorText, limits, operations }: Evidence,
-): Finding {
-  const { trial, result, thrown, runs, steps, ended } = minimised;
-  const kind = result && classifyViolation(result, property);
-  const verdict: Verdict | undefined = result?.verdicts.find((one) => isCheckNamed(one, property));
-  const at = result && verdict?.witness && witnessTime(verdict.witness, result);
-  const load = { from: operations, to: result?.operations.length ?? operations };
-  const isReduced = (trial.limited ?? trial.sequences ?? steps.nodes) !== undefined && load.to < load.from;
-  return {
-    property,
-    ...(kind ?? (thrown && { violation: classifyError(thrown) })),
-    signature: signatureOf(
-      { property, way: kind?.way ?? '' },
-      verdict,
-      trial.faults,
-      topologyOf(scenario, trial.params).nodes,
-    ),
-    message: verdict?.message ?? (thrown && errorText(thrown)) ?? property,
-    ...(at === undefined ? {} : { at }),
-    count: 1,
-    index: outcome.index,
-    seed: outcome.seed,
-    drawn: outcome.schedule,
-    schedule: scheduleJson(trial.faults),
-    causes: causesOf(remainingOf(drawn, minimised), nemesis.topology.nodes),
-    ...(result === undefined ? { broken: { seed: trial.seed, params: trial.params } } : {}),
-    minimising: { runs, steps, ended, ...limits, ...(isReduced && { load }) },
-    necessity: table,
-    ...(future === undefined ? {} : { inevitability: future }),
-    ...(result === undefined ? {} : { repro: reproOf(result) }),
-  };
 }

@@ -6,6 +6,8 @@ import { faultText, scheduleJson, type FaultSchedule } from '../../faults/core/s
 import type { NemesisTopology } from '../../faults/nemesis/topology.ts';
 import { aftermathOf, finalSuccessRate, isOverloaded, type Aftermath } from '../../run/aftermath.ts';
 import type { RunResult } from '../../run/result.ts';
+import { placesOf } from '../known/fault-pattern.ts';
+import { groupOf } from '../trials/fault-places.ts';
 import { affectedNodes, componentCauses, componentOf } from '../trials/signature.ts';
 import { singlePointOf } from './single-point.ts';
 import type { FaultSeverity, Finding, Trigger } from './summary.ts';
@@ -68,7 +70,10 @@ export interface SloFailure {
   readonly topology: NemesisTopology;
 }
 
-type SloFields = Pick<Finding, 'signature' | 'recovery' | 'singlePointOfFailure' | 'severity' | 'triggers'>;
+type SloFields = Pick<
+  Finding,
+  'signature' | 'recovery' | 'singlePointOfFailure' | 'severity' | 'triggers' | 'affectsClients'
+>;
 
 /** Returns the fields that a finding has if its check is an SLO. It looks for a single point of failure only if `probes`. */
 export function describeSloFailure(failure: SloFailure, runs: FullLoadRuns, probes: boolean): SloFields {
@@ -76,7 +81,11 @@ export function describeSloFailure(failure: SloFailure, runs: FullLoadRuns, prob
   const { faults } = trial;
   const { check: property } = verdict;
   const trigger = triggerOf(failure);
-  const common = { severity: trigger.severity, triggers: [trigger] };
+  const clients = topology.nodes.filter(({ role }) => role === 'client').map(groupOf);
+  const affectsClients = trigger.targets?.some(
+    ({ component, family }) => family !== 'load' && clients.includes(component),
+  );
+  const common = { severity: trigger.severity, triggers: [trigger], ...(affectsClients && { affectsClients }) };
   if (faults.length === 0) return { ...common, signature: `${property} · no fault` };
   const recovery = recoveryOf(trial, result, runs);
   if (recovery.status === 'not recovered')
@@ -109,6 +118,7 @@ function triggerOf({ trial: { seed, faults }, verdict, drawn, topology }: SloFai
     schedule: scheduleJson(faults),
     texts: faults.map(faultText),
     severity: severityOf(faults, topology),
+    ...placesOf(faults, topology.nodes),
   };
 }
 

@@ -21,12 +21,14 @@ import {
   type FindingIdentity,
   type KnownSummary,
 } from '../known/known-finding.ts';
+import { compareFindings, compareSeverity } from './groups.ts';
 import type { Inevitability } from './inevitability.ts';
 import type { Minimised } from '../shrinking/minimise.ts';
 import type { NecessityRow } from '../shrinking/necessity.ts';
 import type { SearchRestrictions } from '../strategies/restrictions.ts';
 import type { SearchStrategy } from '../strategies/strategy.ts';
 import type { RegressionTest } from '../shrinking/regression.ts';
+import type { FaultTarget } from '../trials/fault-places.ts';
 import type { Trial } from '../trials/trial.ts';
 
 /** The version of the summary's schema. It is incremented when a field changes its meaning. */
@@ -43,8 +45,16 @@ export interface FaultSeverity {
   readonly nodes: number;
 }
 
+/** Where the faults of a failure are. Files from before release 0.7.0 lack these fields. */
+export interface FaultPlaces {
+  /** The faults without their times and instance numbers: `crash on db`. */
+  readonly patterns?: readonly string[];
+  /** The components that they affect, each with the family of its fault. */
+  readonly targets?: readonly FaultTarget[];
+}
+
 /** The mildest faults of some kinds that were found to violate an SLO. With `seed`, they repeat the violation. */
-export interface Trigger {
+export interface Trigger extends FaultPlaces {
   /** The name of the violated check. */
   readonly property: string;
   /** The generated fault kinds, each with a component that it affects: `crash on web`. */
@@ -56,14 +66,18 @@ export interface Trigger {
   readonly severity: FaultSeverity;
 }
 
-/** A distinct failure, represented by its smallest example. */
-export interface Finding {
+/** A violation with one of its triggers, represented by its smallest example. */
+export interface Finding extends FaultPlaces {
   /** The name of the violated check. */
   readonly property: string;
   /** The kind of violation, if the check distinguishes kinds. */
   readonly way?: string;
   /** The kind of violation as fields. Absent in files of 0.5.0, and if the failure could not be rerun. */
   readonly violation?: ViolationIdentity;
+  /** The class by which reports order failures. Absent for experiments, and in files from before release 0.7.0. */
+  readonly impact?: 'safety' | 'outage' | 'slo';
+  /** The other checks that the repro violates. Absent if there are none. */
+  readonly alsoViolates?: readonly Pick<Finding, 'property' | 'way'>[];
   /** A key that is equal for duplicates of the same failure. */
   readonly signature: string;
   /** A one-sentence description of the violation in the shrunk run. */
@@ -109,6 +123,8 @@ export interface Finding {
     readonly budget?: number;
     /** Set if shrinking only removed faults, and left their times and the load as generated. */
     readonly onlyRemoves?: true;
+    /** Set if the search only found out which faults trigger it, because another finding is the example of its group. */
+    readonly isTriggerOnly?: true;
     /** The number of client operations before and after shrinking, if it has reduced the load. */
     readonly load?: { readonly from: number; readonly to: number };
   };
@@ -124,6 +140,8 @@ export interface Finding {
   readonly recovery?: Aftermath;
   /** The size of the shrunk faults. Only the failure of an SLO has it. */
   readonly severity?: FaultSeverity;
+  /** Set if the faults of an SLO failure affect a client, which no design can prevent from missing its SLO. */
+  readonly affectsClients?: true;
   /** The node without redundancy that the faults hit. The finding then stands for all SLO failures that it causes. */
   readonly singlePointOfFailure?: string;
   /** All checks and fault kinds that the failure of an SLO stands for, including this example, mildest first. */
@@ -175,10 +193,14 @@ export interface SearchSummary {
   /** The total virtual time of all schedules, in µs. */
   readonly virtualTime: number;
   readonly events: number;
-  /** The number of runs spent on shrinking and on necessity tables. */
+  /** The number of simulations beyond one for each schedule: those that confirm, shrink, identify and report failures. */
   readonly extraRuns: number;
+  /** The part of `extraRuns` that decided or verified the verdicts of schedules. Search files from before release 0.7.0 do not have it. */
+  readonly scheduleReruns?: number;
+  /** Set if the search has ended before its default number of schedules, because it had failed and found nothing new. */
+  readonly stoppedEarly?: true;
   /**
-   * The distinct failures. Those of experiments come first, then those from which the system does not recover, then those of
+   * One finding for each violation and trigger. Those of experiments come first, then those from which the system does not recover, then those of
    * checks other than SLOs, in order of schedule index, then SLO failures, mildest first, and last single points of failure.
    */
   readonly findings: readonly Finding[];
@@ -193,6 +215,8 @@ export interface SearchSummary {
   readonly reach: FaultReach;
   /** For each role whose nodes all declare a component, those components. Search files from before release 0.5.0 do not have it. */
   readonly components?: Readonly<Record<string, readonly string[]>>;
+  /** For each component, the fault families that could target it. Search files from before release 0.7.0 do not have it. */
+  readonly componentReach?: FaultReach;
   /** The profiles and faults that the scenario excludes. Search files from before release 0.3.0 do not have it. */
   readonly restrictions?: SearchRestrictions;
   readonly gaps: {
@@ -244,6 +268,7 @@ export function mergeSummaries(a: SearchSummary, b: SearchSummary): SearchSummar
     virtualTime: a.virtualTime + b.virtualTime,
     events: a.events + b.events,
     extraRuns: a.extraRuns + b.extraRuns,
+    scheduleReruns: (a.scheduleReruns ?? 0) + (b.scheduleReruns ?? 0),
     findings: groupFindings([...a.findings, ...b.findings]),
     notReproduced: [...a.notReproduced, ...b.notReproduced].sort((x, y) => x - y),
     coverage,
@@ -284,7 +309,7 @@ export const groupKeysOf = ({ signature, identities = [], triggers, experiment }
 ];
 
 /** Merges two duplicates. */
-export function joinFindings(a: Finding, b: Finding): Finding {
+function joinFindings(a: Finding, b: Finding): Finding {
   const smaller = compareFindings(b, a) < 0 ? b : a;
   const identities = distinctIdentities([...(a.identities ?? []), ...(b.identities ?? [])]);
   return {
@@ -301,25 +326,9 @@ function rankOf({ recovery, severity, singlePointOfFailure }: Finding): number {
   return singlePointOfFailure === undefined ? 3 : 4;
 }
 
-type Sized = Pick<Finding, 'severity'>;
-
-const compareSeverity = ({ severity: a }: Sized, { severity: b }: Sized): number =>
-  a === undefined || b === undefined ? 0 : a.faults - b.faults || a.durationUs - b.durationUs || a.nodes - b.nodes;
-
 /** Keeps the mildest trigger for each check and set of causes. */
 function mergedTriggers(triggers: readonly Trigger[]): readonly Trigger[] {
   const sorted = triggers.toSorted((a, b) => compareSeverity(a, b) || (canonicalJson(a) < canonicalJson(b) ? -1 : 1));
   const keys = sorted.map(({ property, causes }) => canonicalJson([property, causes]));
   return sorted.filter((_, i) => keys.indexOf(keys[i] as string) === i);
 }
-
-/**
- * Orders findings by severity, number of faults, JSON length, index and check. A total order makes the chosen example independent
- * of the merge order.
- */
-const compareFindings = (a: Finding, b: Finding): number =>
-  compareSeverity(a, b) ||
-  a.schedule.length - b.schedule.length ||
-  canonicalJson(a.schedule).length - canonicalJson(b.schedule).length ||
-  a.index - b.index ||
-  (a.property < b.property ? -1 : 1);

@@ -10,6 +10,7 @@ import { mergeCoverage, NO_COVERAGE, type FaultReach } from '../coverage/coverag
 import { addOccurrences, type KnownSummary } from '../known/known-finding.ts';
 import type { TriagedOutcome } from '../known/triage.ts';
 import type { Findings } from './findings.ts';
+import { groupOf } from '../trials/fault-places.ts';
 import { restrictionsOf } from '../strategies/restrictions.ts';
 import { SearchSpace } from '../strategies/search.ts';
 import type { SearchStrategy } from '../strategies/strategy.ts';
@@ -19,6 +20,8 @@ export class Tally {
   coverage = NO_COVERAGE;
   virtualTime = 0;
   readonly counts = { held: 0, violated: 0, undecided: 0, unjudged: 0, broke: 0 };
+  /** The simulations of schedules beyond one for each. */
+  reruns = 0;
   private events = 0;
   private known: KnownSummary | undefined;
 
@@ -31,7 +34,17 @@ export class Tally {
     return this.coverage.schedules;
   }
 
-  add({ status, virtualTime, events, coverage, violated, undecided, known = [], matched = [] }: TriagedOutcome): void {
+  add({
+    status,
+    virtualTime,
+    events,
+    coverage,
+    violated,
+    undecided,
+    known = [],
+    matched = [],
+    reruns = 0,
+  }: TriagedOutcome): void {
     const isAccepted = known.length > 0 && violated.length === 0;
     if (!isAccepted) this.counts[status]++;
     else if (undecided.length > 0) this.counts.undecided++;
@@ -45,11 +58,14 @@ export class Tally {
     }
     this.virtualTime += virtualTime;
     this.events += events;
+    this.reruns += reruns;
     this.coverage = mergeCoverage(this.coverage, coverage);
   }
 
   /** Continues from the totals of an earlier summary. */
-  restore({ held, violated, undecided, unjudged, broke, virtualTime, events, coverage, known }: SearchSummary): void {
+  restore(summary: SearchSummary): void {
+    const { held, violated, undecided, unjudged, broke, virtualTime, events, coverage, known } = summary;
+    this.reruns = summary.scheduleReruns ?? 0;
     this.known &&= addOccurrences(this.known, known);
     Object.assign(this.counts, { held, violated, undecided, unjudged, broke });
     this.virtualTime = virtualTime;
@@ -65,7 +81,8 @@ export class Tally {
       ...this.counts,
       virtualTime: this.virtualTime,
       events: this.events,
-      extraRuns: findings.runs,
+      extraRuns: this.reruns + findings.runs,
+      scheduleReruns: this.reruns,
       findings: findings.found,
       ...(this.known && { known: this.known }),
       notReproduced: findings.notReproduced,
@@ -118,9 +135,19 @@ export function emptySummary(
     coverage: NO_COVERAGE,
     reach,
     components: componentsByRole(first),
+    componentReach: reachByComponent(first, reach),
     restrictions: restrictionsOf(first.nemesis, profiles),
     gaps: gapsOf(NO_COVERAGE, reach),
   };
+}
+
+function reachByComponent({ nemesis: { topology, limits } }: SearchSpace, byRole: FaultReach): FaultReach {
+  const reach = byName<FaultReach[string]>();
+  for (const [component, nodes] of groupBy(topology.nodes, groupOf)) {
+    const exposed = nodes.filter(({ id }) => limits.spare?.includes(id) !== true);
+    reach[component] = FAULT_FAMILIES.filter((family) => exposed.some(({ role }) => byRole[role]?.includes(family)));
+  }
+  return reach;
 }
 
 function componentsByRole({ nemesis }: SearchSpace): NonNullable<SearchSummary['components']> {

@@ -6,7 +6,10 @@ import type { FaultFamily } from '../../faults/nemesis/family.ts';
 import type { RunResult } from '../../run/result.ts';
 import { smallestAccepted } from './bisect.ts';
 import { familyOf } from '../trials/families.ts';
-import { dropOneByOne } from './minimise-faults.ts';
+import { componentsOf } from '../trials/fault-places.ts';
+import { ddmin } from './ddmin.ts';
+import { dropOneByOne, weakenFaults } from './minimise-faults.ts';
+import { fewerTargets } from './weaken.ts';
 import type { ShrinkState } from './shrink-state.ts';
 
 /** Faults that destroy state cause more failures than those that cut connections, and those more than slowdowns. */
@@ -85,6 +88,18 @@ const acceptAsIs = (m: ShrinkState, faults: readonly Fault[]): boolean =>
   faults.length < m.trial.faults.length &&
   m.oracle.ask({ ...m.trial, faults }) === 'same' &&
   m.acceptFaults('faults', faults);
+
+/** Removes the faults that the failure does not need, and narrows the others to a component or the links between two. */
+export function isolateTrigger(m: ShrinkState): void {
+  ddmin(m.trial.faults, (faults) => acceptAsIs(m, faults));
+  dropOneByOne(m);
+  weakenFaults(m, (fault, nodes) => {
+    const { length } = componentsOf(fault, m.topology.nodes);
+    const isOpen = 'from' in fault && (fault.from === '*' || fault.to === '*');
+    const isNarrow = !isOpen && length <= (fault.kind === 'correlated' ? 1 : 2);
+    return isNarrow ? [] : fewerTargets(fault, nodes);
+  });
+}
 
 /**
  * Removes the last faults by bisection, which shifts no step, and then single ones. Delta debugging would spend several

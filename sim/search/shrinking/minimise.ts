@@ -25,7 +25,7 @@ import { answerOf, Oracle, type OracleOptions } from '../trials/oracle.ts';
 import { tryOtherSeeds } from './other-seeds.ts';
 import { Reanchoring } from './reanchor.ts';
 import { FULL_BUDGET, hasPrograms } from '../trials/shrink-budget.ts';
-import { keepSuspects, trimFaults, violationTime } from './likely-faults.ts';
+import { isolateTrigger, keepSuspects, trimFaults, violationTime } from './likely-faults.ts';
 import { reduceToMessages } from './messages.ts';
 import { TrialRuns } from '../trials/trial-runs.ts';
 import type { Attempt, Trial } from '../trials/trial.ts';
@@ -90,12 +90,14 @@ interface ShrinkOptions extends MinimiseOptions {
   readonly fixed?: readonly Axis[];
   /** Whether to leave the times, severities and load as they are. */
   readonly onlyRemoves?: boolean;
+  /** Whether only to find out which faults and targets the failure needs, with the same seed. */
+  readonly isTriggerOnly?: boolean;
   /** Receives the trial once a run has confirmed its failure, and then each smaller one that had a complete run. */
   readonly progress?: (best: Minimised) => void;
 }
 
 export function shrink(runs: TrialRuns, trial: Trial, options: ShrinkOptions): Minimised | undefined {
-  const { property, safetyOnly = false, budget = FULL_BUDGET, onlyRemoves = false } = options;
+  const { property, safetyOnly = false, budget = FULL_BUDGET, onlyRemoves = false, isTriggerOnly = false } = options;
   const shown = runs.of(trial);
   if (answerOf(shown, property, safetyOnly, options.way) !== 'same') return undefined;
   const { result } = shown;
@@ -117,8 +119,10 @@ export function shrink(runs: TrialRuns, trial: Trial, options: ShrinkOptions): M
   };
   options.progress?.(first);
   m.onStep = (): void => void (oracle.shortened === undefined && improve());
-  if (result !== undefined && (hasPrograms(m.topology) || result.engine.events >= MANY_EVENTS)) keepSuspects(m, result);
-  if (onlyRemoves) {
+  const savesRuns = isTriggerOnly || hasPrograms(m.topology) || (result?.engine.events ?? 0) >= MANY_EVENTS;
+  if (result !== undefined && savesRuns) keepSuspects(m, result);
+  if (isTriggerOnly) isolateTrigger(m);
+  else if (onlyRemoves) {
     trimFaults(m);
     tryOtherSeeds(m);
     weakenFaults(m, (fault, nodes) => (fault.kind === 'correlated' ? fewerTargets(fault, nodes) : []));

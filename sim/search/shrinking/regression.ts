@@ -92,7 +92,7 @@ export class RegressionTests {
         faults,
       };
       const isTimed = !faults.some(isStatedByStep);
-      if (!isTimed) this.runs.count++;
+      if (!isTimed) this.runs.noteRuns(1);
       const resolved = isTimed ? trial : bounds.resolve(trial, shrunk.faults);
       if (resolved !== undefined && this.fails(resolved)) return test;
     }
@@ -116,7 +116,8 @@ export class RegressionTests {
     shrink(this.runs, this.violates(remaining) ? remaining : drawn, {
       ...this.evaluation,
       stop,
-      budget: Math.floor(budget * SECOND_SHARE),
+      // Half of the remaining runs are kept for verifying the test.
+      budget: Math.floor(Math.min(budget * SECOND_SHARE, (this.runs.limit - this.runs.count) / 2)),
       onlyRemoves: isQuick,
       fixed: ['operations', 'nodes', 'noise'],
       progress: ({ trial }) => stages.add(trial),

@@ -34,8 +34,8 @@ export class Timing {
     this.trial = trial;
     this.evaluation = evaluation;
     if (trial.faults.length === 0) return;
-    const anchors = (this.anchors = new Anchors(scenario, trial));
-    runs.count++;
+    runs.noteRuns(1);
+    const anchors = (this.anchors = new Anchors(runs.scenario, trial));
     for (const fault of trial.faults) {
       const anchor = anchors.start(fault);
       if (anchor === undefined) continue;

@@ -16,7 +16,14 @@ import { isObjective } from '../../check/core/applicability.ts';
 import { schedule, scheduleJson } from '../../faults/core/schedule.ts';
 import { resolveLimits, usualQuietBefore } from '../../faults/nemesis/limits.ts';
 import type { NemesisProfile } from '../../faults/nemesis/profile.ts';
-import { extensionFor, hasOnlySlos, hasStormChecks, lacksRecoveryTime, measuresRecovery, type Requirements } from '../../run/fault-window.ts';
+import {
+  extensionFor,
+  hasOnlySlos,
+  hasStormChecks,
+  lacksRecoveryTime,
+  measuresRecovery,
+  type Requirements,
+} from '../../run/fault-window.ts';
 import { readParams } from '../../run/params.ts';
 import { evaluatedPilotRun } from '../../run/pilot-verdicts.ts';
 import { pilotRun } from '../../run/pilot.ts';
@@ -24,6 +31,7 @@ import type { Scenario } from '../../run/scenario.ts';
 import { extendedNemesis, nemesisOf, type NemesisOf } from '../../run/topology-of.ts';
 import type { World } from '../../world/world.ts';
 import { coverageOf, NO_COVERAGE, type Coverage } from '../coverage/coverage.ts';
+import { verdictCoverage, type Searched } from '../coverage/verdict-coverage.ts';
 import { workWarningsOf } from '../coverage/work-warnings.ts';
 import { ScheduleSources, type Piloting, type PilotProgress } from './sources.ts';
 import type { StormPlan } from './storm.ts';
@@ -279,16 +287,16 @@ export class SearchSpace {
     const piloted = pilot && evaluatedPilotRun(scenario, run, pilot, complete, progress);
     const trial = piloted === undefined ? this.trial(index, progress) : { ...run, faults: piloted.faults };
     progress?.(trial.faults);
-    const first = piloted?.result && outcomeFrom(index, trial, piloted, this.safetyOnly);
+    const outcomeOf = (one: Attempt): SearchOutcome => outcomeFrom(index, trial, one, this.safetyOnly, this);
+    const first = piloted?.result && outcomeOf(piloted);
     if (first !== undefined && first.status !== 'violated' && !isSampled) return first;
     const rerun = (first?.status === 'violated' && (isKept ? piloted : confirm?.(trial))) || attempt(scenario, trial);
-    const second = outcomeFrom(index, trial, rerun, this.safetyOnly);
+    const second = outcomeOf(rerun);
     if (isKept && second.violated.length > 0) keep(trial, rerun);
     const outcome = first === undefined || scenario === this.scenario ? second : { ...second, digest: first.digest };
     if (first !== undefined && diverged !== undefined && comparable(first) !== comparable(outcome)) diverged();
     const judged = withoutExtensionEffects(scenario, trial, rerun);
-    const final =
-      judged === rerun ? outcome : { ...outcomeFrom(index, trial, judged, this.safetyOnly), digest: outcome.digest };
+    const final = judged === rerun ? outcome : { ...outcomeOf(judged), digest: outcome.digest };
     return this.plan?.complete(final) ?? final;
   }
 
@@ -336,8 +344,14 @@ export function* searchSchedules(
     yield space.outcome(from + done * step);
 }
 
-/** Converts the attempt of a trial into a search outcome. */
-export function outcomeFrom(index: number, trial: Trial, outcome: Attempt, safetyOnly: boolean): SearchOutcome {
+/** Converts the attempt of a trial into a search outcome. With `space`, its coverage counts the verdicts too. */
+export function outcomeFrom(
+  index: number,
+  trial: Trial,
+  outcome: Attempt,
+  safetyOnly: boolean,
+  space?: Searched,
+): SearchOutcome {
   const { result, error } = outcome;
   const violated = failuresOf(outcome, safetyOnly);
   const unjudged = unevaluatedIn(outcome, safetyOnly);
@@ -365,6 +379,7 @@ export function outcomeFrom(index: number, trial: Trial, outcome: Attempt, safet
     operations: { begun: operations.length, ok: operations.filter(({ outcome: how }) => how === 'ok').length },
     coverage: {
       ...coverage,
+      ...(space && verdictCoverage(trial, outcome, space, safetyOnly)),
       ...(reasons.length > 0 && { reasons }),
       ...(routeWarnings && { routeWarnings }),
       ...(workWarnings.length > 0 && { workWarnings }),

@@ -91,7 +91,7 @@ export class Oracle {
   /** Counts one pilot run. Returns false if the budget is used up or `stop` returned true. */
   spend(): boolean {
     const isAdmitted = this.admit();
-    if (isAdmitted) this.trials.count++;
+    if (isAdmitted) this.trials.noteRuns(1);
     return isAdmitted;
   }
 
@@ -107,7 +107,7 @@ export class Oracle {
   }
 
   private admit(): boolean {
-    if (this.runs >= this.budget) this.ended ??= 'budget';
+    if (this.runs >= this.budget || this.trials.count >= this.trials.limit) this.ended ??= 'budget';
     else if (this.stop()) this.ended ??= 'stopped';
     if (this.ended === undefined) this.runs++;
     return this.ended === undefined;
@@ -115,7 +115,7 @@ export class Oracle {
 
   private shortenedRun(trial: Trial): Attempt | undefined {
     if (this.shortened === undefined) return undefined;
-    this.trials.count++;
+    this.trials.noteRuns(1);
     const outcome = attempt(this.shortened, trial);
     if (outcome.result !== undefined) return outcome;
     // Another check may throw on the state of an unfinished run.

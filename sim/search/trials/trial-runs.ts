@@ -1,5 +1,6 @@
 /** Runs and counts the trials that analyse one failure, and reuses recent results. */
 import { parseSchedule } from '../../faults/core/schedule.ts';
+import { countingRuns } from '../../run/counting-runs.ts';
 import { replayOptionsOf, reproOf } from '../../run/repro.ts';
 import type { RunResult } from '../../run/result.ts';
 import { run } from '../../run/run.ts';
@@ -30,29 +31,65 @@ export function trialOf(result: RunResult): Trial {
   } as Trial;
 }
 
+/** Thrown to abandon an optional analysis. */
+const OVER_LIMIT = new Error('the analysis has used up its runs');
+
 export class TrialRuns {
   readonly scenario: Scenario;
-  /**
-   * The number of runs so far. It includes results that the analysis of another failure has left, so that it does not
-   * depend on how failures are distributed to workers.
-   */
-  count = 0;
+  /** The value of `count` at which shrinking ends. */
+  limit = Infinity;
+  private isLimitStrict = false;
+  private simulated = 0;
+  private requested = 0;
+  private readonly isShared: boolean;
   private readonly counted = new Set<string>();
   private readonly recent: RecentRuns;
   private readonly repeat: Repeat | undefined;
 
-  constructor(scenario: Scenario, recent: RecentRuns = new Map(), repeat?: Repeat) {
+  /** `shared` has the results that the analyses of other failures have left. */
+  constructor(scenario: Scenario, shared?: RecentRuns, repeat?: Repeat) {
     this.repeat = repeat;
-    this.scenario = scenario;
-    this.recent = recent;
+    this.scenario = countingRuns(scenario, () => this.simulated++);
+    this.recent = shared ?? new Map();
+    this.isShared = shared !== undefined;
+  }
+
+  /**
+   * The number of simulations so far. With shared results, that would depend on how failures are distributed to workers,
+   * so each distinct trial then counts as one.
+   */
+  get count(): number {
+    return this.isShared ? this.requested : this.simulated;
+  }
+
+  /** Notes runs of `scenario` that the caller makes itself. */
+  noteRuns(count: number): void {
+    if (this.isLimitStrict && this.count >= this.limit) throw OVER_LIMIT;
+    this.requested += count;
+  }
+
+  /** Returns the result of `analyse`, or undefined if it needs another run after `count` has reached `limit`. */
+  within<T>(limit: number, analyse: () => T): T | undefined {
+    const before = this.limit;
+    this.limit = limit;
+    this.isLimitStrict = true;
+    try {
+      return analyse();
+    } catch (error) {
+      if (error === OVER_LIMIT) return undefined;
+      throw error;
+    } finally {
+      this.limit = before;
+      this.isLimitStrict = false;
+    }
   }
 
   /** @throws ConfigError if the trial is invalid. */
   of(trial: Trial): Attempt {
     const key = keyOf(trial);
-    const outcome = this.recent.get(key) ?? this.baselineOf(trial) ?? attempt(this.scenario, trial);
-    if (!this.counted.has(key)) this.count++;
+    if (!this.counted.has(key)) this.noteRuns(1);
     this.counted.add(key);
+    const outcome = this.recent.get(key) ?? this.baselineOf(trial) ?? attempt(this.scenario, trial);
     this.keep(key, outcome);
     return outcome;
   }
@@ -61,7 +98,7 @@ export class TrialRuns {
   repeats(trial: Trial, earlier: Attempt): boolean {
     const summaryOf = ({ result, error }: Attempt): string =>
       JSON.stringify([error, result?.digest, result?.verdicts.map(({ status }) => status)]);
-    this.count++;
+    this.requested++;
     const result = earlier.result && this.repeat?.(earlier.result);
     // A recorded run can differ merely because it is recorded, so only a plain run can refute the failure.
     if (result !== undefined && summaryOf(earlier) === summaryOf({ result })) return true;

@@ -1,0 +1,47 @@
+/** The first screen of a search's page: its checks, its failures, and a grid of the faults that it has tried. */
+import type { Status } from '../../sim/check/core/verdict.ts';
+
+export interface Overview {
+  readonly question: string;
+  readonly totals: readonly string[];
+  readonly checks: readonly CheckRow[];
+  readonly failures: readonly FailureLink[];
+  readonly components: readonly string[];
+  /** For each fault family, a cell for each component. */
+  readonly grid: readonly { readonly family: string; readonly cells: readonly GridCell[] }[];
+}
+
+/** A check, with the number of schedules that had each verdict. */
+export interface CheckRow {
+  readonly check: string;
+  /** `known` means that all its violations are accepted. */
+  readonly status: Status | 'known';
+  readonly held: number;
+  readonly violated: number;
+  readonly undecided: number;
+  /** The number of its findings in experiments, which are no schedules. */
+  readonly experiments: number;
+}
+
+export interface FailureLink {
+  readonly title: string;
+  readonly remark: string;
+  /** The anchor of its section. */
+  readonly id: string;
+  /** The URL of its example's own report. */
+  readonly page: string | undefined;
+}
+
+export interface GridCell {
+  /**
+   * `failed`: the fault is part of a trigger. `mixed`: schedules with it have failed, but it was not shown to be needed.
+   * `excluded`: the search could not inject it.
+   */
+  readonly state: 'failed' | 'mixed' | 'held' | 'undecided' | 'untried' | 'excluded';
+  /** The number of schedules in which the fault had an effect, and of those that failed and that held. */
+  readonly runs: number;
+  readonly failed: number;
+  readonly held: number;
+  /** The worst failure that it triggers: its number from 1, and the place of the example. */
+  readonly failure?: { readonly number: number } & Pick<FailureLink, 'id' | 'page'>;
+}

@@ -1,0 +1,92 @@
+/** Prints the overview of a search as HTML. It needs no script: every control is a link. */
+import { counted, grouped } from '../../explain/base/quantity.ts';
+import { framedTable, numeric } from '../base/html-table.ts';
+import { html, isolated, type Markup } from '../base/markup.ts';
+import { statusMark } from '../html/status-mark.ts';
+import type { CheckRow, FailureLink, GridCell, Overview } from '../model/overview.ts';
+
+/** Only files in the same folder as the report are linked. */
+export const LOCAL_FILE = /^[\w.%-]+$/;
+
+const urlOf = ({ id, page = '' }: Pick<FailureLink, 'id' | 'page'>): string =>
+  LOCAL_FILE.test(page) ? page : `#${id}`;
+
+function checkMarkup({ check, status, held, violated, undecided, experiments }: CheckRow): Markup {
+  const counts =
+    experiments > 0 && held + violated === 0
+      ? html`<td class="number" colspan="3">${counted(experiments, 'failure')} in experiments</td>`
+      : [held, violated, undecided].map((count) => html`<td class="number">${grouped(count)}</td>`);
+  return html`<tr>
+    <th scope="row">${isolated(check)}</th>
+    <td>${status === 'known' ? html`<span class="mark undecided">known</span>` : statusMark(status)}</td>
+    ${counts}
+  </tr>`;
+}
+
+const failureMarkup = (failure: FailureLink): Markup =>
+  html`<li>
+    <a href="${urlOf(failure)}">${isolated(failure.title)}</a>
+    ${failure.remark !== '' && html`<a class="remark" href="#${failure.id}">${isolated(failure.remark)}</a>`}
+  </li>`;
+
+/** The sample and the meaning of each state. */
+const LEGEND: Readonly<Record<GridCell['state'], readonly [string, string]>> = {
+  failed: ['✗ #n', 'part of a trigger of failure n'],
+  held: ['✓ n', 'held in n schedules, failed in none'],
+  mixed: ['n/m', 'n of m schedules failed, perhaps through their other faults'],
+  undecided: ['?', 'no failure, but a check had no verdict'],
+  untried: ['○', 'not tried, or had no effect'],
+  excluded: ['–', 'excluded'],
+};
+
+function cellMarkup({ state, runs, held, failed, failure }: GridCell, place: string): Markup {
+  const [sample, meaning] = LEGEND[state];
+  const title = `${place}: ${runs > 0 ? `of ${counted(runs, 'schedule')}, ${held} held and ${failed} failed` : meaning}`;
+  if (failure !== undefined) {
+    const label = `${place} triggers failure ${failure.number}`;
+    return html`<td class="is-failed">
+      <a href="${urlOf(failure)}" aria-label="${label}" title="${label}">✗ #${failure.number}</a>
+    </td>`;
+  }
+  const text = state === 'held' ? `✓ ${grouped(held)}` : state === 'mixed' ? `${failed}/${runs}` : sample;
+  return html`<td class="is-${state}" title="${title}">${text}</td>`;
+}
+
+function gridMarkup({ components, grid }: Overview): Markup {
+  const rows = grid.map(
+    ({ family, cells }) =>
+      html`<tr>
+        <th scope="row">${family}</th>
+        ${cells.map((cell, i) => cellMarkup(cell, `${family} on ${components[i]}`))}
+      </tr>`,
+  );
+  const legend = Object.entries(LEGEND)
+    .filter(([state]) => grid.some(({ cells }) => cells.some((cell) => cell.state === state)))
+    .map(([state, [sample, meaning]]) => html`<li><span class="is-${state}">${sample}</span> ${meaning}</li>`);
+  return html`<section class="fault-grid" aria-labelledby="fault-grid">
+    <h2 id="fault-grid">Faults by component</h2>
+    ${framedTable(['fault', ...components.map((name) => html`<th scope="col">${isolated(name)}</th>`)], rows)}
+    <ul>
+      ${legend}
+    </ul>
+  </section>`;
+}
+
+export function overviewMarkup(overview: Overview): Markup {
+  const { checks, failures, grid } = overview;
+  const heads = ['check', 'result', numeric('held'), numeric('violated'), numeric('no verdict')];
+  const checkSection = html`<section class="check-counts" aria-labelledby="check-counts">
+    <h2 id="check-counts">Checks, by number of schedules</h2>
+    ${framedTable(heads, checks.map(checkMarkup))}
+  </section>`;
+  const failureSection = html`<section class="failure-list" aria-labelledby="failure-list">
+    <h2 id="failure-list">Failures</h2>
+    <ol>
+      ${failures.map(failureMarkup)}
+    </ol>
+  </section>`;
+  return html`<div class="search-overview">
+    <div>${checks.length > 0 && checkSection} ${failures.length > 0 && failureSection}</div>
+    ${grid.length > 0 && gridMarkup(overview)}
+  </div>`;
+}

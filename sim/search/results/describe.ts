@@ -1,0 +1,86 @@
+/** Turns a shrunk failure into the fields of its finding. It makes no run. */
+import { witnessTime } from '../../base/witness-time.ts';
+import { isCheckNamed } from '../../check/core/check-id.ts';
+import type { Verdict } from '../../check/core/verdict.ts';
+import { scheduleJson, type FaultSchedule } from '../../faults/core/schedule.ts';
+import { reproOf } from '../../run/repro.ts';
+import type { RunResult } from '../../run/result.ts';
+import { topologyOf } from '../../run/topology-of.ts';
+import { placesOf } from '../known/fault-pattern.ts';
+import type { Minimised } from '../shrinking/minimise.ts';
+import type { NecessityRow } from '../shrinking/necessity.ts';
+import type { SearchOutcome, SearchSpace } from '../strategies/search.ts';
+import { causesOf, signatureOf } from '../trials/signature.ts';
+import { classifyError, failuresOf, isProgress, type ErrorText, type Trial } from '../trials/trial.ts';
+import { classifyViolation, NOT_RECOVERED, violationKind } from '../trials/violation-kind.ts';
+import type { Finding } from './summary.ts';
+
+/** Returns the faults that remain after shrinking, as they were generated. */
+export const remainingOf = ({ faults }: Trial, { trial }: Minimised): FaultSchedule =>
+  faults.filter(({ id }) => trial.faults.some((fault) => fault.id === id));
+
+/** `verdict` is absent if the run has ended with an error. */
+function impactOf(
+  verdict: Verdict | undefined,
+  way: string | undefined,
+  objectives: readonly string[],
+): NonNullable<Finding['impact']> {
+  if (verdict === undefined || !isProgress(verdict.kind) || verdict.witness?.lost !== undefined) return 'safety';
+  return objectives.includes(verdict.check) && way !== NOT_RECOVERED ? 'slo' : 'outage';
+}
+
+const otherViolations = (
+  result: RunResult,
+  own: Verdict | undefined,
+  safetyOnly: boolean,
+): NonNullable<Finding['alsoViolates']> =>
+  failuresOf({ result }, safetyOnly)
+    .filter((property) => property !== own?.check)
+    .map((property) => ({ property, way: violationKind(result, property) }));
+
+interface Evidence {
+  /** The trial from which shrinking started. */
+  readonly drawn: Trial;
+  readonly minimised: Minimised;
+  readonly table: readonly NecessityRow[];
+  readonly errorText: ErrorText;
+  readonly limits: Pick<Finding['minimising'], 'budget' | 'onlyRemoves' | 'isTriggerOnly'>;
+  /** The number of client operations before shrinking. */
+  readonly operations: number;
+}
+
+export function describe(
+  { scenario, nemesis, objectives, safetyOnly }: SearchSpace,
+  outcome: SearchOutcome,
+  property: string,
+  { drawn, minimised, table, errorText, limits, operations }: Evidence,
+): Finding {
+  const { trial, result, thrown, runs, steps, ended } = minimised;
+  const kind = result && classifyViolation(result, property);
+  const verdict: Verdict | undefined = result?.verdicts.find((one) => isCheckNamed(one, property));
+  const at = result && verdict?.witness && witnessTime(verdict.witness, result);
+  const load = { from: operations, to: result?.operations.length ?? operations };
+  const isReduced = (trial.limited ?? trial.sequences ?? steps.nodes) !== undefined && load.to < load.from;
+  const { nodes } = topologyOf(scenario, trial.params);
+  const alsoViolates = result === undefined ? [] : otherViolations(result, verdict, safetyOnly);
+  return {
+    property,
+    ...(kind ?? (thrown && { violation: classifyError(thrown) })),
+    signature: signatureOf({ property, way: kind?.way ?? '' }, verdict, trial.faults, nodes),
+    impact: impactOf(verdict, kind?.way, objectives),
+    ...(alsoViolates.length > 0 && { alsoViolates }),
+    message: verdict?.message ?? (thrown && errorText(thrown)) ?? property,
+    ...(at === undefined ? {} : { at }),
+    count: 1,
+    index: outcome.index,
+    seed: outcome.seed,
+    drawn: outcome.schedule,
+    schedule: scheduleJson(trial.faults),
+    ...placesOf(trial.faults, nodes),
+    causes: causesOf(remainingOf(drawn, minimised), nemesis.topology.nodes),
+    ...(result === undefined ? { broken: { seed: trial.seed, params: trial.params } } : {}),
+    minimising: { runs, steps, ended, ...limits, ...(isReduced && { load }) },
+    necessity: table,
+    ...(result === undefined ? {} : { repro: reproOf(result) }),
+  };
+}

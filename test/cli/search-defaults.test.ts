@@ -1,0 +1,102 @@
+/** `orrery search` without a budget: its groups, its early stop, its count of runs, and Ctrl-C. */
+import { spawn } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { describe, expect, test } from '@jest/globals';
+import { checksOf, searchFolders, searchIn, searchResults } from '../support/search-command.ts';
+
+const folder = searchFolders();
+const FRAGILE = { 'fragile.orrery.ts': readFileSync('test/fixtures/protocols/fragile.ts', 'utf8') };
+const fragile = (line, files = {}) => searchIn(folder({ ...FRAGILE, ...files }), line, { RUN_LOG: 'runs' });
+const accepting = (...entries) => ({
+  'orrery.known.yaml': JSON.stringify(entries.map((entry) => ({ scenario: 'fragile', reason: 'known', ...entry }))),
+});
+const CHECKS = ['rows are kept', 'the index is kept', 'web works'];
+
+let searched;
+const plain = () => (searched ??= fragile('--jobs 1'));
+
+describe('a failed search without a budget @slow', () => {
+  test('presents lost data before an outage, each with one shrunk example and one page', () => {
+    const { status, groups, pages, stdout } = plain();
+    expect(status).toBe(1);
+    expect(groups.map(checksOf)).toEqual([CHECKS.slice(0, 2), ['web works']]);
+    expect(groups.map(({ example }) => example.regression.faults.length)).toEqual([1, 1]);
+    expect(groups[0].findings.flatMap(({ patterns }) => patterns)).toContain('pause on db');
+    expect([pages.length, stdout.match(/^✗/gm).length]).toEqual([2, 2]);
+  });
+
+  test('stops early, and names the checks that have held and the flag that runs everything', () => {
+    const { file, stdout } = plain();
+    expect(file.stoppedEarly).toBe(true);
+    expect(file.schedules).toBeLessThan(150);
+    expect(file.coverage.verdicts['time advances'].violated).toBe(0);
+    expect(stdout).toMatch(/held.*time advances[^]*--schedules 1000/);
+  });
+
+  test('has the same result with any number of workers', () => {
+    const { file, stdout } = fragile('--jobs 3');
+    expect({ file, stdout }).toEqual({ file: plain().file, stdout: plain().stdout });
+  });
+
+  test('continues with --resume to the result of an explicit budget, which is used in full', () => {
+    const { file } = fragile('--schedules 200');
+    expect([file.schedules, file.stoppedEarly]).toEqual([200, undefined]);
+    expect(searchIn(fragile('').cwd, '--resume --schedules 200').file).toEqual(file);
+  });
+
+  test('is not hidden by an accepted trigger of the same check', () => {
+    const known = accepting({ check: CHECKS[0], faults: ['crash on db'] }, { check: CHECKS[1] }, { check: CHECKS[2] });
+    expect(fragile('', known).groups).toMatchObject([{ example: { patterns: ['pause on db'] } }]);
+  });
+
+  test('of double-charge is one failure with a table of triggers', () => {
+    const { groups, lines, stdout } = searchIn(folder(), 'double-charge');
+    expect(groups).toHaveLength(1);
+    expect(stdout.match(/orrery replay/g).length).toBeGreaterThan(4);
+    expect(lines).toBeLessThanOrEqual(150);
+  });
+});
+
+test.each([
+  ['no failure', '-p fixed=true', {}],
+  ['only accepted failures', '', accepting(...CHECKS.map((check) => ({ check })))],
+])('a search with %s does not stop early @slow', (_, line, files) => {
+  const { status, file } = fragile(line, files);
+  expect([status, file.schedules, file.stoppedEarly]).toEqual([0, 1000, undefined]);
+});
+
+test.each([
+  ['', {}],
+  ['--schedules 8 --no-shrink', {}],
+  ['--schedules 8 --futures 2 --check-determinism', {}],
+  ['--schedules 20', accepting({ check: CHECKS[0], faults: ['crash on db'] })],
+])('a search with "%s" and %j counts every simulation @slow', (line, files) => {
+  const { cwd, file } = line === '' ? plain() : fragile(`${line} --jobs 1`, files);
+  expect(file.schedules + file.extraRuns).toBe(readFileSync(join(cwd, 'runs')).length);
+});
+
+// Loading the project's scenario starts esbuild's child process, which receives the signal too.
+test.each([
+  ['the search', '--schedules 100000', /orrery replay/],
+  ['the reports', '--schedules 1', /1 schedule .* \d:\d\d\n/],
+])(
+  'Ctrl-C to the process group during %s keeps the findings and their reports @slow',
+  async (_, flags, moment) => {
+    const cwd = folder(FRAGILE);
+    const args = [resolve('dist/cli/orrery.js'), ...`search double-charge --seed 1 ${flags}`.split(' ')];
+    const child = spawn(process.execPath, args, { cwd, detached: true });
+    let stdout = '';
+    let stderr = '';
+    child.stdout.on('data', (text) => void (stdout += text));
+    child.stderr.on('data', (text) => {
+      if (!moment.test(stderr) && moment.test(stderr + text)) process.kill(-child.pid, 'SIGINT');
+      stderr += text;
+    });
+    expect(await new Promise((done) => child.on('close', done))).toBe(130);
+    const { pages, page } = searchResults(cwd);
+    expect([pages.length, existsSync(page)]).toEqual([1, true]);
+    expect(stdout).toContain(pages[0]);
+  },
+  120_000,
+);

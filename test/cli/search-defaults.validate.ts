@@ -1,0 +1,33 @@
+/** Searches of larger systems without a flag give a short answer. */
+import { resolve } from 'node:path';
+import { expect, test } from '@jest/globals';
+import { checksOf, searchFolders, searchIn } from '../support/search-command.ts';
+
+const folder = searchFolders();
+
+function search(line) {
+  const searched = searchIn(folder(), line);
+  expect([searched.status, searched.file.stoppedEarly]).toEqual([1, true]);
+  expect(searched.lines).toBeLessThanOrEqual(150);
+  return searched;
+}
+
+test('the split brain is one failure of three checks', () => {
+  const { groups } = search('split-brain');
+  expect(groups.filter(({ impact }) => impact === 'safety').map(checksOf)).toEqual([
+    ['linearizable register', 'no acknowledged write is lost', 'one leader per term'],
+  ]);
+});
+
+test('the URL shortener has stale reads from its database and its cache, an outage, and one table of SLO misses', () => {
+  const { groups } = search('url-shortener -p links.read-from=primary');
+  expect(groups.map(({ impact }) => impact)).toEqual(['safety', 'outage', 'slo']);
+  const triggers = groups[0].findings.map(({ targets }) => targets.map(({ component }) => component).join());
+  expect(triggers).toEqual(expect.arrayContaining(['links', 'api,redis']));
+  expect(groups[2].findings.filter(({ minimising }) => !minimising.isTriggerOnly)).toHaveLength(1);
+});
+
+test('nine of ten schedules of a design with only a recovery check evaluate it', () => {
+  const { file } = search(resolve('test/fixtures/designs/checkout.yaml'));
+  expect(file.held + file.violated).toBeGreaterThanOrEqual(0.9 * file.schedules);
+});

@@ -1,0 +1,38 @@
+/** The overview of a search, on a laptop and on a phone, offline and without a mouse. */
+import { resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { expect, test } from '@jest/globals';
+import { describeInBrowser } from '../support/browser.ts';
+import { searchFolders, searchIn } from '../support/search-command.ts';
+
+const folder = searchFolders();
+
+describeInBrowser('the page of a search', (browser) => {
+  async function open(line) {
+    const page = await browser().newPage({ viewport: { width: 1366, height: 768 }, offline: true });
+    await page.goto(pathToFileURL(searchIn(folder(), line).page).href);
+    return page;
+  }
+
+  test.each([true, false])(
+    'has all checks and the grid on its first screen, with fixed=%s',
+    async (fixed) => {
+      const page = await open(`${resolve('test/fixtures/protocols/fragile.ts')} --schedules 20 -p fixed=${fixed}`);
+      expect(await page.locator('.check-counts tbody tr').count()).toBe(4);
+      expect((await page.locator('td.is-failed').count()) === 0).toBe(fixed);
+      const { y, height } = await page.locator('.search-overview').boundingBox();
+      expect(y + height).toBeLessThanOrEqual(768);
+      await page.setViewportSize({ width: 360, height: 740 });
+      expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(360);
+    },
+    120_000,
+  );
+
+  test('opens a trigger or an example from a cell with the keyboard', async () => {
+    const page = await open('double-charge --schedules 2');
+    await page.locator('td.is-failed a[href^="#"]').first().press('Enter');
+    expect(await page.locator('tr:target').innerText()).toContain('orrery replay');
+    await page.locator('td.is-failed a[href$=".html"]').first().press('Enter');
+    await page.waitForURL(/double-charge-1_\d\.html/);
+  }, 120_000);
+});
