@@ -14,13 +14,15 @@ export interface Overview {
 /** A check, with the number of schedules that had each verdict. */
 export interface CheckRow {
   readonly check: string;
-  /** `known` means that all its violations are accepted. */
-  readonly status: Status | 'known';
+  /** `accepted` means that its violations do not fail the search. */
+  readonly status: Status | 'accepted';
   readonly held: number;
   readonly violated: number;
   readonly undecided: number;
-  /** The number of its findings in experiments, which are no schedules. */
-  readonly experiments: number;
+  /** For a check of the experiments, which are no schedules, the number of routes that they have tested. */
+  readonly routes: number | undefined;
+  /** For a `sometimes` check, which no single schedule can violate, the number of schedules that have reached it. */
+  readonly reached: number | undefined;
 }
 
 export interface FailureLink {

@@ -11,14 +11,16 @@ export const LOCAL_FILE = /^[\w.%-]+$/;
 const urlOf = ({ id, page = '' }: Pick<FailureLink, 'id' | 'page'>): string =>
   LOCAL_FILE.test(page) ? page : `#${id}`;
 
-function checkMarkup({ check, status, held, violated, undecided, experiments }: CheckRow): Markup {
+function checkMarkup({ check, status, held, violated, undecided, routes, reached }: CheckRow): Markup {
+  let remark = reached === undefined ? undefined : `reached in ${grouped(reached)}`;
+  if (routes !== undefined && held + violated === 0) remark = `experiments on ${counted(routes, 'route')}`;
   const counts =
-    experiments > 0 && held + violated === 0
-      ? html`<td class="number" colspan="3">${counted(experiments, 'failure')} in experiments</td>`
+    remark !== undefined
+      ? html`<td class="number" colspan="3">${remark}</td>`
       : [held, violated, undecided].map((count) => html`<td class="number">${grouped(count)}</td>`);
   return html`<tr>
     <th scope="row">${isolated(check)}</th>
-    <td>${status === 'known' ? html`<span class="mark undecided">known</span>` : statusMark(status)}</td>
+    <td>${status === 'accepted' ? html`<span class="mark undecided">accepted</span>` : statusMark(status)}</td>
     ${counts}
   </tr>`;
 }
@@ -64,7 +66,7 @@ function gridMarkup({ components, grid }: Overview): Markup {
     .filter(([state]) => grid.some(({ cells }) => cells.some((cell) => cell.state === state)))
     .map(([state, [sample, meaning]]) => html`<li><span class="is-${state}">${sample}</span> ${meaning}</li>`);
   return html`<section class="fault-grid" aria-labelledby="fault-grid">
-    <h2 id="fault-grid">Faults by component</h2>
+    <h2 id="fault-grid">Faults of the schedules, by component</h2>
     ${framedTable(['fault', ...components.map((name) => html`<th scope="col">${isolated(name)}</th>`)], rows)}
     <ul>
       ${legend}

@@ -4,30 +4,35 @@ import { byName } from '../../sim/base/by-name.ts';
 import { FAULT_FAMILIES, type FaultFamily } from '../../sim/faults/nemesis/family.ts';
 import type { SearchSummary } from '../../sim/search/results/summary.ts';
 import type { CheckRow, FailureLink, GridCell, Overview } from '../model/overview.ts';
-import { experimentCounts } from './experiment-texts.ts';
 import type { GroupEntry } from './failure-groups.ts';
 import { countsText, faultNoun } from './finding-text.ts';
 import type { SearchEntry } from './search-entry.ts';
 import { triggerName } from './trigger-table.ts';
 
-const ORDER: readonly CheckRow['status'][] = ['violated', 'known', 'undecided', 'held'];
+const ORDER: readonly CheckRow['status'][] = ['violated', 'accepted', 'undecided', 'held'];
 
 /** Returns every check, the violated ones first. A search file from before release 0.7.0 has no counts, and gets none. */
 function checkRows(summary: SearchSummary, groups: readonly GroupEntry[]): readonly CheckRow[] {
-  const { schedules, coverage, findings, known, notReproduced } = summary;
+  const { schedules, coverage, experiments, known, notReproduced } = summary;
   if (coverage.verdicts === undefined && schedules > 0) return [];
   const verdicts = byName(coverage.verdicts);
+  const ofExperiments = byName(experiments?.checks);
   const failed = groups.flatMap(({ checks }) => checks);
-  const declared = Object.keys(coverage.checks ?? {}).filter((check) => !Object.hasOwn(coverage.sometimes, check));
-  const rows = [...new Set([...failed, ...declared, ...Object.keys(verdicts)])].map((check): CheckRow => {
-    const { held = 0, violated = 0 } = verdicts[check] ?? {};
-    const isAccepted = known !== undefined && notReproduced.length === 0;
-    let status: CheckRow['status'] = held > 0 ? 'held' : 'undecided';
-    if (violated > 0) status = isAccepted ? 'known' : 'violated';
-    if (failed.includes(check)) status = 'violated';
-    const experiments = findings.filter(({ property, experiment }) => experiment && property === check).length;
-    return { check, status, held, violated, undecided: schedules - held - violated, experiments };
-  });
+  const declared = Object.keys(coverage.checks ?? {});
+  const sometimes = byName(coverage.sometimes);
+  const rows = [...new Set([...failed, ...Object.keys(ofExperiments), ...declared, ...Object.keys(verdicts)])].map(
+    (check): CheckRow => {
+      const { held = 0, violated = 0 } = verdicts[check] ?? {};
+      const isAccepted = known !== undefined && notReproduced.length === 0;
+      const { routes, differences = 0 } = ofExperiments[check] ?? {};
+      const reached = sometimes[check]?.held;
+      let status: CheckRow['status'] = held + (routes ?? reached ?? 0) > 0 ? 'held' : 'undecided';
+      if (differences > 0) status = 'accepted';
+      if (violated > 0) status = isAccepted ? 'accepted' : 'violated';
+      if (failed.includes(check)) status = 'violated';
+      return { check, status, held, violated, undecided: schedules - held - violated, routes, reached };
+    },
+  );
   return rows.sort((a, b) => ORDER.indexOf(a.status) - ORDER.indexOf(b.status));
 }
 
@@ -76,7 +81,12 @@ function gridOf(
 
 export const searchOverview = (entry: SearchEntry, groups: readonly GroupEntry[]): Overview => ({
   question: entry.summary.question,
-  totals: [countsText(entry), ...experimentCounts(entry.summary)],
+  totals: [
+    countsText(entry),
+    ...(entry.summary.experiments
+      ? [`${counted(entry.summary.experiments.executions, 'execution')} in experiments`]
+      : []),
+  ],
   checks: checkRows(entry.summary, groups),
   failures: groups.map(linkOf),
   ...gridOf(entry.summary, groups),

@@ -144,8 +144,8 @@ function failureBlocks(
 ): readonly Block[] {
   const textsOf = (status: 'held' | 'violated'): readonly string[] =>
     checks
-      .filter((one) => one.status === status && one[status] > 0)
-      .map((one) => `${one.check} (${counted(one[status], 'schedule')})`);
+      .filter((one) => one.status === status && (one[status] > 0 || one.routes !== undefined))
+      .map((one) => `${one.check} (${one[status] > 0 ? counted(one[status], 'schedule') : 'experiments'})`);
   const skipped = unexamined === 0 ? '' : `; ${counted(unexamined, 'violation')} may have further triggers`;
   const advice = [
     `the last schedules showed no new kind of failure${skipped}`,

@@ -126,6 +126,17 @@ describe('the report', () => {
     expect(searchMarkdown(entry).match(/STEP/g)).toHaveLength(5);
   });
 
+  test('lists the checks of the experiments', () => {
+    const checks = {
+      a: { routes: 2, differences: 1 },
+      b: { routes: 0, differences: 0 },
+      c: { routes: 2, differences: 0 },
+    };
+    const experiments = { executions: 9, tested: [], untested: [], harmless: [], warnings: [], checks };
+    const { overview } = searchReport(entryOf([], { verdicts: {} }, { experiments }));
+    expect(overview.checks.map(({ status }) => status)).toEqual(['accepted', 'undecided', 'held']);
+  });
+
   test('calls only those checks and cells held that have held and never failed', () => {
     const verdicts = { a: { held: 5, violated: 4 }, b: { held: 7, violated: 0 } };
     const counts = (held, failed) => ({ runs: 3, held, failed });

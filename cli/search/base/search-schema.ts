@@ -264,6 +264,7 @@ export const experimentSummary = v.object({
   writes: v.optional(texts),
   isUndecided: v.optional(v.literal(true)),
   tested: texts,
+  checks: v.optional(recordOf(v.object({ routes: count, differences: count }))),
   untested,
   harmless: v.array(v.object(difference)),
   warnings: v.array(finding),

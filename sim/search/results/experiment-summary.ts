@@ -1,7 +1,7 @@
 /** Derives the findings of a search's experiments, their warnings and their gaps from the log. */
 import { groupBy } from '../../base/collections.ts';
 import { canonicalJson } from '../../base/json.ts';
-import type { ExperimentReport } from '../../world/experiment.ts';
+import { EXPERIMENT_CHECKS, type ExperimentReport } from '../../world/experiment.ts';
 import type { FindingIdentity } from '../known/known-finding.ts';
 import { accepts, entriesFor, newDataOf } from '../known/known-suspects.ts';
 import {
@@ -100,6 +100,25 @@ function mustTestWrites(survey: ExperimentReport, owns: (batch: number) => boole
   return untested.some(({ isData }) => !isData) && untested.every(({ code }) => code !== 'no-data-store');
 }
 
+/** A route does not count as tested if it has a difference that no proof has decided. */
+function countsByCheck(
+  log: ExperimentLog,
+  survey: ExperimentReport,
+  groups: readonly SuspectGroup[],
+): NonNullable<ExperimentSummary['checks']> {
+  const counts = [...groupBy([...survey.batches.entries()], ([, { oracle }]) => oracle)].map(([oracle, batches]) => {
+    const own = groups.filter(({ members }) => members[0]?.oracle === oracle);
+    const routes = new Set(batches.flatMap(([batch]) => log.runs[`x${batch}`]?.report?.tested ?? []));
+    for (const { subject } of own.flatMap((group) => (group.proven ? [] : unconfirmed(log, group))))
+      routes.delete(subject);
+    return [
+      EXPERIMENT_CHECKS[oracle],
+      { routes: routes.size, differences: own.filter(({ proven }) => proven).length },
+    ] as const;
+  });
+  return Object.fromEntries(counts);
+}
+
 export interface ExperimentResults {
   /** In the order of their suspects. */
   readonly findings: readonly Finding[];
@@ -151,6 +170,7 @@ export function resultsOf(
       ...(survey.writes && { writes: survey.writes }),
       ...(tested.length === 0 && mustTestWrites(survey, owns) && { isUndecided: true }),
       tested,
+      checks: countsByCheck(log, survey, groups),
       untested: distinct(untested, (gap) => canonicalJson(gap)),
       harmless: distinct(harmless.map(harmlessOf), ({ subject = '' }) => subject),
       warnings: findingsOf('warning'),

@@ -160,6 +160,11 @@ export interface ExperimentSummary {
   readonly isUndecided?: true;
   /** The routes whose executions were compared. */
   readonly tested: readonly string[];
+  /**
+   * For each check that the experiments were to evaluate, the number of routes that they have tested and of the
+   * differences that they have confirmed, including accepted ones. Files from before release 0.7.0 lack it.
+   */
+  readonly checks?: Readonly<Record<string, { readonly routes: number; readonly differences: number }>>;
   /** The routes, services and tables that got no verdict. `oracle` is set if that concerns only one kind of experiment. */
   readonly untested: readonly (UntestedSubject & { readonly oracle?: Oracle })[];
   /** The differences that are probably harmless, with the values for the setting `ignore` that hide them. */
