@@ -35,7 +35,7 @@ const failureMarkup = (failure: FailureLink): Markup =>
 const LEGEND: Readonly<Record<GridCell['state'], readonly [string, string]>> = {
   failed: ['✗ #n', 'part of a trigger of failure n'],
   held: ['✓ n', 'held in n schedules, failed in none'],
-  mixed: ['n/m', 'n of m schedules failed, perhaps through their other faults'],
+  mixed: ['✓n ✗m', 'held in n and failed in m, perhaps through other faults'],
   undecided: ['?', 'no failure, but a check had no verdict'],
   untried: ['○', 'not tried, or had no effect'],
   excluded: ['–', 'excluded'],
@@ -50,7 +50,8 @@ function cellMarkup({ state, runs, held, failed, failure }: GridCell, place: str
       <a href="${urlOf(failure)}" aria-label="${label}" title="${label}">✗ #${failure.number}</a>
     </td>`;
   }
-  const text = state === 'held' ? `✓ ${grouped(held)}` : state === 'mixed' ? `${failed}/${runs}` : sample;
+  const text =
+    state === 'held' ? `✓ ${grouped(held)}` : state === 'mixed' ? `${held > 0 ? `✓${held} ` : ''}✗${failed}` : sample;
   return html`<td class="is-${state}" title="${title}">${text}</td>`;
 }
 

@@ -14,7 +14,7 @@ export interface TriggerRow {
   /** The faults without their times, and with them. */
   readonly texts: readonly string[];
   readonly faults: string;
-  /** The times alone, and the seed. */
+  /** The time of a single fault, and the seed. */
   readonly when: string;
   readonly targets: readonly FaultTarget[];
   readonly checks: readonly string[];
@@ -57,7 +57,7 @@ function triggersOf(entry: FindingEntry): readonly Row[] {
       patterns,
       texts,
       faults,
-      when: `${schedule.map((fault) => whenText({ fault })).join(' + ')}, seed ${seed}`,
+      when: [...(schedule.length > 1 ? [] : schedule).map((fault) => whenText({ fault })), `seed ${seed}`].join(', '),
       targets,
       checks: [property],
       isRough,
@@ -71,6 +71,9 @@ function triggersOf(entry: FindingEntry): readonly Row[] {
 
 const checksOf = (rows: readonly Row[]): readonly string[] => [...new Set(rows.flatMap(({ checks }) => checks))];
 
+const violates = ({ checks, isOwn, entry }: Row, check: string): boolean =>
+  checks.includes(check) || (isOwn && entry.finding.alsoViolates?.some(({ property }) => property === check) === true);
+
 export function groupEntries(all: readonly FindingEntry[]): readonly GroupEntry[] {
   const byFinding = new Map(all.map((entry) => [entry.finding, entry]));
   const groups = failureGroups([...byFinding.keys()]);
@@ -82,7 +85,7 @@ export function groupEntries(all: readonly FindingEntry[]): readonly GroupEntry[
     const triggers = [...groupBy(rows, ({ name }) => name).values()].map((alike, k) => ({
       ...(alike[0] as Row),
       id: `${id}-${k + 1}`,
-      checks: checksOf(alike),
+      checks: checksOf(rows).filter((check) => alike.some((row) => violates(row, check))),
       targets: alike.flatMap(({ targets, isRough }) => (isRough ? [] : targets)),
     }));
     const heading = headings[i] as string;

@@ -39,13 +39,23 @@ import { triggerBlocks } from './trigger-table.ts';
 const MOST_EXAMPLES = 3;
 /** The number of `accept` lines that it shows for one failure. */
 const MOST_ENTRIES = 3;
+/** The lines of steps and evidence that its examples may have together, unless the first has more. */
+const MOST_LINES = 70;
 
-/** `position` is that of the failure in the report. Beside a worse failure, missed SLOs are only a table in the terminal. */
-export function findingSection(group: GroupEntry, position: number, summary: SearchSummary): Section {
+/** Beside a worse failure, missed SLOs are only a table in the terminal. */
+export function findingSections(groups: readonly GroupEntry[], summary: SearchSummary): readonly Section[] {
+  let lines = 0;
+  return groups.map((group, i) => {
+    const { finding, steps = [], evidence = [] } = group.example;
+    lines += steps.reduce((sum, { changes }) => sum + 1 + changes.length, evidence.length);
+    return findingSection(group, i === 0 || (i < MOST_EXAMPLES && lines <= MOST_LINES && !isSloMiss(finding)), summary);
+  });
+}
+
+function findingSection(group: GroupEntry, isFull: boolean, summary: SearchSummary): Section {
   const { id, title, example, entries } = group;
   const { finding, replayCommand, page, pagePath, steps = [], evidence = [] } = example;
   const source = sourceLineOf(evidence);
-  const isFull = position < (isSloMiss(finding) ? 1 : MOST_EXAMPLES);
   const details = (...blocks: readonly Block[]): readonly Block[] =>
     isFull ? blocks : blocks.map((block) => ({ ...block, brief: [] }));
   return {
@@ -84,19 +94,23 @@ export function findingSection(group: GroupEntry, position: number, summary: Sea
   };
 }
 
-/** Describes the other kinds of violation in a group. The terminal gives a repro for a check that the example does not violate. */
-function joinedViolations({ entries, example }: GroupEntry): readonly Block[] {
-  const [, ...others] = groupBy(entries, ({ finding }) => kindKey(finding)).values();
-  const shown = [example.finding, ...(example.finding.alsoViolates ?? [])].map(({ property }) => property);
-  return others.flatMap((alike) => {
-    const { finding, replayCommand } = alike[0] as FindingEntry;
-    const { property, way, message } = finding;
-    const text = `violates “${property}”${property === example.finding.property && way ? ` (${way})` : ''}: ${message}`;
-    return [
-      listBlock('also', text, [brief(text, true)]),
-      literalBlock('replay', replayCommand, shown.includes(property) ? [] : undefined),
-    ];
-  });
+/** Describes the other violations of a group: first those of the example, and then those that only other repros show. */
+function joinedViolations({ entries, checks, example: { finding: example } }: GroupEntry): readonly Block[] {
+  const sentence = (text: string): Block => listBlock('also', text, [brief(text, true)]);
+  const own = example.alsoViolates?.filter(({ property }) => checks.includes(property)) ?? [];
+  const shown = [example, ...own].map(kindKey);
+  // The table of triggers names the SLOs that other repros miss.
+  const others = entries.filter(({ finding }) => !shown.includes(kindKey(finding)) && !isSloMiss(finding));
+  return [
+    ...own.map(({ property, message }) => sentence(`violates “${property}”: ${message}`)),
+    ...[...groupBy(others, ({ finding }) => kindKey(finding)).values()].flatMap((alike) => {
+      const { finding, replayCommand } = alike[0] as FindingEntry;
+      return [
+        sentence(`another run violates “${finding.property}”: ${finding.message}`),
+        literalBlock('replay', replayCommand),
+      ];
+    }),
+  ];
 }
 
 function acceptBlock({ entries, example: { finding } }: GroupEntry, summary: SearchSummary): Block {

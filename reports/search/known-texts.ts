@@ -29,6 +29,10 @@ type Entry = KnownSummary['entries'][number];
 
 export const hasOccurred = ({ count, inExperiment }: Entry): boolean => count > 0 || inExperiment === true;
 
+/** The totals of a search omit the schedules with only known findings, but the counts of its checks do not. */
+export const knownRemarks = ({ known }: SearchSummary): readonly string[] =>
+  known?.entries.some(({ count }) => count > 0) ? ['the counts of checks include known findings'] : [];
+
 /** Says how often an entry occurred. A search samples schedules, so it cannot tell that a bug is fixed. */
 export function knownOccurrence(entry: Entry, summary: SearchSummary): string {
   const { schedules, experiments } = summary;
@@ -50,11 +54,18 @@ function entryLine({ check, violation, data, faults }: FindingIdentity, scenario
   return `- { ${fields.join(', ')}, reason: "" }`;
 }
 
+/** Returns the entries of some findings. Those that accept the first one's repro come first. */
+function identitiesOf(findings: readonly Finding[]): readonly FindingIdentity[] {
+  const [example] = findings;
+  const relevanceOf = (one: FindingIdentity): number =>
+    2 * Number(one.faults?.join() === example?.patterns?.join()) +
+    Number(one.check === example?.property && example.identities?.includes(one) === true);
+  return findings.flatMap(({ identities = [] }) => identities).sort((a, b) => relevanceOf(b) - relevanceOf(a));
+}
+
 /** Returns the instruction and the YAML lines that accept some findings. The empty reason is an error until it is filled in. */
 export function acceptanceOf(findings: readonly Finding[], summary: SearchSummary): RegressionText | undefined {
-  const lines = [
-    ...new Set(findings.flatMap(({ identities = [] }) => identities.map((one) => entryLine(one, summary.scenario)))),
-  ];
+  const lines = [...new Set(identitiesOf(findings).map((one) => entryLine(one, summary.scenario)))];
   return lines.length === 0 ? undefined : { advice: `add this to ${fileOf(summary)}, with a reason`, lines };
 }
 

@@ -6,6 +6,7 @@ import type { SearchSummary } from '../../sim/search/results/summary.ts';
 import type { CheckRow, FailureLink, GridCell, Overview } from '../model/overview.ts';
 import type { GroupEntry } from './failure-groups.ts';
 import { countsText, faultNoun } from './finding-text.ts';
+import { knownRemarks } from './known-texts.ts';
 import type { SearchEntry } from './search-entry.ts';
 import { triggerName } from './trigger-table.ts';
 
@@ -86,6 +87,7 @@ export const searchOverview = (entry: SearchEntry, groups: readonly GroupEntry[]
     ...(entry.summary.experiments
       ? [`${counted(entry.summary.experiments.executions, 'execution')} in experiments`]
       : []),
+    ...knownRemarks(entry.summary),
   ],
   checks: checkRows(entry.summary, groups),
   failures: groups.map(linkOf),

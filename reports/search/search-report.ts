@@ -23,7 +23,7 @@ import { callSection } from './call-texts.ts';
 import { experimentCounts, experimentFailures, untestedTexts } from './experiment-texts.ts';
 import { groupEntries } from './failure-groups.ts';
 import { faultTimeTexts } from './fault-times.ts';
-import { findingSection } from './finding-section.ts';
+import { findingSections } from './finding-section.ts';
 import {
   changedTexts,
   countsText,
@@ -34,7 +34,7 @@ import {
   workTexts,
 } from './finding-text.ts';
 import { gapLine, gapTexts } from './gap-texts.ts';
-import { hasOccurred, knownName, knownOccurrence, narrowingOf } from './known-texts.ts';
+import { hasOccurred, knownName, knownOccurrence, knownRemarks, narrowingOf } from './known-texts.ts';
 import { excludedFaults } from './restriction-texts.ts';
 import type { SearchEntry } from './search-entry.ts';
 import { searchOutline } from './search-outline.ts';
@@ -51,7 +51,7 @@ export function searchReport(entry: SearchEntry): Report {
     overview,
     title: `search: ${summary.scenario}`,
     sections: [
-      ...groups.map((one, i) => findingSection(one, i, summary)),
+      ...findingSections(groups, summary),
       ...knownSections(summary),
       ...determinismSections(entry),
       ...(summary.strategy === 'systematic' ? [callSection(calls)] : []),
@@ -152,8 +152,11 @@ function failureBlocks(
     `for everything, repeat the command with the same --seed and --schedules ${extent?.planned ?? 'N'}`,
   ];
   return [
-    joinedBlock('violated', textsOf('violated')),
-    listBlock('held so far', textsOf('held').join(', ') || (summary.stoppedEarly && 'no check')),
+    joinedBlock('violated', [...textsOf('violated'), ...knownRemarks(summary)]),
+    listBlock(
+      summary.schedules === extent?.planned ? 'held' : 'held so far',
+      textsOf('held').join(', ') || (summary.stoppedEarly && 'no check'),
+    ),
     listBlock('stopped early', summary.stoppedEarly && advice),
   ];
 }

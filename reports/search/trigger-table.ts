@@ -16,8 +16,9 @@ const COLUMN_WIDTH = 56;
 
 /** Names the faults of a trigger as precisely as its column allows. */
 export function triggerName({ name, texts, patterns, isRough, entry }: TriggerRow): string {
-  if (isRough) return `some of ${counted(entry.finding.schedule.length, 'fault')}`;
   const exact = texts.join(' + ');
+  if (isRough)
+    return `some of ${name.length <= COLUMN_WIDTH - 8 && patterns.length > 1 ? name : counted(entry.finding.schedule.length, 'fault')}`;
   if (exact !== '' && exact.length <= COLUMN_WIDTH) return exact;
   if (patterns.length <= MOST_PATTERNS) return name;
   return `${patterns.slice(0, MOST_PATTERNS - 1).join(' + ')} + ${patterns.length - MOST_PATTERNS + 1} more`;
@@ -25,16 +26,16 @@ export function triggerName({ name, texts, patterns, isRough, entry }: TriggerRo
 
 /** Formats the first rows in two columns. `total` includes the rows that the caller has left out. */
 function aligned(rows: readonly (readonly [string, string])[], total = rows.length): readonly string[] {
-  const shown = rows.slice(0, MOST_ROWS);
+  const shown = rows.slice(0, total === MOST_ROWS + 1 ? total : MOST_ROWS);
   const width = Math.max(0, ...shown.map(([{ length }]) => length).filter((length) => length <= COLUMN_WIDTH));
   const lines = shown.map(([first, second]) => `${first.padEnd(width)}  ${second}`);
   return total > shown.length ? [...lines, `and ${total - shown.length} more in the search report`] : lines;
 }
 
-/** Of the triggers whose faults are not all known to be needed, the terminal shows one at most. */
+/** Of the triggers whose faults are not all known to be needed, the terminal shows one or two. */
 function triggerLines(triggers: readonly TriggerRow[]): readonly string[] {
   const rough = triggers.filter(({ isRough }) => isRough);
-  const shown = [...triggers.filter(({ isRough }) => !isRough), ...rough.slice(0, 1)];
+  const shown = [...triggers.filter(({ isRough }) => !isRough), ...rough.slice(0, rough.length === 2 ? 2 : 1)];
   return aligned(
     shown.map((one) => [triggerName(one), one.isOwn ? one.command : one.when]),
     triggers.length,
@@ -45,7 +46,7 @@ const distinct = (texts: readonly string[]): readonly string[] => [...new Set(te
 
 function placeOf({ targets }: TriggerRow): string {
   const components = distinct(targets.map(({ component }) => component));
-  return components.length === 0 || components.length > MOST_PATTERNS ? 'several components' : components.join(' and ');
+  return components.length === 0 || components.length > MOST_PATTERNS ? 'several components' : components.join(', ');
 }
 
 /** Lists for each component the kinds of fault under which an SLO is missed. */
@@ -72,7 +73,7 @@ export function triggerBlocks(group: GroupEntry): readonly Block[] {
   const isMiss = isSloMiss(example.finding);
   const listed = isMiss ? [...groupBy(triggers, placeOf).values()].flat() : triggers.slice(1);
   const intro = isMiss
-    ? 'these faults were enough to miss an SLO:'
+    ? 'these faults are enough to miss an SLO, and others may be:'
     : `${listed.length} more, which may have ${listed.length === 1 ? 'another cause' : 'other causes'}:`;
   const lines = isMiss ? missLines(group) : triggerLines(listed);
   const rows = listed.map((one) => {

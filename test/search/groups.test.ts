@@ -22,6 +22,7 @@ const finding = (property, fields = {}) => ({
   ...fields,
 });
 const also = (property) => ({ alsoViolates: [{ property }] });
+const outage = { impact: 'outage', severity: {} };
 const slo = { impact: 'slo' };
 
 test.each([
@@ -34,6 +35,7 @@ test.each([
   ['each impact', [finding('c', slo), finding('b', { impact: 'outage' }), finding('a', also('b'))], ['a', 'b', 'c']],
   ['SLOs', [finding('c', { ...slo, schedule: [] }), finding('a', slo), finding('b', slo)], ['c', 'ab']],
   ['an SLO missed at its clients', [finding('a', { ...slo, affectsClients: true }), finding('b', slo)], ['ba']],
+  ['a late recovery and none', [finding('a', outage), finding('a', { ...outage, way: 'not recovered' })], ['aa']],
   ['experiments', [finding('a', { experiment: {} }), finding('a', { experiment: {} })], ['a', 'a']],
   ['a violation of one route', [finding('a', also('b')), finding('b', { violation: { subject: '/' } })], ['a', 'b']],
   ['an example with fewer faults', [finding('a', { ...also('b'), schedule: [{}, {}] }), finding('b')], ['ba']],
@@ -90,7 +92,7 @@ test.each([{ isFrugal: true }, { objectives: ['a', 'b'] }])(
         expect(investigated(failures, options, workers)).toEqual(investigated(failures, options, 1));
         const shrunk = found.filter(({ minimising }) => !minimising.isTriggerOnly).map(({ property }) => property);
         expect(shrunk.sort()).toEqual([...new Set(failures.flatMap(({ violated }) => violated))].sort());
-        expect(runs).toBeLessThanOrEqual(options.isFrugal ? 200 : Infinity);
+        expect(runs).toBeLessThanOrEqual(options.isFrugal ? 240 : Infinity);
       }),
     );
   },
@@ -124,6 +126,16 @@ describe('the report', () => {
     expect(searchText(entry).match(/STEP/g)).toHaveLength(3);
     expect(searchText(entry).match(/REPLAY/g)).toHaveLength(5);
     expect(searchMarkdown(entry).match(/STEP/g)).toHaveLength(5);
+  });
+
+  test('gives the example’s own message for a joined check, and its own entry first', () => {
+    const identities = [...'pqrstu'].map((name) => ({ check: 'a', faults: [`crash on ${name}`] }));
+    const alsoViolates = [{ property: 'b', message: 'b broke here too' }];
+    const text = searchText(
+      entryOf([finding('a', { alsoViolates, identities, patterns: ['crash on u'] }), finding('b')]),
+    );
+    expect(text).toContain('b broke here too');
+    expect(/faults: \[(.*)\]/.exec(text)[1]).toBe('crash on u');
   });
 
   test('lists the checks of the experiments', () => {

@@ -156,7 +156,9 @@ export const finding = v.looseObject({
   violation: v.optional(violation),
   signature: v.string(),
   impact: v.optional(v.picklist(IMPACTS)),
-  alsoViolates: v.optional(v.array(v.object({ property: v.string(), way: v.optional(v.string()) }))),
+  alsoViolates: v.optional(
+    v.array(v.object({ property: v.string(), way: v.optional(v.string()), message: v.string() })),
+  ),
   message: v.string(),
   at: v.optional(count),
   experiment: v.optional(experimentOrigin),

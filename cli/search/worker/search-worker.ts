@@ -24,6 +24,7 @@ import { runnerFor } from '../../../sim/search/results/investigate.ts';
 import { MixedSearch } from '../../../sim/search/strategies/mixed-search.ts';
 import type { PilotProgress } from '../../../sim/search/strategies/sources.ts';
 import { outcomeFrom } from '../../../sim/search/strategies/search.ts';
+import { exampleBudget } from '../../../sim/search/trials/shrink-budget.ts';
 import { attempt, optionsOf } from '../../../sim/search/trials/trial.ts';
 import type { FindingEntry } from '../../../reports/index.ts';
 import { messageOf } from '../../host/error-location.ts';
@@ -250,7 +251,7 @@ function lookInto(loaded: Scenario, inquiry: InvestigationRequest): Investigatio
   // A failure that a known finding has masked shows only in a rerun.
   if (!outcome.violated.includes(property) && setting.known === undefined) return { begun: true, runs: runner.count };
   const investigated = investigate(space, outcome, property, {
-    minimiseRuns,
+    minimiseRuns: stage === 'example' ? exampleBudget(minimiseRuns, trial.faults.length, outcome.events) : minimiseRuns,
     futures,
     stop: stopped,
     known: setting.known,

@@ -34,9 +34,9 @@ const otherViolations = (
   own: Verdict | undefined,
   safetyOnly: boolean,
 ): NonNullable<Finding['alsoViolates']> =>
-  failuresOf({ result }, safetyOnly)
-    .filter((property) => property !== own?.check)
-    .map((property) => ({ property, way: violationKind(result, property) }));
+  result.verdicts
+    .filter((one) => one !== own && failuresOf({ result }, safetyOnly).includes(one.check))
+    .map(({ check, message }) => ({ property: check, way: violationKind(result, check), message }));
 
 interface Evidence {
   /** The trial from which shrinking started. */

@@ -40,7 +40,7 @@ export interface FindingsOptions {
 }
 
 /** The runs that a frugal search spends on the further triggers of each check. */
-const FURTHER_RUNS = { models: 60, programs: 15 } as const;
+const FURTHER_RUNS = { models: 80, programs: 15 } as const;
 
 /** A failing schedule, reduced to the fields needed to detect duplicates. */
 export interface FailedSchedule {

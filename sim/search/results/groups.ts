@@ -49,7 +49,10 @@ export const isSloMiss = (finding: Finding): boolean => impactOf(finding) === 's
 
 function keyOf(finding: Finding, position: number): string {
   if (finding.experiment !== undefined) return `experiment ${position}`;
-  return isSloMiss(finding) ? 'slo' : kindKey(finding);
+  if (isSloMiss(finding)) return 'slo';
+  // Whether a late recovery is shown never to come depends only on the time that is left in the run.
+  const isLateRecovery = impactOf(finding) === 'outage' && finding.severity !== undefined;
+  return isLateRecovery ? `recovery ${finding.property}` : kindKey(finding);
 }
 
 /** A violation with a subject, such as a route, identifies its bug, as the finding of an experiment does. */
@@ -64,12 +67,16 @@ function alsoShows(finding: Finding, others: readonly Finding[]): boolean {
   const other = others[0] as Finding;
   if (standsAlone(finding) || standsAlone(other) || impactOf(finding) !== impactOf(other)) return false;
   if (finding.schedule.length > 0 && others.some(({ schedule }) => schedule.length === 0)) return false;
-  return finding.alsoViolates?.some((one) => kindKey(one) === kindKey(other)) === true;
+  return finding.alsoViolates?.some((one) => others.map(kindKey).includes(kindKey(one))) === true;
 }
 
-/** A fault on a client, or on a node without redundancy, misses an SLO in any design, and so is a poor example. */
-function obviousnessOf(finding: Finding): number {
-  if (!isSloMiss(finding)) return 0;
+/**
+ * Ranks poor examples last. A fault on a client, or on a node without redundancy, misses an SLO in any design. A late
+ * recovery says less than one that never comes.
+ */
+function weaknessOf(finding: Finding): number {
+  const { severity, recovery } = finding;
+  if (!isSloMiss(finding)) return Number(severity !== undefined && recovery?.status !== 'not recovered');
   return finding.affectsClients ? 2 : Number(finding.singlePointOfFailure !== undefined);
 }
 
@@ -85,7 +92,7 @@ export function failureGroups(findings: readonly Finding[]): readonly FailureGro
   return [...new Set(labels)]
     .map((label): FailureGroup => {
       const members = kinds.filter((_, i) => labels[i] === label).flat();
-      members.sort((a, b) => obviousnessOf(a) - obviousnessOf(b) || compareFindings(a, b));
+      members.sort((a, b) => weaknessOf(a) - weaknessOf(b) || compareFindings(a, b));
       const example = members[0] as Finding;
       return { impact: impactOf(example), example, findings: members };
     })

@@ -269,6 +269,8 @@ function identitiesOf(
   { minimised, budget, most }: Shrunk,
 ): Pick<Finding, 'identities'> {
   const { seed, drawn } = finding;
+  // An entry with a fault that the failure does not need would match nothing.
+  if (isTriggerOnly && minimised.ended !== 'done' && minimised.trial.faults.length > 1) return {};
   const options = { ...finding, safetyOnly: space.safetyOnly, stop };
   const identity = runs.within(most.identifying, () => identify(runs, minimised, options));
   if (identity === undefined) return {};

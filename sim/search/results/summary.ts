@@ -77,7 +77,7 @@ export interface Finding extends FaultPlaces {
   /** The class by which reports order failures. Absent for experiments, and in files from before release 0.7.0. */
   readonly impact?: 'safety' | 'outage' | 'slo';
   /** The other checks that the repro violates. Absent if there are none. */
-  readonly alsoViolates?: readonly Pick<Finding, 'property' | 'way'>[];
+  readonly alsoViolates?: readonly Pick<Finding, 'property' | 'way' | 'message'>[];
   /** A key that is equal for duplicates of the same failure. */
   readonly signature: string;
   /** A one-sentence description of the violation in the shrunk run. */

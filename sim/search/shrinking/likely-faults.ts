@@ -6,10 +6,11 @@ import type { FaultFamily } from '../../faults/nemesis/family.ts';
 import type { RunResult } from '../../run/result.ts';
 import { smallestAccepted } from './bisect.ts';
 import { familyOf } from '../trials/families.ts';
-import { componentsOf } from '../trials/fault-places.ts';
+import { groupsOf } from '../trials/fault-places.ts';
+import { affectedNodes } from '../trials/signature.ts';
 import { ddmin } from './ddmin.ts';
 import { dropOneByOne, weakenFaults } from './minimise-faults.ts';
-import { fewerTargets } from './weaken.ts';
+import { fewerTargets, otherKinds } from './weaken.ts';
 import type { ShrinkState } from './shrink-state.ts';
 
 /** Faults that destroy state cause more failures than those that cut connections, and those more than slowdowns. */
@@ -94,10 +95,8 @@ export function isolateTrigger(m: ShrinkState): void {
   ddmin(m.trial.faults, (faults) => acceptAsIs(m, faults));
   dropOneByOne(m);
   weakenFaults(m, (fault, nodes) => {
-    const { length } = componentsOf(fault, m.topology.nodes);
-    const isOpen = 'from' in fault && (fault.from === '*' || fault.to === '*');
-    const isNarrow = !isOpen && length <= (fault.kind === 'correlated' ? 1 : 2);
-    return isNarrow ? [] : fewerTargets(fault, nodes);
+    if (fault.kind === 'correlated') return (fault.nodes.length === 1 ? otherKinds : fewerTargets)(fault, nodes);
+    return groupsOf(affectedNodes(fault, m.topology.nodes)).length <= 2 ? [] : fewerTargets(fault, nodes);
   });
 }
 

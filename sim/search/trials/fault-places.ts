@@ -37,7 +37,7 @@ export function commonEnds(links: readonly (readonly [Nodes, Nodes])[]): readonl
 }
 
 /** Returns the components of a fault. If all its links end at one component, their other ends are left out. */
-export function componentsOf(fault: Fault, nodes: Nodes): readonly string[] {
+function componentsOf(fault: Fault, nodes: Nodes): readonly string[] {
   const links = linksOf(fault, nodes);
   if (links === undefined) return groupsOf(affectedNodes(fault, nodes));
   const ends = commonEnds(links);
@@ -54,7 +54,8 @@ export interface FaultTarget {
 export function faultTargets(faults: readonly Fault[], nodes: Nodes): readonly FaultTarget[] {
   const targets = new Map<string, FaultTarget>();
   for (const fault of faults) {
-    const family = familyOf(fault);
+    // The nodes of a correlated fault need not be in one zone.
+    const family = familyOf(fault.kind === 'correlated' ? { kind: fault.mode } : fault);
     for (const component of componentsOf(fault, nodes)) targets.set(`${family} ${component}`, { component, family });
   }
   return [...targets.values()];

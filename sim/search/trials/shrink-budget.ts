@@ -7,6 +7,13 @@ const PROGRAM_BUDGET = 30;
 /** The budget for finding out which faults of a schedule trigger its failure. */
 export const TRIGGER_BUDGET = 24;
 
+/** From this number of events, a run takes long enough for a user to notice hundreds of them. */
+const LONG_RUN = 5_000;
+
+/** Returns the budget for an example whose trigger is known. One fault in a long run leaves little to gain. */
+export const exampleBudget = (budget: number, faults: number, events: number): number =>
+  faults <= 1 && events >= LONG_RUN ? Math.min(budget, Math.max(FULL_BUDGET / 3, Math.floor(budget / 3))) : budget;
+
 /** The number of runs that the analysis of one failure may have made in total at the end of each of its phases. */
 export interface RunLimits {
   readonly secondSearch: number;
