@@ -101,7 +101,7 @@ test('the report of a scenario that imports from subpaths includes the simulator
 });
 
 test('a search in worker threads runs a scenario that imports from subpaths @slow', () => {
-  const said = orrery('search', file('searched.ts', SUBPATHS), '--schedules', '4', '--jobs', '2');
+  const said = orrery('search', file('searched.ts', SUBPATHS), '--seed', '1', '--schedules', '4', '--jobs', '2');
   expect(said).toContain('4 schedules: 4 held');
 });
 

@@ -17,7 +17,7 @@ import { PoisonTask, TaskQueue } from '../../cli/fleet/task-queue.ts';
 import { describeIfPresent } from '../support/shared.ts';
 import { INITDB, startPostgres, type BrokerServer } from './postgres.ts';
 
-const ANSWER = { worker: 'w', threads: 1, result: { kind: 'repeat', done: { digest: 'abc' } } };
+const ANSWER = { worker: 'w', threads: 1, result: { kind: 'repeat', done: { digest: 'abc', runs: 1 } } };
 
 /** Returns a broker that delivers no events, so that the coordinator has to poll. */
 const withoutEvents = (broker: Broker): Broker => ({ ...broker, events: (name) => broker.events(`${name}-unused`) });
