@@ -10,7 +10,7 @@
  * for it.
  */
 import { SimulationError } from '../base/errors.ts';
-import type { Micros } from '../base/time.ts';
+import { NEVER, type Micros } from '../base/time.ts';
 import { NO_EVENT, type EventHandle } from '../kernel/event-queue.ts';
 import type { Counter } from '../metrics/counter.ts';
 import type { Gauge } from '../metrics/gauge.ts';
@@ -262,7 +262,9 @@ export class WorkOp extends Op<void> {
 
   private awaitEnd(node: Node): void {
     const { world } = node;
-    this.end = world.queue.push(Math.max(world.now, this.due), EventKind.wake, node.index, 0, 0, 0, this);
+    // Overlapping slowdowns multiply, and can move the end past the last possible time.
+    const at = Math.min(NEVER - 1, Math.max(world.now, this.due));
+    this.end = world.queue.push(at, EventKind.wake, node.index, 0, 0, 0, this);
   }
 
   override wake(): void {

@@ -299,7 +299,15 @@ export class Disk implements DiskView {
     const { node } = this;
     const { queue, now } = node.world;
     this.due = now + left;
-    this.end = queue.push(this.due, EventKind.wake, node.index, 0, 0, 0, this.flushing[0] as FsyncOp);
+    this.end = queue.push(
+      Math.min(NEVER - 1, this.due),
+      EventKind.wake,
+      node.index,
+      0,
+      0,
+      0,
+      this.flushing[0] as FsyncOp,
+    );
   }
 
   /** The factor by which flush times are multiplied, including the remainder of the current flush. */
