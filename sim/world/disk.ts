@@ -299,15 +299,9 @@ export class Disk implements DiskView {
     const { node } = this;
     const { queue, now } = node.world;
     this.due = now + left;
-    this.end = queue.push(
-      Math.min(NEVER - 1, this.due),
-      EventKind.wake,
-      node.index,
-      0,
-      0,
-      0,
-      this.flushing[0] as FsyncOp,
-    );
+    // Overlapping slowdowns multiply, and can move the end past the last possible time.
+    const at = Math.min(NEVER - 1, this.due);
+    this.end = queue.push(at, EventKind.wake, node.index, 0, 0, 0, this.flushing[0] as FsyncOp);
   }
 
   /** The factor by which flush times are multiplied, including the remainder of the current flush. */
