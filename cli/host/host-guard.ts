@@ -1,7 +1,7 @@
 /**
  * Blocks the host APIs that scenario code must not call. Exiting the process would lose the other scenarios and the
  * reports, and host timers would fire after the run has ended. Each call is reported as a scenario error with its
- * source line.
+ * source line. Within a handler, the run itself intercepts the timers, and only warns.
  */
 import { SimulationError } from '../../sim/index.ts';
 

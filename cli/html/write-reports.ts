@@ -199,7 +199,7 @@ export function writeRunReport(folder: string, one: LoadedScenario, entry: RunEn
   };
   if (recorded.digest !== result.digest) {
     const why =
-      'Check whether an actor uses Math.random, Date or state outside its own, or mutates a message that it received';
+      'Check whether an actor or a library keeps state in a module’s variable, or whether build uses Math.random or Date';
     throw new SimulationError(
       'determinism',
       `${result.scenario} is not deterministic: two runs had the digests ${result.digest} and ${recorded.digest}. ${why}`,

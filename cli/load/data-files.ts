@@ -44,25 +44,45 @@ export const { readFile, readdir } = ${PROMISES};
 export default { readFile, readdir };`,
 };
 
+/** Node's modules without I/O, which a scenario uses as they are. */
+const PURE = [
+  'assert',
+  'buffer',
+  'crypto',
+  'diagnostics_channel',
+  'events',
+  'path',
+  'perf_hooks',
+  'querystring',
+  'string_decoder',
+  'url',
+  'util',
+  'zlib',
+];
+const AVAILABLE = new RegExp(`^(node:)?(fs|fs/promises|(${PURE.join('|')})(/(strict|types|posix|win32))?)$`);
+
+/** An ES module has no `require`, so a CommonJS package gets the module through this one. */
+const required = (id: string): string => `import builtin from 'node:${id}'; module.exports = builtin;`;
+
 export const dataFilesPlugin: Plugin = {
   name: 'orrery-data-files',
   setup(build) {
     const { absWorkingDir: root = '.' } = build.initialOptions;
     const fromRoot = (path: string): string => pathFrom(root, path);
-    build.onResolve(
-      { filter: /^(node:)?(fs|fs\/promises|path|url)$/ },
-      async ({ path, kind, resolveDir, pluginData }) => {
-        if (pluginData === REGISTRY) return undefined;
-        // A package of the same name, such as `url`, takes precedence.
-        const installed = path.startsWith('node:')
-          ? undefined
-          : await build.resolve(path, { kind, resolveDir, pluginData: REGISTRY });
-        if (installed?.errors.length === 0) return installed;
-        const id = path.replace(/^node:/, '');
-        return id in MODULES ? { path: id, namespace: 'data-files' } : { path: `node:${id}`, external: true };
-      },
-    );
-    build.onLoad({ filter: /.*/, namespace: 'data-files' }, ({ path }) => ({ contents: MODULES[path] ?? '' }));
+    build.onResolve({ filter: AVAILABLE }, async ({ path, kind, resolveDir, pluginData }) => {
+      if (pluginData === REGISTRY) return undefined;
+      // A package of the same name, such as `url`, takes precedence.
+      const installed = path.startsWith('node:')
+        ? undefined
+        : await build.resolve(path, { kind, resolveDir, pluginData: REGISTRY });
+      if (installed?.errors.length === 0) return installed;
+      const id = path.replace(/^node:/, '');
+      const isWrapped = id in MODULES || kind === 'require-call';
+      return isWrapped ? { path: id, namespace: 'data-files' } : { path: `node:${id}`, external: true };
+    });
+    build.onLoad({ filter: /.*/, namespace: 'data-files' }, ({ path }) => ({
+      contents: MODULES[path] ?? required(path),
+    }));
     build.onResolve({ filter: /^orrery-meta:$/ }, ({ importer }) => ({ path: fromRoot(importer), namespace: 'meta' }));
     build.onLoad({ filter: /.*/, namespace: 'meta' }, ({ path }) => ({
       contents: [URL_OF + path, PATH + dirname(path), PATH + path]
@@ -76,7 +96,7 @@ export const dataFilesPlugin: Plugin = {
 export function withBuiltinAdvice(message: string): string {
   const [, name = ''] = /^Could not resolve "(.+)"/.exec(message) ?? [];
   if (!isBuiltin(name) && !message.includes('"data-files:')) return message;
-  return `${message}: of Node's modules, a scenario can use only path, url, and readFileSync, readdirSync and existsSync of fs; run other code as a program with machines()`;
+  return `${message}: of Node's modules, a scenario can use only ${PURE.join(', ')}, and readFileSync, readdirSync and existsSync of fs; run other code as a program with machines()`;
 }
 
 const globals = globalThis as Record<symbol, Map<string, object> | undefined>;

@@ -14,6 +14,7 @@ import { inspect } from 'node:util';
 import { currentName, SCENARIO_FILES, underOldName } from '../../compat/scenario-names.ts';
 import { matchesWildcards } from '../../sim/base/text.ts';
 import { ConfigError, textDigest, type Scenario } from '../../sim/index.ts';
+import { interceptHost } from '../../sim/world/host-calls.ts';
 import type { ScenarioPlan } from '../../compose/base/model.ts';
 import { isComposeFile } from '../compose/files.ts';
 import { bundler } from './bundler.ts';
@@ -292,6 +293,8 @@ async function bundleOf(
 async function importCode(code: string, path: string, data: DataFiles): Promise<unknown> {
   if (hasPrograms(code)) await ensureNodeFlags();
   const folder = mkdtempSync(join(tmpdir(), 'orrery-'));
+  // A library may keep `Date.now` or `Math.random` in a variable when it loads.
+  const restoreHost = hasPrograms(code) ? undefined : interceptHost(undefined, true);
   try {
     const load = async (served: string): Promise<unknown> => {
       const module = join(folder, 'scenario.mjs');
@@ -302,6 +305,7 @@ async function importCode(code: string, path: string, data: DataFiles): Promise<
     };
     return await loading(path, () => data.serve(code, load));
   } finally {
+    restoreHost?.();
     rmSync(folder, { recursive: true, force: true });
   }
 }

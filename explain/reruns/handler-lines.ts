@@ -1,7 +1,7 @@
 /** Finds the source line of each step of a custom actor, by repeating the run and watching what those handlers use. */
+import { builtInTypeOf } from '../../sim/base/built-in.ts';
 import { groupBy } from '../../sim/base/collections.ts';
 import { isObject } from '../../sim/base/objects.ts';
-import { isPlainRecord } from '../../sim/base/same-data.ts';
 import { sourceLines } from '../../sim/base/source-line.ts';
 import type { RunResult, Scenario } from '../../sim/index.ts';
 import type { Step } from '../../sim/run/report-step.ts';
@@ -26,11 +26,13 @@ function stack(): string[] {
 function watch(node: Node, field: unknown, observe: Observer): () => void {
   const { state, ctx } = node;
   const view =
-    isObject(state) && isPlainRecord(state)
+    isObject(state) && builtInTypeOf(state) === 'Object'
       ? new Proxy(state, {
           get(target, key): unknown {
             observe(key === field ? RANK.useOfChanged : RANK.read);
-            return Reflect.get(target, key);
+            const value: unknown = Reflect.get(target, key);
+            // A proxy has no private fields.
+            return typeof value === 'function' && key !== 'constructor' ? value.bind(target) : value;
           },
           set(target, key, value) {
             observe(key === field ? RANK.assignment : RANK.read);

@@ -17,6 +17,7 @@ import { inevitabilitySection } from './inevitability-section.ts';
 import { lessonSection } from './lesson-section.ts';
 import { maelstromSection, stderrSection } from './maelstrom-sections.ts';
 import { mapSection } from './map-section.ts';
+import { hasPrograms } from '../log/recorded-log.ts';
 import { programsSection } from './programs-section.ts';
 import { proofSection } from './proof-section.ts';
 import { replayBar } from './replay-bar.ts';
@@ -43,7 +44,8 @@ export function bodyOf(result: RunResult, options: HtmlOptions, writing: Writing
   const isMaelstrom = isMaelstromRun(result);
   const hasDashboard = isService(result) && !isMaelstrom;
   const isAboutLoad = hasDashboard && !isOrderingFailure(result);
-  const state = (trace || worker) && !isMaelstrom && stateSection(worker);
+  const state =
+    (trace || worker) && !isMaelstrom && stateSection(worker || (result.trace?.customNodes ?? []).length > 0);
   const diagram = html`${diagramSection(result, trace || worker)}${state}`;
   const events = html`${placeSection(parts, 'missing')}${eventsSection(trace || worker)}`;
   const load = [mapSection(result, trace), hasDashboard ? dashboardSection : ''];
@@ -70,7 +72,7 @@ export function bodyOf(result: RunResult, options: HtmlOptions, writing: Writing
     ${tab('Test', regressionSection(options.regression))} ${tab('Requests', !isMaelstrom && requestsSection(result))}
     ${tab('Summary', maelstromSection(result), placeSection(parts, 'summary'), sessionsSection(result.sessions))}
     ${!isAboutLoad && tab(hasDashboard ? 'Dashboard' : 'Map', load, hasDashboard && componentsSection)}
-    ${tab('Programs', isMaelstrom ? stderrSection(result) : programsSection(result))}
+    ${tab(hasPrograms(result) ? 'Programs' : 'Output', isMaelstrom ? stderrSection(result) : programsSection(result))}
     ${tab('Metrics', services, placeSection(parts, 'measures'))}
     ${tab('Checks', inevitability, placeSection(parts, 'operations'), placeSection(parts, 'checks'))}
     ${tab('Environment', placeSection(parts, 'environment'))}

@@ -24,6 +24,7 @@ import { outcomeOf } from '../views/outcome.ts';
 import { type PageData, pageData, unmeasuredData } from './page-data.ts';
 import { renderSections, renderStaticSections } from './sections.ts';
 import { memoizeLast } from '../../explain/base/memoize.ts';
+import { packStates } from '../packing/recorded-states.ts';
 import { packTrace } from '../packing/trace-columns.ts';
 
 /** The script, style sheet and loader of a report, bundled from reports/page/. */
@@ -183,7 +184,9 @@ function carried({ repro, necessity, inevitability }: HtmlOptions): Markup {
 function traceBlocks({ trace }: RunResult, { compress }: HtmlOptions): Markup | '' {
   if (trace === undefined) return '';
   const { columns, texts } = packTrace(trace);
-  return html`${bytesBlock('trace-columns', columns, compress)}${textBlock('trace-texts', texts, compress)}`;
+  const states = packStates(trace);
+  const statesBlock = states === undefined ? '' : textBlock('trace-states', states, compress);
+  return html`${bytesBlock('trace-columns', columns, compress)}${textBlock('trace-texts', texts, compress)}${statesBlock}`;
 }
 
 const engineBlocks = ({ engine, compress }: HtmlOptions): Markup | '' =>

@@ -80,8 +80,8 @@ export function eventsSection(drawn: boolean): Markup {
 }
 
 /**
- * Renders the section for the node states at the selected event. `able` is true if the report embeds the simulator,
- * which computes them.
+ * Renders the section for the node states at the selected event. `able` is true if the report embeds them, or the
+ * simulator that computes them.
  */
 export function stateSection(able: boolean): Markup {
   if (!able) {

@@ -9,7 +9,9 @@ import { exitsOf, type ProgramExit } from '../../explain/facts/program-exits.ts'
 import { errorLinesIn, stderrExcerpt } from '../../explain/facts/stderr-excerpt.ts';
 import { stepsOf, type Step } from '../../explain/trace/steps.ts';
 import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
+import type { PrintedLine } from '../../sim/world/output.ts';
 import { evidenceLines } from '../evidence/text.ts';
+import { hasPrograms } from '../log/recorded-log.ts';
 import { checkTexts } from '../summary/check-texts.ts';
 import { maelstromMetrics } from '../views/maelstrom-metrics.ts';
 import { nodeMetricRows, UNKNOWN } from '../views/node-metrics-table.ts';
@@ -107,11 +109,24 @@ function otherExitRows(result: RunResult): Row[] {
   });
 }
 
-const stderrRows = (result: RunResult): Row[] =>
-  stderrExcerpt(result).map(({ at, node, text }) => [
-    'stderr',
-    `${instant(at).padStart(12)}  ${node}  ${untabbed(text)}`,
-  ]);
+const printedText = ({ at, node, text }: PrintedLine): string =>
+  `${instant(at).padStart(12)}  ${node}  ${untabbed(text)}`;
+
+const stderrRows = (result: RunResult): Row[] => stderrExcerpt(result).map((line) => ['stderr', printedText(line)]);
+
+const MAX_OUTPUT_LINES = 50;
+
+/** Returns the last lines that actors have printed, except those that `steps` quote. Programs print too much for that. */
+function outputSection(result: RunResult, steps: readonly StepRow[]): Section {
+  const { lines: all = [], omitted = 0 } = hasPrograms(result) ? {} : (result.output ?? {});
+  const isQuoted = ({ at, stream, text }: PrintedLine): boolean =>
+    steps.some(({ time, changes }) => time === instant(at) && changes.includes(`“${stream}: ${text}”`));
+  const lines = all.filter((line) => !isQuoted(line));
+  const shown = lines.slice(-MAX_OUTPUT_LINES).map((line): Row => [line.stream, printedText(line)]);
+  const earlier = omitted + lines.length - shown.length;
+  const note: Row[] = earlier === 0 ? [] : [['output', `${counted(earlier, 'earlier line')} omitted; --json has more`]];
+  return rowSection('Output', [...note, ...shown]);
+}
 
 const rowSection = (title: string, rows: readonly Row[]): Section => plainSection(title, { style: 'rows', rows });
 
@@ -153,7 +168,10 @@ export function explanationSections(
   return [
     stepSection(steps),
     ...causes,
-    rowSection('Programs', [...otherExitRows(result), ...(hasOutput ? [] : stderrRows(result))]),
+    rowSection('Programs', [
+      ...otherExitRows(result),
+      ...(hasOutput || !hasPrograms(result) ? [] : stderrRows(result)),
+    ]),
   ];
 }
 
@@ -168,11 +186,12 @@ export function runSections(entry: ReportEntry, hasSummary = false): readonly Se
       ? [acceptanceSection(result.review, result.scenario)]
       : [];
   if (result.expectation.met) {
-    const steps = hasSummary && result.status === 'violated' ? [stepSection(stepRows(result))] : [];
+    const steps = hasSummary && result.status === 'violated' ? stepRows(result) : undefined;
     return [
-      ...steps,
+      ...(steps ? [stepSection(steps)] : []),
       ...(hasSummary ? [lessonSection(result)] : []),
       rowSection('Programs', endedRows(entry)),
+      outputSection(result, steps ?? []),
       ...acceptance,
       metrics,
     ];
@@ -181,6 +200,7 @@ export function runSections(entry: ReportEntry, hasSummary = false): readonly Se
   return [
     plainSection('Checks', ...(hasSummary ? [] : checkBlocks(entry))),
     ...explanationSections(entry),
+    outputSection(result, stepRows(result)),
     plainSection(
       'Replay',
       listBlock('versions', hasVersions ? versionsText(result) : []),

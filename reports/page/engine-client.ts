@@ -94,3 +94,6 @@ class WorkerClient {
     this.#waiting.clear();
   }
 }
+
+/** Answers the requests of the state pane. */
+export type StateSource = Pick<Engine, 'ask'>;

@@ -5,6 +5,7 @@ import type { PageData } from '../html/page-data.ts';
 import { failureRow, offerCopy, wireControls } from './controls.ts';
 import { mountStaticDashboard } from './dashboard-pane.ts';
 import { readJson, readTrace } from './decode.ts';
+import { showEmbeddedStates } from './embedded-states.ts';
 import { Engine } from './engine-client.ts';
 import type { Extension } from './extension.ts';
 import { Panes } from './panes.ts';
@@ -50,7 +51,7 @@ async function start(): Promise<void> {
   } else mountStaticDashboard(page.dashboard);
   await (globalThis as Extension).extendReport?.(panes);
   const engine = Engine.inPage();
-  const again = engine === undefined || panes === undefined ? undefined : rerun({ engine, panes, parts, trace });
+  const again = panes && (engine ? rerun({ engine, panes, parts, trace }) : showEmbeddedStates(panes));
   // A report without a trace is ready only after the replay.
   if (trace === undefined) await again;
   showAnchor(hash);

@@ -11,6 +11,7 @@ import type { PageTrace } from '../packing/trace-columns.ts';
 import { failureRow } from './controls.ts';
 import { element } from './elements.ts';
 import { embedded } from './embedded.ts';
+import { showEmbeddedStates } from './embedded-states.ts';
 import type { Engine } from './engine-client.ts';
 import type { Outcome, DisplayData } from './engine/messages.ts';
 import { InevitabilityPane } from './inevitability.ts';
@@ -55,7 +56,7 @@ export async function rerun({ engine, panes, parts, trace }: RerunParts): Promis
       showMade(panes, shown);
     }
     if (equal) new StatePane(engine, panes);
-    else stateUnknown();
+    else await showEmbeddedStates(panes);
     const restore = (): Promise<DisplayData> => {
       notify(outcome, repro);
       return Promise.resolve(recordedRun(page, shown?.page, whole, trace ?? shown?.trace));
@@ -68,6 +69,7 @@ export async function rerun({ engine, panes, parts, trace }: RerunParts): Promis
     if (equal) new InevitabilityPane({ engine, plan, page: panes.stage.page, found: inevitability, jump });
   } catch (error) {
     showStatus(`The run cannot be replayed in the browser: ${(error as Error).message}`, 'mark violated');
+    await showEmbeddedStates(panes);
   }
 }
 
@@ -101,12 +103,6 @@ function showMade(panes: Panes, { page, trace }: DisplayData): void {
     store.show(page.opening[0], page.opening[1]);
   }
   panes.renew();
-}
-
-function stateUnknown(): void {
-  const statusLine = element('state-said', HTMLElement);
-  if (statusLine !== undefined)
-    statusLine.textContent = 'not available: the browser could not reproduce the recorded run';
 }
 
 function notify({ digest, elapsedMs }: Outcome, recorded: Repro): boolean {

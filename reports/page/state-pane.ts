@@ -7,14 +7,14 @@ import { countBelow } from '../../sim/base/binary-search.ts';
 import { clockLines, instantField, localClock } from '../views/node-clock.ts';
 import { instant } from '../../explain/base/quantity.ts';
 import { element, makeElement } from './elements.ts';
-import type { Engine } from './engine-client.ts';
+import type { StateSource } from './engine-client.ts';
 import type { EngineResponse, NodeState, StateField } from './engine/messages.ts';
 import { button } from './forms.ts';
 import type { Panes } from './panes.ts';
 import { Tracks } from './tracks.ts';
 
 export class StatePane {
-  readonly #engine: Engine;
+  readonly #engine: StateSource;
   readonly #panes: Panes;
   readonly #all = element('state-all', HTMLInputElement);
   readonly #scrub = element('scrub', HTMLInputElement);
@@ -22,7 +22,7 @@ export class StatePane {
   #asked = '';
   #busy = false;
 
-  constructor(engine: Engine, panes: Panes) {
+  constructor(engine: StateSource, panes: Panes) {
     this.#engine = engine;
     this.#panes = panes;
     this.#tracks = new Tracks(engine, panes);

@@ -5,7 +5,7 @@ import { printable } from '../../explain/base/printable.ts';
 import { instant } from '../../explain/base/quantity.ts';
 import type { PageData } from '../html/page-data.ts';
 import { element, makeElement } from './elements.ts';
-import type { Engine } from './engine-client.ts';
+import type { StateSource } from './engine-client.ts';
 import type { EngineResponse } from './engine/messages.ts';
 import { button } from './forms.ts';
 import type { Panes } from './panes.ts';
@@ -20,12 +20,12 @@ const [LEFT, RIGHT, TOP, BOTTOM] = [70, 8, 8, 20];
 const MOST_TEXTS = 8;
 
 export class Tracks {
-  readonly #engine: Engine;
+  readonly #engine: StateSource;
   readonly #panes: Panes;
   readonly #followed: { readonly node: string; readonly field: string }[] = [];
   #version = 0;
 
-  constructor(engine: Engine, panes: Panes) {
+  constructor(engine: StateSource, panes: Panes) {
     this.#engine = engine;
     this.#panes = panes;
   }

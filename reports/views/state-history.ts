@@ -9,6 +9,10 @@ import type { StatePatch, TraceData } from '../../sim/trace/trace.ts';
 /** The number of state-changing rows of one node between two checkpoints. */
 const SPACING = 400;
 
+/** The parts of a trace from which states follow. */
+export type StateTrace = Pick<TraceData, 'nodes' | 'initial' | 'patches' | 'from'> &
+  Readonly<Record<'at' | 'node' | 'cause', ArrayLike<number>>>;
+
 interface NodeHistory {
   /** The rows that changed the node's state, in ascending order. */
   readonly rows: number[];
@@ -17,10 +21,10 @@ interface NodeHistory {
 }
 
 export class StateHistory {
-  private readonly trace: TraceData;
+  private readonly trace: StateTrace;
   private readonly nodes: readonly NodeHistory[];
 
-  constructor(trace: TraceData) {
+  constructor(trace: StateTrace) {
     this.trace = trace;
     this.nodes = trace.nodes.map((name) => ({ rows: [], checkpoints: [copyOf(trace.initial[name])] }));
     for (const key of Object.keys(trace.patches)) {

@@ -18,7 +18,9 @@ const TYPES = [
   'ClockOptions',
   'SupervisorOptions',
   'NemesisLimits',
+  'ReplicaState',
   'RunResult',
+  'RunView',
   'Verdict',
   'MachineOptions',
 ];

@@ -5,6 +5,7 @@
  * created. Maps and Sets keep their insertion order, because a simulation fills them deterministically and code may
  * depend on that order.
  */
+import { copyBuiltIn } from './built-in.ts';
 import { byName } from './by-name.ts';
 import { SimulationError } from './errors.ts';
 import { RecordShapes } from './record-shapes.ts';
@@ -139,7 +140,8 @@ function copyObject(value: object): unknown {
   if (prototype !== Object.prototype) {
     if (value instanceof Map) return copyMap(value);
     if (value instanceof Set) return copySet(value);
-    if (ArrayBuffer.isView(value)) return (value as Uint8Array).slice();
+    const builtIn = prototype === null ? undefined : copyBuiltIn(value);
+    if (builtIn !== undefined) return builtIn;
   }
   if (isOpaque(value)) return copyOf(value.snapshot());
   const record = value as Readonly<Record<string, unknown>>;

@@ -6,9 +6,11 @@ import type { World } from '../world/world.ts';
 export function digestOf(world: World): string {
   const states = new StateDigest(world.digest);
   for (const node of world.nodes) {
-    states.fold(node.state);
     const { disk } = node.used;
-    if (disk !== undefined) states.fold(disk.snapshot());
+    for (const value of disk === undefined ? [node.state] : [node.state, disk.snapshot()]) {
+      if (node.guard === undefined) states.fold(value);
+      else states.foldPlainFields(value);
+    }
   }
   return world.digest.hex();
 }

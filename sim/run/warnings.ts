@@ -66,7 +66,8 @@ const TRACES = 2_000;
  */
 export function withSources(result: RunResult, scenario: Scenario, rerun: (traced: Scenario) => RunResult): RunResult {
   const { actorWarnings = [], digest, order } = result;
-  if (digest === '' || order !== undefined || actorWarnings.every(({ source }) => source !== undefined)) return result;
+  const lacksSource = actorWarnings.some(({ code, source }) => source === undefined && code !== 'shared-state');
+  if (digest === '' || order !== undefined || !lacksSource) return result;
   const traced = rerun({
     ...scenario,
     build(context): unknown {

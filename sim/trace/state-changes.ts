@@ -96,8 +96,14 @@ function addSetChanges(
 }
 
 function isEqual(a: unknown, b: unknown): boolean {
-  if (a === b) return true;
+  if (a === b || Object.is(a, b)) return true;
   if (!isObject(a) || !isObject(b)) return false;
+  // Listing the changes of nested lists would compare each level several times, which is exponential in their depth.
+  if (Array.isArray(a) && Array.isArray(b)) return a.length === b.length && a.every((item, i) => isEqual(item, b[i]));
+  if (hasVisibleFields(a) && hasVisibleFields(b))
+    return Object.keys({ ...a, ...b }).every((key) => isEqual(a[key], b[key]));
+  if (a instanceof Map && b instanceof Map)
+    return [...new Set([...a.keys(), ...b.keys()])].every((key) => isEqual(a.get(key), b.get(key)));
   const changes: StateChange[] = [];
   addChanges(changes, [], a, b);
   return changes.length === 0;

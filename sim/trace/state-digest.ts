@@ -24,13 +24,34 @@ function wordOf(key: string): number {
   return digest.word();
 }
 
+/** A value with more objects than this below this depth is taken for a graph, whose paths are too many to follow. */
+const GRAPH = { depth: 8, objects: 200_000 } as const;
+
+function canFold(value: unknown): boolean {
+  try {
+    new StateDigest(new Digest(), GRAPH.objects).fold(value);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
 /** Adds values to a digest. */
 export class StateDigest {
   private readonly digest: Digest;
   private readonly shapes = new RecordShapes(wordOf);
+  private deepObjectsLeft: number;
 
-  constructor(digest: Digest) {
+  constructor(digest: Digest, maxDeepObjects: number = Infinity) {
     this.digest = digest;
+    this.deepObjectsLeft = maxDeepObjects;
+  }
+
+  /** Adds any value, without the fields that are not plain data. A library's internals may differ between equal runs. */
+  foldPlainFields(value: unknown): void {
+    if (canFold(value)) return this.fold(value);
+    for (const { value: field } of Object.values(Object.getOwnPropertyDescriptors(value)))
+      if (canFold(field)) this.fold(field);
   }
 
   /**
@@ -53,6 +74,7 @@ export class StateDigest {
 
   private foldObject(value: object, depth: number): void {
     checkDepth(depth);
+    if (depth > GRAPH.depth && --this.deepObjectsLeft < 0) rejectNonPlainData(value);
     if (Array.isArray(value) || ArrayBuffer.isView(value)) this.foldItems(ARRAY, value as ArrayLike<unknown>, depth);
     else if (value instanceof Map) this.foldEntries(value, depth);
     else if (value instanceof Set) this.foldItems(SET, [...value], depth);

@@ -13,6 +13,7 @@ import type { Node } from './node.ts';
 import type { Op } from './op.ts';
 import { type PayloadCopier } from './payload-copier.ts';
 import { MessageSample } from './shared-memory.ts';
+import { hasPrivateFields } from './user-objects.ts';
 import type { World } from './world.ts';
 
 /** The number of reads of the state that get a stack trace, once the reply of a flow has shared memory. */
@@ -44,6 +45,8 @@ export class ActorGuard {
   readonly waits: ForgottenWaits;
   private readsToTrace: number;
   private lastRead: Error | undefined = undefined;
+  /** The classes whose instances were written to a disk, each with its warning if it has one. */
+  private readonly storedClasses = new Map<unknown, ActorWarning[]>();
 
   constructor(world: World, role: string, copier: PayloadCopier) {
     this.world = world;
@@ -78,6 +81,21 @@ export class ActorGuard {
     return copy;
   }
 
+  /** Returns the copy of a disk record. As with `structuredClone`, a class instance keeps only its public fields. */
+  stored<T>(record: T): T {
+    return this.copier.copy(record, this.flatten);
+  }
+
+  private readonly flatten = (instance: object): object => {
+    const type = instance.constructor;
+    if (!this.storedClasses.has(type)) {
+      const text = `${this.role} writes a ${type.name} to its disk, which drops the private fields: write plain data`;
+      const warning = actorWarning('private-fields', `${this.role}: ${type.name}`, sourceLine(new Error(text)), text);
+      this.storedClasses.set(type, hasPrivateFields(instance) ? [warning] : []);
+    }
+    return { ...instance };
+  };
+
   /** Called when a flow uses the state. A flow has left the stack when its reply is sent, so its last use is the source. */
   stateRead(): void {
     if (this.readsToTrace === 0) return;
@@ -99,6 +117,7 @@ export class ActorGuard {
       return actorWarning('missing-yield', `${role}: ${name}`, sourceLine(site), text);
     });
     const all = [...this.sharing(this.requests, 'payload of'), ...this.sharing(this.replies, 'reply to'), ...forgotten];
+    all.push(...[...this.storedClasses.values()].flat());
     return all.filter(({ source }) => source !== undefined || !this.extendsModel);
   }
 

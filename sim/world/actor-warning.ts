@@ -1,6 +1,15 @@
 /** Warnings about mistakes in the code of actors. */
 
-export const ACTOR_WARNING_CODES = ['shared-payload', 'missing-yield', 'host-random', 'host-time'] as const;
+export const ACTOR_WARNING_CODES = [
+  'shared-payload',
+  'shared-state',
+  'private-fields',
+  'missing-yield',
+  'host-async',
+  // Only stored results and known findings have these.
+  'host-random',
+  'host-time',
+] as const;
 
 /** A mistake in an actor's code, such as a wait without `yield*`. */
 export interface ActorWarning {

@@ -1,10 +1,10 @@
 /**
- * Actors: plain state plus synchronous handlers.
+ * Actors: state plus synchronous handlers.
  *
- * There are two kinds of handler. A *step* (`on`, `timers`, `start`) receives the state and mutates it, like an immer
- * recipe. It cannot wait. A *flow* (`flows`) is a generator: it reads `ctx.state`, waits with `yield*`, and changes the
- * state through `ctx.update`. Do not keep a reference into the state across a wait, because it becomes stale in a
- * recorded run.
+ * There are two kinds of handler. A *step* (`on`, `timers`, `start`) receives the state and mutates it.
+ * It cannot wait. A *flow* (`flows`) is a generator: it reads `ctx.state`, waits with `yield*`, and changes the
+ * state through `ctx.update`. A model of the library must not keep a reference into the state across a wait, because it
+ * becomes stale in a recorded run.
  *
  * Both kinds reply by returning a value. The receiver gets a copy of each payload and reply. A run warns if one aliases
  * the state, so copy that part with `copyOf`.
@@ -30,14 +30,18 @@ export type MessageOf<P> = keyof P & string;
 
 /**
  * A reference to a node, typed by the node's protocol. It is plain data, so it can be stored in state and sent in
- * payloads.
+ * payloads. `_State` is the type that `view.state` returns for it, and does not restrict assignments.
  */
-export interface NodeRef<P = unknown> {
+export interface NodeRef<P = unknown, _State = never> {
   readonly id: string;
   readonly index: number;
   /** Carries the protocol type. It is never present at run time. */
   readonly __protocol?: P;
 }
+
+/** A reference to a node that may be sent any message. */
+// oxlint-disable-next-line no-explicit-any -- Only `any` is assignable to every protocol.
+export type AnyNodeRef = NodeRef<any>;
 
 /** A generator that waits for operations, like an async function. `yield*` on it returns a `T`. */
 export type Flow<T = void> = Generator<Op<unknown>, T, unknown>;

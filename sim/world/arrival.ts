@@ -37,10 +37,12 @@ export function arrive(world: World, index: number): void {
     const { call, succeeded, value } = payload as Response;
     // A response to an earlier incarnation of the caller is ignored.
     if (call.life === (world.nodes[index] as Node).life) call.answered(succeeded, value);
-  } else if (!isPrompt && (world.nodes[index] as Node).perMessage !== undefined) {
-    chargeAndHandle(world, world.nodes[index] as Node, kind, a, payload);
   } else {
-    handle(world, index, kind, a, payload);
+    const isCharged = !isPrompt && (world.nodes[index] as Node).perMessage !== undefined;
+    world.sender = queue.b;
+    if (isCharged) chargeAndHandle(world, world.nodes[index] as Node, kind, a, payload);
+    else handle(world, index, kind, a, payload);
+    world.sender = -1;
   }
   if (world.hasDeferred) world.drain();
 }
@@ -205,7 +207,7 @@ function runStep(world: World, index: number, step: HandlerStep, body: unknown, 
   else if (call !== undefined) world.respond(call, true, reply);
 }
 
-/** Copies the reply of a custom actor at once, because the drafts of a recorded run end with the step. */
+/** Calls a step, and copies its reply if the actor is custom. */
 function callStep(
   step: HandlerStep,
   state: unknown,

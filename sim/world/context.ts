@@ -6,7 +6,7 @@ import type { Invocation } from '../history/history.ts';
 import type { Operation } from '../history/operation.ts';
 import type { RandomStream } from '../random/stream.ts';
 import type { RequestRecording } from '../trace/service-requests.ts';
-import type { Flow, MessageOf, NodeRef, Payload, Reply } from './actor.ts';
+import type { AnyNodeRef, Flow, MessageOf, NodeRef, Payload, Reply } from './actor.ts';
 import { DEFAULT_TIMEOUT, DEFAULT_SIZE_BYTES, SignalOp, SleepOp } from './call.ts';
 import { AllOp, AnyOp, QuorumOp, RaceOp, type Waitable } from './combine.ts';
 import { reject } from './call-error.ts';
@@ -18,7 +18,7 @@ import { InterruptibleWorkOp, WorkOp } from './cpu.ts';
 import type { Disk } from './disk.ts';
 import { Endpoints } from './endpoints.ts';
 import { EventKind } from './event-kind.ts';
-import { FlowOp } from './flow.ts';
+import { FlowOp, flowFrom } from './flow.ts';
 import { exit, processOf, type ProcessHandle } from './process.ts';
 import type { Load } from './load.ts';
 import type { LogBatch, LogPosition } from './logs.ts';
@@ -84,6 +84,13 @@ export class Context<S = unknown> {
   /** A reference to this node. */
   get self(): NodeRef {
     return this.#node.ref;
+  }
+
+  /** The node that sent the current message. The handler's flows keep it. Elsewhere, reading it throws. */
+  get sender(): AnyNodeRef {
+    const node = this.#world.nodes[this.#world.sender];
+    if (node === undefined) throw new TypeError('ctx.sender is for the handlers of messages, and the flows they start');
+    return node.ref;
   }
 
   /** This node's local clocks, which may differ from true time. */
@@ -292,8 +299,9 @@ export class Context<S = unknown> {
     return processOf(this.#world, this.#world.nodes[index] as Node);
   }
 
-  /** Starts a background flow when the current handler returns. */
-  spawn(flow: Flow<unknown>): void {
+  /** Starts a background flow when the current handler returns: `ctx.spawn(function* () { … })`. */
+  spawn(given: Flow<unknown> | (() => Flow<unknown>)): void {
+    const flow = flowFrom(given);
     this.#world.trace?.spawned(flow);
     this.#world.spawn(this.#node, flow);
   }

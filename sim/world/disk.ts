@@ -166,15 +166,20 @@ export class Disk implements DiskView {
     this.crashRandom.redraw(salt);
   }
 
+  /** Returns a value as the disk would store it. */
+  copy<T>(value: T): T {
+    return this.node.guard === undefined ? copyOf(value) : this.node.guard.stored(value);
+  }
+
   read<T>(file: string): T | undefined {
     const record = this.cached.get(file)?.record;
-    return record === undefined || record.condition !== 'intact' ? undefined : copyOf(record.value as T);
+    return record === undefined || record.condition !== 'intact' ? undefined : this.copy(record.value as T);
   }
 
   log<T>(file: string): T[] {
     const entries = this.cached.get(file)?.entries ?? [];
     const end = entries.findIndex((entry) => entry.condition !== 'intact');
-    return (end < 0 ? entries : entries.slice(0, end)).map((entry) => copyOf(entry.value as T));
+    return (end < 0 ? entries : entries.slice(0, end)).map((entry) => this.copy(entry.value as T));
   }
 
   damage(): string[] {
@@ -192,7 +197,7 @@ export class Disk implements DiskView {
    * @throws CallError `disk-full` if the disk is full.
    */
   write(file: string, value: unknown): void {
-    this.put({ op: 'write', file, at: this.now, serial: this.serial++, value: copyOf(value) });
+    this.put({ op: 'write', file, at: this.now, serial: this.serial++, value: this.copy(value) });
   }
 
   /**
@@ -200,7 +205,7 @@ export class Disk implements DiskView {
    * @throws CallError `disk-full` if the disk is full.
    */
   append(file: string, value: unknown): void {
-    this.put({ op: 'append', file, at: this.now, serial: this.serial++, value: copyOf(value) });
+    this.put({ op: 'append', file, at: this.now, serial: this.serial++, value: this.copy(value) });
   }
 
   /** Keeps the first `length` records of the log in `file`. */
@@ -226,12 +231,12 @@ export class Disk implements DiskView {
 
   /** Appends file system metadata. It has reserved space on a full disk, and stays pending if `fsyncFiles` fails. */
   journal(file: string, value: unknown): void {
-    this.put({ op: 'journal', file, at: this.now, serial: this.serial++, value: copyOf(value) });
+    this.put({ op: 'journal', file, at: this.now, serial: this.serial++, value: this.copy(value) });
   }
 
   /** Appends file data for which the file system has found space, even on a full disk. */
   appendAllocated(file: string, value: unknown): void {
-    this.put({ op: 'append', file, at: this.now, serial: this.serial++, value: copyOf(value) }, false);
+    this.put({ op: 'append', file, at: this.now, serial: this.serial++, value: this.copy(value) }, false);
   }
 
   /**

@@ -11,6 +11,13 @@ import type { Node } from './node.ts';
 import { Op, type Waiter } from './op.ts';
 import { OperationWithheld } from './operation-limits.ts';
 
+/** Checks the argument of `ctx.spawn` while its caller is on the stack. */
+export function flowFrom(given: Flow<unknown> | (() => Flow<unknown>)): Flow<unknown> {
+  const flow = typeof given === 'function' ? given() : given;
+  if (typeof flow?.next === 'function') return flow;
+  throw new TypeError('ctx.spawn expects a generator: write ctx.spawn(function* () { … }), and wait with yield*');
+}
+
 /** Receives the outcome of a flow. */
 export interface FlowEnd {
   flowEnded(succeeded: boolean, value: unknown): void;
@@ -23,6 +30,7 @@ export class FlowRun implements Waiter {
   /** The receiver of the outcome, or undefined for a background flow. */
   readonly end: FlowEnd | undefined;
   readonly generator: Flow<unknown>;
+  private readonly sender: number;
   private current: Op<unknown> | undefined = undefined;
   private running = false;
   /** The flow's last trace row, in a recorded run. */
@@ -34,7 +42,8 @@ export class FlowRun implements Waiter {
   previous: FlowRun | undefined = undefined;
   next: FlowRun | undefined = undefined;
 
-  constructor(node: Node, generator: Flow<unknown>, end: FlowEnd | undefined) {
+  constructor(node: Node, generator: Flow<unknown>, end: FlowEnd | undefined, sender: number = node.world.sender) {
+    this.sender = sender;
     this.node = node;
     this.generator = generator;
     this.end = end;
@@ -49,11 +58,13 @@ export class FlowRun implements Waiter {
   /** Runs the flow until its next wait or its end. */
   advance(): void {
     const { world } = this.node;
-    const { trace, runningFlow: outer } = world;
+    const { trace, runningFlow: outer, sender } = world;
+    world.sender = this.sender;
     world.runningFlow = this;
     if (trace === undefined) this.proceed();
     else trace.advance(this);
     world.runningFlow = outer;
+    world.sender = sender;
   }
 
   /** Like `advance`, but unseen by the tracer. */

@@ -2,22 +2,27 @@
 import { MODEL, type Actor } from './actor.ts';
 import { ActorGuard } from './actor-guard.ts';
 import { mergeActorWarnings, type ActorWarning } from './actor-warning.ts';
-import { watchHostCalls } from './host-calls.ts';
+import { interceptHost } from './host-calls.ts';
 import type { Node } from './node.ts';
 import { PayloadCopier } from './payload-copier.ts';
+import { SharedState } from './shared-state.ts';
+import { SimulatedHost } from './simulated-host.ts';
 import type { World } from './world.ts';
 
 export class Guards {
-  /** Whether to watch the host's clock and randomness. The owner of the world must then run its `cleanUps`. */
+  /** Whether to replace the host's clock, randomness and console. The owner of the world must then run its `cleanUps`. */
   watchesHost = false;
   /** The number of each role's first waits and reads of the state that get a stack trace. Set it before adding nodes. */
   traces = 0;
   /** The mistakes that the command line has found in the scenario's source. */
   inSource: readonly ActorWarning[] = [];
   readonly copier: PayloadCopier;
+  readonly sharedState = new SharedState();
+  hasCustomActors = false;
+  /** True while a snapshot is taken. The user's `toJSON` must then not affect the node. */
+  isObserving = false;
   private readonly world: World;
   private readonly byRole = new Map<string, ActorGuard>();
-  private hasCustomActors = false;
   private hostCalls: readonly ActorWarning[] = [];
 
   constructor(world: World, isRecorded: boolean) {
@@ -36,11 +41,14 @@ export class Guards {
     return guard;
   }
 
-  /** Called before the nodes boot. Programs get a simulated `Date` and `Math.random`, and may use them. */
+  /** Called before the nodes boot. Programs replace the host's functions in their own way. */
   start(): void {
     const { world } = this;
-    if (this.watchesHost && world.nodes.every(({ guard, actor }) => guard !== undefined || !actor.spec.process))
-      this.hostCalls = watchHostCalls(world);
+    if (this.hasCustomActors) world.cleanUps.push(() => this.sharedState.release());
+    if (!this.watchesHost || world.nodes.some(({ guard, actor }) => guard === undefined && actor.spec.process)) return;
+    const host = new SimulatedHost(world);
+    this.hostCalls = host.warnings;
+    world.cleanUps.push(interceptHost(host, this.hasCustomActors));
   }
 
   /** Returns the payload that a model sends to node `to`. A custom actor gets a copy, because it may change it. */
@@ -56,6 +64,7 @@ export class Guards {
     return mergeActorWarnings([
       ...this.inSource,
       ...this.hostCalls,
+      ...this.sharedState.warnings(),
       ...[...this.byRole.values()].flatMap((guard) => guard.warnings()),
     ]);
   }

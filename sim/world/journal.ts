@@ -1,9 +1,8 @@
 /** A minimal write-ahead log for custom actors. */
-import { copyOf } from '../base/json.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import type { Flow } from './actor.ts';
 import type { Context } from './context.ts';
-import type { DiskView } from './disk.ts';
+import type { Disk, DiskView } from './disk.ts';
 import type { Op } from './op.ts';
 
 /** The options of `defineJournal`. */
@@ -21,6 +20,8 @@ export interface JournalOptions<S, R> {
 
 /** The result of `defineJournal`. It has no state of its own, so all nodes can use the same one. */
 export interface ActorJournal<S, R> {
+  /** The option `init`. Use it as the actor's `init`. */
+  readonly init: (ctx: Context<S>) => S;
   /** Replays the records, and removes a torn one, which would hide later ones. Use it as the actor's `recover`. */
   readonly recover: (disk: DiskView, ctx: Context<S>) => S;
   /** Appends a record, applies it, and waits until it is durable. Other handlers see the change during that wait. */
@@ -49,6 +50,7 @@ export function defineJournal<S, R>(options: JournalOptions<S, R>): ActorJournal
     if (!syncsFirst) yield* ctx.disk.fsync();
   }
   return {
+    init,
     recover(disk, ctx): S {
       const state = init(ctx);
       const records = disk.log<R>(file);
@@ -56,7 +58,7 @@ export function defineJournal<S, R>(options: JournalOptions<S, R>): ActorJournal
       ctx.disk.truncate(file, records.length);
       return state;
     },
-    write: (ctx, record) => ctx.operation('journal.write', append(ctx, copyOf(record), false)),
-    commit: (ctx, record) => ctx.operation('journal.commit', append(ctx, copyOf(record), true)),
+    write: (ctx, record) => ctx.operation('journal.write', append(ctx, (ctx.disk as Disk).copy(record), false)),
+    commit: (ctx, record) => ctx.operation('journal.commit', append(ctx, (ctx.disk as Disk).copy(record), true)),
   };
 }

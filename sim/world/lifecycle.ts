@@ -34,10 +34,12 @@ function bootUnguarded(world: World, node: Node, fresh: boolean): void {
   if (world.trace !== undefined) tracePartialCrash(world, node);
   const lostState = fresh ? undefined : node.state;
   node.state = !fresh && spec.recover !== undefined ? spec.recover(node.disk, node.ctx) : spec.init(node.ctx);
+  if (node.guard !== undefined) world.guards.sharedState.adopt(node);
   world.recorder?.replaced(node, queue.currentCause, lostState);
   const { start } = spec;
   if (start !== undefined) world.begin(node, (state) => start.call(spec, state, node.ctx));
   world.drain();
+  world.guards.sharedState.handled(node);
   if (fresh && node.ntp !== undefined) pollNtp(world, node);
   world.trace?.phase(node, queue.currentCause);
   if (node.watched && !fresh) for (const observer of world.observers) observer.handled(node);

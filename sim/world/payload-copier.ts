@@ -1,30 +1,47 @@
-/** Copies payloads, so that two nodes never hold the same mutable object. */
+/**
+ * Copies payloads and disk records, so that two nodes, or a node and its disk, never hold the same mutable object.
+ *
+ * Like `structuredClone`, it copies each object once, and so keeps shared references and cycles. It first makes a shallow
+ * copy and replaces the children later, so that depth needs no stack. Node references keep their identity.
+ */
 import { current, isDraft, original } from 'immer';
-import { checkDepth } from '../base/json.ts';
+import { builtInTypeOf, copyBuiltIn } from '../base/built-in.ts';
+import { isOpaque } from '../base/json.ts';
 import { isObject } from '../base/objects.ts';
-import { isPlainRecord } from '../base/same-data.ts';
 import { CallError } from './call-error.ts';
+import { isInstance, isNodeRef } from './user-objects.ts';
 import { untracked } from './write-tracker.ts';
-import type { NodeRef } from './actor.ts';
 
-/** A `NodeRef` keeps its identity, so that `===` works on it. `isFrozen` is slow, so it comes last. */
-const isNodeRef = (value: Partial<NodeRef>): boolean =>
-  typeof value.index === 'number' && typeof value.id === 'string' && Object.isFrozen(value);
+/** Up to this number of objects, a linear search is faster than a map. */
+const FEW = 24;
 
-/** Unlike `copyOf`, it keeps node references and class instances. An instance may have private fields, which cannot be copied. */
+/** Returns the data that stands for an object with methods. */
+type Flatten = (instance: object) => unknown;
+
 export class PayloadCopier {
   /** The number of objects in the last payload. */
   objects = 0;
   private readonly mayHaveProxies: boolean;
   private originals: Set<object> | undefined = undefined;
+  private flatten: Flatten | undefined = undefined;
+  private readonly sources: object[] = [];
+  private readonly copies: unknown[] = [];
+  private bySource: Map<object, unknown> | undefined = undefined;
+  /** The copies whose children are still those of the source. */
+  private readonly unfinished: object[] = [];
 
   constructor(isRecorded: boolean) {
     this.mayHaveProxies = isRecorded;
   }
 
-  copy<T>(payload: T): T {
+  /** Without `flatten`, a class instance is passed as it is, because private fields cannot be copied. */
+  copy<T>(payload: T, flatten?: Flatten): T {
     this.objects = 0;
-    return this.any(payload, 0) as T;
+    this.bySource = undefined;
+    this.flatten = flatten;
+    const copy = this.any(payload);
+    while (this.unfinished.length > 0) this.finish(this.unfinished.pop() as object);
+    return copy as T;
   }
 
   /** Adds the payload's mutable objects to `originals`. */
@@ -34,49 +51,76 @@ export class PayloadCopier {
     this.originals = undefined;
   }
 
-  private any(value: unknown, depth: number): unknown {
-    return isObject(value) ? this.object(value, depth + 1) : value;
-  }
-
-  private object(given: object, depth: number): unknown {
-    checkDepth(depth);
+  private any(given: unknown): unknown {
+    if (!isObject(given)) return given;
     const value = this.mayHaveProxies ? this.withoutProxy(given) : given;
-    if (Array.isArray(value)) {
-      this.note(value);
-      const items: unknown[] = value.slice();
-      for (let i = 0; i < items.length; i++) if (typeof items[i] === 'object') items[i] = this.any(items[i], depth);
-      return items;
+    if (!Array.isArray(value) && isNodeRef(value)) return value;
+    const known = this.find(value);
+    if (known !== undefined) return known;
+    const copy = this.shallow(value);
+    this.remember(value, copy);
+    return copy;
+  }
+
+  private find(source: object): unknown {
+    if (this.bySource !== undefined) return this.bySource.get(source);
+    for (let i = 0; i < this.objects; i++) if (this.sources[i] === source) return this.copies[i];
+    return undefined;
+  }
+
+  private remember(source: object, copy: unknown): void {
+    if (this.objects < FEW) {
+      this.sources[this.objects] = source;
+      this.copies[this.objects] = copy;
+    } else {
+      this.bySource ??= new Map(this.sources.map((known, i) => [known, this.copies[i]]));
+      this.bySource.set(source, copy);
     }
-    if (isNodeRef(value)) return value;
-    this.note(value);
-    return value.constructor === Object ? this.fields({ ...value }, depth) : this.other(value, depth);
-  }
-
-  private fields(record: Record<string, unknown>, depth: number): unknown {
-    for (const key in record) {
-      const field = record[key];
-      if (isObject(field)) record[key] = this.object(field, depth + 1);
-    }
-    return record;
-  }
-
-  private other(value: object, depth: number): unknown {
-    if (isPlainRecord(value))
-      return this.fields(Object.setPrototypeOf({ ...value }, Object.getPrototypeOf(value)), depth);
-    if (value.constructor === Map)
-      return new Map(
-        Array.from(value as Map<unknown, unknown>, ([key, item]) => [this.any(key, depth), this.any(item, depth)]),
-      );
-    if (value.constructor === Set) return new Set(Array.from(value as Set<unknown>, (item) => this.any(item, depth)));
-    if (ArrayBuffer.isView(value) && 'length' in value) return Uint8Array.prototype.slice.call(value);
-    if (value instanceof CallError && isObject(value.detail))
-      return new CallError(value.kind, value.code, value.message, value.definite, this.any(value.detail, depth));
-    return value;
-  }
-
-  private note(value: object): void {
     this.objects++;
-    if (this.originals !== undefined && !Object.isFrozen(value)) this.originals.add(value);
+    if (this.originals !== undefined && !Object.isFrozen(source)) this.originals.add(source);
+  }
+
+  private shallow(value: object): unknown {
+    if (Array.isArray(value)) return this.begin(value.slice());
+    const { flatten } = this;
+    if (flatten !== undefined && isOpaque(value)) return this.any(value.snapshot());
+    if (value.constructor === Object) return this.begin({ ...value });
+    const builtIn = copyBuiltIn(value);
+    if (builtIn !== undefined) return builtIn;
+    if (isInstance(value) && flatten === undefined) {
+      if (!(value instanceof CallError && isObject(value.detail))) return value;
+      return new CallError(value.kind, value.code, value.message, value.definite, this.any(value.detail));
+    }
+    const type = builtInTypeOf(value);
+    if (type === 'Map') return this.begin(new Map(value as Map<unknown, unknown>));
+    if (type === 'Set') return this.begin(new Set(value as Set<unknown>));
+    if (isInstance(value)) return this.any(flatten?.(value));
+    return this.begin(Object.setPrototypeOf({ ...value }, Object.getPrototypeOf(value)));
+  }
+
+  private begin(copy: object): object {
+    this.unfinished.push(copy);
+    return copy;
+  }
+
+  private finish(copy: object): void {
+    if (Array.isArray(copy)) {
+      for (let i = 0; i < copy.length; i++) if (typeof copy[i] === 'object') copy[i] = this.any(copy[i]);
+    } else if (copy instanceof Map) {
+      const entries = [...copy];
+      copy.clear();
+      for (const [key, item] of entries) copy.set(this.any(key), this.any(item));
+    } else if (copy instanceof Set) {
+      const items = [...copy];
+      copy.clear();
+      for (const item of items) copy.add(this.any(item));
+    } else {
+      const record = copy as Record<string, unknown>;
+      for (const key in record) {
+        const field = record[key];
+        if (isObject(field)) record[key] = this.any(field);
+      }
+    }
   }
 
   private withoutProxy(value: object): object {

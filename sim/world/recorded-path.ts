@@ -1,5 +1,6 @@
 /**
- * Executes steps in a recorded run. They go through immer, and the patches become the node's history in the trace.
+ * Executes steps in a recorded run, and adds their patches to the trace. The steps of models go through immer. A custom
+ * actor gets its real state, as in any other run, and snapshots of that state are compared.
  *
  * It also enforces rules for the models of the library, whose payloads are not copied. A payload must not contain a draft
  * (a part of the state). It is frozen when sent, which catches handlers that mutate a received message.
@@ -13,9 +14,11 @@ import { copyOf } from '../base/json.ts';
 import { SimulationError } from '../base/errors.ts';
 import type { EventQueue } from '../kernel/event-queue.ts';
 import { addChanges, type StateChange } from '../trace/state-changes.ts';
+import { patchesBetween } from '../trace/state-patches.ts';
 import type { StatePatch, Trace } from '../trace/trace.ts';
 import { CallError } from './call-error.ts';
 import type { Node } from './node.ts';
+import { ObservedState } from './observed-state.ts';
 import { OperationWithheld } from './operation-limits.ts';
 import { WriteTracker } from './write-tracker.ts';
 
@@ -29,6 +32,7 @@ const DEEPEST = 100;
 export class RecordedPath {
   private readonly trace: Trace;
   private readonly tracker: WriteTracker | undefined;
+  private readonly observed: ObservedState[] = [];
   /** The state of each node when recording started. */
   readonly initial = byName<unknown>();
 
@@ -39,12 +43,16 @@ export class RecordedPath {
 
   /** Starts recording, with the current states as the base for patches. */
   open(nodes: readonly Node[]): void {
-    if (this.tracker === undefined) for (const node of nodes) this.initial[node.id] = copyOf(node.state);
+    for (const node of nodes) {
+      const shown = this.observedOf(node)?.refresh();
+      if (this.tracker === undefined) this.initial[node.id] = node.guard ? shown : copyOf(node.state);
+    }
   }
 
   /** Stops recording. Steps mutate states in place again, so the states must share nothing with the trace. */
   close(nodes: readonly Node[]): void {
-    if (this.tracker === undefined) for (const node of nodes) node.state = copyOf(node.state);
+    if (this.tracker !== undefined) return;
+    for (const node of nodes) if (node.guard === undefined) node.state = copyOf(node.state);
   }
 
   /**
@@ -53,6 +61,13 @@ export class RecordedPath {
    */
   step<R>(node: Node, queue: Pick<EventQueue, 'now' | 'currentCause'>, recipe: (state: unknown) => R): R {
     const row = this.rowOf(node, queue);
+    if (node.guard !== undefined) {
+      try {
+        return recipe(node.state);
+      } finally {
+        if (row > 0) this.observe(node, row);
+      }
+    }
     const { tracker } = this;
     if (tracker === undefined) return this.produce(node, row, recipe);
     if (hasOnlyBookkeeping(node)) return recipe(node.state);
@@ -61,6 +76,22 @@ export class RecordedPath {
     } finally {
       this.trace.addChanges(row, tracker.finish());
     }
+  }
+
+  /** Records what a custom actor has changed since the last call. A flow can do so outside a step, and then has no row. */
+  observe(node: Node, given?: number): void {
+    const observed = this.observedOf(node);
+    if (observed === undefined) return;
+    const before = observed.shown;
+    const after = observed.afterStep();
+    if (Object.is(before, after)) return;
+    const row = given ?? this.rowOf(node, node.world.queue);
+    if (this.tracker === undefined) this.trace.change(row, [...patchesBetween(before, after)]);
+    this.compare(node, row, before, after);
+  }
+
+  private observedOf(node: Node): ObservedState | undefined {
+    return node.guard && (this.observed[node.index] ??= new ObservedState(node));
   }
 
   private produce<R>(node: Node, row: number, recipe: (state: unknown) => R): R {
@@ -72,11 +103,10 @@ export class RecordedPath {
       try {
         result = recipe(state);
         // Check now, while drafts can still be distinguished from plain data.
-        if (node.guard === undefined) rejectDrafts(result, `the reply of ${node.id}`);
-        else if (hasDrafts(result, 0)) result = node.world.guards.copier.copy(result);
+        rejectDrafts(result, `the reply of ${node.id}`);
       } catch (error) {
         if (!(error instanceof CallError || error instanceof OperationWithheld)) throw error;
-        refusal = node.guard === undefined ? error : node.world.guards.copier.copy(error);
+        refusal = error;
       }
     };
     if (typeof base !== 'object' || base === null) {
@@ -88,7 +118,7 @@ export class RecordedPath {
     }
     if (patches.length > 0) {
       this.trace.change(row, patches.map(copyPatch));
-      this.compare(node, row, base);
+      this.compare(node, row, base, node.state);
     }
     if (refusal !== undefined) throw refusal;
     return result as R;
@@ -105,17 +135,20 @@ export class RecordedPath {
     return queue.currentCause;
   }
 
-  private compare(node: Node, row: number, before: unknown): void {
+  private compare(node: Node, row: number, before: unknown, after: unknown): void {
     if (hasOnlyBookkeeping(node)) return;
     const changes: StateChange[] = [];
-    addChanges(changes, [], before, node.state);
+    addChanges(changes, [], before, after);
     this.trace.addChanges(row, changes);
   }
 
-  /** Records that the whole state was replaced at boot. `before` is the state of the previous incarnation, if any. */
-  replaced(node: Node, row: number, before: unknown): void {
-    if (this.tracker === undefined) this.trace.change(row, [{ op: 'replace', path: [], value: copyOf(node.state) }]);
-    if (before !== undefined) this.compare(node, row, before);
+  /** Records that the whole state was replaced at boot. `lost` is the state of the previous incarnation, if any. */
+  replaced(node: Node, row: number, lost: unknown): void {
+    const observed = this.observedOf(node);
+    const before = observed ? observed.shown : lost;
+    const after = observed ? observed.refresh() : node.state;
+    if (this.tracker === undefined) this.trace.change(row, [{ op: 'replace', path: [], value: copyOf(after) }]);
+    if (before !== undefined) this.compare(node, row, before, after);
   }
 
   /** Checks and freezes a payload before it is sent. */

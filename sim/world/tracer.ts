@@ -6,6 +6,7 @@ import type { Flow } from './actor.ts';
 import type { FlowRun } from './flow.ts';
 import type { Envelope } from './network.ts';
 import type { Node } from './node.ts';
+import { Snapshots } from './snapshots.ts';
 import type { World } from './world.ts';
 import type { CallOp, Response } from './call.ts';
 
@@ -15,6 +16,7 @@ export class Tracer {
   private readonly phases: string[] = [];
   private lastDisk = { key: '', row: 0 };
   private readonly json = new CanonicalWriter();
+  private readonly snapshots: Snapshots[] = [];
   /** The row in which a flow spawned each flow that has not yet started. */
   private readonly spawners = new Map<Flow<unknown>, number>();
   private readonly responseLabels = { reply: new Map<string, string>(), error: new Map<string, string>() };
@@ -36,15 +38,21 @@ export class Tracer {
     return this.world.messages.names[message] ?? '';
   }
 
-  private detail(kind: number, payload: unknown): string {
-    if (kind === EventKind.request) return this.json.write((payload as CallOp).payload);
-    if (kind === EventKind.response) return this.json.write((payload as Response).value);
-    return this.json.write(payload);
+  private detail(from: Node, kind: number, payload: unknown): string {
+    if (kind === EventKind.request) return this.text(from, (payload as CallOp).payload);
+    if (kind === EventKind.response) return this.text(from, (payload as Response).value);
+    return this.text(from, payload);
+  }
+
+  /** A model may pass on the payload of a custom actor, which need not be plain data. */
+  private text(node: Node, value: unknown): string {
+    if (!this.world.guards.hasCustomActors || node.nameOfFile !== undefined) return this.json.write(value);
+    return this.json.write((this.snapshots[node.index] ??= new Snapshots(node)).take(value));
   }
 
   sent(from: Node, to: Node, kind: number, message: number, payload: unknown): number {
     const { now, queue } = this.world;
-    const detail = this.trace.covers(now) ? this.detail(kind, payload) : undefined;
+    const detail = this.trace.covers(now) ? this.detail(from, kind, payload) : undefined;
     const row = this.trace.add(
       'send',
       now,
@@ -111,7 +119,11 @@ export class Tracer {
       spawners.delete(flow.generator);
     }
     trace.flowRow = flow.row || outer || this.world.queue.currentCause;
-    flow.proceed();
+    try {
+      flow.proceed();
+    } finally {
+      this.world.recorder?.observe(flow.node);
+    }
     flow.row = trace.flowRow;
     trace.flowRow = outer;
   }
@@ -132,7 +144,7 @@ export class Tracer {
     { file, op, value, length }: { file: string; op: string; value?: unknown; length?: number },
   ): void {
     const isShown = node.guard !== undefined && this.trace.covers(this.world.now);
-    this.disk('write', node, file, isShown ? this.json.write({ op, value, length }) : undefined);
+    this.disk('write', node, file, isShown ? this.text(node, { op, value, length }) : undefined);
   }
 
   /** Records a write to a file, or the end of its fsync. Consecutive writes to one file share a row, unless their details differ. */

@@ -53,6 +53,7 @@ interface Deferred {
   readonly life: number;
   readonly act: (() => void) | undefined;
   readonly flow: Flow<unknown> | undefined;
+  readonly sender: number;
 }
 
 const LONGEST_NAME = 100;
@@ -97,6 +98,8 @@ export class World {
   inStep = false;
   /** @internal */
   runningFlow: FlowRun | undefined = undefined;
+  /** @internal The index of the node whose message the running code handles, or −1. */
+  sender = -1;
   /** @internal */
   readonly guards: Guards;
   booting: Node | undefined = undefined;
@@ -157,12 +160,12 @@ export class World {
    * Reserves the names `<prefix>1` … `<prefix><count>`, so that actors can refer to their peers before those are added
    * with `node`.
    */
-  refs<P>(prefix: string, count: number): NodeRef<P>[] {
+  refs<P, S = never>(prefix: string, count: number): NodeRef<P, S>[] {
     return Array.from({ length: count }, (_, i) => this.ref<P>(`${prefix}${i + 1}`));
   }
 
   /** Reserves a node name and returns its reference. */
-  ref<P>(id: string): NodeRef<P> {
+  ref<P, S = never>(id: string): NodeRef<P, S> {
     const known = this.reserved.get(id);
     if (known !== undefined) return known as NodeRef<P>;
     if (typeof id !== 'string' || id === '' || id.length > LONGEST_NAME) {
@@ -174,7 +177,7 @@ export class World {
   }
 
   /** Adds a node that runs an actor. */
-  node<S, P>(name: string | NodeRef<P>, options: NodeOptions<S, P>): NodeRef<P> {
+  node<S, P>(name: string | NodeRef<P>, options: NodeOptions<S, P>): NodeRef<P, S> {
     const ref = typeof name === 'string' ? this.ref<P>(name) : name;
     if (this.nodes[ref.index] !== undefined) throw new SimulationError('topology', `node ${ref.id} is placed twice`);
     const inner = options as unknown as NodeOptions<never, never>;
@@ -263,6 +266,7 @@ export class World {
     } catch (withheld) {
       if (!(withheld instanceof OperationWithheld)) throw withheld;
       this.inStep = false;
+      this.sender = -1;
       this.drain();
       const node = this.nodes[index];
       if (node?.watched === true) this.notifyObservers(node);
@@ -310,6 +314,7 @@ export class World {
   }
 
   private notifyObservers(node: Node): void {
+    this.guards.sharedState.handled(node);
     for (const observer of this.observers) observer.handled(node);
   }
 
@@ -363,7 +368,7 @@ export class World {
 
   /** Runs `act` after the current handler returns, unless the node has crashed by then. */
   later(node: Node, act: () => void): void {
-    this.deferred.push({ node, life: node.life, act, flow: undefined });
+    this.deferred.push({ node, life: node.life, act, flow: undefined, sender: -1 });
   }
 
   /** Records that a background flow ended with an unhandled failure. */
@@ -374,7 +379,7 @@ export class World {
   }
 
   spawn(node: Node, flow: Flow<unknown>): void {
-    this.deferred.push({ node, life: node.life, act: undefined, flow });
+    this.deferred.push({ node, life: node.life, act: undefined, flow, sender: this.sender });
   }
 
   get hasDeferred(): boolean {
@@ -385,9 +390,9 @@ export class World {
   drain(): void {
     const { deferred } = this;
     while (this.drained < deferred.length) {
-      const { node, life, act, flow } = deferred[this.drained++] as Deferred;
+      const { node, life, act, flow, sender } = deferred[this.drained++] as Deferred;
       if (node.life !== life) continue;
-      if (flow !== undefined) new FlowRun(node, flow, undefined).advance();
+      if (flow !== undefined) new FlowRun(node, flow, undefined, sender).advance();
       else act?.();
     }
     // Pop the entries, because setting the length to 0 would free memory that the next handler has to allocate again.

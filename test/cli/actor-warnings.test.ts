@@ -17,8 +17,8 @@ function* save(ctx) { yield* ctx.disk.fsync(); }
 function start(state, ctx) {
   ctx.send(ctx.self, 'take', { list: state.list });
   ctx.sleep(1);
-  state.isSmall = Math.random() < 1;
-  state.isLate = Date.now() > 0;
+  setInterval(() => {}, 1);
+  void (async () => {})();
   save(ctx);
 }
 const actor = { role: 'server', init: () => ({ list: [] }), start, on: { take() {} } };
@@ -74,4 +74,13 @@ test.each([
     write: false,
   });
   expect(unusedFlows(outputFiles[0]?.text ?? '')).toHaveLength(count);
+});
+
+test('a library gets Node’s modules, the node’s time and the seed, and its output appears once @slow', () => {
+  const command = [resolve('dist/cli/orrery.js'), 'run', resolve('test/fixtures/protocols/library.ts')];
+  const orrery = (...args) => spawnSync(process.execPath, [...command, ...args], { cwd: folder, encoding: 'utf8' });
+  const { status, stdout, stderr } = orrery('-r', 'list', '-r', 'html');
+  expect(status).toBe(1);
+  expect((stdout + stderr).match(/printed \d+/g)).toEqual([`printed ${Date.UTC(2030, 0) + 1_000}`]);
+  expect(JSON.stringify(JSON.parse(orrery('--json').stdout))).toContain('printed');
 });

@@ -155,7 +155,7 @@ const MISTAKES: [label: string, fault: unknown, field: string, value: string, ex
   ['a triple', { kind: 'partition-partial', at, pairs: [['n1', 'n2', 'n3']] }, '.pairs[0][2]', '"n3"', /a pair/],
   ['a clog of nothing', { kind: 'clog', at }, '.nodes', 'undefined', /either `nodes`, or/],
   ['a clog of both', { kind: 'clog', at, from: '*', nodes: ['n1'] }, '.nodes', '["n1"]', /either `nodes`, or/],
-  ['ends as a string', { kind: 'loss', at, probability: 1, from: 'n1' }, '.from', '"n1"', /a list of node names/],
+  ['ends as a number', { kind: 'loss', at, probability: 1, from: 1 }, '.from', '1', /a list of node names/],
   ['a probability above 1', { kind: 'loss', at, probability: 1.1 }, '.probability', '1.1', /from 0 to 1/],
   ['not a number', { kind: 'loss', at, probability: NaN }, '.probability', 'NaN', /from 0 to 1/],
   ['no bandwidth', { kind: 'bandwidth', at, bytesPerSecond: 0 }, '.bytesPerSecond', '0', /from 1/],
@@ -395,4 +395,9 @@ test('the instantaneous faults are exactly those that reject `for`', () => {
     }
   };
   expect(FAULT_KINDS.filter(isInstantaneous)).toEqual(FAULT_KINDS.filter(rejectsFor));
+});
+
+test('JSON accepts one name in place of a list of nodes', () => {
+  const clog = (from) => parseSchedule([{ kind: 'clog', at: '1s', for: '1s', from, to: '*' }]);
+  expect(clog('n1')).toEqual(clog(['n1']));
 });

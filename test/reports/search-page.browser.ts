@@ -28,6 +28,12 @@ describeInBrowser('the page of a search', (browser) => {
     120_000,
   );
 
+  test('links to an example that shows its states, although the browser cannot run its actor', async () => {
+    const page = await open(`${resolve('test/fixtures/protocols/library.ts')} --schedules 1`);
+    await page.locator('a[href$=".html"]').first().click();
+    expect(await page.locator('#state-nodes .state').innerText()).toContain('issued');
+  }, 120_000);
+
   test('opens a trigger or an example from a cell with the keyboard', async () => {
     const page = await open('double-charge --schedules 2');
     await page.locator('td.is-failed a[href^="#"]').first().press('Enter');

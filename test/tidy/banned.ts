@@ -7,7 +7,7 @@ import { type AstNode, isFunction, isNode, nameOf, walk } from './syntax.ts';
 
 const DETERMINISTIC_FOLDERS: readonly string[] = ['sim', 'models', 'project', 'design', 'scenarios', 'testing'];
 
-/** It wraps the host's functions to warn about actors that call them, and never uses their results. */
+/** It replaces the host's functions during a run, and never uses their results. */
 const HOST_WATCHER = 'sim/world/host-calls.ts';
 
 const TIME = 'virtual time only; take the time from the context';

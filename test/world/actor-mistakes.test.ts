@@ -198,30 +198,31 @@ describe('a wait without yield*', () => {
   });
 });
 
-describe('the host’s clock and randomness', () => {
-  test.each<[string, string, Tick]>([
-    ['Math.random', 'host-random', () => Math.random()],
-    ['new Date', 'host-time', () => new Date()],
-    [
-      'Date.now',
-      'host-time',
-      inFlow(function* (ctx) {
-        yield* ctx.sleep(1);
-        return Date.now();
-      }),
-    ],
-  ])('are reported once: %s', (name, code, tick) => {
-    expect(warnings(run(ticking(tick)))).toEqual(warning(code, `${name}()`));
-  });
+test.each([
+  ['Promise.resolve', () => void Promise.resolve(1)],
+  ['then', () => void new Promise(() => {}).then(() => {})],
+  ['async', () => void (async () => {})()],
+  ['setTimeout', () => setTimeout(() => process.abort()).unref()],
+  ['setInterval', () => setInterval(() => process.abort())],
+  ['queueMicrotask', () => queueMicrotask(() => {})],
+  ['nextTick', () => process.nextTick(() => {})],
+])('%s is reported once in a handler', (name, tick) => {
+  expect(warnings(run(ticking(tick)))).toEqual(warning('host-async', name));
+});
 
-  test('are not reported in a check, or for a given date', () => {
-    const checks = [finalState('late', () => Date.now() > Math.random())];
-    expect(warnings(run(ticking(() => new Date(0).toISOString(), { checks })))).toEqual([]);
-  });
+test('a promise that neither settles nor has a callback is not reported', () => {
+  expect(warnings(run(ticking(() => void new Promise(() => {}))))).toEqual([]);
+});
 
-  test('are restored after a run that throws', () => {
-    const before = [Math.random, Date.now, Date];
-    expect(() => run(ticking((_, ctx) => ctx.setTimer('unknown', 1)))).toThrow();
-    expect([Math.random, Date.now, Date]).toEqual(before);
-  });
+test('an instance on the disk is reported only if it loses private fields', () => {
+  class Open {
+    value = 1;
+  }
+  class Closed {
+    #value = 1;
+    read = () => this.#value;
+  }
+  const writing = (record) => warnings(run(ticking((_, ctx) => ctx.disk.write('file', { record }))));
+  expect(writing(new Open())).toEqual([]);
+  expect(writing(new Closed())).toEqual(warning('private-fields', 'ctx.disk.write'));
 });

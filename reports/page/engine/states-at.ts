@@ -1,8 +1,7 @@
 /** Formats the node states at the selected event. */
 import { canonicalJson } from '../../../sim/base/json.ts';
-import type { TraceData } from '../../../sim/trace/trace.ts';
 import { abbreviate, isObjectLiteral } from '../../base/abbreviate.ts';
-import type { StateHistory } from '../../views/state-history.ts';
+import type { StateHistory, StateTrace } from '../../views/state-history.ts';
 import type { EngineResponse, NodeState, PlainValue, StateChange, StateField } from './messages.ts';
 
 export interface Cursor {
@@ -14,7 +13,7 @@ export interface Cursor {
 
 export function statesAt(
   history: StateHistory,
-  trace: TraceData,
+  trace: StateTrace,
   { row, since, nodes }: Cursor,
 ): EngineResponse<'states'> {
   const changedBy = history.changes(row).length > 0 ? row : eventOf(trace, row);
@@ -64,14 +63,19 @@ function partsOf(value: unknown): ReadonlyMap<string | number, unknown> {
  * Returns the row of the event whose handler produced this send, note or phase change. For other rows, returns the row
  * itself.
  */
-function eventOf({ cause, node, at }: TraceData, row: number): number {
+function eventOf({ cause, node, at }: StateTrace, row: number): number {
   const earlier = cause[row - 1] ?? 0;
   const same = earlier > 0 && node[earlier - 1] === node[row - 1] && at[earlier - 1] === at[row - 1];
   return same ? earlier : row;
 }
 
 /** Returns the history of a primitive field, without consecutive duplicates. */
-export function trackOf(history: StateHistory, trace: TraceData, node: string, field: string): EngineResponse<'track'> {
+export function trackOf(
+  history: StateHistory,
+  trace: StateTrace,
+  node: string,
+  field: string,
+): EngineResponse<'track'> {
   const points: [number, PlainValue][] = [];
   for (const [row, value] of history.settings(trace.nodes.indexOf(node), field)) {
     const now = isPlain(value) ? value : null;

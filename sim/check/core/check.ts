@@ -98,8 +98,8 @@ export interface RunView {
    * @throws SimulationError if there is no such node.
    */
   node(ref: NodeRef | string): NodeView;
-  /** Returns a node's state, cast to `S`, or undefined while the node is down. */
-  state<S>(ref: NodeRef | string): S | undefined;
+  /** Returns a node's state, or undefined while the node is down. Its type is that of the reference, unless `S` is given. */
+  state<S, Own = never>(ref: NodeRef<unknown, Own> | string): ([Own] extends [never] ? S : Own) | undefined;
 }
 
 /** The callbacks of a check during one run. */

@@ -42,7 +42,10 @@ export const FAULT_FAMILIES = [
   'shutdown',
 ] as const;
 
-/** The name of a fault family. */
+/**
+ * The name of a fault family: `crash`, `pause`, `slow`, `partition`, `clog`, `delay`, `loss`, `duplicate`, `reorder`,
+ * `bandwidth`, `clock`, `disk`, `zone`, `load`, `release`, `corruption`, `permanent` or `shutdown`.
+ */
 export type FaultFamily = (typeof FAULT_FAMILIES)[number];
 
 /** Families from which a design need not recover. Only unrestricted profiles generate them. */

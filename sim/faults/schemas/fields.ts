@@ -112,9 +112,14 @@ export const nodeList = v.pipe(
   v.check(once, 'each node once'),
 );
 
-/** A list of node names, or '*' for all nodes. */
+/** A node's name, a list of names, or '*' for all nodes. */
 export const nodesOrAll = v.lazy((input) =>
-  typeof input === 'string' ? v.literal('*', '"*" for every node, or a list of node names') : nodeList,
+  typeof input === 'string'
+    ? v.pipe(
+        node,
+        v.transform((name) => (name === '*' ? ('*' as const) : [name])),
+      )
+    : nodeList,
 );
 
 /** One end of a set of links. The default, '*', matches any node. */

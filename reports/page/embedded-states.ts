@@ -1,0 +1,27 @@
+/** Fills the state pane from the embedded states, if the run cannot be replayed in the browser. */
+import { unpackStates } from '../packing/recorded-states.ts';
+import { StateHistory } from '../views/state-history.ts';
+import { element } from './elements.ts';
+import type { StateSource } from './engine-client.ts';
+import type { EngineRequest } from './engine/messages.ts';
+import { statesAt, trackOf } from './engine/states-at.ts';
+import type { Panes } from './panes.ts';
+import { StatePane } from './state-pane.ts';
+import { textOf } from './unpack.ts';
+
+const UNKNOWN = 'not available: the browser could not reproduce the recorded run';
+
+export async function showEmbeddedStates(panes: Panes): Promise<void> {
+  const block = document.getElementById('trace-states');
+  if (block === null) return element('state-said', HTMLElement)?.replaceChildren(UNKNOWN);
+  const { at, node, cause } = panes.stage.trace;
+  const trace = { at, node, cause, ...unpackStates(await textOf(block)) };
+  const history = new StateHistory(trace);
+  const ask = async (request: EngineRequest<'states' | 'track'>): Promise<unknown> => {
+    if (request.which !== 'recorded') throw new Error(UNKNOWN);
+    if (request.name === 'track') return trackOf(history, trace, request.node, request.field);
+    const answer = statesAt(history, trace, request);
+    return { ...answer, states: answer.states.filter(({ fields }) => fields.length > 0) };
+  };
+  new StatePane({ ask } as StateSource, panes);
+}

@@ -1,0 +1,37 @@
+/**
+ * Follows the state of one custom actor in a recorded run. A snapshot reads the whole state, so a large state is compared
+ * less often once it has used up an allowance. The cost of a run then stays proportional to its steps.
+ */
+import type { Node } from './node.ts';
+import { Snapshots } from './snapshots.ts';
+
+/** The number of values that the snapshots of a node may read. */
+const ALLOWANCE = { initial: 20_000_000, perStep: 1_000 } as const;
+const DELAYED = 'the state is large, so its changes may appear some steps late: show less of it with toJSON()';
+
+export class ObservedState {
+  /** The latest snapshot. */
+  shown: unknown = undefined;
+  private readonly node: Node;
+  private readonly snapshots: Snapshots;
+  private steps = 0;
+  private hasSkipped = false;
+
+  constructor(node: Node) {
+    this.node = node;
+    this.snapshots = new Snapshots(node);
+  }
+
+  refresh(): unknown {
+    return (this.shown = this.snapshots.take(this.node.state, this.shown));
+  }
+
+  /** Like `refresh`, but within the allowance. */
+  afterStep(): unknown {
+    if (this.snapshots.work <= ALLOWANCE.initial + ALLOWANCE.perStep * ++this.steps) return this.refresh();
+    const { trace, queue } = this.node.world;
+    if (!this.hasSkipped) trace?.at('note', this.node, DELAYED, queue.currentCause);
+    this.hasSkipped = true;
+    return this.shown;
+  }
+}

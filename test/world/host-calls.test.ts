@@ -1,0 +1,63 @@
+import crypto, { randomBytes, randomUUID } from 'node:crypto';
+import { expect, test } from '@jest/globals';
+import { clockStep, finalState, run } from '../../sim/index.ts';
+import { ticking } from './ticking.ts';
+
+const START = Date.UTC(2030, 0);
+
+/** Returns the values of `read` in each tick. */
+function valuesOf(read, options = {}) {
+  const values = [];
+  const scenario = ticking((_, ctx) => values.push(read(ctx)));
+  expect(run(scenario, options).actorWarnings).toBeUndefined();
+  return values;
+}
+
+test.each([
+  ['Date.now', () => Date.now() - START, 5_020],
+  ['new Date', () => new Date().getTime() - START, 5_020],
+  ['performance.now', () => performance.now(), 20],
+  ['process.hrtime', () => process.hrtime([0, 1_000_000])[1] / 1e6 + 1, 20],
+  ['process.hrtime.bigint', () => Number(process.hrtime.bigint()) / 1e6, 20],
+])('%s follows the node’s clock through a step', (_, read, second) => {
+  const faults = [clockStep({ node: 'a', at: '15ms', by: '5s' })];
+  expect(valuesOf(read, { faults }).slice(0, 2)).toEqual([10, second]);
+});
+
+test.each([
+  ['Math.random', () => Math.random()],
+  ['randomUUID', () => randomUUID()],
+  ['randomBytes', () => randomBytes(8).toString('hex')],
+  ['randomInt', () => crypto.randomInt(2 ** 40)],
+  ['randomFillSync', () => crypto.randomFillSync(new Uint32Array(3), 1, 2).join()],
+  ['getRandomValues', () => crypto.getRandomValues(new Uint32Array(2)).join()],
+  ['Web Crypto', () => globalThis.crypto.randomUUID() + globalThis.crypto.getRandomValues(new Uint8Array(4))],
+])('%s follows the seed', (_, read) => {
+  const values = valuesOf(read);
+  expect(new Set(values).size).toBe(90);
+  expect(valuesOf(read, { record: true })).toEqual(values);
+  expect(valuesOf(read, { seed: 'other' })).not.toEqual(values);
+  expect(values).not.toContain(read());
+});
+
+test('Math.random does not use up ctx.random', () => {
+  expect(valuesOf((ctx) => Math.random() && ctx.random.next())).toEqual(valuesOf((ctx) => ctx.random.next()));
+});
+
+test('a check gets true time', () => {
+  const checks = [finalState('ended', (view) => Date.now() === START + view.now / 1_000)];
+  expect(run(ticking(() => {}, { checks })).status).toBe('held');
+});
+
+test('the console becomes the node’s output', () => {
+  const tick = ({ ticks }) => ticks === 2 && console.error('%s of', ticks, { a: [1] });
+  const lines = [{ at: 20_000, node: 'a', stream: 'stderr', text: '2 of {"a":[1]}' }];
+  expect(run(ticking(tick)).output.lines).toEqual(lines);
+});
+
+test('the host’s functions are restored after a run that throws', () => {
+  const functions = () => [Math.random, Date.now, Date, console.log, setTimeout, performance.now];
+  const before = functions();
+  expect(() => run(ticking((_, ctx) => ctx.setTimer('unknown', 1)))).toThrow();
+  expect(functions()).toEqual(before);
+});
