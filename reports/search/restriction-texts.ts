@@ -2,6 +2,9 @@
 import { warning, type Warning } from '../../sim/base/warning.ts';
 import type { SearchSummary } from '../../sim/search/results/summary.ts';
 
+const SPARED_CLIENTS =
+  'no crash faults on role client by default: use another role, or list its faults in nemesis.limits.roles';
+
 /** Returns nothing for a scenario without restrictions, and for a search file from before release 0.3.0. */
 export function excludedFaults({ restrictions }: SearchSummary): Warning[] {
   if (restrictions === undefined) return [];
@@ -20,6 +23,7 @@ export function excludedFaults({ restrictions }: SearchSummary): Warning[] {
       excluded(`${faults} faults removed from`, 'profile', profiles),
     ),
     ...grouped(exemptRoles).flatMap(([faults, roles]) => excluded(`no ${faults} faults on`, 'role', roles)),
+    ...(restrictions.sparesClients ? [warning('excluded', 'client', SPARED_CLIENTS)] : []),
     ...excluded('no bad version with', 'effect', effects),
     ...excluded('no faults on', 'node', sparedNodes),
     ...(keepsNodesUp ? [warning('excluded', '', 'no fault that takes a node down (maxConcurrentDown is 0)')] : []),

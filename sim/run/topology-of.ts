@@ -29,6 +29,8 @@ export interface NemesisOf {
   readonly profiles: readonly NemesisProfile[];
   /** @internal The load generators of programs whose rate a drill may raise. No other fault affects them. */
   readonly loadGenerators?: readonly string[];
+  /** @internal The nodes of the role `client` that run custom actors. */
+  readonly customClients?: readonly string[];
   /** @internal The limits that the scenario states itself. */
   readonly declared: NemesisLimits;
   /** @internal */
@@ -87,6 +89,9 @@ export function nemesisOf(scenario: Scenario, given?: Readonly<Record<string, un
     limits,
     profiles,
     loadGenerators: generators.filter((id) => own.spare?.includes(id) !== true),
+    customClients: world.nodes.flatMap(({ id, role, guard }) =>
+      role === 'client' && guard?.extendsModel === false ? id : [],
+    ),
     declared: own,
     requirements: () => ({
       checks: validateChecks(

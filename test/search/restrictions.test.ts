@@ -5,6 +5,7 @@ import { searchMarkdown, searchPage, searchText } from '../../reports/index.ts';
 import { excludedFaults } from '../../reports/search/restriction-texts.ts';
 import { defineScenario, holds, profileNamed, s, type NemesisLimits, type SearchSummary } from '../../sim/index.ts';
 import { emptySummary } from '../../sim/search/results/tally.ts';
+import { defineModel } from '../../sim/world/actor.ts';
 
 const ROLES = { web1: 'web', web2: 'web', db: 'store', ann: 'client' };
 
@@ -14,7 +15,8 @@ function summaryOf(nemesis: { profiles?: string[]; limits?: NemesisLimits }, ...
     question: 'Which faults are excluded?',
     duration: s(10),
     build({ world }) {
-      for (const [id, role] of Object.entries(ROLES)) world.node(id, { actor: { role, init: () => ({}) } });
+      for (const [id, role] of Object.entries(ROLES))
+        world.node(id, { actor: defineModel({ role, init: () => ({}) }) });
       return {};
     },
     checks: () => [],

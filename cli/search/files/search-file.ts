@@ -87,6 +87,7 @@ const schema = v.looseObject({
       removedReleaseEffects: v.array(v.string()),
       sparedNodes: v.array(v.string()),
       keepsNodesUp: v.boolean(),
+      sparesClients: v.optional(v.literal(true)),
       onlyKinds: v.optional(v.array(v.string())),
     }),
   ),

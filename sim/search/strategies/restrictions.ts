@@ -30,6 +30,8 @@ export interface SearchRestrictions {
   readonly keepsNodesUp: boolean;
   /** The only kinds of fault that are generated, if the limits name any. */
   readonly onlyKinds?: readonly FaultKind[];
+  /** @internal Set if custom actors never crash only because their role is `client`. */
+  readonly sparesClients?: true;
 }
 
 /**
@@ -66,6 +68,11 @@ export function restrictionsOf(nemesis: NemesisOf, searched: readonly NemesisPro
       !claimed.includes(profile) &&
       (profile.name !== 'shutdowns' || usual.targets('shutdown').length > 0),
   );
+  const sparesClients =
+    searched.some(({ families }) => families.includes('crash')) &&
+    limits.families?.includes('crash') !== false &&
+    limits.roles?.['client'] === undefined &&
+    nemesis.customClients?.some((id) => !sparedNodes.includes(id));
   return {
     unclaimedProfiles: unclaimed.map(({ name }) => name),
     removedFaults,
@@ -76,5 +83,6 @@ export function restrictionsOf(nemesis: NemesisOf, searched: readonly NemesisPro
     sparedNodes,
     keepsNodesUp: limits.maxConcurrentDown === 0 && searched.some(({ unrestricted }) => !unrestricted),
     ...(limits.kinds !== undefined && limits.kinds.length > 0 && { onlyKinds: limits.kinds }),
+    ...(sparesClients && { sparesClients }),
   };
 }
