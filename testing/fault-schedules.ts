@@ -12,6 +12,7 @@ import { reactiveTurns } from '../sim/search/strategies/mixed-search.ts';
 import { aimedSchedule, type AimedSchedule } from './aimed-schedule.ts';
 import type { Arbitrary } from './arbitrary.ts';
 import { fewerFaults, milder } from './shrink-schedule.ts';
+import { expectManyRuns } from './pass-warnings.ts';
 import { forAnySeed, stormSchedule, type StormSchedule } from './storm-schedule.ts';
 
 const STRATEGIES = ['alternate', 'random', 'reactive', 'storm'] as const;
@@ -68,6 +69,7 @@ interface Setting {
 /** Validates the options, and fills in their defaults. */
 export function settingOf(scenario: Scenario, options: FaultSchedulesOptions): Setting {
   const { profile, params = {}, strategy = 'alternate' } = options;
+  expectManyRuns(scenario.name);
   const nemesis = nemesisOf(scenario, params);
   const profiles =
     profile === undefined ? nemesis.profiles : [typeof profile === 'string' ? profileNamed(profile) : profile];

@@ -3,7 +3,8 @@ import { ConfigError, SimulationError } from '../base/errors.ts';
 import { requireSynchronous } from '../base/synchronous.ts';
 import { truncate } from '../base/text.ts';
 import { unevaluated } from '../base/undecided.ts';
-import type { Check, PredicateResult, RunView } from './core/check.ts';
+import type { Check, CheckRun, PredicateResult, RunView } from './core/check.ts';
+import { watchInputs } from './core/constant-inputs.ts';
 import type { Verdict } from './core/verdict.ts';
 
 /** A handle throws this if it cannot read its service's state. */
@@ -44,7 +45,10 @@ export function finalState(name: string, predicate: Predicate): Check {
     name,
     kind: 'always',
     promise: `at the end: ${name}`,
-    begin: (view) => ({ finish: () => ({ check: name, kind: 'always', ...evaluate(name, predicate, view) }) }),
+    begin(view): CheckRun {
+      watchInputs(view, name, predicate);
+      return { finish: () => ({ check: name, kind: 'always', ...evaluate(name, predicate, view) }) };
+    },
   };
 }
 

@@ -13,6 +13,7 @@ import type { PredicateResult, Check, CheckRun, RunView } from './core/check.ts'
 import { nodesOfRoles } from './core/roles.ts';
 import type { Verdict, Witness } from './core/verdict.ts';
 import { endedEarly, isSatisfied, neverHealed, violation } from './core/predicates.ts';
+import { watchInputs } from './core/constant-inputs.ts';
 import { plural } from './core/plural.ts';
 
 export interface StateCheckOptions {
@@ -62,6 +63,7 @@ export function always(
     promise: `always: ${name}`,
     watches: watchedBy(name, options),
     begin(view): CheckRun {
+      watchInputs(view, name, predicate);
       let witness: Witness | undefined;
       let evaluations = 0;
       const evaluate = (): void => {
@@ -154,6 +156,7 @@ export function eventually(
     promise: `eventually, within ${durationText(within)} after the faults: ${name}`,
     watches: watchedBy(name, options),
     begin(view): CheckRun {
+      watchInputs(view, name, predicate);
       let met: Micros | undefined;
       let last: PredicateResult = false;
       const evaluate = (): void => {

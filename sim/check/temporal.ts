@@ -11,6 +11,7 @@ import type { Check, CheckRun, PredicateResult, RunView } from './core/check.ts'
 import { notEvaluated } from './core/not-evaluated.ts';
 import { endedEarly, isSatisfied, neverHealed, violation } from './core/predicates.ts';
 import type { Verdict } from './core/verdict.ts';
+import { watchInputs } from './core/constant-inputs.ts';
 import { EVENTUALLY_OPTIONS, watchedBy, type EventuallyOptions, type StateCheckOptions } from './states.ts';
 
 /** A period in which a predicate was false, with its last result. `until` is infinite while the period lasts. */
@@ -111,6 +112,7 @@ export function eventuallyAlways(
     promise: `within ${durationText(within)} after the faults, and from then on: ${name}`,
     watches: watchedBy(name, options),
     begin(view): CheckRun {
+      watchInputs(view, name, predicate);
       let last: Lapse | undefined;
       const evaluate = (): void => {
         const result = predicate(view);

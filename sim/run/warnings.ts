@@ -10,6 +10,8 @@ import type { RequiredRecovery } from './required-recovery.ts';
 import type { RunResult } from './result.ts';
 import type { Scenario } from './scenario.ts';
 import { mergeActorWarnings } from '../world/actor-warning.ts';
+import { callVacuity, keepVacuity } from './vacuity.ts';
+import { vacuityWarnings } from '../base/vacuity-warnings.ts';
 import { plural } from '../check/core/plural.ts';
 
 const VARIED_TIMING = warning(
@@ -43,6 +45,8 @@ export function warningsOf(
       ),
     );
   if (verdicts.length === 0) warnings.push(warning('no-checks', '', 'no check was evaluated in this run'));
+  else if (planned.length === 0 && verdicts.every(({ status }) => status === 'held'))
+    warnings.push(...vacuityWarnings(callVacuity(world), [], 'this run'));
   if (recovery.unjudged !== undefined)
     warnings.push(warning('recovery-not-evaluated', '', `recovery was not evaluated: ${recovery.unjudged}`));
   for (const { id, at, after } of planned)
@@ -54,6 +58,7 @@ export function warningsOf(
 
 /** The result must be complete, because finding a source line may call a handler. */
 export function withActorWarnings(result: RunResult, world: World): RunResult {
+  keepVacuity(result, world);
   const actorWarnings = world.guards.warnings();
   return actorWarnings.length === 0 ? result : { ...result, actorWarnings };
 }

@@ -72,7 +72,15 @@ export class CallOp extends Op<unknown> implements FlowEnd {
     const failure = timeout(`${this.to.id} did not answer ${this.message} within ${durationText(this.timeout)}`);
     this.from?.world.logs?.failed(this, failure);
     this.to.callObserver?.('failed', this, this.to.world.now, failure);
+    this.noteOutcome(false, failure);
     this.fail(failure);
+  }
+
+  private noteOutcome(succeeded: boolean, value: unknown): void {
+    const { from } = this;
+    if (from?.guard === undefined) return;
+    if (succeeded) from.hasSuccessfulCall = true;
+    else if (value instanceof CallError) from.firstFailedCall ??= { at: from.world.now, error: value.message };
   }
 
   /** Called when the response arrives at the caller. */
@@ -81,6 +89,7 @@ export class CallOp extends Op<unknown> implements FlowEnd {
     this.stop();
     this.from?.world.traffic?.answered(this.from.index, this.to.index, succeeded, value, this);
     this.to.callObserver?.(succeeded ? 'succeeded' : 'failed', this, this.to.world.now, value);
+    this.noteOutcome(succeeded, value);
     if (succeeded) this.succeed(value);
     else {
       this.from?.world.logs?.failed(this, value);

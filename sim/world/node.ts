@@ -154,6 +154,9 @@ export class Node {
   readonly actor: CompiledActor;
   /** Present if the node runs a custom actor. */
   readonly guard: ActorGuard | undefined;
+  /** The outcomes of a custom actor's calls, in all incarnations. */
+  hasSuccessfulCall = false;
+  firstFailedCall: { readonly at: Micros; readonly error: string } | undefined = undefined;
   readonly ctx: Context<unknown>;
   /** Present if a check follows the calls to this node. */
   callObserver: CallObserver | undefined = undefined;

@@ -9,9 +9,11 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { currentName } from '../../compat/scenario-names.ts';
 import { run, type RunResult, type Scenario } from '../../sim/index.ts';
+import { vacuityOf } from '../../sim/run/vacuity.ts';
 import { violationName } from '../../sim/search/known/known-finding.ts';
 import { violationKind } from '../../sim/search/trials/violation-kind.ts';
 import { scenarioGroups, bundledScenarios } from '../../scenarios/index.ts';
+import { vacuityWarnings } from '../../sim/base/vacuity-warnings.ts';
 import { checkNames, fieldPaths, metricNames, missing, released, RELEASES } from '../released/surface.ts';
 
 const FILE = new URL('golden-digests.json', import.meta.url);
@@ -46,6 +48,7 @@ describe.each(table)('$name', ({ name, scenario }) => {
   test('evaluates everything that it claims', () => {
     expect(atItsSeed(scenario).warnings).toEqual([]);
     expect(atItsSeed(scenario).actorWarnings).toBeUndefined();
+    expect(vacuityWarnings(vacuityOf(atItsSeed(scenario)), [], 'this run')).toEqual([]);
   });
 
   test('has the golden digest', () => {

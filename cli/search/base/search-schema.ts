@@ -84,6 +84,14 @@ export const coverage = v.object({
   sessions: v.optional(v.array(sessions)),
   faultTimes: v.optional(v.object({ from: count, until: count, duration: count, extension: count, storms: count })),
   actorWarnings: v.optional(v.array(actorWarning)),
+  vacuity: v.optional(
+    v.object({
+      constantChecks: v.array(v.object({ check: v.string(), inputs: v.string() })),
+      hasSuccessfulCall: v.boolean(),
+      callError: v.exactOptional(v.string()),
+    }),
+  ),
+  ownSometimes: v.optional(recordOf(v.object({ runs: count, held: count }))),
   workWarnings: v.optional(
     v.array(
       v.object({

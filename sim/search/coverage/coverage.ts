@@ -18,6 +18,8 @@ import { mergeSessions } from './session-coverage.ts';
 import { mergeReasons, type UndecidedReason } from './undecided-reasons.ts';
 import { mergeRouteWarnings, type SearchedWarning } from './route-warnings.ts';
 import { mergeActorWarnings, type ActorWarning } from '../../world/actor-warning.ts';
+import { mergeVacuity, vacuityOf } from '../../run/vacuity.ts';
+import type { Vacuity } from '../../base/vacuity-warnings.ts';
 import { mergeWorkWarnings, type WorkWarning } from './work-warnings.ts';
 
 /** The number of faults planned for a role in a phase, and the number of those that had an effect. */
@@ -62,6 +64,10 @@ export interface Coverage {
   readonly faultTimes?: FaultTimes;
   /** The mistakes in the code of actors. Absent if there are none. */
   readonly actorWarnings?: readonly ActorWarning[];
+  /** @internal The signs of a vacuous pass that all runs share. */
+  readonly vacuity?: Vacuity;
+  /** @internal Like `sometimes`, for the run with the scenario's own seed and faults. Absent if it was not made. */
+  readonly ownSometimes?: Coverage['sometimes'];
   /** For each fault kind, the number of faults planned and the number that had no effect. */
   readonly faults: Readonly<Record<string, Counts<'planned' | 'ineffective'>>>;
   /**
@@ -87,11 +93,25 @@ export const NO_COVERAGE: Coverage = {
 export function mergeCoverage(a: Coverage, b: Coverage): Coverage {
   const { reasons: first = [], calls: callsOfA, sessions: ofA = [], routeWarnings: inA = [], ...restOfA } = a;
   const { reasons: second = [], calls: callsOfB, sessions: ofB = [], routeWarnings: inB = [], ...restOfB } = b;
-  const { actorWarnings: byA = [], faultTimes: timesOfA, workWarnings: workOfA = [], ...countsOfA } = restOfA;
-  const { actorWarnings: byB = [], faultTimes: timesOfB, workWarnings: workOfB = [], ...countsOfB } = restOfB;
+  const {
+    actorWarnings: byA = [],
+    faultTimes: timesOfA,
+    workWarnings: workOfA = [],
+    vacuity: _a,
+    ...countsOfA
+  } = restOfA;
+  const {
+    actorWarnings: byB = [],
+    faultTimes: timesOfB,
+    workWarnings: workOfB = [],
+    vacuity: _b,
+    ...countsOfB
+  } = restOfB;
   const faultTimes = mergeFaultTimes(timesOfA, timesOfB);
+  const vacuity = mergeVacuity((a.schedules > 0 ? a : b).vacuity, (b.schedules > 0 ? b : a).vacuity);
   return {
     ...mapMerged(countsOfA, countsOfB),
+    ...(vacuity && { vacuity }),
     ...(faultTimes && { faultTimes }),
     ...(workOfA.length + workOfB.length > 0 && { workWarnings: mergeWorkWarnings([...workOfA, ...workOfB]) }),
     ...(byA.length + byB.length > 0 && { actorWarnings: mergeActorWarnings([...byA, ...byB]) }),
@@ -136,6 +156,7 @@ export function coverageOf(
   const families = new Set(planned.map(familyOf));
   const mix = FAULT_FAMILIES.filter((family) => families.has(family)).join('+');
   const faultTimes = faultTimesOf(result);
+  const vacuity = vacuityOf(result);
   const ok = result.operations.filter(({ outcome }) => outcome === 'ok').length;
   return {
     schedules: 1,
@@ -147,6 +168,7 @@ export function coverageOf(
     checks,
     ...(faultTimes && { faultTimes }),
     ...(result.actorWarnings && { actorWarnings: result.actorWarnings }),
+    ...(vacuity && { vacuity }),
     ...(result.sessions && { sessions: mergeSessions(result.sessions) }),
     faults,
     mixes: { [mix === '' ? 'none' : mix]: { runs: 1, begun: result.operations.length, ok } },
