@@ -5,6 +5,7 @@ import type { Verdict } from '../sim/check/core/verdict.ts';
 import { ConfigError } from '../sim/base/errors.ts';
 import { hint } from '../sim/base/nearest.ts';
 import type { RunResult } from '../sim/run/result.ts';
+import { warnOnPass } from './pass-warnings.ts';
 import { commandOf, failureText } from './failure-text.ts';
 import type { HoldOptions, ReplayOptions } from './matcher-types.ts';
 
@@ -42,6 +43,7 @@ function toHold(received: unknown, options: HoldOptions = {}): MatcherResult {
   const result = resultFrom(received, 'toHold');
   const broken = evaluated(result, options.exercised === true).filter(({ status }) => status !== 'held');
   const names = broken.map(({ check }) => check).join(', ');
+  if (broken.length === 0) warnOnPass(result);
   return {
     pass: broken.length === 0,
     message: () =>
@@ -65,6 +67,7 @@ function toViolate(received: unknown, check?: string, options: ReplayOptions = {
   const asked =
     check === undefined ? evaluated(result, false) : result.verdicts.filter((verdict) => isCheckNamed(verdict, check));
   const violated = asked.filter(({ status }) => status === 'violated');
+  if (violated.length > 0) warnOnPass(result);
   const what = check === undefined ? 'violates no check' : `does not violate ${check}`;
   return {
     pass: violated.length > 0,

@@ -12,6 +12,7 @@ import { groupEntries } from './failure-groups.ts';
 import { sourceLineOf } from './finding-text.ts';
 import { untestedFaults } from './gap-texts.ts';
 import { excludedFaults } from './restriction-texts.ts';
+import { vacuousPassWarnings } from './vacuous-pass.ts';
 import type { SearchEntry } from './search-entry.ts';
 
 type Counts = Pick<SearchSummary, 'held' | 'violated' | 'broke' | 'undecided' | 'unjudged'>;
@@ -82,6 +83,7 @@ export function searchOutline(entry: SearchEntry): Outline {
         warning(code, subject, `in ${count} of ${counted(summary.schedules, 'schedule')}, for example: ${message}`),
       ),
       ...(coverage.actorWarnings ?? []),
+      ...(statusOf(entry) === 'passed' ? vacuousPassWarnings(entry) : []),
       ...experimentWarnings(entry),
       ...routeWarnings(entry),
       ...reviewedGaps(entry),

@@ -130,6 +130,7 @@ function experimentSections(summary: SearchSummary): readonly Section[] {
 /** Says in one line what a search has left out. Returns no line if it has left out nothing. */
 function untestedLine(summary: SearchSummary): readonly string[] {
   const kinds = Object.entries({
+    'crashes of the role client': summary.restrictions?.sparesClients ? ['client'] : [],
     'some faults': gapLine(summary),
     'excluded faults': excludedFaults(summary),
     'checks in some schedules': [...notEvaluatedTexts(summary), ...(summary.coverage.reasons ?? [])],

@@ -86,6 +86,7 @@ const finding = (module: SourceModule, node: AstNode, advice: string): Finding =
 
 function bannedGlobals(module: SourceModule, names: Readonly<Record<string, string>>): Finding[] {
   return globalUses(module.program).flatMap((use) => {
+    if (use.name === 'console' && module.path === 'testing/pass-warnings.ts') return [];
     if (Object.hasOwn(names, use.name)) return [finding(module, use.node, `${use.name}: ${names[use.name]}`)];
     const advice = use.name === 'Math' && Object.hasOwn(names, 'Date') ? bannedMaths(use) : undefined;
     return advice === undefined ? [] : [finding(module, use.node, advice)];

@@ -31,6 +31,7 @@ import type { Scenario } from '../../run/scenario.ts';
 import { extendedNemesis, nemesisOf, type NemesisOf } from '../../run/topology-of.ts';
 import type { World } from '../../world/world.ts';
 import { coverageOf, NO_COVERAGE, type Coverage } from '../coverage/coverage.ts';
+import { withOwnFaults } from '../coverage/own-faults.ts';
 import { verdictCoverage, type Searched } from '../coverage/verdict-coverage.ts';
 import { workWarningsOf } from '../coverage/work-warnings.ts';
 import { ScheduleSources, type Piloting, type PilotProgress } from './sources.ts';
@@ -276,7 +277,11 @@ export class SearchSpace {
    * Like `outcome`. The verdicts of a reactive schedule come from its pilot run, unless it fails or is in the sample.
    * @internal
    */
-  evaluate(index: number, { progress, needsDigest, diverged, confirm, keep }: Evaluating): SearchOutcome {
+  evaluate(index: number, evaluating: Evaluating): SearchOutcome {
+    return withOwnFaults(this.runSchedule(index, evaluating), screening(this.scenario), this.params);
+  }
+
+  private runSchedule(index: number, { progress, needsDigest, diverged, confirm, keep }: Evaluating): SearchOutcome {
     const { source, k } = this.turnAt(index);
     // The first random and reactive schedules are an early sample already.
     const isSampled = (source === 'storm' ? k + 1 : k) % SAMPLE_PERIOD === 0;
