@@ -44,6 +44,20 @@ export class Digest {
   #bytes: DataView | undefined;
   #json: CanonicalWriter | undefined;
 
+  /** @internal Runs `add`, and returns false with the digest unchanged if that throws. */
+  attempt(add: () => void): boolean {
+    const a = this.#a;
+    const b = this.#b;
+    try {
+      add();
+      return true;
+    } catch {
+      this.#a = a;
+      this.#b = b;
+      return false;
+    }
+  }
+
   /** Adds a number: an int32 as one word, and anything else as 64 bits. −0 equals 0, and all NaNs are equal. */
   fold(value: number): void {
     if (value === (value | 0)) this.#word(value | 0);

@@ -27,31 +27,27 @@ function wordOf(key: string): number {
 /** A value with more objects than this below this depth is taken for a graph, whose paths are too many to follow. */
 const GRAPH = { depth: 8, objects: 200_000 } as const;
 
-function canFold(value: unknown): boolean {
-  try {
-    new StateDigest(new Digest(), GRAPH.objects).fold(value);
-    return true;
-  } catch {
-    return false;
-  }
-}
-
 /** Adds values to a digest. */
 export class StateDigest {
   private readonly digest: Digest;
   private readonly shapes = new RecordShapes(wordOf);
-  private deepObjectsLeft: number;
+  private deepObjectsLeft = Infinity;
 
-  constructor(digest: Digest, maxDeepObjects: number = Infinity) {
+  constructor(digest: Digest) {
     this.digest = digest;
-    this.deepObjectsLeft = maxDeepObjects;
   }
 
   /** Adds any value, without the fields that are not plain data. A library's internals may differ between equal runs. */
   foldPlainFields(value: unknown): void {
-    if (canFold(value)) return this.fold(value);
-    for (const { value: field } of Object.values(Object.getOwnPropertyDescriptors(value)))
-      if (canFold(field)) this.fold(field);
+    if (this.foldIfPlain(value)) return;
+    for (const field of Object.values(Object.getOwnPropertyDescriptors(value))) this.foldIfPlain(field.value);
+  }
+
+  private foldIfPlain(value: unknown): boolean {
+    this.deepObjectsLeft = GRAPH.objects;
+    const isFolded = this.digest.attempt(() => this.fold(value));
+    this.deepObjectsLeft = Infinity;
+    return isFolded;
   }
 
   /**

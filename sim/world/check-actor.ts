@@ -49,13 +49,14 @@ export function checkActor(value: unknown): void {
   const handlersIn = (field: string): Handlers => (actor[field] ?? {}) as Handlers;
   const [on, flows, timers] = [handlersIn('on'), handlersIn('flows'), handlersIn('timers')];
   const optionalFlows = { ...handlersIn('optionalFlows'), ...handlersIn('doors') };
-  for (const [name, step] of [{ init, recover, start }, on, timers].flatMap((steps) => Object.entries(steps))) {
-    if (step !== undefined && kindOf(step) !== 'Function') {
+  for (const steps of [{ init, recover, start } as Handlers, on, timers]) {
+    for (const name of Object.keys(steps)) {
+      if (steps[name] === undefined || kindOf(steps[name]) === 'Function') continue;
       const expected = 'a plain function; code that waits must be a flow, in `flows` or started with ctx.spawn';
-      throw new ConfigError(`${where}: ${name}`, kindOf(step), expected);
+      throw new ConfigError(`${where}: ${name}`, kindOf(steps[name]), expected);
     }
   }
-  for (const [name, flow] of [flows, optionalFlows].flatMap((handlers) => Object.entries(handlers))) {
+  for (const [name, flow] of [...Object.entries(flows), ...Object.entries(optionalFlows)]) {
     // A plain function may return a generator.
     if (!['GeneratorFunction', 'Function'].includes(kindOf(flow))) {
       throw new ConfigError(`${where}: flow ${name}`, kindOf(flow), 'a generator function');
