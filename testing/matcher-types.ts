@@ -27,7 +27,10 @@ export interface HoldOptions extends ReplayOptions {
 
 /** The matchers that `expect.extend(orreryMatchers)` adds. `R` is their return type. */
 export interface OrreryMatchers<R> {
-  /** Asserts that every check held in this run. `sometimes` checks count only with `exercised: true`. */
+  /**
+   * Asserts that every check held in this run. `sometimes` checks count only with `exercised: true`. With
+   * `expect(() => run(…))`, an actor's exception is reported with its steps too.
+   */
   toHold(options?: HoldOptions): R;
   /** Asserts that the named check was violated or, without a name, that any check was. */
   toViolate(check?: string, options?: ReplayOptions): R;

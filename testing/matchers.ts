@@ -7,6 +7,7 @@ import { hint } from '../sim/base/nearest.ts';
 import type { RunResult } from '../sim/run/result.ts';
 import { commandOf, failureText } from './failure-text.ts';
 import type { HoldOptions, ReplayOptions } from './matcher-types.ts';
+import { orAborted } from '../sim/run/aborted-run.ts';
 
 /** The result that a matcher returns to the test runner. */
 export interface MatcherResult {
@@ -39,7 +40,7 @@ const evaluated = (result: RunResult, exercised: boolean): readonly Verdict[] =>
 
 /** Passes if every check held and none is undecided. */
 function toHold(received: unknown, options: HoldOptions = {}): MatcherResult {
-  const result = resultFrom(received, 'toHold');
+  const result = resultFrom(typeof received === 'function' ? orAborted(received as () => unknown) : received, 'toHold');
   const broken = evaluated(result, options.exercised === true).filter(({ status }) => status !== 'held');
   const names = broken.map(({ check }) => check).join(', ');
   return {

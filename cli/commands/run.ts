@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { runOutline } from '../../reports/model/run-outline.ts';
 import type { WarningPolicy } from '../../sim/base/warning.ts';
 import { ConfigError } from '../../sim/index.ts';
-import { isBroken, type ReportEntry } from '../../reports/model/entry.ts';
+import { errorOf, isBroken, type ReportEntry } from '../../reports/model/entry.ts';
 import { warningPolicyOf } from '../search/files/warning-policy.ts';
 import type { Call } from './registry.ts';
 import { Exit, ExitCode, exitCodeFor } from '../host/exit-codes.ts';
@@ -32,6 +32,7 @@ import { runProgress } from '../run/progress.ts';
 import type { Terminal } from '../host/terminal.ts';
 import { parseWallTime, requireInteger } from '../args/parse-values.ts';
 import type { PageKind } from '../args/shared-options.ts';
+import { sanitise } from '../host/sanitise.ts';
 
 export interface RunArguments extends ReporterArguments {
   readonly scenarios: readonly string[];
@@ -125,7 +126,7 @@ async function runLoaded(
   for (const { compose } of loaded)
     if (compose !== undefined) terminal.err((await import('../compose/read-plan.ts')).planText(compose));
   const { pages } = plan;
-  const listed = reporters.every(({ name, path }) => name === 'list' && path === undefined);
+  const lone = loaded.length === 1 && reporters.every(({ name, path }) => name === 'list' && path === undefined);
   const summary = reporters.some(
     ({ name }) => name === 'json' || (name === 'list' && (args.summary ?? loaded.length === 1)),
   );
@@ -146,13 +147,14 @@ async function runLoaded(
   progress.show(0);
   const runs = runAll(
     loaded,
-    { ...plan, lone: listed && loaded.length === 1, summary, planned, policies },
+    { ...plan, lone, summary, planned, policies },
     { most: jobs, asked: args.jobs !== undefined, interrupt, write: files.write },
   );
   for await (const entry of runs) {
     progress.clear();
     entries.push(entry);
     reportEntry(entry, reporters, terminal, loaded.length);
+    if (lone && errorOf(entry) !== undefined) terminal.err(`orrery: ${sanitise(errorOf(entry) as string)}`);
     if (plan.kept !== undefined && !isBroken(entry))
       for (const line of changeLines(plan.kept.repro, loaded[entries.length - 1]?.code, entry.result))
         terminal.err(line);

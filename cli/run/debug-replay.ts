@@ -3,7 +3,7 @@ import { compileFunction } from 'node:vm';
 import { printable } from '../../explain/base/printable.ts';
 import { ConfigError, instantText, replay } from '../../sim/index.ts';
 import type { Micros, Repro, RunResult, Scenario, World } from '../../sim/index.ts';
-import { currentEventText, isEngineEvent } from '../../sim/world/event-text.ts';
+import { currentEventText, currentNode, isEngineEvent } from '../../sim/world/event-text.ts';
 import { inOwnTurn } from '../../programs/node/realm/own-turn.ts';
 import { headline } from '../../explain/facts/headline.ts';
 import { exitsOf } from '../../explain/facts/program-exits.ts';
@@ -73,9 +73,7 @@ function stopping(scenario: Scenario, at: Micros, terminal: Terminal): Scenario 
       return (current?.now ?? 0) / 1e6;
     },
     get machine(): string | undefined {
-      return (
-        current && (current.booting ?? (isEngineEvent(current) ? undefined : current.nodes[current.queue.node]))?.id
-      );
+      return current && currentNode(current)?.id;
     },
   };
   Object.defineProperty(globalThis, '$orrery', { value: position, configurable: true });

@@ -15,6 +15,7 @@ import {
 import { withCallLog } from '../../programs/os/base/explained.ts';
 import { conflictingUses } from '../load/uses.ts';
 import { recordingOf, repeatRecorded, TIMED, WHOLE, WHOLE_RUN_EVENTS } from '../../explain/reruns/repeat-run.ts';
+import { orAborted } from '../../sim/run/aborted-run.ts';
 
 type RunIdentity = Pick<Repro, 'seed' | 'digest' | 'owedFrom'> & Pick<RunResult, 'scenario' | 'params' | 'schedule'>;
 
@@ -50,8 +51,9 @@ export function recordedReplay(scenario: Scenario, repro: Repro): RunResult | un
   if (order !== undefined) return undefined;
   const faults = parseSchedule(schedule);
   const options = { ...replayOptionsOf(repro), seed, params, faults, record: WHOLE, traffic: TIMED };
-  const result = withCallLog(scenario, (watched) => run(watched, options));
-  const isFaithful = result.digest === digest || conflictingUses(uses, result.uses).length > 0;
+  const result = withCallLog(scenario, (watched) => orAborted(() => run(watched, options)));
+  const isFaithful =
+    result.digest === digest || (result.error === undefined && conflictingUses(uses, result.uses).length > 0);
   return isFaithful && result.engine.events <= WHOLE_RUN_EVENTS ? result : undefined;
 }
 

@@ -45,6 +45,7 @@ import type { PlannedReports } from '../html/related-reports.ts';
 import { needsCallLog, unrecorded } from '../../explain/reruns/repeat-run.ts';
 import { sourceFor } from '../load/scenario-source.ts';
 import { hasPrograms } from '../load/entry-points.ts';
+import { orAborted } from '../../sim/run/aborted-run.ts';
 
 /** The settings shared by all scenarios of a command. They are plain data, so that they can be sent to threads. */
 export interface RunPlan {
@@ -97,9 +98,14 @@ function runOne(
   };
   // Tests ensure that tracing does not change the digest of a bundled scenario or of programs. A user's actors can mutate
   // the messages that a trace keeps, so they must run twice.
-  const recorded = one.bundle === undefined || runsPrograms(one) ? pages?.runForPage(one, options, kind) : undefined;
+  const recorded =
+    one.bundle === undefined || runsPrograms(one)
+      ? orAborted(() => pages?.runForPage(one, options, kind), messageOf)
+      : undefined;
   // The summary and the warnings need the traffic between nodes. Counting it does not change the run.
-  const counted = recorded ?? (plan.needsHistory ? run : runForList)(one.scenario, { ...options, traffic: true });
+  const counted =
+    recorded ??
+    orAborted(() => (plan.needsHistory ? run : runForList)(one.scenario, { ...options, traffic: true }), messageOf);
   noteVerdicts(counted.verdicts);
   const isComplete = recorded !== undefined && !(runsPrograms(one) && needsCallLog(recorded));
   const paged = isComplete ? recorded : pages?.repeatForPage(one, counted, kind);

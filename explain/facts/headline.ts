@@ -164,7 +164,9 @@ export function verdictSummary(result: RunResult): string {
   const hasGap = result.verdicts.some(({ gap }) => gap !== undefined);
   const parts = [
     violated.length > 0 ? `violated: ${violated.join(', ')}` : '',
-    undecided.length > 0 ? `undecided: ${hasGap ? 'the simulation has a gap' : undecided.join(', ')}` : '',
+    undecided.length > 0 && result.error === undefined
+      ? `undecided: ${hasGap ? 'the simulation has a gap' : undecided.join(', ')}`
+      : '',
   ].filter((part) => part !== '');
   return parts.length > 0 ? parts.join('; ') : `${counted(result.verdicts.length, 'check')} held`;
 }

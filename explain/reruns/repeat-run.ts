@@ -13,6 +13,7 @@ import {
 import { TrialRuns } from '../../sim/search/trials/trial-runs.ts';
 import { chooseRecordingWindow } from '../facts/recording.ts';
 import { focusOn, withCallLog } from '../../programs/os/base/explained.ts';
+import { orAborted } from '../../sim/run/aborted-run.ts';
 
 /** A run with more events is traced only in its most relevant window, and the report says so. */
 export const WHOLE_RUN_EVENTS = 250_000;
@@ -38,6 +39,10 @@ const hasPassed = ({ expectation, status }: RunResult): boolean => expectation.m
 /** The call log of programs explains a failure, and locates the warnings about routes. */
 export const needsCallLog = (result: RunResult): boolean => !hasPassed(result) || result.routeWarnings !== undefined;
 
+/** Like `run`, but if an actor's exception has ended `earlier`, it returns the run up to such an exception. */
+export const runLike = (earlier: RunResult, scenario: Scenario, options: RunOptions): RunResult =>
+  earlier.error === undefined ? run(scenario, options) : orAborted(() => run(scenario, options));
+
 /** The recording includes the call log if the run needs it. */
 export function repeatRecorded(
   result: RunResult,
@@ -52,14 +57,16 @@ export function repeatRecorded(
     record: false,
     ...recording,
   });
-  if (!needsCallLog(result)) return run(scenario, options());
+  if (!needsCallLog(result)) return runLike(result, scenario, options());
   const explained = withCallLog(
     scenario,
-    (watched) => run(watched, options()),
+    (watched) => runLike(result, watched, options()),
     hasPassed(result) ? focusOn(result.routeWarnings) : undefined,
   );
   // A program that inspects Node's internals can notice the recording. The log would then describe another run.
-  return explained.callLog === undefined || explained.digest === result.digest ? explained : run(scenario, options());
+  return explained.callLog === undefined || explained.digest === result.digest
+    ? explained
+    : runLike(result, scenario, options());
 }
 
 /** Returns the result as it would be without tracing. */

@@ -110,6 +110,11 @@ function violationStep(context: StepContext, verdict: Verdict): Draft {
     (reader?.trace.checkReads?.find((reads) => reads.check === check)?.row ||
       (isDuringRun ? rowOn(reader, until, nodes) || rowOn(reader, until, []) : 0));
   const node = (row > 0 && reader?.row(row).node) || nodes[0];
+  if (witness?.stack !== undefined) {
+    const text = `${node ?? 'the run'} throws ${witness.sentence.replace(/^.*? threw |\n.*/gs, '')}`;
+    const changes = witness.stack.map((line) => `at ${line}`);
+    return { at: until, kind: 'violation', text, changes, ...(node === undefined ? {} : { node }), row };
+  }
   const outcome =
     status === 'undecided' ? 'undecided' : `violated${witness?.isFinalState ? ' by the final state' : ''}`;
   const text = `“${check}” is ${outcome}`;

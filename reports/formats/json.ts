@@ -1,7 +1,7 @@
 /** Writes one JSON document for all runs of a command. */
 import { runOutline } from '../model/run-outline.ts';
 import { jsonChunks } from './json-chunks.ts';
-import { isAsExpected, isBroken, type ReportEntry } from '../model/entry.ts';
+import { errorOf, isAsExpected, isBroken, type ReportEntry } from '../model/entry.ts';
 import { outcomeOf } from '../views/outcome.ts';
 import { summariseRun } from '../summary/run-summary.ts';
 import { runWarnings } from '../summary/warnings.ts';
@@ -45,7 +45,16 @@ export function jsonReportParts(
     if (isBroken(entry)) return { ...entry, asExpected, report: runOutline(entry) };
     const { summary = summariseRun(entry.result), warnings = runWarnings(entry.result) } = entry;
     const report = runOutline({ ...entry, warnings });
-    const run = { ...entry, asExpected, outcome: outcomeOf(entry.result), summary, warnings, report };
+    const { scenario, seed, error } = entry.result;
+    const run = {
+      ...(error !== undefined && { scenario, seed, error }),
+      ...entry,
+      asExpected,
+      outcome: outcomeOf(entry.result),
+      summary,
+      warnings,
+      report,
+    };
     if (traces || entry.result.trace === undefined) return run;
     const { trace, ...result } = entry.result;
     return { ...run, result, omitted: { traceRows: trace.at.length } };
@@ -53,7 +62,7 @@ export function jsonReportParts(
   const summary = {
     runs: runs.length,
     asExpected: entries.filter(isAsExpected).length,
-    errors: entries.filter(isBroken).length,
+    errors: entries.filter((entry) => errorOf(entry) !== undefined).length,
   };
   const form = { replacer: plainValue, indent };
   return jsonChunks({ schemaVersion: JSON_SCHEMA_VERSION, summary, runs }, form, LEVELS);

@@ -4,7 +4,7 @@
  * `system-out`.
  */
 import { PLAIN } from '../base/paint.ts';
-import { isBroken, nameOf, type ReportEntry, seedOf } from '../model/entry.ts';
+import { errorOf, isBroken, nameOf, type ReportEntry, seedOf } from '../model/entry.ts';
 import { locatedSentence } from '../../explain/facts/headline.ts';
 import { escapeMarkup } from '../base/markup.ts';
 import { markOfStatus, type Outline, type ReportStatus, type Section } from '../model/report.ts';
@@ -43,11 +43,12 @@ export const junitReport = (entries: readonly ReportEntry[], suite = 'orrery'): 
 
 function caseOf(entry: ReportEntry): JunitCase {
   const outline = runOutline(entry);
-  const problem = isBroken(entry)
-    ? junitProblem('error', entry.error, runSections(entry))
-    : entry.result.expectation.met
-      ? junitProblem(outline.status, formatOutcome(entry.result), [warningSection(outline), ...runSections(entry)])
-      : junitProblem(outline.status, locatedSentence(entry.result), runSections(entry), entry.result.status);
+  const problem =
+    isBroken(entry) || outline.status === 'error'
+      ? junitProblem('error', errorOf(entry) as string, runSections(entry))
+      : entry.result.expectation.met
+        ? junitProblem(outline.status, formatOutcome(entry.result), [warningSection(outline), ...runSections(entry)])
+        : junitProblem(outline.status, locatedSentence(entry.result), runSections(entry), entry.result.status);
   return {
     name: nameOf(entry),
     elapsedMs: entry.elapsedMs,

@@ -3,7 +3,7 @@
  * the colours through `paint`.
  */
 import { printable } from '../../explain/base/printable.ts';
-import { isAsExpected, isBroken, nameOf, type ReportEntry } from '../model/entry.ts';
+import { errorOf, isAsExpected, isBroken, nameOf, type ReportEntry } from '../model/entry.ts';
 import { markOfStatus } from '../model/report.ts';
 import { runOutline, runStatus } from '../model/run-outline.ts';
 import { runSections } from '../model/run-sections.ts';
@@ -103,7 +103,7 @@ function lineOf(entry: ReportEntry, { paint = PLAIN, nameWidth = 0, width = DEFA
 /** Formats the totals of a suite: `4 runs: 3 as expected, 1 failed  12,345 events  40 s virtual`. */
 export function summaryText(entries: readonly ReportEntry[], { paint = PLAIN }: TextOptions = {}): string {
   const met = entries.filter(isAsExpected).length;
-  const broken = entries.filter(isBroken).length;
+  const broken = entries.filter((entry) => errorOf(entry) !== undefined).length;
   const undecided = entries.filter((entry) => !isBroken(entry) && outcomeOf(entry.result) === 'undecided').length;
   const unmet = entries.length - met - broken - undecided;
   const events = entries.reduce((sum, entry) => sum + (isBroken(entry) ? 0 : entry.result.engine.events), 0);

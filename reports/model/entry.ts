@@ -70,6 +70,9 @@ export type ReportEntry = RunEntry | BrokenEntry;
 
 export const isBroken = (entry: ReportEntry): entry is BrokenEntry => 'error' in entry;
 
+/** Returns the message of the error that has prevented or ended the run. */
+export const errorOf = (entry: ReportEntry): string | undefined => (isBroken(entry) ? entry.error : entry.result.error);
+
 /** Returns whether the run had the outcome that its scenario expects. */
 export const isAsExpected = (entry: ReportEntry): boolean =>
   !isBroken(entry) && entry.result.expectation.met && entry.result.review?.failsStrict !== true;

@@ -17,7 +17,7 @@ export function runOutline(entry: Pick<RunEntry, 'result' | 'warnings'> | Broken
     return { status: entry.isSlow ? 'undecided' : 'error', findings: [], warnings: [], untested: [] };
   const { result, warnings = runWarnings(result) } = entry;
   return {
-    status: runStatus(result),
+    status: result.error === undefined ? runStatus(result) : 'error',
     findings: result.verdicts
       .filter(({ status }) => status === 'violated')
       .map((verdict) => ({ check: verdict.check, message: locatedSentence(result, verdict) })),

@@ -29,7 +29,7 @@ export interface OrderEntry {
 
 export interface OrderFindingEntry {
   readonly finding: OrderFinding;
-  /** The shell command that replays the failure. Absent if the run ended with an error. */
+  /** The shell command that replays the failure. Absent if the finding has no repro. */
   readonly replayCommand?: string;
   /** The URL of the finding's HTML report, relative to this report. */
   readonly page?: string;

@@ -22,6 +22,13 @@ export function statusOfCounts({ held, violated, broke, undecided, unjudged }: C
   return undecided > 0 || (unjudged > 0 && held === 0) ? 'undecided' : undefined;
 }
 
+/** Returns the reason why a search has no verdict if all its schedules ended with accepted errors. */
+export function unfinishedReasons({ schedules, known, coverage }: SearchSummary): readonly UndecidedReason[] {
+  const hasFinished = Object.keys(coverage.mixes).length > 0;
+  if (hasFinished || schedules === 0 || known?.schedules !== schedules) return [];
+  return [{ text: 'no run finished: each ended with an accepted error', runs: schedules }];
+}
+
 /**
  * Non-determinism takes precedence, because it invalidates the search. Any violation counts next, even one that the
  * scenario expects, unless it is a known finding.
@@ -32,7 +39,7 @@ function statusOf({ summary, determinism, extent }: SearchEntry): ReportStatus {
   const status = statusOfCounts({ ...summary, held: summary.held + (summary.known?.schedules ?? 0) });
   if (status !== undefined) return status;
   if (extent?.interrupted) return 'interrupted';
-  if (summary.experiments?.isUndecided) return 'undecided';
+  if (summary.experiments?.isUndecided || unfinishedReasons(summary).length > 0) return 'undecided';
   if (summary.schedules > 0 || (extent?.planned === 0 && summary.experiments?.tested.length)) return 'passed';
   // A shard may have had nothing to do, whereas a whole search without schedules was to run experiments.
   return extent?.planned === 0 && extent.shards === extent.of ? 'undecided' : 'empty';
@@ -87,7 +94,7 @@ export function searchOutline(entry: SearchEntry): Outline {
       ...reviewedGaps(entry),
     ],
     untested: [
-      ...undecidedChecks(coverage.reasons),
+      ...undecidedChecks(coverage.reasons ?? unfinishedReasons(summary)),
       ...unreachedChecks(summary.gaps.sometimes),
       ...(experiments?.untested ?? []).map(({ code = 'inconclusive', subject, reason, isData }) => ({
         ...warning(code, subject, reason),

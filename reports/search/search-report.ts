@@ -37,7 +37,7 @@ import { gapLine, gapTexts } from './gap-texts.ts';
 import { hasOccurred, knownName, knownOccurrence, knownRemarks, narrowingOf } from './known-texts.ts';
 import { excludedFaults } from './restriction-texts.ts';
 import type { SearchEntry } from './search-entry.ts';
-import { searchOutline } from './search-outline.ts';
+import { searchOutline, unfinishedReasons } from './search-outline.ts';
 import { searchOverview } from './search-overview.ts';
 
 export function searchReport(entry: SearchEntry): Report {
@@ -187,7 +187,7 @@ function totalSections(entry: SearchEntry, status: ReportStatus, checks: readonl
     joinedBlock('never reached', summary.gaps.sometimes),
   ];
   const gaps = [
-    ...noVerdictBlocks(coverage.reasons),
+    ...noVerdictBlocks(coverage.reasons ?? unfinishedReasons(summary)),
     listBlock(
       'scenario limits',
       excludedFaults(summary).map(({ message }) => message),

@@ -59,3 +59,6 @@ export class SimulationError extends Error {
     this.rule = rule;
   }
 }
+
+/** Reports that a check threw. This is a mistake in the scenario, and not a failure of the simulated system. */
+export class CheckError extends SimulationError {}

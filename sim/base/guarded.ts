@@ -1,6 +1,6 @@
 import { AssertionError } from './assert.ts';
 import { requireSynchronous, PromiseError } from './synchronous.ts';
-import { ConfigError, SimulationError } from './errors.ts';
+import { CheckError, ConfigError, SimulationError } from './errors.ts';
 
 /** Returns true for invalid input and for bugs in Orrery. Neither is a failure of the simulated system. */
 export const isConfigOrInternalError = (error: unknown): boolean =>
@@ -20,11 +20,23 @@ export function guarded<T>(
   try {
     value = act();
   } catch (error) {
-    if (error instanceof SimulationError || error instanceof PromiseError || passes(error)) throw error;
-    const what = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
-    throw new SimulationError('exception', `${typeof where === 'string' ? where : where()} threw ${what}`, {
-      cause: error,
-    });
+    throw located(error, where, passes);
   }
   return requireSynchronous(value, where);
+}
+
+const textOf = (error: unknown): string => (error instanceof Error ? `${error.name}: ${error.message}` : String(error));
+
+/** Returns the error that `guarded` throws for an exception. */
+export function located(error: unknown, where: string | (() => string), passes: (error: unknown) => boolean): unknown {
+  if (error instanceof SimulationError || error instanceof PromiseError || passes(error)) return error;
+  const place = typeof where === 'string' ? where : where();
+  return new SimulationError('exception', `${place} threw ${textOf(error)}`, { cause: error });
+}
+
+/** Returns the error to throw for an exception in a check. `detail` follows the check's name. */
+export function checkError(error: unknown, name: string, detail = ''): Error {
+  if (error instanceof CheckError || error instanceof PromiseError) return error;
+  const rule = error instanceof SimulationError ? error.rule : 'exception';
+  return new CheckError(rule, `the check “${name}”${detail} threw ${textOf(error)}`, { cause: error });
 }

@@ -14,6 +14,7 @@ import type { Scenario } from './scenario.ts';
 import { directorOf, replayOptionsOf, REPRO_SCHEMA_VERSION, type Repro } from './repro.ts';
 import { experimentSchema, sequencesSchema } from './sequences-schema.ts';
 import { VERSION } from './version.ts';
+import { ENDS_WITHOUT_ERROR, orAborted } from './aborted-run.ts';
 
 const text = v.pipe(v.string(), v.minLength(1));
 const wholeNumber = v.pipe(v.number(), v.integer(), v.minValue(0));
@@ -134,23 +135,26 @@ const REPLAY_OPTIONS: OptionFields<Pick<RunOptions, 'record' | 'limits'>> = { re
 
 /**
  * Runs a repro again and reports whether the outcome has changed. If the design has changed and a recorded ordering
- * choice is no longer available, the default choice is used.
+ * choice is no longer available, the default choice is used. If the repro is that of an actor's exception, the
+ * result is the run up to the exception.
  */
 export function replay(scenario: Scenario, repro: Repro, options: Pick<RunOptions, 'record' | 'limits'> = {}): Replay {
   checkOptions(options, REPLAY_OPTIONS, 'replay');
   const faults = parseSchedule(repro.schedule);
   const { order, seed, params } = repro;
   const director = order === undefined ? {} : { director: directorOf(order, { lenient: true }) };
-  const result = run(scenario, {
-    ...options,
-    ...replayOptionsOf(repro),
-    streams: streamsOf(repro),
-    ...legacyOf(repro),
-    ...director,
-    seed,
-    params,
-    faults,
-  });
+  const play = (): RunResult =>
+    run(scenario, {
+      ...options,
+      ...replayOptionsOf(repro),
+      streams: streamsOf(repro),
+      ...legacyOf(repro),
+      ...director,
+      seed,
+      params,
+      faults,
+    });
+  const result = repro.violated.some((name) => name.startsWith(ENDS_WITHOUT_ERROR)) ? orAborted(play) : play();
   return { outcome: replayOutcome(result, repro), result };
 }
 

@@ -116,6 +116,8 @@ export interface RunResult extends Lesson, LegacyFlags {
   }[];
   /** `violated` if any check is violated, otherwise `undecided` if any is undecided, otherwise `held`. */
   readonly status: Status;
+  /** The message of the actor's exception that has ended the run. Only reports and `replay` have such a result: `run` throws. */
+  readonly error?: string;
   readonly verdicts: readonly Verdict[];
   readonly expectation: {
     readonly text: string;

@@ -6,7 +6,7 @@ import { legacyFlagsOf, type LegacyOptions } from '../base/behaviour.ts';
 import { runLength } from '../base/run-seed.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { ConfigError } from '../base/errors.ts';
-import { guarded, isConfigOrInternalError } from '../base/guarded.ts';
+import { guarded } from '../base/guarded.ts';
 import { oneOf } from '../base/one-of.ts';
 import type { Micros } from '../base/time.ts';
 import { diagnosticsOf, warningFields } from '../base/warning.ts';
@@ -26,7 +26,7 @@ import {
   withoutVacuousPasses,
 } from '../check/core/applicability.ts';
 import type { Check, FaultlessRun } from '../check/core/check.ts';
-import { undecidedIfFaultsMissed, withDefaultFields } from '../check/core/not-evaluated.ts';
+import { notEvaluated, undecidedIfFaultsMissed, withDefaultFields } from '../check/core/not-evaluated.ts';
 import type { Rerun, Verdict } from '../check/core/verdict.ts';
 import { validateChecks } from '../check/core/validation.ts';
 import { withClearMessage } from './clear-messages.ts';
@@ -39,7 +39,7 @@ import { compareExpectation } from './expectation-outcome.ts';
 import type { Fault } from '../faults/core/fault.ts';
 import { Injector } from '../faults/inject/injector.ts';
 import { healedAt, recoveryFrom, schedule, scheduleJson, type FaultSchedule } from '../faults/core/schedule.ts';
-import { runUntil, type EngineStatistics } from '../kernel/engine.ts';
+import type { EngineStatistics } from '../kernel/engine.ts';
 import { limitsFrom, type Limits } from '../kernel/limits.ts';
 import { injectable, isStatedByStep, resolveSteps, undecidedIfStepsMissed, type Resolved } from './resolve-steps.ts';
 import { RequiredRecovery } from './required-recovery.ts';
@@ -56,7 +56,6 @@ import { digestOf } from './digest-of.ts';
 import { Trace, type TraceOptions } from '../trace/trace.ts';
 import { VERSION } from './version.ts';
 import { assertConserved } from '../world/conservation.ts';
-import { isEngineEvent, withEventContext, currentEventText } from '../world/event-text.ts';
 import { measureFigures } from '../world/node-metrics.ts';
 import type { World } from '../world/world.ts';
 import { varyTiming, worldOf } from './world-of.ts';
@@ -67,6 +66,8 @@ import { watchGenerators } from '../random/generator-watcher.ts';
 import type { TrafficOptions } from '../world/traffic.ts';
 import type { OperationLimits } from '../world/operation-limits.ts';
 import { scenarioWarnings, warningsOf, withActorWarnings, withSources } from './warnings.ts';
+import { keepAborted } from './aborted-run.ts';
+import { play } from './play.ts';
 
 /** The options of `run`. */
 export interface RunOptions extends LegacyOptions, Pick<WorldOptions, 'sequences' | 'experiment'> {
@@ -269,13 +270,19 @@ function simulate(
   if (options.history === 'auto' && !isInspected && checks.every(({ needsHistory }) => needsHistory === false))
     world.history.allowDropping();
   if (redraw !== undefined) world.at(redraw.at, { fire: () => world.redraw(redraw.salt) });
-  directed?.begin();
-  guarded('the nodes, booting', () => world.start());
-  injector.arm();
-  const engine = played(world, options, end, limits, directed);
+  const { engine, thrown } = play(world, injector, {
+    end,
+    limits,
+    directed,
+    withholds: options.operations !== undefined,
+  });
   const order = directed?.order;
-  const ended = { params, planned, injector, healed, recovery, readers, isBaseline, engine, order, trace };
-  return evaluate(scenario, world, options, { ...ended, audits, declared, checks, board, known });
+  const played = { params, planned, injector, healed, recovery, readers, isBaseline, engine, order, trace };
+  const ended = { ...played, audits, declared, checks, board, known };
+  if (thrown === undefined) return evaluate(scenario, world, options, ended);
+  if (!world.isScreening)
+    keepAborted(thrown, scenario, world, (own) => evaluateAborted(scenario, world, options, ended, own));
+  throw thrown;
 }
 
 /** A run that has handled its last event. */
@@ -340,25 +347,18 @@ export function spanOf(planned: FaultSchedule, end: Micros, owedFrom?: Micros): 
   };
 }
 
-/** Handles every event until `end`, in time order or in the order that the director chooses. */
-function played(
-  world: World,
-  { operations }: RunOptions,
-  end: Micros,
-  limits: Limits,
-  directed: DirectedRun | undefined,
-): EngineStatistics {
-  const dispatch = operations === undefined ? () => world.dispatch() : () => world.dispatchWithholding();
-  return guarded(
-    () => currentEventText(world),
-    () =>
-      withEventContext(
-        world,
-        () => directed?.runUntil(end, limits, dispatch) ?? runUntil(world.queue, end, limits, dispatch),
-      ),
-    // A ConfigError caused by an actor's own code is a failure of the run, like any other exception.
-    (error) => isConfigOrInternalError(error) && isEngineEvent(world),
-  );
+/** Returns the result of a run that an exception has ended. No check can hold for a part of a run. */
+function evaluateAborted(scenario: Scenario, world: World, options: RunOptions, ended: Ended, own: Verdict): RunResult {
+  const { planned, injector, checks, board, known } = ended;
+  world.history.close();
+  const violated = board.violationsSoFar();
+  const others = checks.map(({ name, id = name, kind }) => {
+    const open = notEvaluated({ name, kind }, 'an exception ended the run', 'inconclusive');
+    return withDefaultFields({ ...(violated.find(({ check }) => check === name) ?? open), id });
+  });
+  const faults = planned.map((fault) => faultOutcome(fault, injector, world, known?.timings.get(fault.id)));
+  const aborted = { faults, verdicts: [own, ...others], notApplicable: [], audits: [], isAborted: true };
+  return conclude(scenario, world, options, { ...ended, ...aborted });
 }
 
 interface Finished {
@@ -371,6 +371,8 @@ interface Finished {
   readonly readers: HistoryReaders;
   readonly board: CheckRunner;
   readonly isBaseline: boolean;
+  /** Set if an exception has interrupted the last event, so that states can be inconsistent. */
+  readonly isAborted?: boolean;
   readonly notApplicable: NonNullable<RunResult['notApplicable']>;
   readonly verdicts: readonly Verdict[];
   readonly engine: EngineStatistics;
@@ -384,16 +386,16 @@ function conclude(scenario: Scenario, world: World, options: RunOptions, run: Fi
   const { params, planned, faults, injector, healed, recovery, verdicts, engine, order, trace } = run;
   const { sent, duplicated, delivered, dropped, inFlight } = world.network;
   injector.sightings.lookAround();
-  measureFigures(world);
+  if (!run.isAborted) measureFigures(world);
   const measured = world.metrics.toJSON();
-  assertConserved(world, measured);
+  if (!run.isAborted) assertConserved(world, measured);
   const rerun: Rerun = (changed) => verdictsWith(changed, scenario, options, runAsGiven);
   const findings = guarded('audits', () => run.audits?.map((finish) => finish(verdicts, rerun)) ?? []);
   const ledger = findings.flatMap((one) => one.ledger ?? []);
   const staleness = findings.flatMap((one) => one.staleness ?? []);
   const diagnostics = [
     ...guarded('warnings', () => scenarioWarnings(scenario, params)),
-    ...warningsOf(world, recovery, verdicts, planned, engine.reached),
+    ...(run.isAborted ? [] : warningsOf(world, recovery, verdicts, planned, engine.reached)),
     ...(run.board.steadyState?.warnings(verdicts) ?? []),
     ...findings.flatMap(diagnosticsOf),
   ];
@@ -445,7 +447,7 @@ function conclude(scenario: Scenario, world: World, options: RunOptions, run: Fi
             customNodes: world.nodes.flatMap(({ id, guard }) => (guard === undefined ? [] : id)),
           },
         }),
-    digest: world.isScreening ? '' : digestOf(world),
+    digest: world.isScreening ? '' : run.isAborted ? world.digest.hex() : digestOf(world),
   };
 }
 
@@ -453,19 +455,19 @@ function conclude(scenario: Scenario, world: World, options: RunOptions, run: Fi
 function answerOf(
   scenario: Scenario,
   world: World,
-  { params, verdicts, readers, isBaseline, notApplicable }: Finished,
+  { params, verdicts, readers, isBaseline, isAborted, notApplicable }: Finished,
 ): Pick<RunResult, 'recovery' | 'baseline' | 'notApplicable' | 'status' | 'verdicts' | 'expectation'> {
   // A search classifies a missed SLO by its recovery.
   const missesSlo = verdicts.some(({ kind, status }) => kind === 'slo' && status === 'violated');
-  const recoveries = world.isScreening && !missesSlo ? [] : readers.recoveries();
-  const expected = isBaseline ? holds() : guarded('expect', () => scenario.expect(params));
+  const recoveries = isAborted || (world.isScreening && !missesSlo) ? [] : readers.recoveries();
+  const expected = isBaseline || isAborted ? holds() : guarded('expect', () => scenario.expect(params));
   return {
     ...(recoveries.length === 0 ? {} : { recovery: recoveries }),
     ...(isBaseline ? { baseline: true } : {}),
     ...(notApplicable.length === 0 ? {} : { notApplicable }),
     status: statusOf(verdicts),
     verdicts,
-    expectation: compareExpectation(expected, verdicts, notApplicable),
+    expectation: compareExpectation(expected, isAborted ? verdicts.slice(0, 1) : verdicts, notApplicable),
   };
 }
 

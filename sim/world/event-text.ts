@@ -3,11 +3,16 @@ import { SimulationError } from '../base/errors.ts';
 import { instantText } from '../base/time.ts';
 import type { CallOp, Response } from './call.ts';
 import { EventKind } from './event-kind.ts';
+import type { Node } from './node.ts';
 import type { World } from './world.ts';
 
 /** Returns true if the current event belongs to the engine, such as the start of a fault, and not to an actor. */
 export const isEngineEvent = ({ queue, nodes }: World): boolean =>
   queue.kind === EventKind.control || nodes[queue.node] === undefined;
+
+/** Returns the node that is booting or handling the current event. */
+export const currentNode = (world: World): Node | undefined =>
+  world.booting ?? (isEngineEvent(world) ? undefined : world.nodes[world.queue.node]);
 
 const COUNTED = ['livelock', 'max-events'];
 

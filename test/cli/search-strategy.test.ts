@@ -91,13 +91,20 @@ test('a hang that only a fault triggers is a finding with the faults that the pi
   expect((await attempt([...rerun, '--timeout', '500ms', '--out', folder])).err).toContain('did not end within');
 });
 
-test('an exception that only a fault triggers is shrunk, and its command throws again @slow', async () => {
-  const { code, err, path, file, rerun } = search('throws', '--strategy', 'reactive', '--schedules', '3');
+test('an exception that only a fault triggers is shrunk, and has a repro @slow', async () => {
+  const { code, err, path, file } = search('throws', '--strategy', 'reactive', '--schedules', '3');
   expect(code).toBe(1);
   expect(err).toContain('strategy reactive');
   expect(path).toMatch(/ticks-x-reactive\.search\.json$/);
   expect(file.findings[0]).toMatchObject({ property: expect.stringContaining('boom'), schedule: [{ kind: 'crash' }] });
-  expect((await attempt([...rerun, '--out', folder])).err).toContain('boom');
+  const repro = join(path, '../last.repro.json');
+  expect(await attempt(['logs', repro])).toMatchObject({
+    code: 0,
+    out: [expect.stringContaining('threw Error: boom')],
+  });
+  const rerun = await attempt(['run', join(folder, 'throws.ts'), '--faults', repro, '--out', folder]);
+  expect(rerun.code).toBe(2);
+  expect(rerun.out.join('\n')).toMatch(/throws Error: boom\s+at throws\.ts:\d+/);
 });
 
 const idle = defineScenario({

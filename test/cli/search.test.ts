@@ -246,10 +246,10 @@ describe('orrery search', () => {
     expect(findings[0]?.schedule).toEqual(findings[0]?.drawn);
   });
 
-  test('a run that throws is a finding, and its rerun command throws again @slow', () => {
+  test('a check that throws is an error of the scenario @slow', () => {
     const broken = PAIR.replace('LEAK', '0').replace("!== 'paused'", "!== 'paused' || boom()");
     writeFileSync(join(folder, 'broken.ts'), `${broken}\nfunction boom(): never { throw new Error('boom'); }\n`);
-    const { code, out } = orrery(
+    const { code, out, err } = orrery(
       'search',
       'broken.ts',
       '--seed',
@@ -260,10 +260,9 @@ describe('orrery search', () => {
       'crashes',
       ...RANDOM,
     );
-    expect(code).toBe(1);
-    expect(out).toMatch(/^✗ the run ends without an error: Error: boom {2}seed x\/\d+ {2}ended with an error/m);
-    const command = /replay {3}orrery (run .*)/.exec(out)?.[1] as string;
-    expect(orrery(...command.split(' '))).toMatchObject({ code: 2, err: expect.stringContaining('boom') });
+    expect(code).toBe(2);
+    expect(err).toMatch(/broken\.ts:\d+: the check “.*”, at .* threw Error: boom/);
+    expect(out).not.toContain('the run ends without an error');
   });
 
   test('shows when a failure became inevitable in the terminal, the search file and the report @slow', () => {

@@ -113,7 +113,6 @@ describe('a reactive search', () => {
     ['reads when the faults will heal', () => always('x', ({ now, healedAt = 0 }) => now > ms(100) || healedAt < s(1))],
     ['counts future faults', () => always('x', ({ now, faults }) => now > ms(100) || faults.length < 2)],
     ['is met after the faults', () => sometimes('x', ({ now, healedAt = Infinity }) => now >= healedAt)],
-    ['throws during a fault', () => always('x', (view) => view.state('a').ticks >= 0)],
     ['requires liveness', () => eventually('x', (view) => fewestTicks(view) >= 5, { within: '1s' })],
   ])('has the outcomes of plain runs if a check %s', (_, check) => {
     const scenario = tickers(() => [check()]);
@@ -124,6 +123,13 @@ describe('a reactive search', () => {
       expect(space.outcome(index)).toEqual(plain);
       expect(space.evaluate(index, { needsDigest: false })).toEqual({ ...plain, digest: '' });
     }
+  });
+
+  test('ends with the error of a check that throws during a fault', () => {
+    const space = spaceOf(tickers(() => [always('x', (view) => view.state('a').ticks >= 0)]));
+    expect(() => {
+      for (let index = 1; index <= 10; index++) space.evaluate(index, { needsDigest: false });
+    }).toThrow(/the check “x”, at .* while a was down, threw TypeError/);
   });
 
   test.each([

@@ -103,7 +103,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   explain: ['sim/', 'explain/', 'programs/os/base/explained.ts'],
   ...Object.fromEntries(ANALYSES.map((folder) => [folder.slice(0, -1), [...ANALYSES, ...RESULT_READERS]])),
   reports: [...ANALYSES, ...RESULT_READERS, 'sim/search/results/groups.ts', 'sim/faults/nemesis/family.ts'],
-  'reports/page': ['reports/', ...ANALYSES, 'sim/base/', 'sim/metrics/', 'sim/index.ts'],
+  'reports/page': ['reports/', ...ANALYSES, 'sim/base/', 'sim/metrics/', 'sim/index.ts', 'sim/run/aborted-run.ts'],
   'reports/workbench': ['reports/', ...ANALYSES, 'sim/base/', 'sim/metrics/', 'sim/index.ts', 'sim/search/', 'design/'],
   testing: ['sim/', 'explain/reruns/', 'reports/model/', 'reports/print/'],
   programs: ['sim/index.ts', 'programs/'],

@@ -22,7 +22,7 @@ export const formatOf = ({ file = '' }: Partial<LoadedScenario> = {}): ScenarioF
 
 const VARIED_TIMING_ROW = ['timing', 'varied by this seed, as on a busy machine'] as const;
 
-/** A run that threw an error has no result, and therefore no report. */
+/** A finding without a repro has no report. */
 export function withPage(
   { finding, base, replayCommand }: KeptFinding,
   { folder, index, one: given, kind }: ReportTarget,

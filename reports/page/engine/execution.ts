@@ -17,6 +17,7 @@ import type { Plan } from '../../views/plan.ts';
 import { withUnits } from '../../../explain/base/quantity.ts';
 import { pageTrace } from '../../packing/trace-columns.ts';
 import type { CheckOutcome, Outcome, DisplayData } from './messages.ts';
+import { orAborted } from '../../../sim/run/aborted-run.ts';
 
 type Evaluation = Pick<RunOptions, 'redraw' | 'owedFrom'>;
 
@@ -25,20 +26,22 @@ type Evaluation = Pick<RunOptions, 'redraw' | 'owedFrom'>;
  *
  * @throws ConfigError if the plan is invalid.
  *
- * @throws SimulationError if the run fails with an error.
+ * @throws SimulationError if the run fails with an error other than an actor's exception.
  */
 export const execute = (
   scenario: Scenario,
   plan: Plan,
   also: Pick<RunOptions, 'record' | 'traffic'> & Evaluation = {},
 ): RunResult =>
-  run(scenario, {
-    ...replayOptionsOf(plan),
-    seed: plan.seed,
-    params: plan.params,
-    faults: parseSchedule(plan.schedule),
-    ...also,
-  });
+  orAborted(() =>
+    run(scenario, {
+      ...replayOptionsOf(plan),
+      seed: plan.seed,
+      params: plan.params,
+      faults: parseSchedule(plan.schedule),
+      ...also,
+    }),
+  );
 
 /**
  * Runs a plan and returns the outcome for one check. An unmet `sometimes` check is not a failure, because a single run

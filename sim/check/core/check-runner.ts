@@ -1,7 +1,7 @@
 /** Runs the checks of one simulation run, and notifies each check of events on the nodes that it watches. */
 import { typeAndScope } from '../../base/check-type.ts';
-import { guarded } from '../../base/guarded.ts';
-import type { Micros } from '../../base/time.ts';
+import { checkError } from '../../base/guarded.ts';
+import { instantText, type Micros } from '../../base/time.ts';
 import type { Warning } from '../../base/warning.ts';
 import type { History } from '../../history/history.ts';
 import { measureRun, type RunMeasurements } from './run-measurements.ts';
@@ -21,6 +21,7 @@ import { notEvaluated } from './not-evaluated.ts';
 import { stateReads } from './state-reads.ts';
 import type { Rerun, Verdict } from './verdict.ts';
 import { beginCheck, validateVerdict } from './validation.ts';
+import { requireSynchronous } from '../../base/synchronous.ts';
 
 /** The facts about a run that follow from its duration and its faults. */
 export type RunSpan = Pick<RunView, 'end' | 'healedAt' | 'recoveryFrom' | 'firstFaultAt' | 'faults' | 'expectsFaults'>;
@@ -34,6 +35,18 @@ export interface SteadyStateRules extends Forecasts {
   confirmed(verdicts: readonly Verdict[], events: number, rerun: Rerun | undefined): readonly Verdict[];
   /** Warns about each SLO that held on so few items that its budget is less than one of them. */
   warnings(verdicts: readonly Verdict[]): readonly Warning[];
+}
+
+/** Returns a function that attributes the exceptions of `act` to the check with this name, if there is one. */
+function inCheck<A extends unknown[], R>(name: string | undefined, act: (...args: A) => R): (...args: A) => R {
+  if (name === undefined) return act;
+  return (...args) => {
+    try {
+      return act(...args);
+    } catch (error) {
+      throw checkError(error, name);
+    }
+  };
 }
 
 function followerOf(history: History): RunView['follow'] {
@@ -85,6 +98,8 @@ class WorldView implements RunView {
   private readonly world: World;
   readonly span: RunSpan;
   steadyState: RunView['steadyState'] = undefined;
+  /** The name of the check whose `begin` is running, and which therefore owns new observers. */
+  beginning: string | undefined = undefined;
 
   constructor(world: World, span: RunSpan) {
     this.world = world;
@@ -134,19 +149,19 @@ class WorldView implements RunView {
 
   observe(ref: NodeRef | string, observer: CallObserver): void {
     const node = this.node(ref);
-    node.callObserver = addedObserver(node, observer);
+    node.callObserver = addedObserver(node, inCheck(this.beginning, observer));
   }
 
   observeResults(ref: NodeRef | string, observer: ResultObserver): void {
-    (this.node(ref).resultObservers ??= []).push(observer);
+    (this.node(ref).resultObservers ??= []).push(inCheck(this.beginning, observer));
   }
 
   observeSideCalls(ref: NodeRef | string, observer: SideCallObserver): void {
-    (this.node(ref).sideCallObservers ??= []).push(observer);
+    (this.node(ref).sideCallObservers ??= []).push(inCheck(this.beginning, observer));
   }
 
   observeMessages(ref: NodeRef | string, observer: MessageObserver): void {
-    (this.node(ref).messageObservers ??= []).push(observer);
+    (this.node(ref).messageObservers ??= []).push(inCheck(this.beginning, observer));
   }
 
   recordReads(check: string, predicate: (view: RunView) => unknown): void {
@@ -188,10 +203,10 @@ export class CheckRunner implements Observer {
     if (this.steadyState !== undefined) this.watch(this.steadyState.watched, this.steadyState);
     this.checks = [...checks];
     this.runs = checks.map((check) => {
-      const run = beginCheck(check, view);
-      if (run.handled !== undefined) this.watch(check.watches?.(view) ?? [], run);
-      return run;
+      view.beginning = check.name;
+      return beginCheck(check, view, (ids, run) => this.watch(ids, run));
     });
+    view.beginning = undefined;
     world.observers.push(this);
   }
 
@@ -211,11 +226,36 @@ export class CheckRunner implements Observer {
 
   handled(node: Node): void {
     const watchers = this.watchers[node.index];
-    if (watchers !== undefined) for (const run of watchers) run.handled?.(node);
+    if (watchers === undefined) return;
+    for (const run of watchers) {
+      try {
+        run.handled?.(node);
+      } catch (error) {
+        throw this.errorOf(run, error);
+      }
+    }
   }
 
   disturbed(): void {
-    for (const run of this.runs) run.disturbed?.();
+    for (const run of this.runs) {
+      try {
+        run.disturbed?.();
+      } catch (error) {
+        throw this.errorOf(run, error);
+      }
+    }
+  }
+
+  /** Names a node that is down, because a common mistake is to expect that it has a state. */
+  private errorOf(run: Pick<CheckRun, 'handled'>, error: unknown): unknown {
+    const check = this.checks[this.runs.indexOf(run as CheckRun)];
+    if (check === undefined) return error;
+    const down = this.world.nodes.find(({ status }) => status === 'crashed' || status === 'gone');
+    return checkError(
+      error,
+      check.name,
+      `, at ${instantText(this.world.now)}${down ? ` while ${down.id} was down` : ''},`,
+    );
   }
 
   /** Returns the verdicts of the invariants that a run in progress has already violated. */
@@ -232,12 +272,7 @@ export class CheckRunner implements Observer {
     const verdicts = this.runs.map((run, i) => {
       const { name, id = name, about } = this.checks[i] as Check;
       const fields = { id, ...typeAndScope({ check: name, id, ...about }) };
-      const asked = <T>(act: () => T): T =>
-        guarded(
-          () => `the check “${name}”`,
-          act,
-          () => false,
-        );
+      const asked = <T>(act: () => T): T => requireSynchronous(inCheck(name, act)(), `the check “${name}”`);
       const verdict = validateVerdict(
         asked(() => this.verdictOf(run, this.checks[i] as Check)),
         name,

@@ -1,7 +1,7 @@
 /** Validates user-supplied checks and their verdicts, so that a malformed verdict never counts as held. */
 import { requireSynchronous } from '../../base/synchronous.ts';
 import { ConfigError } from '../../base/errors.ts';
-import { guarded } from '../../base/guarded.ts';
+import { checkError, isConfigOrInternalError } from '../../base/guarded.ts';
 import { hint } from '../../base/nearest.ts';
 import type { Check, CheckRun, RunView } from './check.ts';
 import type { Verdict } from './verdict.ts';
@@ -26,13 +26,23 @@ export function validateChecks(value: unknown, field: string): readonly Check[] 
 }
 
 /**
- * Starts a check for one run.
+ * Starts a check for one run, and passes the names of the nodes that it watches to `watch`.
  * @throws ConfigError if the check returns no `finish` function.
  * @throws SimulationError if the check throws.
  */
-export function beginCheck(check: Check, view: RunView): CheckRun {
+export function beginCheck(
+  check: Check,
+  view: RunView,
+  watch?: (ids: readonly string[], run: CheckRun) => void,
+): CheckRun {
   const where = `the check “${check.name}”: begin`;
-  const run = guarded(where, () => check.begin(view));
+  let run: CheckRun;
+  try {
+    run = requireSynchronous(check.begin(view), where);
+    if (run?.handled !== undefined) watch?.(check.watches?.(view) ?? [], run);
+  } catch (error) {
+    throw isConfigOrInternalError(error) ? error : checkError(error, check.name, ': begin');
+  }
   if (typeof (run as Partial<CheckRun> | undefined)?.finish === 'function') return run;
   throw new ConfigError(where, run, 'an object with a finish function that returns the verdict');
 }

@@ -69,6 +69,8 @@ export interface Witness {
   /** Identifies the violation of a built-in invariant, so that a search does not depend on `sentence`. */
   readonly violation?: ViolationIdentity;
   readonly source?: CallReference;
+  /** For an exception, the lines of the user's code on its stack, the innermost first: `store.ts:12`. */
+  readonly stack?: readonly string[];
 }
 
 /** A measured value and the threshold that a check compared it with. */

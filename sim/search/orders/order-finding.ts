@@ -8,7 +8,8 @@ import { replayOrder, type Alternative, type ChosenOrder, type Director } from '
 import { ddmin } from '../shrinking/ddmin.ts';
 import { answerOf } from '../trials/oracle.ts';
 import { classifyViolation, violationKind } from '../trials/violation-kind.ts';
-import { attempt, classifyError, type Attempt, type ErrorText, type Trial } from '../trials/trial.ts';
+import { attempt, type Attempt, type ErrorText, type Trial } from '../trials/trial.ts';
+import { abortedResult, classifyError } from '../../run/aborted-run.ts';
 
 /** A violation that an exploration of event orders found. */
 export interface OrderFinding {
@@ -27,7 +28,7 @@ export interface OrderFinding {
   readonly order: ChosenOrder;
   /** One line for each deviation, naming the chosen event and the event that it overtook, or the value of a draw. */
   readonly deviations: readonly string[];
-  /** The repro of the shrunk run. Absent if the failure is an error that ends the run. */
+  /** The repro of the shrunk run. Absent if it ends with an error other than an actor's exception. */
   readonly repro?: Repro;
 }
 
@@ -127,6 +128,7 @@ function describe(
   errorText: ErrorText,
 ): OrderFinding {
   const { result, thrown } = outcome;
+  const shown = result ?? abortedResult(thrown);
   const verdict = result?.verdicts.find((one) => isCheckNamed(one, property));
   return {
     property,
@@ -137,6 +139,6 @@ function describe(
     count: 1,
     order,
     deviations,
-    ...(result === undefined ? {} : { repro: reproOf(result) }),
+    ...(shown && { repro: reproOf(shown) }),
   };
 }

@@ -11,9 +11,11 @@ import type { Minimised } from '../shrinking/minimise.ts';
 import type { NecessityRow } from '../shrinking/necessity.ts';
 import type { SearchOutcome, SearchSpace } from '../strategies/search.ts';
 import { causesOf, signatureOf } from '../trials/signature.ts';
-import { classifyError, failuresOf, isProgress, type ErrorText, type Trial } from '../trials/trial.ts';
+import { failuresOf, isProgress, type ErrorText, type Trial } from '../trials/trial.ts';
 import { classifyViolation, NOT_RECOVERED, violationKind } from '../trials/violation-kind.ts';
 import type { Finding } from './summary.ts';
+import { abortedResult, classifyError } from '../../run/aborted-run.ts';
+import { CheckError } from '../../base/errors.ts';
 
 /** Returns the faults that remain after shrinking, as they were generated. */
 export const remainingOf = ({ faults }: Trial, { trial }: Minimised): FaultSchedule =>
@@ -56,9 +58,11 @@ export function describe(
   { drawn, minimised, table, errorText, limits, operations }: Evidence,
 ): Finding {
   const { trial, result, thrown, runs, steps, ended } = minimised;
+  if (thrown instanceof CheckError) throw thrown;
+  const shown = result ?? abortedResult(thrown);
   const kind = result && classifyViolation(result, property);
   const verdict: Verdict | undefined = result?.verdicts.find((one) => isCheckNamed(one, property));
-  const at = result && verdict?.witness && witnessTime(verdict.witness, result);
+  const at = result ? verdict?.witness && witnessTime(verdict.witness, result) : shown?.engine.reached;
   const load = { from: operations, to: result?.operations.length ?? operations };
   const isReduced = (trial.limited ?? trial.sequences ?? steps.nodes) !== undefined && load.to < load.from;
   const { nodes } = topologyOf(scenario, trial.params);
@@ -81,6 +85,6 @@ export function describe(
     ...(result === undefined ? { broken: { seed: trial.seed, params: trial.params } } : {}),
     minimising: { runs, steps, ended, ...limits, ...(isReduced && { load }) },
     necessity: table,
-    ...(result === undefined ? {} : { repro: reproOf(result) }),
+    ...(shown && { repro: reproOf(shown) }),
   };
 }

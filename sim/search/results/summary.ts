@@ -116,7 +116,7 @@ export interface Finding extends FaultPlaces {
   readonly faultsUnknown?: true;
   /** The kinds and target roles of the generated faults that remain after shrinking. */
   readonly causes: readonly string[];
-  /** The seed and parameters of the shrunk run, if it ends with an error and therefore has no repro. */
+  /** The seed and parameters of the shrunk run, if it ends with an error. */
   readonly broken?: Pick<Trial, 'seed' | 'params'>;
   readonly minimising: Pick<Minimised, 'runs' | 'steps' | 'ended'> & {
     /** The maximum number of runs for shrinking: 0 if it was turned off. Absent before release 0.4.0. */
@@ -134,7 +134,7 @@ export interface Finding extends FaultPlaces {
   /** The reason why `regression` is absent. */
   readonly noRegression?: string;
   readonly inevitability?: Inevitability;
-  /** The verified repro of the shrunk run. Absent if the failure is an error that ends the run. */
+  /** The verified repro of the shrunk run. Absent if it ends with an error other than an actor's exception. */
   readonly repro?: Repro;
   /** Whether and when goodput recovered from the shrunk faults, at full load. Only scenarios with SLOs have it. */
   readonly recovery?: Aftermath;

@@ -7,7 +7,7 @@
  */
 import { wholeNumber } from '../../base/numbers.ts';
 import { checkOptions, type OptionFields } from '../../base/options.ts';
-import { ConfigError } from '../../base/errors.ts';
+import { CheckError, ConfigError } from '../../base/errors.ts';
 import { canonicalJson } from '../../base/json.ts';
 import { oneOf } from '../../base/one-of.ts';
 import { withExtension, type Extension } from '../../base/run-seed.ts';
@@ -352,7 +352,8 @@ export function outcomeFrom(
   safetyOnly: boolean,
   space?: Searched,
 ): SearchOutcome {
-  const { result, error } = outcome;
+  const { result, error, thrown } = outcome;
+  if (thrown instanceof CheckError) throw thrown;
   const violated = failuresOf(outcome, safetyOnly);
   const unjudged = unevaluatedIn(outcome, safetyOnly);
   const undecided = undecidedIn(outcome, safetyOnly).filter((name) => !unjudged.includes(name));

@@ -1,8 +1,7 @@
 /** All inputs of one run of a search, as plain data. */
 import { legacyFlagsOf, type LegacyFlags } from '../../base/behaviour.ts';
-import { ConfigError, SimulationError } from '../../base/errors.ts';
+import { ConfigError } from '../../base/errors.ts';
 import type { Micros } from '../../base/time.ts';
-import type { ViolationIdentity } from '../../base/violation-identity.ts';
 import type { Status, Verdict } from '../../check/core/verdict.ts';
 import { scheduleJson, type FaultSchedule } from '../../faults/core/schedule.ts';
 import { canonicalJson } from '../../base/json.ts';
@@ -10,6 +9,9 @@ import type { RunResult } from '../../run/result.ts';
 import { run, type RunOptions } from '../../run/run.ts';
 import type { Scenario } from '../../run/scenario.ts';
 import type { OperationLimits } from '../../world/operation-limits.ts';
+import { brokenCheck, ENDS_WITHOUT_ERROR } from '../../run/aborted-run.ts';
+
+export { ENDS_WITHOUT_ERROR };
 
 /** The seed, parameters and faults that determine one run. */
 export interface Trial extends LegacyFlags {
@@ -28,23 +30,6 @@ export interface Trial extends LegacyFlags {
   readonly limited?: OperationLimits;
   /** The time from which liveness is required, in µs. If absent, it is the time at which the last fault heals. */
   readonly owedFrom?: Micros;
-}
-
-/**
- * The implicit check that a run violates if it ends with an error, such as a broken simulation rule or an exception in
- * an actor. The kind of error is appended to this name, so that different errors are different failures.
- */
-export const ENDS_WITHOUT_ERROR = 'the run ends without an error';
-
-const LONGEST_KIND = 120;
-
-/** Identifies an error by the broken rule, or by the exception's text with numbers masked. */
-export function classifyError(error: Error): ViolationIdentity {
-  if (error instanceof SimulationError && error.rule !== 'exception')
-    return { code: 'broken-rule', subject: error.rule };
-  const { cause } = error;
-  const thrown = cause instanceof Error ? `${cause.name}: ${cause.message}` : error.message;
-  return { code: 'exception', subject: thrown.replaceAll(/-?\d+(\.\d+)?/g, '#').slice(0, LONGEST_KIND) };
 }
 
 /** The result of running a trial, or the error that ended it. */
@@ -100,7 +85,7 @@ export function attempt(
     return { result: run(scenario, { ...optionsOf(trial), ...also }) };
   } catch (error) {
     if (error instanceof ConfigError || !(error instanceof Error)) throw error;
-    return { error: error.message, broken: `${ENDS_WITHOUT_ERROR}: ${classifyError(error)['subject']}`, thrown: error };
+    return { error: error.message, broken: brokenCheck(error), thrown: error };
   }
 }
 
