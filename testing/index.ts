@@ -5,7 +5,7 @@
  *     expect.extend(orreryMatchers);
  *     fc.assert(
  *       fc.property(faultSchedules(store), seeds(), (faults, seed) => {
- *         expect(run(store, { faults, seed })).toHold();
+ *         expect(() => run(store, { faults, seed })).toHold();
  *       }),
  *     );
  *

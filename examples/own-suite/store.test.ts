@@ -15,7 +15,7 @@ test('a search finds no failure of the store', () => {
 test('the store is linearizable and recovers under any faults', () => {
   fc.assert(
     fc.property(faultSchedules(store), seeds(), (faults, seed) => {
-      expect(run(store, { faults, seed })).toHold({ scenario: 'store.ts' });
+      expect(() => run(store, { faults, seed })).toHold({ scenario: 'store.ts' });
     }),
     { numRuns: 15 },
   );

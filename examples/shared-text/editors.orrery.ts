@@ -18,7 +18,10 @@ const editor = (peers: NodeRef<Sync>[], stableIds: boolean) =>
     init(ctx) {
       const doc = new Y.Doc();
       doc.getText('text');
-      for (const update of ctx.disk.log<Uint8Array>('edits')) Y.applyUpdate(doc, update);
+      const saved = ctx.disk.log<Uint8Array>('edits');
+      for (const update of saved) Y.applyUpdate(doc, update);
+      // A torn record would hide all later ones.
+      ctx.disk.truncate('edits', saved.length);
       if (stableIds) doc.clientID = ctx.self.index;
       return { doc, edits: 0 };
     },

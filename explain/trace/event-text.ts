@@ -73,9 +73,12 @@ export class EventText {
       !events.isContinued(event) &&
       events.changesOf(event).length === 0 &&
       frequencies.usuallyChangesState(event);
+    const unchanged = events.isPartlyHidden(event)
+      ? 'no change is visible without a toJSON()'
+      : 'its state does not change';
     const omitted = relevance.isTied(event) ? frequencies.omittedMessage(event) : undefined;
     return [
-      isIgnored ? 'its state does not change' : undefined,
+      isIgnored ? unchanged : undefined,
       ...this.writes(event),
       ...this.messages(event, isOnlyEffect),
       omitted && `omits the usual \`${omitted}\``,

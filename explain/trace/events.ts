@@ -146,6 +146,10 @@ export class Events {
     return this.trace.customNodes?.includes(this.node(row)) ?? true;
   }
 
+  isPartlyHidden(row: number): boolean {
+    return this.trace.partlyHidden?.includes(this.node(row)) === true;
+  }
+
   isResponse(row: number): boolean {
     return this.responses[this.trace.label[row - 1] as number] === true;
   }

@@ -111,7 +111,11 @@ function violationStep(context: StepContext, verdict: Verdict): Draft {
       (isDuringRun ? rowOn(reader, until, nodes) || rowOn(reader, until, []) : 0));
   const node = (row > 0 && reader?.row(row).node) || nodes[0];
   if (witness?.stack !== undefined) {
-    const text = `${node ?? 'the run'} throws ${witness.sentence.replace(/^.*? threw |\n.*/gs, '')}`;
+    const thrown = witness.sentence
+      .replace(/^.*? threw /s, '')
+      .replace(/\s+/g, ' ')
+      .trim();
+    const text = `${node ?? 'the run'} throws ${thrown.length > 200 ? `${thrown.slice(0, 200)}…` : thrown}`;
     const changes = witness.stack.map((line) => `at ${line}`);
     return { at: until, kind: 'violation', text, changes, ...(node === undefined ? {} : { node }), row };
   }

@@ -146,7 +146,10 @@ const namedFirst = ({ name }: StateField): number => (NAMED.test(name) ? 0 : 1);
 const readable = (json: string): string =>
   json === '""' || json === 'null'
     ? '–'
-    : json.replace(/"([A-Za-z_#][\w.:/@#+-]*)"/g, '$1').replace(/([:,])(?=\S)/g, '$1 ');
+    : json.replace(
+        /"([A-Za-z_#][\w.:/@#+-]*)"|"(?:[^"\\]|\\.)*"|([:,])(?=\S)/g,
+        (text, name?: string, mark?: string) => name ?? (mark ? `${mark} ` : text),
+      );
 
 function entry(term: HTMLElement, text: string, className: string): HTMLElement {
   const line = makeElement('div', className);

@@ -95,7 +95,11 @@ function determinismSections({ summary: { notReproduced }, determinism }: Search
   const more = diverged.length > 1 ? `; so do ${diverged.length - 1} more of ${checked}` : '';
   if (first !== undefined) remarks.push(`schedule ${first.index} diverges in a fresh worker${more}`);
   const where = listBlock('where', first && divergenceText(first.divergence));
-  if (remarks.length > 0) return [{ ...plainSection('not deterministic', where), mark: 'violated', remarks }];
+  const hint = listBlock(
+    'hint',
+    'look for a module’s variable that outlives a run, such as a library’s counter or random pool',
+  );
+  if (remarks.length > 0) return [{ ...plainSection('not deterministic', where, hint), mark: 'violated', remarks }];
   const title = `deterministic: ${counted(checked, 'schedule')} produced the same events in a fresh worker`;
   return determinism === undefined ? [] : [{ ...plainSection(title), mark: 'held', remarks }];
 }

@@ -18,7 +18,6 @@ const TYPES = [
   'ClockOptions',
   'SupervisorOptions',
   'NemesisLimits',
-  'ReplicaState',
   'RunResult',
   'RunView',
   'Verdict',
@@ -33,7 +32,9 @@ function exportsOf(index: string): Export[] {
       const declaration = findDeclaration(file, name);
       if (declaration === undefined || declaration.doc.includes('@deprecated')) return [];
       const isType = /^TS(Interface|TypeAlias)/.test(declaration.node.type);
-      return isType && !TYPES.includes(name) ? [] : [[name, declaration]];
+      // The replication model has an internal state of the same name.
+      const isListed = TYPES.includes(name) || (name === 'ReplicaState' && index.startsWith('sim/'));
+      return isType && !isListed ? [] : [[name, declaration]];
     });
 }
 

@@ -25,7 +25,12 @@ export function guarded<T>(
   return requireSynchronous(value, where);
 }
 
-const textOf = (error: unknown): string => (error instanceof Error ? `${error.name}: ${error.message}` : String(error));
+function textOf(error: unknown): string {
+  if (!(error instanceof Error)) return String(error);
+  // The messages of node:assert have several lines.
+  const isAssertion = 'code' in error && error.code === 'ERR_ASSERTION';
+  return `${error.name}: ${isAssertion ? error.message.replace(/\s+/g, ' ').trim() : error.message}`;
+}
 
 /** Returns the error that `guarded` throws for an exception. */
 export function located(error: unknown, where: string | (() => string), passes: (error: unknown) => boolean): unknown {

@@ -42,7 +42,8 @@ const witnessOf = (answer: PredicateResult, name: string, at: Micros): Witness =
     return { ...answer, at, operations: [] };
   }
   if (typeof answer === 'string') return { sentence: answer, at, operations: [] };
-  const sentence = `“${name}” does not hold at ${instantText(at)}`;
+  const hint = answer === undefined ? ': its predicate returned undefined instead of true' : '';
+  const sentence = `“${name}” does not hold at ${instantText(at)}${hint}`;
   return { sentence, at, operations: [], violation: { code: 'predicate-false', check: name } };
 };
 

@@ -129,6 +129,8 @@ export interface TraceData {
    * @internal
    */
   readonly customNodes?: readonly string[];
+  /** @internal The nodes whose state can change without a recorded change. */
+  readonly partlyHidden?: readonly string[];
   /** The state of each node when recording started, by name. */
   readonly initial: Readonly<Record<string, unknown>>;
   readonly from: Micros;
@@ -144,6 +146,7 @@ export class Trace {
   readonly listener: TraceOptions['listener'];
   readonly isLight: boolean;
   readonly checkReads: CheckReads[] = [];
+  readonly partlyHidden = new Set<string>();
   /** The last row of the flow that is running, or 0 outside flows. */
   flowRow = 0;
   private size = 0;
@@ -243,6 +246,7 @@ export class Trace {
 
   toData(nodes: readonly string[], initial: Readonly<Record<string, unknown>>, end: Micros): TraceData {
     return {
+      ...(this.partlyHidden.size > 0 && { partlyHidden: [...this.partlyHidden] }),
       kinds: TRACE_KINDS,
       strings: [...this.stringNumbers.keys()],
       nodes,

@@ -23,13 +23,17 @@ export class ObservedState {
   }
 
   refresh(): unknown {
-    return (this.shown = this.snapshots.take(this.node.state, this.shown));
+    const { node, snapshots } = this;
+    this.shown = snapshots.take(node.state, this.shown);
+    if (snapshots.hasMissedFields) node.world.trace?.trace.partlyHidden.add(node.id);
+    return this.shown;
   }
 
   /** Like `refresh`, but within the allowance. */
   afterStep(): unknown {
     if (this.snapshots.work <= ALLOWANCE.initial + ALLOWANCE.perStep * ++this.steps) return this.refresh();
     const { trace, queue } = this.node.world;
+    trace?.trace.partlyHidden.add(this.node.id);
     if (!this.hasSkipped) trace?.at('note', this.node, DELAYED, queue.currentCause);
     this.hasSkipped = true;
     return this.shown;

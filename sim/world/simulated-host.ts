@@ -77,7 +77,7 @@ export class SimulatedHost {
     Reflect.set(Error, 'stackTraceLimit', limit);
     // `process.stdout.write` defers its own clean-up.
     if (site.stack?.includes('node:internal/streams/writable') === true) return;
-    const text = `an actor uses ${name}, whose callback cannot run during a simulation: use a flow or ctx.setTimer, or run asynchronous code as a program with machines()`;
+    const text = `an actor or its library uses ${name}, whose callback cannot run during a simulation, so the verdicts may be wrong: use a flow or ctx.setTimer, or run asynchronous code as a program with machines()`;
     warnings.push(actorWarning('host-async', name, sourceLine(site), text));
   }
 }

@@ -11,7 +11,7 @@ import { isObject } from '../base/objects.ts';
 import { isPlainRecord } from '../base/same-data.ts';
 import { isEngineObject } from './engine-objects.ts';
 import type { Node } from './node.ts';
-import { isGetter } from './user-objects.ts';
+import { hasPrivateFields, isGetter } from './user-objects.ts';
 
 const MAX_DEPTH = 40;
 /** Below this depth, an object with more than this number of values is shown only once. A graph would explode as a tree. */
@@ -22,6 +22,9 @@ type Fields = Readonly<Record<string, unknown>>;
 export class Snapshots {
   /** The number of values that all snapshots have read. */
   work = 0;
+  /** Whether an object had private fields and no `toJSON`. */
+  hasMissedFields = false;
+  private readonly classes = new Set<unknown>();
   private readonly node: Node;
   private readonly ancestors: object[] = [];
   private readonly shown = new Set<object>();
@@ -71,6 +74,8 @@ export class Snapshots {
     }
     if (isPlainRecord(value)) return this.record(value, previous);
     if (isEngineObject(value, this.node)) return undefined;
+    if (!this.classes.has(value.constructor)) this.hasMissedFields ||= hasPrivateFields(value);
+    this.classes.add(value.constructor);
     const type = builtInTypeOf(value);
     if (type === 'Map') return this.map(value as Map<unknown, unknown>, previous);
     if (type === 'Set') return this.set(value as Set<unknown>, previous);

@@ -133,12 +133,15 @@ describe('several scenarios', () => {
     expect(out).toContain('✓ last');
   });
 
-  test('print their own output before their result line, and load-time output only once', () => {
+  test('print their own output after their result line, and load-time output only once', () => {
     const { out } = manyOnTwo();
-    const lines = out.split('\n').filter((line) => /^(loaded|tick|[✓✗!])/.test(line));
+    const lines = out
+      .split('\n')
+      .map((line) => line.replace(/^ +stdout .* s +n +/, ''))
+      .filter((line) => /^(loaded|tick|[✓✗!])/.test(line));
     const talking = lines.findIndex((line) => line.startsWith('✓ talking'));
     expect(lines.filter((line) => line === 'loaded')).toHaveLength(1);
-    expect(lines.slice(talking - 10, talking)).toEqual(Array.from({ length: 10 }, (_, i) => `tick ${i + 1}`));
+    expect(lines.slice(talking + 1, talking + 11)).toEqual(Array.from({ length: 10 }, (_, i) => `tick ${i + 1}`));
   });
 
   test.each(['1', '2'])('are all reported when some use host timers or promises (threads: %s) @slow', (jobs) => {

@@ -99,6 +99,12 @@ test('a shared object that cannot be copied is reported', () => {
   expect(codesOf(run(scenarioOf(() => hidden)))).toEqual(['shared-state']);
 });
 
+test('a trace says that private fields are hidden, unless toJSON shows them', () => {
+  const hiddenIn = (style) => run(scenarioOf(style), { record: true }).trace.partlyHidden;
+  expect(hiddenIn(() => Object.assign(new Hidden(), { toJSON: undefined }))).toEqual(['b1', 'b2']);
+  expect(hiddenIn(() => new Hidden())).toBeUndefined();
+});
+
 test('a flow can change the state that its handler received', () => {
   const tick = (state, ctx) =>
     ctx.spawn(function* () {

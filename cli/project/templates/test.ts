@@ -14,7 +14,7 @@ expect.extend(orreryMatchers);
 test('the durable shop keeps every confirmed order, under any faults', () => {
   fc.assert(
     fc.property(faultSchedules(durableShop), seeds(), (faults, seed) => {
-      expect(run(durableShop, { faults, seed })).toHold({ scenario: '${design}' });
+      expect(() => run(durableShop, { faults, seed })).toHold({ scenario: '${design}' });
     }),
     { numRuns: 25 },
   );
