@@ -12,6 +12,8 @@ import type { World } from './world.ts';
 export class Guards {
   /** Whether to replace the host's clock, randomness and console. The owner of the world must then run its `cleanUps`. */
   watchesHost = false;
+  /** Whether to look for checks whose inputs never change. */
+  watchesInputs = true;
   /** The number of each role's first waits and reads of the state that get a stack trace. Set it before adding nodes. */
   traces = 0;
   /** The mistakes that the command line has found in the scenario's source. */

@@ -1,8 +1,8 @@
 /**
  * Copies payloads and disk records, so that two nodes, or a node and its disk, never hold the same mutable object.
  *
- * Like `structuredClone`, it copies each object once, and so keeps shared references and cycles. It first makes a shallow
- * copy and replaces the children later, so that depth needs no stack. Node references keep their identity.
+ * Like `structuredClone`, it copies each object once, and so keeps shared references and cycles. The children of a deep
+ * object are copied later, so that the stack cannot overflow. Node references keep their identity.
  */
 import { current, isDraft, original } from 'immer';
 import { builtInTypeOf, copyBuiltIn } from '../base/built-in.ts';
@@ -14,6 +14,7 @@ import { untracked } from './write-tracker.ts';
 
 /** Up to this number of objects, a linear search is faster than a map. */
 const FEW = 24;
+const MAX_RECURSION = 50;
 
 /** Returns the data that stands for an object with methods. */
 type Flatten = (instance: object) => unknown;
@@ -26,6 +27,7 @@ export class PayloadCopier {
   private flatten: Flatten | undefined = undefined;
   private readonly sources: object[] = [];
   private readonly copies: unknown[] = [];
+  private depth = 0;
   private bySource: Map<object, unknown> | undefined = undefined;
   /** The copies whose children are still those of the source. */
   private readonly unfinished: object[] = [];
@@ -37,6 +39,7 @@ export class PayloadCopier {
   /** Without `flatten`, a class instance is passed as it is, because private fields cannot be copied. */
   copy<T>(payload: T, flatten?: Flatten): T {
     this.objects = 0;
+    this.depth = 0;
     this.bySource = undefined;
     this.flatten = flatten;
     const copy = this.any(payload);
@@ -57,8 +60,33 @@ export class PayloadCopier {
     if (!Array.isArray(value) && isNodeRef(value)) return value;
     const known = this.find(value);
     if (known !== undefined) return known;
+    if (this.depth < MAX_RECURSION) {
+      if (Array.isArray(value)) return this.list(value);
+      if (value.constructor === Object && !(this.flatten !== undefined && isOpaque(value))) return this.record(value);
+    }
     const copy = this.shallow(value);
     this.remember(value, copy);
+    return copy;
+  }
+
+  private list(source: readonly unknown[]): unknown {
+    const copy = source.slice();
+    this.remember(source, copy);
+    this.depth++;
+    for (let i = 0; i < copy.length; i++) if (typeof copy[i] === 'object') copy[i] = this.any(copy[i]);
+    this.depth--;
+    return copy;
+  }
+
+  private record(source: object): unknown {
+    const copy: Record<string, unknown> = { ...source };
+    this.remember(source, copy);
+    this.depth++;
+    for (const key in copy) {
+      const field = copy[key];
+      if (isObject(field)) copy[key] = this.any(field);
+    }
+    this.depth--;
     return copy;
   }
 

@@ -27,6 +27,7 @@ const FOREIGN = new Set(
     'Server Redis FeignClient serviceId getenv kafkaTemplate sendToQueue KafkaListener',
     // Node, HTTP and npm packages
     'fsyncSync Connection --import autoResendUnfulfilledCommands testTimeout',
+    'lru-cache ttlResolution randomUUID randomBytes randomInt randomFillSync getRandomValues',
     // The functions of a workload's adapter, and the parameter of `figures`
     'publish subscribe add read write release total',
     // Examples of the reader's own names

@@ -126,7 +126,7 @@ const watcherOf = ({ observers }: World): InputWatcher | undefined =>
 export function watchInputs(view: RunView, check: string, predicate: Predicate): void {
   const custom = (view.nodes as readonly Node[]).filter(({ guard }) => guard !== undefined);
   const world = custom[0]?.world;
-  if (world === undefined || world.nodes.length > MOST_NODES) return;
+  if (world === undefined || !world.guards.watchesInputs || world.nodes.length > MOST_NODES) return;
   if (world.nodes.some(({ actor }) => actor.spec.process !== undefined)) return;
   if (watcherOf(world) === undefined) world.observers.push(new InputWatcher());
   for (const node of custom) node.watched = true;

@@ -27,7 +27,8 @@ function withNames(step: unknown): unknown {
  * @throws ConfigError that names an invalid field, such as `loss.probability`.
  */
 export function plan<K extends FaultKind>(kind: K, fields: object): FaultOf<K> {
-  const fault: Record<string, unknown> = { ...fields, kind };
+  // A storm creates many faults, and V8 is slow to add a field to the result of a spread.
+  const fault: Record<string, unknown> = Object.assign({}, fields, { kind });
   for (const field of ['node', 'groups', 'pairs']) if (field in fault) fault[field] = named(fault[field]);
   for (const field of ['nodes', 'from', 'to']) if (field in fault) fault[field] = listed(fault[field]);
   for (const field of ['after', 'until']) if (field in fault) fault[field] = withNames(fault[field]);

@@ -9,14 +9,14 @@ import { mergeVacuity } from '../../run/vacuity.ts';
 import { coverageOf, neverFired, type Coverage } from './coverage.ts';
 
 /** The schedule that makes this run. A search that ends earlier is too short for `never-reached`. */
-const INDEX = 9;
+export const OWN_RUN_INDEX = 9;
 
 export function withOwnFaults<Outcome extends { readonly index: number; readonly coverage: Coverage }>(
   outcome: Outcome,
   scenario: Scenario,
   params: RunResult['params'],
 ): Outcome {
-  if (outcome.index !== INDEX) return outcome;
+  if (outcome.index !== OWN_RUN_INDEX) return outcome;
   const { vacuity: searched, ...coverage } = outcome.coverage;
   if (neverFired(coverage).length === 0 && !searched?.constantChecks.length) return outcome;
   try {

@@ -31,6 +31,7 @@ import type { Scenario } from '../../run/scenario.ts';
 import { extendedNemesis, nemesisOf, type NemesisOf } from '../../run/topology-of.ts';
 import type { World } from '../../world/world.ts';
 import { coverageOf, NO_COVERAGE, type Coverage } from '../coverage/coverage.ts';
+import { InputWatch } from '../coverage/input-watch.ts';
 import { withOwnFaults } from '../coverage/own-faults.ts';
 import { verdictCoverage, type Searched } from '../coverage/verdict-coverage.ts';
 import { workWarningsOf } from '../coverage/work-warnings.ts';
@@ -169,6 +170,7 @@ function subjectOf({ topology }: NemesisOf, requirements: Requirements): Subject
 
 /** Generates the trials of a search. */
 export class SearchSpace {
+  readonly #inputWatch = new InputWatch();
   readonly scenario: Scenario;
   readonly options: SearchOptions;
   readonly nemesis: NemesisOf;
@@ -278,7 +280,9 @@ export class SearchSpace {
    * @internal
    */
   evaluate(index: number, evaluating: Evaluating): SearchOutcome {
-    return withOwnFaults(this.runSchedule(index, evaluating), screening(this.scenario), this.params);
+    const outcome = this.runSchedule(index, evaluating);
+    if (this.subject !== 'programs') this.#inputWatch.note(index, outcome.coverage);
+    return withOwnFaults(outcome, screening(this.scenario), this.params);
   }
 
   private runSchedule(index: number, { progress, needsDigest, diverged, confirm, keep }: Evaluating): SearchOutcome {
@@ -286,7 +290,8 @@ export class SearchSpace {
     // The first random and reactive schedules are an early sample already.
     const isSampled = (source === 'storm' ? k + 1 : k) % SAMPLE_PERIOD === 0;
     const isKept = keep !== undefined && hasPrograms(this.nemesis.topology);
-    const scenario = needsDigest || isSampled || isKept ? this.scenario : screening(this.scenario);
+    const hasDigest = needsDigest || isSampled || isKept;
+    const scenario = this.#inputWatch.scenarioAt(index, hasDigest ? this.scenario : screening(this.scenario));
     const run = { seed: this.seedAt(index), params: this.params };
     const { pilot, complete } = this.pilotingAt(index);
     const piloted = pilot && evaluatedPilotRun(scenario, run, pilot, complete, progress);
@@ -298,7 +303,7 @@ export class SearchSpace {
     const rerun = (first?.status === 'violated' && (isKept ? piloted : confirm?.(trial))) || attempt(scenario, trial);
     const second = outcomeOf(rerun);
     if (isKept && second.violated.length > 0) keep(trial, rerun);
-    const outcome = first === undefined || scenario === this.scenario ? second : { ...second, digest: first.digest };
+    const outcome = first === undefined || hasDigest ? second : { ...second, digest: first.digest };
     if (first !== undefined && diverged !== undefined && comparable(first) !== comparable(outcome)) diverged();
     const judged = withoutExtensionEffects(scenario, trial, rerun);
     const final = judged === rerun ? outcome : { ...outcomeOf(judged), digest: outcome.digest };

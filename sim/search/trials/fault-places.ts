@@ -31,7 +31,11 @@ export function linksOf(fault: Fault, nodes: Nodes): readonly (readonly [Nodes, 
 
 /** Returns the two components that all these links connect, or else the one at which they all end, or else none. */
 export function commonEnds(links: readonly (readonly [Nodes, Nodes])[]): readonly string[] {
-  const pairs = links.flatMap(([x, y]) => groupsOf(x).flatMap((a) => groupsOf(y).map((b) => [a, b].sort())));
+  const pairs: string[][] = [];
+  for (const [x, y] of links) {
+    const others = groupsOf(y);
+    for (const a of groupsOf(x)) for (const b of others) pairs.push(a < b ? [a, b] : [b, a]);
+  }
   const ends = pairs[0]?.filter((name) => pairs.every((pair) => pair.includes(name))) ?? [];
   return pairs.every((pair) => pair[0] === ends[0] && pair[1] === ends[1]) ? ends : ends.slice(0, 1);
 }
