@@ -12,6 +12,7 @@ import { groupEntries } from './failure-groups.ts';
 import { sourceLineOf } from './finding-text.ts';
 import { untestedFaults } from './gap-texts.ts';
 import { excludedFaults } from './restriction-texts.ts';
+import { vacuousPassWarnings } from './vacuous-pass.ts';
 import type { SearchEntry } from './search-entry.ts';
 
 type Counts = Pick<SearchSummary, 'held' | 'violated' | 'broke' | 'undecided' | 'unjudged'>;
@@ -20,6 +21,13 @@ type Counts = Pick<SearchSummary, 'held' | 'violated' | 'broke' | 'undecided' | 
 export function statusOfCounts({ held, violated, broke, undecided, unjudged }: Counts): ReportStatus | undefined {
   if (violated + broke > 0) return 'failed';
   return undecided > 0 || (unjudged > 0 && held === 0) ? 'undecided' : undefined;
+}
+
+/** Returns the reason why a search has no verdict if all its schedules ended with accepted errors. */
+export function unfinishedReasons({ schedules, known, coverage }: SearchSummary): readonly UndecidedReason[] {
+  const hasFinished = Object.keys(coverage.mixes).length > 0;
+  if (hasFinished || schedules === 0 || known?.schedules !== schedules) return [];
+  return [{ text: 'no run finished: each ended with an accepted error', runs: schedules }];
 }
 
 /**
@@ -32,7 +40,7 @@ function statusOf({ summary, determinism, extent }: SearchEntry): ReportStatus {
   const status = statusOfCounts({ ...summary, held: summary.held + (summary.known?.schedules ?? 0) });
   if (status !== undefined) return status;
   if (extent?.interrupted) return 'interrupted';
-  if (summary.experiments?.isUndecided) return 'undecided';
+  if (summary.experiments?.isUndecided || unfinishedReasons(summary).length > 0) return 'undecided';
   if (summary.schedules > 0 || (extent?.planned === 0 && summary.experiments?.tested.length)) return 'passed';
   // A shard may have had nothing to do, whereas a whole search without schedules was to run experiments.
   return extent?.planned === 0 && extent.shards === extent.of ? 'undecided' : 'empty';
@@ -82,12 +90,13 @@ export function searchOutline(entry: SearchEntry): Outline {
         warning(code, subject, `in ${count} of ${counted(summary.schedules, 'schedule')}, for example: ${message}`),
       ),
       ...(coverage.actorWarnings ?? []),
+      ...(statusOf(entry) === 'passed' ? vacuousPassWarnings(entry) : []),
       ...experimentWarnings(entry),
       ...routeWarnings(entry),
       ...reviewedGaps(entry),
     ],
     untested: [
-      ...undecidedChecks(coverage.reasons),
+      ...undecidedChecks(coverage.reasons ?? unfinishedReasons(summary)),
       ...unreachedChecks(summary.gaps.sometimes),
       ...(experiments?.untested ?? []).map(({ code = 'inconclusive', subject, reason, isData }) => ({
         ...warning(code, subject, reason),

@@ -37,7 +37,7 @@ import { gapLine, gapTexts } from './gap-texts.ts';
 import { hasOccurred, knownName, knownOccurrence, knownRemarks, narrowingOf } from './known-texts.ts';
 import { excludedFaults } from './restriction-texts.ts';
 import type { SearchEntry } from './search-entry.ts';
-import { searchOutline } from './search-outline.ts';
+import { searchOutline, unfinishedReasons } from './search-outline.ts';
 import { searchOverview } from './search-overview.ts';
 
 export function searchReport(entry: SearchEntry): Report {
@@ -95,7 +95,11 @@ function determinismSections({ summary: { notReproduced }, determinism }: Search
   const more = diverged.length > 1 ? `; so do ${diverged.length - 1} more of ${checked}` : '';
   if (first !== undefined) remarks.push(`schedule ${first.index} diverges in a fresh worker${more}`);
   const where = listBlock('where', first && divergenceText(first.divergence));
-  if (remarks.length > 0) return [{ ...plainSection('not deterministic', where), mark: 'violated', remarks }];
+  const hint = listBlock(
+    'hint',
+    'look for a module’s variable that outlives a run, such as a library’s counter or random pool',
+  );
+  if (remarks.length > 0) return [{ ...plainSection('not deterministic', where, hint), mark: 'violated', remarks }];
   const title = `deterministic: ${counted(checked, 'schedule')} produced the same events in a fresh worker`;
   return determinism === undefined ? [] : [{ ...plainSection(title), mark: 'held', remarks }];
 }
@@ -130,6 +134,7 @@ function experimentSections(summary: SearchSummary): readonly Section[] {
 /** Says in one line what a search has left out. Returns no line if it has left out nothing. */
 function untestedLine(summary: SearchSummary): readonly string[] {
   const kinds = Object.entries({
+    'crashes of the role client': summary.restrictions?.sparesClients ? ['client'] : [],
     'some faults': gapLine(summary),
     'excluded faults': excludedFaults(summary),
     'checks in some schedules': [...notEvaluatedTexts(summary), ...(summary.coverage.reasons ?? [])],
@@ -187,7 +192,7 @@ function totalSections(entry: SearchEntry, status: ReportStatus, checks: readonl
     joinedBlock('never reached', summary.gaps.sometimes),
   ];
   const gaps = [
-    ...noVerdictBlocks(coverage.reasons),
+    ...noVerdictBlocks(coverage.reasons ?? unfinishedReasons(summary)),
     listBlock(
       'scenario limits',
       excludedFaults(summary).map(({ message }) => message),

@@ -13,6 +13,7 @@ import type { PredicateResult, Check, CheckRun, RunView } from './core/check.ts'
 import { nodesOfRoles } from './core/roles.ts';
 import type { Verdict, Witness } from './core/verdict.ts';
 import { endedEarly, isSatisfied, neverHealed, violation } from './core/predicates.ts';
+import { watchInputs } from './core/constant-inputs.ts';
 import { plural } from './core/plural.ts';
 
 export interface StateCheckOptions {
@@ -41,7 +42,8 @@ const witnessOf = (answer: PredicateResult, name: string, at: Micros): Witness =
     return { ...answer, at, operations: [] };
   }
   if (typeof answer === 'string') return { sentence: answer, at, operations: [] };
-  const sentence = `“${name}” does not hold at ${instantText(at)}`;
+  const hint = answer === undefined ? ': its predicate returned undefined instead of true' : '';
+  const sentence = `“${name}” does not hold at ${instantText(at)}${hint}`;
   return { sentence, at, operations: [], violation: { code: 'predicate-false', check: name } };
 };
 
@@ -62,6 +64,7 @@ export function always(
     promise: `always: ${name}`,
     watches: watchedBy(name, options),
     begin(view): CheckRun {
+      watchInputs(view, name, predicate);
       let witness: Witness | undefined;
       let evaluations = 0;
       const evaluate = (): void => {
@@ -154,6 +157,7 @@ export function eventually(
     promise: `eventually, within ${durationText(within)} after the faults: ${name}`,
     watches: watchedBy(name, options),
     begin(view): CheckRun {
+      watchInputs(view, name, predicate);
       let met: Micros | undefined;
       let last: PredicateResult = false;
       const evaluate = (): void => {

@@ -24,13 +24,30 @@ function wordOf(key: string): number {
   return digest.word();
 }
 
+/** A value with more objects than this below this depth is taken for a graph, whose paths are too many to follow. */
+const GRAPH = { depth: 8, objects: 200_000 } as const;
+
 /** Adds values to a digest. */
 export class StateDigest {
   private readonly digest: Digest;
   private readonly shapes = new RecordShapes(wordOf);
+  private deepObjectsLeft = Infinity;
 
   constructor(digest: Digest) {
     this.digest = digest;
+  }
+
+  /** Adds any value, without the fields that are not plain data. A library's internals may differ between equal runs. */
+  foldPlainFields(value: unknown): void {
+    if (this.foldIfPlain(value)) return;
+    for (const field of Object.values(Object.getOwnPropertyDescriptors(value))) this.foldIfPlain(field.value);
+  }
+
+  private foldIfPlain(value: unknown): boolean {
+    this.deepObjectsLeft = GRAPH.objects;
+    const isFolded = this.digest.attempt(() => this.fold(value));
+    this.deepObjectsLeft = Infinity;
+    return isFolded;
   }
 
   /**
@@ -53,6 +70,7 @@ export class StateDigest {
 
   private foldObject(value: object, depth: number): void {
     checkDepth(depth);
+    if (depth > GRAPH.depth && --this.deepObjectsLeft < 0) rejectNonPlainData(value);
     if (Array.isArray(value) || ArrayBuffer.isView(value)) this.foldItems(ARRAY, value as ArrayLike<unknown>, depth);
     else if (value instanceof Map) this.foldEntries(value, depth);
     else if (value instanceof Set) this.foldItems(SET, [...value], depth);

@@ -7,7 +7,7 @@ import { type AstNode, isFunction, isNode, nameOf, walk } from './syntax.ts';
 
 const DETERMINISTIC_FOLDERS: readonly string[] = ['sim', 'models', 'project', 'design', 'scenarios', 'testing'];
 
-/** It wraps the host's functions to warn about actors that call them, and never uses their results. */
+/** It replaces the host's functions during a run, and never uses their results. */
 const HOST_WATCHER = 'sim/world/host-calls.ts';
 
 const TIME = 'virtual time only; take the time from the context';
@@ -86,6 +86,7 @@ const finding = (module: SourceModule, node: AstNode, advice: string): Finding =
 
 function bannedGlobals(module: SourceModule, names: Readonly<Record<string, string>>): Finding[] {
   return globalUses(module.program).flatMap((use) => {
+    if (use.name === 'console' && module.path === 'testing/pass-warnings.ts') return [];
     if (Object.hasOwn(names, use.name)) return [finding(module, use.node, `${use.name}: ${names[use.name]}`)];
     const advice = use.name === 'Math' && Object.hasOwn(names, 'Date') ? bannedMaths(use) : undefined;
     return advice === undefined ? [] : [finding(module, use.node, advice)];
