@@ -3,7 +3,7 @@ import * as v from 'valibot';
 import { parseRepro, parseSchedule } from '../../sim/index.ts';
 import { recordOf } from '../../sim/base/record-schema.ts';
 import { proofName, type ExperimentRequest } from '../../sim/search/results/experiment-log.ts';
-import { withoutExtension } from '../../sim/base/run-seed.ts';
+import { conditionsOf } from '../../sim/base/run-seed.ts';
 import { runSeedOf, SEARCH_STRATEGIES, SUBJECTS } from '../../sim/search/strategies/strategy.ts';
 import { LOSS_CODES, type LossCode } from '../host/watchdog.ts';
 import type { Repeated } from '../search/base/double-run.ts';
@@ -263,7 +263,7 @@ function isWhole({ outcomes }: Schedules, indices: readonly number[], { seed, st
       if (one.violated.length > 0) parseSchedule(one.schedule);
       return (
         one.index === indices[i] &&
-        SUBJECTS.some((subject) => withoutExtension(one.seed) === runSeedOf(seed, strategy, one.index, subject)) &&
+        SUBJECTS.some((subject) => conditionsOf(one.seed).base === runSeedOf(seed, strategy, one.index, subject)) &&
         one.ways.length === one.violated.length
       );
     })

@@ -38,6 +38,7 @@ function watch(
           'lost-work',
           queue.name,
           `${queue.name} dropped ${outcomes.failed} of ${outcomes.total} messages, because another component had published one for the same request; set \`deduplication: no\`, or keep only one publisher`,
+          'deduplicated',
         )
       : [];
 }

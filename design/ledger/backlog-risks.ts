@@ -65,12 +65,14 @@ export class BacklogRisks {
   /** Returns why the pending work of one source may never be done, or undefined. `done` counts the work that has been. */
   about(source: BacklogSource, pending: readonly WorkStatus[], done: number): Warning | undefined {
     const { name, consumers } = partiesOf(source);
-    if (consumers?.length === 0) return warning('stuck-work', name, `nothing consumes ${name}; add workers`);
+    if (consumers?.length === 0)
+      return warning('stuck-work', name, `nothing consumes ${name}; add workers`, 'no-consumer');
     if (consumers?.every((node) => this.view.node(node).status !== 'up') === true)
       return warning(
         'stuck-work',
         name,
         `${source.kind === 'queue' ? `every consumer of ${name}` : name} is down at the end of the run`,
+        'consumers-down',
       );
     return this.growth(source, done) ?? (source.kind === 'queue' ? this.failures(source, pending) : undefined);
   }
@@ -81,7 +83,12 @@ export class BacklogRisks {
     const recent = this.finishedJobs(source).slice(-LEAST_STALLED);
     const areFailing = recent.length === LEAST_STALLED && recent.every(({ outcome }) => outcome !== 'ok');
     return areFailing
-      ? warning('stuck-work', source.node.id, `every job from ${source.node.id} fails at the end of the run`)
+      ? warning(
+          'stuck-work',
+          source.node.id,
+          `every job from ${source.node.id} fails at the end of the run`,
+          'failing-jobs',
+        )
       : undefined;
   }
 
@@ -94,7 +101,7 @@ export class BacklogRisks {
     const size = this.sizeOf(source) ?? 0;
     if (end - last.at > LONGEST_PAUSE + end / SAMPLES)
       return size >= Math.max(last.size, LEAST_STALLED) && (done === 0 || this.isStalled(source))
-        ? warning('stuck-work', name, `the backlog of ${name} has not shrunk since the load ended`)
+        ? warning('stuck-work', name, `the backlog of ${name} has not shrunk since the load ended`, 'stalled')
         : undefined;
     if (backlogGrowth(samples) === undefined) return undefined;
     // The consumers have had work ever since the backlog was smallest.
@@ -154,6 +161,7 @@ export class BacklogRisks {
       'stuck-work',
       node.id,
       `${failed.length} messages of ${node.id} have failed and may keep failing${advice}`,
+      'failing-jobs',
     );
   }
 

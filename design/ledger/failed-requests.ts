@@ -78,6 +78,7 @@ export class FailedRequests {
             'half-done-work',
             missingFrom.name,
             `${requestsText(count)} ${route}, and failed; nothing completes or undoes the work, so retry the call or send it through a queue`,
+            `done-at ${doneAt.name}`,
           );
     });
     const effects = [...this.effects]
@@ -87,6 +88,7 @@ export class FailedRequests {
           'half-done-work',
           name,
           `${requestsText(count)} took effect at ${name}, but the client saw an error; make no call after it that can fail, and retry it only with an idempotency key`,
+          'effect-before-error',
         ),
       );
     return [...halfDone, ...effects];

@@ -10,6 +10,7 @@ import {
   type ReceivedCall,
 } from '../observation/received-calls.ts';
 import { callsTo, isAmong, jobsFrom, type Entry, type SideCallRecord } from './entry.ts';
+import { lossCause, withoutInstance, type LossCause } from './loss-cause.ts';
 
 /** A component or a call that may let a request succeed before it has passed the request on. */
 export type Handover = {
@@ -37,8 +38,8 @@ export interface Acceptance {
   readonly node: string;
   readonly at: Micros;
   readonly isPassedOn: boolean;
-  /** Completes "N are lost: …" if the work is neither passed on nor waiting. */
-  readonly cause: string;
+  /** Applies if the work is neither passed on nor waiting. */
+  readonly cause: LossCause;
   /** The time at which it was given up, if known. */
   readonly failedAt?: Micros;
   /** Set for an asynchronous call that is still in progress. */
@@ -77,21 +78,33 @@ export function acceptancesOf(entry: Entry, handover: Handover, view: RunView): 
     const common = { key, node: call.node, isPassedOn: passed.has(key) };
     const commit = handover.by === 'calls' && handover.database && commitOf(entry, key, handover.from);
     const failure = entry.request?.outcome === 'info' && { failedAt: entry.request.completedAt };
-    if (commit) return { ...common, ...failure, at: commit, isCommitted: true, cause: 'committed but never published' };
+    if (commit)
+      return {
+        ...common,
+        ...failure,
+        at: commit,
+        isCommitted: true,
+        cause: lossCause('unpublished', call.node, 'committed but never published'),
+      };
     const culprit =
-      handover.by === 'events' ? `skipped by ${handover.handler.id}` : `accepted by ${call.node} but never passed on`;
+      handover.by === 'events'
+        ? lossCause('skipped', handover.handler.id, `skipped by ${handover.handler.id}`)
+        : lossCause('not-passed-on', call.node, `accepted by ${call.node} but never passed on`);
     return isAcknowledged(call) ? { at: call.acknowledgedAt, cause: culprit, ...common } : [];
   });
 }
 
 function asyncAcceptance({ key, caller, life, callee, at, end }: SideCallRecord, view: RunView): Acceptance {
   const common = { key, node: caller, at, isPassedOn: end !== undefined && end.error === undefined };
-  const call = `an async call to ${callee.replace(/\.\d+$/, '')}`;
-  if (end !== undefined) return { ...common, cause: `dropped when ${call} failed (${end.error})`, failedAt: end.at };
+  const call = `an async call to ${withoutInstance(callee)}`;
+  if (end !== undefined) {
+    const cause = lossCause(`async-call ${end.error}`, callee, `dropped when ${call} failed (${end.error})`);
+    return { ...common, cause, failedAt: end.at };
+  }
   const isRunning = view.node(caller).life === life && view.state(caller) !== undefined;
   return {
     ...common,
-    cause: `dropped when ${caller} stopped during ${call}`,
+    cause: lossCause('caller-stopped', caller, `dropped when ${caller} stopped during ${call}`),
     ...(isRunning && { isInProgress: true }),
   };
 }

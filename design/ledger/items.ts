@@ -3,6 +3,7 @@ import { clientNodeOf, type Micros, type RunView } from '../../sim/index.ts';
 import { originOf } from '../observation/received-calls.ts';
 import type { Account } from './account.ts';
 import type { Entry } from './entry.ts';
+import { lossCause, type LossCause } from './loss-cause.ts';
 import type { WorkStatus, WorkStatuses } from './work-statuses.ts';
 import { acceptancesOf, sideCallsOf, type Acceptance } from './handovers.ts';
 import type { Held } from './holdings.ts';
@@ -36,8 +37,7 @@ export interface Item extends Tally {
   readonly held?: Held;
   /** Where a pending item waits, or where a lost one was dropped. */
   readonly status?: WorkStatus | undefined;
-  /** Completes "N are lost: …". */
-  readonly cause?: string;
+  readonly cause?: LossCause;
   readonly failedAt?: Micros | undefined;
   /** For an unowed item, whether the component has it without having acknowledged it, or cannot be read. */
   readonly mayBeDone?: boolean;
@@ -125,7 +125,10 @@ function statusesOnTheWay(
 /** The component has acknowledged the work and has not done it. A redelivery can still have an effect, but a write was lost once. */
 function missingInComponent(entry: Entry, account: Account, held: Held, evidence: Evidence): Outcome {
   if (held.status !== undefined) return outcomeOf(held.status);
-  const lost: Outcome = { state: 'lost', cause: `missing from ${account.name}` };
+  const lost: Outcome = {
+    state: 'lost',
+    cause: lossCause('missing-from', account.name, `missing from ${account.name}`),
+  };
   if ('shards' in account || 'queue' in account) return lost;
   const [statuses, isUnreadable] = statusesOnTheWay(entry, account, evidence);
   const pending = statuses.find(({ state }) => state === 'pending');
@@ -149,6 +152,6 @@ function missingOnTheWay(
   if (isUnreadable) return { ...common, state: 'unknown' };
   const status = find('deadLettered') ?? find('lost');
   if (status !== undefined) return { ...common, ...outcomeOf(status) };
-  const cause = acceptance?.cause ?? `never passed on to ${account.name}`;
+  const cause = acceptance?.cause ?? lossCause('never-reached', account.name, `never passed on to ${account.name}`);
   return { ...common, state: 'lost', cause, failedAt: acceptance?.failedAt };
 }

@@ -46,7 +46,7 @@ export class Balance {
   /** The lost items by cause, largest group first. */
   get losses(): readonly { readonly cause: string; readonly count: number; readonly items: readonly Item[] }[] {
     const lost = this.items.filter(({ state }) => state === 'lost');
-    return [...groupBy(lost, ({ cause }) => cause as string)]
+    return [...groupBy(lost, ({ cause }) => cause?.text as string)]
       .map(([cause, items]) => ({ cause, count: sum(items.map(({ count }) => count)), items }))
       .sort((a, b) => b.count - a.count);
   }

@@ -1,5 +1,5 @@
 /** Warns about the work that users did not get, where no check of the design says so. */
-import { sum } from '../../sim/base/collections.ts';
+import { groupBy, sum } from '../../sim/base/collections.ts';
 import { onePerSubject, warning, type Warning } from '../../sim/base/warning.ts';
 import { durationText, type RunView, type Verdict } from '../../sim/index.ts';
 import type { Account } from './account.ts';
@@ -48,18 +48,16 @@ function unreportedRisks(all: readonly AccountBalance[], verdicts: readonly Verd
 const adviceFor = ({ check }: Account): string =>
   check === undefined ? '' : `; add the check \`${check}\` to see why`;
 
-/** Warns once about each lost request, and adds it to `reported`. */
-function losses({ account, balance }: AccountBalance, reported: Set<Entry>): Warning | [] {
+/** Warns once about each lost request, and adds it to `reported`. Each cause has its own warning. */
+function losses({ account, balance }: AccountBalance, reported: Set<Entry>): Warning[] {
   const fresh = balance.losses.filter(({ items }) => items.some(({ entry }) => !reported.has(entry)));
-  if (fresh.length === 0) return [];
   for (const { entry } of fresh.flatMap(({ items }) => items)) reported.add(entry);
-  const causes = `${fresh[0]?.cause}${fresh.length === 1 ? '' : ', among other causes'}`;
-  const lost = `${sum(fresh.map(({ count }) => count))} of ${balance.acknowledged}`;
-  return warning(
-    'lost-work',
-    account.name,
-    `${lost} acknowledged ${account.unit} of ${account.name} are lost: ${causes}${adviceFor(account)}`,
-  );
+  return [...groupBy(fresh, ({ items }) => items[0]?.cause?.key)].map(([key, alike]) => {
+    const causes = `${alike[0]?.cause}${alike.length === 1 ? '' : ', or likewise'}`;
+    const lost = `${sum(alike.map(({ count }) => count))} of ${balance.acknowledged}`;
+    const message = `${lost} acknowledged ${account.unit} of ${account.name} are lost: ${causes}${adviceFor(account)}`;
+    return warning('lost-work', account.name, message, key);
+  });
 }
 
 /** A repeated message is part of at-least-once delivery, but its effect must happen once. */
@@ -97,6 +95,7 @@ function unreadable({ account, balance }: AccountBalance): Warning | [] {
     'stuck-work',
     account.name,
     `${count} acknowledged ${account.unit} of ${account.name} cannot be read at the end of the run${adviceFor(account)}`,
+    'unreadable',
   );
 }
 
@@ -109,6 +108,7 @@ function optionalLosses({ account: { name, unit }, balance }: AccountBalance): W
         'lost-work',
         name,
         `${count} ${unit} for ${name} were dropped when a call with \`optional\` or \`fallback: empty\` failed; send them through a queue`,
+        'optional-call',
       );
 }
 
@@ -126,6 +126,7 @@ function deadLetters({ account, balance }: AccountBalance): Warning | [] {
         'stuck-work',
         account.name,
         `${fact}; fix what fails their jobs or, if that is temporary, raise \`max attempts\``,
+        'dead-letters',
       );
 }
 

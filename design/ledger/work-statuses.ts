@@ -8,14 +8,14 @@ import { FOREVER } from '../core/special-values.ts';
 import { areGone } from './account.ts';
 import { partiesOf, waitingIn, type BacklogSource, type QueueBacklog } from './backlog.ts';
 import { jobsFrom, type Entry } from './entry.ts';
+import { lossCause, type LossCause } from './loss-cause.ts';
 
 /** The state of one message or event in a source. */
 export interface WorkStatus {
   readonly id: string;
   readonly source: BacklogSource;
   readonly state: 'done' | 'pending' | 'deadLettered' | 'lost';
-  /** Completes "N are lost: …". */
-  readonly cause?: string;
+  readonly cause?: LossCause;
   /** The last attempt to process it, if that failed. */
   readonly failedJob?: Operation;
   /** The number of its deliveries so far. */
@@ -47,7 +47,11 @@ export class WorkStatuses {
   private read(source: BacklogSource): readonly WorkStatus[] | undefined {
     if (source.kind === 'queue') return this.readQueue(source);
     const sender = source.kind === 'webhooks' ? this.view.state<WebhookSenderState>(source.node) : undefined;
-    const cause = `dropped by ${partiesOf(source).name} after its last retry`;
+    const cause = lossCause(
+      'out-of-attempts',
+      partiesOf(source).name,
+      `dropped by ${partiesOf(source).name} after its last retry`,
+    );
     return waitingIn(source, this.view)
       ?.map((id): WorkStatus => ({ id, source, state: 'pending' }))
       .concat((sender?.givenUp ?? []).map((id) => ({ id, source, state: 'lost', cause })));
@@ -86,7 +90,15 @@ export class WorkStatuses {
     if (status.failedJob === undefined) return { ...status, state: 'pending' };
     // The deadline is below FOREVER if the broker's wall clock is behind.
     if (visibleAt >= FOREVER / 2)
-      return { ...status, state: 'lost', cause: `never redelivered by ${source.node.id} after a failed job` };
+      return {
+        ...status,
+        state: 'lost',
+        cause: lossCause(
+          'not-redelivered',
+          source.node.id,
+          `never redelivered by ${source.node.id} after a failed job`,
+        ),
+      };
     const isDoomed = source.deadLetters === undefined && message.attempts >= (source.maxAttempts ?? Infinity);
     return isDoomed ? this.dead(message, false, source) : { ...status, state: 'pending' };
   }
@@ -96,14 +108,26 @@ export class WorkStatuses {
     const status = this.described(message, source);
     const attempts = `${message.attempts} attempt${message.attempts === 1 ? '' : 's'}`;
     if (deadLetters === undefined)
-      return { ...status, state: 'lost', cause: `dropped by ${node.id} after ${attempts}` };
+      return {
+        ...status,
+        state: 'lost',
+        cause: lossCause('out-of-attempts', node.id, `dropped by ${node.id} after ${attempts}`),
+      };
     if (deadLetters === 'kept' || !isForwarded) return { ...status, state: 'deadLettered' };
     const next = this.in(deadLetters)
       ?.get(requestIdOf(message.id))
       ?.find(({ id }) => id === message.id);
-    if (next?.state === 'lost') return { ...status, state: 'lost', cause: next.cause as string };
+    if (next?.state === 'lost') return { ...status, state: 'lost', cause: next.cause as LossCause };
     if (this.publishedTo(deadLetters).has(message.id)) return { ...status, state: 'deadLettered' };
-    return { ...status, state: 'lost', cause: `missing from the dead-letter queue ${deadLetters.node.id}` };
+    return {
+      ...status,
+      state: 'lost',
+      cause: lossCause(
+        'missing-from',
+        deadLetters.node.id,
+        `missing from the dead-letter queue ${deadLetters.node.id}`,
+      ),
+    };
   }
 
   /** The journal can be read while its broker is down. */

@@ -10,7 +10,7 @@ export const runStatus = ({ expectation, status, review }: RunResult): ReportSta
   expectation.met && review?.failsStrict !== true ? 'passed' : status === 'undecided' ? status : 'failed';
 
 export const codedWarnings = (all: readonly RunWarning[]): readonly Warning[] =>
-  all.map(({ code, rule = code, subject = '', message }) => warning(rule, subject, message));
+  all.map(({ code, rule = code, subject = '', message, cause }) => warning(rule, subject, message, cause));
 
 export function runOutline(entry: Pick<RunEntry, 'result' | 'warnings'> | BrokenEntry): Outline {
   if ('error' in entry)

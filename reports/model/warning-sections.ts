@@ -30,16 +30,33 @@ export const warningSection = ({ warnings }: WarningReview): Section => ({
   blocks: [caveatBlock('', warnings.map(warningText))],
 });
 
+/** The number of matched warnings that an entry lists. */
+const MOST_MATCHED = 5;
+
+/** Shows what an entry hides. If it accepts every cause, each line has the cause with which to narrow it. */
+function acceptedLines(entry: NonNullable<WarningReview['accepted']>[number], open: readonly Warning[]): string[] {
+  const { code, subject, cause, reason, message, matched = [] } = entry;
+  const name = `${code}${subject && ` of ${subject}`}${cause === undefined ? '' : ` (${cause})`}`;
+  const absence = message === undefined ? ` (did not occur${hint(warningKey(entry), open.map(warningKey))})` : '';
+  const lines = matched.map((one) => `matched${one.cause === cause ? '' : ` (cause: ${one.cause})`}: ${one.message}`);
+  const more = lines.splice(MOST_MATCHED).length;
+  return [
+    `${name}${absence}: ${oneLine(reason)}`,
+    ...lines,
+    ...(more > 0 ? [`and ${more} more, which --json lists`] : []),
+  ];
+}
+
+function entryLine({ code, subject, cause }: Warning, scenario: string): string {
+  const fields = { scenario, warning: code, subject, ...(cause !== undefined && { cause }), reason: '' };
+  const texts = Object.entries(fields).map(([key, value]) => `${key}: ${yamlScalar(value)}`);
+  return `- { ${texts.join(', ')} }`;
+}
+
 /** Lists the accepted warnings and, if the others fail the command, the entries that would accept them. */
 export function acceptanceSection({ warnings, accepted = [], failsStrict }: WarningReview, scenario: string): Section {
-  const known = accepted.map(
-    ({ code, subject, reason, message }) =>
-      `${code}${subject && ` of ${subject}`}${message === undefined ? ` (did not occur${hint(warningKey({ code, subject }), warnings.map(warningKey))})` : ''}: ${oneLine(reason)}`,
-  );
-  const lines = onePerSubject(failsStrict ? warnings : []).map(
-    ({ code, subject }) =>
-      `- { scenario: ${yamlScalar(scenario)}, warning: ${yamlScalar(code)}, subject: ${yamlScalar(subject)}, reason: "" }`,
-  );
+  const known = accepted.flatMap((entry) => acceptedLines(entry, warnings));
+  const lines = onePerSubject(failsStrict ? warnings : []).map((one) => entryLine(one, scenario));
   const advice = `to accept a warning, add its line to ${KNOWN_FILE}, with a reason`;
   return plainSection(
     'Accepting warnings',

@@ -86,8 +86,13 @@ export function searchOutline(entry: SearchEntry): Outline {
     warnings: [
       ...(unexamined > 0 && !summary.stoppedEarly ? [warning('not-analysed', '', notAnalysed)] : []),
       ...notices,
-      ...(coverage.workWarnings ?? []).map(({ code, subject, message, count }) =>
-        warning(code, subject, `in ${count} of ${counted(summary.schedules, 'schedule')}, for example: ${message}`),
+      ...(coverage.workWarnings ?? []).map(({ code, subject, message, count, cause }) =>
+        warning(
+          code,
+          subject,
+          `in ${count} of ${counted(summary.schedules, 'schedule')}, for example: ${message}`,
+          cause,
+        ),
       ),
       ...(coverage.actorWarnings ?? []),
       ...(statusOf(entry) === 'passed' ? vacuousPassWarnings(entry) : []),

@@ -1,6 +1,6 @@
 /** Lays out the summary of a run for the terminal. Every line is indented, and tables are at most 120 columns wide. */
 import { printable } from '../../explain/base/printable.ts';
-import { isStormSeed } from '../../sim/base/run-seed.ts';
+import { conditionsOf } from '../../sim/base/run-seed.ts';
 import { locatedSentence } from '../../explain/facts/headline.ts';
 import { wrap } from '../base/wrap.ts';
 import type { Verdict } from '../../sim/check/core/verdict.ts';
@@ -95,7 +95,7 @@ function shorten(name: string, width: number): string {
 }
 
 function whySkipped({ seed, faults }: RunResult): string {
-  if (isStormSeed(seed)) return 'not evaluated in this storm';
+  if (conditionsOf(seed).isStorm) return 'not evaluated in this storm';
   return faults.length === 0
     ? 'does not apply without faults'
     : 'not evaluated: the faults leave no time to measure it';

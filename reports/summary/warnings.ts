@@ -26,6 +26,8 @@ export interface RunWarning {
   readonly rule?: string;
   /** The id of the fault, the name of the component, or the route. */
   readonly subject?: string;
+  /** Tells apart the warnings that have one code and subject. */
+  readonly cause?: string;
   readonly message: string;
 }
 
@@ -59,10 +61,11 @@ function loadWarnings(result: RunResult): readonly RunWarning[] {
   for (const { load } of result.sessions ?? []) names.delete(load);
   return [
     ...(result.actorWarnings ?? []),
-    ...diagnosticsOf(result).map(({ code, subject, message }): RunWarning => ({
+    ...diagnosticsOf(result).map(({ code, subject, cause, message }): RunWarning => ({
       code: 'run',
       rule: code,
       subject,
+      ...(cause !== undefined && { cause }),
       message,
     })),
     ...faultGroups(result, components).flatMap((faults) => {

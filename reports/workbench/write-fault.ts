@@ -1,5 +1,5 @@
 /** Inserts faults into the text of a YAML design and leaves the rest of the text unchanged. */
-import { extensionOf } from '../../sim/base/run-seed.ts';
+import { conditionsOf } from '../../sim/base/run-seed.ts';
 import { durationText } from '../../sim/base/time.ts';
 import type { Design } from '../../design/core/design.ts';
 import type { FoundFault } from './messages.ts';
@@ -59,7 +59,7 @@ export function withFinding(
 ): Edit {
   const edit = withFaults(text, design, faults);
   if (seed === undefined) return edit;
-  const note = extensionOf(seed) === undefined ? '' : ' # The ending adds time for recovery to the run';
+  const note = conditionsOf(seed).extension === undefined ? '' : ' # The ending adds time for recovery to the run';
   const line = `seed: ${JSON.stringify(seed)}${note}\n`;
   const there = design.places['seed'];
   if (there === undefined) return { ...edit, text: edit.text.replace('faults:', (key) => `${line}${key}`) };

@@ -6,6 +6,8 @@
  * - `1/storm4`: the run is a storm, so its SLOs are not evaluated.
  * - `1/r4/+2s`: faults may occur at any time of the workload, and the run lasts 2 s longer for recovery.
  * - `1/r4/+2s-load`: the same, and the workload continues in that time.
+ *
+ * Stored files depend on these suffixes. Add no others: a new condition is an option of the run, and a field of its repro.
  */
 import { durationText, parseDuration, type Micros } from './time.ts';
 
@@ -16,29 +18,41 @@ export interface Extension {
   readonly hasLoad: boolean;
 }
 
-const EXTENSION = /\/\+(\d+(?:\.\d+)?(?:us|µs|ms|s|m|min|h))(-load)?$/;
-
-export function extensionOf(seed: string): Extension | undefined {
-  const [, by, load] = EXTENSION.exec(seed) ?? [];
-  return by === undefined ? undefined : { by: parseDuration(by, 'seed'), hasLoad: load !== undefined };
+/** What a seed states about its run. */
+export interface RunConditions {
+  /** The seed without its extension. Random streams derive from it, so an extension changes no earlier event. */
+  readonly base: string;
+  readonly extension: Extension | undefined;
+  readonly isStorm: boolean;
+  readonly variesTiming: boolean;
 }
 
-/** Random streams derive from this part of a seed, so an extension changes no earlier event. */
-export const withoutExtension = (seed: string): string => seed.replace(EXTENSION, '');
+const EXTENSION = /\/\+(\d+(?:\.\d+)?(?:us|µs|ms|s|m|min|h))(-load)?$/;
+const STORM = /\/t?storm\d+(~\d+)*$/;
+const VARIED_TIMING = /\/t([a-z]|storm)?\d+$/;
+
+export function conditionsOf(seed: string): RunConditions {
+  const [suffix = '', by, load] = EXTENSION.exec(seed) ?? [];
+  const base = seed.slice(0, seed.length - suffix.length);
+  return {
+    base,
+    extension: by === undefined ? undefined : { by: parseDuration(by, 'seed'), hasLoad: load !== undefined },
+    isStorm: STORM.test(base),
+    variesTiming: VARIED_TIMING.test(base),
+  };
+}
 
 export const withExtension = (seed: string, extension: Extension | undefined): string =>
   extension === undefined ? seed : `${seed}/+${durationText(extension.by)}${extension.hasLoad ? '-load' : ''}`;
 
 /** Returns a seed with other random streams. A storm stays a storm, and the run keeps its length. */
-export const siblingSeed = (seed: string, k: number): string =>
-  withExtension(`${withoutExtension(seed)}~${k}`, extensionOf(seed));
-
-export const isStormSeed = (seed: string): boolean => /\/t?storm\d+(~\d+)*$/.test(withoutExtension(seed));
-
-export const variesTiming = (seed: string): boolean => /\/t([a-z]|storm)?\d+$/.test(withoutExtension(seed));
+export function siblingSeed(seed: string, k: number): string {
+  const { base, extension } = conditionsOf(seed);
+  return withExtension(`${base}~${k}`, extension);
+}
 
 /** Returns the end of a run, and the duration for which its workload is built. `declared` is the scenario's duration. */
 export function runLength(seed: string, declared: Micros): { readonly end: Micros; readonly duration: Micros } {
-  const { by = 0, hasLoad = false } = extensionOf(seed) ?? {};
+  const { by = 0, hasLoad = false } = conditionsOf(seed).extension ?? {};
   return { end: declared + by, duration: hasLoad ? declared + by : declared };
 }

@@ -6,6 +6,8 @@ export interface Warning {
   readonly code: string;
   /** The component, machine, route, fault, check or setting that it is about. It is empty for the run as a whole. */
   readonly subject: string;
+  /** Tells apart the warnings that have one code and subject, such as `caller-stopped api`. It is stable too. */
+  readonly cause?: string;
   readonly message: string;
   /** The other components that it concerns. */
   readonly related?: readonly string[];
@@ -13,7 +15,12 @@ export interface Warning {
   readonly advice?: string;
 }
 
-export const warning = (code: string, subject: string, message: string): Warning => ({ code, subject, message });
+export const warning = (code: string, subject: string, message: string, cause?: string): Warning => ({
+  code,
+  subject,
+  ...(cause !== undefined && { cause }),
+  message,
+});
 
 /** A scenario's own code may warn with a plain string. */
 export const asWarning = (given: Warning | string): Warning =>
@@ -42,11 +49,12 @@ export function diagnosticsOf({ warnings, diagnostics = [] }: Warned): readonly 
   return warnings?.map((message) => byMessage.get(message)?.shift() ?? asWarning(message)) ?? diagnostics;
 }
 
-type Identity = Pick<Warning, 'code' | 'subject'>;
+type Identity = Pick<Warning, 'code' | 'subject' | 'cause'>;
 
-export const warningKey = ({ code, subject }: Identity): string => `${code} ${subject}`;
+export const warningKey = ({ code, subject, cause }: Identity): string =>
+  `${code} ${subject}${cause === undefined ? '' : ` (${cause})`}`;
 
-/** Keeps the first warning with each code and subject. */
+/** Keeps the first warning with each code, subject and cause. */
 export const onePerSubject = <W extends Identity>(all: readonly W[]): W[] =>
   [...groupBy(all, warningKey).values()].map(([first]) => first as W);
 
@@ -62,7 +70,7 @@ const WORK_CODES = [
 /** Returns whether a warning is about harm that no fault excuses. The commands that inject their own faults report these. */
 export const isAboutWork = ({ code }: Identity): boolean => WORK_CODES.includes(code);
 
-/** A warning that a team has accepted. */
+/** A warning that a team has accepted. Without a `cause`, it accepts all causes. */
 export interface AcceptedWarning extends Identity {
   readonly reason: string;
 }
@@ -78,19 +86,24 @@ export interface WarningPolicy {
 export interface WarningReview {
   /** The warnings that are not accepted. */
   readonly warnings: readonly Warning[];
-  /** The policy's entries, each with the message of its warning if that occurred. */
-  readonly accepted?: readonly (AcceptedWarning & { readonly message?: string })[];
+  /** The policy's entries. One that has matched has those warnings, and the message of the first. */
+  readonly accepted?: readonly (AcceptedWarning & {
+    readonly message?: string;
+    readonly matched?: readonly Warning[];
+  })[];
   /** Set if the warnings fail the command. */
   readonly failsStrict?: true;
 }
 
+const accepts = (entry: Identity, { code, subject, cause }: Identity): boolean =>
+  entry.code === code && entry.subject === subject && (entry.cause ?? cause) === cause;
+
 export function reviewWarnings(all: readonly Warning[], policy: WarningPolicy | undefined): WarningReview {
   const { strict = false, accepted: entries = [] } = policy ?? {};
-  const keys = new Set(entries.map(warningKey));
-  const warnings = all.filter((one) => !keys.has(warningKey(one)));
+  const warnings = all.filter((one) => !entries.some((entry) => accepts(entry, one)));
   const accepted = entries.map((entry) => {
-    const found = all.find((one) => warningKey(one) === warningKey(entry));
-    return found === undefined ? entry : { ...entry, message: found.message };
+    const matched = all.filter((one) => accepts(entry, one));
+    return matched[0] === undefined ? entry : { ...entry, message: matched[0].message, matched };
   });
   return {
     warnings,

@@ -5,7 +5,7 @@
  * result only if every check has seen exactly what it would see in the plain run with the final schedule.
  */
 import type { Micros } from '../base/time.ts';
-import { checksForSeed } from '../check/core/applicability.ts';
+import { checksUnder } from '../check/core/applicability.ts';
 import { CheckRunner, type RunSpan } from '../check/core/check-runner.ts';
 import type { Check } from '../check/core/check.ts';
 import { validateChecks } from '../check/core/validation.ts';
@@ -136,7 +136,7 @@ export function evaluatedPilotRun(
   let whenFull: RunSpan | undefined;
   const evaluating: PilotChecks = (world, given, end, built) => {
     const declared = validateChecks(given, `scenario ${scenario.name}: checks`);
-    const own = checksForSeed(declared, options.seed);
+    const own = checksUnder(declared, world.conditions);
     // Coverage checks steer the pilot, so they must see what they see in a pilot run without verdicts.
     let isSteering = false;
     const steer = (act: () => void): void => {

@@ -18,7 +18,8 @@ import { startUpVerdicts } from '../check/core/start-up.ts';
 import { CheckRunner, type RunSpan } from '../check/core/check-runner.ts';
 import {
   applicableChecks,
-  checksForSeed,
+  checksUnder,
+  skippedBySeed,
   skippedChecks,
   withoutIdleComponents,
   withoutUnmeasurableRecovery,
@@ -255,7 +256,7 @@ function simulate(
     guarded('checks', () => scenario.checks(context)),
     `scenario ${scenario.name}: checks`,
   );
-  const recovery = new RequiredRecovery(scenario, world, checksForSeed(declared, options.seed), healed, end);
+  const recovery = new RequiredRecovery(scenario, world, checksUnder(declared, world.conditions), healed, end);
   const checks = applicableChecks(recovery.checks, planned.length > 0);
   const steady = guarded('steadyState', () => scenario.steadyState?.(context));
   varyTiming(world, options, declared);
@@ -287,7 +288,6 @@ function simulate(
 
 /** A run that has handled its last event. */
 interface Ended extends Omit<Finished, 'faults' | 'verdicts' | 'notApplicable'> {
-  readonly declared: readonly Check[];
   readonly checks: readonly Check[];
   readonly known?: Resolved | undefined;
 }
@@ -305,7 +305,7 @@ export function evaluate(scenario: Scenario, world: World, options: RunOptions, 
   const relevant = withoutUnmeasurableRecovery(
     withoutIdleComponents(evaluated, checks),
     checks,
-    options.seed,
+    world.conditions,
     board.view,
   );
   const finished = [...recovery.judged(relevant, requests), ...asserted.verdicts];
@@ -364,6 +364,7 @@ function evaluateAborted(scenario: Scenario, world: World, options: RunOptions, 
 interface Finished {
   readonly params: Readonly<Record<string, unknown>>;
   readonly planned: FaultSchedule;
+  readonly declared: readonly Check[];
   readonly faults: readonly FaultOutcome[];
   readonly injector: Injector;
   readonly healed: Micros | undefined;
@@ -396,6 +397,9 @@ function conclude(scenario: Scenario, world: World, options: RunOptions, run: Fi
   const diagnostics = [
     ...guarded('warnings', () => scenarioWarnings(scenario, params)),
     ...(run.isAborted ? [] : warningsOf(world, recovery, verdicts, planned, engine.reached)),
+    ...(run.isAborted
+      ? []
+      : skippedBySeed(applicableChecks(run.declared, planned.length > 0), verdicts, world.conditions)),
     ...(run.board.steadyState?.warnings(verdicts) ?? []),
     ...findings.flatMap(diagnosticsOf),
   ];

@@ -1,7 +1,7 @@
 /** Creates the empty world of a run. */
 import { Behaviour, legacyFlagsOf } from '../base/behaviour.ts';
 import { ConfigError } from '../base/errors.ts';
-import { variesTiming, withoutExtension } from '../base/run-seed.ts';
+import { conditionsOf } from '../base/run-seed.ts';
 import type { Check } from '../check/core/check.ts';
 import type { Limits } from '../kernel/limits.ts';
 import { seedFor, type Streams } from '../random/seed-key.ts';
@@ -16,8 +16,8 @@ type Options = Omit<WorldOptions, 'trace' | 'maxPending'> & { readonly streams?:
  * Varies the timing of programs if the seed asks for it. An SLO is about the usual timing, so its scenario keeps that.
  * `declared` are the scenario's own checks. Those that a run evaluates depend on its faults, and the timing must not.
  */
-export function varyTiming(world: World, { seed, noise }: Options, declared: readonly Check[]): void {
-  if (!variesTiming(seed) || noise === 'nominal' || world.behaviour <= Behaviour.v0_4) return;
+export function varyTiming(world: World, { noise }: Options, declared: readonly Check[]): void {
+  if (!world.conditions.variesTiming || noise === 'nominal' || world.behaviour <= Behaviour.v0_4) return;
   const hasPrograms = world.nodes.some(({ actor }) => actor.spec.process?.closeConnection !== undefined);
   if (hasPrograms && declared.every(({ kind }) => kind !== 'slo'))
     world.network.variedTiming = new VariedTiming(world.seed);
@@ -26,8 +26,9 @@ export function varyTiming(world: World, { seed, noise }: Options, declared: rea
 export function worldOf(options: Options, trace: Trace | undefined, { maxPending }: Limits): World {
   const { seed, noise, operations, traffic = trace !== undefined, streams = 2 } = options;
   if (streams !== 1 && streams !== 2) throw new ConfigError('streams', streams, '1 or 2');
+  const conditions = conditionsOf(seed);
   const world = new World({
-    seed: seedFor(withoutExtension(seed), streams),
+    seed: seedFor(conditions.base, streams),
     trace,
     maxPending,
     noise,
@@ -37,6 +38,7 @@ export function worldOf(options: Options, trace: Trace | undefined, { maxPending
     sequences: options.sequences,
     experiment: options.experiment,
   });
+  world.conditions = conditions;
   world.guards.watchesHost = true;
   return world;
 }

@@ -1,5 +1,4 @@
 /** Timers and timeouts on a node's local clock. A rate change reschedules them, and a frozen clock stops them. */
-import { isStormSeed } from '../base/run-seed.ts';
 import type { Micros } from '../base/time.ts';
 import { NEVER } from '../base/time.ts';
 import { NO_EVENT, type EventHandle } from '../kernel/event-queue.ts';
@@ -108,7 +107,7 @@ export function retimeNode(world: World, node: Node, oldRate: number, newRate: n
   });
   // Sort by due time, so that events that remain simultaneous keep their order.
   // Handles can differ between a pilot run and its rerun, so storms avoid them. Stored repros of other runs depend on them.
-  const rankOf = isStormSeed(world.seed) ? (handle: EventHandle): number => queue.sequenceOf(handle) : Number;
+  const rankOf = world.conditions.isStorm ? (handle: EventHandle): number => queue.sequenceOf(handle) : Number;
   armed.sort((x, y) => x.at - y.at || rankOf(x.handle) - rankOf(y.handle));
   for (const event of armed) {
     const left =

@@ -4,6 +4,7 @@
  * A scenario builds it (`refs`, `node`, `links`), `run` drives it, and faults change it through the lifecycle and
  * network functions. Actors never see it, and get a Context instead.
  */
+import { conditionsOf, type RunConditions } from '../base/run-seed.ts';
 import { behaviourOf, type Behaviour } from '../base/behaviour.ts';
 import { FirstValues } from '../base/collections.ts';
 import { ConfigError, SimulationError } from '../base/errors.ts';
@@ -62,6 +63,8 @@ const LONGEST_NAME = 100;
 export class World {
   /** The seed of generators that are created from now on. `redraw` changes it. */
   seed: string;
+  /** @internal What the seed of the run states. */
+  conditions: RunConditions = conditionsOf('');
   readonly queue: EventQueue;
   readonly nodes: Node[] = [];
   readonly messages = new MessageNames();

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { extensionOf, isStormSeed, siblingSeed, withExtension, withoutExtension } from '../../sim/base/run-seed.ts';
+import { conditionsOf, siblingSeed, withExtension } from '../../sim/base/run-seed.ts';
 import { eventually, finalState, ms, parseSchedule, replay, run, s } from '../../sim/index.ts';
 import { notice, peers, searched } from './storm-scenarios.ts';
 
@@ -84,9 +84,9 @@ describe('the extension in a seed', () => {
     fc.assert(
       fc.property(fc.string(), extensions, (name, extension) => {
         const seed = withExtension(`${name}/storm1`, extension);
-        expect(withoutExtension(seed)).toBe(`${name}/storm1`);
-        expect(extensionOf(siblingSeed(seed, 2))).toEqual({ ...extension });
-        expect(isStormSeed(siblingSeed(seed, 2))).toBe(true);
+        expect(conditionsOf(seed).base).toBe(`${name}/storm1`);
+        expect(conditionsOf(siblingSeed(seed, 2)).extension).toEqual({ ...extension });
+        expect(conditionsOf(siblingSeed(seed, 2)).isStorm).toBe(true);
       }),
     );
   });

@@ -97,6 +97,7 @@ export const coverage = v.object({
       v.object({
         code: v.string(),
         subject: v.string(),
+        cause: v.exactOptional(v.string()),
         message: v.string(),
         count,
         index: count,

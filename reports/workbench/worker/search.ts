@@ -12,7 +12,7 @@ import {
   type RunResult,
   type Scenario,
 } from '../../../sim/index.ts';
-import { withExtension, withoutExtension } from '../../../sim/base/run-seed.ts';
+import { conditionsOf, withExtension } from '../../../sim/base/run-seed.ts';
 import { searchAgain } from '../../../sim/search/shrinking/second-search.ts';
 import { withoutExtensionEffects } from '../../../sim/search/trials/extension-effects.ts';
 import { TrialRuns } from '../../../sim/search/trials/trial-runs.ts';
@@ -69,7 +69,7 @@ function withLimits(scenario: Scenario, baseline: RunResult): Scenario {
 
 /** Tries up to `most` schedules, and shrinks the first that violates a check which is not violated without faults. */
 export function searchFaults(design: Scenario, most: number, report: (message: WorkerMessage) => void): void {
-  const seed = withoutExtension(design.seed);
+  const seed = conditionsOf(design.seed).base;
   const baseline = run(design, { seed, faults: [] });
   const brokenAnyway = failuresOf({ result: baseline }, false);
   const canFail = baseline.verdicts.length + (baseline.notApplicable?.length ?? 0) > brokenAnyway.length;

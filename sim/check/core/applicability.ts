@@ -1,7 +1,8 @@
 /** Decides which checks apply to a run, and keeps checks from passing in a run in which the system did nothing. */
-import { extensionOf, isStormSeed } from '../../base/run-seed.ts';
+import type { RunConditions } from '../../base/run-seed.ts';
 import type { Micros } from '../../base/time.ts';
 import { NOT_EVALUATED } from '../../base/undecided.ts';
+import { warning, type Warning } from '../../base/warning.ts';
 import { usualQuietBefore } from '../../faults/nemesis/limits.ts';
 import type { World } from '../../world/world.ts';
 import type { Check, RunView } from './check.ts';
@@ -16,8 +17,8 @@ export const applicableChecks = (checks: readonly Check[], hasFaults: boolean): 
 export const isObjective = ({ kind, recoveryTime }: Check): boolean => kind === 'slo' && recoveryTime === undefined;
 
 /** Leaves out the SLOs of a storm. No system is expected to meet them while faults never stop. */
-export const checksForSeed = (checks: readonly Check[], seed: string): readonly Check[] =>
-  isStormSeed(seed) ? checks.filter((check) => !isObjective(check)) : checks;
+export const checksUnder = (checks: readonly Check[], { isStorm }: RunConditions): readonly Check[] =>
+  isStorm ? checks.filter((check) => !isObjective(check)) : checks;
 
 /**
  * Faults of an extended run can start before goodput has a baseline, or end after the load. Recovery cannot be measured
@@ -26,10 +27,9 @@ export const checksForSeed = (checks: readonly Check[], seed: string): readonly 
 export function withoutUnmeasurableRecovery(
   verdicts: readonly Verdict[],
   checks: readonly Check[],
-  seed: string,
+  { extension }: RunConditions,
   { end, firstFaultAt = end }: Pick<RunView, 'end' | 'firstFaultAt'>,
 ): readonly Verdict[] {
-  const extension = extensionOf(seed);
   if (extension === undefined) return verdicts;
   const isEarly = firstFaultAt < usualQuietBefore(end - extension.by);
   const unmeasurable = ({ check, unjudged }: Verdict): Check | undefined =>
@@ -45,6 +45,24 @@ export function withoutUnmeasurableRecovery(
       ...notEvaluated(check, 'faults started before goodput had a baseline', 'no-baseline'),
       id: check.id ?? check.name,
     };
+  });
+}
+
+export const SKIPPED_CHECK = 'skipped-check';
+
+/** Warns about each of the scenario's checks that has no verdict because of the run's seed. */
+export function skippedBySeed(
+  declared: readonly Check[],
+  verdicts: readonly Verdict[],
+  { isStorm, extension }: RunConditions,
+): readonly Warning[] {
+  return declared.flatMap((check) => {
+    const { name, kind } = check;
+    if (kind !== 'slo' || verdicts.some((one) => one.check === name)) return [];
+    if (isObjective(check) ? !isStorm : extension === undefined) return [];
+    const reason = isObjective(check) ? 'is that of a storm' : 'lets faults cover the time in which it is measured';
+    const advice = 'if the scenario has this seed, remove it, and keep the repro for orrery search --from';
+    return warning(SKIPPED_CHECK, name, `“${name}” was not evaluated, because the seed ${reason}; ${advice}`);
   });
 }
 

@@ -1,5 +1,5 @@
 /** The part of the run in which a search has injected faults. */
-import { extensionOf, isStormSeed } from '../../base/run-seed.ts';
+import { conditionsOf } from '../../base/run-seed.ts';
 import type { Micros } from '../../base/time.ts';
 import type { RunResult } from '../../run/result.ts';
 
@@ -19,13 +19,13 @@ export interface FaultTimes {
 export function faultTimesOf({ seed, faults, engine }: RunResult): FaultTimes | undefined {
   const started = faults.filter(({ at }) => at <= engine.reached);
   if (started.length === 0) return undefined;
-  const extension = extensionOf(seed)?.by ?? 0;
+  const extension = conditionsOf(seed).extension?.by ?? 0;
   return {
     from: Math.min(...started.map(({ at }) => at)),
     until: Math.min(engine.reached, Math.max(...started.map(({ at, until = at }) => until))),
     duration: Math.max(0, engine.reached - extension),
     extension,
-    storms: Number(isStormSeed(seed)),
+    storms: Number(conditionsOf(seed).isStorm),
   };
 }
 

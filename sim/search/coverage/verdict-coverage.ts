@@ -1,6 +1,6 @@
 /** Counts the verdicts of one schedule by check, and by the targets of its faults. */
 import { byName } from '../../base/by-name.ts';
-import { isStormSeed } from '../../base/run-seed.ts';
+import { conditionsOf } from '../../base/run-seed.ts';
 import type { NemesisNode } from '../../faults/nemesis/topology.ts';
 import { faultTargets } from '../trials/fault-places.ts';
 import { failuresOf, isProgress, undecidedIn, type Attempt, type Trial } from '../trials/trial.ts';
@@ -27,7 +27,7 @@ export function verdictCoverage(
   const failures = failuresOf(attempt, safetyOnly);
   for (const check of failures) verdicts[check] = { held: 0, violated: 1 };
   // A storm does not show that an SLO holds under its faults.
-  const isComplete = evaluated.length > 0 && !(objectives.length > 0 && isStormSeed(seed));
+  const isComplete = evaluated.length > 0 && !(objectives.length > 0 && conditionsOf(seed).isStorm);
   const hasHeld = isComplete && failures.length + undecidedIn(attempt, safetyOnly).length === 0;
   const counts = { runs: 1, held: Number(hasHeld), failed: Number(failures.length > 0) };
   const idle = new Set(result?.faults.filter(({ effects }) => effects === 0).map(({ id }) => id));

@@ -1,6 +1,6 @@
 /** Collects the lost and repeated work that no check covers, over all schedules of a search. */
 import { groupBy, sum } from '../../base/collections.ts';
-import { isAboutWork, onePerSubject, warningKey, type Warning } from '../../base/warning.ts';
+import { isAboutWork, onePerSubject, warning, warningKey, type Warning } from '../../base/warning.ts';
 import type { RunResult } from '../../run/result.ts';
 
 /** A warning with the number of schedules that had it, and the one with the fewest faults. */
@@ -12,10 +12,8 @@ export interface WorkWarning extends Warning {
 }
 
 export const workWarningsOf = ({ diagnostics = [], seed, schedule }: RunResult, index: number): WorkWarning[] =>
-  onePerSubject(diagnostics.filter(isAboutWork)).map(({ code, subject, message }) => ({
-    code,
-    subject,
-    message,
+  onePerSubject(diagnostics.filter(isAboutWork)).map(({ code, subject, message, cause }) => ({
+    ...warning(code, subject, message, cause),
     count: 1,
     index,
     seed,

@@ -101,6 +101,7 @@ const TEXTS = {
   violation: 'the kind of violation that the search prints; omit the key to accept every kind',
   warning: 'the code of a warning, such as lost-work',
   subject: 'the subject of the warning as --strict prints it, such as db',
+  cause: 'the cause of the warning as --strict prints it; omit the key to accept every cause',
   reason: 'the reason why this finding is accepted, such as a link to its ticket',
 };
 const KEYS = ['scenario', 'check', 'violation', 'data', 'faults', 'reason'];
@@ -134,8 +135,14 @@ export const isKnownWarning = (entry: unknown): boolean =>
 
 /** @throws ConfigError if the entry is invalid. */
 export function parseKnownWarning(value: unknown, where: string): KnownWarning {
-  const text = textsOf(value, where, ['scenario', 'warning', 'subject', 'reason']);
-  return { scenario: text('scenario'), code: text('warning'), subject: text('subject'), reason: text('reason') };
+  const text = textsOf(value, where, ['scenario', 'warning', 'subject', 'cause', 'reason']);
+  return {
+    scenario: text('scenario'),
+    code: text('warning'),
+    subject: text('subject'),
+    ...('cause' in (value as object) && { cause: text('cause') }),
+    reason: text('reason'),
+  };
 }
 
 function parseEntry(value: unknown, where: string): KnownFinding {

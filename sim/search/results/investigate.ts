@@ -1,7 +1,7 @@
 /** Shrinks and explains one violation of one schedule, to produce the finding that a search reports. */
 import { isCheckNamed } from '../../check/core/check-id.ts';
 import { checkOptions, type OptionFields } from '../../base/options.ts';
-import { isStormSeed } from '../../base/run-seed.ts';
+import { conditionsOf } from '../../base/run-seed.ts';
 import { parseSchedule, scheduleJson, withoutFault } from '../../faults/core/schedule.ts';
 import { withSharedBaseline } from '../../run/shared-baseline.ts';
 import { describe, remainingOf } from './describe.ts';
@@ -276,7 +276,7 @@ function identitiesOf(
   if (identity === undefined) return {};
   const identities = [identity];
   const storm = { seed, params: space.params, faults: parseSchedule(drawn) };
-  if (isStormSeed(seed) && budget > 0 && !isTriggerOnly)
+  if (conditionsOf(seed).isStorm && budget > 0 && !isTriggerOnly)
     runs.within(most.explaining, () => {
       for (const other of otherTriggers(space, runs, storm, [...known, identity], options)) identities.push(other);
     });

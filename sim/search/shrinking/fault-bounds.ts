@@ -1,6 +1,6 @@
 /** Keeps faults that follow their steps to other instants and nodes within what the search could have generated. */
 import { ConfigError } from '../../base/errors.ts';
-import { extensionOf } from '../../base/run-seed.ts';
+import { conditionsOf } from '../../base/run-seed.ts';
 import type { Micros } from '../../base/time.ts';
 import { isTransient } from '../../base/instantaneous-faults.ts';
 import type { Fault } from '../../faults/core/fault.ts';
@@ -23,7 +23,7 @@ export class FaultBounds {
 
   /** The bounds are those of the scenario, widened to include the faults of `trial`. */
   constructor(scenario: Scenario, { seed, params, faults }: Trial) {
-    const { topology, limits } = extendedNemesis(nemesisOf(scenario, params), extensionOf(seed));
+    const { topology, limits } = extendedNemesis(nemesisOf(scenario, params), conditionsOf(seed).extension);
     const { begin, heal } = unlessInvalid(() => resolveLimits(limits, topology, false)) ?? { begin: Infinity, heal: 0 };
     this.scenario = scenario;
     this.earliest = Math.min(begin, ...faults.map(({ at }) => at));

@@ -1,6 +1,6 @@
 /** Shrinking steps that remove client operations, nodes and network jitter. */
 import { ConfigError } from '../../base/errors.ts';
-import { extensionOf, withoutExtension } from '../../base/run-seed.ts';
+import { conditionsOf } from '../../base/run-seed.ts';
 import { ms } from '../../base/time.ts';
 import { parseFault, type Fault } from '../../faults/core/fault.ts';
 import type { FaultSchedule } from '../../faults/core/schedule.ts';
@@ -149,9 +149,9 @@ export function flattenNoise(m: ShrinkState): void {
 /** Tries the run at its usual length, if its faults leave the usual quiet periods. */
 export function dropExtension(m: ShrinkState): void {
   const { seed, params, faults } = m.trial;
-  if (extensionOf(seed) === undefined) return;
+  if (conditionsOf(seed).extension === undefined) return;
   const { topology, limits } = nemesisOf(m.scenario, params);
   const { begin, heal } = resolveLimits(limits, topology, m.oracle.safetyOnly);
   if (faults.every((fault) => fault.at >= begin && fault.at + (fault.for ?? 0) <= heal))
-    m.accept('time', { ...m.trial, seed: withoutExtension(seed) });
+    m.accept('time', { ...m.trial, seed: conditionsOf(seed).base });
 }

@@ -12,7 +12,7 @@
  * The failure of an SLO keeps its load, nodes and jitter: only its faults are made milder (mildest.ts).
  */
 import { checkOptions, type OptionFields } from '../../base/options.ts';
-import { isStormSeed } from '../../base/run-seed.ts';
+import { conditionsOf } from '../../base/run-seed.ts';
 import { isCheckNamed } from '../../check/core/check-id.ts';
 import type { RunResult } from '../../run/result.ts';
 import type { Scenario } from '../../run/scenario.ts';
@@ -131,7 +131,8 @@ export function shrink(runs: TrialRuns, trial: Trial, options: ShrinkOptions): M
     if (verdict?.kind === 'always' && verdict.witness?.isFinalState !== true)
       oracle.shortened = untilViolated(runs.scenario, verdict.check);
     const listMessages = (): void => {
-      if (isStormSeed(trial.seed)) reduceToMessages(m, best.result ? violationTime(best.result, property) : Infinity);
+      if (conditionsOf(trial.seed).isStorm)
+        reduceToMessages(m, best.result ? violationTime(best.result, property) : Infinity);
     };
     listMessages();
     polish(m, trial, shown, isSlo);

@@ -3,7 +3,7 @@
  * the timing and cannot be removed individually. With another seed, the essential faults may be enough. A repro
  * includes its seed, so a smaller schedule with another seed is a smaller example of the same failure.
  */
-import { isStormSeed, siblingSeed } from '../../base/run-seed.ts';
+import { conditionsOf, siblingSeed } from '../../base/run-seed.ts';
 import { listsMessages } from './messages.ts';
 import type { ShrinkState } from './shrink-state.ts';
 
@@ -20,7 +20,7 @@ export function tryOtherSeeds(m: ShrinkState): void {
   if (m.trial.limited !== undefined || m.trial.faults.some(listsMessages)) return;
   const { seed } = m.trial;
   // The second search has tried other seeds for a storm, and a long chain of faults does not survive a change of seed.
-  if (isStormSeed(seed) && m.trial.faults.length > FEW + 1) return;
+  if (conditionsOf(seed).isStorm && m.trial.faults.length > FEW + 1) return;
   const seeds = Array.from({ length: SEEDS }, (_, k) => siblingSeed(seed, k + 1));
   const one = (faults: ShrinkState['trial']['faults']): boolean =>
     seeds.some((other) => m.accept('seed', { ...m.trial, seed: other, faults }));

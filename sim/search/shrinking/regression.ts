@@ -1,6 +1,7 @@
 /** Chooses the faults that a finding offers as a regression test, and verifies them by a run. */
 import { canonicalJson } from '../../base/json.ts';
-import { extensionOf, withExtension } from '../../base/run-seed.ts';
+import { conditionsOf, withExtension } from '../../base/run-seed.ts';
+import { SKIPPED_CHECK } from '../../check/core/applicability.ts';
 import { scheduleJson, type FaultSchedule } from '../../faults/core/schedule.ts';
 import { isStatedByStep } from '../../run/resolve-steps.ts';
 import type { Scenario } from '../../run/scenario.ts';
@@ -43,12 +44,14 @@ interface Failure {
 const SECOND_SHARE = 1 / 3;
 const STOPPED = 'the search ended before it had verified one';
 const UNDECIDED = 'leave another check undecided, so the run would not pass after a fix';
+const SKIPS_CHECK = 'need a seed that would switch off another check';
 
 export class RegressionTests {
   private readonly runs: TrialRuns;
   private readonly scenario: Scenario;
   private readonly evaluation: NecessityOptions;
-  private isUndecided = false;
+  /** The reason why the last faults that violated the check were rejected. */
+  private flaw: string | undefined;
 
   constructor(runs: TrialRuns, evaluation: NecessityOptions) {
     this.runs = runs;
@@ -64,6 +67,8 @@ export class RegressionTests {
     const test = this.firstFailing(failure, stop);
     if (test !== undefined) return test;
     if (stop()) return STOPPED;
+    // Shrinking again would keep the seed.
+    if (this.flawOf(failure.shrunk) === SKIPS_CHECK) return `its faults ${SKIPS_CHECK}`;
     const obstacle = this.obstacleOf(failure.shrunk);
     for (const shrunk of this.shrinkAgain(failure, stop)) {
       if (stop()) return STOPPED;
@@ -73,7 +78,7 @@ export class RegressionTests {
       const other = this.firstFailing({ ...failure, shrunk, timing }, () => false);
       if (other !== undefined) return { ...other, differsBecause: `the shrunk faults ${obstacle}` };
     }
-    return `its faults ${this.isUndecided ? UNDECIDED : obstacle}`;
+    return `its faults ${this.flaw ?? obstacle}`;
   }
 
   private firstFailing(failure: Failure, stop: () => boolean): RegressionTest | undefined {
@@ -102,7 +107,7 @@ export class RegressionTests {
   /** Returns why the faults of a shrunk trial are no test, as the end of a sentence about them. */
   private obstacleOf(shrunk: Trial): string {
     const { limited, noise, ...plain } = shrunk;
-    if (this.violates(plain)) return UNDECIDED;
+    if (this.violates(plain)) return this.flawOf(plain) ?? UNDECIDED;
     const needsLoad = limited !== undefined && (noise === undefined || !this.violates({ ...plain, noise }));
     const needsLatencies = noise !== undefined && !(needsLoad && this.violates({ ...plain, limited }));
     const needs = [...(needsLoad ? ['reduced load'] : []), ...(needsLatencies ? ['fixed network latencies'] : [])];
@@ -131,7 +136,7 @@ export class RegressionTests {
       ([name, value]) => value !== drawn.params[name] && typeof value === 'number',
     );
     // Without the extension, late faults would leave no time for recovery, and the test would fail after a fix too.
-    const extension = extensionOf(shrunk.seed);
+    const { extension } = conditionsOf(shrunk.seed);
     const own = extension === undefined ? {} : { seed: withExtension(this.scenario.seed, extension) };
     const settings: readonly Setting[] = [
       ...(isQuick ? [] : [own]),
@@ -149,11 +154,16 @@ export class RegressionTests {
     return answerOf(this.runs.of(trial), property, safetyOnly, way) === 'same';
   }
 
-  /** No other check may be undecided, because the run would then not pass after a fix. */
+  private flawOf(trial: Trial): string | undefined {
+    const attempt = this.runs.of(trial);
+    if (attempt.result?.diagnostics?.some(({ code }) => code === SKIPPED_CHECK)) return SKIPS_CHECK;
+    return undecidedIn(attempt, this.evaluation.safetyOnly ?? false).length > 0 ? UNDECIDED : undefined;
+  }
+
   private fails(trial: Trial): boolean {
     if (!this.violates(trial)) return false;
-    const isDecided = undecidedIn(this.runs.of(trial), this.evaluation.safetyOnly ?? false).length === 0;
-    this.isUndecided ||= !isDecided;
-    return isDecided;
+    const flaw = this.flawOf(trial);
+    this.flaw = flaw ?? this.flaw;
+    return flaw === undefined;
   }
 }
