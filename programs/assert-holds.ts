@@ -24,6 +24,11 @@ export interface AssertHoldsOptions {
    */
   readonly params?: Readonly<Record<string, string | number | boolean>>;
   /**
+   * Saved repros, or folders of them. They and their neighbours run before the usual search, with their own number of schedules.
+   * @defaultValue None.
+   */
+  readonly from?: string | URL | readonly (string | URL)[];
+  /**
    * The seed from which all schedules derive.
    * @defaultValue A random one, which a failure shows.
    */
@@ -68,6 +73,7 @@ export interface AssertHoldsOptions {
 const OPTIONS: OptionFields<AssertHoldsOptions> = {
   scenario: true,
   params: true,
+  from: true,
   seed: true,
   schedules: true,
   time: true,
@@ -77,6 +83,9 @@ const OPTIONS: OptionFields<AssertHoldsOptions> = {
   timeout: true,
   out: true,
 };
+
+/** The flags that choose the schedules of the usual search. */
+const ONLY_USUAL = /^--(schedules|time|profile|strategy)=/;
 
 /** The statuses for which stdout explains the result. */
 const VERDICTS: Readonly<Partial<Record<ReportStatus, string>>> = {
@@ -93,11 +102,18 @@ const VERDICTS: Readonly<Partial<Record<ReportStatus, string>>> = {
  * command and the path of its HTML report, or the reason why the search was undecided or could not run.
  */
 export function assertHolds(file: string | URL, options: AssertHoldsOptions = {}): void {
-  const { scenario, ...flags } = checkOptions(options, OPTIONS, 'assertHolds');
+  const { scenario, from = [], ...flags } = checkOptions(options, OPTIONS, 'assertHolds');
   const target = `${pathOf(file)}${scenario === undefined ? '' : `#${scenario}`}`;
+  const repros = [from].flat().map((path) => `--from=${typeof path === 'object' ? fileURLToPath(path.href) : path}`);
+  const usual = flagsOf(flags);
+  if (repros.length > 0) assertPasses(target, [...repros, ...usual.filter((flag) => !ONLY_USUAL.test(flag))]);
+  assertPasses(target, usual);
+}
+
+function assertPasses(target: string, flags: readonly string[]): void {
   const command = inBuild('cli/orrery.js');
   if (command === undefined) throw new ConfigError('orrery', undefined, 'a built package: npm run build');
-  const args = [command, 'search', target, '--bail', '--no-color', ...flagsOf(flags)];
+  const args = [command, 'search', target, '--bail', '--no-color', ...flags];
   const { status, signal, error, stdout, stderr, outline } = runSearch(args);
   if (error !== undefined) throw error;
   const warnings = (outline?.warnings ?? []).map(({ message }) => `warning: ${message}`);
@@ -108,7 +124,7 @@ export function assertHolds(file: string | URL, options: AssertHoldsOptions = {}
   // After a verdict, the rest of stderr is progress.
   const notices = stderr.split('\n').filter((line) => verdict === undefined || /^(seed|warning:) /.test(line));
   // The shell in which the user started the tests does not have the project's commands in its path.
-  const findings = stdout.replaceAll(/^( +replay +)orrery /gm, '$1npx orrery ');
+  const findings = stdout.replaceAll(/^( +re(?:play|test) +)orrery /gm, '$1npx orrery ');
   const failure = new Error([headline, ...notices, findings].join('\n').trimEnd());
   Error.captureStackTrace(failure, assertHolds);
   throw failure;
@@ -120,7 +136,12 @@ function runSearch(args: readonly string[]): SpawnSyncReturns<string> & { readon
   const file = join(folder, 'outline.json');
   try {
     // The first variable ends the search if the runner kills this process (cli/host/node-flags.ts).
-    const env = { ...process.env, ORRERY_PARENT_PID: String(process.pid), ORRERY_OUTLINE_FILE: file };
+    const env = {
+      ...process.env,
+      GITHUB_ACTIONS: '',
+      ORRERY_PARENT_PID: String(process.pid),
+      ORRERY_OUTLINE_FILE: file,
+    };
     const ended = spawnSync(process.execPath, args, { encoding: 'utf8', maxBuffer: Infinity, env });
     return existsSync(file) ? { ...ended, outline: JSON.parse(readFileSync(file, 'utf8')) as Outline } : ended;
   } finally {
@@ -147,7 +168,7 @@ function pathOf(file: string | URL): string {
   return path.startsWith('-') ? `.${sep}${path}` : path;
 }
 
-function flagsOf({ params = {}, ...flags }: Omit<AssertHoldsOptions, 'scenario'>): string[] {
+function flagsOf({ params = {}, ...flags }: Omit<AssertHoldsOptions, 'scenario' | 'from'>): string[] {
   if (typeof params !== 'object' || params === null || Array.isArray(params))
     throw new ConfigError('assertHolds.params', params, 'an object such as { replicas: 5 }');
   const param = Object.entries(params).map(([name, value]) => `--param=${name}=${value}`);

@@ -21,6 +21,15 @@ const STRICT_SEARCH = flag(
   'Fail for any warning, untested write or uncompared data that orrery.known.yaml does not accept',
 );
 
+/** A search always writes its HTML reports. */
+export const SEARCH_REPORTERS = ['list', 'json', 'junit', 'github', 'silent'] as const;
+
+const REPORTER = {
+  ...repeatable(`Output format: ${SEARCH_REPORTERS.join(' | ')}. Use name=path to write a file. Repeatable`),
+  alias: 'r',
+  defaultDescription: 'list, and github in GitHub Actions',
+};
+
 export interface SearchArguments extends OrderArguments {
   readonly scenario: string;
   readonly seed?: string | undefined;
@@ -29,13 +38,15 @@ export interface SearchArguments extends OrderArguments {
   readonly jobs?: number | undefined;
   readonly fleet: boolean;
   /** It is absent for a command that cannot resume. */
-  readonly resume?: boolean;
+  readonly resume?: boolean | undefined;
   readonly bail: boolean;
   /** Whether known findings are accepted. They are if it is absent. */
   readonly known?: boolean;
   readonly strict?: boolean;
   readonly profile?: readonly string[] | undefined;
   readonly strategy?: SearchStrategy | undefined;
+  readonly from?: readonly string[] | undefined;
+  readonly reporter?: readonly string[] | undefined;
   readonly param?: readonly string[] | undefined;
   readonly shard: string;
   readonly out: string;
@@ -63,6 +74,12 @@ export const searchOptions = <T>(command: Argv<T>) =>
         'How fault schedules are generated: random ignores the run, reactive injects faults just after its rare steps, storm injects faults for the whole run, alternate uses these three in turn, systematic fails each distinct call once in each way and then ends. Only alternate starts with experiments',
       defaultDescription: 'alternate',
     })
+    .option(
+      'from',
+      repeatable(
+        'A repro, a folder of repros, or last. Runs each and then similar schedules, 200 in all (30 for programs), and fails if its check is still violated. Repeatable',
+      ),
+    )
     .option('param', PARAM)
     .option('bail', flag('Stop at the first failure'))
     .option('strict', STRICT_SEARCH)
@@ -97,6 +114,7 @@ export const searchOptions = <T>(command: Argv<T>) =>
       default: 'orrery-report',
     })
     .option('pages', PAGES)
+    .option('reporter', REPORTER)
     .option('json', flag('Print the search file and its status as JSON'));
 
 /** Help lists groups in order of first mention. Naming them here puts them before the order options. */
@@ -108,11 +126,11 @@ const scenarioFirst = <T>(command: Argv<T>) =>
       describe:
         'Scenario name, scenario file (.yaml, .ts, .js) or Compose file. file.ts#name selects one scenario in a file',
     })
-    .group(['seed', 'time', 'schedules', 'bail', 'strict'], 'Usual options:')
+    .group(['seed', 'time', 'schedules', 'from', 'bail', 'strict'], 'Usual options:')
     .group(['profile', 'strategy', 'param'], 'Search space:')
     .group(['known', 'shrink', 'budget', 'futures', 'check-determinism'], 'Findings:')
     .group(['jobs', 'timeout', 'resume', 'shard', 'fleet'], 'Execution:')
-    .group(['out', 'pages', 'json'], 'Output:');
+    .group(['out', 'pages', 'reporter', 'json'], 'Output:');
 
 /** Adds the options that size the search and distribute it. */
 const amountOptions = <T>(command: Argv<T>) =>
@@ -171,4 +189,5 @@ export const mergeOptions = <T>(command: Argv<T>) =>
     })
     .option('scenario', stringOption('Scenario file or bundled scenario name', 'the path in the search files'))
     .option('pages', PAGES)
+    .option('reporter', REPORTER)
     .option('json', flag('Print the merged search file as JSON'));

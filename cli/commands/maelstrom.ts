@@ -78,12 +78,11 @@ async function search(path: string, args: Seeded, { terminal }: Call): Promise<E
   const { searchScenario } = await import('./search.ts');
   const { seed, schedules, shrink, budget, json, jobs, timeout } = args;
   const bail = args.bail || (args.testCount ?? 1) > 1;
-  const reporters = chosenReporters(args, false);
-  if (reporters.some(({ name }) => name === 'github'))
-    throw new ConfigError('--reporter', 'github', 'a reporter that supports searches: list, json, junit or html');
+  const reporters = chosenReporters(args, process.env['GITHUB_ACTIONS'] === 'true');
   const out = folderOf(reporters, args.out) ?? args.out;
   return searchScenario(
-    { ...PLAIN_SEARCH, scenario: path, seed, schedules, bail, shrink, budget, json, reporters, out, jobs, timeout },
+    { ...PLAIN_SEARCH, scenario: path, seed, schedules, bail, shrink, budget, json, out, jobs, timeout },
     terminal,
+    reporters,
   );
 }

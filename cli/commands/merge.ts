@@ -13,7 +13,7 @@ import { scenarioFrom, sourceFor } from '../load/scenario-source.ts';
 import { warningPolicyOf } from '../search/files/warning-policy.ts';
 import { Investigator } from '../search/shards/investigator.ts';
 import { mergeFindings } from '../search/shards/merge-findings.ts';
-import { deliverSearch, searchExitCode } from '../search/output/report-search.ts';
+import { deliverSearch, searchExitCode, searchReporters } from '../search/output/report-search.ts';
 import {
   mergeSearchFiles,
   movedSearchFile,
@@ -34,6 +34,7 @@ const LIMIT_MS = 60_000;
 export type MergeArguments = ArgumentsOf<typeof mergeOptions>;
 
 export async function mergeSearches(args: MergeArguments, terminal: Terminal): Promise<ExitCode> {
+  const reporters = searchReporters(args);
   const read = args.files.map((path) => ({ path, file: parseSearchFile(readJson(path, 'search file'), path) }));
   const [first] = read as [(typeof read)[number]];
   const target = args.out ?? join('orrery-report', `${nameIn(first.file)}.search.json`);
@@ -55,7 +56,7 @@ export async function mergeSearches(args: MergeArguments, terminal: Terminal): P
   };
   await deliverSearch(
     merged,
-    { files: new ResultFiles(target, one), one, pages: args.pages, json: args.json, ...caveats },
+    { files: new ResultFiles(target, one), one, pages: args.pages, reporters, ...caveats },
     terminal,
   );
   return searchExitCode(merged, caveats);

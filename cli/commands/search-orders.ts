@@ -1,12 +1,13 @@
 /** `orrery search --order`: explores the orders of message arrivals and timers under one fault schedule. */
 import { dirname, join } from 'node:path';
-import { orderJson } from '../../reports/search/formats.ts';
+import { orderFormats } from '../../reports/search/formats.ts';
 import { orderReport } from '../../reports/search/order-report.ts';
 import { scenarioWarnings } from '../../sim/run/warnings.ts';
-import { paintFor } from '../run/reporters.ts';
+import type { Reporter } from '../run/reporters.ts';
+import { printFormats } from '../search/output/report-search.ts';
 import { readParams, type OrderFinding } from '../../sim/index.ts';
 import { inOwnTurn } from '../../programs/node/realm/own-turn.ts';
-import { orderText, type OrderEntry } from '../../reports/index.ts';
+import type { OrderEntry } from '../../reports/index.ts';
 import { changedParams } from '../load/command-text.ts';
 import { printSearchCaveats } from '../experiment/scenario-warnings.ts';
 import { Exit, ExitCode, exitCodeFor } from '../host/exit-codes.ts';
@@ -36,6 +37,7 @@ export async function searchEventOrders(
   args: SearchArguments,
   order: StrategyChoice['kind'],
   terminal: Terminal,
+  reporters: readonly Reporter[],
 ): Promise<ExitCode> {
   const plan = await planOf(args, order);
   checkWritable(args.out, '--out');
@@ -54,7 +56,7 @@ export async function searchEventOrders(
     const answer = await withProgress(search, terminal, () => search.run());
     const path = `${plan.keep.path}.json`;
     const file = fileOf(answer, plan, dirname(path));
-    await deliver(file, path, plan.one, { ...args, caveats }, terminal);
+    await deliver(file, path, plan.one, { ...args, caveats, reporters }, terminal);
     return search.interrupted
       ? ExitCode.interrupted
       : exitCodeFor(orderReport({ summary: file, findings: [], ...caveats }).outline.status);
@@ -69,13 +71,14 @@ async function deliver(
   file: OrderFile,
   path: string,
   one: LoadedScenario,
-  { pages, json, caveats }: SearchArguments & { readonly caveats: Caveats },
+  {
+    pages,
+    reporters,
+    caveats,
+  }: SearchArguments & { readonly caveats: Caveats; readonly reporters: readonly Reporter[] },
   terminal: Terminal,
 ): Promise<void> {
-  const print = (entry: OrderEntry): void =>
-    terminal.out(
-      json ? orderJson(entry) : orderText(entry, { paint: paintFor(terminal.colour), width: terminal.width }),
-    );
+  const print = (entry: OrderEntry): void => printFormats(orderFormats(entry), reporters, terminal);
   let entry: OrderEntry;
   try {
     const withEngine = file.findings.length > 0 ? await withPageEngine(one) : one;

@@ -1,19 +1,9 @@
 /** `orrery search`: generates fault schedules to find failures, and shrinks each failure. */
-import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
 import { printable } from '../../explain/base/printable.ts';
 import { reviewWarnings, type Warning, type WarningPolicy } from '../../sim/base/warning.ts';
-import {
-  ConfigError,
-  nemesisOf,
-  profileNamed,
-  readParams,
-  type Finding,
-  type NemesisProfile,
-  type Scenario,
-} from '../../sim/index.ts';
+import { ConfigError, nemesisOf, readParams, type Finding } from '../../sim/index.ts';
 import { scenarioWarnings } from '../../sim/run/warnings.ts';
-import { defaultBudget } from '../../sim/search/trials/shrink-budget.ts';
 import { durationText, ms } from '../../sim/base/time.ts';
 import { asValidated } from '../../programs/os/base/validated.ts';
 import { counted } from '../../explain/base/quantity.ts';
@@ -32,16 +22,25 @@ import { handleSignals } from '../search/coordinator/interruptible.ts';
 import { withProgress } from '../search/coordinator/progress.ts';
 import { warningPolicyOf } from '../search/files/warning-policy.ts';
 import { publishEarly } from '../search/output/publish.ts';
-import { deliverSearch, searchExitCode, type Outputs } from '../search/output/report-search.ts';
+import { deliverSearch, searchExitCode, searchReporters, type Outputs } from '../search/output/report-search.ts';
 import { nameIn, withRepros, type SearchFile } from '../search/files/search-file.ts';
 import { readCheckpoint, writeCheckpoint, type Checkpoint } from '../search/files/checkpoint.ts';
 import { earlyReporter } from '../search/output/early-report.ts';
 import { codeOf, type Code } from '../search/base/code-digest.ts';
 import { identifyCode, poolFor } from '../search/coordinator/identify-code.ts';
 import { knownFileText } from '../../reports/search/known-texts.ts';
-import { readKnownFindings } from '../search/files/known-file.ts';
+import {
+  canExperiment,
+  DEFAULT_SCHEDULES,
+  nothingToRun,
+  planAround,
+  planOf,
+  schedulesFrom,
+  skipsExperiments,
+} from '../search/coordinator/plan-search.ts';
+import { readSavedRepros, rejectOtherSources } from '../search/files/saved-repros.ts';
 import { MAX_WARNINGS } from '../search/worker/run-observer.ts';
-import { runsPrograms, shareOf, type SearchPlan, type Shard } from '../search/base/search-plan.ts';
+import { runsPrograms, shareOf, type SearchPlan } from '../search/base/search-plan.ts';
 import { SearchRun, type Observer } from '../search/coordinator/search-run.ts';
 import { ResultFiles, runCommand } from '../search/files/result-files.ts';
 import type { Terminal } from '../host/terminal.ts';
@@ -49,24 +48,19 @@ import { SearchPool } from '../search/coordinator/search-pool.ts';
 import { rejectOrderOptions } from '../args/parse-order.ts';
 import type { SearchArguments } from '../args/search-options.ts';
 import { searchEventOrders } from './search-orders.ts';
-import {
-  parseWallTime,
-  minimiseRunsFrom,
-  oneScenario,
-  seedFrom,
-  timeFrom,
-  requireInteger,
-} from '../args/parse-values.ts';
+import { parseWallTime, oneScenario } from '../args/parse-values.ts';
 import { printSearchCaveats } from '../experiment/scenario-warnings.ts';
 
-const DEFAULT_SCHEDULES = 1_000;
-/** The default time limit of a search of programs, which suits a pull request. */
-const PROGRAMS_TIME = '5m';
-
-/** `reporters` replaces the output that `json` selects. */
 type Arguments = SearchArguments & Pick<Outputs, 'reporters'>;
 
-export async function searchScenario(args: Arguments, terminal: Terminal): Promise<ExitCode> {
+export async function searchScenario(
+  options: SearchArguments,
+  terminal: Terminal,
+  reporters = searchReporters(options),
+): Promise<ExitCode> {
+  if (options.from !== undefined) rejectOtherSources(options);
+  // A search from repros is short, and has no checkpoint.
+  const args: Arguments = { ...options, reporters, ...(options.from && { resume: undefined }) };
   if (args.order !== undefined && args.fleet)
     throw new Exit(ExitCode.usage, '--fleet cannot be combined with --order: an order search runs on one machine');
   if (args.resume && args.order !== undefined)
@@ -76,11 +70,12 @@ export async function searchScenario(args: Arguments, terminal: Terminal): Promi
     );
   if (args.resume && args.seed === undefined)
     throw new Exit(ExitCode.usage, '--resume needs the --seed of the earlier search, which is in its first line');
-  if (args.order !== undefined) return searchEventOrders(args, args.order, terminal);
+  if (args.order !== undefined) return searchEventOrders(args, args.order, terminal, reporters);
   rejectOrderOptions(args);
   if (schedulesFrom(args) === 0 && skipsExperiments(args)) throw nothingToRun('--profile and --strategy skip them');
   const one = await oneScenario(args.scenario);
-  const params = readParams(one.scenario.params, parseParamArguments(args.param ?? []));
+  const given = parseParamArguments(args.param ?? []);
+  const params = readParams(one.scenario.params, given);
   const limit = parseWallTime('--timeout', args.timeout);
   const { compose } = one;
   if (compose) terminal.err((await import('../compose/read-plan.ts')).planText(compose));
@@ -89,11 +84,14 @@ export async function searchScenario(args: Arguments, terminal: Terminal): Promi
     // Planning builds the user's world on this thread, which has no watchdog.
     const isBuilt = one.bundle !== undefined && (await first.build(limit));
     const scenario = isBuilt && runsPrograms(one) ? asValidated(one.scenario) : one.scenario;
-    const plan = planOf(args, { one: { ...one, scenario }, params, limit });
-    if (!plan.hasExperiments && canExperiment(scenario, params))
+    const loaded = { one: { ...one, scenario }, params, limit };
+    const from = args.from && readSavedRepros(args, scenario, given, terminal);
+    const plan = from ? planAround(from, args, loaded) : planOf(args, loaded);
+    if (skipsExperiments(args) && canExperiment(scenario, params))
       terminal.err('experiments (races, partial writes, stale caches) are skipped with --profile or --strategy');
     const explored =
       runsPrograms(one) &&
+      (from === undefined || plan.hasExperiments === true) &&
       (await (await import('../search/coordinator/first-run.ts')).runFirst(plan, first, args.out, terminal));
     if (args.fleet) await first.end();
     return await searchFaults(
@@ -141,7 +139,7 @@ async function searchFaults(given: SearchPlan, args: Arguments, terminal: Termin
   const overrun = watchOverrun(search, plan, terminal);
   let restoreSignals: (() => void) | undefined;
   try {
-    if (plan.schedules > 0 && !search.hasTargets && !searchesWorkload(plan))
+    if (plan.schedules > 0 && !search.hasTargets && plan.from === undefined && !searchesWorkload(plan))
       throw new Exit(ExitCode.nothingMatched, `no fault in the profile ${namesOf(plan)} applies to ${args.scenario}`);
     if (earlier !== undefined) await search.resume(earlier);
     restoreSignals = handleSignals(search, terminal);
@@ -157,7 +155,7 @@ async function searchFaults(given: SearchPlan, args: Arguments, terminal: Termin
     if (broken === undefined || file.schedules + file.findings.length > 0)
       await deliverSearch(
         file,
-        { files, warm, notices, policy, one: plan.one, pages: args.pages, json: args.json, reporters: args.reporters },
+        { files, warm, notices, policy, one: plan.one, pages: args.pages, reporters: args.reporters },
         terminal,
       );
     if (broken !== undefined) throw broken.error;
@@ -324,95 +322,17 @@ async function searchThrough(
   }
 }
 
-function planOf(
-  args: SearchArguments,
-  { one, params, limit }: Pick<SearchPlan, 'one' | 'params' | 'limit'>,
-): SearchPlan {
-  const isUnsized = args.schedules === undefined && args.strategy !== 'systematic';
-  const { seed, time = isUnsized && runsPrograms(one) ? PROGRAMS_TIME : undefined } = args;
-  const schedules = schedulesFrom(args);
-  const shard = shardOf(args.shard);
-  const { profiles, topology } = nemesisOf(one.scenario, params);
-  const strategy = args.strategy ?? 'alternate';
-  const hasExperiments = !skipsExperiments(args) && canExperiment(one.scenario, params);
-  if (schedules === 0 && !hasExperiments)
-    throw nothingToRun(`${one.scenario.name} has none: they need programs with a load of HTTP sessions`);
-  return {
-    one,
-    seed: seedFrom(seed),
-    params,
-    profiles: profilesOf(one.scenario, profiles, args.profile),
-    strategy,
-    hasExperiments,
-    schedules,
-    shard,
-    time: timeFrom(time),
-    jobs: jobsFrom(args.jobs, hasExperiments ? Infinity : shareOf(shard, schedules)),
-    bail: args.bail,
-    // A shard cannot know what the others have found.
-    stopsEarly: isUnsized && args.time === undefined && !args.bail && shard.of === 1,
-    known: args.known === false ? undefined : readKnownFindings(one, topology.nodes),
-    needsDigests: args.checkDeterminism,
-    minimiseRuns: minimiseRunsFrom(args, defaultBudget(topology)),
-    futures: requireInteger('--futures', args.futures, 0),
-    limit,
-  };
-}
-
-const skipsExperiments = ({ profile, strategy = 'alternate' }: SearchArguments): boolean =>
-  profile !== undefined || strategy !== 'alternate';
-
-const nothingToRun = (reason: string): ConfigError =>
-  new ConfigError('--schedules', 0, `an integer of at least 1, because 0 runs only the experiments, and ${reason}`);
-
-const canExperiment = (scenario: Scenario, params: SearchPlan['params']): boolean =>
-  nemesisOf(scenario, params).topology.nodes.some(({ experiments }) => experiments);
-
-function schedulesFrom({ schedules, time, strategy }: SearchArguments): number {
-  if (schedules === undefined) return time === undefined && strategy !== 'systematic' ? DEFAULT_SCHEDULES : Infinity;
-  return schedules === Infinity ? schedules : requireInteger('--schedules', schedules, 0);
-}
-
-/** Uses at most one worker per schedule, because starting a worker takes longer than most schedules. */
-const jobsFrom = (given: number | undefined, schedules: number): number =>
-  Math.max(1, Math.min(schedules, requireInteger('--jobs', given ?? availableParallelism())));
-
-function profilesOf(
-  scenario: Scenario,
-  claimed: readonly NemesisProfile[],
-  names: readonly string[] | undefined,
-): readonly NemesisProfile[] {
-  if (names !== undefined) {
-    const twice = names.find((name, i) => names.indexOf(name) < i);
-    if (twice !== undefined) throw new ConfigError('--profile', twice, 'each profile only once');
-    return names.map((name) => profileNamed(name, '--profile'));
-  }
-  if (claimed.length > 0) return claimed;
-  throw new ConfigError(
-    '--profile',
-    undefined,
-    `a profile name, because ${scenario.name} does not claim to withstand any`,
-  );
-}
-
-function shardOf(word: string): Shard {
-  const [, number, of] = /^(\d+)\/(\d+)$/.exec(word) ?? [];
-  const shard = { number: Number(number), of: Number(of) };
-  if (shard.number >= 1 && shard.number <= shard.of) return shard;
-  throw new ConfigError('--shard', word, 'i/n with 1 ≤ i ≤ n, such as 1/4');
-}
-
 const searchesWorkload = ({ one }: SearchPlan): boolean => one.scenario.needs?.search === 'workload';
 
 const namesOf = ({ profiles }: SearchPlan): string => profiles.map(({ name }) => name).join(', ');
 
 function openingLine(plan: SearchPlan, isForFleet: boolean): string {
-  const { one, seed, strategy, schedules, shard, jobs, known } = plan;
+  const { one, seed, strategy, schedules, shard, jobs, known, from } = plan;
   const parts = [
     `seed ${seed}`,
     one.scenario.name,
-    ...(searchesWorkload(plan) ? [] : [namesOf(plan)]),
-    `strategy ${strategy}`,
+    ...(searchesWorkload(plan) || from ? [] : [namesOf(plan)]),
+    from ? `around ${counted(from.length, 'repro')}` : `strategy ${strategy}`,
     ...(schedules === Infinity
       ? []
       : [`${plan.stopsEarly ? 'up to ' : ''}${schedules} ${schedules === 1 ? 'schedule' : 'schedules'}`]),
@@ -430,11 +350,11 @@ function fileName(plan: SearchPlan): string {
   return `${searchName(plan)}${of === 1 ? '' : `-${number}of${of}`}`;
 }
 
-function searchName({ one: { scenario }, seed, params, profiles, strategy }: SearchPlan): string {
+function searchName({ one: { scenario }, seed, params, profiles, strategy, from }: SearchPlan): string {
   const names = profiles.map(({ name }) => name);
   const usual = nemesisOf(scenario, params).profiles.map(({ name }) => name);
   const choices = [...(names.join() === usual.join() ? [] : names), ...(strategy === 'alternate' ? [] : [strategy])];
-  return nameOfSearch(scenario.name, seed, choices, changedParams(scenario, params));
+  return nameOfSearch(scenario.name, seed, from ? ['from'] : choices, changedParams(scenario, params));
 }
 
 function fileOf(
@@ -448,7 +368,8 @@ function fileOf(
   const { code: _, ...place } = source;
   const { restrictions: _restrictions, ...unrestricted } = summary;
   const file: SearchFile = {
-    ...(searchesWorkload(plan) ? { ...unrestricted, gaps: { ...summary.gaps, cells: [] } } : summary),
+    ...(searchesWorkload(plan) || plan.from ? { ...unrestricted, gaps: { ...summary.gaps, cells: [] } } : summary),
+    ...(plan.from && { from: plan.from.map(({ path }) => path) }),
     name: searchName(plan),
     changed: changedParams(one.scenario, params),
     parts: [

@@ -23,7 +23,7 @@ import { isRequestFor, operationsOf } from './operations.ts';
 import type { Case, Habits, Job } from './plan.ts';
 import { prove, referenceFor, type Proof, type ProofPlan, type Reference } from './proof.ts';
 import { RaceSearch } from './race-search.ts';
-import { batchesOf, routesOf } from './schedule.ts';
+import { batchesOf, repeats, routesOf } from './schedule.ts';
 import { scriptOf } from './scripts.ts';
 import { Survey } from './survey.ts';
 
@@ -47,6 +47,7 @@ interface Plan {
   readonly habits?: Habits;
   readonly jobs?: readonly Job[];
   readonly case?: Case;
+  readonly proofs?: readonly { readonly case: Case }[];
 }
 
 const NO_HABITS: Habits = { idle: [], volatile: [], read: [], notCaches: [], quiet: {}, timers: {} };
@@ -106,7 +107,7 @@ export class ExperimentEngine extends ExploringEngine {
     this.end(batch);
   }
 
-  private *survey(batch: Batch, services: readonly ExploringEngine[], { sequences }: Plan): Task {
+  private *survey(batch: Batch, services: readonly ExploringEngine[], { sequences, proofs }: Plan): Task {
     const { world } = this.shared;
     const { lab } = batch;
     for (const [service, state] of serviceStatesIn(world))
@@ -138,7 +139,20 @@ export class ExperimentEngine extends ExploringEngine {
       ...survey.writes.map((one) => one.operation),
     ];
     this.writes = [...new Set([...writes.map(({ route }) => route), ...unreached])];
-    this.end(batch, batchesOf(batch, survey, experimentRunOf(world).settings.oracles));
+    const cases = proofs?.map((one) => one.case);
+    const batches = batchesOf(batch, survey, experimentRunOf(world).settings.oracles, cases);
+    if (cases === undefined) return this.end(batch, batches);
+    const routes = (this.writes = [...new Set(cases.flatMap(({ script }) => script.routes))]);
+    const jobs = batches.flatMap(({ task }) => (task.plan as Plan).jobs ?? []);
+    const reason =
+      'the experiment of its repro does not apply any more; if the fix has removed that code, delete the repro';
+    for (const { script } of cases.filter((one) => !jobs.some((job) => repeats(job, one))))
+      batch.skip('stale-repro', script.routes[0] as string, reason);
+    this.end(
+      batch,
+      batches,
+      batch.untested.filter(({ subject, isData }) => isData || routes.includes(subject)),
+    );
   }
 
   private *awaitStart(): Task {

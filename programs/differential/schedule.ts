@@ -3,7 +3,7 @@ import type { ExperimentBatch, Oracle } from '../../sim/world/experiment.ts';
 import { isWriteStep } from '../clients/sessions/step-resources.ts';
 import type { Batch } from './batch.ts';
 import { conflicts, intersects } from './calls.ts';
-import { ORACLE_OF, type Job, type Operation } from './plan.ts';
+import { ORACLE_OF, type Case, type Job, type Operation } from './plan.ts';
 import type { CachedRead } from './read-survey.ts';
 import { SHORT_LIFE } from './rules.ts';
 import { fills, prepares, sharedSteps } from './scripts.ts';
@@ -90,10 +90,19 @@ export function routesOf(job: Job): string[] {
   return job.kind === 'cache' && job.x.route === job.y.route ? [] : [job.x.route];
 }
 
+/** Returns whether a job tests the check and the routes of an earlier case. */
+export function repeats(job: Job, { oracle, script }: Case): boolean {
+  return (
+    ORACLE_OF[job.kind] === oracle && [job.x.route, ...routesOf(job)].every((route) => script.routes.includes(route))
+  );
+}
+
+/** With `cases`, it plans only the jobs that can find those again. */
 export function batchesOf(
   batch: Batch,
   { writes: all, rejected, reads: { cachedReads } }: Survey,
   oracles: readonly Oracle[],
+  cases?: readonly Case[],
 ): ExperimentBatch[] {
   const { habits } = batch.lab;
   // A read that only counts can go wrong only at a limit.
@@ -112,7 +121,8 @@ export function batchesOf(
     [...duringJobs(writes, rejected), ...(oracles.includes('race') ? pairsOf(batch, writes) : [])],
     byEffects.filter(({ effects }) => effects > 1).map(({ operation: x }) => ({ kind: 'kills', x })),
   ];
-  const batches = lists.flatMap((list) => {
+  const batches = lists.flatMap((whole) => {
+    const list = whole.filter((job) => cases?.some((one) => repeats(job, one)) ?? true);
     const { kind } = list[0] ?? {};
     if (kind === undefined || !oracles.includes(ORACLE_OF[kind])) return [];
     const { size, stride } = KINDS[kind];

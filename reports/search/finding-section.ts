@@ -79,6 +79,7 @@ function findingSection(group: GroupEntry, isFull: boolean, summary: SearchSumma
       joinedBlock('new data', finding.experiment?.newData ?? []),
       ...details(listBlock('recovery', recoveryText(finding))),
       literalBlock('replay', replayCommand),
+      literalBlock('retest', example.retestCommand),
       literalBlock('report', page, [pagePath ?? []].flat()),
       ...faultBlocks(finding),
       ...details(

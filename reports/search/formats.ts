@@ -1,9 +1,10 @@
 /** The reports of a search in each format. */
 import { PLAIN } from '../base/paint.ts';
+import { annotation } from '../formats/annotation.ts';
 import { junitDocument, junitFacts, junitProblem, type JunitCase } from '../formats/junit.ts';
 import type { TextOptions } from '../formats/text.ts';
 import type { PageAssets } from '../html/report.ts';
-import type { Section } from '../model/report.ts';
+import type { Report, Section } from '../model/report.ts';
 import { printMarkdown } from '../print/markdown.ts';
 import { printPage } from '../print/page.ts';
 import { printTerminal } from '../print/terminal.ts';
@@ -47,6 +48,8 @@ export const searchJson = (entry: SearchEntry): string =>
 export const orderJson = (entry: OrderEntry): string =>
   JSON.stringify({ ...entry.summary, report: orderReport(entry).outline }, null, 2);
 
+type Subject = Pick<SearchEntry['summary'], 'scenario' | 'seed' | 'known'>;
+
 /** CI systems merge test cases that have the same name, so the second one gets ` (2)`. */
 function repeatSuffix(section: Section, all: readonly Section[]): string {
   const position = all.filter(({ title }) => title === section.title).indexOf(section);
@@ -54,9 +57,7 @@ function repeatSuffix(section: Section, all: readonly Section[]): string {
 }
 
 /** Writes a test case for the search as a whole, one for each failure, and one for each known finding. */
-export function searchJunit(entry: SearchEntry, suite = 'orrery'): string {
-  const { scenario, seed, known } = entry.summary;
-  const { outline, sections } = searchReport(entry);
+function junitOf({ outline, sections }: Report, { scenario, seed, known }: Subject, suite = 'orrery'): string {
   const ofKind = (...kinds: readonly Section['kind'][]): readonly Section[] =>
     sections.filter(({ kind }) => kinds.includes(kind));
   const totals = ofKind('totals').map(({ title }) => title);
@@ -78,3 +79,47 @@ export function searchJunit(entry: SearchEntry, suite = 'orrery'): string {
   }));
   return junitDocument([whole, ...findings, ...accepted], suite);
 }
+
+export const searchJunit = (entry: SearchEntry, suite?: string): string =>
+  junitOf(searchReport(entry), entry.summary, suite);
+
+/** Annotates each failure with its replay command, any other reason why the search has not passed, and each warning. */
+function githubOf({ outline, sections }: Report, { summary, findings }: SearchEntry | OrderEntry): string {
+  const { status, groups, warnings } = outline;
+  const { scenario, seed } = summary;
+  const errors = outline.findings.flatMap(({ check, message }, i) => {
+    if (groups?.every((group) => group.findings[0] !== i)) return [];
+    const replay = findings[i]?.replayCommand;
+    return annotation('error', `${scenario}: ${check}`, [
+      message,
+      `seed ${seed}`,
+      ...(replay ? [`replay: ${replay}`] : []),
+    ]);
+  });
+  const totals = sections.filter(({ kind }) => kind === 'totals').map(({ title }) => title);
+  const isExplained = status === 'passed' || (status === 'failed' && errors.length > 0);
+  return [
+    ...errors,
+    ...(isExplained ? [] : [annotation('error', `${scenario}: ${status}`, [...totals, `seed ${seed}`])]),
+    ...warnings.map(({ code, message }) => annotation('warning', `${scenario}: ${code}`, [message])),
+  ].join('\n');
+}
+
+export type SearchFormats = Record<
+  'list' | 'json' | 'junit' | 'github',
+  (options: Pick<TextOptions, 'paint' | 'width'>) => string
+>;
+
+export const searchFormats = (entry: SearchEntry): SearchFormats => ({
+  list: (options) => searchText(entry, options),
+  json: () => searchJson(entry),
+  junit: () => searchJunit(entry),
+  github: () => githubOf(searchReport(entry), entry),
+});
+
+export const orderFormats = (entry: OrderEntry): SearchFormats => ({
+  list: (options) => orderText(entry, options),
+  json: () => orderJson(entry),
+  junit: () => junitOf(orderReport(entry), entry.summary),
+  github: () => githubOf(orderReport(entry), entry),
+});

@@ -93,7 +93,7 @@ export function regressionText(test: RegressionTest, isDesign = false, isCompose
   const why = differsBecause === undefined ? '' : `${differsBecause}; instead, `;
   const faults = withReadableTimes(test.faults) as readonly Fields[];
   const flags = Object.entries(params).map(([name, value]) => ` --param ${name}=${String(value)}`);
-  const advice = `${why}paste into the scenario as a regression test${flags.length === 0 ? '' : `, and run it with${flags.join('')}`}`;
+  const advice = `${why}to pin this one run, paste into a copy of the scenario${flags.length === 0 ? '' : `, and run it with${flags.join('')}`}`;
   if (!isDesign && !isCompose) {
     const calls = faults.map((fault) => `  ${constructorCall(fault)},`);
     const list = calls.length === 0 ? ['faults: () => [],'] : ['faults: () => [', ...calls, '],'];
@@ -103,7 +103,7 @@ export function regressionText(test: RegressionTest, isDesign = false, isCompose
   if (isCompose || entries.includes(undefined)) {
     const options = `${seed === undefined ? '' : ` --seed ${seed}`}${flags.join('')}`;
     return {
-      advice: `${why}save as a regression test, and run it with${options} --faults <file>`,
+      advice: `${why}to pin this one run, save these faults, and run it with${options} --faults <file>`,
       lines: [JSON.stringify(faults)],
     };
   }
@@ -123,15 +123,12 @@ export interface ScenarioFormat {
   readonly isCompose?: boolean;
 }
 
-const KEEP_REPRO =
-  'keep the repro as a regression test: orrery run <file> --faults <repro> fails until the bug is fixed';
-
 /** Returns the regression test of a finding, or the reason why it has none. Older search files have neither. */
 export function regressionOf(
   { regression, noRegression, repro }: Finding,
   { isDesign, isCompose }: ScenarioFormat = {},
 ): RegressionText | undefined {
   if (regression !== undefined) return regressionText(regression, isDesign, isCompose);
-  if ((repro?.sequences ?? repro?.experiment) !== undefined) return { advice: KEEP_REPRO, lines: [] };
-  return noRegression === undefined ? undefined : { advice: `no regression test, because ${noRegression}`, lines: [] };
+  if ((repro?.sequences ?? repro?.experiment) !== undefined) return undefined;
+  return noRegression === undefined ? undefined : { advice: `nothing to paste, because ${noRegression}`, lines: [] };
 }

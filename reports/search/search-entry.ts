@@ -59,6 +59,8 @@ export interface FindingEntry {
   readonly finding: Finding;
   /** The shell command that replays the failure. */
   readonly replayCommand: string;
+  /** The command that searches around the repro, and fails until the bug is fixed. */
+  readonly retestCommand?: string | undefined;
   /** The command that repeats each of the finding's `triggers`. */
   readonly triggerCommands?: readonly string[];
   /** The number of simulations that its report took. */

@@ -35,7 +35,8 @@ export function unfinishedReasons({ schedules, known, coverage }: SearchSummary)
  * scenario expects, unless it is a known finding.
  */
 function statusOf({ summary, determinism, extent }: SearchEntry): ReportStatus {
-  if (summary.notReproduced.length + (determinism?.diverged.length ?? 0) > 0) return 'not deterministic';
+  if (summary.notReproduced.length + (summary.coverage.unrepeatable ?? 0) + (determinism?.diverged.length ?? 0) > 0)
+    return 'not deterministic';
   if (experimentFailures(summary) > 0) return 'failed';
   const status = statusOfCounts({ ...summary, held: summary.held + (summary.known?.schedules ?? 0) });
   if (status !== undefined) return status;

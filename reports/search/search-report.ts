@@ -84,7 +84,7 @@ const knownSections = (summary: SearchSummary): readonly Section[] =>
     ],
   }));
 
-function determinismSections({ summary: { notReproduced }, determinism }: SearchEntry): readonly Section[] {
+function determinismSections({ summary: { notReproduced, coverage }, determinism }: SearchEntry): readonly Section[] {
   const { checked = 0, diverged = [] } = determinism ?? {};
   const [first] = diverged;
   const remarks: string[] = [];
@@ -92,6 +92,8 @@ function determinismSections({ summary: { notReproduced }, determinism }: Search
     remarks.push(
       `the failure in schedule ${truncatedList(notReproduced.map(String))} did not reproduce${determinism ? '' : '; use --check-determinism to find the divergence'}`,
     );
+  if (coverage.unrepeatable)
+    remarks.push(`${counted(coverage.unrepeatable, 'schedule')} gave different results in two runs`);
   const more = diverged.length > 1 ? `; so do ${diverged.length - 1} more of ${checked}` : '';
   if (first !== undefined) remarks.push(`schedule ${first.index} diverges in a fresh worker${more}`);
   const where = listBlock('where', first && divergenceText(first.divergence));
@@ -126,7 +128,12 @@ function experimentSections(summary: SearchSummary): readonly Section[] {
   const blocks = [
     gapBlock('not tested', false),
     gapBlock('not compared', true),
-    caveatBlock('no verdict', isUndecided && 'the search cannot pass, because its experiments tested no write'),
+    caveatBlock(
+      'no verdict',
+      isUndecided &&
+        'the search cannot pass, because its experiments ' +
+          (summary.from ? 'could not repeat a repro' : 'tested no write'),
+    ),
   ];
   return experimentCounts(summary).map((title) => ({ kind: 'totals', title, remarks: [], blocks }));
 }
@@ -135,6 +142,7 @@ function experimentSections(summary: SearchSummary): readonly Section[] {
 function untestedLine(summary: SearchSummary): readonly string[] {
   const kinds = Object.entries({
     'crashes of the role client': summary.restrictions?.sparesClients ? ['client'] : [],
+    'faults unlike those of the repros': summary.from ?? [],
     'some faults': gapLine(summary),
     'excluded faults': excludedFaults(summary),
     'checks in some schedules': [...notEvaluatedTexts(summary), ...(summary.coverage.reasons ?? [])],
@@ -168,7 +176,7 @@ function failureBlocks(
 
 function totalSections(entry: SearchEntry, status: ReportStatus, checks: readonly CheckRow[]): readonly Section[] {
   const { summary } = entry;
-  const { coverage, question, seed, profile, strategy = 'random' } = summary;
+  const { coverage, question, seed, profile, strategy = 'random', from } = summary;
   const [failures, ...work] = workTexts(summary);
   // The line about the schedules must not seem to count the failures of experiments.
   const isApart = experimentFailures(summary) > 0;
@@ -182,8 +190,7 @@ function totalSections(entry: SearchEntry, status: ReportStatus, checks: readonl
       'settings',
       [
         `seed ${seed}`,
-        `strategy ${strategy}`,
-        `profiles ${profile.replaceAll('+', ', ')}`,
+        ...(from ? [`from ${from.join(', ')}`] : [`strategy ${strategy}`, `profiles ${profile.replaceAll('+', ', ')}`]),
         ...changedTexts(entry),
       ].join('; '),
       [],

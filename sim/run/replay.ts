@@ -56,6 +56,14 @@ const schema = v.strictObject({
   status: v.picklist(['held', 'violated', 'undecided']),
   violated: v.array(v.string()),
   exercised: v.optional(v.strictObject({ faults: v.array(v.string()), routes: v.array(v.string()) })),
+  finding: v.optional(
+    v.strictObject({
+      check: v.string(),
+      params: v.array(v.string()),
+      steps: v.optional(v.array(v.unknown())),
+      storm: v.optional(v.strictObject({ seed: text, profile: text, k: wholeNumber })),
+    }),
+  ),
   operations: wholeNumber,
   digest: v.pipe(v.string(), v.regex(/^[0-9a-f]{16}$/, '16 hexadecimal digits')),
   engine: v.string(),
@@ -114,6 +122,7 @@ export function parseRepro(value: unknown, where = 'repro'): Repro {
     );
   try {
     parseSchedule(parsed.output.schedule);
+    parseSchedule(parsed.output.finding?.steps ?? []);
   } catch (error) {
     if (error instanceof ConfigError) error.message = `${where}: ${error.message}`;
     throw error;

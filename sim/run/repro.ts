@@ -51,6 +51,8 @@ export type Repro = LegacyFlags<true | undefined> & {
   violated: string[];
   /** For a failure of programs, the ids of the faults that had an effect, and the routes that succeeded. */
   exercised?: { faults: string[]; routes: string[] } | undefined;
+  /** Set if a search has written the repro. A replay ignores it. */
+  finding?: ReproFinding | undefined;
   /** The number of operations that clients started. */
   operations: number;
   /** The digest of the whole run, as 16 hexadecimal digits. */
@@ -61,6 +63,18 @@ export type Repro = LegacyFlags<true | undefined> & {
   code?: string | undefined;
   /** Other inputs of the run, such as program files, each with its version or digest. */
   uses?: { [name: string]: string } | undefined;
+};
+
+/** The facts with which a search finds the failure again after the code has changed. */
+type ReproFinding = {
+  /** The id of the check for which the run was shrunk. */
+  check: string;
+  /** The names of the parameters that did not have their defaults. */
+  params: string[];
+  /** The faults of `schedule` that started or ended right after a step, stated by those steps. */
+  steps?: unknown[] | undefined;
+  /** The storm in which it was found: the search's seed, the name of the profile, and the number of the storm. */
+  storm?: { seed: string; profile: string; k: number } | undefined;
 };
 
 type ReproLimits = {

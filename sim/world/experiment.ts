@@ -23,7 +23,7 @@ export type Oracle = keyof typeof EXPERIMENT_CHECKS;
  */
 export type ExperimentTask = {
   stage: 'survey' | 'batch' | 'proof' | 'reference';
-  /** JSON data that only the load generator reads. That of a survey is `{}`, or has the `sequences` of an exploration. */
+  /** JSON data that only the load generator reads. That of a survey can have the `sequences` of an exploration, and the plans of the `proofs` whose routes alone are tested. */
   plan: Record<string, unknown>;
 };
 

@@ -1,5 +1,5 @@
 /** The settings of one fault search. */
-import type { NemesisProfile, SearchStrategy } from '../../../sim/index.ts';
+import type { NemesisProfile, Repro, SearchStrategy } from '../../../sim/index.ts';
 import { hasPrograms } from '../../load/entry-points.ts';
 import type { LoadedScenario } from '../../load/load-scenario.ts';
 import type { Code } from './code-digest.ts';
@@ -20,6 +20,11 @@ export const shareOf = ({ number, of }: Shard, schedules: number): number =>
 
 export const runsPrograms = ({ bundle = '' }: Pick<LoadedScenario, 'bundle'>): boolean => hasPrograms(bundle);
 
+export interface SavedRepro {
+  readonly path: string;
+  readonly repro: Repro;
+}
+
 export interface SearchPlan {
   readonly one: LoadedScenario;
   readonly seed: string;
@@ -27,6 +32,8 @@ export interface SearchPlan {
   readonly params: Readonly<Record<string, unknown>>;
   readonly profiles: readonly NemesisProfile[];
   readonly strategy: SearchStrategy;
+  /** The repros around which to search, instead of by the profiles and the strategy. */
+  readonly from?: readonly SavedRepro[] | undefined;
   /** Whether the determinism check follows, which needs the digests of the runs. */
   readonly needsDigests?: boolean;
   /** The number of schedules across all shards, or Infinity. */

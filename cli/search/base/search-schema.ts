@@ -91,6 +91,7 @@ export const coverage = v.object({
       callError: v.exactOptional(v.string()),
     }),
   ),
+  unrepeatable: v.optional(count),
   ownSometimes: v.optional(recordOf(v.object({ runs: count, held: count }))),
   workWarnings: v.optional(
     v.array(

@@ -4,6 +4,7 @@ import type {
   Finding,
   OrderRules,
   OrderSummary,
+  Repro,
   ReproSource,
   RunResult,
   SearchOutcome,
@@ -44,6 +45,8 @@ export interface SearchSetting {
   /** The names of one or more profiles, which take turns (see MixedSearch). */
   readonly profiles: readonly string[];
   readonly strategy: SearchStrategy;
+  /** The repros around which to search. */
+  readonly repros?: readonly Repro[] | undefined;
   /** Whether every outcome needs its digest. Hashing takes time, so by default only a sample has one. */
   readonly needsDigests?: boolean | undefined;
   /** The request sequences of which each schedule replays some. */
@@ -218,4 +221,5 @@ export interface KeptFinding {
   /** The base name of the finding's files. */
   readonly base: string;
   readonly replayCommand: string;
+  readonly retestCommand?: string | undefined;
 }

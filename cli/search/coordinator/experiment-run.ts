@@ -125,8 +125,12 @@ export class ExperimentRun {
   private readonly owns = (batch: number): boolean => ownsBatch(this.plan.shard, batch);
 
   private get survey(): ExperimentRequest {
-    const { sequences = [] } = this.plan;
-    const task = { stage: 'survey' as const, plan: sequences.length === 0 ? {} : { sequences } };
+    const { sequences = [], from } = this.plan;
+    const proofs = from?.flatMap(({ repro }) => repro.experiment?.plan ?? []);
+    const task = {
+      stage: 'survey' as const,
+      plan: { ...(sequences.length > 0 && { sequences }), ...(proofs && { proofs }) },
+    };
     return { name: SURVEY, seedSuffix: SURVEY, task };
   }
 

@@ -9,7 +9,7 @@ import {
 } from '../../../sim/search/results/findings.ts';
 import type { Investigated } from '../../../sim/search/results/investigate.ts';
 import { groupFindings } from '../../../sim/search/results/summary.ts';
-import type { MixedSearch } from '../../../sim/search/strategies/mixed-search.ts';
+import type { Spaces } from '../../../sim/search/repros/repro-search.ts';
 import type { SearchProgressInfo } from '../../../reports/index.ts';
 import { LostWorker } from '../../host/watchdog.ts';
 import type { SearchPlan } from '../base/search-plan.ts';
@@ -30,7 +30,7 @@ interface Search {
   readonly plan: SearchPlan;
   readonly workers: Workers;
   readonly findings: Findings;
-  readonly mixed: MixedSearch;
+  readonly mixed: Spaces;
   /** Whether it has been interrupted or has met an error. */
   readonly isAborted: boolean;
   /** The time after which a run counts as hung, in milliseconds. */

@@ -82,7 +82,7 @@ interface LostTrial extends Trial {
 }
 
 function trialOf(space: SearchSpace, index: number, known: ScheduleJson | undefined): LostTrial {
-  const run = { seed: space.seedAt(index), params: space.params };
+  const run = space.inputsAt(index);
   if (known !== undefined) return { ...run, faults: parseSchedule(known) };
   const { strategy = 'alternate' } = space.options;
   const needsPilot = strategy === 'systematic' || ['reactive', 'storm', 'drill'].includes(space.turnAt(index).source);

@@ -11,7 +11,7 @@ import { EarlyStop } from '../../../sim/search/results/early-stop.ts';
 import { withExperiments } from '../../../sim/search/results/experiment-summary.ts';
 import { failureGroups } from '../../../sim/search/results/groups.ts';
 import { hasPrograms } from '../../../sim/search/trials/shrink-budget.ts';
-import { MixedSearch } from '../../../sim/search/strategies/mixed-search.ts';
+import { spacesOf, type Spaces } from '../../../sim/search/repros/repro-search.ts';
 import { emptySummary, Tally } from '../../../sim/search/results/tally.ts';
 import type { SearchProgressInfo } from '../../../reports/index.ts';
 import { verifyProbes, type Checkpoint, type SearchState } from '../files/checkpoint.ts';
@@ -70,7 +70,7 @@ export class SearchRun implements Interruptible {
   private readonly observer: Observer;
   /** The findings of schedules that lost their worker, by index, until their outcomes are processed. */
   private readonly lost = new Map<number, Finding>();
-  readonly mixed: MixedSearch;
+  readonly mixed: Spaces;
   /** The SLOs whose misses are not each shrunk. */
   private readonly objectives: readonly string[];
   private readonly earlyStop: EarlyStop;
@@ -113,7 +113,8 @@ export class SearchRun implements Interruptible {
     this.observer = observer;
     this.tally = new Tally(plan.known);
     this.empty = emptySummary(scenario, seed, params, profiles, strategy);
-    this.mixed = new MixedSearch(scenario, { seed, params, profiles, strategy });
+    const repros = plan.from?.map(({ repro }) => repro);
+    this.mixed = spacesOf(scenario, { seed, params, profiles, strategy }, repros);
     this.stopFlag = new Int32Array(new SharedArrayBuffer(4));
     this.nodes = topologyOf(scenario, params).nodes;
     const { nodes } = this;
@@ -129,6 +130,7 @@ export class SearchRun implements Interruptible {
       profiles: profiles.map(({ name }) => name),
       strategy,
       ...(plan.needsDigests === true && { needsDigests: true }),
+      ...(repros && { repros }),
       ...(plan.sequences && { sequences: plan.sequences }),
       ...knownSetting(plan.known),
       stop: this.stopFlag.buffer,

@@ -75,7 +75,9 @@ export class ResultFiles {
     const path = join(folder, `${base}.${repro === undefined ? 'faults' : 'repro'}.json`);
     this.keep(path, repro ?? schedule, paths);
     if (repro === undefined) return { finding, base, replayCommand: runCommand(finding, path, this.one, file) };
-    return { finding, base, replayCommand: replayCommandFor(path) };
+    const retestCommand =
+      this.one && ['orrery', 'search', nameOnCommandLine(this.one), '--from', path].map(quoted).join(' ');
+    return { finding, base, replayCommand: replayCommandFor(path), retestCommand };
   }
 
   /** Writes the first repro of these findings as the one that `orrery replay` takes by default. */
@@ -122,11 +124,13 @@ export function runCommand(
 
 /** Returns the command for a shard that consists of the finding's schedule alone, or that repeats the experiments. */
 function searchCommand({ index, experiment }: Finding, one: LoadedScenario | undefined, file: SearchFile): string {
-  const words = [
-    ['--seed', file.seed, '--strategy', strategyOf(file)],
-    (experiment === undefined ? file.profile.split('+') : []).flatMap((name) => ['--profile', name]),
-    Object.entries(file.changed ?? {}).flatMap(([name, value]) => ['--param', `${name}=${value}`]),
-    ['--schedules', `${index + 1}`, '--shard', `${index + 1}/${index + 1}`],
-  ].flat();
+  const words = file.from
+    ? ['--seed', file.seed, ...file.from.flatMap((path) => ['--from', path])]
+    : [
+        ['--seed', file.seed, '--strategy', strategyOf(file)],
+        (experiment === undefined ? file.profile.split('+') : []).flatMap((name) => ['--profile', name]),
+        Object.entries(file.changed ?? {}).flatMap(([name, value]) => ['--param', `${name}=${value}`]),
+        ['--schedules', `${index + 1}`, '--shard', `${index + 1}/${index + 1}`],
+      ].flat();
   return `orrery search ${one === undefined ? '…' : quoted(nameOnCommandLine(one))} ${words.map(quoted).join(' ')}`;
 }

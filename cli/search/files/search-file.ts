@@ -59,6 +59,7 @@ const schema = v.looseObject({
   seed: v.pipe(v.string(), v.minLength(1, 'a non-empty string')),
   profile: v.string(),
   strategy: v.optional(v.picklist(SEARCH_STRATEGIES, `one of ${SEARCH_STRATEGIES.join(', ')}`), 'random'),
+  from: v.optional(v.array(v.string())),
   params: recordOf(v.unknown()),
   schedules: count,
   held: count,

@@ -20,11 +20,13 @@ import { runsPrograms } from '../base/search-plan.ts';
 export const formatOf = ({ file = '' }: Partial<LoadedScenario> = {}): ScenarioFormat =>
   isComposeFile(file) ? { isCompose: true } : { isDesign: /\.ya?ml$/i.test(file) };
 
+const RETEST = 'keep the repro as a regression test; this command fails until the bug is fixed';
+
 const VARIED_TIMING_ROW = ['timing', 'varied by this seed, as on a busy machine'] as const;
 
 /** A finding without a repro has no report. */
 export function withPage(
-  { finding, base, replayCommand }: KeptFinding,
+  { finding, base, replayCommand, retestCommand }: KeptFinding,
   { folder, index, one: given, kind }: ReportTarget,
 ): FindingEntry {
   const { repro } = finding;
@@ -39,7 +41,8 @@ export function withPage(
     finding,
     record: (dated) => whole ?? repeatForPage(one, dated, kind),
   });
-  const regression = regressionOf(finding, formatOf(one));
+  const regression =
+    retestCommand === undefined ? regressionOf(finding, formatOf(one)) : { advice: RETEST, lines: [retestCommand] };
   const entry = {
     result,
     replayCommand,

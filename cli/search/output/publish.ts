@@ -113,12 +113,17 @@ export async function publish(
   const examples = new Set(failureGroups(file.findings).map(({ example }) => example));
   const findings: FindingEntry[] = [];
   for (const own of kept) {
-    const { finding, replayCommand } = own;
+    const { finding, replayCommand, retestCommand } = own;
     const written = examples.has(finding)
       ? (earlyReportOf(own, files) ?? (warm && (await reportOnWorker(own, where, warm))))
       : { finding, replayCommand };
     const triggerCommands = (finding.triggers ?? []).map((trigger) => commandWith(trigger, one, file));
-    findings.push({ ...(written ?? (await inOwnTurn(() => withPage(own, where)))), ...formatOf(one), triggerCommands });
+    findings.push({
+      ...(written ?? (await inOwnTurn(() => withPage(own, where)))),
+      ...formatOf(one),
+      retestCommand,
+      triggerCommands,
+    });
   }
   const counted = { ...file, extraRuns: findings.reduce((sum, { runs = 0 }) => sum + runs, file.extraRuns) };
   files.write(counted);

@@ -1,16 +1,25 @@
 /** Writes and prints the findings of a search, and determines its exit code. */
-import { searchJson, searchJunit } from '../../../reports/search/formats.ts';
+import { dirname } from 'node:path';
+import { searchFormats, type SearchFormats } from '../../../reports/search/formats.ts';
 import { searchOutline } from '../../../reports/search/search-outline.ts';
 import type { Warning, WarningPolicy } from '../../../sim/base/warning.ts';
 import { SimulationError } from '../../../sim/index.ts';
 import { withMismatches } from '../../../sim/search/known/mismatch.ts';
-import { searchText, type SearchEntry } from '../../../reports/index.ts';
+import type { SearchEntry } from '../../../reports/index.ts';
+import { parseReporter } from '../../args/parse-reporter.ts';
+import { SEARCH_REPORTERS } from '../../args/search-options.ts';
 import type { PageKind } from '../../args/shared-options.ts';
 import { Exit, ExitCode, exitCodeFor } from '../../host/exit-codes.ts';
-import { writeAtomically } from '../../host/files.ts';
+import { checkWritable, writeAtomically } from '../../host/files.ts';
 import type { LoadedScenario } from '../../load/load-scenario.ts';
 import type { Terminal } from '../../host/terminal.ts';
-import { documentOnStdout, paintFor, type Reporter } from '../../run/reporters.ts';
+import {
+  chosenReporters,
+  documentOnStdout,
+  paintFor,
+  type Reporter,
+  type ReporterArguments,
+} from '../../run/reporters.ts';
 import { publish, searchReportPath, unpublished, type Caveats, type WarmWorkers } from './publish.ts';
 import type { SearchFile } from '../files/search-file.ts';
 import type { ResultFiles } from '../files/result-files.ts';
@@ -20,7 +29,6 @@ export interface Outputs {
   /** The scenario, or undefined if it is not available. */
   readonly one: LoadedScenario | undefined;
   readonly pages: PageKind;
-  readonly json: boolean;
   readonly policy: WarningPolicy;
   /** The warnings that the search has printed while it ran. */
   readonly notices?: readonly Warning[];
@@ -29,26 +37,23 @@ export interface Outputs {
    * @defaultValue This thread replays them.
    */
   readonly warm?: WarmWorkers | undefined;
-  /**
-   * The formats in which the findings are printed or written. HTML reports are always written.
-   * @defaultValue JSON if `json` is set, and otherwise the list.
-   */
-  readonly reporters?: readonly Reporter[] | undefined;
+  /** The formats in which the findings are printed or written. HTML reports are always written. */
+  readonly reporters: readonly Reporter[];
+}
+
+/** @throws ConfigError if a reporter is unknown, or its file cannot be written. */
+export function searchReporters(args: Pick<ReporterArguments, 'reporter' | 'json'>): readonly Reporter[] {
+  for (const word of args.reporter ?? []) {
+    const { path } = parseReporter(word, SEARCH_REPORTERS);
+    if (path !== undefined) checkWritable(dirname(path), '--reporter');
+  }
+  return chosenReporters({ ...args, out: '' }, process.env['GITHUB_ACTIONS'] === 'true');
 }
 
 /** Writes the files and prints the findings. The findings are printed even if writing fails. */
 export async function deliverSearch(
   searched: SearchFile,
-  {
-    files,
-    one,
-    pages,
-    json,
-    warm,
-    policy,
-    notices: printed = [],
-    reporters = [{ name: json ? 'json' : 'list' }],
-  }: Outputs,
+  { files, one, pages, warm, policy, notices: printed = [], reporters }: Outputs,
   terminal: Terminal,
 ): Promise<void> {
   const file = withMismatches(searched);
@@ -69,19 +74,24 @@ export async function deliverSearch(
   terminal.err(`search file: ${files.path}`);
 }
 
-/** Prints or writes the findings for each reporter. */
 function printSearch(entry: SearchEntry, reporters: readonly Reporter[], terminal: Terminal): void {
   // `assertHolds` asks for the outline in a file, because it shows the terminal's report to its user.
   const handOver = process.env['ORRERY_OUTLINE_FILE'];
   if (handOver !== undefined) writeAtomically(handOver, JSON.stringify(searchOutline(entry)));
+  printFormats(searchFormats(entry), reporters, terminal);
+}
+
+/** Prints or writes the findings for each reporter. */
+export function printFormats(formats: SearchFormats, reporters: readonly Reporter[], terminal: Terminal): void {
   for (const { name, path } of reporters) {
-    if (name !== 'list' && name !== 'json' && name !== 'junit') continue;
-    const usesStderr = name === 'list' && documentOnStdout(reporters);
+    if (name === 'html' || name === 'silent') continue;
+    // GitHub reads workflow commands from either stream.
+    const usesStderr = (name === 'list' || name === 'github') && documentOnStdout(reporters);
     const paint = paintFor(path === undefined && (usesStderr ? terminal.errColour : terminal.colour));
     const width = path === undefined ? (usesStderr ? terminal.errWidth : terminal.width) : undefined;
-    const text =
-      name === 'list' ? searchText(entry, { paint, width }) : name === 'json' ? searchJson(entry) : searchJunit(entry);
+    const text = formats[name]({ paint, width });
     if (path !== undefined) writeAtomically(path, `${text}\n`);
+    else if (text === '') continue;
     else if (usesStderr) terminal.err(text);
     else terminal.out(text);
   }

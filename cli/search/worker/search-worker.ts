@@ -9,6 +9,8 @@ import {
   run,
   scheduleJson,
   SimulationError,
+  type Repro,
+  type RunResult,
   type Scenario,
   type SearchSpace,
   type Trial,
@@ -21,7 +23,7 @@ import { withSharedBaseline } from '../../../sim/run/shared-baseline.ts';
 import { preferringNew } from '../../../sim/search/known/prefer-new.ts';
 import { triaged, type TriagedOutcome } from '../../../sim/search/known/triage.ts';
 import { runnerFor } from '../../../sim/search/results/investigate.ts';
-import { MixedSearch } from '../../../sim/search/strategies/mixed-search.ts';
+import { spacesOf, type Spaces } from '../../../sim/search/repros/repro-search.ts';
 import type { PilotProgress } from '../../../sim/search/strategies/sources.ts';
 import { outcomeFrom } from '../../../sim/search/strategies/search.ts';
 import { exampleBudget } from '../../../sim/search/trials/shrink-budget.ts';
@@ -33,6 +35,7 @@ import { withHostGuard } from '../../host/host-guard.ts';
 import { postNote, serve, watched } from '../../host/run-activity.ts';
 import { loadWorkerScenario } from '../../load/worker-scenario.ts';
 import { recordAgain } from '../../run/recordings.ts';
+import { undecidedIfStale } from '../../run/stale-repro.ts';
 import { runOrderSearch } from './order-worker.ts';
 import { RunObserver } from './run-observer.ts';
 import {
@@ -74,7 +77,7 @@ const textOf = (error: Error): string => messageOf(error, setting.base);
 let scenario: Promise<Scenario> | undefined;
 let observer = new RunObserver();
 /** The fault search, created by its first task. */
-let search: MixedSearch | undefined;
+let search: Spaces | undefined;
 /** The number of runs of the current task. */
 let runs = 0;
 let isInvestigating = false;
@@ -167,7 +170,7 @@ const observed = (loaded: Scenario): Scenario =>
       build(context) {
         const world = context.world as World;
         observer.follow(world);
-        if (world.experiment === undefined)
+        if (world.experiment === undefined && setting.repros === undefined)
           world.sequences ??= setting.sequences && sequencesFor(setting.sequences, world.seed);
         return loaded.build(context);
       },
@@ -175,10 +178,16 @@ const observed = (loaded: Scenario): Scenario =>
     { hasMilestones: runsPrograms(setting.source ?? {}) },
   );
 
-function searchOf(loaded: Scenario): MixedSearch {
-  const { seed, params, profiles, strategy } = setting;
-  search ??= new MixedSearch(loaded, { seed, params, strategy, profiles: profiles.map((name) => profileNamed(name)) });
-  return search;
+/** A neighbour can make up for a fault that has lost its effect, but not for a route that is gone. */
+const reviewRoutes = (result: RunResult, repro: Repro): RunResult =>
+  undecidedIfStale({ ...result, faults: [] }, repro).status === result.status
+    ? result
+    : undecidedIfStale(result, repro);
+
+function searchOf(loaded: Scenario): Spaces {
+  const { seed, params, strategy, repros } = setting;
+  const profiles = setting.profiles.map((name) => profileNamed(name));
+  return (search ??= spacesOf(loaded, { seed, params, strategy, profiles }, repros, reviewRoutes));
 }
 
 const publish: PilotProgress = (faults) => pulse.publish(scheduleJson(faults));
@@ -186,7 +195,7 @@ const publish: PilotProgress = (faults) => pulse.publish(scheduleJson(faults));
 /** Returns the trial with this index. If its faults are known, no pilot runs. */
 function trialAt(space: SearchSpace, index: number, known: ScheduleJson | undefined): Trial {
   if (known === undefined) return space.trial(index, publish);
-  return { seed: space.seedAt(index), params: space.params, faults: parseSchedule(known) };
+  return { ...space.inputsAt(index), faults: parseSchedule(known) };
 }
 
 /** A worker warns only once, so that other warnings keep their place. */
@@ -219,12 +228,13 @@ function runSchedule(space: SearchSpace, index: number): TriagedOutcome {
   const seed = space.seedAt(index);
   const runner = runnerFor(space, seed);
   const before = runs;
+  let isUnrepeatable = false;
   const evaluated = space.evaluate(index, {
     progress: publish,
     needsDigest: setting.needsDigests === true,
     confirm: (trial) => runner.of(trial),
     keep: (trial, failed) => runner.add(trial, failed),
-    diverged: () => warnOfDivergence(seed),
+    diverged: (isRepeated) => (isRepeated ? (isUnrepeatable = true) : warnOfDivergence(seed)),
   });
   // These schedules share one run without faults, so its place in the count would depend on the workers.
   const sharesBaseline = setting.strategy === 'systematic' && runsPrograms(setting.source ?? {});
@@ -233,7 +243,8 @@ function runSchedule(space: SearchSpace, index: number): TriagedOutcome {
     pulse.beat();
     publish(faults);
   });
-  return { ...outcome, reruns: Math.max(0, unknownToRunner + runner.count - 1) };
+  const coverage = isUnrepeatable ? { ...outcome.coverage, unrepeatable: 1 } : outcome.coverage;
+  return { ...outcome, coverage, reruns: Math.max(0, unknownToRunner + runner.count - 1) };
 }
 
 function lookInto(loaded: Scenario, inquiry: InvestigationRequest): Investigation {

@@ -68,6 +68,8 @@ export interface Coverage {
   readonly vacuity?: Vacuity;
   /** @internal Like `sometimes`, for the run with the scenario's own seed and faults. Absent if it was not made. */
   readonly ownSometimes?: Coverage['sometimes'];
+  /** The number of schedules that gave different results in two identical runs. Absent if none did. */
+  readonly unrepeatable?: number;
   /** For each fault kind, the number of faults planned and the number that had no effect. */
   readonly faults: Readonly<Record<string, Counts<'planned' | 'ineffective'>>>;
   /**

@@ -12,7 +12,6 @@
 import { ConfigError } from '../../base/errors.ts';
 import { checkIdOf } from '../../check/core/check-id.ts';
 import type { Fault } from '../../faults/core/fault.ts';
-import { parseSchedule } from '../../faults/core/schedule.ts';
 import { Reanchoring } from '../shrinking/reanchor.ts';
 import { otherKinds } from '../shrinking/weaken.ts';
 import type { SearchOutcome, SearchSpace } from '../strategies/search.ts';
@@ -190,7 +189,7 @@ export function triaged(
   beforeRun?: (trial: Trial) => void,
 ): TriagedOutcome {
   if (outcome.violated.length === 0 || entries.length === 0) return outcome;
-  const trial = { seed: outcome.seed, params: space.params, faults: parseSchedule(outcome.schedule) };
+  const trial = space.trialOf(outcome);
   const { open, occurred, matched } = new Triage(space, runs, entries, beforeRun).visit(trial);
   // The failure did not repeat. Its investigation reports that.
   if (open.size + occurred.size === 0) return outcome;

@@ -1,6 +1,6 @@
 /** Turns a shrunk failure into the fields of its finding. It makes no run. */
 import { witnessTime } from '../../base/witness-time.ts';
-import { isCheckNamed } from '../../check/core/check-id.ts';
+import { checkIdOf, isCheckNamed } from '../../check/core/check-id.ts';
 import type { Verdict } from '../../check/core/verdict.ts';
 import { scheduleJson, type FaultSchedule } from '../../faults/core/schedule.ts';
 import { reproOf } from '../../run/repro.ts';
@@ -52,11 +52,12 @@ interface Evidence {
 }
 
 export function describe(
-  { scenario, nemesis, objectives, safetyOnly }: SearchSpace,
+  space: SearchSpace,
   outcome: SearchOutcome,
   property: string,
   { drawn, minimised, table, errorText, limits, operations }: Evidence,
 ): Finding {
+  const { scenario, nemesis, objectives, safetyOnly } = space;
   const { trial, result, thrown, runs, steps, ended } = minimised;
   if (thrown instanceof CheckError) throw thrown;
   const shown = result ?? abortedResult(thrown);
@@ -67,6 +68,12 @@ export function describe(
   const isReduced = (trial.limited ?? trial.sequences ?? steps.nodes) !== undefined && load.to < load.from;
   const { nodes } = topologyOf(scenario, trial.params);
   const alsoViolates = result === undefined ? [] : otherViolations(result, verdict, safetyOnly);
+  const storm = space.stormOriginAt(outcome.index);
+  const finding = {
+    check: verdict === undefined ? property : checkIdOf(verdict),
+    params: Object.keys(trial.params).filter((name) => trial.params[name] !== scenario.params[name]?.default),
+    ...(storm && { storm }),
+  };
   return {
     property,
     ...(kind ?? (thrown && { violation: classifyError(thrown) })),
@@ -85,6 +92,6 @@ export function describe(
     ...(result === undefined ? { broken: { seed: trial.seed, params: trial.params } } : {}),
     minimising: { runs, steps, ended, ...limits, ...(isReduced && { load }) },
     necessity: table,
-    ...(shown && { repro: reproOf(shown) }),
+    ...(shown && { repro: { ...reproOf(shown), finding } }),
   };
 }

@@ -162,13 +162,14 @@ export function resultsOf(
     ...survey.untested.filter(({ code, subject }) => code !== 'no-successful-request' || !planned.has(subject)),
   ];
   const tested = [...new Set(reports.flatMap((report) => report.tested))];
+  const isStale = untested.some(({ code }) => code === 'stale-repro');
   return {
     findings: findingsOf('finding'),
     known: entries.map((entry) => entriesFor(shown.filter((one) => accepts(entry, one)))),
     summary: {
       executions: reports.reduce((sum, { executions }) => sum + executions, 0),
       ...(survey.writes && { writes: survey.writes }),
-      ...(tested.length === 0 && mustTestWrites(survey, owns) && { isUndecided: true }),
+      ...((isStale || (tested.length === 0 && mustTestWrites(survey, owns))) && { isUndecided: true }),
       tested,
       checks: countsByCheck(log, survey, groups),
       untested: distinct(untested, (gap) => canonicalJson(gap)),

@@ -2,7 +2,7 @@
 import { isCheckNamed } from '../../check/core/check-id.ts';
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { conditionsOf } from '../../base/run-seed.ts';
-import { parseSchedule, scheduleJson, withoutFault } from '../../faults/core/schedule.ts';
+import { scheduleJson, withoutFault } from '../../faults/core/schedule.ts';
 import { withSharedBaseline } from '../../run/shared-baseline.ts';
 import { describe, remainingOf } from './describe.ts';
 import { identify, otherTriggers } from '../known/identify.ts';
@@ -152,7 +152,7 @@ function findNew(inquiry: Inquiry, outcome: SearchOutcome): Finding | undefined 
   const { known = [], stop, isTriggerOnly } = options;
   const storm = isTriggerOnly ? undefined : space.stormAt(outcome.index);
   if (known.length === 0) return analyse(inquiry, outcome, storm);
-  const drawn = { seed: outcome.seed, params: space.params, faults: parseSchedule(outcome.schedule) };
+  const drawn = space.trialOf(outcome);
   const { trial, way = '' } = new Triage(space, runs, known, stop).visit(drawn).open.get(property) ?? {};
   if (trial === undefined) return undefined;
   const rerun = { ...outcome, schedule: scheduleJson(trial.faults), violated: [property], ways: [way] };
@@ -174,7 +174,7 @@ function analyse(inquiry: Inquiry, outcome: SearchOutcome, storm?: StormPlan): F
   const budget = isTriggerOnly ? Math.min(minimiseRuns, TRIGGER_BUDGET) : minimiseRuns;
   const isQuick = budget > 0 && onlyRemovesFaults(nemesis.topology, budget);
   const limits = { budget, ...(isQuick && { onlyRemoves: true as const }), ...(isTriggerOnly && { isTriggerOnly }) };
-  let drawn: Trial = { seed: outcome.seed, params: space.params, faults: parseSchedule(outcome.schedule) };
+  let drawn = space.trialOf(outcome);
   const operations = runs.of(drawn).result?.operations.length ?? 0;
   const most = runLimitsOf(budget, runs.count);
   const fullLoad = new FullLoadRuns(runs);
@@ -206,10 +206,11 @@ function analyse(inquiry: Inquiry, outcome: SearchOutcome, storm?: StormPlan): F
   const shrunk = { drawn, minimised, table, evaluation, budget, isQuick, most };
   const impact = (isThorough: boolean): Partial<Finding> =>
     serviceImpact(space, drawn, property, { minimised, fullLoad, isThorough });
+  const described = findingOf(minimised, table);
   const finding: Finding = {
-    ...findingOf(minimised, table),
+    ...described,
     ...(runs.within(most.explaining, () => impact(!isOver())) ?? impact(false)),
-    ...(isTriggerOnly ? { noRegression: ONLY_TRIGGER } : regressionFields(inquiry, shrunk)),
+    ...(isTriggerOnly ? { noRegression: ONLY_TRIGGER } : regressionFields(inquiry, shrunk, described)),
   };
   return { ...finding, ...identitiesOf(inquiry, finding, shrunk), ...futureOf(inquiry, minimised) };
 }
@@ -225,8 +226,8 @@ interface Shrunk {
   readonly most: RunLimits;
 }
 
-/** Returns the regression test, and the necessity table with the timing of its faults. */
-function regressionFields(inquiry: Inquiry, shrunk: Shrunk): Partial<Finding> {
+/** Returns the regression test, and the necessity table and the repro with the timing of their faults. */
+function regressionFields(inquiry: Inquiry, shrunk: Shrunk, { repro }: Finding): Partial<Finding> {
   const { runs, property, options } = inquiry;
   const { drawn, minimised, table, evaluation, budget, isQuick, most } = shrunk;
   if (budget === 0) return { noRegression: 'shrinking is turned off' };
@@ -244,7 +245,9 @@ function regressionFields(inquiry: Inquiry, shrunk: Shrunk): Partial<Finding> {
     ? NEEDS_REQUESTS
     : (afford(() => new RegressionTests(runs, evaluation).find(failure, stop)) ?? OUT_OF_RUNS);
   const timed = timing?.explained(table) ?? table;
+  const steps = [...scheduleJson(timing?.steps ?? [])];
   return {
+    ...(repro?.finding && steps.length > 0 && { repro: { ...repro, finding: { ...repro.finding, steps } } }),
     necessity: afford(() => withKnown(timed, inquiry, trial)) ?? timed,
     ...(typeof regression === 'string' ? { noRegression: regression } : { regression }),
   };
@@ -275,7 +278,7 @@ function identitiesOf(
   const identity = runs.within(most.identifying, () => identify(runs, minimised, options));
   if (identity === undefined) return {};
   const identities = [identity];
-  const storm = { seed, params: space.params, faults: parseSchedule(drawn) };
+  const storm = space.trialOf({ ...finding, schedule: drawn });
   if (conditionsOf(seed).isStorm && budget > 0 && !isTriggerOnly)
     runs.within(most.explaining, () => {
       for (const other of otherTriggers(space, runs, storm, [...known, identity], options)) identities.push(other);

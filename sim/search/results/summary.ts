@@ -186,6 +186,8 @@ export interface SearchSummary {
   readonly profile: string;
   /** How the schedules were generated. Summaries from before release 0.3.0 do not have it, which means `random`. */
   readonly strategy?: SearchStrategy;
+  /** The repros of `--from`, which have then replaced the profiles and the strategy. */
+  readonly from?: readonly string[];
   readonly params: Readonly<Record<string, unknown>>;
   /** The number of schedules that were run. The following fields count them by status. */
   readonly schedules: number;

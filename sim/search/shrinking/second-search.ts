@@ -58,7 +58,7 @@ export function searchAgain(runs: TrialRuns, plan: StormPlan, drawn: Trial, opti
   options.progress?.(best.trial);
   const random = new RandomStream(drawn.seed, 'second search');
   for (let k = 1; best.size > SMALL && oracle.spend(); k++) {
-    const run = { seed: keepsSeed ? drawn.seed : siblingSeed(drawn.seed, k), params: drawn.params };
+    const run = { ...drawn, seed: keepsSeed ? drawn.seed : siblingSeed(drawn.seed, k) };
     const mix = varied(best, plan, random);
     const storm = (): Storm => new Storm({ ...plan, mix }, `${mix.seed}/${k}`);
     const piloted = evaluatedPilotRun(runs.scenario, run, storm(), (faults) => faults);

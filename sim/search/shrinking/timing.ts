@@ -3,6 +3,7 @@ import type { Micros } from '../../base/time.ts';
 import { actionText } from '../../faults/core/fault-step.ts';
 import type { Fault } from '../../faults/core/fault.ts';
 import type { FaultSchedule } from '../../faults/core/schedule.ts';
+import { isStatedByStep } from '../../run/resolve-steps.ts';
 import type { Scenario } from '../../run/scenario.ts';
 import { Anchors, mayBeTargeted, type Form } from './anchors.ts';
 import type { Anchor } from './step-names.ts';
@@ -55,9 +56,15 @@ export class Timing {
   *forms(earliest: Micros, forms: readonly Form[]): Generator<FaultSchedule> {
     const { trial, anchors } = this;
     if (anchors === undefined || this.texts.size === 0) return;
-    for (const form of forms)
-      yield anchors.stated(trial.faults, form, earliest, ({ id, at }) => this.texts.has(id) || mayBeTargeted(at));
+    for (const form of forms) yield anchors.stated(trial.faults, form, earliest, this.follows);
   }
+
+  /** Returns the faults that start or end at a step, stated by it. */
+  get steps(): FaultSchedule {
+    return this.anchors?.stated(this.trial.faults, 'exact', 0, this.follows).filter(isStatedByStep) ?? [];
+  }
+
+  private readonly follows = ({ id, at }: Fault): boolean => this.texts.has(id) || mayBeTargeted(at);
 
   private fails(trial: Trial): boolean {
     const { property, safetyOnly = false, way } = this.evaluation;

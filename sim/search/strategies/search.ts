@@ -13,7 +13,7 @@ import { oneOf } from '../../base/one-of.ts';
 import { withExtension, type Extension } from '../../base/run-seed.ts';
 import type { Micros } from '../../base/time.ts';
 import { isObjective } from '../../check/core/applicability.ts';
-import { schedule, scheduleJson } from '../../faults/core/schedule.ts';
+import { parseSchedule, schedule, scheduleJson } from '../../faults/core/schedule.ts';
 import { resolveLimits, usualQuietBefore } from '../../faults/nemesis/limits.ts';
 import type { NemesisProfile } from '../../faults/nemesis/profile.ts';
 import {
@@ -27,6 +27,7 @@ import {
 import { readParams } from '../../run/params.ts';
 import { evaluatedPilotRun } from '../../run/pilot-verdicts.ts';
 import { pilotRun } from '../../run/pilot.ts';
+import type { Repro } from '../../run/repro.ts';
 import type { Scenario } from '../../run/scenario.ts';
 import { extendedNemesis, nemesisOf, type NemesisOf } from '../../run/topology-of.ts';
 import type { World } from '../../world/world.ts';
@@ -135,6 +136,8 @@ export interface SearchOutcome {
   readonly coverage: Coverage;
 }
 
+export type StormOrigin = NonNullable<NonNullable<Repro['finding']>['storm']>;
+
 /** One in this many schedules takes no shortcut. It is a prime, so that the sample covers all profiles that take turns. */
 const SAMPLE_PERIOD = 53;
 
@@ -142,8 +145,8 @@ interface Evaluating {
   readonly progress?: PilotProgress | undefined;
   /** If false, only the outcomes of the sample have a digest. */
   readonly needsDigest: boolean;
-  /** Called if a pilot run and its rerun differ. The outcome is the rerun's. */
-  readonly diverged?: () => void;
+  /** Called if a pilot run and its rerun differ. `isRepeated` says that two plain runs differ too. The outcome is the rerun's. */
+  readonly diverged?: (isRepeated: boolean) => void;
   /** Reruns a failed pilot run with a digest, so that the caller can keep the result for its investigation. */
   readonly confirm?: (trial: Trial) => Attempt;
   /** Receives a failed run of programs. It is too expensive to repeat here, and its investigation confirms it. */
@@ -224,6 +227,22 @@ export class SearchSpace {
     return withExtension(runSeedOf(seed, strategy, index, this.subject), this.extensionAt(index));
   }
 
+  /**
+   * Returns the inputs of the run with this index, other than its faults.
+   * @internal
+   */
+  inputsAt(index: number): Omit<Trial, 'faults'> {
+    return { seed: this.seedAt(index), params: this.params };
+  }
+
+  /**
+   * Returns the trial of a schedule whose faults are known.
+   * @internal
+   */
+  trialOf({ index, seed, schedule: json }: Pick<SearchOutcome, 'index' | 'seed' | 'schedule'>): Trial {
+    return { ...this.inputsAt(index), seed, faults: parseSchedule(json) };
+  }
+
   /** @internal */
   turnAt(index: number): Turn {
     return turnOf(this.options.strategy ?? 'alternate', index, this.subject);
@@ -253,13 +272,19 @@ export class SearchSpace {
     return source === 'storm' ? this.sourcesAt(index).stormPlan(k) : undefined;
   }
 
+  /** @internal */
+  stormOriginAt(index: number): StormOrigin | undefined {
+    const { source, k } = this.turnAt(index);
+    return source === 'storm' ? { seed: this.options.seed, profile: this.options.profile.name, k } : undefined;
+  }
+
   /**
    * Returns the trial with this index. The result is deterministic. A reactive or systematic schedule can take a pilot
    * run, which passes its faults to `progress` whenever they change.
    * @throws ConfigError if the index is not below `size`.
    */
   trial(index: number, progress?: PilotProgress): Trial {
-    const run = { seed: this.seedAt(index), params: this.params };
+    const run = this.inputsAt(index);
     if (this.plan !== undefined) {
       const faults = this.plan.faultsAt(index, progress);
       if (faults === undefined)
@@ -292,22 +317,31 @@ export class SearchSpace {
     const isKept = keep !== undefined && hasPrograms(this.nemesis.topology);
     const hasDigest = needsDigest || isSampled || isKept;
     const scenario = this.#inputWatch.scenarioAt(index, hasDigest ? this.scenario : screening(this.scenario));
-    const run = { seed: this.seedAt(index), params: this.params };
+    const run = this.inputsAt(index);
     const { pilot, complete } = this.pilotingAt(index);
     const piloted = pilot && evaluatedPilotRun(scenario, run, pilot, complete, progress);
     const trial = piloted === undefined ? this.trial(index, progress) : { ...run, faults: piloted.faults };
     progress?.(trial.faults);
-    const outcomeOf = (one: Attempt): SearchOutcome => outcomeFrom(index, trial, one, this.safetyOnly, this);
+    const outcomeOf = (one: Attempt): SearchOutcome => this.outcomeOf(index, trial, one);
     const first = piloted?.result && outcomeOf(piloted);
     if (first !== undefined && first.status !== 'violated' && !isSampled) return first;
     const rerun = (first?.status === 'violated' && (isKept ? piloted : confirm?.(trial))) || attempt(scenario, trial);
     const second = outcomeOf(rerun);
     if (isKept && second.violated.length > 0) keep(trial, rerun);
     const outcome = first === undefined || hasDigest ? second : { ...second, digest: first.digest };
-    if (first !== undefined && diverged !== undefined && comparable(first) !== comparable(outcome)) diverged();
+    if (first !== undefined && diverged !== undefined && comparable(first) !== comparable(outcome)) {
+      const plain = (): string => comparable(outcomeOf(attempt(this.scenario, trial)));
+      const reference = plain();
+      diverged(plain() !== reference);
+    }
     const judged = withoutExtensionEffects(scenario, trial, rerun);
     const final = judged === rerun ? outcome : { ...outcomeOf(judged), digest: outcome.digest };
     return this.plan?.complete(final) ?? final;
+  }
+
+  /** @internal */
+  protected outcomeOf(index: number, trial: Trial, ended: Attempt): SearchOutcome {
+    return outcomeFrom(index, trial, ended, this.safetyOnly, this);
   }
 
   private sourcesAt(index: number): ScheduleSources {
@@ -319,7 +353,8 @@ export class SearchSpace {
     return new ScheduleSources(nemesis, { seed, profile, freeze, recovery: this.scenario.recovery });
   }
 
-  private pilotingAt(index: number): Piloting {
+  /** @internal */
+  protected pilotingAt(index: number): Piloting {
     const { source, k } = this.turnAt(index);
     return this.sourcesAt(index)[source](k);
   }

@@ -1,0 +1,136 @@
+/** Turns the options of `orrery search` into its plan. */
+import { availableParallelism } from 'node:os';
+import {
+  canonicalJson,
+  ConfigError,
+  nemesisOf,
+  profileNamed,
+  type NemesisProfile,
+  type Scenario,
+} from '../../../sim/index.ts';
+import { defaultBudget } from '../../../sim/search/trials/shrink-budget.ts';
+import { minimiseRunsFrom, requireInteger, seedFrom, timeFrom } from '../../args/parse-values.ts';
+import type { SearchArguments } from '../../args/search-options.ts';
+import { runsPrograms, shareOf, type SavedRepro, type SearchPlan, type Shard } from '../base/search-plan.ts';
+import { readKnownFindings } from '../files/known-file.ts';
+
+export const DEFAULT_SCHEDULES = 1_000;
+/** The default time limit of a search of programs, which suits a pull request. */
+const PROGRAMS_TIME = '5m';
+/** The default number of schedules for each repro of `--from`. */
+const PER_REPRO = { models: 200, programs: 30 };
+
+/** The repro of an experiment needs no schedules: its routes get all their experiments again. */
+export function planAround(
+  from: readonly SavedRepro[],
+  args: SearchArguments,
+  { one, limit }: Pick<SearchPlan, 'one' | 'limit'>,
+): SearchPlan {
+  const proofs = from.filter(({ repro }) => repro.experiment !== undefined);
+  const { params } = ((proofs[0] ?? from[0]) as SavedRepro).repro;
+  const odd = proofs.find(({ repro }) => canonicalJson(repro.params) !== canonicalJson(params));
+  if (odd !== undefined)
+    throw new ConfigError(
+      '--from',
+      odd.path,
+      'the same parameters in all repros of experiments; search from it separately',
+    );
+  if (proofs.length > 0 && !canExperiment(one.scenario, params))
+    throw new ConfigError(
+      '--from',
+      proofs[0]?.path,
+      `a repro of ${one.scenario.name}, which has no load for its experiment`,
+    );
+  const count = from.length - proofs.length;
+  const usual =
+    args.time !== undefined && count > 0 ? Infinity : count * PER_REPRO[runsPrograms(one) ? 'programs' : 'models'];
+  const { schedules = usual } = args;
+  if (schedules < count || (count === 0 && schedules > 0))
+    throw new ConfigError(
+      '--schedules',
+      schedules,
+      count === 0 ? '0 for repros of experiments' : `at least ${count}, one for each repro`,
+    );
+  // The repros choose the faults, so the scenario need not claim any profile.
+  const plan = planOf({ ...args, schedules, bail: true }, { one, params, limit }, [profileNamed('mixed')]);
+  return { ...plan, from, hasExperiments: proofs.length > 0 };
+}
+
+export function planOf(
+  args: SearchArguments,
+  { one, params, limit }: Pick<SearchPlan, 'one' | 'params' | 'limit'>,
+  fixedProfiles?: readonly NemesisProfile[],
+): SearchPlan {
+  const isUnsized = args.schedules === undefined && args.strategy !== 'systematic';
+  const { seed, time = isUnsized && runsPrograms(one) ? PROGRAMS_TIME : undefined } = args;
+  const schedules = schedulesFrom(args);
+  const shard = shardOf(args.shard);
+  const { profiles, topology } = nemesisOf(one.scenario, params);
+  const strategy = args.strategy ?? 'alternate';
+  const hasExperiments = !skipsExperiments(args) && canExperiment(one.scenario, params);
+  if (schedules === 0 && !hasExperiments)
+    throw nothingToRun(`${one.scenario.name} has none: they need programs with a load of HTTP sessions`);
+  return {
+    one,
+    seed: seedFrom(seed),
+    params,
+    profiles: fixedProfiles ?? profilesOf(one.scenario, profiles, args.profile),
+    strategy,
+    hasExperiments,
+    schedules,
+    shard,
+    time: timeFrom(time),
+    jobs: jobsFrom(args.jobs, hasExperiments ? Infinity : shareOf(shard, schedules)),
+    bail: args.bail,
+    // A shard cannot know what the others have found.
+    stopsEarly: isUnsized && args.time === undefined && !args.bail && shard.of === 1,
+    known: args.known === false ? undefined : readKnownFindings(one, topology.nodes),
+    needsDigests: args.checkDeterminism,
+    minimiseRuns: minimiseRunsFrom(args, defaultBudget(topology)),
+    futures: requireInteger('--futures', args.futures, 0),
+    limit,
+  };
+}
+
+export const skipsExperiments = ({ profile, strategy = 'alternate' }: SearchArguments): boolean =>
+  profile !== undefined || strategy !== 'alternate';
+
+export const nothingToRun = (reason: string): ConfigError =>
+  new ConfigError('--schedules', 0, `an integer of at least 1, because 0 runs only the experiments, and ${reason}`);
+
+export const canExperiment = (scenario: Scenario, params: SearchPlan['params']): boolean =>
+  nemesisOf(scenario, params).topology.nodes.some(({ experiments }) => experiments);
+
+export function schedulesFrom({ schedules, time, strategy }: SearchArguments): number {
+  if (schedules === undefined) return time === undefined && strategy !== 'systematic' ? DEFAULT_SCHEDULES : Infinity;
+  return schedules === Infinity ? schedules : requireInteger('--schedules', schedules, 0);
+}
+
+/** Uses at most one worker per schedule, because starting a worker takes longer than most schedules. */
+const jobsFrom = (given: number | undefined, schedules: number): number =>
+  Math.max(1, Math.min(schedules, requireInteger('--jobs', given ?? availableParallelism())));
+
+function profilesOf(
+  scenario: Scenario,
+  claimed: readonly NemesisProfile[],
+  names: readonly string[] | undefined,
+): readonly NemesisProfile[] {
+  if (names !== undefined) {
+    const twice = names.find((name, i) => names.indexOf(name) < i);
+    if (twice !== undefined) throw new ConfigError('--profile', twice, 'each profile only once');
+    return names.map((name) => profileNamed(name, '--profile'));
+  }
+  if (claimed.length > 0) return claimed;
+  throw new ConfigError(
+    '--profile',
+    undefined,
+    `a profile name, because ${scenario.name} does not claim to withstand any`,
+  );
+}
+
+function shardOf(word: string): Shard {
+  const [, number, of] = /^(\d+)\/(\d+)$/.exec(word) ?? [];
+  const shard = { number: Number(number), of: Number(of) };
+  if (shard.number >= 1 && shard.number <= shard.of) return shard;
+  throw new ConfigError('--shard', word, 'i/n with 1 ≤ i ≤ n, such as 1/4');
+}

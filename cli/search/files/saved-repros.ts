@@ -1,0 +1,87 @@
+/** Reads the repros of `search --from`, and adapts them to the scenario as it is now. */
+import { readdirSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { printable } from '../../../explain/base/printable.ts';
+import { knownTargets } from '../../../sim/faults/core/targets.ts';
+import { ConfigError, parseSchedule, readParams, topologyOf, type Repro, type Scenario } from '../../../sim/index.ts';
+import type { SearchArguments } from '../../args/search-options.ts';
+import { Exit, ExitCode } from '../../host/exit-codes.ts';
+import { readText } from '../../host/files.ts';
+import type { Terminal } from '../../host/terminal.ts';
+import { changedParams } from '../../load/command-text.ts';
+import { readRepro, reproPath } from '../../load/read-repro.ts';
+import type { SavedRepro } from '../base/search-plan.ts';
+
+/** @throws Exit if an option would choose other schedules, or distribute them. */
+export function rejectOtherSources({ order, profile, strategy, shard, fleet, resume }: SearchArguments): void {
+  const given = { order, profile, strategy, shard: shard !== '1/1', fleet, resume };
+  const [name] = Object.entries(given).find(([, value]) => value) ?? [];
+  if (name !== undefined)
+    throw new Exit(
+      ExitCode.usage,
+      `--${name} cannot be combined with --from, which is a short search on one machine with the repros' faults`,
+    );
+}
+
+/** A damaged repro must be an error, so this does not parse the file. */
+function looksLikeRepro(path: string): boolean {
+  if (path.endsWith('.repro.json')) return true;
+  const text = path.endsWith('.json') ? readText(path, '--from') : '';
+  return text.includes('"schemaVersion"') && !text.includes('"findings"');
+}
+
+/** A folder stands for its repros of the scenario's failures. */
+function reprosAt(path: string, scenario: string): SavedRepro[] {
+  if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return [{ path, repro: readRepro(path) }];
+  const own = readdirSync(path)
+    .filter((name) => !name.startsWith('.'))
+    .sort()
+    .map((name) => join(path, name))
+    .filter(looksLikeRepro)
+    .map((file) => ({ path: file, repro: readRepro(file) }))
+    .filter(({ repro }) => repro.scenario === scenario && repro.status === 'violated');
+  if (own.length > 0) return own;
+  throw new ConfigError('--from', path, `a folder with a repro of a failure of ${scenario}`);
+}
+
+/** A fix may change the default of a parameter, so a repro keeps only the values that were set for it, if it says which. */
+function adapted({ path, repro }: SavedRepro, scenario: Scenario, given: Repro['params']): SavedRepro {
+  if (repro.status !== 'violated')
+    throw new ConfigError('--from', path, 'the repro of a failure, but this run violated no check');
+  if (repro.order !== undefined)
+    throw new ConfigError(
+      '--from',
+      path,
+      'a repro of a fault search; for an order of events, search again with --order',
+    );
+  const kept = Object.entries(repro.params).filter(([name]) => repro.finding?.params.includes(name) ?? true);
+  try {
+    const params = readParams(scenario.params, { ...Object.fromEntries(kept), ...given });
+    parseSchedule(repro.schedule, knownTargets(topologyOf(scenario, params).nodes));
+    return { path, repro: { ...repro, params } };
+  } catch (error) {
+    if (error instanceof ConfigError)
+      error.message = `${path} does not fit ${scenario.name}: ${error.message}. Correct the name in the repro, or delete it and search again`;
+    throw error;
+  }
+}
+
+/**
+ * `given` are the parameters of the command line, which override those of the repros.
+ * @throws ConfigError if a file is no repro of a failure, or does not fit the scenario.
+ */
+export function readSavedRepros(
+  { from = [], out }: SearchArguments,
+  scenario: Scenario,
+  given: Repro['params'],
+  { err }: Terminal,
+): readonly SavedRepro[] {
+  const all = from.flatMap((word) => reprosAt(reproPath(word, out), scenario.name));
+  const saved = all.map((one) => adapted(one, scenario, given));
+  for (const { path, repro } of saved) {
+    const params = Object.entries(changedParams(scenario, repro.params)).map(([name, value]) => `${name}=${value}`);
+    const check = repro.finding?.check ?? repro.violated.join(', ');
+    err(printable([`from ${path}`, check, ...params].join(' · ')));
+  }
+  return saved;
+}

@@ -1,0 +1,63 @@
+/** Nothing that a command offers for pasting weakens a gate. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from '@jest/globals';
+import { attempt } from '../support/attempt-command.ts';
+
+const root = mkdtempSync(join(tmpdir(), 'orrery-pasted-'));
+afterAll(() => rmSync(root, { recursive: true }));
+
+function invoke(command, { design, known = '' }, ...flags) {
+  const folder = mkdtempSync(join(root, 'project-'));
+  writeFileSync(join(folder, 'shop.yaml'), design);
+  writeFileSync(join(folder, 'orrery.known.yaml'), known);
+  return attempt([command, join(folder, 'shop.yaml'), '--strict', '--out', folder, ...flags]);
+}
+
+const quorums = (size, check) => `question: q
+duration: 10s
+components:
+  users: { type: clients, users: 1, think time: 50ms, reads: 50%, keys: 2, calls: db }
+  db: { type: quorum store, read quorum: ${size}, write quorum: ${size} }
+faults: [{ pause: db.1, at: 300ms, for: 200ms }]
+checks: { reads: never stale, ${check} }
+`;
+
+test.each([
+  ['availability: 50%', '1/storm2/+1s-load', true],
+  ['availability: 50%', '1/r2/+1s-load', false],
+  ['recovery: within 2s', '1/r2/+3s-load', true],
+  ['writes: never lost', '1/storm2', false],
+])('with "%s", the seed %s fails --strict: %s @slow', async (check, seed, isSkipped) => {
+  const { code, err } = await invoke('run', { design: quorums(2, check) }, '--seed', seed);
+  expect([code, err.includes('[skipped-check]')]).toEqual([Number(isSkipped), isSkipped]);
+});
+
+test('the finding of a storm offers no seed that skips an SLO @slow', async () => {
+  const flags = ['--seed=1', '--strategy=storm', '--profile=network', '--bail', '--budget=40', '--jobs=1', '--json'];
+  const { out } = await invoke('search', { design: quorums(1, 'availability: 99%') }, ...flags);
+  const [{ seed, regression }] = JSON.parse(out).findings;
+  expect([seed, regression?.seed ?? ''].map((one) => one.includes('storm'))).toEqual([true, false]);
+});
+
+test('the printed entry for lost work accepts only its cause, and one without a cause shows what it hides @slow', async () => {
+  const design = `question: q
+duration: 12s
+components:
+  users: { type: clients, rate: 20/s, reads: 0%, calls: api }
+  api: { type: server, calls: { writer: { async: yes, timeout: 5s } } }
+  writer: { type: server, calls: { db: { timeout: 300ms, retries: 10, backoff: 200ms } } }
+  db: { type: kv store, replicas: 1, replication lag: 200ms }
+faults: [{ crash: db.1, at: 3s, for: 2s }]
+checks: [availability: 90%]
+`;
+  const failing = '--param=writer.error-rate=60%';
+  const known = /- \{ scenario.*/.exec((await invoke('run', { design })).out)[0].replace('""', 'Only drafts.');
+  // Users commit this key.
+  expect(known).toContain('cause: missing-from db');
+  expect((await invoke('run', { design, known })).code).toBe(0);
+  expect((await invoke('run', { design, known }, failing)).code).toBe(1);
+  const broad = await invoke('run', { design, known: known.replace(/cause: [^,]*,/, '') }, failing);
+  expect([broad.code, broad.out.join()]).toEqual([0, expect.stringContaining('async-call error writer')]);
+});

@@ -1,0 +1,88 @@
+/** `orrery search --from` fails until a bug is fixed, and a search has the reporters of a run. */
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, test } from '@jest/globals';
+import { assertHolds } from '../../programs/assert-holds.ts';
+import { attempt } from '../support/attempt-command.ts';
+
+const root = mkdtempSync(join(tmpdir(), 'orrery-from-'));
+afterAll(() => rmSync(root, { recursive: true }));
+
+const LATE_END = 'test/fixtures/protocols/late-end.ts';
+const REPRO = 'test/fixtures/protocols/late-end.repro.json';
+const STORED = 'test/released/0.6.0/stored';
+
+function edited(file, ...edits) {
+  const path = join(mkdtempSync(join(root, 'edit-')), file.split('/').at(-1));
+  writeFileSync(
+    path,
+    edits.reduce((text, edit) => text.replace(...edit), readFileSync(file, 'utf8')),
+  );
+  return path;
+}
+
+const SLOWER = ["sleep('200ms')", "sleep('220ms')"];
+const search = (file, ...flags) =>
+  attempt(['search', file, '--seed=1', '--jobs=1', '--no-shrink', '--pages=quick', `--out=${root}/out`, ...flags]);
+
+describe('a search from a repro @slow', () => {
+  test('finds a bug that an edit has moved, and reports it as JSON, JUnit and annotations', async () => {
+    const reporters = ['--json', `--reporter=junit=${root}/junit.xml`, '--reporter=github'];
+    const { code, out, err } = await search(edited(LATE_END, SLOWER), '--from', REPRO, ...reporters);
+    const { findings, from } = JSON.parse(out);
+    expect([code, from]).toEqual([1, [REPRO]]);
+    expect(findings[0].index).toBeGreaterThan(0);
+    expect(err.match(/^::error .*\.repro\.json$/gm)).toHaveLength(1);
+    expect(readFileSync(`${root}/junit.xml`, 'utf8')).toContain(`name="late-end: ${findings[0].property}"`);
+  });
+
+  test('passes if a new default fixes the bug', async () => {
+    const fixed = edited(LATE_END, SLOWER, ['flag(false', 'flag(true']);
+    const { code, out } = await search(fixed, '--from', REPRO, '--schedules=40', '--strict', '--reporter=github');
+    expect([code, out]).toEqual([0, []]);
+  });
+
+  test('comes first in assertHolds, from a folder', () => {
+    const from = join(root, 'repros');
+    mkdirSync(from);
+    cpSync(REPRO, join(from, 'ticket-12.json'));
+    cpSync(`${STORED}/crash/pinger-1_1.repro.json`, join(from, 'other-scenario.repro.json'));
+    const options = { seed: '1', schedules: 1, profile: 'clocks', jobs: 1, out: `${root}/out` };
+    expect(() => assertHolds(LATE_END, options)).not.toThrow();
+    expect(() => assertHolds(LATE_END, { ...options, from })).toThrow('records get the fate asked for');
+  });
+
+  test.each([
+    ['moved', ['const coins = await', "await redis('SET', `jar:seen`, 1);\n  const coins = await"], 1],
+    ['fixed', [/'SET', (`jar:..id.`), Number\(coins\) \+ 1/, "'INCR', $1"], 0],
+    ['unreachable', ["body.metal !== 'copper'", 'true'], 3],
+  ])('tells a race that is %s', async (name, edit, expected) => {
+    const folder = join(root, name);
+    cpSync(`${STORED}/jars`, folder, { recursive: true });
+    cpSync(edited(`${folder}/api.cjs`, edit), `${folder}/api.cjs`);
+    expect((await search(`${folder}/compose.yaml`, '--from', folder)).code).toBe(expected);
+  });
+
+  test.each([
+    ['a node that is gone', () => [edited(REPRO, [/"b1"/g, '"b9"'])], 'b9'],
+    ['an empty folder', () => [mkdtempSync(join(root, 'empty-'))], 'empty-'],
+    ['a profile', () => [REPRO, '--profile=crashes'], '--profile'],
+    ['too few schedules', () => [REPRO, '--from', REPRO, '--schedules=1'], '--schedules'],
+  ])('rejects %s', async (_, flags, named) => {
+    expect(await search(LATE_END, '--from', ...flags())).toMatchObject({
+      code: 2,
+      err: expect.stringContaining(named),
+    });
+  });
+});
+
+test('a search whose runs share a variable is not deterministic @slow', async () => {
+  const file = edited(
+    LATE_END,
+    ["sleep('200ms')", 'sleep(200_000 + shared++)'],
+    ['const journal', 'let shared = 0;\nconst journal'],
+  );
+  const { code, out } = await search(file, '--param=fixed=true', '--schedules=2', '--json');
+  expect([code, JSON.parse(out).report.status]).toEqual([5, 'not deterministic']);
+});
