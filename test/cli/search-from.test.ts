@@ -1,7 +1,8 @@
 /** `orrery search --from` fails until a bug is fixed, and a search has the reporters of a run. */
+import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { afterAll, describe, expect, test } from '@jest/globals';
 import { assertHolds } from '../../programs/assert-holds.ts';
 import { attempt } from '../support/attempt-command.ts';
@@ -57,11 +58,12 @@ describe('a search from a repro @slow', () => {
     ['moved', ['const coins = await', "await redis('SET', `jar:seen`, 1);\n  const coins = await"], 1],
     ['fixed', [/'SET', (`jar:..id.`), Number\(coins\) \+ 1/, "'INCR', $1"], 0],
     ['unreachable', ["body.metal !== 'copper'", 'true'], 3],
-  ])('tells a race that is %s', async (name, edit, expected) => {
+  ])('tells a race that is %s', (name, edit, expected) => {
     const folder = join(root, name);
     cpSync(`${STORED}/jars`, folder, { recursive: true });
     cpSync(edited(`${folder}/api.cjs`, edit), `${folder}/api.cjs`);
-    expect((await search(`${folder}/compose.yaml`, '--from', folder)).code).toBe(expected);
+    const args = [resolve('dist/cli/orrery.js'), 'search', '--from=.', '--seed=1', '--jobs=1'];
+    expect(spawnSync(process.execPath, args, { cwd: folder }).status).toBe(expected);
   });
 
   test.each([
