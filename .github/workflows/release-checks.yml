@@ -18,6 +18,7 @@ jobs:
       fail-fast: false
       matrix:
         groups:
+          - long
           - validate
           - all-reports
           - node-26

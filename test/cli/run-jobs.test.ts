@@ -114,7 +114,7 @@ describe('several scenarios', () => {
     expect(three).toEqual(one);
   });
 
-  test('give the same list and index with abridged and with full results @slow', () => {
+  test('give the same list and index with abridged and with full results @slow @long', () => {
     // One loses a write, one reports node metrics, and one passes.
     const words = ['run', 'split-brain', 'wal-corruption', 'two-tabs*', '--pages', 'quick', '-r', 'list', '-r', 'html'];
     const [brief, whole] = [orrery(...words), orrery(...words, '-r', 'junit=all.xml')];

@@ -45,7 +45,7 @@ checks:
   availability: at least 99%
 `;
 
-test('a design with two bugs behind one check fails until both are accepted, also in shards @slow', () => {
+test('a design with two bugs behind one check fails until both are accepted, also in shards @slow @long', () => {
   const { orrery, accept } = project('design', { 'shop.yaml': DESIGN });
   const search = 'search src/shop.yaml --seed 1 --profile crashes --schedules 8 --budget 10';
   const first = orrery(`${search} --jobs 1 --bail`).file;
@@ -95,7 +95,7 @@ require('node:net').createServer((socket) => socket.on('error', () => {}).on('da
 setTimeout(send, 200, 1);`,
 };
 
-test('a program that repeats a job after a reset and after a pause is searched past each of them @slow', () => {
+test('a program that repeats a job after a reset and after a pause is searched past each of them @slow @long', () => {
   const { orrery, accept } = project('program', PROGRAM);
   const triggers: string[] = [];
   for (;;) {

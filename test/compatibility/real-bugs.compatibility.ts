@@ -3,7 +3,7 @@ import { readCases } from '../../bench/real-bugs/cases.ts';
 import { measure } from '../../bench/real-bugs/search.ts';
 
 test.each(['node-redis-2032', 'postgres-1204', 'write-file-atomic-22'])(
-  'the default search finds %s, and nothing in the fixed version',
+  'the default search finds %s, and nothing in the fixed version @long',
   (name) => {
     const bug = readCases().find((one) => one.name === name)!;
     const search = { build: process.cwd(), findings: 'all', seed: '1' } as const;

@@ -48,7 +48,7 @@ test('only a worker with the same programs serves a search', async () => {
   expect(search.err).toContain('different recover.cjs');
 });
 
-test.each(['app.cjs', 'recover.cjs'])('a resumed search finds a bug that was added to %s', async (file) => {
+test.each(['app.cjs', 'recover.cjs'])('a resumed search finds a bug that was added to %s @long', async (file) => {
   const cwd = checkout();
   const journal = join(cwd, 'orrery-report/restarts-x-random.fleet');
   worker(cwd);
@@ -61,7 +61,7 @@ test.each(['app.cjs', 'recover.cjs'])('a resumed search finds a bug that was add
   expect(second.err).toContain(`different ${file}`);
 });
 
-test('merge accepts only shards of the same code, from any folder', async () => {
+test('merge accepts only shards of the same code, from any folder @long', async () => {
   const shard = async (number: number, cwd: string) => {
     await member(cwd, ...SEARCH, '8', '--shard', `${number}/2`).ended;
     return join(cwd, `orrery-report/restarts-x-random-${number}of2.search.json`);
@@ -92,7 +92,7 @@ test('experiments have the same results on a fleet', async () => {
   expect(helper.err).toContain('task: proof x/x stock');
 });
 
-test('a worker without the file of known findings gets them from the search', async () => {
+test('a worker without the file of known findings gets them from the search @long', async () => {
   const files = { 'recover.cjs': 'process.exit(1)' };
   const known = '- { scenario: restarts, check: no failure, faults: [crash], reason: T-1 }';
   worker(checkout(files));

@@ -7,7 +7,7 @@ import { withGo } from '../support/go.ts';
 const SEARCH = ['search', 'store.scenario.ts', '--seed=1', '--profile=partitions', '--strategy=random', '--jobs=1'];
 
 withGo(
-  'a search finds and shrinks the stale read of examples/go-store, and read repair fixes it',
+  'a search finds and shrinks the stale read of examples/go-store, and read repair fixes it @long',
   () => {
     inExample('go-store', [], (cwd) => {
       const orrery = (...args) =>

@@ -17,7 +17,7 @@ const evidenceOf = ({ verdicts }) => verdicts[0].witness.facts.experiment;
 const sitesOf = ({ failures }) =>
   [...new Map(failures.toReversed().map(({ site, oracle, route }) => [site, `${oracle} ${route}`])).values()].sort();
 
-test('each bug is one suspect cause @slow', async () => {
+test('each bug is one suspect cause @slow @long', async () => {
   expect(sitesOf(await search('broken'))).toEqual([
     'cache PUT /rooms/{room}',
     'cache PUT /rooms/{room}',
@@ -35,7 +35,7 @@ test('each bug is one suspect cause @slow', async () => {
   ]);
 }, 480_000);
 
-test('the corrected version has only warnings, each with its rule @slow', async () => {
+test('the corrected version has only warnings, each with its rule @slow @long', async () => {
   const { failures, suspects, tested } = await search('fixed');
   expect(failures.map(({ message }) => message)).toEqual([]);
   expect(tested).toEqual(expect.arrayContaining(['POST /rewards', 'POST /fines', 'PUT /name']));
@@ -72,7 +72,7 @@ test('a compensated request is a warning, and the rows of a periodic job are lis
   expect(survey.untested).toContainEqual(expect.objectContaining({ subject: 'funds.cents', isData: true }));
 }, 480_000);
 
-test('the accept line for a job names its route, and an entry of 0.5.0 for the whole worker still matches @slow', async () => {
+test('the accept line for a job names its route, and an entry of 0.5.0 for the whole worker still matches @slow @long', async () => {
   const suspect = await suspectOf('fault', 'POST /fines');
   const [entry] = entriesFor([suspect]);
   expect(entry.violation).toContain('POST /fines');
@@ -88,7 +88,7 @@ test('only bookkeeping is offered for the setting ignore @slow', async () => {
 
 // The validation suite renames both versions of each application, several times.
 test.each(['fixedDepot', 'brokenDepot'])(
-  'the setup %s has the same verdicts under other names @slow',
+  'the setup %s has the same verdicts under other names @slow @long',
   (setup) => expectSameVerdicts(setup, { seed: 1, numRuns: 1 }),
   480_000,
 );
@@ -105,13 +105,13 @@ test('a proof whose call has moved is undecided while the bug remains @slow', as
   expect((await run('fixedDepot', stale)).status).toBe('held');
 }, 480_000);
 
-test("a route that depends on a program's memory is named and has no verdict @slow", async () => {
+test("a route that depends on a program's memory is named and has no verdict @slow @long", async () => {
   const { survey, tested, suspects } = await search('broken');
   expect(survey.untested.map(({ subject }) => subject)).toContain('POST /tickets');
   expect([...tested, ...suspects.map(({ route }) => route)]).not.toContain('POST /tickets');
 }, 480_000);
 
-test('a proof shows the cell, and holds once the bug is fixed @slow', async () => {
+test('a proof shows the cell, and holds once the bug is fixed @slow @long', async () => {
   const { proof } = await suspectOf('race', 'POST /rewards');
   const result = await run('broken', proof);
   expect(result.verdicts).toMatchObject([{ check: EXPERIMENT_CHECKS.race, status: 'violated' }]);
@@ -125,7 +125,7 @@ test('a proof shows the cell, and holds once the bug is fixed @slow', async () =
   expect((await run('ignoring', proof)).status).toBe('held');
 }, 480_000);
 
-test('a proof of a repeated call counts the calls, and one whose step is gone is undecided @slow', async () => {
+test('a proof of a repeated call counts the calls, and one whose step is gone is undecided @slow @long', async () => {
   const { proof } = await suspectOf('fault', 'POST /fines');
   expect(evidenceOf(await run('broken', proof)).cells).toMatchObject([
     { table: 'POST /debits', actual: expect.stringMatching(/^2/) },

@@ -69,7 +69,7 @@ const inWorkbench = (page: Page, name: string) =>
     };
   }, name);
 
-describeInBrowser('all surfaces agree', (browser) => {
+describeInBrowser('all surfaces agree @long', (browser) => {
   async function disagreementsIn(folder: string, first: number, count: number): Promise<readonly string[]> {
     const seed = (fc.readConfigureGlobal().seed ?? Date.now()) + first;
     const all = fc.sample(faultyDesigns, { numRuns: count, seed }).map((text, i) => {

@@ -97,7 +97,7 @@ x-orrery:
   expect(orrery(folder, 'run compose.yaml')).toMatchObject({ status: 2, stderr: expect.stringContaining('c.sql:2') });
 }, 120_000);
 
-test('merged and resumed searches have the warnings and operations of a whole one @slow', () => {
+test('merged and resumed searches have the warnings and operations of a whole one @slow @long', () => {
   const folder = project({
     'compose.yaml': `${API}x-orrery: { load: { users: 1, think: 2s, steps: [{ request: GET /a }, { request: GET /b }] } }`,
     'server.js':

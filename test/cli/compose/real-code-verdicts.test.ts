@@ -51,7 +51,7 @@ const routes = {
 };
 require('http').createServer(async ({ url }, response) => response.end(await routes[url]?.())).listen(3000);`;
 
-test('a bug in a shared function is one finding, and the same mistake in another function is a second @slow', () => {
+test('a bug in a shared function is one finding, and the same mistake in another function is a second @slow @long', () => {
   const { findings } = search(
     project({
       'server.js': SERVER,
@@ -98,34 +98,35 @@ x-orrery:
 }, 120_000);
 
 describe('backends with one known result', () => {
+  function expectFinding(name, oracle, data) {
+    const { status, findings } = search(backend(name));
+    expect(status).toBe(1);
+    expect(findings[0]).toMatchObject({
+      experiment: { oracle },
+      identities: [{ data: expect.arrayContaining([data]) }],
+    });
+  }
+
+  test.each([
+    ['http/column-name-hides-bug', 'fault', 'raffles.entries'],
+    ['http/redis-check-then-act', 'race', 'room:guests.value'],
+    ['http/cache-of-function', 'cache', 'shop:*'],
+    ['express/get-that-writes', 'race', 'payouts'],
+  ])('%s has a finding @slow', expectFinding, 120_000);
+
   test.each([
     ['http/table-name-hides-bug', 'race', 'catalog.stock'],
-    ['http/column-name-hides-bug', 'fault', 'raffles.entries'],
     ['http/event-store', 'race', 'account_events.total'],
     ['http/race-inside-statement', 'race', 'stays'],
-    ['http/redis-check-then-act', 'race', 'room:guests.value'],
     ['http/background-hides-column', 'race', 'savings.amount'],
-    ['http/cache-of-function', 'cache', 'shop:*'],
     ['http/limit-of-idempotent-write', 'race', 'guests'],
     ['http/time-as-value', 'race', 'meters.paid_until'],
-    ['express/get-that-writes', 'race', 'payouts'],
     ['express/race-after-ten-calls', 'race', 'claims'],
     ['express/insert-during-closing', 'race', 'vans.departed_with'],
     ['express/table-named-catalog', 'race', 'catalog.sold'],
     ['express/guest-session-cache', 'race', 'baskets.items'],
     ['express/table-created-on-first-use', 'race', 'jars.coins'],
-  ])(
-    '%s has a finding @slow',
-    (name, oracle, data) => {
-      const { status, findings } = search(backend(name));
-      expect(status).toBe(1);
-      expect(findings[0]).toMatchObject({
-        experiment: { oracle },
-        identities: [{ data: expect.arrayContaining([data]) }],
-      });
-    },
-    120_000,
-  );
+  ])('%s has a finding @slow @long', expectFinding, 120_000);
 
   test.each([
     ['http/name-causes-alarm', []],
