@@ -13,7 +13,7 @@ import {
 } from '../../models/dns/routing-policies.ts';
 import type { Design } from '../core/design.ts';
 import { field, isSet, valueOf } from '../core/field.ts';
-import { LIMITS, upTo } from '../core/limits.ts';
+import { upTo, TICKS } from '../core/limits.ts';
 import { either, record, valueAs, yesForDefaults } from '../core/record-types.ts';
 import { shares } from '../core/shares.ts';
 import { FOREVER, forever, none } from '../core/special-values.ts';
@@ -228,15 +228,14 @@ function buildChecker(dns: Component, site: Site): AnyNodeOptions {
 }
 
 function usage(dns: Component, { components, run }: Design): readonly Usage[] {
-  const ticks = { quantity: 'periodic events (duration ÷ interval)', limit: LIMITS.ticks };
   const servers = valueOf(dns, NAME_SERVERS);
   const callers = components.filter(({ calls }) => calls.some(({ to }) => to === dns.name)).length;
   const callees = components.filter(({ name }) => dns.calls.some(({ to }) => to === name));
   const addresses = isSet(dns, HEALTH_CHECK) ? callees.reduce((sum, one) => sum + valueOf(one, INSTANCES), 0) : 0;
   const queries = callers * valueOf(dns, RESOLVERS) * servers * (1 + run / valueOf(dns, TTL));
   return [
-    { ...ticks, path: pathTo(dns, TTL), amount: queries },
-    { ...ticks, path: pathTo(dns, HEALTH_CHECK), amount: (CHECKERS * addresses * run) / checkTiming(dns).interval },
+    { ...TICKS, path: pathTo(dns, TTL), amount: queries },
+    { ...TICKS, path: pathTo(dns, HEALTH_CHECK), amount: (CHECKERS * addresses * run) / checkTiming(dns).interval },
   ];
 }
 

@@ -4,7 +4,7 @@ import { loadBalancer, type LoadBalancerOptions } from '../../models/balancer/lo
 import type { ComponentProtocol } from '../../models/base/component-request.ts';
 import type { Design, Values } from '../core/design.ts';
 import { field, givenValue, isSet, valueOf, type Field } from '../core/field.ts';
-import { LIMITS, MAX_DURATION } from '../core/limits.ts';
+import { MAX_DURATION, TICKS } from '../core/limits.ts';
 import { either, mapped, record, yesForDefaults } from '../core/record-types.ts';
 import { ABSENT, never, none, unlimited } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
@@ -207,8 +207,7 @@ function usage(component: Component, { run }: Design): readonly Usage[] {
   const amount = (run / valueOf({ values }, SWEEP_INTERVAL)) * valueOf(component, INSTANCES);
   return [
     {
-      quantity: 'periodic events (duration ÷ interval)',
-      limit: LIMITS.ticks,
+      ...TICKS,
       path: pathTo(component, OUTLIER_DETECTION),
       amount,
     },

@@ -2,7 +2,7 @@
 import { raft } from '../../models/raft/raft.ts';
 import { ms } from '../../sim/index.ts';
 import { field, valueOf } from '../core/field.ts';
-import { MAX_DURATION } from '../core/limits.ts';
+import { MAX_DURATION, TICKS } from '../core/limits.ts';
 import { term } from '../core/terms.ts';
 import { period } from '../core/value-types.ts';
 import { IN_LEDGER, linearizabilityCheck } from '../framework/component-checks.ts';
@@ -48,6 +48,9 @@ export const RAFT_STORE: ComponentType = {
   fields: [MEMBERS, SHARDS, SHARDING, ELECTION_TIMEOUT, OPERATION_TIME, CORES],
   storesValues: true,
   isConsensusGroup: true,
+  usage: (store, { run }) => [
+    { ...TICKS, path: pathTo(store), amount: (run / HEARTBEAT) * valueOf(store, MEMBERS) * valueOf(store, SHARDS) },
+  ],
   validate: (store, design) =>
     problemIf(
       design.valuesOf(store, ELECTION_TIMEOUT).some((time) => time <= HEARTBEAT),

@@ -7,7 +7,7 @@ import type { Policy } from '../../models/resilience/policy.ts';
 import { serverNode } from '../../models/server/server.ts';
 import type { Design, Values } from '../core/design.ts';
 import { givenValue, isSet, valueOf } from '../core/field.ts';
-import { LIMITS } from '../core/limits.ts';
+import { TICKS } from '../core/limits.ts';
 import { term } from '../core/terms.ts';
 import { actionsOn, largestScale, NEW_SCALE, SCALE, type ActionHandler } from '../framework/actions.ts';
 import type { Component, ComponentType, Usage } from '../framework/component-type.ts';
@@ -136,7 +136,7 @@ function derive(component: Component, all: readonly Component[]): Values {
 function usage(component: Component, { run }: Design): readonly Usage[] {
   if (!isControlled(component)) return [];
   const amount = (run / controllerInterval(component, s(1))) * valueOf(component, INSTANCES);
-  return [{ quantity: 'periodic events (duration ÷ interval)', limit: LIMITS.ticks, path: pathTo(component), amount }];
+  return [{ ...TICKS, path: pathTo(component), amount }];
 }
 
 /** Builds an instance that can be started, stopped and given another version. */

@@ -76,3 +76,5 @@ export const MAX_DELAY: FieldLimit = {
 };
 
 export const REQUESTS = 'requests (rate × duration)';
+
+export const TICKS = { quantity: 'periodic events (duration ÷ interval)', limit: LIMITS.ticks };

@@ -4,7 +4,7 @@ import { queueAutoscaler } from '../../models/queue/queue-autoscaler.ts';
 import { scalableWorker } from '../../models/queue/scalable-worker.ts';
 import type { Design, Values } from '../core/design.ts';
 import { field, isSet, valueOf, type Field } from '../core/field.ts';
-import { LIMITS, MAX_DURATION, upTo } from '../core/limits.ts';
+import { MAX_DURATION, upTo, TICKS } from '../core/limits.ts';
 import { record } from '../core/record-types.ts';
 import { count, countFromZero, duration } from '../core/value-types.ts';
 import { actionsOn, largestScale, NEW_SCALE, SCALE, type ActionHandler } from './actions.ts';
@@ -117,7 +117,7 @@ export const scaleWorkers: ActionHandler = {
 export function scalingUsage(workers: Component, { run }: Design): readonly Usage[] {
   if (!isAutoscaled(workers)) return [];
   const amount = (run / controllerInterval(workers, s(1))) * valueOf(workers, INSTANCES);
-  return [{ quantity: 'periodic events (duration ÷ interval)', limit: LIMITS.ticks, path: pathTo(workers), amount }];
+  return [{ ...TICKS, path: pathTo(workers), amount }];
 }
 
 export const scalingProblems = (workers: Component, design: Validation): readonly Inconsistency[] => [

@@ -5,6 +5,7 @@ import type { Component, ScheduledEvent } from '../framework/component-type.ts';
 import { pathTo, type Inconsistency } from '../framework/validation.ts';
 import { withType } from '../language/component-types.ts';
 import { DURATION } from '../language/top-level.ts';
+import { WARM_UP } from '../framework/site.ts';
 
 const eventsOf = (component: Component): readonly ScheduledEvent[] => component.type.schedule?.(component) ?? [];
 
@@ -29,7 +30,10 @@ export function scheduleErrors(effective: Design, written: Design): readonly Inc
   );
 }
 
-/** Warns about the first event of each component that no request can meet. */
+const NO_TIME_FOR_REQUESTS =
+  'has no time to send requests, because clients start at 1s and by default stop 1s before the end; use a `duration` above 2s';
+
+/** Warns about clients that stop as they start, and about the first event of each component that no request can meet. */
 export function scheduleWarnings(components: readonly Component[], end: Micros): readonly Inconsistency[] {
   const stopOf = (one: Component): Micros | undefined => one.type.clients?.stopsAt(one, end);
   // Workers and consumers keep making calls after the clients have stopped.
@@ -37,6 +41,8 @@ export function scheduleWarnings(components: readonly Component[], end: Micros):
   const lastStop = stops.length === 0 ? end : Math.max(...stops);
   return components.flatMap((component) => {
     const stop = Math.min(end, stopOf(component) ?? lastStop);
+    if (stopOf(component) !== undefined && stop <= WARM_UP + 1)
+      return [{ path: pathTo(component), message: NO_TIME_FOR_REQUESTS, isWarning: true }];
     const event = eventsOf(component).find(({ at }) => at >= stop);
     if (event === undefined) return [];
     const [limit, time] = event.at >= end ? ['the run ends', end] : ['the requests stop', stop];

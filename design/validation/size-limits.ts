@@ -3,7 +3,7 @@ import { sum } from '../../sim/base/collections.ts';
 import { s, type Micros } from '../../sim/index.ts';
 import type { CallDesign, Design, FaultDesign, Values } from '../core/design.ts';
 import { isSet, valueOf, type Field } from '../core/field.ts';
-import { formatLimit, LIMITS, REQUESTS } from '../core/limits.ts';
+import { formatLimit, LIMITS, REQUESTS, TICKS } from '../core/limits.ts';
 import { isDisabled } from '../core/special-values.ts';
 import { TIMES } from '../framework/call-fields.ts';
 import { INSTANCES, SHARDS } from '../framework/standard-fields.ts';
@@ -51,7 +51,6 @@ export function sizeProblems(design: Design): readonly Inconsistency[] {
 
 const NODES = { quantity: 'nodes', limit: LIMITS.nodes };
 const LINKS = { quantity: 'links between nodes (callers × callees)', limit: LIMITS.links };
-const TICKS = { quantity: 'periodic events (duration ÷ interval)', limit: LIMITS.ticks };
 const REPEATS = { quantity: 'repeats of one call for each request (`times` along a chain)', limit: 10_000 };
 const TARGETS = { quantity: 'fault targets', limit: LIMITS.faultTargets };
 

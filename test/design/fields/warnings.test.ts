@@ -5,12 +5,12 @@ import { run } from '../../../sim/index.ts';
 const parse = (options: string) =>
   parseDesign(
     `question: x
-duration: 1s
+duration: 3s
 components:
-  users: { type: clients, rate: 10/s, calls: api }
+  users: { type: clients, rate: 50/s, calls: api }
   api: { type: server, calls: { auth: { ${options} } } }
   auth: { type: server }
-checks: { availability: 99% }`,
+checks: { availability: 50% }`,
     'design',
   );
 const warningsOf = (options: string, params = {}) =>
@@ -36,4 +36,24 @@ describe('an option without effect', () => {
   test('is not reported beside errors', () => {
     expect(parse('backoff: 1s, retries: many')).toMatchObject({ problems: [{ line: 5 }], warnings: [] });
   });
+});
+
+test.each([
+  [{ duration: '2s' }, ['components.users']],
+  [{ duration: '2s', 'users.until': '1.9s' }, []],
+  [{ duration: '2.5s' }, []],
+])('with %j, the clients without time for a request are %j', (params, subjects) => {
+  const { diagnostics = [] } = run(scenarioOf(parse('').design), { seed: '1', params });
+  expect(diagnostics.filter(({ code }) => code === 'ineffective-setting').map(({ subject }) => subject)).toEqual(
+    subjects,
+  );
+});
+
+test.each([
+  ['1h', []],
+  ['1000h', ['components.db']],
+])('the heartbeats of Raft in %s count as periodic events', (duration, paths) => {
+  const components = '{ users: { type: clients, rate: 1/s, until: 5s, calls: db }, db: { type: raft store } }';
+  const { problems } = parseDesign(`question: x\nduration: ${duration}\ncomponents: ${components}`, 'design');
+  expect(problems.map(({ path }) => path)).toEqual(paths);
 });
