@@ -21,6 +21,7 @@ import type { Scenario } from '../run/scenario.ts';
 import { afterFailover, defaultWindow } from '../run/outage.ts';
 import { pairsOf, runWithFault } from './fault-scan.ts';
 import { runMetrics } from './run-metrics.ts';
+import { warningsIn, type RunNotes } from './run-notes.ts';
 
 /** The redundant instances of one component, as plain data. */
 export interface ComponentInstances {
@@ -79,7 +80,7 @@ const OPTIONS: OptionFields<MeasureAvailabilityOptions> = {
 };
 
 /** The result of one injected fault. */
-export interface FaultTrial {
+export interface FaultTrial extends Pick<RunNotes, 'warnings'> {
   readonly kind: 'machines' | 'site' | 'crowd';
   /** The name of the component or data centre. It is empty for a traffic spike. */
   readonly name: string;
@@ -151,6 +152,7 @@ export function measureAvailability(scenario: Scenario, given: MeasureAvailabili
       lost: Math.max(0, failed - failedAnyway),
       of: requestsIn(result, at, Infinity).length,
       counted: Object.fromEntries(counters.map((counter) => [counter, total(result, counter) - total(calm, counter)])),
+      ...warningsIn(result),
     };
   };
   const down = (kind: FaultTrial['kind'], name: string, nodes: readonly string[]): FaultTrial =>

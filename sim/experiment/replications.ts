@@ -18,6 +18,7 @@ import { runMetrics, isDuration, type RunMetrics } from './run-metrics.ts';
 import { isTotal, KnownMetrics } from './known-metrics.ts';
 import { checkMetrics } from './objective.ts';
 import { LatencyIntervals } from './latency-interval.ts';
+import { notesOf, type RunNotes } from './run-notes.ts';
 
 /** The options that all experiments share. */
 export interface ReplicationOptions {
@@ -73,7 +74,7 @@ export interface StatusCounts {
 }
 
 /** The results of all replications of one configuration. */
-export interface Replicated {
+export interface Replicated extends RunNotes {
   readonly params: Readonly<Record<string, unknown>>;
   readonly answers: StatusCounts;
   /**
@@ -139,10 +140,12 @@ export function replicate(
   const all: RunMetrics[] = [];
   const course = options.timeSeries === true ? new TimeSeriesCollector() : undefined;
   const intervals = new LatencyIntervals(names, warmUp);
+  let notes: RunNotes = {};
   let last: RunResult | undefined;
   for (let k = 1; k <= replicationsOf(options); k++) {
     last = run(scenario, { seed: `${seed}/${k}`, params, ...(faults === undefined ? {} : { faults }), reruns: false });
     answers[last.verdicts.length === 0 ? 'undecided' : last.status]++;
+    notes = notesOf(last, notes);
     observe?.(last);
     course?.add(last);
     intervals.add(last);
@@ -171,6 +174,7 @@ export function replicate(
     params: last?.params ?? {},
     durations: [...names.filter(isDuration), ...(last?.durations ?? [])],
     answers,
+    ...notes,
     runs,
     figures: Object.fromEntries(measured) as Replicated['figures'],
     ...(intervals.areTooShort ? { narrow: true } : {}),

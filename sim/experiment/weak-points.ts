@@ -12,7 +12,7 @@ import { ConfigError } from '../base/errors.ts';
 import { oneOf } from '../base/one-of.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { durationText, parsePeriod, type Duration, type Micros } from '../base/time.ts';
-import { isAboutWork, type Warning } from '../base/warning.ts';
+import type { Warning } from '../base/warning.ts';
 import { isExemptRole } from '../faults/nemesis/limits.ts';
 import { clientGroups, userRequests } from '../history/client-groups.ts';
 import { classKey } from '../history/request-classes.ts';
@@ -26,6 +26,7 @@ import { topologyOf } from '../run/topology-of.ts';
 import { dataLossOf, type DataLoss } from './data-loss.ts';
 import { pairsOf, runWithFault, withProgress, type FaultScan } from './fault-scan.ts';
 import { faultsAt, sharedResourceFaults, type InjectedFault } from './injected-faults.ts';
+import { notesOf, warningsIn, type RunNotes } from './run-notes.ts';
 
 /** The options of `weakPoints` and `baselineRun`. */
 export interface WeakPointsOptions {
@@ -74,7 +75,7 @@ const WEAK_POINTS_OPTIONS: OptionFields<WeakPointsOptions> = {
 /**
  * A summary of the run without faults, and the time window of the faults that are compared with it. It is plain data.
  */
-export interface BaselineRun extends FaultScan {
+export interface BaselineRun extends FaultScan, RunNotes {
   readonly end: Micros;
   /** The times at which requests succeeded, in ascending order. */
   readonly answers: readonly Micros[];
@@ -89,8 +90,8 @@ export interface BaselineRun extends FaultScan {
   readonly violated: readonly string[];
   /** The ledger, with the losses that occur even without a fault. */
   readonly ledger?: readonly LedgerRow[];
-  /** The work that is lost or repeated even without a fault, if no check covers it. */
-  readonly warnings?: readonly Warning[];
+  /** The checks that the scenario expects or allows to be violated. */
+  readonly excused?: readonly string[];
 }
 
 /** An injected fault and its effect on clients, compared with the baseline run. */
@@ -111,9 +112,11 @@ export interface FaultImpact extends InjectedFault {
   readonly backAfter: Micros | 'never' | 'unknown';
   /** The names of the checks that the fault caused to be violated. */
   readonly broke: readonly string[];
+  /** The checks that held with the fault, although they are undecided without one. */
+  readonly decided?: readonly string[];
   /** The largest loss of acknowledged data that the fault caused, if any. */
   readonly dataLoss?: DataLoss;
-  /** The work that was lost or repeated in its run, if no check covers it. */
+  /** The mistakes in actors, and the work that was lost or repeated in its run, if no check covers it. */
   readonly warnings?: readonly Warning[];
 }
 
@@ -168,7 +171,10 @@ export function baselineRun(scenario: Scenario, options: WeakPointsOptions = {})
     shared,
     clients,
     violated: violatedIn(result),
-    ...warningsIn(result),
+    excused: result.expectation.met
+      ? violatedIn(result)
+      : [...(result.expectation.checks ?? []), ...(result.expectation.allowed ?? [])],
+    ...notesOf(result),
     ...(result.ledger && { ledger: result.ledger }),
   };
 }
@@ -184,11 +190,6 @@ const merged = (groups: BaselineRun['groups']): Micros[] =>
   Object.values(groups)
     .flat()
     .sort((a, b) => a - b);
-
-function warningsIn({ diagnostics = [] }: RunResult): Pick<FaultImpact, 'warnings'> {
-  const warnings = diagnostics.filter(isAboutWork);
-  return warnings.length === 0 ? {} : { warnings };
-}
 
 const violatedIn = ({ verdicts }: RunResult): string[] =>
   verdicts.flatMap(({ check, kind, status }) => (status === 'violated' && kind !== 'sometimes' ? [check] : []));
@@ -228,6 +229,12 @@ export function faultImpact(scenario: Scenario, injected: InjectedFault, baselin
   const outages = (result.recovery ?? []).flatMap((one) =>
     names.includes(one.client) ? (one.longestOutageUs ?? []) : [],
   );
+  const decided = (baseline.unmet ?? [])
+    .filter(
+      ({ check, status }) =>
+        status === 'undecided' && result.verdicts.some((one) => one.check === check && one.status === 'held'),
+    )
+    .map(({ check }) => check);
   const stalled = stalledWork(result, service);
   return {
     ...injected,
@@ -244,6 +251,7 @@ export function faultImpact(scenario: Scenario, injected: InjectedFault, baselin
     ),
     broke: violatedIn(result).filter((check) => !violated.includes(check)),
     ...warningsIn(result),
+    ...(decided.length > 0 && { decided }),
     ...(dataLoss && { dataLoss }),
   };
 }

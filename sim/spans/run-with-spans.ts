@@ -6,6 +6,7 @@ import type { Scenario } from '../run/scenario.ts';
 import type { World } from '../world/world.ts';
 import type { ResultWithSpans } from './run-span.ts';
 import { SpanTracer } from './span-tracer.ts';
+import { abortedResult } from '../run/aborted-run.ts';
 
 /**
  * Runs a scenario like `run`, and also collects the spans of its operations, calls and messages for `otlpSpans`. The
@@ -28,10 +29,17 @@ export function runWithSpans(scenario: Scenario, options: Omit<RunOptions, 'reco
     }
     return scenario.build(context);
   };
-  const result = run({ ...scenario, build }, options);
-  // A check can compare the run with another one that has no faults.
-  const [, tracer] = [...tracers].find(([world]) => world.running) as [World, SpanTracer];
-  tracer.programs.finish();
-  const withSpans: ResultWithSpans = { ...result, spans: tracer.spans.all };
-  return withSpans;
+  const spansOfRun = (): Pick<ResultWithSpans, 'spans'> => {
+    // A check can compare the run with another one that has no faults.
+    const [, tracer] = [...tracers].find(([world]) => world.running) ?? [];
+    tracer?.programs.finish();
+    return { spans: tracer?.spans.all ?? [] };
+  };
+  try {
+    return { ...run({ ...scenario, build }, options), ...spansOfRun() };
+  } catch (error) {
+    const aborted = abortedResult(error);
+    if (aborted !== undefined) Object.assign(aborted, spansOfRun());
+    throw error;
+  }
 }
