@@ -14,6 +14,7 @@ import { printError } from './host/print-error.ts';
 import { terminalOf, type Terminal } from './host/terminal.ts';
 import { asksForOverview, overviewText } from './commands/help.ts';
 import { usageText } from './commands/usage-errors.ts';
+import { RequestedDocuments } from './commands/requested-documents.ts';
 
 /** Runs one command line and returns its exit code. Never throws. */
 export async function main(argv: readonly string[], terminal?: Terminal): Promise<ExitCode> {
@@ -58,11 +59,25 @@ async function callOf(argv: readonly string[], known: readonly string[], termina
 }
 
 async function execute(typed: readonly string[], terminal: Terminal): Promise<ExitCode> {
-  let exitCode: ExitCode = ExitCode.asExpected;
   const named = commandIn(typed);
   const known = named === undefined ? [] : optionsOf(named).map(({ name }) => name);
   const argv = withCurrentFlags(named?.name === 'maelstrom' ? withPlainDashes(typed) : typed, known);
-  const call = await callOf(argv, known, terminal);
+  const requestedBy = (call: Call): RequestedDocuments | undefined =>
+    named && new RequestedDocuments(named, known, call);
+  let documents: RequestedDocuments | undefined;
+  try {
+    const call = await callOf(argv, known, terminal);
+    documents = requestedBy(call);
+    return await dispatch({ ...call, terminal: documents?.terminal ?? terminal });
+  } catch (error) {
+    await (documents ?? requestedBy({ argv, terminal }))?.writeError(error);
+    throw error;
+  }
+}
+
+async function dispatch(call: Call): Promise<ExitCode> {
+  const { argv } = call;
+  let exitCode: ExitCode = ExitCode.asExpected;
   const parser = commonOptions(withoutHelpCache(yargs([...argv])))
     .scriptName('orrery')
     // commands/usage-errors.ts matches yargs' English messages.

@@ -5,6 +5,7 @@ import { useCompileCache, optimiseLater } from './host/v8-settings.ts';
 import { restartForCompose, restartWhenNeeded } from './host/node-flags.ts';
 import { staleBuildWarning } from './host/stale-build.ts';
 import { keepThread, startDesignThread } from './host/run-thread.ts';
+import { endProcess } from './host/end-process.ts';
 
 // A closed pipe, as with `head`, or a closed terminal must not change the exit code or the files written.
 for (const stream of [process.stdout, process.stderr])
@@ -14,13 +15,6 @@ for (const stream of [process.stdout, process.stderr])
 
 /** The usual names of Compose files. Others are recognised by their content, when they are loaded. */
 const COMPOSE_NAME = /(?:^|[\\/])(?:docker-)?compose\b[^\\/]*$/i;
-
-/** Flushes the output and exits, even if a scenario file has left something running. */
-async function end(code: number): Promise<never> {
-  for (const stream of [process.stdout, process.stderr])
-    await new Promise<void>((written) => void stream.write('', () => written()));
-  process.exit(code);
-}
 
 async function runCommand(argv: readonly string[]): Promise<number> {
   const [first, ...others] = argv;
@@ -44,5 +38,5 @@ if (argv[0] === '--version' || argv[0] === '-V') {
   process.stdout.write(`${VERSION}\n`);
 } else {
   useCompileCache();
-  await end(await runCommand(argv));
+  await endProcess(await runCommand(argv));
 }

@@ -33,8 +33,6 @@ const PRODUCT = [
   'cli/run/file-worker.ts',
   'cli/load/scenario-list.ts',
   'cli/search/worker/search-worker.ts',
-  'cli/experiment/weak-points-worker.ts',
-  'cli/experiment/journey-worker.ts',
 ];
 const BENCH = [
   'bench/main.ts',

@@ -9,6 +9,7 @@ import {
   SCENARIO,
   stringOption,
   type ArgumentsOf,
+  timeoutOption,
 } from './shared-options.ts';
 
 export const EXPERIMENT_REPORTERS = ['table', 'json', 'csv', 'html'] as const;
@@ -25,8 +26,8 @@ export type SweepArguments = ArgumentsOf<typeof sweepOptions>;
 export type CompareArguments = ArgumentsOf<typeof compareOptions>;
 export type CapacityArguments = ArgumentsOf<typeof capacityOptions>;
 
-/** `outAliases` is empty for a command in which `-o` names an output file. */
-export const outputOptions = <T>(command: Argv<T>, outAliases: readonly string[] = ['o']) =>
+/** Adds the outputs and the time limit of a measurement. `outAliases` is empty for a command in which `-o` names an output file. */
+export const measurementOptions = <T>(command: Argv<T>, outAliases: readonly string[] = ['o']) =>
   command
     .option('reporter', {
       alias: 'r',
@@ -34,12 +35,13 @@ export const outputOptions = <T>(command: Argv<T>, outAliases: readonly string[]
       defaultDescription: 'table',
     })
     .option('json', flag('Print the result as JSON (same as --reporter json)'))
-    .option('out', { ...stringOption('Folder for HTML reports'), alias: outAliases, default: 'orrery-report' });
+    .option('out', { ...stringOption('Folder for HTML reports'), alias: outAliases, default: 'orrery-report' })
+    .option('timeout', timeoutOption('10m'));
 
 const METRIC = 'Metric to report, such as goodput, ok, latency.p99, */attempts or database/cpu.queue.max. Repeatable';
 
 const shared = <T>(command: Argv<T>) =>
-  outputOptions(
+  measurementOptions(
     command
       .option(
         'seed',

@@ -1,6 +1,6 @@
 /** The options of `orrery export`. */
 import type { Argv } from 'yargs';
-import { FAULTS, PARAM, stringOption, type ArgumentsOf } from './shared-options.ts';
+import { FAULTS, PARAM, stringOption, type ArgumentsOf, timeoutOption } from './shared-options.ts';
 
 const EXPORT_FORMATS = ['perfetto', 'shiviz', 'otlp', 'csv'] as const;
 
@@ -34,4 +34,5 @@ export const exportOptions = <T>(command: Argv<T>) =>
       describe: 'With otlp, include health checks, heartbeats and elections',
       defaultDescription: 'on, except for YAML designs',
     })
-    .option('file', stringOption('Output file', 'stdout'));
+    .option('file', stringOption('Output file', 'stdout'))
+    .option('timeout', timeoutOption('10m'));

@@ -1,12 +1,12 @@
 /** The options of `orrery journey`. */
 import type { Argv } from 'yargs';
-import { outputOptions } from './experiment-options.ts';
+import { measurementOptions } from './experiment-options.ts';
 import { jobsOption, numberOption, PARAM, stringOption, type ArgumentsOf } from './shared-options.ts';
 
 export type JourneyArguments = ArgumentsOf<typeof journeyOptions>;
 
 export const journeyOptions = <T>(command: Argv<T>) =>
-  outputOptions(
+  measurementOptions(
     command
       .positional('designs', {
         type: 'string',

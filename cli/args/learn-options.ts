@@ -1,6 +1,6 @@
 /** The options of `orrery learn` and `orrery predict`. */
 import type { Argv } from 'yargs';
-import { outputOptions } from './experiment-options.ts';
+import { measurementOptions } from './experiment-options.ts';
 import { numberOption, PARAM, repeatable, stringOption, type ArgumentsOf } from './shared-options.ts';
 
 export type LearnArguments = ArgumentsOf<typeof learnOptions>;
@@ -8,7 +8,7 @@ export type LearnArguments = ArgumentsOf<typeof learnOptions>;
 export type PredictArguments = ArgumentsOf<typeof predictOptions>;
 
 export const learnOptions = <T>(command: Argv<T>) =>
-  outputOptions(
+  measurementOptions(
     command
       .positional('recordings', {
         type: 'string',
@@ -36,7 +36,7 @@ export const learnOptions = <T>(command: Argv<T>) =>
   );
 
 export const predictOptions = <T>(command: Argv<T>) =>
-  outputOptions(
+  measurementOptions(
     command
       .positional('design', { type: 'string', demandOption: true, describe: 'YAML design, learned or written by hand' })
       .option('load', { ...stringOption('Factor for the load of every client group, such as 2x'), default: '1x' })

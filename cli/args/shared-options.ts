@@ -53,7 +53,7 @@ export const timeoutOption = (usual: string) =>
     type: 'string',
     requiresArg: true,
     default: usual,
-    describe: 'Wall-clock time limit for one run. An infinite loop fails only that run',
+    describe: 'Wall-clock time limit for one run, which also ends an infinite loop',
   }) as const satisfies Options;
 
 export const SCENARIO = {

@@ -1,12 +1,12 @@
 /** The options of `orrery weak-points`. */
 import type { Argv } from 'yargs';
-import { outputOptions } from './experiment-options.ts';
+import { measurementOptions } from './experiment-options.ts';
 import { jobsOption, PARAM, repeatable, SCENARIO, STRICT, stringOption, type ArgumentsOf } from './shared-options.ts';
 
 export type WeakPointsArguments = ArgumentsOf<typeof weakPointsOptions>;
 
 export const weakPointsOptions = <T>(command: Argv<T>) =>
-  outputOptions(
+  measurementOptions(
     command
       .positional('scenario', SCENARIO)
       .option('seed', stringOption('Random seed for every run', 'the scenario’s seed'))

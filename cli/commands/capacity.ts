@@ -1,19 +1,22 @@
 /**
  * `orrery capacity`: finds the highest load that meets the SLOs. Exits with code 1 if even the lowest load misses them.
  */
-import { capacity, type Capacity, type Probe } from '../../sim/index.ts';
 import { counted } from '../../explain/base/quantity.ts';
-import { inOwnTurn } from '../../programs/node/realm/own-turn.ts';
 import { capacityPage, capacityText, experimentCsv } from '../../reports/index.ts';
-import { ExitCode } from '../host/exit-codes.ts';
+import type { ExitCode } from '../host/exit-codes.ts';
 import { loadAndSlos } from '../experiment/capacity-defaults.ts';
-import { deliver, experimentJson, outputTargetsOf } from '../experiment/output.ts';
+import { deliver, outputTargetsOf } from '../experiment/output.ts';
 import { commandText, replicationOptions } from '../experiment/plan.ts';
 import { pageStyle } from '../html/write-reports.ts';
 import type { Terminal } from '../host/terminal.ts';
 import type { CapacityArguments } from '../args/experiment-options.ts';
-import { oneScenario } from '../args/parse-values.ts';
-import { printScenarioWarnings } from '../experiment/scenario-warnings.ts';
+import { oneScenario, parseWallTime } from '../args/parse-values.ts';
+import { commonWarnings } from '../experiment/scenario-warnings.ts';
+import { execute } from '../run/run-threads.ts';
+import { experimentOutline } from '../../reports/experiment/outline.ts';
+import { warningPolicyOf } from '../search/files/warning-policy.ts';
+import { loadText } from '../../reports/experiment/rows.ts';
+import { printable } from '../../explain/base/printable.ts';
 
 /**
  * The maximum number of runs for a load whose result is close to an SLO's limit. It applies unless `--replications` is
@@ -26,6 +29,7 @@ export async function findCapacity(
   argv: readonly string[],
   terminal: Terminal,
 ): Promise<ExitCode> {
+  const limit = parseWallTime('--timeout', args.timeout);
   const loaded = await oneScenario(args.scenario);
   const { scenario, objectives, params, load } = await loadAndSlos(loaded, args, terminal);
   const outlets = outputTargetsOf(args, `${scenario.name}-capacity`);
@@ -44,34 +48,36 @@ export async function findCapacity(
   const { seed, replications = 0 } = options;
   const more = isAdaptive ? `, up to ${MAX_REPLICATIONS} near the limit` : '';
   terminal.err(`seed ${seed} · ${scenario.name} · ${counted(replications, 'run')} per load${more}`);
-  printScenarioWarnings(scenario, [params], terminal);
-  const probes: Probe[] = [];
-  const search = capacity(scenario, options);
-  const answer: Capacity = await inOwnTurn(() => {
-    let step = search.next();
-    for (; step.done !== true; step = search.next()) {
-      probes.push(step.value);
-      terminal.live?.(`  ${load} ${step.value.value ?? step.value.load}: ${step.value.met ? 'met' : 'missed'}`);
-    }
-    return step.value;
-  });
-  terminal.live?.('');
+  const notices = commonWarnings(scenario, [params]);
+  const policy = await warningPolicyOf(loaded, {});
+  const plan = { options, slos: args.slo ?? [], limit };
+  const { steps: probes, answer } = await execute('capacity', loaded, plan, terminal.live);
+  const isFound = answer.highest !== undefined;
+  // Checks are expected to fail above the capacity.
+  const configurations = probes
+    .toSorted((a, b) => a.load - b.load)
+    .map((probe) => ({ ...probe, ...(isFound && !probe.met && { unmet: [] }), label: `${load}=${loadText(probe)}` }));
+  const report = experimentOutline(isFound ? 'passed' : 'failed', { notices, configurations, policy });
+  for (const { check, message } of isFound ? report.findings : [])
+    terminal.err(printable(`${check} is violated within the capacity, at ${message}`));
   const head = {
+    review: report,
     title: `capacity ${scenario.name}`,
     question: scenario.question,
     seed,
     replications,
     command: commandText(argv, seed),
   };
-  deliver(
+  return deliver(
     outlets,
     {
       table: () => capacityText(load, probes, answer),
-      json: () => experimentJson('capacity', { scenario: scenario.name, seed, replications, load, answer, probes }),
+      kind: 'capacity',
+      data: { scenario: scenario.name, seed, replications, load, answer, probes },
+      report,
       csv: () => experimentCsv(probes.map((probe) => ({ at: { [load]: probe.load }, replicated: probe }))),
       html: () => capacityPage(head, load, probes, answer, pageStyle()),
     },
     terminal,
   );
-  return answer.highest === undefined ? ExitCode.violated : ExitCode.asExpected;
 }

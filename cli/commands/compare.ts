@@ -1,23 +1,28 @@
 /** `orrery compare`: compares two designs, using common random numbers. */
-import { compareDesigns } from '../../sim/index.ts';
-import { inOwnTurn } from '../../programs/node/realm/own-turn.ts';
 import { comparisonPage, comparisonText, experimentCsv } from '../../reports/index.ts';
-import { ExitCode } from '../host/exit-codes.ts';
-import { deliver, experimentJson, outputTargetsOf } from '../experiment/output.ts';
+import type { ExitCode } from '../host/exit-codes.ts';
+import { deliver, outputTargetsOf } from '../experiment/output.ts';
 import { commandText, replicationOptions } from '../experiment/plan.ts';
 import { pageStyle } from '../html/write-reports.ts';
 import { parseParamArguments } from '../args/parse-params.ts';
 import type { Terminal } from '../host/terminal.ts';
 import type { CompareArguments } from '../args/experiment-options.ts';
-import { oneScenario } from '../args/parse-values.ts';
-import { printScenarioWarnings } from '../experiment/scenario-warnings.ts';
+import { oneScenario, parseWallTime } from '../args/parse-values.ts';
+import { commonWarnings } from '../experiment/scenario-warnings.ts';
+import { execute } from '../run/run-threads.ts';
+import { experimentOutline } from '../../reports/experiment/outline.ts';
+import { warningPolicyOf } from '../search/files/warning-policy.ts';
 
 export async function compareScenarios(
   args: CompareArguments,
   argv: readonly string[],
   terminal: Terminal,
 ): Promise<ExitCode> {
-  const [{ scenario: a }, { scenario: b }] = [await oneScenario(args.first), await oneScenario(args.second)];
+  const limit = parseWallTime('--timeout', args.timeout);
+  const first = await oneScenario(args.first);
+  const second = await oneScenario(args.second);
+  const { scenario: a } = first;
+  const { scenario: b, bundle, file } = second;
   const params = parseParamArguments(args.param ?? []);
   const own = parseParamArguments(args.with ?? []);
   const names: readonly [string, string] =
@@ -26,12 +31,19 @@ export async function compareScenarios(
   const options = { ...replicationOptions(args), ...(args.metric === undefined ? {} : { figures: args.metric }) };
   const { seed, replications = 0 } = options;
   terminal.err(`seed ${seed} · ${names.join(' | ')} · ${replications} pairs`);
-  if (args.first !== args.second) printScenarioWarnings(a, [params], terminal);
-  printScenarioWarnings(b, [{ ...params, ...own }], terminal);
-  const comparison = await inOwnTurn(() =>
-    compareDesigns({ scenario: a, params }, { scenario: b, params: { ...params, ...own } }, options),
-  );
+  const changed = { ...params, ...own };
+  const ofFirst = { notices: commonWarnings(a, [params]), policy: await warningPolicyOf(first, {}) };
+  const ofSecond = { notices: commonWarnings(b, [changed]), policy: await warningPolicyOf(second, {}) };
+  const source = { scenario: b.name, ...(bundle !== undefined && file !== undefined && { source: { bundle, file } }) };
+  const comparison = await execute('compare', first, { second: source, params: [params, changed], options, limit });
+  const before = { ...comparison.first, label: names[0] };
+  const after = { ...comparison.second, label: names[1] };
+  const report =
+    args.first === args.second
+      ? experimentOutline('passed', { ...ofSecond, configurations: [before, after] })
+      : experimentOutline('passed', { ...ofFirst, configurations: [before] }, { ...ofSecond, configurations: [after] });
   const head = {
+    review: report,
     title: `compare ${names.join(' | ')}`,
     question: a.question,
     seed,
@@ -42,17 +54,18 @@ export async function compareScenarios(
     at: { design: names[i] },
     replicated,
   }));
-  deliver(
+  return deliver(
     outlets,
     {
       table: () => comparisonText(comparison, names),
-      json: () => experimentJson('comparison', { designs: names, seed, replications, ...comparison }),
+      kind: 'comparison',
+      data: { designs: names, seed, replications, ...comparison },
+      report,
       csv: () => experimentCsv(places),
       html: () => comparisonPage(head, comparison, names, pageStyle()),
     },
     terminal,
   );
-  return ExitCode.asExpected;
 }
 
 const withText = (params: Readonly<Record<string, unknown>>): string =>

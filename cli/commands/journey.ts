@@ -1,67 +1,80 @@
 /** `orrery journey`: compares the successive designs of a growing system under the same load and faults. */
 import { readdirSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
-import { Tinypool } from 'tinypool';
+import { join, resolve } from 'node:path';
 import { paramsOf } from '../../design/parameters.ts';
 import { warningsOf } from '../../design/scenario.ts';
 import { counted } from '../../explain/base/quantity.ts';
-import { journeyCsv, journeyPage, journeyText, type JourneyStep } from '../../reports/index.ts';
+import { journeyCsv, journeyPage, journeyText } from '../../reports/index.ts';
 import { ConfigError, findParam, readParams, type ParamSpecs } from '../../sim/index.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
-import { deliver, experimentJson, outputTargetsOf } from '../experiment/output.ts';
+import { deliver, outputTargetsOf } from '../experiment/output.ts';
 import { commandText } from '../experiment/plan.ts';
-import { printScenarioWarnings } from '../experiment/scenario-warnings.ts';
+import { commonWarnings } from '../experiment/scenario-warnings.ts';
 import { readText } from '../host/files.ts';
 import { inPackage } from '../host/package-paths.ts';
-import type { StepDone, StepTask } from '../experiment/journey-worker.ts';
+import type { StepTask } from '../experiment/journey-step.ts';
 import { pageStyle } from '../html/write-reports.ts';
 import { parseParamArguments } from '../args/parse-params.ts';
 import { designFile, readDesign } from '../load/yaml-designs.ts';
-import { STACK } from '../host/run-thread.ts';
-import { disableHelperThreads } from '../host/worker-threads.ts';
 import type { Terminal } from '../host/terminal.ts';
 import type { JourneyArguments } from '../args/journey-options.ts';
-import { requireInteger } from '../args/parse-values.ts';
-
-const WORKER = pathToFileURL(inPackage('dist/cli/experiment/journey-worker.js')).href;
+import { requireInteger, parseWallTime } from '../args/parse-values.ts';
+import { withThreads } from '../run/run-threads.ts';
+import { experimentOutline } from '../../reports/experiment/outline.ts';
+import { warningPolicyOf } from '../search/files/warning-policy.ts';
+import { withContext } from '../host/print-error.ts';
 
 export async function showJourney(
   args: JourneyArguments,
   argv: readonly string[],
   terminal: Terminal,
 ): Promise<ExitCode> {
+  const limit = parseWallTime('--timeout', args.timeout);
   const outlets = outputTargetsOf(args, 'journey');
   const jobs = requireInteger('--jobs', args.jobs ?? availableParallelism());
   const tasks = await tasksOf(args);
   const { seed } = args;
   terminal.err(`seed ${seed} · ${counted(tasks.length, 'step')}`);
-  for (const { design, params, path } of tasks)
-    printScenarioWarnings(
-      { params: paramsOf(design), diagnostics: warningsOf(design) },
-      [params],
-      terminal,
-      `${path}, `,
-    );
-  const steps = await measured(tasks, Math.min(jobs, tasks.length), terminal);
+  let done = 0;
+  const measured = await withThreads(jobs, terminal.live, (onThread) =>
+    Promise.all(
+      tasks.map(async ({ design, ...task }) => {
+        const { path, params } = task;
+        const policy = await warningPolicyOf({ file: resolve(path), scenario: design }, {});
+        const notices = commonWarnings({ params: paramsOf(design), diagnostics: warningsOf(design) }, [params]).map(
+          (one) => ({ ...one, message: `${path}, ${one.message}` }),
+        );
+        const step = await withContext(path, onThread('journey', design, { ...task, limit }));
+        terminal.live?.(`  ${++done} of ${tasks.length} steps`);
+        const failures = step.trials
+          .filter(({ kind, nodes }) => kind === 'machines' && nodes.length === 1)
+          .map((trial) => ({ ...trial, label: `${step.name} without ${trial.nodes[0]}` }));
+        return { step, notices, policy, configurations: [{ ...step, label: step.name }, ...failures] };
+      }),
+    ),
+  );
+  const steps = measured.map(({ step }) => step);
+  const report = experimentOutline('passed', ...measured);
   const head = {
+    review: report,
     title: 'journey',
     question: args.designs?.length ? '' : 'How does a site grow from one server to millions of users?',
     seed,
     command: commandText(argv, seed),
   };
-  deliver(
+  return deliver(
     outlets,
     {
       table: () => journeyText(steps),
-      json: () => experimentJson('journey', { seed, steps: steps.map(({ map: _map, text: _text, ...step }) => step) }),
+      kind: 'journey',
+      data: { seed, steps: steps.map(({ map: _map, text: _text, ...step }) => step) },
+      report,
       csv: () => journeyCsv(steps),
       html: () => journeyPage(head, steps, pageStyle()),
     },
     terminal,
   );
-  return ExitCode.asExpected;
 }
 
 async function tasksOf({ designs = [], seed, spike, param = [] }: JourneyArguments): Promise<readonly StepTask[]> {
@@ -109,34 +122,5 @@ function checkParams(specs: ParamSpecs, params: StepTask['params'], path: string
     readParams(specs, params);
   } catch (error) {
     throw error instanceof ConfigError ? new Exit(ExitCode.usage, `${path}: ${error.message}`) : error;
-  }
-}
-
-async function measured(
-  tasks: readonly StepTask[],
-  threads: number,
-  terminal: Terminal,
-): Promise<readonly JourneyStep[]> {
-  disableHelperThreads();
-  const pool = new Tinypool({
-    filename: WORKER,
-    runtime: 'worker_threads',
-    minThreads: threads,
-    maxThreads: threads,
-    resourceLimits: STACK,
-  });
-  let done = 0;
-  try {
-    return await Promise.all(
-      tasks.map(async (task): Promise<JourneyStep> => {
-        const step = (await pool.run(task)) as StepDone;
-        terminal.live?.(`  ${++done} of ${tasks.length} steps`);
-        if ('refused' in step) throw new Exit(ExitCode.usage, `${task.path}: ${step.refused}`);
-        return step;
-      }),
-    );
-  } finally {
-    terminal.live?.('');
-    await pool.destroy();
   }
 }

@@ -13,7 +13,7 @@ import { predictionPage } from '../../reports/prediction/prediction-page.ts';
 import { predictionCsv, predictionText } from '../../reports/prediction/prediction-text.ts';
 import { ConfigError } from '../../sim/index.ts';
 import type { LearnArguments } from '../args/learn-options.ts';
-import { deliver, experimentJson, outputTargetsOf, type OutputTarget } from '../experiment/output.ts';
+import { deliver, outputTargetsOf, type OutputTarget } from '../experiment/output.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { readText, writeAtomically } from '../host/files.ts';
 import type { Terminal } from '../host/terminal.ts';
@@ -21,10 +21,13 @@ import { pageStyle } from '../html/write-reports.ts';
 import { parseLimits, parseSampling } from '../learn/arguments.ts';
 import { withProgress } from '../learn/progress.ts';
 import { readRecordings } from '../learn/recordings.ts';
-import { runPrediction } from '../learn/run-prediction.ts';
 import { quoted } from '../host/shell-quote.ts';
 import { designName } from '../load/yaml-designs.ts';
 import { pathFrom } from '../../programs/os/base/host-paths.ts';
+import { parseWallTime } from '../args/parse-values.ts';
+import { execute } from '../run/run-threads.ts';
+import { experimentOutline } from '../../reports/experiment/outline.ts';
+import type { Warning } from '../../sim/base/warning.ts';
 
 /** The same recording always gives the same replay. */
 const SEED = '1';
@@ -90,11 +93,19 @@ function learnWithProgress(spans: readonly Span[], options: LearnOptions, { live
   }
 }
 
+const codedWarnings = (ofRecording: readonly string[], replay: Prediction | undefined): readonly Warning[] => [
+  ...ofRecording.map((message) => ({ code: 'recording', subject: '', message })),
+  ...(replay?.warnings ?? []).map((one) => ({ ...one, subject: '' })),
+];
+
 export async function learnFromRecordings(
   args: LearnArguments,
   argv: readonly string[],
   plain: Terminal,
 ): Promise<ExitCode> {
+  const limit = parseWallTime('--timeout', args.timeout);
+  if (!args.replay && argv.some((word) => /^--timeout(=|$)/.test(word)))
+    throw new Exit(ExitCode.usage, '--timeout limits the replay, so it cannot be combined with --no-replay');
   const terminal = withProgress(plain);
   const { recordings, into, output } = args;
   const sampling = args.sampling === undefined ? {} : { sampling: parseSampling(args.sampling) };
@@ -135,20 +146,24 @@ export async function learnFromRecordings(
     isReplay: true,
     hasCurve: outlets.some(({ format }) => format === 'html'),
   };
-  const replay = args.replay ? await runPrediction(design, folder, question, terminal) : undefined;
+  const replay = args.replay ? await execute('predict', design, { folder, question, limit }, terminal.live) : undefined;
   if (replay !== undefined) terminal.err(`\n${predictionText(replay, 'replayed')}`);
   const warnings = [...unread, ...allWarnings];
+  const notices = codedWarnings(warnings, replay);
+  const report = experimentOutline('passed', { notices });
   const command = ['orrery', ...argv].map(quoted).join(' ');
   const head = { title: `learn ${name}`, question: `Learned from ${summary}`, seed: SEED, command, warnings };
-  deliver(
+  return deliver(
     outlets.filter(({ format, path }) => format !== 'table' || path !== undefined),
     {
+      shown: notices,
       table: () => predictionText(replay as Prediction, 'replayed'),
-      json: () => experimentJson('learned', { spans: spans.length, design: text, warnings, uncertain, replay }),
+      kind: 'learned',
+      data: { spans: spans.length, design: text, warnings, uncertain, replay },
+      report,
       csv: () => predictionCsv(replay as Prediction),
       html: () => predictionPage(head, replay as Prediction, 'replayed', pageStyle()),
     },
     terminal,
   );
-  return ExitCode.asExpected;
 }

@@ -1,5 +1,5 @@
 /** `orrery predict`: answers "what if" for a YAML design, with ranges. */
-import { dirname } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { paramsOf } from '../../design/parameters.ts';
 import { warningsOf } from '../../design/scenario.ts';
 import { predictionCsv, predictionText } from '../../reports/prediction/prediction-text.ts';
@@ -7,17 +7,20 @@ import { predictionPage } from '../../reports/prediction/prediction-page.ts';
 import { ConfigError } from '../../sim/index.ts';
 import type { PredictArguments } from '../args/learn-options.ts';
 import { parseParamArguments } from '../args/parse-params.ts';
-import { requireInteger, seedFrom } from '../args/parse-values.ts';
-import { deliver, experimentJson, outputTargetsOf } from '../experiment/output.ts';
+import { requireInteger, seedFrom, parseWallTime } from '../args/parse-values.ts';
+import { deliver, outputTargetsOf } from '../experiment/output.ts';
 import { commandText } from '../experiment/plan.ts';
-import { printScenarioWarnings } from '../experiment/scenario-warnings.ts';
-import { ExitCode } from '../host/exit-codes.ts';
+import { commonWarnings } from '../experiment/scenario-warnings.ts';
+import type { ExitCode } from '../host/exit-codes.ts';
 import type { Terminal } from '../host/terminal.ts';
 import { pageStyle } from '../html/write-reports.ts';
 import { parseFactor, parseSlower } from '../learn/arguments.ts';
 import { withProgress } from '../learn/progress.ts';
-import { runPrediction } from '../learn/run-prediction.ts';
 import { designFile, readDesign } from '../load/yaml-designs.ts';
+import { execute } from '../run/run-threads.ts';
+import { experimentOutline } from '../../reports/experiment/outline.ts';
+import { warningPolicyOf } from '../search/files/warning-policy.ts';
+import { warning } from '../../sim/base/warning.ts';
 
 /** Fewer runs give no useful interval. */
 const REPLICATIONS = { min: 3, max: 1_000 };
@@ -32,6 +35,7 @@ export async function predictDesign(
   argv: readonly string[],
   plain: Terminal,
 ): Promise<ExitCode> {
+  const limit = parseWallTime('--timeout', args.timeout);
   const terminal = withProgress(plain);
   const load = parseFactor('--load', args.load);
   const slower = parseSlower(args.slower ?? []);
@@ -47,27 +51,31 @@ export async function predictDesign(
     ...(args.param ?? []),
   ].join(', ');
   terminal.err(`seed ${seed} · ${design.name} · ${changes}`);
-  printScenarioWarnings({ params: paramsOf(design), diagnostics: warningsOf(design) }, [params], terminal);
+  const notices = commonWarnings({ params: paramsOf(design), diagnostics: warningsOf(design) }, [params]);
+  const policy = await warningPolicyOf({ file: resolve(path), scenario: design }, {});
   const hasCurve = outlets.some(({ format }) => format === 'html');
   const question = { seed, load, slower, params, replications, hasCurve };
-  const prediction = await runPrediction(design, dirname(path), question, terminal);
+  const prediction = await execute('predict', design, { folder: dirname(path), question, limit }, terminal.live);
+  const own = prediction.warnings.map(({ code, message }) => warning(code, '', message));
+  const status = prediction.rows.some(({ kind }) => kind === 'clients') ? 'passed' : 'undecided';
+  const report = experimentOutline(status, { notices: [...notices, ...own], policy });
   const head = {
     title: `predict ${design.name}`,
     question: `What if: ${changes}`,
     seed,
     command: commandText(argv, seed),
   };
-  deliver(
+  return deliver(
     outlets,
     {
+      shown: outlets.some(({ format, path }) => format === 'table' && path === undefined) ? own : [],
       table: () => predictionText(prediction),
-      json: () => experimentJson('prediction', { design: design.name, seed, slower, params, ...prediction }),
+      kind: 'prediction',
+      data: { design: design.name, seed, slower, params, ...prediction },
+      report,
       csv: () => predictionCsv(prediction),
       html: () => predictionPage(head, prediction, 'predicted', pageStyle()),
     },
     terminal,
   );
-  if (!outlets.some(({ format, path }) => format === 'table' && path === undefined))
-    for (const { message } of prediction.warnings) terminal.err(`warning: ${message}`);
-  return prediction.rows.some(({ kind }) => kind === 'clients') ? ExitCode.asExpected : ExitCode.undecided;
 }

@@ -6,10 +6,10 @@ import { ConfigError, instantText, parseDuration, type Micros, type Repro } from
 import { readParams } from '../../sim/run/params.ts';
 import type { replayOptions } from '../args/run-options.ts';
 import { changeLines } from '../run/stale-repro.ts';
-import { Exit, ExitCode } from '../host/exit-codes.ts';
+import { Exit, ExitCode, exitCodeFor } from '../host/exit-codes.ts';
 import { withPageEngine } from '../html/engine.ts';
 import { readRepro, reproPath } from '../load/read-repro.ts';
-import { chosenReporters, folderOf, reportAll, reportEntry } from '../run/reporters.ts';
+import { chosenReporters, folderOf, reportAll, reportEntry, documentOnStdout } from '../run/reporters.ts';
 import { debugReplay, failureTime } from '../run/debug-replay.ts';
 import { messageOf } from '../host/error-location.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
@@ -18,6 +18,10 @@ import { scenarioFrom } from '../load/scenario-source.ts';
 import type { Terminal } from '../host/terminal.ts';
 import { parseWallTime } from '../args/parse-values.ts';
 import type { ArgumentsOf } from '../args/shared-options.ts';
+import { repetitionText, runOutline } from '../../reports/model/run-outline.ts';
+import { exitOf } from '../host/print-error.ts';
+import { nameOnCommandLine } from '../load/command-text.ts';
+import { quoted } from '../host/shell-quote.ts';
 
 export type ReplayArguments = ArgumentsOf<typeof replayOptions>;
 
@@ -59,39 +63,36 @@ export async function replayFile(args: ReplayArguments, terminal: Terminal): Pro
   const debug = debuggerFor(args, one, repro, terminal);
   const pages = folderOf(reporters, args.out);
   const withEngine = pages === undefined ? one : await withPageEngine(one);
-  const { outcome, ...entry } = await execute('replay', withEngine, {
+  const entry = await execute('replay', withEngine, {
     repro,
     path,
     pages,
     kind: args.pages,
     limit,
   }).catch(async (error: Error) => {
-    if (debug === undefined || error instanceof ConfigError) throw error;
+    if (debug === undefined || error instanceof ConfigError || exitOf(error).code === ExitCode.interrupted) throw error;
     terminal.err(printable(messageOf(error)));
     await debug(0);
     throw error;
   });
   const { result } = entry;
   reportEntry(entry, reporters, terminal);
-  reportAll(
-    [entry],
-    reporters.filter(({ name }) => name !== 'list'),
-    terminal,
-  );
   if (pages !== undefined && entry.page !== undefined)
     terminal.err(printable(`HTML report: ${join(pages, entry.page)}`));
   for (const line of changeLines(repro, one.code, result)) terminal.err(line);
   const debugged = (await debug?.(failureTime(result))) ?? result.digest;
-  if (debugged !== result.digest) {
-    terminal.err(`replay: the run changed under the debugger (digest ${debugged}, without it ${result.digest})`);
-    return ExitCode.diverged;
+  const divergence = `replay: the run changed under the debugger (digest ${debugged}, without it ${result.digest})`;
+  const final = debugged === result.digest ? entry : { ...entry, divergence };
+  reportAll(
+    [final],
+    reporters.filter(({ name, path: to }) => name !== 'list' || to !== undefined),
+    terminal,
+  );
+  terminal[documentOnStdout(reporters) ? 'err' : 'out'](printable(repetitionText(final) as string));
+  const { status } = runOutline(final);
+  if (entry.replay?.outcome === 'passes now' && repro.status === 'violated' && status !== 'undecided') {
+    const command = ['orrery', 'search', nameOnCommandLine(one), '--from', path].map(quoted).join(' ');
+    terminal.err(printable(`the bug may only have moved; to find out, run: ${command}`));
   }
-  const hasGap = result.status === 'undecided' && result.verdicts.some(({ gap }) => gap !== undefined);
-  const isStale = result.verdicts.some(({ reason }) => reason === 'stale-repro');
-  const obstacle = hasGap ? 'the simulation has a gap' : isStale && 'the repro does not exercise its failure';
-  const line = `replay: ${obstacle ? `no verdict, because ${obstacle}` : outcome} (digest ${result.digest}, recorded ${repro.digest})`;
-  if (reporters.some(({ name, path: to }) => name === 'json' && to === undefined)) terminal.err(line);
-  else terminal.out(line);
-  if (obstacle) return ExitCode.undecided;
-  return outcome === 'identical' ? ExitCode.asExpected : ExitCode.diverged;
+  return exitCodeFor(status);
 }

@@ -1,10 +1,10 @@
 /** `orrery run`: runs scenarios and reports whether each had its expected outcome. */
 import { availableParallelism } from 'node:os';
-import { dirname, join } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { runOutline } from '../../reports/model/run-outline.ts';
 import type { WarningPolicy } from '../../sim/base/warning.ts';
 import { ConfigError } from '../../sim/index.ts';
-import { errorOf, isBroken, type ReportEntry } from '../../reports/model/entry.ts';
+import { errorOf, isBroken, type ReportEntry, type BrokenEntry } from '../../reports/model/entry.ts';
 import { warningPolicyOf } from '../search/files/warning-policy.ts';
 import type { Call } from './registry.ts';
 import { Exit, ExitCode, exitCodeFor } from '../host/exit-codes.ts';
@@ -13,7 +13,6 @@ import { nameOnCommandLine } from '../load/command-text.ts';
 import { quoted } from '../host/shell-quote.ts';
 import { resolveScenarios, type LoadedScenario } from '../load/load-scenario.ts';
 import { parseParamArguments } from '../args/parse-params.ts';
-import { loadProject } from '../project/load-project.ts';
 import { projectAt, type Project } from '../project/project.ts';
 import { readFaultsOrRepro } from '../run/kept-repro.ts';
 import {
@@ -27,12 +26,14 @@ import {
 import { runAll } from '../run/run-all.ts';
 import { changeLines } from '../run/stale-repro.ts';
 import { RunFiles } from '../run/output-files.ts';
-import type { RunPlan } from '../run/run-one.ts';
+import { type RunPlan, brokenEntry } from '../run/run-one.ts';
 import { runProgress } from '../run/progress.ts';
 import type { Terminal } from '../host/terminal.ts';
 import { parseWallTime, requireInteger } from '../args/parse-values.ts';
 import type { PageKind } from '../args/shared-options.ts';
 import { sanitise } from '../host/sanitise.ts';
+import { exitOf } from '../host/print-error.ts';
+import { endProcess } from '../host/end-process.ts';
 
 export interface RunArguments extends ReporterArguments {
   readonly scenarios: readonly string[];
@@ -95,10 +96,15 @@ export async function runScenarios(args: RunArguments, call: Call): Promise<Exit
       runLoaded(loaded, settings, { terminal, of });
     return watchScenarios({ words: args.scenarios, project, run }, terminal);
   }
-  if (project === undefined) return runLoaded(await resolveScenarios(args.scenarios), settings, { terminal });
-  const { loaded, failures } = await loadProject(project);
-  if (failures.length > 0) throw new Exit(ExitCode.usage, failures.map(({ message }) => message).join('\n'));
-  return runLoaded(loaded, settings, { terminal, of: `project ${project.root}` });
+  const invalid: BrokenEntry[] = [];
+  const words = project?.files.map((file) => relative('.', file)) ?? args.scenarios;
+  const loaded = await resolveScenarios(words, (word, error) => {
+    const { code, message } = exitOf(error);
+    if (words.length === 1 || code === ExitCode.internal) throw error;
+    invalid.push({ scenario: word, seed: '', error: message, replayCommand: `orrery run ${quoted(word)}` });
+  });
+  if (loaded.length === 0) throw new Exit(ExitCode.usage, invalid.map(({ error }) => error).join('\n'));
+  return runLoaded(loaded, settings, { terminal, of: project && `project ${project.root}` }, invalid);
 }
 
 /** Returns the enclosing project, if there is one. */
@@ -115,10 +121,12 @@ function projectToRun({ terminal, configuration }: Call): Project | undefined {
   );
 }
 
+/** `invalid` has an entry for each file that could not be loaded. */
 async function runLoaded(
   loaded: readonly LoadedScenario[],
   { args, reporters, jobs, plan }: Settings,
   { terminal, of }: { readonly terminal: Terminal; readonly of?: string | undefined },
+  invalid: readonly BrokenEntry[] = [],
 ): Promise<ExitCode> {
   const count = `${loaded.length} ${loaded.length === 1 ? 'scenario' : 'scenarios'}`;
   const seed = `seed ${seedText(plan.seed, loaded)}`;
@@ -126,10 +134,9 @@ async function runLoaded(
   for (const { compose } of loaded)
     if (compose !== undefined) terminal.err((await import('../compose/read-plan.ts')).planText(compose));
   const { pages } = plan;
-  const lone = loaded.length === 1 && reporters.every(({ name, path }) => name === 'list' && path === undefined);
-  const summary = reporters.some(
-    ({ name }) => name === 'json' || (name === 'list' && (args.summary ?? loaded.length === 1)),
-  );
+  const total = loaded.length + invalid.length;
+  const lone = total === 1 && reporters.every(({ name, path }) => name === 'list' && path === undefined);
+  const summary = reporters.some(({ name }) => name === 'json' || (name === 'list' && (args.summary ?? total === 1)));
   // The file name of a run with other parameters or faults is only known afterwards.
   const isVaried = plan.faults !== undefined || Object.keys(plan.params).length > 0;
   const planned = pages === undefined || isVaried ? undefined : plannedReports(loaded, args.seed);
@@ -138,22 +145,25 @@ async function runLoaded(
   const progress = runProgress(loaded, terminal);
   const entries: ReportEntry[] = [];
   const files = new RunFiles();
-  const interrupt = (partial: readonly string[]): never => {
+  const runPlan = { ...plan, lone, summary, planned, policies };
+  let ending: Promise<never> | undefined;
+  const interrupt = (partial: readonly string[]): Promise<never> => {
     progress.clear();
     for (const line of partial) terminal.err(line);
     terminal.err(`interrupted after ${entries.length} of ${loaded.length} scenarios`);
-    process.exit(ExitCode.interrupted);
+    const cause = new Exit(ExitCode.interrupted, 'interrupted');
+    const unfinished = loaded.slice(entries.length).map((one) => brokenEntry(one, { ...runPlan, lone: false }, cause));
+    const documents = reporters.filter(({ name }) => name === 'json' || name === 'junit');
+    reportAll([...entries, ...unfinished, ...invalid], documents, terminal, files.write);
+    return (ending = endProcess(ExitCode.interrupted));
   };
   progress.show(0);
-  const runs = runAll(
-    loaded,
-    { ...plan, lone, summary, planned, policies },
-    { most: jobs, asked: args.jobs !== undefined, interrupt, write: files.write },
-  );
+  const runs = runAll(loaded, runPlan, { most: jobs, asked: args.jobs !== undefined, interrupt, write: files.write });
   for await (const entry of runs) {
+    await ending;
     progress.clear();
     entries.push(entry);
-    reportEntry(entry, reporters, terminal, loaded.length);
+    reportEntry(entry, reporters, terminal, total);
     if (lone && errorOf(entry) !== undefined) terminal.err(`orrery: ${sanitise(errorOf(entry) as string)}`);
     if (plan.kept !== undefined && !isBroken(entry))
       for (const line of changeLines(plan.kept.repro, loaded[entries.length - 1]?.code, entry.result))
@@ -161,9 +171,12 @@ async function runLoaded(
     progress.show(entries.length);
   }
   progress.clear();
+  for (const { error } of invalid) terminal.err(`orrery: ${sanitise(error)}`);
+  const all = [...entries, ...invalid];
   const labelled = entries.map((entry, i) => ({ ...entry, ...labelsOf(loaded[i] as LoadedScenario) }));
-  if (pages !== undefined) (await import('../html/write-reports.ts')).writeSuite(pages, labelled, files.write, planned);
-  reportAll(entries, reporters, terminal, files.write);
+  if (pages !== undefined)
+    (await import('../html/write-reports.ts')).writeSuite(pages, [...labelled, ...invalid], files.write, planned);
+  reportAll(all, reporters, terminal, files.write);
   if (files.trouble !== undefined) {
     terminal.err(`orrery: ${files.trouble}`);
     return ExitCode.usage;
@@ -171,7 +184,7 @@ async function runLoaded(
   if (pages !== undefined) terminal.err(`HTML reports: ${join(pages, 'index.html')}`);
   if (plan.faults === undefined)
     for (const [i, entry] of entries.entries()) await printNextStep(loaded[i] as LoadedScenario, entry, terminal);
-  return exitCodeFor(...entries.map((entry) => runOutline(entry).status));
+  return exitCodeFor(...all.map((entry) => runOutline(entry).status));
 }
 
 async function printNextStep(one: LoadedScenario, entry: ReportEntry, { err }: Terminal): Promise<void> {

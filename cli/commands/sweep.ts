@@ -1,24 +1,29 @@
 /** `orrery sweep`: runs every combination of parameter values, each with the same set of seeds. */
-import { stabilitySweep, sweepPoints, type SweepPoint } from '../../sim/index.ts';
-import { inOwnTurn } from '../../programs/node/realm/own-turn.ts';
+import { sweepPoints } from '../../sim/index.ts';
 import { experimentCsv, sweepPage, sweepText } from '../../reports/index.ts';
-import { ExitCode } from '../host/exit-codes.ts';
+import type { ExitCode } from '../host/exit-codes.ts';
 import { parseGridArguments } from '../args/parse-grid.ts';
-import { deliver, experimentJson, outputTargetsOf } from '../experiment/output.ts';
+import { deliver, outputTargetsOf } from '../experiment/output.ts';
 import { commandText, replicationOptions } from '../experiment/plan.ts';
 import { pageStyle } from '../html/write-reports.ts';
 import { parseParamArguments } from '../args/parse-params.ts';
 import type { Terminal } from '../host/terminal.ts';
 import type { SweepArguments } from '../args/experiment-options.ts';
-import { oneScenario } from '../args/parse-values.ts';
-import { printScenarioWarnings } from '../experiment/scenario-warnings.ts';
+import { oneScenario, parseWallTime } from '../args/parse-values.ts';
+import { commonWarnings } from '../experiment/scenario-warnings.ts';
+import { execute } from '../run/run-threads.ts';
+import { experimentOutline } from '../../reports/experiment/outline.ts';
+import { warningPolicyOf } from '../search/files/warning-policy.ts';
+import { formatConfiguration } from '../../reports/experiment/rows.ts';
 
 export async function sweepScenario(
   args: SweepArguments,
   argv: readonly string[],
   terminal: Terminal,
 ): Promise<ExitCode> {
-  const { scenario } = await oneScenario(args.scenario);
+  const limit = parseWallTime('--timeout', args.timeout);
+  const one = await oneScenario(args.scenario);
+  const { scenario } = one;
   const outlets = outputTargetsOf(args, `${scenario.name}-sweep`);
   const options = {
     ...replicationOptions(args),
@@ -32,34 +37,29 @@ export async function sweepScenario(
   terminal.err(
     `seed ${seed} · ${scenario.name} · ${count} ${count === 1 ? 'configuration' : 'configurations'} × ${replications}`,
   );
-  printScenarioWarnings(
+  const notices = commonWarnings(
     scenario,
     grid.map((point) => ({ ...options.params, ...point })),
-    terminal,
   );
-  const places: SweepPoint[] = [];
-  const stability = await inOwnTurn(() => {
-    const points = stabilitySweep(scenario, options);
-    for (;;) {
-      const next = points.next();
-      if (next.done === true) return next.value;
-      places.push(next.value);
-      terminal.live?.(`  ${places.length} of ${count}`);
-    }
-  });
-  terminal.live?.('');
+  const policy = await warningPolicyOf(one, {});
+  const { steps: places, answer: stability } = await execute('sweep', one, { options, count, limit }, terminal.live);
+  const configurations = places.map((place) => ({ ...place, label: formatConfiguration(place) || scenario.name }));
+  const report = experimentOutline('passed', { notices, configurations, policy });
   const head = {
+    review: report,
     title: `sweep ${scenario.name}`,
     question: scenario.question,
     seed,
     replications,
     command: commandText(argv, seed),
   };
-  deliver(
+  return deliver(
     outlets,
     {
       table: () => sweepText(places, stability),
-      json: () => experimentJson('sweep', { scenario: scenario.name, seed, replications, places, stability }),
+      kind: 'sweep',
+      data: { scenario: scenario.name, seed, replications, places, stability },
+      report,
       csv: () =>
         experimentCsv(
           places.map((place, i) => ({ at: place.at, replicated: place, stability: stability?.cells[i]?.stability })),
@@ -68,5 +68,4 @@ export async function sweepScenario(
     },
     terminal,
   );
-  return ExitCode.asExpected;
 }

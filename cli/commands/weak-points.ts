@@ -1,96 +1,88 @@
 /**
  * `orrery weak-points`: measures the impact of each component's failure. Exits with code 1 if a component or a zone is
- * a single point of failure, or if its failure loses acknowledged data.
+ * a single point of failure, if its failure loses acknowledged data, or if a check fails unexpectedly without faults.
  */
 import { availableParallelism } from 'node:os';
-import { inOwnTurn } from '../../programs/node/realm/own-turn.ts';
-import { PLAIN } from '../../reports/base/paint.ts';
-import { weakPointsStatus, weakPointWarnings } from '../../reports/experiment/weak-points-text.ts';
-import { acceptanceSection, warningSection } from '../../reports/model/warning-sections.ts';
-import { printTerminal } from '../../reports/print/terminal.ts';
-import { reviewWarnings } from '../../sim/base/warning.ts';
 import {
   bySeverity,
   ConfigError,
   durationText,
   pairFaults,
-  singleFaults,
-  baselineRun,
   type InjectedFault,
   type FaultImpact,
   type WeakPointsOptions,
 } from '../../sim/index.ts';
 import { weakPointsCsv, weakPointsPage, weakPointsText } from '../../reports/index.ts';
-import { readParams } from '../../sim/run/params.ts';
-import { scenarioWarnings } from '../../sim/run/warnings.ts';
-import { exitCodeFor, type ExitCode } from '../host/exit-codes.ts';
-import { deliver, experimentJson, outputTargetsOf } from '../experiment/output.ts';
+import type { ExitCode } from '../host/exit-codes.ts';
+import { deliver, outputTargetsOf } from '../experiment/output.ts';
 import { commandText } from '../experiment/plan.ts';
 import { pageStyle } from '../html/write-reports.ts';
 import { parseParamArguments } from '../args/parse-params.ts';
 import type { Terminal } from '../host/terminal.ts';
-import { WeakPointsPool } from '../experiment/weak-points-pool.ts';
-import { oneScenario, requireInteger } from '../args/parse-values.ts';
+import { oneScenario, requireInteger, parseWallTime } from '../args/parse-values.ts';
 import type { WeakPointsArguments } from '../args/weak-points-options.ts';
 import { warningPolicyOf } from '../search/files/warning-policy.ts';
+import { withThreads } from '../run/run-threads.ts';
+import { commonWarnings } from '../experiment/scenario-warnings.ts';
+import { weakPointsOutline } from '../../reports/experiment/outline.ts';
+import { printable } from '../../explain/base/printable.ts';
+import { withContext } from '../host/print-error.ts';
 
 export async function findWeakPoints(
   args: WeakPointsArguments,
   argv: readonly string[],
   terminal: Terminal,
 ): Promise<ExitCode> {
+  const limit = parseWallTime('--timeout', args.timeout);
   const one = await oneScenario(args.scenario);
   const { scenario } = one;
   const outlets = outputTargetsOf(args, `${scenario.name}-weak-points`);
   const jobs = requireInteger('--jobs', args.jobs ?? availableParallelism());
   const options = optionsOf(args);
-  const without = await inOwnTurn(() => baselineRun(scenario, options));
   const policy = await warningPolicyOf(one, args);
-  const { seed } = without;
-  const [at, length] = [without.at, without.for].map((time) => durationText(time));
-  terminal.err(`seed ${seed} · ${scenario.name} · each fault starts at ${at} and lasts ${length}`);
-  if (without.violated.length > 0)
-    terminal.err(`violated even without faults, and therefore ignored: ${without.violated.join(', ')}`);
-  const pool = new WeakPointsPool(one, without, jobs);
-  const damages = await injectFaults(pool, singleFaults(scenario, without), args.pairs, terminal);
-  const notices = scenarioWarnings(scenario, readParams(scenario.params, options.params));
-  const review = reviewWarnings([...notices, ...weakPointWarnings(without.warnings ?? [], damages)], policy);
-  const status = weakPointsStatus(damages, review);
+  const { without, damages } = await withThreads(jobs, terminal.live, async (onThread) => {
+    const { baseline, faults } = await onThread('baseline', one, { options, limit });
+    const [at, length] = [baseline.at, baseline.for].map((time) => durationText(time));
+    terminal.err(`seed ${baseline.seed} · ${scenario.name} · each fault starts at ${at} and lasts ${length}`);
+    const inject = (fault: InjectedFault): Promise<FaultImpact> =>
+      withContext(`${fault.kind} ${fault.nodes.join(' + ')}`, onThread('fault', one, { fault, baseline, limit }));
+    return { without: baseline, damages: await injectFaults(inject, faults, args.pairs, terminal) };
+  });
+  const { seed, violated } = without;
+  const report = weakPointsOutline(without, damages, { notices: commonWarnings(scenario, [without.params]), policy });
+  if (violated.length > 0) terminal.err(printable(`violated even without faults: ${violated.join(', ')}`));
+  for (const { subject, message } of report.untested) terminal.err(printable(`${subject} is undecided ${message}`));
   const head = {
-    review,
+    review: report,
     title: `weak points of ${scenario.name}`,
     question: scenario.question,
     seed,
     command: commandText(argv, seed),
   };
-  deliver(
+  return deliver(
     outlets,
     {
+      scenario: scenario.name,
       table: () => weakPointsText(damages),
-      json: () =>
-        experimentJson('weak-points', {
-          scenario: scenario.name,
-          seed,
-          at: without.at,
-          for: without.for,
-          violatedAnyway: without.violated,
-          damages,
-          report: { status, ...review },
-        }),
+      kind: 'weak-points',
+      data: {
+        scenario: scenario.name,
+        seed,
+        at: without.at,
+        for: without.for,
+        violatedAnyway: without.violated,
+        damages,
+      },
+      report,
       csv: () => weakPointsCsv(damages),
       html: () => weakPointsPage(head, damages, pageStyle()),
     },
     terminal,
   );
-  const sections = [warningSection(review), acceptanceSection(review, scenario.name)];
-  const outline = { status, findings: [], untested: [], ...review };
-  if (review.warnings.length > 0 || review.accepted)
-    terminal.err(printTerminal({ outline, title: head.title, sections }, PLAIN));
-  return exitCodeFor(status);
 }
 
 async function injectFaults(
-  pool: WeakPointsPool,
+  inject: (fault: InjectedFault) => Promise<FaultImpact>,
   single: readonly InjectedFault[],
   withPairs: boolean,
   terminal: Terminal,
@@ -100,18 +92,13 @@ async function injectFaults(
     const total = damages.length + faults.length;
     await Promise.all(
       faults.map(async (fault) => {
-        damages.push(await pool.inject(fault));
+        damages.push(await inject(fault));
         terminal.live?.(`  ${damages.length} of ${total} faults`);
       }),
     );
   };
-  try {
-    await injectAll(single);
-    if (withPairs) await injectAll(pairFaults(damages));
-  } finally {
-    await pool.end();
-    terminal.live?.('');
-  }
+  await injectAll(single);
+  if (withPairs) await injectAll(pairFaults(damages));
   // Sort so that the order does not depend on which worker finished first.
   const textOf = ({ kind, nodes, shared }: FaultImpact): string => JSON.stringify([nodes, shared, kind]);
   return damages.sort((a, b) => bySeverity(a, b) || (textOf(a) < textOf(b) ? -1 : 1));

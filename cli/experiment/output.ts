@@ -5,6 +5,13 @@ import { ConfigError } from '../../sim/index.ts';
 import { EXPERIMENT_REPORTERS as FORMATS, type OutputArguments } from '../args/experiment-options.ts';
 import { writeAtomically } from '../host/files.ts';
 import type { Terminal } from '../host/terminal.ts';
+import { printable } from '../../explain/base/printable.ts';
+import type { Outline } from '../../reports/model/report.ts';
+import type { Warning } from '../../sim/base/warning.ts';
+import { exitCodeFor, type ExitCode } from '../host/exit-codes.ts';
+import { acceptanceSection, warningText } from '../../reports/model/warning-sections.ts';
+import { sectionBody } from '../../reports/print/terminal.ts';
+import { PLAIN } from '../../reports/base/paint.ts';
 
 type Format = (typeof FORMATS)[number];
 
@@ -30,20 +37,31 @@ export function outputTargetsOf({ reporter, json, out }: OutputArguments, pageNa
   return chosen;
 }
 
-/** Renders and writes only the requested formats. */
-export function deliver(
-  outlets: readonly OutputTarget[],
-  documents: Readonly<Record<Format, () => string>>,
-  terminal: Terminal,
-): void {
+interface ExperimentResult extends Readonly<Record<Exclude<Format, 'json'>, () => string>> {
+  /** The `kind` and the other fields of the JSON document. */
+  readonly kind: string;
+  readonly data: object;
+  readonly report: Outline;
+  /** The warnings that the terminal already shows. */
+  readonly shown?: readonly Warning[];
+  /** The scenario to name in the entries that would accept a warning. */
+  readonly scenario?: string;
+}
+
+/** Writes the requested formats, prints the warnings, and returns the exit code of the report's status. */
+export function deliver(outlets: readonly OutputTarget[], result: ExperimentResult, terminal: Terminal): ExitCode {
+  const { kind, data, report, shown = [], scenario = '' } = result;
   for (const { format, path } of outlets) {
-    const text = documents[format]();
+    const text = format === 'json' ? experimentJson(kind, { ...data, report }) : result[format]();
     if (path === undefined) terminal.out(text.trimEnd());
     else {
       writeAtomically(path, text.endsWith('\n') ? text : `${text}\n`);
       terminal.err(`${format} ${path}`);
     }
   }
+  for (const one of report.warnings) if (!shown.includes(one)) terminal.err(printable(`warning: ${warningText(one)}`));
+  for (const line of sectionBody(acceptanceSection(report, scenario), PLAIN)) terminal.err(line);
+  return exitCodeFor(report.status);
 }
 
 /** Serialises a result. JSON has no infinities, so unknown values become null. */

@@ -1,24 +1,23 @@
-/** Prints the warnings of a scenario once, for the commands that run it many times. */
+/** The warnings about a scenario itself, for the commands that run it many times. */
 import { printable } from '../../explain/base/printable.ts';
-import { reviewWarnings, type WarningPolicy } from '../../sim/base/warning.ts';
+import { reviewWarnings, type WarningPolicy, warningKey, type Warning } from '../../sim/base/warning.ts';
 import { readParams, type Scenario } from '../../sim/index.ts';
 import { scenarioWarnings } from '../../sim/run/warnings.ts';
 import type { Terminal } from '../host/terminal.ts';
 
-/** Prints the warnings that all `configurations` have. An option that matters in one of them is not reported. */
-export function printScenarioWarnings(
+/** Returns the warnings that all `configurations` have. An option that matters in one of them is not reported. */
+export function commonWarnings(
   scenario: Pick<Scenario, 'params' | 'warnings' | 'diagnostics'>,
   configurations: readonly Readonly<Record<string, unknown>>[],
-  terminal: Terminal,
-  prefix = '',
-): void {
-  let common: readonly string[] | undefined;
+): readonly Warning[] {
+  let common: readonly Warning[] | undefined;
   for (const params of configurations) {
-    const own = scenarioWarnings(scenario, readParams(scenario.params, params)).map(({ message }) => message);
-    common = common?.filter((one) => own.includes(one)) ?? own;
-    if (common.length === 0) return;
+    const own = scenarioWarnings(scenario, readParams(scenario.params, params));
+    const keys = new Set(own.map(warningKey));
+    common = common?.filter((one) => keys.has(warningKey(one))) ?? own;
+    if (common.length === 0) break;
   }
-  for (const warning of common ?? []) terminal.err(printable(`warning: ${prefix}${warning}`));
+  return common ?? [];
 }
 
 /** Prints the warnings of a scenario, and the assumptions that a search does not test. */

@@ -39,3 +39,7 @@ const BY_STATUS: Readonly<Record<ReportStatus, ExitCode>> = {
 
 export const exitCodeFor = (...statuses: readonly ReportStatus[]): ExitCode =>
   Object.entries(BY_STATUS).find(([status]) => statuses.includes(status as ReportStatus))?.[1] ?? ExitCode.asExpected;
+
+/** An internal error has the status `error`. */
+export const statusFor = (code: ExitCode): ReportStatus =>
+  (Object.keys(BY_STATUS) as ReportStatus[]).find((status) => BY_STATUS[status] === code) ?? 'error';

@@ -19,7 +19,7 @@ export const FOR_DESIGN = 'design';
 const YOUNG_GENERATION = 12;
 
 /** Gives a worker the stack of Node's main thread, 984 KB, so that recursion has one limit. Node reserves 192 KB more. */
-export const STACK = { stackSizeMb: (984 + 192) / 1_024 };
+const STACK = { stackSizeMb: (984 + 192) / 1_024 };
 
 /** Node can be built without its inspector. */
 export const inspector = (): typeof Inspector | undefined =>

@@ -1,4 +1,4 @@
-/** A worker thread that runs one task at a time under the watchdog. `run`, `replay` and `search` execute runs on these. */
+/** A worker thread that runs one task at a time under the watchdog. Every command executes its runs on these. */
 import type { Worker } from 'node:worker_threads';
 import { locate } from './thread-location.ts';
 import { Heartbeat, LostWorker, watch, type TimeoutSource } from './watchdog.ts';

@@ -2,7 +2,7 @@
  * Writes HTML reports and the index of a suite. A run is repeated with tracing for its report, and must produce the
  * same digest.
  */
-import { readFileSync } from 'node:fs';
+import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import {
@@ -58,6 +58,7 @@ import { sharedEngine } from './engine.ts';
 import { nameOfRun } from './file-names.ts';
 import { type PlannedReports, relatedReports } from './related-reports.ts';
 import { sourceFor } from '../load/scenario-source.ts';
+import { divergenceText } from '../../explain/reruns/divergence.ts';
 
 function assetsIn(folder: string): PageAssets {
   const text = (name: string): string => readFileSync(join(folder, name), 'utf8');
@@ -197,14 +198,11 @@ export function writeRunReport(folder: string, one: LoadedScenario, entry: RunEn
     ...(result.evidence && { evidence: result.evidence }),
     ...(result.steps && { steps: result.steps }),
   };
-  if (recorded.digest !== result.digest) {
-    const why =
-      'Check whether an actor or a library keeps state in a module’s variable, or whether build uses Math.random or Date';
+  if (recorded.digest !== result.digest)
     throw new SimulationError(
       'determinism',
-      `${result.scenario} is not deterministic: two runs had the digests ${result.digest} and ${recorded.digest}. ${why}`,
+      `${result.scenario} is not deterministic: ${divergenceText(result, recorded)}`,
     );
-  }
   const { name = nameOfRun(result, false), index = 'index.html', write = writeAtomically } = place;
   const found = place.found?.property === headline(result).verdict?.check ? place.found : undefined;
   const isUnshrunk = place.found?.necessity?.some(({ without }) => without === 'not tested') === true;
@@ -238,6 +236,15 @@ export function writeRunReport(folder: string, one: LoadedScenario, entry: RunEn
   return `${name}.html`;
 }
 
+/** A folder that cannot be read has no files. Writing to it reports the problem. */
+function filesIn(folder: string): readonly string[] {
+  try {
+    return readdirSync(folder).sort();
+  } catch {
+    return [];
+  }
+}
+
 /** Writes the index of a suite. A scenario that could not run gets a page with its error, if other reports link to it. */
 export function writeSuite(
   folder: string,
@@ -245,7 +252,9 @@ export function writeSuite(
   write: typeof writeAtomically,
   planned: PlannedReports | undefined,
 ): void {
-  write(join(folder, 'index.html'), suiteIndex(entries, { assets: pageStyle() }));
+  const own = new Set(['index.html', ...entries.map((one) => (isBroken(one) ? planned?.get(one.scenario) : one.page))]);
+  const otherReports = filesIn(folder).filter((file) => file.endsWith('.html') && !own.has(file));
+  write(join(folder, 'index.html'), suiteIndex(entries, { assets: pageStyle(), otherReports }));
   for (const entry of entries.filter(isBroken)) {
     const file = planned?.get(entry.scenario);
     if (file !== undefined)

@@ -12,13 +12,17 @@ import type { Simulate } from '../../learn/predict/measurement.ts';
 import { componentsByNode } from '../../reports/base/components.ts';
 import { run } from '../../sim/index.ts';
 import { measure } from './measure.ts';
+import type { JobContext } from '../host/job-context.ts';
 
 const TRAFFIC = { latency: true, latencyBy: 'endpoint' };
 const FIRST_SLOTS = 16;
 const GROWTH = 4;
 
 /** `custom` has the design's custom component types. */
-export function simulator(custom: Readonly<Record<string, CustomComponent>> = {}): Simulate {
+export function simulator(
+  custom: Readonly<Record<string, CustomComponent>> = {},
+  watch?: JobContext['watch'],
+): Simulate {
   const slots = new Map<string, number>();
   const slotsOf = ({ name }: ComponentDesign): number => slots.get(name) ?? FIRST_SLOTS;
   const isReduced = (part: ComponentDesign): boolean =>
@@ -35,7 +39,7 @@ export function simulator(custom: Readonly<Record<string, CustomComponent>> = {}
         { ...design, components: design.components.map(reduced), checks: [], broken: [] },
         custom,
       );
-      const result = run(scenario, { seed, traffic: TRAFFIC, history: 'auto' });
+      const result = run(watch?.(scenario) ?? scenario, { seed, traffic: TRAFFIC, history: 'auto' });
       const workers = design.components.filter(isReduced);
       const busy = result.metrics.gauges.filter(({ name }) => name === 'concurrency.busy');
       const short = workers.filter((part) =>

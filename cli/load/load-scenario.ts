@@ -87,14 +87,23 @@ export const withProjectScenarios = <T>(own: ProjectScenarios | undefined, work:
 
 /**
  * Resolves names, `*` patterns, paths and `path#name` to scenarios. Without arguments, returns all bundled scenarios.
+ * With `onInvalid`, a file that fails to load does not block the others.
  */
-export async function resolveScenarios(words: readonly string[]): Promise<LoadedScenario[]> {
+export async function resolveScenarios(
+  words: readonly string[],
+  onInvalid?: (word: string, error: unknown) => void,
+): Promise<LoadedScenario[]> {
   // Skip the registry, which defines no scenario, so that `scenarios/*.ts` works.
   const named = words.filter((word) => resolve(word) !== inPackage('scenarios/index.ts'));
   if (named.length === 0) return (await bundledScenarios()).map((scenario) => ({ scenario }));
   const found: LoadedScenario[] = [];
   for (const word of named.map((given) => classicFile(given) ?? given)) {
-    for (const loaded of parseFileArgument(word) === undefined ? await byName(word) : await byPath(word)) {
+    const skip = (error: unknown): readonly LoadedScenario[] => {
+      if (onInvalid === undefined) throw error;
+      onInvalid(word, error);
+      return [];
+    };
+    for (const loaded of await (parseFileArgument(word) === undefined ? byName(word) : byPath(word).catch(skip))) {
       if (!found.some((one) => isSame(one, loaded))) found.push(loaded);
     }
   }

@@ -84,7 +84,10 @@ function stopping(scenario: Scenario, at: Micros, terminal: Terminal): Scenario 
     },
     event(world, dispatch) {
       if (!hasStopped && world.now >= at)
-        stop(world, isEngineEvent(world) ? `a fault or restart at ${instantText(world.now)}` : currentEventText(world));
+        stop(
+          world,
+          isEngineEvent(world) ? `an event of the simulator at ${instantText(world.now)}` : currentEventText(world),
+        );
       dispatch();
     },
     end: (world) => stop(world, `the final checks at ${instantText(world.now)}`),

@@ -92,6 +92,9 @@ export function reportEntry(entry: ReportEntry, reporters: readonly Reporter[], 
   const lines = runOutline(entry).warnings.map(warningText);
   if (lines.length > limit + 1)
     lines.splice(limit, Infinity, `${lines.length - limit} more warnings are listed by --json`);
+  if (entry.divergence !== undefined && list === undefined)
+    lines.push(`the scenario is not deterministic: ${entry.divergence}`);
+  if (entry.reportError !== undefined) lines.push(`the HTML report was not written: ${entry.reportError}`);
   for (const line of lines) terminal.err(printable(`warning: ${runs === 1 ? '' : `${result.scenario}: `}${line}`));
 }
 

@@ -3,7 +3,7 @@ import type { ReportEntry } from '../../reports/index.ts';
 import { optimiseLightly } from '../host/v8-settings.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
 import { runForEntry, brokenEntry, type RunPlan, type Write } from './run-one.ts';
-import { interruptRuns, resultsInOrder, type Threads } from './run-threads.ts';
+import { resultsInOrder, type Threads, onInterruption } from './run-threads.ts';
 import { isDebugged } from '../host/run-thread.ts';
 import { mainModels } from '../load/single-scenario.ts';
 
@@ -15,18 +15,13 @@ const MANY = 20;
 /** A timeout that no bundled scenario reaches unless its parameters or faults are changed, in milliseconds. */
 const LONG_TIMEOUT_MS = 600_000;
 
-const SIGNALS = ['SIGINT', 'SIGTERM'] as const;
-
 export interface Jobs {
   /** The maximum number of threads. */
   readonly most: number;
   /** Whether the user passed `--jobs`. If so, threads are used even if they save no time. */
   readonly asked: boolean;
-  /**
-   * Exits after Ctrl-C or SIGTERM, given the lines that describe the unfinished runs. Until threads are running, signals
-   * have their default behaviour.
-   */
-  readonly interrupt: (partial: readonly string[]) => never;
+  /** Exits after Ctrl-C or SIGTERM, given the lines that describe the unfinished runs. */
+  readonly interrupt: (partial: readonly string[]) => Promise<never>;
   readonly write: Write;
 }
 
@@ -52,34 +47,32 @@ export async function* runAll(
   const isChanged = plan.faults !== undefined || Object.keys(plan.params).length > 0;
   const isSafe = !isChanged && plan.limit >= LONG_TIMEOUT_MS && loaded.every(({ bundle }) => bundle === undefined);
   const staysHere = (): boolean => isSafe && (most === 1 || loaded.length - done === 1 || !threadsPay());
-  while (done < loaded.length && (staysHere() || isDebugged())) {
-    const entry = await runForEntry(await ready(done++), plan, write);
-    spent += entry.elapsedMs ?? 0;
-    yield entry;
-  }
-  const first = done;
   const scenarioAt: Threads['scenarioAt'] = async (i) => {
-    const one = await ready(first + i);
+    const one = await ready(i);
     const alike = loaded.filter(({ bundle, scenario }) => bundle === one.bundle && scenario.name === one.scenario.name);
     return { one, nth: alike.findIndex(({ scenario }) => scenario === one.scenario) };
   };
-  // `timeout`, npm and shells signal both the process and its group, so a signal can arrive twice.
-  let interrupted: Promise<never> | undefined;
-  const onSignal = (): void => void (interrupted ??= interruptRuns().then(interrupt));
-  for (const signal of SIGNALS) process.on(signal, onSignal);
+  // A run on this thread delays a signal's handler, which is worth it only if there is a document to write.
+  let restore = plan.isBrief || isDebugged() ? undefined : onInterruption(interrupt);
   try {
+    while (done < loaded.length && (staysHere() || isDebugged())) {
+      const entry = await runForEntry(await ready(done++), plan, { write });
+      spent += entry.elapsedMs ?? 0;
+      yield entry;
+    }
+    const first = done;
+    restore ??= onInterruption(interrupt);
     for await (const deliver of resultsInOrder({
       count: most,
       groups: loaded.slice(first).map(groupOf),
       plan,
-      scenarioAt,
+      scenarioAt: (i) => scenarioAt(first + i),
     })) {
       const one = loaded[done++] as LoadedScenario;
       yield await deliver(write).catch((error: unknown) => brokenEntry(one, plan, error));
     }
   } finally {
-    await interrupted;
-    for (const signal of SIGNALS) process.off(signal, onSignal);
+    await restore?.();
   }
 }
 

@@ -7,20 +7,9 @@ import { isComposeFile } from '../compose/files.ts';
 import { join } from 'node:path';
 // The global would load this module after V8's flags have changed, and so without its precompiled code.
 import { performance } from 'node:perf_hooks';
-import {
-  ConfigError,
-  replay,
-  replayOptionsOf,
-  reproOf,
-  run,
-  SimulationError,
-  type Fault,
-  type Repro,
-  type RunOptions,
-} from '../../sim/index.ts';
+import { replay, replayOptionsOf, reproOf, run, type Fault, type Repro, type RunOptions } from '../../sim/index.ts';
 import { replayOutcome } from '../../sim/run/replay.ts';
 import { withSharedBaseline } from '../../sim/run/shared-baseline.ts';
-import { inOwnTurn } from '../../programs/node/realm/own-turn.ts';
 import type { ReportEntry, RunEntry } from '../../reports/index.ts';
 import { summariseRun } from '../../reports/summary/run-summary.ts';
 import { runWarnings } from '../../reports/summary/warnings.ts';
@@ -33,33 +22,31 @@ import { noteVerdicts } from './partial-run.ts';
 import { recordedReplay } from './recordings.ts';
 import { undecidedIfStale } from './stale-repro.ts';
 import { commandFor, replayCommandFor } from '../load/command-text.ts';
-import type { PageKind } from '../args/shared-options.ts';
 import { messageOf } from '../host/error-location.ts';
 import type { writeAtomically } from '../host/files.ts';
-import { withHostGuard, rejectUnhandled } from '../host/host-guard.ts';
-import { Exit, ExitCode } from '../host/exit-codes.ts';
+import { ExitCode, statusFor } from '../host/exit-codes.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
-import type * as Pages from '../html/write-reports.ts';
 import { nameOfRun } from '../html/file-names.ts';
 import type { PlannedReports } from '../html/related-reports.ts';
 import { needsCallLog, unrecorded } from '../../explain/reruns/repeat-run.ts';
 import { sourceFor } from '../load/scenario-source.ts';
 import { hasPrograms } from '../load/entry-points.ts';
 import { orAborted } from '../../sim/run/aborted-run.ts';
+import type { JobContext } from '../host/job-context.ts';
+import { simulate } from '../host/simulate.ts';
+import { ReportAttempt, type ReportPlan } from './report-attempt.ts';
+import { exitOf } from '../host/print-error.ts';
 
 /** The settings shared by all scenarios of a command. They are plain data, so that they can be sent to threads. */
-export interface RunPlan {
+export interface RunPlan extends ReportPlan {
   /** The seed. If absent, each scenario uses its own. */
   readonly seed?: string | undefined;
   readonly params: Readonly<Record<string, unknown>>;
   readonly faults: readonly Fault[] | undefined;
   /** The repro that the faults come from. Its parameters and its load apply too. */
   readonly kept?: KeptRepro | undefined;
-  /** The folder for HTML reports. If undefined, none are written. */
-  readonly pages: string | undefined;
   /** The reports that others may link to before they are written. */
   readonly planned?: PlannedReports | undefined;
-  readonly kind: PageKind;
   readonly out: string;
   /** The wall-clock timeout of one run, in milliseconds. */
   readonly limit: number;
@@ -80,14 +67,8 @@ export interface RunPlan {
 
 export type Write = typeof writeAtomically;
 
-/** `pages` holds the report folder and the functions that write reports. If undefined, none are written. */
-function runOne(
-  one: LoadedScenario,
-  plan: RunPlan,
-  write: Write,
-  pages: (typeof Pages & { readonly folder: string }) | undefined,
-): RunEntry {
-  const { params, faults, kind, out } = plan;
+function runOne(one: LoadedScenario, plan: RunPlan, write: Write, report: ReportAttempt): RunEntry {
+  const { params, faults, kind, out, pages } = plan;
   const seed = seedOf(one, plan);
   const repro = plan.kept?.repro;
   const options: RunOptions = {
@@ -100,7 +81,7 @@ function runOne(
   // the messages that a trace keeps, so they must run twice.
   const recorded =
     one.bundle === undefined || runsPrograms(one)
-      ? orAborted(() => pages?.runForPage(one, options, kind), messageOf)
+      ? report.step(({ runForPage }) => orAborted(() => runForPage(one, options, kind), messageOf))
       : undefined;
   // The summary and the warnings need the traffic between nodes. Counting it does not change the run.
   const counted =
@@ -108,7 +89,7 @@ function runOne(
     orAborted(() => (plan.needsHistory ? run : runForList)(one.scenario, { ...options, traffic: true }), messageOf);
   noteVerdicts(counted.verdicts);
   const isComplete = recorded !== undefined && !(runsPrograms(one) && needsCallLog(recorded));
-  const paged = isComplete ? recorded : pages?.repeatForPage(one, counted, kind);
+  const paged = isComplete ? recorded : report.record(counted);
   const hasSteps = pages !== undefined || plan.summary || !counted.expectation.met;
   // A quick page of an expected failure is worth further runs only if several faults compete to explain an invariant.
   const isAmbiguous = counted.faults.length > 1 && leadingVerdict(counted)?.kind === 'always';
@@ -121,7 +102,7 @@ function runOne(
   const name = nameOfRun(result, Object.keys(params).length > 0 || faults !== undefined);
   let replayCommand = commandOf(one, plan);
   if (!result.expectation.met || (result.status === 'violated' && pages !== undefined)) {
-    const folder = pages?.folder ?? out;
+    const folder = pages ?? out;
     const file = join(folder, `${name}.repro.json`);
     const repro = `${JSON.stringify(reproOf(result, sourceFor(one, folder)), null, 2)}\n`;
     for (const path of [file, join(folder, 'last.repro.json')]) write(path, repro);
@@ -137,18 +118,7 @@ function runOne(
     ...inDocker(one, result),
     warnings,
   };
-  return pages === undefined
-    ? entry
-    : {
-        ...entry,
-        page: pages.writeRunReport(pages.folder, one, entry, {
-          name,
-          kind,
-          write,
-          planned: plan.planned,
-          ...(paged && { recorded: paged }),
-        }),
-      };
+  return report.finish(entry, { name, planned: plan.planned, recorded: paged }, hasSteps);
 }
 
 const runsPrograms = ({ bundle = '' }: LoadedScenario): boolean => hasPrograms(bundle);
@@ -170,54 +140,52 @@ const commandOf = (one: LoadedScenario, plan: RunPlan): string =>
  * Runs a scenario and returns scenario errors as an entry, so that the other scenarios still run. Internal errors are
  * thrown.
  */
-export async function runForEntry(one: LoadedScenario, plan: RunPlan, write: Write): Promise<ReportEntry> {
-  const pages =
-    plan.pages === undefined ? undefined : { ...(await import('../html/write-reports.ts')), folder: plan.pages };
+export async function runForEntry(loaded: LoadedScenario, plan: RunPlan, context: JobContext): Promise<ReportEntry> {
+  const one = sharingBaseline(loaded);
+  const report = await ReportAttempt.begin(one, plan, context);
   if (plan.lone) limitHeapGrowth();
   const began = performance.now();
-  const entry = await inOwnTurn(() =>
-    rejectUnhandled(() => withHostGuard(() => runOne(sharingBaseline(one), plan, write, pages))),
-  ).catch((error: unknown) => brokenEntry(one, plan, error));
+  const entry = await simulate(() => runOne(one, plan, context.write, report)).catch((error: unknown) =>
+    brokenEntry(one, plan, error),
+  );
   return { ...(plan.isBrief ? abridged(entry) : entry), elapsedMs: performance.now() - began };
 }
 
 /** Returns the entry for a scenario's error, or throws the error if it ends the command. */
 export function brokenEntry(one: LoadedScenario, plan: RunPlan, error: unknown): ReportEntry {
-  if (plan.lone || !(error instanceof Exit || error instanceof ConfigError || error instanceof SimulationError))
-    throw error;
+  const { code, message } = exitOf(error);
+  if (plan.lone || code === ExitCode.internal) throw error;
   return {
     scenario: one.scenario.name,
     seed: seedOf(one, plan),
-    error: messageOf(error),
+    error: message,
+    status: statusFor(code),
     replayCommand: commandOf(one, plan),
-    ...(error instanceof Exit && error.code === ExitCode.undecided && { isSlow: true }),
+    ...(code === ExitCode.undecided && { isSlow: true }),
   };
 }
 
 /** Replays the repro that was read from `path`. */
 export async function replayForEntry(
   loaded: LoadedScenario,
-  { repro, path, pages, kind }: Pick<RunPlan, 'pages' | 'kind'> & { readonly repro: Repro; readonly path: string },
-  write: Write,
-): Promise<RunEntry & { readonly outcome: string }> {
-  const html = pages === undefined ? undefined : await import('../html/write-reports.ts');
+  plan: ReportPlan & { readonly repro: Repro; readonly path: string },
+  context: JobContext,
+): Promise<RunEntry> {
+  const { repro, path } = plan;
   const one = sharingBaseline(loaded);
-  const isRecorded = runsPrograms(one) && html !== undefined;
-  const atOnce = isRecorded
-    ? await inOwnTurn(() => withHostGuard(() => recordedReplay(one.scenario, repro)))
-    : undefined;
-  const { outcome, result } = atOnce
-    ? { outcome: replayOutcome(atOnce, repro), result: unrecorded(atOnce) }
-    : await inOwnTurn(() => withHostGuard(() => replay(one.scenario, repro)));
-  return inOwnTurn(() => {
-    const recorded = atOnce ?? html?.repeatForPage(one, result, kind);
-    const bare = {
+  const report = await ReportAttempt.begin(one, plan, context);
+  return simulate(() => {
+    const atOnce = runsPrograms(one) ? report.step(() => recordedReplay(one.scenario, repro)) : undefined;
+    const { outcome, result } = atOnce
+      ? { outcome: replayOutcome(atOnce, repro), result: unrecorded(atOnce) }
+      : replay(one.scenario, repro);
+    const recorded = atOnce ?? report.record(result);
+    const entry = {
       result: undecidedIfStale(explainRun(result, one, { record: () => recorded }).result, repro),
       replayCommand: replayCommandFor(path),
       ...inDocker(one, result),
     };
-    const page = recorded && html?.writeRunReport(pages as string, one, bare, { kind, recorded, write });
-    return { ...bare, outcome, ...(page !== undefined && { page }) };
+    return { ...report.finish(entry, { recorded }), replay: { outcome, recordedDigest: repro.digest } };
   });
 }
 

@@ -1,5 +1,5 @@
 /**
- * The worker thread of `run` and `replay`, which runs one scenario at a time. It returns its files and output to the main
+ * The worker thread of every command but `search`, which does one job at a time. It returns its files and output to the main
  * thread instead of writing them. That keeps them in scenario order, and an interrupt leaves no partial file.
  */
 import { workerData } from 'node:worker_threads';
@@ -7,13 +7,14 @@ import { optimiseForDesign } from '../host/v8-settings.ts';
 import { loadBundle, resolveScenarios, type LoadedScenario } from '../load/load-scenario.ts';
 import type { Write } from './run-one.ts';
 import { postNote, serve, watched } from '../host/run-activity.ts';
-import { SimulationError } from '../../sim/index.ts';
+import { SimulationError, ConfigError } from '../../sim/index.ts';
 import { messageOf } from '../host/error-location.ts';
 import { FOR_DESIGN } from '../host/run-thread.ts';
 import { disableHelperThreads } from '../host/worker-threads.ts';
 import { loadDesignBuilder } from '../load/design-bundle.ts';
 import { describable, forgetRun, partialLines } from './partial-run.ts';
-import { perform, type RunResponse, type RunTask } from './run-task.ts';
+import { perform, type RunResponse, type RunTask, type RunNote } from './run-task.ts';
+import type { JobContext } from '../host/job-context.ts';
 
 let printed: [stream: 'stdout' | 'stderr', text: string][] = [];
 for (const stream of ['stdout', 'stderr'] as const)
@@ -27,22 +28,25 @@ for (const stream of ['stdout', 'stderr'] as const)
  */
 const loaded = new Map<string, Promise<readonly LoadedScenario[]>>();
 
-async function load({ name, nth, bundle, given = '', pageScript }: RunTask): Promise<LoadedScenario> {
+async function load({ job, name, nth, bundle, given = '', pageScript }: RunTask): Promise<LoadedScenario> {
   const key = bundle === undefined ? name : given + bundle;
   const loading = loaded.get(key) ?? (bundle === undefined ? resolveScenarios([name]) : loadBundle(bundle, given));
   loaded.set(key, loading);
   const one = (await loading).filter(({ scenario }) => scenario.name === name)[nth];
   if (one === undefined) throw new Error(`${given} has no scenario ${name} when it is loaded again`);
-  return { ...one, scenario: watched(describable(one.scenario)), ...(pageScript !== undefined && { pageScript }) };
+  const scenario = watched(job === 'run' ? describable(one.scenario) : one.scenario);
+  return { ...one, scenario, ...(pageScript !== undefined && { pageScript }) };
 }
 
 /** Returns the bytes in a separate buffer, which can be transferred. */
 const bytesOf = (part: string | Uint8Array): Uint8Array =>
   typeof part === 'string' ? new TextEncoder().encode(part) : new Uint8Array(part);
 
+const post: (note: RunNote) => void = postNote;
+
 function postPartialRun(): void {
   try {
-    postNote(partialLines());
+    post({ partial: partialLines() });
   } catch {
     // A run can be halted while its world is half built, and the error must not reach its code.
   }
@@ -53,7 +57,7 @@ if (workerData === FOR_DESIGN) loadDesignBuilder().catch(() => undefined);
 
 serve<RunTask>(async (task, pulse, transfer): Promise<RunResponse> => {
   if (workerData === FOR_DESIGN) disableHelperThreads();
-  const one = await load(task);
+  const subject = task.design ?? (await load(task));
   if (workerData === FOR_DESIGN) optimiseForDesign();
   // The main thread has already printed the file's load-time output.
   printed = [];
@@ -63,14 +67,24 @@ serve<RunTask>(async (task, pulse, transfer): Promise<RunResponse> => {
     files.push([path, parts]);
     for (const { buffer } of parts) transfer.push(buffer as ArrayBuffer);
   };
+  const context: JobContext = {
+    write,
+    watch: watched,
+    progress: (progress) => post({ progress }),
+    onRecording: () => post({ isRecording: true }),
+  };
   forgetRun();
   pulse.onHalt = task.job === 'run' ? postPartialRun : undefined;
   pulse.beat();
   try {
-    return { result: await perform(task.job, one, task.plan, write), files, printed };
+    return { result: await perform(task.job, subject, task.plan, context), files, printed };
   } catch (error) {
-    if (!(error instanceof SimulationError)) throw error;
+    if (!(error instanceof SimulationError || error instanceof ConfigError)) throw error;
     // Repeating the run on the main thread only to report this error could take as long again.
-    return { error: { rule: error.rule, message: messageOf(error) }, files, printed };
+    const fields =
+      error instanceof ConfigError
+        ? { field: error.field, value: error.value, expected: error.expected }
+        : { rule: error.rule };
+    return { error: { ...fields, message: messageOf(error) }, files, printed };
   }
 });

@@ -14,6 +14,13 @@ const MOST_EVENTS = 2_000_000;
 /** The events that bisection may repeat for a single run, and for a finding whose shrinking took less. */
 const BISECTION_EVENTS = { run: 400_000, finding: 20_000 } as const;
 
+/** The calls of programs are explained by the evidence. */
+const isRepeatable = (result: RunResult): boolean => !hasPrograms(result) && result.engine.events <= MOST_EVENTS;
+
+/** Returns whether a result of `withSteps` lacks its steps because the repetition failed or differed. */
+export const lacksSteps = (result: RunResult): boolean =>
+  result.status === 'violated' && result.steps === undefined && isRepeatable(result);
+
 /** `recorded` is the same run with a trace. If there is none, the run is repeated. */
 export function withSteps(
   result: RunResult,
@@ -23,8 +30,7 @@ export function withSteps(
 ): RunResult {
   if (result.status !== 'violated') return result;
   if (result.evidence?.proof !== undefined) return { ...result, steps: proofSteps(result, recorded?.trace) };
-  // The calls of programs are explained by the evidence.
-  const canRepeat = mayRerun && !hasPrograms(result) && result.engine.events <= MOST_EVENTS;
+  const canRepeat = mayRerun && isRepeatable(result);
   const traced = recorded?.trace || !canRepeat ? recorded : repeat(result, scenario);
   const { trace, traffic, operations, digest } = traced ?? result;
   if (trace === undefined || digest !== result.digest) return result;

@@ -21,6 +21,9 @@ import { narrowIntervalWarning } from './interval-warning.ts';
 import { pairsPart, sideBySide } from './side-by-side.ts';
 import { stabilitySection } from './stability-section.ts';
 import { capacityCells, comparisonCells, loadText, formatConfiguration, sweepCells } from './rows.ts';
+import { warningParagraphs } from './warning-paragraphs.ts';
+import type { WarningReview } from '../../sim/base/warning.ts';
+import { type ReportStatus, markOfStatus } from '../model/report.ts';
 
 export interface ExperimentHeader {
   /** The title of the measurement, such as `sweep retry-storm`. */
@@ -31,12 +34,14 @@ export interface ExperimentHeader {
   readonly replications: number;
   /** The command that repeats the measurement. */
   readonly command: string;
+  /** The warnings to show, and the status of the measurement. */
+  readonly review?: WarningReview & { readonly status?: ReportStatus };
 }
 
 type Style = Pick<PageAssets, 'style'>;
 
 function page(head: ExperimentHeader, sentence: string, main: Markup, { style }: Style, narrow?: string): string {
-  const body = html`<header class="verdict is-held">
+  const body = html`<header class="verdict is-${markOfStatus(head.review?.status ?? 'passed')}">
       <h1><span class="scenario">${isolated(head.title)}</span></h1>
       <p class="sentence">${sentence}</p>
       <p class="quiet">${isolated(head.question)}</p>
@@ -47,7 +52,7 @@ function page(head: ExperimentHeader, sentence: string, main: Markup, { style }:
       ${narrow === undefined ? '' : html`<p class="quiet">${isolated(narrow)}</p>`}
       <p class="replay"><code>${isolated(head.command)}</code></p>
     </header>
-    <main>${main}</main>`;
+    <main>${warningParagraphs(head.review)}${main}</main>`;
   return documentOf({ title: printable(head.title), body, assets: { style } });
 }
 

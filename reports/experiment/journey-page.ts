@@ -18,10 +18,11 @@ import {
   type Outcome,
 } from './journey-steps.ts';
 import { changesOf, journeyCells, journeySentence, p99Text } from './journey-text.ts';
+import { warningParagraphs } from './warning-paragraphs.ts';
 
 /** Returns the HTML report of a journey: availability, cost and fault tolerance at each step. */
 export function journeyPage(
-  { title, question, seed, command }: Omit<ExperimentHeader, 'replications'>,
+  { title, question, seed, command, review }: Omit<ExperimentHeader, 'replications'>,
   steps: readonly JourneyStep[],
   { style }: Pick<PageAssets, 'style'>,
 ): string {
@@ -38,6 +39,7 @@ export function journeyPage(
       <p class="replay"><code>${isolated(command)}</code></p>
     </header>
     <main>
+      ${warningParagraphs(review)}
       <section aria-labelledby="steps" class="journey">
         <h2 id="steps">Steps</h2>
         ${table(head, rows)}

@@ -1,15 +1,13 @@
 /** The HTML report of a scan for single points of failure. It contains no scripts. */
 import { printable } from '../../explain/base/printable.ts';
 import { groupBy } from '../../sim/base/collections.ts';
-import type { WarningReview } from '../../sim/base/warning.ts';
 import type { InjectedFaultKind } from '../../sim/experiment/injected-faults.ts';
 import type { FaultImpact } from '../../sim/experiment/weak-points.ts';
 import { documentOf } from '../html/document.ts';
 import { table } from '../base/html-table.ts';
 import type { PageAssets } from '../html/report.ts';
-import { html, isolated, withCode, type Markup } from '../base/markup.ts';
+import { html, isolated, type Markup } from '../base/markup.ts';
 import { markOfStatus } from '../model/report.ts';
-import { warningText } from '../model/warning-sections.ts';
 import type { ExperimentHeader } from './experiment-page.ts';
 import {
   componentText,
@@ -23,20 +21,15 @@ import {
   weakPointsConclusion,
   weakPointsStatus,
 } from './weak-points-text.ts';
+import { warningParagraphs } from './warning-paragraphs.ts';
 
 /** Returns the HTML report of a scan for single points of failure. */
 export function weakPointsPage(
-  {
-    title,
-    question,
-    seed,
-    command,
-    review,
-  }: Omit<ExperimentHeader, 'replications'> & { readonly review?: WarningReview },
+  { title, question, seed, command, review }: Omit<ExperimentHeader, 'replications'>,
   damages: readonly FaultImpact[],
   { style }: Pick<PageAssets, 'style'>,
 ): string {
-  const body = html`<header class="verdict is-${markOfStatus(weakPointsStatus(damages, review))}">
+  const body = html`<header class="verdict is-${markOfStatus(review?.status ?? weakPointsStatus(damages, review))}">
       <h1><span class="scenario">${isolated(title)}</span></h1>
       <p class="sentence">${isolated(weakPointsConclusion(damages))}</p>
       <p class="quiet">${isolated(question)}</p>
@@ -47,7 +40,7 @@ export function weakPointsPage(
       <p class="replay"><code>${isolated(command)}</code></p>
     </header>
     <main>
-      ${(review?.warnings ?? []).map((one) => html`<p class="warning">${withCode(warningText(one))}</p>`)}
+      ${warningParagraphs(review)}
       <section aria-labelledby="table" class="blows">
         <h2 id="table">Injected faults</h2>
         ${grid(damages.filter(isAvoidable))}

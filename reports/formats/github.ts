@@ -3,9 +3,9 @@
  * warning.
  */
 import { printable } from '../../explain/base/printable.ts';
-import { isAsExpected, isBroken, nameOf, type ReportEntry, seedOf } from '../model/entry.ts';
+import { isBroken, nameOf, type ReportEntry, seedOf } from '../model/entry.ts';
 import { locatedSentence } from '../../explain/facts/headline.ts';
-import { runOutline } from '../model/run-outline.ts';
+import { runOutline, repetitionText } from '../model/run-outline.ts';
 import { formatOutcome } from '../views/outcome.ts';
 
 /** Escapes a message. A workflow command ends at a line break, and `%` starts an escape sequence. */
@@ -19,11 +19,13 @@ export function githubReport(entries: readonly ReportEntry[]): string {
 }
 
 function errorOf(entry: ReportEntry): string[] {
-  if (isAsExpected(entry)) return [];
-  const title = isBroken(entry) ? 'error' : formatOutcome(entry.result);
-  const sentence = isBroken(entry) ? entry.error : locatedSentence(entry.result);
-  const sentences = new Set([sentence, ...runOutline(entry).findings.map((one) => one.message)]);
-  const message = [...sentences, `seed ${seedOf(entry)}`, `replay: ${entry.replayCommand}`].map(printable).join('\n');
+  const { status, findings } = runOutline(entry);
+  if (status === 'passed') return [];
+  const title = isBroken(entry) || status === 'not deterministic' ? status : formatOutcome(entry.result);
+  const lines = isBroken(entry) ? entry.error.split('\n') : [repetitionText(entry) ?? locatedSentence(entry.result)];
+  const sentences = new Set([...lines, ...findings.map((one) => one.message)]);
+  const seed = seedOf(entry) === '' ? [] : [`seed ${seedOf(entry)}`];
+  const message = [...sentences, ...seed, `replay: ${entry.replayCommand}`].map(printable).join('\n');
   return [`::error title=${inProperty(`${nameOf(entry)}: ${title}`)}::${inMessage(message)}`];
 }
 

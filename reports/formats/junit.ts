@@ -8,7 +8,7 @@ import { errorOf, isBroken, nameOf, type ReportEntry, seedOf } from '../model/en
 import { locatedSentence } from '../../explain/facts/headline.ts';
 import { escapeMarkup } from '../base/markup.ts';
 import { markOfStatus, type Outline, type ReportStatus, type Section } from '../model/report.ts';
-import { runOutline } from '../model/run-outline.ts';
+import { runOutline, repetitionText } from '../model/run-outline.ts';
 import { runSections } from '../model/run-sections.ts';
 import { warningSection } from '../model/warning-sections.ts';
 import { sectionLines } from '../print/terminal.ts';
@@ -41,18 +41,24 @@ interface JunitProblem {
 export const junitReport = (entries: readonly ReportEntry[], suite = 'orrery'): string =>
   junitDocument(entries.map(caseOf), suite);
 
+function problemOf(entry: ReportEntry, outline: Outline): JunitProblem | undefined {
+  const { status } = outline;
+  const sections = runSections(entry);
+  if (isBroken(entry) || status === 'error') return junitProblem('error', errorOf(entry) as string, sections);
+  const repetition = repetitionText(entry);
+  if (repetition !== undefined) return junitProblem(status, repetition, sections, status);
+  const { result } = entry;
+  return result.expectation.met
+    ? junitProblem(status, formatOutcome(result), [warningSection(outline), ...sections])
+    : junitProblem(status, locatedSentence(result), sections, result.status);
+}
+
 function caseOf(entry: ReportEntry): JunitCase {
   const outline = runOutline(entry);
-  const problem =
-    isBroken(entry) || outline.status === 'error'
-      ? junitProblem('error', errorOf(entry) as string, runSections(entry))
-      : entry.result.expectation.met
-        ? junitProblem(outline.status, formatOutcome(entry.result), [warningSection(outline), ...runSections(entry)])
-        : junitProblem(outline.status, locatedSentence(entry.result), runSections(entry), entry.result.status);
   return {
     name: nameOf(entry),
     elapsedMs: entry.elapsedMs,
-    problem,
+    problem: problemOf(entry, outline),
     facts: [...factsOf(entry), ...junitFacts(outline)],
   };
 }
@@ -109,7 +115,7 @@ function testCase({ name, elapsedMs, problem, skipped, facts }: JunitCase, suite
 
 function factsOf(entry: ReportEntry): readonly string[] {
   const seed = `seed: ${seedOf(entry)}`;
-  if (isBroken(entry)) return [seed];
+  if (isBroken(entry)) return entry.seed === '' ? [] : [seed];
   const { digest, status, expectation, engine } = entry.result;
   return [
     seed,
@@ -118,5 +124,6 @@ function factsOf(entry: ReportEntry): readonly string[] {
     `status: ${status}`,
     `expectation: ${expectation.text}`,
     `virtual time: ${instant(engine.reached)}`,
+    ...(entry.replay === undefined ? [] : [`replay: ${entry.replay.outcome}`]),
   ];
 }

@@ -77,8 +77,9 @@ function lineOf(entry: ReportEntry, { paint = PLAIN, nameWidth = 0, width = DEFA
   const name = printable(nameOf(entry)).padEnd(nameWidth);
   if (isBroken(entry)) return `${paint.bad('✗')} ${paint.strong(name)}  ${paint.bad(runOutline(entry).status)}`;
   const { result } = entry;
-  const outcome = outcomeOf(result);
-  const [mark, colour] = TERMINAL_MARKS[markOfStatus(runStatus(result))];
+  const diverged = entry.divergence === undefined ? undefined : 'not deterministic';
+  const outcome = diverged ?? outcomeOf(result);
+  const [mark, colour] = TERMINAL_MARKS[markOfStatus(diverged ?? runStatus(result))];
   const numbers = [
     length(result.engine.reached),
     counted(result.engine.events, 'event'),
@@ -86,7 +87,7 @@ function lineOf(entry: ReportEntry, { paint = PLAIN, nameWidth = 0, width = DEFA
   ].join('  ');
   const parts: readonly (readonly [string, (text: string) => string])[] = [
     [outcome.toUpperCase() + warningsSuffix(runOutline(entry)), paint[colour]],
-    [printable(outcomeDetail(result)), (text) => text],
+    [printable(entry.divergence ?? outcomeDetail(result)), (text) => text],
     [numbers, paint.dim],
   ];
   let line = `${paint[colour](mark)} ${paint.strong(name)}`;

@@ -6,6 +6,7 @@ import { grouped, length, withUnits } from '../../explain/base/quantity.ts';
 import type { Searchable } from '../base/scenario-search.ts';
 import { isAsExpected, isBroken, nameOf, type ReportEntry, seedOf } from '../model/entry.ts';
 import { outcomeMark } from './status-mark.ts';
+import { runOutline } from '../model/run-outline.ts';
 
 /** The outcomes that the index can filter by. They are also the class names of the cards. */
 export type Category = 'unexpected' | 'expected-failure' | 'passed';
@@ -46,9 +47,11 @@ export function suiteCard(entry: ReportEntry, label?: string): Markup {
 
 /** Renders the outcome. The reason for an unexpected one is shown without opening the details. */
 function outcome(entry: ReportEntry): Markup {
-  if (isBroken(entry)) {
+  if (isBroken(entry) || entry.divergence !== undefined) {
+    const reason = isBroken(entry) ? entry.error : (entry.divergence as string);
     return html`<p class="card-outcome">
-      <span class="mark violated"><span aria-hidden="true">!</span> error</span> ${isolated(entry.error)}
+      <span class="mark violated"><span aria-hidden="true">!</span> ${runOutline(entry).status}</span>
+      ${isolated(reason)}
     </p>`;
   }
   const { result } = entry;

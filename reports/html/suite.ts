@@ -21,6 +21,11 @@ export interface SuiteOptions {
    * @defaultValue `'Orrery scenarios'`
    */
   readonly title?: string;
+  /**
+   * The file names of the other reports in the index's folder, to which it also links.
+   * @defaultValue None.
+   */
+  readonly otherReports?: readonly string[];
 }
 
 type Entries = readonly ReportEntry[];
@@ -35,7 +40,10 @@ const FILTERS: readonly (readonly [category: Category, text: string])[] = [
 ];
 
 /** Renders the HTML index of a suite of runs: a searchable gallery by topic that links to each run's report. */
-export function suiteIndex(entries: Entries, { assets, title = 'Orrery scenarios' }: SuiteOptions): string {
+export function suiteIndex(
+  entries: Entries,
+  { assets, title = 'Orrery scenarios', otherReports = [] }: SuiteOptions,
+): string {
   const unexpected = entries.filter((entry) => !isAsExpected(entry));
   const expected = entries.filter(isAsExpected);
   const topics = groupByTopic(expected, ({ tags }) => tags);
@@ -61,6 +69,7 @@ export function suiteIndex(entries: Entries, { assets, title = 'Orrery scenarios
             <div class="cards">${topicCards(items, groupOf)}</div>
           </section>`,
       )}
+      ${otherReports.length > 0 && otherReportsSection(otherReports)}
     </main>
   </div>`;
   return documentOf({ title, body, assets: { style: assets.style, ...(isSearchable && { script: SUITE_SCRIPT }) } });
@@ -121,6 +130,14 @@ const unexpectedSection = (entries: Entries): Markup =>
   html`<section class="topic" id="unexpected">
     <h2>Unexpected results</h2>
     <div class="cards">${entries.map((entry) => suiteCard(entry))}</div>
+  </section>`;
+
+const otherReportsSection = (files: readonly string[]): Markup =>
+  html`<section id="other-reports">
+    <h2>Earlier reports in this folder</h2>
+    <ul>
+      ${files.map((file) => html`<li><a href="${encodeURIComponent(file)}">${isolated(file)}</a></li>`)}
+    </ul>
   </section>`;
 
 const topicLinks = (topics: readonly Topic<ReportEntry>[]): Markup =>

@@ -5,6 +5,8 @@ import type { RunResult } from '../../sim/run/result.ts';
 import type { RegressionText } from '../base/regression-block.ts';
 import type { RunSummary } from '../summary/summary-data.ts';
 import type { RunWarning } from '../summary/warnings.ts';
+import type { ReportStatus } from './report.ts';
+import type { ReplayOutcome } from '../../sim/run/replay.ts';
 
 /** The labels by which the suite index presents a scenario. */
 interface ScenarioLabels {
@@ -42,6 +44,14 @@ export interface RunEntry extends ScenarioLabels {
   readonly docker?: readonly string[];
   /** The path of the run's HTML report, relative to the index. */
   readonly page?: string;
+  /** For an unexpected outcome, the same path relative to the current folder. */
+  readonly pagePath?: string;
+  /** The reason why the HTML report could not be written. It does not affect the status. */
+  readonly reportError?: string;
+  /** Describes how a repetition of the run differed from it. */
+  readonly divergence?: string;
+  /** If the run replays a repro, the result of their comparison, which decides the status. */
+  readonly replay?: { readonly outcome: ReplayOutcome; readonly recordedDigest: string };
   /**
    * The summary, if it was computed from more data than `result` retains.
    * @defaultValue `summariseRun(result)`
@@ -57,11 +67,17 @@ export interface RunEntry extends ScenarioLabels {
 /** A scenario that could not be run because of an error in it or in the simulator. It has no verdict. */
 export interface BrokenEntry extends ScenarioLabels {
   readonly scenario: string;
+  /** It is empty if the scenario could not be loaded. */
   readonly seed: string;
-  /** The error message, in one line. */
+  /** The error message. */
   readonly error: string;
   /** Set if the run was still making progress at its wall-clock timeout. */
   readonly isSlow?: true;
+  /**
+   * The status to report.
+   * @defaultValue `undecided` for a slow run, and otherwise `error`.
+   */
+  readonly status?: ReportStatus;
   readonly replayCommand: string;
   readonly elapsedMs?: number;
 }
@@ -75,7 +91,10 @@ export const errorOf = (entry: ReportEntry): string | undefined => (isBroken(ent
 
 /** Returns whether the run had the outcome that its scenario expects. */
 export const isAsExpected = (entry: ReportEntry): boolean =>
-  !isBroken(entry) && entry.result.expectation.met && entry.result.review?.failsStrict !== true;
+  !isBroken(entry) &&
+  entry.divergence === undefined &&
+  entry.result.expectation.met &&
+  entry.result.review?.failsStrict !== true;
 
 export const nameOf = (entry: ReportEntry): string => (isBroken(entry) ? entry.scenario : entry.result.scenario);
 export const seedOf = (entry: ReportEntry): string => (isBroken(entry) ? entry.seed : entry.result.seed);

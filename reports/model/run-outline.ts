@@ -12,12 +12,37 @@ export const runStatus = ({ expectation, status, review }: RunResult): ReportSta
 export const codedWarnings = (all: readonly RunWarning[]): readonly Warning[] =>
   all.map(({ code, rule = code, subject = '', message }) => warning(rule, subject, message));
 
-export function runOutline(entry: Pick<RunEntry, 'result' | 'warnings'> | BrokenEntry): Outline {
+type Run = Pick<RunEntry, 'result' | 'warnings' | 'divergence' | 'replay'>;
+
+/** Returns the reason why a replay cannot be compared with its repro, if there is one. */
+function replayObstacle({ status, verdicts }: RunResult): string | undefined {
+  if (status === 'undecided' && verdicts.some(({ gap }) => gap !== undefined)) return 'the simulation has a gap';
+  return verdicts.some(({ reason }) => reason === 'stale-repro')
+    ? 'the repro does not exercise its failure'
+    : undefined;
+}
+
+/** Describes the comparison with another run that decides the status, if there was one. */
+export function repetitionText({ result, divergence, replay }: Run): string | undefined {
+  if (divergence !== undefined || replay === undefined) return divergence;
+  const obstacle = replayObstacle(result);
+  const outcome = obstacle === undefined ? replay.outcome : `no verdict, because ${obstacle}`;
+  return `replay: ${outcome} (digest ${result.digest}, recorded ${replay.recordedDigest})`;
+}
+
+function statusOf({ result, divergence, replay }: Run): ReportStatus {
+  if (divergence !== undefined) return 'not deterministic';
+  if (replay === undefined) return result.error === undefined ? runStatus(result) : 'error';
+  if (replayObstacle(result) !== undefined) return 'undecided';
+  return replay.outcome === 'identical' ? 'passed' : 'not deterministic';
+}
+
+export function runOutline(entry: Run | BrokenEntry): Outline {
   if ('error' in entry)
-    return { status: entry.isSlow ? 'undecided' : 'error', findings: [], warnings: [], untested: [] };
+    return { status: entry.status ?? (entry.isSlow ? 'undecided' : 'error'), findings: [], warnings: [], untested: [] };
   const { result, warnings = runWarnings(result) } = entry;
   return {
-    status: result.error === undefined ? runStatus(result) : 'error',
+    status: statusOf(entry),
     findings: result.verdicts
       .filter(({ status }) => status === 'violated')
       .map((verdict) => ({ check: verdict.check, message: locatedSentence(result, verdict) })),

@@ -177,8 +177,8 @@ export function explanationSections(
 
 /** A run with the expected outcome needs no explanation. `hasSummary` says that the caller prints the checks and a summary. */
 export function runSections(entry: ReportEntry, hasSummary = false): readonly Section[] {
-  const replay = [literalBlock('seed', seedOf(entry)), literalBlock('replay', entry.replayCommand)];
-  if (isBroken(entry)) return [plainSection('Error', literalBlock('error', entry.error), ...replay)];
+  const replay = [literalBlock('seed', seedOf(entry) || []), literalBlock('replay', entry.replayCommand)];
+  if (isBroken(entry)) return [plainSection('Error', literalBlock('error', entry.error.split('\n')), ...replay)];
   const { result } = entry;
   const metrics = rowSection('Metrics', [...figureRows(entry, hasSummary), ...maelstromRows(result)]);
   const acceptance =
@@ -205,7 +205,7 @@ export function runSections(entry: ReportEntry, hasSummary = false): readonly Se
       'Replay',
       listBlock('versions', hasVersions ? versionsText(result) : []),
       ...replay,
-      literalBlock('report', entry.page),
+      literalBlock('report', entry.pagePath ?? entry.page),
     ),
     metrics,
   ];

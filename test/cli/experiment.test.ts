@@ -74,7 +74,7 @@ describe('orrery sweep', () => {
     [['-g', 'terms=1s'], /grid\.terms.*did you mean "term"/],
     [['-g', 'driftPpm=0..-5:1'], /--grid.*from <= to/],
     [['-r', 'cvs'], /--reporter.*did you mean csv/],
-    [['-r', 'csv', '-r', 'json'], /--reporter.*one reporter on stdout/],
+    [['-r', 'csv', '-r', 'table'], /--reporter.*one reporter on stdout/],
     [['-f', 'goodputs'], /metrics.*goodputs.*did you mean "goodput"/],
     [['-n', '0.5'], /replications.*0\.5/],
     [['--warm-up', 'soon'], /warmUp.*soon/],

@@ -105,9 +105,13 @@ describe('orrery run without arguments', () => {
     expect(ranIn(orrery(folder, 'run').out)).toEqual(['a']);
   });
 
-  test('names a file that fails to load', () => {
+  test('names a file that fails to load, and runs the others', () => {
     const folder = folderWith({ 'a.orrery.ts': scenario('a'), 'b.orrery.ts': 'export default {' });
-    expect(orrery(folder, 'run')).toMatchObject({ code: 2, out: '', err: expect.stringContaining('b.orrery.ts:1:') });
+    expect(orrery(folder, 'run')).toMatchObject({
+      code: 2,
+      out: expect.stringContaining('✓ a'),
+      err: expect.stringContaining('b.orrery.ts:1:'),
+    });
   });
 });
 

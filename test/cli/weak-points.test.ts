@@ -20,7 +20,7 @@ test('orrery weak-points names a check that is violated without any fault', asyn
   const file = join(folder, 'slow.yaml');
   writeFileSync(file, TOO_SLOW);
   const { err, out } = await attempt(['weak-points', file, '--no-pairs', '--jobs', '1', '--json']);
-  expect(err).toContain('violated even without faults, and therefore ignored: latency');
+  expect(err).toContain('violated even without faults: latency');
   expect(JSON.parse(out).violatedAnyway).toEqual(['latency']);
 });
 
