@@ -13,7 +13,7 @@ import { scenarioFrom, sourceFor } from '../load/scenario-source.ts';
 import { warningPolicyOf } from '../search/files/warning-policy.ts';
 import { Investigator } from '../search/shards/investigator.ts';
 import { mergeFindings } from '../search/shards/merge-findings.ts';
-import { deliverSearch, searchExitCode, searchReporters } from '../search/output/report-search.ts';
+import { deliverSearch, searchReporters } from '../search/output/report-search.ts';
 import {
   mergeSearchFiles,
   movedSearchFile,
@@ -54,12 +54,11 @@ export async function mergeSearches(args: MergeArguments, terminal: Terminal): P
     notices: one === undefined ? [] : scenarioWarnings(one.scenario, merged.params),
     policy: await warningPolicyOf(one ?? { scenario: { name: merged.scenario } }, args),
   };
-  await deliverSearch(
+  return deliverSearch(
     merged,
     { files: new ResultFiles(target, one), one, pages: args.pages, reporters, ...caveats },
     terminal,
   );
-  return searchExitCode(merged, caveats);
 }
 
 /**

@@ -6,7 +6,7 @@ import { ConfigError, instantText, parseDuration, type Micros, type Repro } from
 import { readParams } from '../../sim/run/params.ts';
 import type { replayOptions } from '../args/run-options.ts';
 import { changeLines } from '../run/stale-repro.ts';
-import { Exit, ExitCode, exitCodeFor } from '../host/exit-codes.ts';
+import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { withPageEngine } from '../html/engine.ts';
 import { readRepro, reproPath } from '../load/read-repro.ts';
 import { chosenReporters, folderOf, reportAll, reportEntry, documentOnStdout } from '../run/reporters.ts';
@@ -18,10 +18,9 @@ import { scenarioFrom } from '../load/scenario-source.ts';
 import type { Terminal } from '../host/terminal.ts';
 import { parseWallTime } from '../args/parse-values.ts';
 import type { ArgumentsOf } from '../args/shared-options.ts';
-import { repetitionText, runOutline } from '../../reports/model/run-outline.ts';
+import { repetitionText, replayObstacle } from '../../reports/model/run-outline.ts';
 import { exitOf } from '../host/print-error.ts';
-import { nameOnCommandLine } from '../load/command-text.ts';
-import { quoted } from '../host/shell-quote.ts';
+import { retestCommandFor } from '../load/command-text.ts';
 
 export type ReplayArguments = ArgumentsOf<typeof replayOptions>;
 
@@ -89,10 +88,12 @@ export async function replayFile(args: ReplayArguments, terminal: Terminal): Pro
     terminal,
   );
   terminal[documentOnStdout(reporters) ? 'err' : 'out'](printable(repetitionText(final) as string));
-  const { status } = runOutline(final);
-  if (entry.replay?.outcome === 'passes now' && repro.status === 'violated' && status !== 'undecided') {
-    const command = ['orrery', 'search', nameOnCommandLine(one), '--from', path].map(quoted).join(' ');
-    terminal.err(printable(`the bug may only have moved; to find out, run: ${command}`));
+  if (final.divergence !== undefined) return ExitCode.diverged;
+  if (replayObstacle(result) !== undefined) return ExitCode.undecided;
+  const outcome = entry.replay?.outcome;
+  if (outcome === 'passes now' && repro.status === 'violated') {
+    const advice = repro.order === undefined ? `run: ${retestCommandFor(one, path)}` : 'search again with --order';
+    terminal.err(printable(`the bug may only have moved; to find out, ${advice}`));
   }
-  return exitCodeFor(status);
+  return outcome === 'identical' ? ExitCode.asExpected : ExitCode.diverged;
 }

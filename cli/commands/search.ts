@@ -22,7 +22,7 @@ import { handleSignals } from '../search/coordinator/interruptible.ts';
 import { withProgress } from '../search/coordinator/progress.ts';
 import { warningPolicyOf } from '../search/files/warning-policy.ts';
 import { publishEarly } from '../search/output/publish.ts';
-import { deliverSearch, searchExitCode, searchReporters, type Outputs } from '../search/output/report-search.ts';
+import { deliverSearch, searchReporters, type Outputs } from '../search/output/report-search.ts';
 import { nameIn, withRepros, type SearchFile } from '../search/files/search-file.ts';
 import { readCheckpoint, writeCheckpoint, type Checkpoint } from '../search/files/checkpoint.ts';
 import { earlyReporter } from '../search/output/early-report.ts';
@@ -152,15 +152,15 @@ async function searchFaults(given: SearchPlan, args: Arguments, terminal: Termin
     if (broken === undefined) tryToSave(terminal, () => checkpoint(file));
     printEarlyEnd(search, plan, args, terminal);
     if (search.interrupted && file.findings.length > 0) terminal.err('the repros are saved; writing their reports');
-    if (broken === undefined || file.schedules + file.findings.length > 0)
-      await deliverSearch(
-        file,
-        { files, warm, notices, policy, one: plan.one, pages: args.pages, reporters: args.reporters },
-        terminal,
-      );
+    if (broken !== undefined && file.schedules + file.findings.length === 0) throw broken.error;
+    const exitCode = await deliverSearch(
+      file,
+      { files, warm, notices, policy, one: plan.one, pages: args.pages, reporters: args.reporters },
+      terminal,
+    );
     if (broken !== undefined) throw broken.error;
     if (isOver) fleet?.forget();
-    return search.interrupted ? ExitCode.interrupted : searchExitCode(file, { notices, policy });
+    return search.interrupted ? ExitCode.interrupted : exitCode;
   } finally {
     restoreSignals?.();
     clearInterval(overrun);

@@ -39,3 +39,6 @@ export function changedParams(
 }
 
 export const replayCommandFor = (file: string): string => ['orrery', 'replay', file].map(quoted).join(' ');
+
+export const retestCommandFor = (one: LoadedScenario, file: string): string =>
+  ['orrery', 'search', nameOnCommandLine(one), '--from', file].map(quoted).join(' ');

@@ -20,7 +20,7 @@ export interface ReportPlan {
 }
 
 /** A report can reject the command's options and its output path. These remain errors of the command. */
-const isUsageError = (error: unknown): boolean =>
+export const isUsageError = (error: unknown): boolean =>
   error instanceof ConfigError && ['--pages', 'output'].includes(error.field);
 
 export class ReportAttempt {

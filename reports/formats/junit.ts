@@ -8,7 +8,7 @@ import { errorOf, isBroken, nameOf, type ReportEntry, seedOf } from '../model/en
 import { locatedSentence } from '../../explain/facts/headline.ts';
 import { escapeMarkup } from '../base/markup.ts';
 import { markOfStatus, type Outline, type ReportStatus, type Section } from '../model/report.ts';
-import { runOutline, repetitionText } from '../model/run-outline.ts';
+import { runOutline } from '../model/run-outline.ts';
 import { runSections } from '../model/run-sections.ts';
 import { warningSection } from '../model/warning-sections.ts';
 import { sectionLines } from '../print/terminal.ts';
@@ -45,8 +45,7 @@ function problemOf(entry: ReportEntry, outline: Outline): JunitProblem | undefin
   const { status } = outline;
   const sections = runSections(entry);
   if (isBroken(entry) || status === 'error') return junitProblem('error', errorOf(entry) as string, sections);
-  const repetition = repetitionText(entry);
-  if (repetition !== undefined) return junitProblem(status, repetition, sections, status);
+  if (entry.divergence !== undefined) return junitProblem(status, entry.divergence, sections, status);
   const { result } = entry;
   return result.expectation.met
     ? junitProblem(status, formatOutcome(result), [warningSection(outline), ...sections])

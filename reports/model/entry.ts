@@ -50,7 +50,7 @@ export interface RunEntry extends ScenarioLabels {
   readonly reportError?: string;
   /** Describes how a repetition of the run differed from it. */
   readonly divergence?: string;
-  /** If the run replays a repro, the result of their comparison, which decides the status. */
+  /** If the run replays a repro, the result of their comparison, which decides the exit code. */
   readonly replay?: { readonly outcome: ReplayOutcome; readonly recordedDigest: string };
   /**
    * The summary, if it was computed from more data than `result` retains.

@@ -15,14 +15,14 @@ export const codedWarnings = (all: readonly RunWarning[]): readonly Warning[] =>
 type Run = Pick<RunEntry, 'result' | 'warnings' | 'divergence' | 'replay'>;
 
 /** Returns the reason why a replay cannot be compared with its repro, if there is one. */
-function replayObstacle({ status, verdicts }: RunResult): string | undefined {
+export function replayObstacle({ status, verdicts }: RunResult): string | undefined {
   if (status === 'undecided' && verdicts.some(({ gap }) => gap !== undefined)) return 'the simulation has a gap';
   return verdicts.some(({ reason }) => reason === 'stale-repro')
     ? 'the repro does not exercise its failure'
     : undefined;
 }
 
-/** Describes the comparison with another run that decides the status, if there was one. */
+/** Describes the comparison with another run, if there was one. */
 export function repetitionText({ result, divergence, replay }: Run): string | undefined {
   if (divergence !== undefined || replay === undefined) return divergence;
   const obstacle = replayObstacle(result);
@@ -30,11 +30,9 @@ export function repetitionText({ result, divergence, replay }: Run): string | un
   return `replay: ${outcome} (digest ${result.digest}, recorded ${replay.recordedDigest})`;
 }
 
-function statusOf({ result, divergence, replay }: Run): ReportStatus {
+function statusOf({ result, divergence }: Run): ReportStatus {
   if (divergence !== undefined) return 'not deterministic';
-  if (replay === undefined) return result.error === undefined ? runStatus(result) : 'error';
-  if (replayObstacle(result) !== undefined) return 'undecided';
-  return replay.outcome === 'identical' ? 'passed' : 'not deterministic';
+  return result.error === undefined ? runStatus(result) : 'error';
 }
 
 export function runOutline(entry: Run | BrokenEntry): Outline {

@@ -63,6 +63,8 @@ export interface FindingEntry {
   readonly retestCommand?: string | undefined;
   /** The command that repeats each of the finding's `triggers`. */
   readonly triggerCommands?: readonly string[];
+  /** Set if the replays for its report differed from each other. */
+  readonly hasDiverged?: boolean;
   /** The number of simulations that its report took. */
   readonly runs?: number;
   /** Whether the scenario is a YAML design, so that a regression test is shown in YAML. */

@@ -50,12 +50,12 @@ async function orrery(cwd, line) {
 const read = (cwd, name) => readFileSync(join(cwd, name), 'utf8');
 
 /** Returns the JSON of the command, or of its last run. */
-async function expectStatus(status, cwd, line) {
-  const hasJunit = /^(run|replay) /.test(line);
+async function expectStatus(status, cwd, line, exitCode = EXIT_CODES[status]) {
+  const hasJunit = /^(run|replay|search) /.test(line);
   const { code, out, err } = await orrery(cwd, `${line} --json${hasJunit ? ' -r junit=junit.xml' : ''}`);
   const json = JSON.parse(out);
   const last = json.runs?.at(-1) ?? json;
-  expect({ code, status: last.report.status, err }).toEqual({ code: EXIT_CODES[status], status, err });
+  expect({ code, status: last.report.status, err }).toEqual({ code: exitCode, status, err });
   if (hasJunit) {
     expect(read(cwd, 'junit.xml')).toContain(`result: ${status.toUpperCase()}`);
     expect(/<(failure|error) /.test(read(cwd, 'junit.xml'))).toBe(status !== 'passed');
@@ -151,6 +151,16 @@ describe('lost work @slow', () => {
   });
 });
 
+test.each([
+  ['passed', ticks(), '--schedules 2'],
+  ['failed', ticks('', 3), '--order random --runs 2'],
+  ['failed', ticks('if (isRecorded()) state.ticks++', 3), '--bail'],
+  ['not deterministic', ticks('shared++'), '--schedules 2'],
+  ['error', { 'ticks.mjs': 'export default {' }, '--bail'],
+])('a search has the status %s @slow', async (status, files, flags) => {
+  await expectStatus(status, project(files), `search ticks.mjs --seed 1 -j 1 ${flags}`);
+});
+
 describe('a repeated run @slow', () => {
   test.each([
     ['for its report', ticks('shared++'), ' -r html'],
@@ -175,9 +185,9 @@ describe('a repeated run @slow', () => {
     const cwd = project(ticks('', 3));
     const { page, pagePath } = await expectStatus('failed', cwd, 'run ticks.mjs -r html');
     expect(existsSync(join(cwd, pagePath))).toBe(true);
-    expect((await expectStatus('passed', cwd, 'replay last')).replay.outcome).toBe('identical');
+    expect((await expectStatus('failed', cwd, 'replay last', 0)).replay.outcome).toBe('identical');
     writeFileSync(join(cwd, 'ticks.mjs'), ticks()['ticks.mjs']);
-    const { replay, err } = await expectStatus('not deterministic', cwd, 'replay last');
+    const { replay, err } = await expectStatus('passed', cwd, 'replay last', 5);
     expect(replay.outcome).toBe('passes now');
     expect(read(cwd, 'junit.xml')).toContain('replay: passes now');
     expect(err).toContain('orrery search ticks.mjs --from orrery-report/last.repro.json');

@@ -78,13 +78,3 @@ describe('a search from a repro @slow', () => {
     });
   });
 });
-
-test('a search whose runs share a variable is not deterministic @slow', async () => {
-  const file = edited(
-    LATE_END,
-    ["sleep('200ms')", 'sleep(200_000 + shared++)'],
-    ['const journal', 'let shared = 0;\nconst journal'],
-  );
-  const { code, out } = await search(file, '--param=fixed=true', '--schedules=2', '--json');
-  expect([code, JSON.parse(out).report.status]).toEqual([5, 'not deterministic']);
-});

@@ -8,7 +8,13 @@ import type { Finding } from '../../../sim/index.ts';
 import type { FindingEntry } from '../../../reports/index.ts';
 import { failureGroups } from '../../../sim/search/results/groups.ts';
 import { strategyOf } from '../../../sim/search/results/summary.ts';
-import { changedParams, commandFor, nameOnCommandLine, replayCommandFor } from '../../load/command-text.ts';
+import {
+  changedParams,
+  commandFor,
+  nameOnCommandLine,
+  replayCommandFor,
+  retestCommandFor,
+} from '../../load/command-text.ts';
 import { quoted } from '../../host/shell-quote.ts';
 import { writeAtomically } from '../../host/files.ts';
 import type { LoadedScenario } from '../../load/load-scenario.ts';
@@ -75,8 +81,7 @@ export class ResultFiles {
     const path = join(folder, `${base}.${repro === undefined ? 'faults' : 'repro'}.json`);
     this.keep(path, repro ?? schedule, paths);
     if (repro === undefined) return { finding, base, replayCommand: runCommand(finding, path, this.one, file) };
-    const retestCommand =
-      this.one && ['orrery', 'search', nameOnCommandLine(this.one), '--from', path].map(quoted).join(' ');
+    const retestCommand = this.one && retestCommandFor(this.one, path);
     return { finding, base, replayCommand: replayCommandFor(path), retestCommand };
   }
 

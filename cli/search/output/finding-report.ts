@@ -1,7 +1,11 @@
 /** Replays a finding, and writes its report. */
 import { join } from 'node:path';
 import { stepRows } from '../../../reports/model/run-sections.ts';
-import { replay } from '../../../sim/index.ts';
+import { replay, type Repro, type Scenario } from '../../../sim/index.ts';
+import { printable } from '../../../explain/base/printable.ts';
+import { findDivergence } from '../../../explain/reruns/divergence.ts';
+import { messageOf } from '../../host/error-location.ts';
+import { isUsageError } from '../../run/report-attempt.ts';
 import { countingRuns } from '../../../sim/run/counting-runs.ts';
 import { withSharedBaseline } from '../../../sim/run/shared-baseline.ts';
 import type { FindingEntry } from '../../../reports/index.ts';
@@ -24,13 +28,34 @@ const RETEST = 'keep the repro as a regression test; this command fails until th
 
 const VARIED_TIMING_ROW = ['timing', 'varied by this seed, as on a busy machine'] as const;
 
+/** Explains why a report is missing. Only a difference between two plain runs changes the status of the search. */
+function missingReport(
+  error: unknown,
+  repro: Repro,
+  scenario: Scenario,
+): Pick<FindingEntry, 'evidence' | 'hasDiverged'> {
+  if (isUsageError(error)) throw error;
+  const divergence = findDivergence(replay(scenario, repro).result, scenario);
+  const evidence = [['report', printable(`not written: ${divergence ?? messageOf(error as Error)}`)] as const];
+  return { evidence, hasDiverged: divergence !== undefined };
+}
+
 /** A finding without a repro has no report. */
-export function withPage(
+export function withPage(kept: KeptFinding, target: ReportTarget): FindingEntry {
+  const { finding, replayCommand } = kept;
+  if (finding.repro === undefined) return { finding, replayCommand };
+  try {
+    return writePage(finding.repro, kept, target);
+  } catch (error) {
+    return { finding, replayCommand, ...missingReport(error, finding.repro, target.one.scenario) };
+  }
+}
+
+function writePage(
+  repro: Repro,
   { finding, base, replayCommand, retestCommand }: KeptFinding,
   { folder, index, one: given, kind }: ReportTarget,
 ): FindingEntry {
-  const { repro } = finding;
-  if (repro === undefined) return { finding, replayCommand };
   const whole = runsPrograms(given) ? (keptRecording(repro) ?? recordedReplay(given.scenario, repro)) : undefined;
   // The count must not depend on what this thread has kept from earlier tasks.
   let runs = whole === undefined ? 0 : 1;

@@ -125,7 +125,12 @@ export async function publish(
       triggerCommands,
     });
   }
-  const counted = { ...file, extraRuns: findings.reduce((sum, { runs = 0 }) => sum + runs, file.extraRuns) };
+  const diverged = findings.filter(({ hasDiverged }) => hasDiverged).map(({ finding }) => finding.index);
+  const counted = {
+    ...file,
+    notReproduced: [...new Set([...file.notReproduced, ...diverged])],
+    extraRuns: findings.reduce((sum, { runs = 0 }) => sum + runs, file.extraRuns),
+  };
   files.write(counted);
   const paged = entryOf(counted, one, findings, warnings);
   writeSearch(folder, name, { ...paged, ...caveats });

@@ -3,13 +3,12 @@ import { dirname } from 'node:path';
 import { searchFormats, type SearchFormats } from '../../../reports/search/formats.ts';
 import { searchOutline } from '../../../reports/search/search-outline.ts';
 import type { Warning, WarningPolicy } from '../../../sim/base/warning.ts';
-import { SimulationError } from '../../../sim/index.ts';
 import { withMismatches } from '../../../sim/search/known/mismatch.ts';
 import type { SearchEntry } from '../../../reports/index.ts';
 import { parseReporter } from '../../args/parse-reporter.ts';
 import { SEARCH_REPORTERS } from '../../args/search-options.ts';
 import type { PageKind } from '../../args/shared-options.ts';
-import { Exit, ExitCode, exitCodeFor } from '../../host/exit-codes.ts';
+import { exitCodeFor, type ExitCode } from '../../host/exit-codes.ts';
 import { checkWritable, writeAtomically } from '../../host/files.ts';
 import type { LoadedScenario } from '../../load/load-scenario.ts';
 import type { Terminal } from '../../host/terminal.ts';
@@ -20,7 +19,7 @@ import {
   type Reporter,
   type ReporterArguments,
 } from '../../run/reporters.ts';
-import { publish, searchReportPath, unpublished, type Caveats, type WarmWorkers } from './publish.ts';
+import { publish, searchReportPath, unpublished, type WarmWorkers } from './publish.ts';
 import type { SearchFile } from '../files/search-file.ts';
 import type { ResultFiles } from '../files/result-files.ts';
 
@@ -50,12 +49,12 @@ export function searchReporters(args: Pick<ReporterArguments, 'reporter' | 'json
   return chosenReporters({ ...args, out: '' }, process.env['GITHUB_ACTIONS'] === 'true');
 }
 
-/** Writes the files and prints the findings. The findings are printed even if writing fails. */
+/** Writes the files, prints the findings and returns the exit code. The findings are printed even if writing fails. */
 export async function deliverSearch(
   searched: SearchFile,
   { files, one, pages, warm, policy, notices: printed = [], reporters }: Outputs,
   terminal: Terminal,
-): Promise<void> {
+): Promise<ExitCode> {
   const file = withMismatches(searched);
   // Their order would depend on the workers.
   const notices = printed.toSorted((a, b) => (a.message < b.message ? -1 : 1));
@@ -64,14 +63,12 @@ export async function deliverSearch(
     entry = await publish(file, files, one, { kind: pages, warm, notices, policy });
   } catch (error) {
     printSearch({ ...unpublished(file, one), notices, policy }, reporters, terminal);
-    // The replays for its report are the first runs whose digests an unshrunk finding compares.
-    if (error instanceof SimulationError && error.rule === 'determinism')
-      throw new Exit(ExitCode.diverged, error.message);
     throw error;
   }
   printSearch({ ...entry, notices, policy }, reporters, terminal);
   terminal.err(`search report: ${searchReportPath(files.path)}`);
   terminal.err(`search file: ${files.path}`);
+  return exitCodeFor(searchOutline({ ...entry, notices, policy }).status);
 }
 
 function printSearch(entry: SearchEntry, reporters: readonly Reporter[], terminal: Terminal): void {
@@ -96,6 +93,3 @@ export function printFormats(formats: SearchFormats, reporters: readonly Reporte
     else terminal.out(text);
   }
 }
-
-export const searchExitCode = (file: SearchFile, caveats: Caveats): ExitCode =>
-  exitCodeFor(searchOutline({ ...unpublished(file, undefined), ...caveats }).status);
