@@ -8,6 +8,7 @@
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { build } from 'esbuild';
+import { buildCommonJs, rejectSecondEngine, writeCommonJs } from './build-commonjs.mjs';
 import { native } from './native-stdlib.mjs';
 import { ROOT, SHORT } from './sources.mjs';
 
@@ -19,13 +20,16 @@ const HASHING = 'programs/os/passwords/hash-thread.ts';
 const LUA = 'node_modules/lua-redis-wasm/dist/redis_lua.wasm';
 /** Sessions load it on demand and synchronously, so it is built as CommonJS. */
 const LIBRARIES = 'programs/clients/openapi/libraries.mjs';
-const PRODUCT = [
+const PUBLIC = [
   'sim/index.ts',
   'testing/index.ts',
   'scenarios/index.ts',
   'reports/index.ts',
   'programs/index.ts',
   'programs/test-entry.ts',
+];
+const PRODUCT = [
+  ...PUBLIC,
   'compose/settings/settings-schema.ts',
   'services/postgres/bridge/thread.ts',
   'cli/orrery.ts',
@@ -126,7 +130,9 @@ async function writeSubpaths(folder) {
     const file = join(ROOT, path);
     mkdirSync(dirname(file), { recursive: true });
     const bundle = dirname(file) === join(folder, 'design') ? '../models/index.js' : '../index.js';
-    writeFileSync(file, `export { ${exports.join(', ')} } from '${bundle}';\n`);
+    const text = `export { ${exports.join(', ')} } from '${bundle}';\n`;
+    writeFileSync(file, text);
+    await writeCommonJs({ path: file, text });
   }
 }
 
@@ -167,13 +173,12 @@ export async function buildBench(folder) {
  * @returns {Promise<string[]>} The paths of the bundled modules.
  */
 export async function buildEngine(folder) {
-  const shared = { ...OPTIONS, outdir: folder };
+  const shared = { ...OPTIONS, outdir: folder, chunkNames: 'chunks/[name]-[hash]' };
   const commonJs = { ...shared, splitting: false, format: 'cjs', outExtension: { '.js': '.cjs' } };
   const [product, hashing, libraries] = await Promise.all([
     build({
       ...shared,
       entryPoints: [...PRODUCT, MODELS],
-      chunkNames: 'chunks/[name]-[hash]',
       metafile: true,
       plugins: [native, COMMANDS_TOGETHER],
     }),
@@ -181,8 +186,10 @@ export async function buildEngine(folder) {
     build({ ...commonJs, entryPoints: [LIBRARIES], metafile: true }),
     build({ ...shared, entryPoints: [ASSERT] }),
     build({ ...commonJs, entryPoints: [ASSERT] }),
+    buildCommonJs({ ...shared, entryPoints: [...PUBLIC, MODELS], plugins: [native] }),
     writeSubpaths(folder),
   ]);
+  rejectSecondEngine(product.metafile, 'js');
   copyFileSync(join(ROOT, LUA), join(folder, 'services/redis_lua.wasm'));
   return [
     ...Object.keys({ ...product.metafile.inputs, ...hashing.metafile.inputs, ...libraries.metafile.inputs }),

@@ -5,17 +5,7 @@
  * requested is removed, so that a benchmark never measures old code.
  */
 import { createHash } from 'node:crypto';
-import {
-  copyFileSync,
-  cpSync,
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { spawn } from 'node:child_process';
 import { pathToFileURL } from 'node:url';
@@ -65,7 +55,8 @@ async function buildTypes(folder) {
   const { exports } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
   const entries = Object.values(exports).flatMap((entry) => entry.types?.replace('./dist/types/', '') ?? []);
   pruneTypes(join(folder, 'types'), entries);
-  copyFileSync(join(folder, 'types/programs/assert/index.d.ts'), join(folder, 'types/programs/assert/index.d.cts'));
+  // Both module formats can import CommonJS declarations. With one set, a class has the same type in both.
+  writeFileSync(join(folder, 'types/package.json'), '{ "type": "commonjs" }\n');
 }
 
 /**

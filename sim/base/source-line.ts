@@ -1,7 +1,7 @@
 /** Finds the line of the user's code that has called the engine. */
 
 const FRAME = /(?:\(|at |@)(?:file:\/\/)?((?:\w+:|\/).*?)(?:\?[^:]*)?:(\d+):\d+\)?$/;
-const ROOT = /^(.*\/)(?:dist\/(?:chunks|sim|bench)|sim\/(?:base|world)|explain\/reruns)\//;
+const ROOT = /^(.*\/)(?:dist\/(?:chunks|sim|testing|bench)|sim\/(?:base|world)|explain\/reruns)\//;
 const OWN_FOLDERS = ['sim/', 'models/', 'design/', 'scenarios/', 'explain/', 'dist/', 'cli/'];
 
 function framesOf(site: Error | undefined): { readonly file: string; readonly line: string | undefined }[] {

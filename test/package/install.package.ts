@@ -1,28 +1,18 @@
 /**
- * Installs the package in three ways, each in an empty project, and tests its command, reports, entry points and types.
+ * Installs the package from a git URL and from a folder, and tests its command, reports, entry points and types.
+ * runners.package.ts installs the tarball.
  */
-import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { PAGES } from '../support/manual-pages.ts';
+import { command, pack } from './commands.ts';
 
 const ROOT = resolve('.');
 const scratch = mkdtempSync(join(tmpdir(), 'orrery-package-'));
 afterAll(() => rmSync(scratch, { recursive: true, force: true }));
-
-/** Runs a command and returns its stdout. A failure fails the test. */
-function command(cwd: string, program: string, ...args: string[]): string {
-  // The variables that npm sets for its scripts must not leak into the test project.
-  const env = Object.fromEntries(
-    Object.entries(process.env).filter(([name]) => !/^npm_(?!config_registry)/i.test(name)),
-  );
-  const { status, stdout, stderr } = spawnSync(program, args, { cwd, encoding: 'utf8', env });
-  if (status !== 0) throw new Error(`${program} ${args.join(' ')}: ${status}\n${stdout}\n${stderr}`);
-  return stdout;
-}
 
 const SCENARIO = `
 import { always, defineScenario, holds, s } from 'orrery';
@@ -88,13 +78,10 @@ function compile(folder: string, module: string, moduleResolution: string): stri
 
 let tarball = '';
 beforeAll(() => {
-  const [packed] = JSON.parse(command(ROOT, 'npm', 'pack', '--json', '--pack-destination', scratch)) as {
-    filename: string;
-  }[];
-  tarball = join(scratch, packed?.filename ?? '');
+  tarball = pack(scratch);
 });
 
-test('the package contains the build and its sources in at most 7.8 MB, and the manual in at most 1 MB', () => {
+test('the package contains the build and its sources in at most 10.2 MB, and the manual in at most 1 MB', () => {
   const listed = command(scratch, 'tar', '-tzf', tarball).trim().split('\n');
   const folders = new Set(listed.map((path) => path.split('/')[1]));
   expect([...folders].sort()).toEqual(
@@ -119,7 +106,7 @@ test('the package contains the build and its sources in at most 7.8 MB, and the 
   const manual = join(scratch, 'manual.tgz');
   command(process.cwd(), 'tar', '-czf', manual, 'docs');
   expect(readFileSync(manual).length).toBeLessThan(1_000_000);
-  expect(readFileSync(tarball).length - readFileSync(manual).length).toBeLessThan(7_800_000);
+  expect(readFileSync(tarball).length - readFileSync(manual).length).toBeLessThan(10_200_000);
 });
 
 test('the package contains every example that the manual names, with all its files and no others', () => {
@@ -144,7 +131,6 @@ function repository(): string {
 }
 
 const ways: readonly (readonly [string, () => string])[] = [
-  ['a tarball', () => tarball],
   ['a git URL', () => `git+${pathToFileURL(repository()).href}`],
   ['a folder', () => ROOT],
 ];
@@ -170,14 +156,6 @@ describe.each(ways)('installed from %s', (way, source) => {
     expect(said).toContain('✓ mine  PASSED');
     expect(readdirSync(join(folder, 'orrery-report'))).toContain('mine-mine.html');
     expect(readFileSync(join(folder, 'orrery-report/mine-mine.html'), 'utf8')).toContain('id="engine"');
-  });
-
-  test('the scenario and the test from init both run', () => {
-    command(folder, 'npx', 'orrery', 'init', 'begun', '--typescript');
-    const begun = join(folder, 'begun');
-    expect(command(begun, 'npx', 'orrery', 'run')).toContain('2 runs: 2 as expected');
-    const [own = ''] = readdirSync(begun).filter((name) => name.includes('.test.'));
-    expect(command(begun, process.execPath, '--test', own)).toMatch(/pass 2\n/);
   });
 
   test('the report of a bundled scenario includes the simulator, even if it reads YAML', () => {

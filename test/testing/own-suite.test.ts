@@ -29,7 +29,7 @@ beforeAll(() => {
   writeFileSync(join(project, 'hasty.test.ts'), FAILING);
   mkdirSync(join(project, 'node_modules/@jest'), { recursive: true });
   symlinkSync(ROOT, join(project, 'node_modules/orrery'));
-  for (const name of ['jest', 'jest-environment-node', 'pure-rand', 'esbuild', 'expect', '@jest/globals']) {
+  for (const name of ['jest', 'pure-rand', 'expect', '@jest/globals']) {
     symlinkSync(join(ROOT, 'node_modules', name), join(project, 'node_modules', name));
   }
   copyFastCheck(join(project, 'node_modules/fast-check'));
@@ -45,7 +45,7 @@ function copyFastCheck(to: string): void {
 
 /** Returns the output of the project's `npm test`. */
 function npmTest(): string {
-  const jest = ['--experimental-vm-modules', 'node_modules/jest/bin/jest.js', '--runInBand', '--verbose'];
+  const jest = ['node_modules/jest/bin/jest.js', '--runInBand', '--verbose'];
   const { stderr } = spawnSync(
     process.execPath,
     [...jest, '--cacheDirectory', join(tmpdir(), 'orrery-own-suite-cache')],

@@ -1,0 +1,14 @@
+/** Compiles TypeScript for Jest with esbuild. It neither checks types nor hoists `jest.mock`. */
+const { transformSync } = require('esbuild');
+
+module.exports = {
+  process: (source, sourcefile, { supportsStaticESM }) =>
+    transformSync(source, {
+      loader: 'ts',
+      format: supportsStaticESM ? 'esm' : 'cjs',
+      supported: { 'dynamic-import': supportsStaticESM },
+      target: 'node20',
+      sourcefile,
+      sourcemap: true,
+    }),
+};
