@@ -121,9 +121,9 @@ type Sample = Shrinking & { readonly faults: FaultSchedule };
 /** A storm with more faults is searched again. */
 const FEW_FAULTS = 6;
 
-/** A counterexample prints as the JSON for `--faults`, because a fault that waits for a step has a huge internal time. */
+/** A counterexample prints as code to paste. It uses JSON, because a fault that waits for a step has a huge internal time. */
 function scheduleValue(faults: FaultSchedule, context: Shrinking): fc.Value<FaultSchedule> {
-  const value = (): string => JSON.stringify(scheduleJson(faults));
+  const value = (): string => `parseSchedule(${JSON.stringify(scheduleJson(faults))})`;
   return new fc.Value(Object.defineProperty([...faults], fc.toStringMethod, { value }), context);
 }
 

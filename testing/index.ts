@@ -1,6 +1,6 @@
 /**
- * Property-based testing: arbitraries for fast-check, and matchers for Jest and Vitest. fast-check is a peer
- * dependency. To run `orrery search` from a test, use `assertHolds` of `orrery/test`.
+ * Property-based testing: arbitraries for fast-check, matchers for Jest and Vitest, and `expectRun` for any runner.
+ * fast-check is a peer dependency. To run `orrery search` from a test, use `assertHolds` of `orrery/test`.
  *
  *     expect.extend(orreryMatchers);
  *     fc.assert(
@@ -15,6 +15,7 @@
  * @module orrery/testing
  */
 export type { Arbitrary } from './arbitrary.ts';
+export { expectRun } from './expect-run.ts';
 export { faultSchedules, type FaultSchedulesOptions } from './fault-schedules.ts';
 export type { HoldOptions, OrreryMatchers, ReplayOptions } from './matcher-types.ts';
 export { orreryMatchers, type MatcherResult } from './matchers.ts';

@@ -94,5 +94,5 @@ function toBeIdenticalTo(received: unknown, expected: unknown, { scenario }: Rep
   };
 }
 
-/** Orrery's matchers. Register them with `expect.extend(orreryMatchers)`. */
+/** Orrery's matchers. Register them with `expect.extend(orreryMatchers)`. A direct call does not throw: use `expectRun`. */
 export const orreryMatchers = { toHold, toViolate, toBeIdenticalTo };

@@ -8,7 +8,7 @@ import { mergeVacuity, vacuityOf } from '../sim/run/vacuity.ts';
 
 /**
  * One run of a property may well test nothing, and a matcher cannot know which run is the last. It waits for as many runs
- * as the test from `orrery init` has. A `sometimes` check can be rare, so it gets the default number of fast-check.
+ * as a short property has. A `sometimes` check can be rare, so it gets the default number of fast-check.
  */
 const PROPERTY_RUNS = { vacuity: 25, sometimes: 100 } as const;
 

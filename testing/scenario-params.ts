@@ -57,5 +57,5 @@ export function scenarioParams(scenario: Scenario, fixed: ScenarioParams = {}): 
       ? fc.constant(fixed[name])
       : fc.oneof({ withCrossShrink: true }, fc.constant(param.default), values(param)),
   ]);
-  return fc.record(Object.fromEntries(drawn)).filter((params) => isUsable(scenario, params));
+  return fc.record(Object.fromEntries(drawn), { noNullPrototype: true }).filter((params) => isUsable(scenario, params));
 }

@@ -21,7 +21,7 @@ export const scenarioRuns = (scenario: Scenario, options: FaultSchedulesOptions 
     const { nemesis, profiles, sources } = setting;
     const isOnly = options.strategy === 'storm';
     const calm = schedulesOf(scenario, { ...setting, sources: sources.filter((one) => isOnly || one !== 'storm') });
-    const others = fc.record({ seed: seeds(), params: fc.constant(params), faults: calm });
+    const others = fc.record({ seed: seeds(), params: fc.constant(params), faults: calm }, { noNullPrototype: true });
     if (!isOnly && !(sources.includes('storm') && hasStormChecks(nemesis.requirements()))) return others;
     const turns = reactiveTurns(profiles);
     const storms = fc.nat().chain((k): Arbitrary<RunOptions> => {

@@ -59,8 +59,8 @@ test('toHold prints the steps of an unrecorded run too, and says how to get thos
   expect(orreryMatchers.toHold({ ...result, trace: undefined }).message()).toMatch(/^1\. [^]*record: true/m);
 });
 
-test('fast-check prints a schedule as the JSON for --faults', () => {
+test('fast-check prints a schedule as code, with the JSON for --faults', () => {
   const [faults] = fc.sample(faultSchedules(named('split-brain'), { strategy: 'reactive' }), { seed: 1, numRuns: 1 });
-  expect(JSON.parse(fc.stringify(faults))).toEqual(scheduleJson(faults));
+  expect(fc.stringify(faults)).toBe(`parseSchedule(${JSON.stringify(scheduleJson(faults))})`);
   expect(fc.stringify(faults)).not.toContain(String(2 ** 52));
 });
