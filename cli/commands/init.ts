@@ -3,7 +3,7 @@
  * It never overwrites a file.
  */
 import { existsSync, lstatSync } from 'node:fs';
-import { dirname, join, relative, resolve } from 'node:path';
+import { join, relative, resolve } from 'node:path';
 import type { ArgumentsOf } from '../args/shared-options.ts';
 import { ConfigError } from '../../sim/index.ts';
 import { composeFileIn } from '../compose/files.ts';
@@ -15,11 +15,10 @@ import { designPlan, nextCommands, scenarioPlan, type CodePlan, type Plan } from
 import { STARTER_DESIGN } from '../project/templates/design.ts';
 import { starterScenario } from '../project/templates/scenario.ts';
 import { githubWorkflow, gitlabWorkflow } from '../project/templates/ci-workflows.ts';
-import { compilerText, EDITOR, IGNORED, packageText } from '../project/templates/settings.ts';
-import { environmentText, testText } from '../project/templates/test.ts';
+import { compilerText, EDITOR, IGNORED, jestConfigText, packageText } from '../project/templates/settings.ts';
+import { testText } from '../project/templates/test.ts';
 import type { Terminal } from '../host/terminal.ts';
 import type { initOptions } from '../args/init-options.ts';
-import { pathFrom } from '../../programs/os/base/host-paths.ts';
 
 type InitArguments = Omit<ArgumentsOf<typeof initOptions>, 'from'>;
 
@@ -71,14 +70,13 @@ function filesOf(plan: Plan, ci: InitArguments['ci'], compose?: ComposeStarter):
 }
 
 /** Returns the starter scenario, its test and the files that they need. */
-function codeFiles({ folder, design, package: packaged }: Plan, code: CodePlan): readonly File[] {
-  const { typed, runner, test, environment, hasCompiler } = code;
-  const fromPackage = `./${pathFrom(dirname(packaged.file), join(folder, environment))}`;
+function codeFiles({ folder, design }: Plan, code: CodePlan): readonly File[] {
+  const { typed, runner, test, jest, hasCompiler } = code;
   const files: File[] = [
     [join(folder, design), starterScenario(typed)],
-    [join(folder, test), testText(runner, design, fromPackage)],
+    [join(folder, test), testText(runner, design, jest)],
   ];
-  if (runner === 'jest') files.push([join(folder, environment), environmentText(design)]);
-  if (typed && !hasCompiler) files.push([join(folder, 'tsconfig.json'), compilerText(runner === 'node')]);
+  if (jest?.preset !== undefined) files.push([join(folder, 'jest.config.json'), jestConfigText(jest.preset)]);
+  if (typed && !hasCompiler) files.push([join(folder, 'tsconfig.json'), compilerText(runner)]);
   return files;
 }

@@ -9,7 +9,8 @@ import { readJson } from '../host/files.ts';
 import { inPackage } from '../host/package-paths.ts';
 import { findUp } from '../host/find-up.ts';
 import { nearestWith, toolOf, type Tool } from '../host/install-commands.ts';
-import type { Runner } from './templates/test.ts';
+import { jestSetup } from './jest-setup.ts';
+import type { JestSetup, Runner } from './templates/test.ts';
 import { isInside, withSlashes } from '../../programs/os/base/host-paths.ts';
 
 export interface Plan {
@@ -24,12 +25,11 @@ export interface Plan {
 
 export interface CodePlan {
   readonly runner: Runner;
-  /** Whether to write TypeScript, which requires a runner that supports it natively. */
+  /** Whether to write TypeScript, which requires a runner that can read it. */
   readonly typed: boolean;
   /** The file name of the test. */
   readonly test: string;
-  /** The file name of the Jest test environment. */
-  readonly environment: string;
+  readonly jest: JestSetup | undefined;
   /** Whether a `tsconfig.json` already applies to the folder. */
   readonly hasCompiler: boolean;
 }
@@ -60,6 +60,7 @@ interface WorkflowPlan {
 
 interface PackageJson {
   readonly type?: string;
+  readonly jest?: unknown;
   readonly scripts?: Readonly<Record<string, string>>;
   readonly dependencies?: Readonly<Record<string, string>>;
   readonly devDependencies?: Readonly<Record<string, string>>;
@@ -82,13 +83,15 @@ export function designPlan(folder: string): Plan {
 /** Returns the plan for a scenario in code, with a test for the given runner or else the project's. */
 export function scenarioPlan(folder: string, asked?: Runner): Plan {
   const home = nearestWith(folder, 'package.json');
-  const known = home === undefined ? { type: 'module' } : packageAt(home);
-  const has = dependenciesOf(known);
-  const runner = asked ?? (['vitest', 'jest'] as const).find((name) => Object.hasOwn(has, name)) ?? 'node';
-  const typed = runner === 'vitest' || (runner === 'node' && NODE_READS_TYPES);
-  const [design, test] = namesFor(runner, typed, known.type === 'module');
+  const known: PackageJson = home === undefined ? { type: 'module' } : packageAt(home);
+  const packages = Object.keys(dependenciesOf(known));
+  const runner = asked ?? (['vitest', 'jest'] as const).find((name) => packages.includes(name)) ?? 'node';
   const hasCompiler = nearestWith(folder, 'tsconfig.json') !== undefined;
-  const code = { runner, typed, test, environment: 'first-design.environment.cjs', hasCompiler };
+  const folders = [folder, home ?? folder];
+  const jest = runner === 'jest' ? jestSetup({ folders, settings: known.jest, packages, hasCompiler }) : undefined;
+  const typed = jest?.typed ?? (runner === 'vitest' || NODE_READS_TYPES);
+  const [design, test] = namesFor(runner, typed, known.type === 'module');
+  const code = { runner, typed, test, jest, hasCompiler };
   const plan = { folder, design, code, package: packagePlan(folder, code) };
   return { ...plan, recipe: workflowFor(plan) };
 }
@@ -106,13 +109,18 @@ function packagePlan(folder: string, code?: CodePlan): PackagePlan {
     isNew,
     script: code === undefined ? 'orrery run' : SCRIPTS[code.runner],
     dependencies: isNew ? { orrery: originFor(folder) } : {},
-    missing: Object.entries(wanted).flatMap(([name, specifier]) =>
-      findUp(folder, [join('node_modules', name)]) === undefined ? specifier : [],
-    ),
+    missing: Object.entries(wanted).flatMap(([name, specifier]) => (isInstalled(folder, name) ? [] : specifier)),
     wantsScript:
       code !== undefined && home === folder && /^$|no test specified/.test(packageAt(home).scripts?.['test'] ?? ''),
     tool: toolOf(folder),
   };
+}
+
+/** Yarn Plug'n'Play has no node_modules, and provides exactly the packages that package.json lists. */
+function isInstalled(folder: string, name: string): boolean {
+  if (findUp(folder, ['.pnp.cjs']) === undefined) return findUp(folder, [join('node_modules', name)]) !== undefined;
+  const home = nearestWith(folder, 'package.json');
+  return home !== undefined && Object.hasOwn(dependenciesOf(packageAt(home)), name);
 }
 
 const SCRIPTS: Readonly<Record<Runner, string>> = { node: 'node --test', vitest: 'vitest run', jest: 'jest' };
@@ -123,16 +131,16 @@ const NODE_READS_TYPES = Boolean((process.features as { readonly typescript?: un
 /** Returns the file names of the design and the test, with extensions that select the right module format. */
 function namesFor(runner: Runner, typed: boolean, isModule: boolean): readonly [design: string, test: string] {
   const language = typed ? 'ts' : 'js';
-  const extension = isModule || runner === 'vitest' ? language : `m${language}`;
-  const ofTest = runner !== 'jest' ? extension : isModule ? 'cjs' : 'js';
+  const extension = isModule || (typed && runner !== 'node') ? language : `m${language}`;
+  const ofTest = runner !== 'jest' || typed ? extension : isModule ? 'cjs' : 'js';
   return [`first-design.orrery.${extension}`, `first-design.test.${ofTest}`];
 }
 
 /** Returns the npm specifiers of the packages that the test needs, by package name. */
-const testDependencies = ({ runner, typed }: CodePlan): Readonly<Record<string, string>> => ({
-  'fast-check': 'fast-check@4',
+const testDependencies = ({ runner, typed, jest }: CodePlan): Readonly<Record<string, string>> => ({
+  ...(jest?.typed === false ? {} : { 'fast-check': 'fast-check@4' }),
   ...(runner === 'node' ? {} : { [runner]: runner }),
-  ...(runner === 'jest' ? { 'jest-environment-node': 'jest-environment-node' } : {}),
+  ...(jest?.typed === true && !jest.hasGlobals ? { '@jest/globals': '@jest/globals' } : {}),
   ...(runner === 'node' && typed ? { '@types/node': '@types/node' } : {}),
 });
 
@@ -173,7 +181,7 @@ function testCommand({ runner, test }: CodePlan, { isNew, wantsScript, tool }: P
 /** Returns the command that installs Orrery if a folder lacks it, and how to run a tool. */
 export function installPlan(folder: string): { install?: string; exec: string } {
   const { tool } = packagePlan(folder);
-  const isMissing = findUp(folder, [join('node_modules', 'orrery')]) === undefined;
+  const isMissing = !isInstalled(folder, 'orrery');
   return { exec: tool.exec, ...(isMissing && { install: `${tool.add} ${quoted(originFor(folder))}` }) };
 }
 

@@ -14,6 +14,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, describe, expect, test } from '@jest/globals';
 import { parse } from 'yaml';
+import { scenarioPlan } from '../../cli/project/init-plan.ts';
 
 const scratch = realpathSync(mkdtempSync(join(tmpdir(), 'orrery-init-')));
 afterAll(() => rmSync(scratch, { recursive: true, force: true }));
@@ -46,6 +47,15 @@ function statusesIn(folder: string, ...args: string[]): object {
   const { code, out } = node(folder, ORRERY, 'run', '--json', ...args);
   const { runs } = JSON.parse(out) as { runs: { result: { scenario: string; status: string } }[] };
   return { code, statuses: Object.fromEntries(runs.map(({ result }) => [result.scenario, result.status])) };
+}
+
+/** Lowers the number of runs in the generated test. */
+function shortenTest(folder: string): void {
+  const file = join(
+    folder,
+    readdirSync(folder).find((name) => name.includes('.test.')),
+  );
+  writeFileSync(file, readFileSync(file, 'utf8').replace(': 1000', ': 25'));
 }
 
 describe('by default', () => {
@@ -81,6 +91,7 @@ describe('with --typescript in an empty folder', () => {
   test('it writes a test that passes @slow', () => {
     const { scripts } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as { scripts: { test: string } };
     expect(scripts.test).toBe('node --test');
+    shortenTest(folder);
     expect(node(folder, '--test')).toMatchObject({ code: 0, out: expect.stringMatching(/pass 2\n/) });
   });
 
@@ -89,15 +100,36 @@ describe('with --typescript in an empty folder', () => {
   });
 });
 
-test('in a Jest project, the generated test passes, also in a folder with special characters @slow', () => {
-  const files = { 'package.json': '{ "devDependencies": { "jest": "30" } }' };
-  const folder = folderWith(['orrery', 'fast-check', 'jest', 'jest-environment-node', '@jest'], files);
-  const { code, out } = node(folder, ORRERY, 'init', "it's mine", '--typescript');
-  expect({ code, next: nextIn(out) }).toEqual({
-    code: 0,
-    next: [String.raw`cd 'it'\''s mine'`, 'npx orrery run', 'npx jest first-design.test.js'],
-  });
-  expect(node(folder, resolve('node_modules/jest/bin/jest.js')).err).toContain('2 passed');
+test.each([
+  ['JavaScript', { jest: '30' }, 'first-design.test.js'],
+  ['TypeScript', { jest: '30', typescript: '5' }, 'first-design.test.ts'],
+])(
+  'in a Jest project in %s, the test passes, also in a folder with special characters @slow',
+  (_, devDependencies, file) => {
+    const files = { 'package.json': JSON.stringify({ devDependencies }) };
+    const folder = folderWith(['orrery', 'fast-check', 'jest', '@jest'], files);
+    const { code, out } = node(folder, ORRERY, 'init', "it's mine", '--typescript');
+    expect({ code, next: nextIn(out) }).toEqual({
+      code: 0,
+      next: [String.raw`cd 'it'\''s mine'`, 'npx orrery run', `npx jest ${file}`],
+    });
+    const inner = join(folder, "it's mine");
+    shortenTest(inner);
+    expect(node(inner, resolve('node_modules/jest/bin/jest.js'), file).err).toContain('2 passed');
+  },
+);
+
+test.each([
+  ['ts-jest', { preset: 'ts-jest' }, 'ts', undefined],
+  ['ts-jest', undefined, 'ts', 'ts-jest'],
+  ['@babel/preset-typescript', undefined, 'ts', undefined],
+  ['@swc/jest', { transform: { '.ts$': '@swc/jest' } }, 'ts', undefined],
+  ['orrery', { preset: 'orrery' }, 'ts', undefined],
+  ['typescript', { verbose: true }, 'js', undefined],
+])('with %s and the Jest configuration %j, the test is a .%s file', (name, jest, extension, preset) => {
+  const files = { 'package.json': JSON.stringify({ jest, devDependencies: { jest: '30', [name]: '*' } }) };
+  const { code } = scenarioPlan(folderWith([], files));
+  expect([code.test, code.jest.preset]).toEqual([`first-design.test.${extension}`, preset]);
 });
 
 test('existing files are kept and listed @slow', () => {

@@ -64,7 +64,7 @@ const scenarioText = (
         world.node(customer, {
           actor: client({
             target: node,
-            workload: closedLoop({ users: 1, think: ms(20) }),
+            workload: closedLoop({ users: 1, think: ms(200) }),
             operation(_ctx, n) {
               const id = \`\${customer}-\${n}\`;
               return { message: 'order', payload: { id }, input: id };

@@ -1,5 +1,6 @@
 /** Templates of the settings files for npm, git, the compiler and the editor. */
 import { parse } from 'node:path';
+import type { Runner } from './test.ts';
 
 const json = (value: unknown): string => `${JSON.stringify(value, null, 2)}\n`;
 
@@ -28,21 +29,25 @@ function packageName(folder: string): string {
   return name === '' || name === 'orrery' || name === 'node-modules' ? 'designs' : name.slice(0, 214);
 }
 
-/**
- * Returns tsconfig.json. Node derives the module format from the file name and package.json; Vitest always uses ES
- * modules.
- */
-export const compilerText = (isForNode: boolean): string =>
+const ES_MODULES = { allowImportingTsExtensions: true, erasableSyntaxOnly: true, verbatimModuleSyntax: true };
+
+/** Node derives the module format from the file name and package.json. Vitest uses ES modules, and Jest CommonJS. */
+const MODULE_OPTIONS: Readonly<Record<Runner, object>> = {
+  node: { types: ['node'], module: 'NodeNext', ...ES_MODULES },
+  vitest: { types: [], module: 'ESNext', moduleResolution: 'bundler', ...ES_MODULES },
+  jest: { module: 'CommonJS', esModuleInterop: true },
+};
+
+export const jestConfigText = (preset: string): string => json({ preset });
+
+/** Returns tsconfig.json. */
+export const compilerText = (runner: Runner): string =>
   json({
     compilerOptions: {
       target: 'ES2023',
       lib: ['ES2023'],
-      types: isForNode ? ['node'] : [],
-      ...(isForNode ? { module: 'NodeNext' } : { module: 'ESNext', moduleResolution: 'bundler' }),
+      ...MODULE_OPTIONS[runner],
       strict: true,
-      allowImportingTsExtensions: true,
-      erasableSyntaxOnly: true,
-      verbatimModuleSyntax: true,
       skipLibCheck: true,
       noEmit: true,
     },

@@ -3,84 +3,63 @@ import type { RUNNERS } from '../../args/init-options.ts';
 
 export type Runner = (typeof RUNNERS)[number];
 
-const IMPORTS = `import fc from 'fast-check';
-import { run } from 'orrery';
-import { faultSchedules, orreryMatchers, seeds } from 'orrery/testing';`;
+export interface JestSetup {
+  readonly typed: boolean;
+  /** The preset to configure, in a TypeScript project without a configuration. */
+  readonly preset?: string;
+  /** The extension with which a test imports a TypeScript file. */
+  readonly importExtension: '' | '.js';
+  /** Whether the global `test` has types. */
+  readonly hasGlobals: boolean;
+}
 
-/** The test body for runners that have `expect.extend`. */
-const withMatchers = (design: string): string => `
-expect.extend(orreryMatchers);
-
-test('the durable shop keeps every confirmed order, under any faults', () => {
-  fc.assert(
-    fc.property(faultSchedules(durableShop), seeds(), (faults, seed) => {
-      expect(() => run(durableShop, { faults, seed })).toHold({ scenario: '${design}' });
-    }),
-    { numRuns: 25 },
-  );
-});
-
-test('the unsafe shop loses orders in a crash', () => {
-  expect(run(unsafeShop, { seed: 'crash' })).toViolate('confirmed orders are kept', { scenario: '${design}' });
-});
-`;
-
-const vitest = (design: string): string => `import { expect, test } from 'vitest';
-${IMPORTS}
-import { durableShop, unsafeShop } from './${design}';
-${withMatchers(design)}`;
-
-const jest = (design: string, environment: string): string => `/** @jest-environment ${environment} */
-const { expect, test } = require('@jest/globals');
-const { durableShop, faultSchedules, fc, unsafeShop, orreryMatchers, run, seeds } = loaded;
-${withMatchers(design)}`;
-
-/** Returns the Jest test environment, which is written next to the design. */
-export const environmentText = (
-  design: string,
-): string => `// Jest needs a flag to load ES modules, so this environment has Node load them for the test.
-const { TestEnvironment } = require('jest-environment-node');
-
-module.exports = class extends TestEnvironment {
-  async setup() {
-    await super.setup();
-    const { default: fc } = await import('fast-check');
-    this.global.loaded = {
-      fc,
-      ...(await import('orrery')),
-      ...(await import('orrery/testing')),
-      ...(await import('./${design}')),
-    };
-  }
+const HEADERS: Readonly<Record<Runner, string>> = {
+  node: "import { test } from 'node:test';\n",
+  vitest: "import { test } from 'vitest';\n",
+  jest: "import { test } from '@jest/globals';\n",
 };
-`;
 
-const node = (design: string): string => `import assert from 'node:assert/strict';
-import { test } from 'node:test';
-${IMPORTS}
-import { durableShop, unsafeShop } from './${design}';
+const TITLE = 'the durable shop keeps every confirmed order, under any faults';
 
-test('the durable shop keeps every confirmed order, under any faults', () => {
+const propertyTest = (runner: Runner, design: string, module: string): string => `import fc from 'fast-check';
+import { run } from 'orrery';
+import { expectRun, faultSchedules, seeds } from 'orrery/testing';
+import { durableShop, unsafeShop } from './${module}';
+
+test('${TITLE}', ${runner === 'vitest' ? '{ timeout: 0 }, ' : ''}() => {
   fc.assert(
     fc.property(faultSchedules(durableShop), seeds(), (faults, seed) => {
-      const held = orreryMatchers.toHold(run(durableShop, { faults, seed }), { scenario: '${design}' });
-      assert.ok(held.pass, held.message());
+      expectRun(() => run(durableShop, { faults, seed })).toHold({ scenario: '${design}' });
     }),
-    { numRuns: 25 },
+    // A bug that needs two well-timed faults can take thousands of runs.
+    { numRuns: 1000, includeErrorInReport: true },
   );
 });
 
 test('the unsafe shop loses orders in a crash', () => {
-  const caught = orreryMatchers.toViolate(run(unsafeShop, { seed: 'crash' }), 'confirmed orders are kept');
-  assert.ok(caught.pass, caught.message());
+  expectRun(run(unsafeShop, { seed: 'crash' })).toViolate('confirmed orders are kept', { scenario: '${design}' });
 });
 `;
 
-const TEXTS: Readonly<Record<Runner, (design: string, environment: string) => string>> = { node, vitest, jest };
+/** Without a transformer, Jest cannot import the scenario, which is an ES module. The search loads it itself. */
+const searchTest = (design: string): string => `const { assertHolds } = require('orrery/test');
 
-/**
- * Returns the test. `design` is the design's file in the same folder. `environment` is the path of the Jest environment
- * from the package root.
- */
-export const testText = (runner: Runner, design: string, environment: string): string =>
-  TEXTS[runner](design, environment);
+const file = require.resolve('./${design}');
+
+test('${TITLE}', () => {
+  // A bug that needs two well-timed faults can take thousands of schedules.
+  assertHolds(file, { scenario: 'durable-shop', schedules: 1000 });
+});
+
+test('the unsafe shop loses orders in a crash', () => {
+  expect(() => assertHolds(file, { scenario: 'unsafe-shop', seed: 'crash' })).toThrow('confirmed orders are kept');
+});
+`;
+
+/** Returns the test. `design` is the design's file in the same folder. */
+export function testText(runner: Runner, design: string, jest: JestSetup | undefined): string {
+  if (jest === undefined) return HEADERS[runner] + propertyTest(runner, design, design);
+  if (!jest.typed) return searchTest(design);
+  const module = design.replace(/\.ts$/, jest.importExtension);
+  return (jest.hasGlobals ? '' : HEADERS.jest) + propertyTest(runner, design, module);
+}
