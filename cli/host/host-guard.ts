@@ -62,12 +62,19 @@ export async function rejectUnhandled<T>(work: () => T): Promise<T> {
   return result;
 }
 
+/** Yarn Plug'n'Play sets a timer when it reads a file from a package's archive. A run's own wrapper may be in between. */
+const isFromYarn = ({ stack = '' }: Error): boolean =>
+  stack.split('\n', 5).some((frame) => frame.includes('.pnp.cjs:'));
+
 /** Assigns the functions instead of redefining them, because simulated machines turn the timers into accessors. */
 function replace(all: readonly Replaced[]): () => void {
   const before = all.map(({ owner, name }): unknown => Reflect.get(owner, name));
-  for (const { owner, name, why } of all)
-    Reflect.set(owner, name, (code?: unknown): never => {
-      throw new Error(`${owner === process ? 'process.' : ''}${name}(${typeof code === 'number' ? code : ''}) ${why}`);
+  for (const [i, { owner, name, why }] of all.entries())
+    Reflect.set(owner, name, (...args: unknown[]): unknown => {
+      const call = `${owner === process ? 'process.' : ''}${name}(${typeof args[0] === 'number' ? args[0] : ''})`;
+      const error = new Error(`${call} ${why}`);
+      if (!isFromYarn(error)) throw error;
+      return Reflect.apply(before[i] as () => unknown, owner, args);
     });
   return () => {
     for (const [i, { owner, name }] of all.entries()) Reflect.set(owner, name, before[i]);

@@ -218,7 +218,10 @@ class Planner implements Draft {
     const folder = programs.at(-1)?.folder ?? '.';
     if (go === undefined && !isInstalled(folder)) {
       this.uninstalled.add(folder);
-      this.note(name, `install the packages in ${folderText(this.folder, folder)} first.`);
+      const linker = existsAbove(folder, '.pnp.cjs')
+        ? "programs cannot use Yarn Plug'n'Play, so set nodeLinker: node-modules in .yarnrc.yml and "
+        : '';
+      this.note(name, `${linker}install the packages in ${folderText(this.folder, folder)} first.`);
     }
     return true;
   }
@@ -335,9 +338,13 @@ class Planner implements Draft {
 const hasImage = ({ service }: Container): boolean => (at(service, 'image') ?? at(service, 'build')) !== undefined;
 
 /** A folder with only some packages, such as Orrery itself, does not count. */
-function isInstalled(folder: string): boolean {
-  const parts = folder.split('/');
-  return Object.keys(at(manifestIn(folder), 'dependencies') ?? {}).every((name) =>
-    parts.some((_, i) => existsSync([...parts.slice(0, i + 1), 'node_modules', name].join('/'))),
+const isInstalled = (folder: string): boolean =>
+  Object.keys(at(manifestIn(folder), 'dependencies') ?? {}).every((name) =>
+    existsAbove(folder, `node_modules/${name}`),
   );
+
+/** Returns whether the path exists in the folder or in one of its ancestors. */
+function existsAbove(folder: string, path: string): boolean {
+  const parts = folder.split('/');
+  return parts.some((_, i) => existsSync([...parts.slice(0, i + 1), path].join('/')));
 }
