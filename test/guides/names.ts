@@ -26,15 +26,24 @@ const FOREIGN = new Set(
     'LoadBalancer NodePort readinessProbe livenessProbe startupProbe preStop terminationGracePeriodSeconds --autoscale',
     'Server Redis FeignClient serviceId getenv kafkaTemplate sendToQueue KafkaListener',
     // Node, HTTP and npm packages
-    'fsyncSync Connection --import autoResendUnfulfilledCommands testTimeout',
+    'fsyncSync Connection --import autoResendUnfulfilledCommands testTimeout includeErrorInReport jest.mock',
     'lru-cache ttlResolution randomUUID randomBytes randomInt randomFillSync getRandomValues',
+    // pnpm and Yarn
+    'onlyBuiltDependencies approvedGitRepositories nodeLinker node-modules',
     // The functions of a workload's adapter, and the parameter of `figures`
     'publish subscribe add read write release total',
     // Examples of the reader's own names
     'CartService shop-cart redis-cache db-replica db-2 orders-consumer kafka-billing carts-db order-1 order-106',
   ].flatMap((names) => names.split(' ')),
 );
-for (const command of ['maxmemory-policy noeviction', 'mc mb', 'aws sqs create-queue']) FOREIGN.add(command);
+for (const command of [
+  'maxmemory-policy noeviction',
+  'mc mb',
+  'aws sqs create-queue',
+  'pnpm exec orrery',
+  'yarn orrery',
+])
+  FOREIGN.add(command);
 
 const read = (path: string): string => readFileSync(path, 'utf8');
 

@@ -1,0 +1,88 @@
+/** The files of a user's project, which are the same for every test runner. */
+
+/** It uses the host's functions, and objects that Node creates outside Jest's sandbox. */
+export const COUNTER = `
+import assert from 'node:assert';
+import { randomUUID } from 'node:crypto';
+import { always, defineActor, defineScenario, holds } from 'orrery';
+import { client, closedLoop } from 'orrery/models';
+
+const INITIAL = { ids: new Set<string>(), times: new Map<string, number[]>(), log: [] as object[] };
+type State = typeof INITIAL;
+
+const counter = (limit: number) =>
+  defineActor<State, { add(request: { n: number }): State }>({
+    role: 'counter',
+    init: () => structuredClone(INITIAL),
+    on: {
+      add(state, { n }) {
+        assert.ok(n < limit, 'too many');
+        state.ids.add(randomUUID());
+        state.times.set(String(n), [Date.now(), new Date().getTime(), performance.now(), Math.random()]);
+        state.log.push(structuredClone({ n, seen: new Map([[n, n]]) }));
+        console.log('added', n);
+        return state;
+      },
+    },
+  });
+
+const scenario = (name: string, limit: number, mayCrash: boolean) =>
+  defineScenario({
+    name,
+    question: 'Is the counter up?',
+    duration: '2s',
+    nemesis: { profiles: ['crashes'] },
+    build({ world }) {
+      const target = world.node('counter', { actor: counter(limit) });
+      const workload = closedLoop({ users: 1, think: '200ms' });
+      world.node('ann', { actor: client({ target, workload, operation: (_, n) => ({ message: 'add', payload: { n } }) }) });
+      return { target };
+    },
+    checks: ({ target }) => [always('it is up', (view) => mayCrash || view.state(target) !== undefined)],
+    expect: holds(),
+  });
+
+export const correct = scenario('correct', Infinity, true);
+export const fragile = scenario('fragile', Infinity, false);
+export const throwing = scenario('throwing', 2, true);
+export default [correct, fragile];
+`;
+
+/** `header` declares `test` and `check`, which is `expect` or `expectRun`. Only the second test fails. */
+export const counterTest = (header: string, entryPoints: readonly string[]): string => `
+import assert from 'node:assert';
+import { writeFileSync } from 'node:fs';
+import fc from 'fast-check';
+import { run } from 'orrery';
+import { runFile } from 'orrery/programs';
+import { assertHolds } from 'orrery/test';
+import { expectRun, faultSchedules, orreryMatchers, seeds } from 'orrery/testing';
+import { correct, fragile, throwing } from './counter';
+${entryPoints.map((name, i) => `import * as entry${i} from '${name}';`).join('\n')}
+${header}
+
+for (const scenario of [correct, fragile])
+  test(scenario.name, () => {
+    fc.assert(
+      fc.property(faultSchedules(scenario), seeds(), (faults, seed) => {
+        check(() => run(scenario, { faults, seed })).toHold({ scenario: 'counter.ts' });
+      }),
+      { seed: 1, numRuns: 10, includeErrorInReport: true },
+    );
+  });
+
+test('other threads and processes', async () => {
+  assertHolds('counter.ts', { scenario: 'correct', schedules: 2, jobs: 1 });
+  check(await runFile('counter.ts', { seed: 'a' })).toBeIdenticalTo(run(correct, { seed: 'a' }));
+});
+
+test('observations', () => {
+  const result = run(correct, { seed: 'a', record: true });
+  assert.deepStrictEqual(result.schedule, []);
+  const thrown = orreryMatchers.toHold(() => run(throwing, { seed: 'a' })).message();
+  const names = [${entryPoints.map((_, i) => `entry${i}`).join(', ')}].flatMap((one) => Object.keys(one).sort());
+  const observed = { result, thrown, names: names.filter((name) => name !== 'default') };
+  const json = JSON.stringify(observed, (_, value) => (value?.has ? [...value] : value));
+  writeFileSync('observed.json', json.replace(/counter[.\\w]+:\\d+/g, 'LINE'));
+});
+`;

@@ -1,0 +1,125 @@
+/** Uses the package with each test runner and with Yarn. The projects are folders that share one installation. */
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { attempt, command, pack } from './commands.ts';
+import { COUNTER, counterTest } from './runner-files.ts';
+
+const scratch = realpathSync(mkdtempSync(join(tmpdir(), 'orrery-runners-')));
+afterAll(() => rmSync(scratch, { recursive: true, force: true }));
+
+const PACKAGES = [
+  '@babel/plugin-transform-modules-commonjs@7',
+  '@babel/preset-typescript@7',
+  '@types/jest@30',
+  '@types/node@20',
+  '@yarnpkg/cli-dist@4',
+  'fast-check@4',
+  'jest@30',
+  'ts-jest@29',
+  'typescript@5',
+  'vitest@3',
+];
+const ENTRY_POINTS = Object.entries(JSON.parse(readFileSync('package.json', 'utf8')).exports)
+  .filter(([, target]) => typeof target === 'object')
+  .map(([path]) => `orrery${path.slice(1).replace('*', 'raft')}`);
+
+const bin = (name) => join(scratch, 'npm/node_modules/.bin', name);
+
+function project(name, files) {
+  const folder = join(scratch, name);
+  mkdirSync(folder);
+  for (const [file, text] of Object.entries({ 'package.json': {}, ...files }))
+    writeFileSync(join(folder, file), typeof text === 'string' ? text : JSON.stringify(text));
+  return folder;
+}
+
+const sources = (header) => ({ 'counter.ts': COUNTER, 'counter.test.ts': counterTest(header, ENTRY_POINTS) });
+
+function runTests(folder, ...words) {
+  const { status, stdout, stderr } = attempt(folder, ...words);
+  const file = join(folder, 'observed.json');
+  return { status, output: stdout + stderr, observed: existsSync(file) && JSON.parse(readFileSync(file, 'utf8')) };
+}
+
+let tarball;
+let inNode;
+beforeAll(() => {
+  tarball = pack(scratch);
+  command(project('npm', {}), 'npm', 'install', '--no-audit', '--no-fund', '--prefer-offline', tarball, ...PACKAGES);
+  const folder = project('npm/node', sources("import { test } from 'node:test'; const check = expectRun;"));
+  const flags = ['--bundle', '--packages=external', '--format=esm', '--outfile=counter.test.mjs'];
+  command(folder, bin('esbuild'), 'counter.test.ts', ...flags);
+  inNode = runTests(folder, process.execPath, '--test', '--test-reporter=tap', 'counter.test.mjs');
+});
+
+const FAILURE = /fragile does not hold: it is up[^]*Steps:\s+1\. [^]*Replay: orrery run counter\.ts#fragile/;
+const MATCHERS = 'expect.extend(orreryMatchers); const check = expect;';
+const COMPILER = { strict: true, target: 'es2022', module: 'commonjs', esModuleInterop: true, skipLibCheck: true };
+const TS_JEST = {
+  'package.json': { jest: { preset: 'ts-jest' }, devDependencies: { jest: '30', 'ts-jest': '29' } },
+  'tsconfig.json': { compilerOptions: COMPILER },
+};
+const BABEL = { presets: ['@babel/preset-typescript'], plugins: ['@babel/plugin-transform-modules-commonjs'] };
+
+test('node --test passes one property, and fails the other with its steps', () => {
+  expect(inNode.output).toMatch(/# pass 3\n# fail 1\n/);
+  expect(inNode.output).toMatch(FAILURE);
+  expect(inNode.status).toBe(1);
+});
+
+test.each([
+  ['ts-jest', { ...sources(MATCHERS), ...TS_JEST }, ['jest']],
+  ['babel-jest', { ...sources(MATCHERS), 'babel.config.json': BABEL }, ['jest']],
+  ['vitest', sources(`import { expect, test } from 'vitest'; ${MATCHERS}`), ['vitest', 'run']],
+])('%s has the same results, traces and exports as node --test', (name, files, [runner, ...args]) => {
+  const { status, output, observed } = runTests(
+    project(`npm/${name}`, files),
+    bin(runner),
+    ...args,
+    '--testTimeout=300000',
+  );
+  expect(output).toMatch(/Tests:? +1 failed\W+3 passed/);
+  expect(output).toMatch(FAILURE);
+  expect(status).toBe(1);
+  expect(observed).toEqual(inNode.observed);
+});
+
+test('every entry point, a pasted counterexample and the test from init compile with module node16', () => {
+  const code = `${ENTRY_POINTS.map((name, i) => `export * as entry${i} from '${name}';`).join('\n')}
+    import { parseSchedule, type FaultSchedule } from 'orrery';
+    export const example: [FaultSchedule, string] = ${/Counterexample: (.*)/.exec(inNode.output)[1]};`;
+  const compilerOptions = { ...COMPILER, module: 'node16', types: ['node'], noEmit: true };
+  const folder = project('npm/types', {
+    ...TS_JEST,
+    'a.cts': code,
+    'b.mts': code,
+    'tsconfig.json': { compilerOptions },
+  });
+  expect(command(folder, bin('orrery'), 'init', '--typescript')).toContain('first-design.test.ts');
+  expect(command(folder, bin('tsc'))).toBe('');
+});
+
+const MIXED = "const { run } = require('orrery'); import('orrery').then((all) => console.log(all.run === run));";
+
+test('require and import give one engine, and a loader that would create two gets an error', () => {
+  const folder = join(scratch, 'npm');
+  expect(command(folder, process.execPath, '-e', MIXED)).toBe('true\n');
+  expect(attempt(folder, process.execPath, '--no-experimental-require-module', '-e', MIXED)).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining('both import and require'),
+  });
+});
+
+test('with Yarn Plug’n’Play, a run writes its report, and there is one engine', () => {
+  const registry = command(scratch, 'npm', 'config', 'get', 'registry').trim();
+  const settings = { npmRegistryServer: registry, globalFolder: join(scratch, 'yarn-cache'), enableTelemetry: false };
+  const folder = project('yarn', { 'yarn.lock': '', '.yarnrc.yml': settings, 'mixed.cjs': MIXED });
+  const yarn = (...args) => command(folder, bin('yarn'), ...args);
+  yarn('add', '--dev', `orrery@file:${tarball}`);
+  expect(yarn('orrery', 'init')).not.toContain('yarn add');
+  yarn('orrery', 'run', '--reporter', 'html');
+  expect(existsSync(join(folder, 'orrery-report/index.html'))).toBe(true);
+  expect(yarn('node', 'mixed.cjs')).toBe('true\n');
+});
