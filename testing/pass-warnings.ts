@@ -4,6 +4,7 @@ import { valueAt } from '../sim/base/collections.ts';
 import { warningKey, type Warning } from '../sim/base/warning.ts';
 import type { RunResult } from '../sim/run/result.ts';
 import { NO_CHECKS, vacuityWarnings, type Vacuity } from '../sim/base/vacuity-warnings.ts';
+import { SKIPPED_CHECK } from '../sim/check/core/applicability.ts';
 import { mergeVacuity, vacuityOf } from '../sim/run/vacuity.ts';
 
 /**
@@ -27,7 +28,7 @@ const inProperties = new Set<string>();
 export const expectManyRuns = (scenario: string): void => void inProperties.add(scenario);
 
 export function warnOnPass(result: RunResult): void {
-  const { scenario, verdicts, notApplicable = [], actorWarnings = [] } = result;
+  const { scenario, verdicts, notApplicable = [], actorWarnings = [], diagnostics = [] } = result;
   const unreached = [
     ...verdicts.filter(({ kind, status }) => kind === 'sometimes' && status === 'violated'),
     ...notApplicable.filter(({ unmet }) => unmet),
@@ -46,6 +47,8 @@ export function warnOnPass(result: RunResult): void {
   const isDue = (runs: number): boolean => passes.count >= runs || !inProperties.has(scenario);
   const warnings: readonly Warning[] = [
     ...actorWarnings,
+    // The other runs of a property evaluate what its storms skip.
+    ...diagnostics.filter(({ code }) => code === SKIPPED_CHECK && !inProperties.has(scenario)),
     ...(verdicts.length + notApplicable.length === 0 ? [NO_CHECKS] : []),
     ...vacuityWarnings(
       isDue(PROPERTY_RUNS.vacuity) ? passes.vacuity : undefined,

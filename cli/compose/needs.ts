@@ -27,6 +27,12 @@ const foldersWithoutSequelizeCli = ({ setup, entries }: ScenarioPlan, folder: st
       .map(({ options }) => joinPath(folder, textAt(options, 'cwd'))),
   ).filter((one) => !declares(one, 'sequelize-cli') && findUp(one, ['node_modules/.bin/sequelize']) === undefined);
 
+/** Programs read their packages from node_modules, which Yarn Plug'n'Play does not create. */
+const installCommand = (folder: string): string =>
+  findUp(folder, ['.pnp.cjs']) === undefined
+    ? toolOf(folder).install
+    : 'yarn config set nodeLinker node-modules && yarn install';
+
 export function installCommands(plan: ScenarioPlan, folder: string): readonly string[] {
   const lacksPostgres =
     uses(plan, 'postgres') && (findBinaries() ?? findOptional('@electric-sql/pglite', folder)) === undefined;
@@ -34,7 +40,7 @@ export function installCommands(plan: ScenarioPlan, folder: string): readonly st
     typeof cwd === 'string' ? joinPath(folder, cwd) : [],
   );
   return [
-    ...plan.uninstalled.map((one) => inFolder(one, toolOf(one).install)),
+    ...plan.uninstalled.map((one) => inFolder(one, installCommand(one))),
     ...[...new Set(folders)].flatMap((one) => prismaCommands(one, toolOf(one).add).map((line) => inFolder(one, line))),
     ...foldersWithoutSequelizeCli(plan, folder).map((one) => inFolder(one, `${toolOf(one).add} sequelize-cli`)),
     ...(lacksPostgres

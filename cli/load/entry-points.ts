@@ -121,11 +121,12 @@ export const entryPointPlugin: Plugin = {
     }));
     build.onLoad({ filter: /.*/, namespace: 'programs' }, ({ path }) => ({ contents: programsSeenFrom(path) }));
     build.onResolve({ filter: /^file:/, namespace: 'programs' }, ({ path }) => ({ path, external: true }));
-    build.onResolve({ filter: /^orrery(\/|$)/ }, ({ path }) => {
+    // An ES module has no `require`, so a CommonJS scenario gets an entry point through this module.
+    build.onLoad({ filter: /.*/, namespace: 'required' }, ({ path }) => ({ contents: `export * from '${path}';` }));
+    build.onResolve({ filter: /^orrery(\/|$)/ }, ({ path, kind }) => {
       const found = ENTRY_POINTS.find(({ name }) => name === path);
-      return found === undefined
-        ? { errors: [{ text: unknownSubpathMessage(path) }] }
-        : { path: found.url, external: true };
+      if (found === undefined) return { errors: [{ text: unknownSubpathMessage(path) }] };
+      return kind === 'require-call' ? { path, namespace: 'required' } : { path: found.url, external: true };
     });
     build.onResolve({ filter: /^\.{1,2}(\/|$)/ }, ({ path, resolveDir }) => {
       const found = entryPointAt(resolve(resolveDir, path));

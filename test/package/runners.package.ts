@@ -112,6 +112,19 @@ test('require and import give one engine, and a loader that would create two get
   });
 });
 
+test('the command loads a scenario in CommonJS, and its report includes the simulator', () => {
+  const scenario = `const { always, defineScenario, holds } = require('orrery');
+    const { kvStore } = require('orrery/models/storage');
+    module.exports = defineScenario({
+      name: 'mine', question: 'Is it up?', duration: '1s', expect: holds(),
+      build: ({ world }) => ({ store: world.node('store', { actor: kvStore() }) }),
+      checks: ({ store }) => [always('it is up', (view) => view.state(store) !== undefined)],
+    });`;
+  const folder = project('npm/commonjs', { 'mine.js': scenario });
+  command(folder, bin('orrery'), 'run', 'mine.js', '--reporter', 'html');
+  expect(readFileSync(join(folder, 'orrery-report/mine-mine.html'), 'utf8')).toContain('id="engine"');
+});
+
 test('with Yarn Plug’n’Play, a run writes its report, and there is one engine', () => {
   const registry = command(scratch, 'npm', 'config', 'get', 'registry').trim();
   const settings = { npmRegistryServer: registry, globalFolder: join(scratch, 'yarn-cache'), enableTelemetry: false };

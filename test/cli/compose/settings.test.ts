@@ -131,6 +131,7 @@ test('a project does not run without a database or the packages that it needs', 
   expect(planOf(`${WITH_DB}  unused: { image: mongo }`).unsupported).toEqual([]);
   const files = { 'package.json': '{ "dependencies": { "absent": "1" } }', 'yarn.lock': '' };
   expect(() => planOf(API, files)).toThrow(/yarn install/);
+  expect(() => planOf(API, { ...files, '.pnp.cjs': '' })).toThrow(/nodeLinker node-modules/);
 });
 
 test('a design is not a Compose file, whatever its name', () => {
