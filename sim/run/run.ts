@@ -19,7 +19,6 @@ import { CheckRunner, type RunSpan } from '../check/core/check-runner.ts';
 import {
   applicableChecks,
   checksUnder,
-  skippedBySeed,
   skippedChecks,
   withoutIdleComponents,
   withoutUnmeasurableRecovery,
@@ -384,7 +383,7 @@ interface Finished {
 
 function conclude(scenario: Scenario, world: World, options: RunOptions, run: Finished): RunResult {
   const { seed, noise, operations, owedFrom, streams } = options;
-  const { params, planned, faults, injector, healed, recovery, verdicts, engine, order, trace } = run;
+  const { params, planned, faults, injector, healed, verdicts, engine, order, trace } = run;
   const { sent, duplicated, delivered, dropped, inFlight } = world.network;
   injector.sightings.lookAround();
   if (!run.isAborted) measureFigures(world);
@@ -396,10 +395,7 @@ function conclude(scenario: Scenario, world: World, options: RunOptions, run: Fi
   const staleness = findings.flatMap((one) => one.staleness ?? []);
   const diagnostics = [
     ...guarded('warnings', () => scenarioWarnings(scenario, params)),
-    ...(run.isAborted ? [] : warningsOf(world, recovery, verdicts, planned, engine.reached)),
-    ...(run.isAborted
-      ? []
-      : skippedBySeed(applicableChecks(run.declared, planned.length > 0), verdicts, world.conditions)),
+    ...(run.isAborted ? [] : warningsOf(world, run, engine.reached)),
     ...(run.board.steadyState?.warnings(verdicts) ?? []),
     ...findings.flatMap(diagnosticsOf),
   ];

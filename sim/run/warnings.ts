@@ -1,6 +1,8 @@
 /** Lists the caveats about the verdicts of a run. */
 import { durationText, type Micros } from '../base/time.ts';
 import { diagnosticsOf, warning, type Warning } from '../base/warning.ts';
+import { applicableChecks, skippedBySeed } from '../check/core/applicability.ts';
+import type { Check } from '../check/core/check.ts';
 import { setUpWarnings } from '../check/core/set-up-problems.ts';
 import type { Verdict } from '../check/core/verdict.ts';
 import type { FaultSchedule } from '../faults/core/schedule.ts';
@@ -27,13 +29,14 @@ export const scenarioWarnings = (
 ): readonly Warning[] =>
   diagnosticsOf({ warnings: scenario.warnings?.(params), diagnostics: scenario.diagnostics?.(params) });
 
-export function warningsOf(
-  world: World,
-  recovery: RequiredRecovery,
-  verdicts: readonly Verdict[],
-  planned: FaultSchedule,
-  end: Micros,
-): Warning[] {
+interface Evaluated {
+  readonly recovery: RequiredRecovery;
+  readonly declared: readonly Check[];
+  readonly verdicts: readonly Verdict[];
+  readonly planned: FaultSchedule;
+}
+
+export function warningsOf(world: World, { recovery, declared, verdicts, planned }: Evaluated, end: Micros): Warning[] {
   const warnings: Warning[] = [];
   const { count, first } = world.unhandled;
   if (count > 0)
@@ -53,6 +56,7 @@ export function warningsOf(
     if (at >= end && after === undefined)
       warnings.push(warning('fault-without-effect', id, `${id} begins after the end of the run`));
   if (world.network.variedTiming !== undefined) warnings.push(VARIED_TIMING);
+  warnings.push(...skippedBySeed(applicableChecks(declared, planned.length > 0), verdicts, world.conditions));
   return [...warnings, ...setUpWarnings(world)];
 }
 
