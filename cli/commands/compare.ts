@@ -26,7 +26,7 @@ export async function compareScenarios(
   const params = parseParamArguments(args.param ?? []);
   const own = parseParamArguments(args.with ?? []);
   const names: readonly [string, string] =
-    a.name === b.name ? [a.name, `${b.name} ${withText(own)}`] : [a.name, b.name];
+    a.name === b.name ? [a.name, `${b.name} ${withText(own) || `(${args.second})`}`] : [a.name, b.name];
   const outlets = outputTargetsOf(args, `${a.name}-compare-${b.name}`);
   const options = { ...replicationOptions(args), ...(args.metric === undefined ? {} : { figures: args.metric }) };
   const { seed, replications = 0 } = options;

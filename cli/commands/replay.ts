@@ -19,6 +19,7 @@ import type { Terminal } from '../host/terminal.ts';
 import { parseWallTime } from '../args/parse-values.ts';
 import type { ArgumentsOf } from '../args/shared-options.ts';
 import { repetitionText, replayObstacle } from '../../reports/model/run-outline.ts';
+import { warningPolicyOf } from '../search/files/warning-policy.ts';
 import { exitOf } from '../host/print-error.ts';
 import { retestCommandFor } from '../load/command-text.ts';
 
@@ -65,6 +66,7 @@ export async function replayFile(args: ReplayArguments, terminal: Terminal): Pro
   const entry = await execute('replay', withEngine, {
     repro,
     path,
+    policy: await warningPolicyOf(one, {}),
     pages,
     kind: args.pages,
     limit,

@@ -168,7 +168,7 @@ export function brokenEntry(one: LoadedScenario, plan: RunPlan, error: unknown):
 /** Replays the repro that was read from `path`. */
 export async function replayForEntry(
   loaded: LoadedScenario,
-  plan: ReportPlan & { readonly repro: Repro; readonly path: string },
+  plan: ReportPlan & { readonly repro: Repro; readonly path: string; readonly policy: WarningPolicy },
   context: JobContext,
 ): Promise<RunEntry> {
   const { repro, path } = plan;
@@ -180,8 +180,10 @@ export async function replayForEntry(
       ? { outcome: replayOutcome(atOnce, repro), result: unrecorded(atOnce) }
       : replay(one.scenario, repro);
     const recorded = atOnce ?? report.record(result);
+    const explained = explainRun(result, one, { record: () => recorded }).result;
+    const review = reviewWarnings(codedWarnings(runWarnings(explained)), plan.policy);
     const entry = {
-      result: undecidedIfStale(explainRun(result, one, { record: () => recorded }).result, repro),
+      result: undecidedIfStale(review.accepted ? { ...explained, review } : explained, repro),
       replayCommand: replayCommandFor(path),
       ...inDocker(one, result),
     };

@@ -102,7 +102,7 @@ function effortText({ ended, runs, steps = {}, budget, onlyRemoves }: Finding['m
 export function countsText({ summary, extent }: Pick<SearchEntry, 'summary' | 'extent'>): string {
   const { schedules, held, violated, undecided, unjudged, broke, known } = summary;
   const parts = [
-    held > 0 ? `${held} held` : '',
+    held > 0 ? `${held} ${summary.from ? 'without the repro’s failure' : 'held'}` : '',
     violated > 0 ? `${violated} violated` : '',
     known?.schedules ? `${known.schedules} with only known findings` : '',
     undecided > 0 ? `${undecided} undecided` : '',

@@ -195,7 +195,8 @@ function totalSections(entry: SearchEntry, status: ReportStatus, checks: readonl
       ].join('; '),
       [],
     ),
-    listBlock('faults injected', faultTimeTexts(coverage)),
+    // A repro keeps the seed of its storm, although it has only a few faults.
+    listBlock('faults injected', faultTimeTexts(coverage, from === undefined)),
     joinedBlock('never reached', summary.gaps.sometimes),
   ];
   const gaps = [

@@ -39,6 +39,7 @@ const schema = v.strictObject({
     v.strictObject({
       before: v.optional(wholeNumber),
       perClient: v.optional(recordOf(wholeNumber)),
+      keepsJobs: v.optional(v.boolean()),
     }),
   ),
   owedFrom: v.optional(wholeNumber),

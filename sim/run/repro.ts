@@ -82,6 +82,8 @@ type ReproLimits = {
   before?: number | undefined;
   /** The maximum number of operations for each client, by name. */
   perClient?: { [client: string]: number } | undefined;
+  /** Whether background jobs are exempt. */
+  keepsJobs?: boolean | undefined;
 };
 
 /** The director's rules (see `OrderRules`), and its decisions. */
@@ -168,6 +170,7 @@ export function replayOptionsOf({
   const operations: OperationLimits | undefined = limited && {
     ...(limited.before === undefined ? {} : { before: limited.before }),
     ...(limited.perClient === undefined ? {} : { perClient: limited.perClient }),
+    ...(limited.keepsJobs && { keepsJobs: true }),
   };
   return {
     ...(noise === undefined ? {} : { noise }),

@@ -19,6 +19,11 @@ export interface OperationLimits {
    * @defaultValue No limit.
    */
   readonly perClient?: Readonly<Record<string, number>>;
+  /**
+   * Whether background jobs are exempt. A withheld job stops its worker, which is a fault and not less load.
+   * @defaultValue `false`
+   */
+  readonly keepsJobs?: boolean;
 }
 
 /** Aborts the handler that tried to start a withheld operation. Actors must not catch it. */
@@ -27,9 +32,11 @@ export class OperationWithheld extends Error {}
 export class Withholding {
   private readonly before: Micros;
   private readonly left: Map<string, number>;
+  private readonly keepsJobs: boolean;
 
-  constructor({ before = Infinity, perClient = {} }: OperationLimits) {
+  constructor({ before = Infinity, perClient = {}, keepsJobs = false }: OperationLimits) {
     this.before = before;
+    this.keepsJobs = keepsJobs;
     this.left = new Map(Object.entries(perClient));
   }
 
@@ -37,7 +44,8 @@ export class Withholding {
    * Counts an operation that `node` is about to start.
    * @throws OperationWithheld if it exceeds a limit.
    */
-  admit(node: string, now: Micros): void {
+  admit(node: string, now: Micros, isJob = false): void {
+    if (isJob && this.keepsJobs) return;
     const left = this.left.get(node);
     if (now >= this.before || left === 0) throw new OperationWithheld(`an operation of ${node} is withheld`);
     if (left !== undefined) this.left.set(node, left - 1);

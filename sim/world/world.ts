@@ -461,7 +461,7 @@ export class World {
   // ── Clients ───────────────────────────────────────────────────────────────────────────────────────────────────────
 
   invoke(node: Node, invocation: Invocation, session: string | undefined): number {
-    if (invocation.essential !== true) this.withholding?.admit(node.id, this.now);
+    if (invocation.essential !== true) this.withholding?.admit(node.id, this.now, invocation.background);
     return recordInvocation(this, node, invocation, session);
   }
 

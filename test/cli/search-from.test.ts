@@ -44,6 +44,30 @@ describe('a search from a repro @slow', () => {
     expect([code, out]).toEqual([0, []]);
   });
 
+  test('keeps the fault that loses a job, also after a change of the load and of the instances', async () => {
+    const file = join(root, 'jobs.yaml');
+    writeFileSync(
+      file,
+      `question: Are jobs kept?
+duration: 6s
+components:
+  users: { type: clients, rate: 10/s, reads: 0%, calls: q }
+  q: { type: queue, max attempts: 1, visibility timeout: 500ms }
+  work: { type: workers, queue: q, latency: 50ms, concurrency: 4 }
+faults: [{ crash: work, at: 2s, for: 1s }]
+checks: { messages: never lost }`,
+    );
+    const out = `--out=${root}/jobs`;
+    const from = `--from=${root}/jobs/last.repro.json`;
+    expect((await attempt(['run', file, out])).code).toBe(1);
+    const found = await attempt(['search', file, from, out, '--seed=1', '--jobs=1', '--pages=quick', '--json']);
+    // Shrinking has reduced the load without stopping the workers.
+    expect(JSON.parse(found.out).findings[0].repro).toMatchObject({ limited: {}, schedule: [{ node: 'work' }] });
+    const larger = edited(file, ['10/s', '8/s'], ['concurrency', 'instances: 2, concurrency']);
+    expect((await search(larger, from)).code).toBe(1);
+    expect((await search(edited(larger, ['attempts: 1', 'attempts: unlimited']), from, '--schedules=20')).code).toBe(0);
+  });
+
   test('comes first in assertHolds, from a folder', () => {
     const from = join(root, 'repros');
     mkdirSync(from);

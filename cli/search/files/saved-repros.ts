@@ -2,8 +2,19 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { printable } from '../../../explain/base/printable.ts';
+import { counted } from '../../../explain/base/quantity.ts';
+import { renamedTargets } from '../../../sim/faults/inject/step-match.ts';
 import { knownTargets } from '../../../sim/faults/core/targets.ts';
-import { ConfigError, parseSchedule, readParams, topologyOf, type Repro, type Scenario } from '../../../sim/index.ts';
+import {
+  ConfigError,
+  parseSchedule,
+  readParams,
+  scheduleJson,
+  topologyOf,
+  type Fault,
+  type Repro,
+  type Scenario,
+} from '../../../sim/index.ts';
 import type { SearchArguments } from '../../args/search-options.ts';
 import { Exit, ExitCode } from '../../host/exit-codes.ts';
 import { readText } from '../../host/files.ts';
@@ -11,6 +22,8 @@ import type { Terminal } from '../../host/terminal.ts';
 import { changedParams } from '../../load/command-text.ts';
 import { readRepro, reproPath } from '../../load/read-repro.ts';
 import type { SavedRepro } from '../base/search-plan.ts';
+
+type Note = (line: string) => void;
 
 /** @throws Exit if an option would choose other schedules, or distribute them. */
 export function rejectOtherSources({ order, profile, strategy, shard, fleet, resume }: SearchArguments): void {
@@ -31,21 +44,42 @@ function looksLikeRepro(path: string): boolean {
 }
 
 /** A folder stands for its repros of the scenario's failures. */
-function reprosAt(path: string, scenario: string): SavedRepro[] {
+function reprosAt(path: string, scenario: string, note: Note): SavedRepro[] {
   if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return [{ path, repro: readRepro(path) }];
-  const own = readdirSync(path)
+  const all = readdirSync(path)
     .filter((name) => !name.startsWith('.'))
     .sort()
     .map((name) => join(path, name))
     .filter(looksLikeRepro)
-    .map((file) => ({ path: file, repro: readRepro(file) }))
-    .filter(({ repro }) => repro.scenario === scenario && repro.status === 'violated');
+    .map((file) => ({ path: file, repro: readRepro(file) }));
+  const own = all.filter(({ repro }) => repro.scenario === scenario && repro.status === 'violated');
+  const others = all.map(({ repro }) => repro.scenario).filter((name) => name !== scenario);
+  if (others.length > 0)
+    note(
+      `skipping ${counted(others.length, 'repro')} in ${path} of other scenarios: ${[...new Set(others)].join(', ')}`,
+    );
   if (own.length > 0) return own;
   throw new ConfigError('--from', path, `a folder with a repro of a failure of ${scenario}`);
 }
 
+/** A component's only node is named `api`. With more instances, which is a common fix, it becomes `api.1`. */
+function onFirstInstances({ path, repro }: SavedRepro, nodes: readonly string[], note: Note): Repro['schedule'] {
+  const renamed = new Set<string>();
+  const rename = (name: string): string => {
+    if (nodes.includes(name) || !nodes.includes(`${name}.1`)) return name;
+    renamed.add(name);
+    return `${name}.1`;
+  };
+  const faults = parseSchedule(repro.schedule).map((fault) => {
+    const messages = 'messages' in fault && fault.messages?.map(([from, to, n]) => [rename(from), rename(to), n]);
+    return { ...renamedTargets(fault, rename), ...(messages && { messages }) } as Fault;
+  });
+  for (const name of renamed) note(`${path}: ${name} has several instances now, so its faults affect ${name}.1`);
+  return [...scheduleJson(faults)];
+}
+
 /** A fix may change the default of a parameter, so a repro keeps only the values that were set for it, if it says which. */
-function adapted({ path, repro }: SavedRepro, scenario: Scenario, given: Repro['params']): SavedRepro {
+function adapted({ path, repro }: SavedRepro, scenario: Scenario, given: Repro['params'], note: Note): SavedRepro {
   if (repro.status !== 'violated')
     throw new ConfigError('--from', path, 'the repro of a failure, but this run violated no check');
   if (repro.order !== undefined)
@@ -57,8 +91,10 @@ function adapted({ path, repro }: SavedRepro, scenario: Scenario, given: Repro['
   const kept = Object.entries(repro.params).filter(([name]) => repro.finding?.params.includes(name) ?? true);
   try {
     const params = readParams(scenario.params, { ...Object.fromEntries(kept), ...given });
-    parseSchedule(repro.schedule, knownTargets(topologyOf(scenario, params).nodes));
-    return { path, repro: { ...repro, params } };
+    const known = knownTargets(topologyOf(scenario, params).nodes);
+    const schedule = onFirstInstances({ path, repro }, known.nodes, note);
+    parseSchedule(schedule, known);
+    return { path, repro: { ...repro, params, schedule } };
   } catch (error) {
     if (error instanceof ConfigError)
       error.message = `${path} does not fit ${scenario.name}: ${error.message}. Correct the name in the repro, or delete it and search again`;
@@ -76,12 +112,13 @@ export function readSavedRepros(
   given: Repro['params'],
   { err }: Terminal,
 ): readonly SavedRepro[] {
-  const all = from.flatMap((word) => reprosAt(reproPath(word, out), scenario.name));
-  const saved = all.map((one) => adapted(one, scenario, given));
+  const note: Note = (line) => err(printable(line));
+  const all = from.flatMap((word) => reprosAt(reproPath(word, out), scenario.name, note));
+  const saved = all.map((one) => adapted(one, scenario, given, note));
   for (const { path, repro } of saved) {
     const params = Object.entries(changedParams(scenario, repro.params)).map(([name, value]) => `${name}=${value}`);
     const check = repro.finding?.check ?? repro.violated.join(', ');
-    err(printable([`from ${path}`, check, ...params].join(' · ')));
+    note([`from ${path}`, check, ...params].join(' · '));
   }
   return saved;
 }

@@ -79,10 +79,9 @@ export class Neighbourhood extends SearchSpace {
   override inputsAt(index: number): Omit<Trial, 'faults'> {
     const { operations, director: _, ...exact } = replayOptionsOf(this.repro);
     const { sequences } = exact;
-    const own =
-      this.turnAt(index).k === 0
-        ? { ...exact, ...(operations && { limited: operations }) }
-        : sequences && { sequences };
+    // The limits of an older repro can stop workers, and would then fail after a fix too.
+    const limited = operations && (this.repro.finding ? operations : { ...operations, keepsJobs: true });
+    const own = this.turnAt(index).k === 0 ? { ...exact, ...(limited && { limited }) } : sequences && { sequences };
     return { ...super.inputsAt(index), ...own } as Omit<Trial, 'faults'>;
   }
 

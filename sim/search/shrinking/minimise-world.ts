@@ -23,10 +23,11 @@ const TRIES = 5;
  * supplies the clients and times.
  */
 export function withholdOperations(m: ShrinkState, shown: RunResult): void {
-  const { operations } = shown;
+  const operations = shown.operations.filter(({ background }) => background !== true);
   const last = operations.at(-1);
   if (last === undefined) return;
-  const limited = (): NonNullable<Trial['limited']> => m.trial.limited ?? {};
+  const limited = (): NonNullable<Trial['limited']> =>
+    m.trial.limited ?? (operations.length < shown.operations.length ? { keepsJobs: true } : {});
   const high = Math.min(limited().before ?? Infinity, last.invokedAt + 1);
   const stopAt = (before: number): boolean => m.accept('operations', { ...m.trial, limited: { ...limited(), before } });
   if (stopAt(high)) stopEarlier(m.trial, (operations[0] ?? last).invokedAt + 1, high, stopAt);
