@@ -43,7 +43,8 @@ const TWO_ENGINES =
  */
 export function rejectSecondEngine({ outputs }, extension) {
   const chunk = Object.keys(outputs).find((path) => 'sim/world/call-error.ts' in outputs[path].inputs);
-  const loaded = `(globalThis[Symbol.for('orrery.format')] ??= '${extension}')`;
+  // The mark is no global, because simulated programs would hide and restore that in each of their turns.
+  const loaded = `(Symbol[Symbol.for('orrery.format')] ??= '${extension}')`;
   const check = `if (${loaded} !== '${extension}') throw new Error('${TWO_ENGINES}');\n`;
   appendFileSync(join(ROOT, chunk.replace(/js$/, extension)), check);
 }

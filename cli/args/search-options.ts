@@ -126,8 +126,8 @@ const scenarioFirst = <T>(command: Argv<T>) =>
       describe:
         'Scenario name, scenario file (.yaml, .ts, .js) or Compose file. file.ts#name selects one scenario in a file',
     })
-    .group(['seed', 'time', 'schedules', 'from', 'bail', 'strict'], 'Usual options:')
-    .group(['profile', 'strategy', 'param'], 'Search space:')
+    .group(['seed', 'time', 'schedules', 'bail', 'strict'], 'Usual options:')
+    .group(['from', 'profile', 'strategy', 'param'], 'Search space:')
     .group(['known', 'shrink', 'budget', 'futures', 'check-determinism'], 'Findings:')
     .group(['jobs', 'timeout', 'resume', 'shard', 'fleet'], 'Execution:')
     .group(['out', 'pages', 'reporter', 'json'], 'Output:');

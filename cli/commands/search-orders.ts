@@ -88,6 +88,8 @@ async function deliver(
     throw error;
   }
   print(entry);
+  for (const { reportError } of entry.findings)
+    if (reportError) terminal.err(`warning: an HTML report was ${reportError}`);
   terminal.err(`search report: ${path.replace(/\.json$/, '')}.html`);
   terminal.err(`search file: ${path}`);
 }

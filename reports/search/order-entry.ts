@@ -35,4 +35,6 @@ export interface OrderFindingEntry {
   readonly page?: string;
   /** The path of the finding's HTML report, relative to the working directory. */
   readonly pagePath?: string;
+  /** Says why the finding has no HTML report. */
+  readonly reportError?: string | undefined;
 }

@@ -54,7 +54,7 @@ async function expectStatus(status, cwd, line, exitCode = EXIT_CODES[status]) {
   const hasJunit = /^(run|replay|search) /.test(line);
   const { code, out, err } = await orrery(cwd, `${line} --json${hasJunit ? ' -r junit=junit.xml' : ''}`);
   const json = JSON.parse(out);
-  const last = json.runs?.at(-1) ?? json;
+  const last = json.runs?.at?.(-1) ?? json;
   expect({ code, status: last.report.status, err }).toEqual({ code: exitCode, status, err });
   if (hasJunit) {
     expect(read(cwd, 'junit.xml')).toContain(`result: ${status.toUpperCase()}`);
@@ -153,7 +153,7 @@ describe('lost work @slow', () => {
 
 test.each([
   ['passed', ticks(), '--schedules 2'],
-  ['failed', ticks('', 3), '--order random --runs 2'],
+  ['failed', ticks('if (isRecorded()) state.ticks++', 3), '--order random --runs 2'],
   ['failed', ticks('if (isRecorded()) state.ticks++', 3), '--bail'],
   ['not deterministic', ticks('shared++'), '--schedules 2'],
   ['error', { 'ticks.mjs': 'export default {' }, '--bail'],

@@ -140,8 +140,19 @@ test('a worker replays a finding of programs for its report @slow', async () => 
   expect(readFileSync(join(folder, 'changed', report), 'utf8')).toContain('"status":"violated"');
 }, 120_000);
 
-test('a search of programs exits with 5 if the replay for a report diverges @slow', async () => {
-  write('other.cjs', APP.replace('500', '600'));
-  const { code } = await searchChanged("'app.cjs'", "world.keepsTrace ? 'other.cjs' : 'app.cjs'");
-  expect(code).toBe(5);
-}, 120_000);
+test.each([
+  [1, 'only its recording differs', 'world.keepsTrace'],
+  [
+    5,
+    'its plain replays differ too',
+    '(world.keepsTrace ? (globalThis.n ??= 1) : globalThis.n && ++globalThis.n % 3 === 0)',
+  ],
+])(
+  'a finding of programs exits with %i if %s @slow',
+  async (expected, _, condition) => {
+    write('other.cjs', APP.replace('500', '600'));
+    const { code } = await searchChanged("'app.cjs'", `${condition} ? 'other.cjs' : 'app.cjs'`);
+    expect(code).toBe(expected);
+  },
+  120_000,
+);

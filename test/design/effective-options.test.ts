@@ -96,7 +96,10 @@ describe('events that come too late', () => {
 
   test('a parameter can shorten the run, but cannot move a release out of it', () => {
     const runWith = (params: Record<string, string>) => run(scenarioOf(designOf(site({}))), { seed: '1', params });
-    expect(runWith({ duration: '2s' }).warnings).toEqual([expect.stringContaining('next.at')]);
+    expect(runWith({ duration: '2s' }).warnings).toEqual([
+      expect.stringContaining('components.users'),
+      expect.stringContaining('next.at'),
+    ]);
     expect(() => runWith({ 'next.at': '6s' })).toThrow('next.at');
     expect(runWith({ 'next.at': '6s', duration: '9s' }).warnings).toEqual([]);
     expect(runWith({ 'next.at': 'never' }).status).toBe('held');

@@ -55,7 +55,7 @@ describe('assertHolds', () => {
     expect((await orrery('replay', repro)).code).toBe(0);
     const flags = Object.entries(quick).map(([name, value]) => `--${name}=${value}`);
     const { text } = await orrery('search', relative('.', file), '--bail', ...flags);
-    expect(message.replace('npx orrery', 'orrery')).toContain(text);
+    expect(message.replaceAll('npx orrery', 'orrery')).toContain(text);
     expect(readFileSync(repro, 'utf8')).toBe(stored);
   });
 

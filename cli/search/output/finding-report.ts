@@ -29,7 +29,7 @@ const RETEST = 'keep the repro as a regression test; this command fails until th
 const VARIED_TIMING_ROW = ['timing', 'varied by this seed, as on a busy machine'] as const;
 
 /** Explains why a report is missing. Only a difference between two plain runs changes the status of the search. */
-function missingReport(
+export function missingReport(
   error: unknown,
   repro: Repro,
   scenario: Scenario,

@@ -13,6 +13,7 @@ import { writeOrders, writeRunReport } from '../../html/write-reports.ts';
 import { explainRun } from '../../run/explain-run.ts';
 import type { ReportTarget } from '../base/search-task.ts';
 import type { OrderFile } from '../files/order-file.ts';
+import { missingReport } from './finding-report.ts';
 import type { Caveats } from './publish.ts';
 
 /** `path` is the result file. The other files go in the same folder. */
@@ -47,7 +48,13 @@ function publishFinding(
   writeAtomically(path, text);
   writeAtomically(join(folder, 'last.repro.json'), text);
   const replayCommand = replayCommandFor(path);
-  const { result } = explainRun(replay(one.scenario, repro).result, one);
-  const page = writeRunReport(folder, one, { result, replayCommand }, { name, index, kind });
-  return { finding, replayCommand, page, pagePath: join(folder, page) };
+  try {
+    const { result } = explainRun(replay(one.scenario, repro).result, one);
+    const page = writeRunReport(folder, one, { result, replayCommand }, { name, index, kind });
+    return { finding, replayCommand, page, pagePath: join(folder, page) };
+  } catch (error) {
+    const { evidence, hasDiverged } = missingReport(error, repro, one.scenario);
+    if (hasDiverged) throw error;
+    return { finding, replayCommand, reportError: evidence?.[0]?.[1] };
+  }
 }
