@@ -37,6 +37,6 @@ export const stuckReleases =
       const neverStarts = (releaseStartupTime(release) ?? 0) >= FOREVER;
       const message = `the release ${release.name} is stuck: its new instances have not become ready, and nothing has rolled it back`;
       return phase === 'stuck' || (neverStarts && UNDER_WAY.includes(phase))
-        ? warning('stuck-work', release.name, message, 'release')
+        ? warning('stuck-work', release.name, message, 'not-ready')
         : [];
     });

@@ -86,7 +86,7 @@ checks: { messages: never lost }`,
     const folder = join(root, name);
     cpSync(`${STORED}/jars`, folder, { recursive: true });
     cpSync(edited(`${folder}/api.cjs`, edit), `${folder}/api.cjs`);
-    const args = [resolve('dist/cli/orrery.js'), 'search', '--from=.', '--seed=1', '--jobs=1'];
+    const args = [resolve('dist/cli/orrery.js'), 'search', 'compose.yaml', '--from=.', '--seed=1', '--jobs=1'];
     expect(spawnSync(process.execPath, args, { cwd: folder }).status).toBe(expected);
   });
 

@@ -137,7 +137,7 @@ test('a failure replays from another folder, and its regression test can be past
   expect(replayed.code).toBe(0);
   expect(existsSync(join(folder, 'elsewhere', /report: (\S+)/.exec(replayed.err)[1]))).toBe(true);
 
-  const [, regression] = /regression test:\n([^]*?\],)\n +accept/.exec(found.out);
+  const [, regression] = /copy of the scenario:\n([^]*?\],)\n +accept/.exec(found.out);
   const file = join(
     folder,
     'two',
