@@ -65,6 +65,7 @@ checks: { messages: never lost }`,
     expect(JSON.parse(found.out).findings[0].repro).toMatchObject({ limited: {}, schedule: [{ node: 'work' }] });
     const larger = edited(file, ['10/s', '8/s'], ['concurrency', 'instances: 2, concurrency']);
     expect((await search(larger, from)).code).toBe(1);
+    expect((await search(larger, `--from=${root}/jobs`)).code).toBe(1);
     expect((await search(edited(larger, ['attempts: 1', 'attempts: unlimited']), from, '--schedules=20')).code).toBe(0);
   });
 
@@ -82,7 +83,7 @@ checks: { messages: never lost }`,
     ['moved', ['const coins = await', "await redis('SET', `jar:seen`, 1);\n  const coins = await"], 1],
     ['fixed', [/'SET', (`jar:..id.`), Number\(coins\) \+ 1/, "'INCR', $1"], 0],
     ['unreachable', ["body.metal !== 'copper'", 'true'], 3],
-  ])('tells a race that is %s', (name, edit, expected) => {
+  ])('reports a race that is %s', (name, edit, expected) => {
     const folder = join(root, name);
     cpSync(`${STORED}/jars`, folder, { recursive: true });
     cpSync(edited(`${folder}/api.cjs`, edit), `${folder}/api.cjs`);

@@ -89,6 +89,20 @@ describe('the check of the repro', () => {
   });
 });
 
+test('a neighbour notices a check whose inputs never change', () => {
+  const isSafe = (view) => view.nodes.filter(({ state }) => state?.leads).length !== 5 || !view.state('n1').isReady;
+  const scenario = { ...ring(), checks: () => [always('first', isSafe)] };
+  const { coverage } = around(scenario, reproOf(run(ring({ first: false })))).outcome(1);
+  expect(coverage.vacuity.constantChecks).toMatchObject([{ check: 'first' }]);
+});
+
+test('the repro of an exception does not pass in a system that did no work', () => {
+  const schedule = [1, 2, 3, 4, 5].map((n) => ({ kind: 'crash', node: `n${n}`, at: '0ms' }));
+  const repro = { ...reproOf(run(ring())), violated: ['the run ends without an error: Error'] };
+  expect(around(ring(), repro).outcome(0).status).toBe('held');
+  expect(around(ring(), { ...repro, schedule }).outcome(0).status).not.toBe('held');
+});
+
 test('neighbours follow a step that an edit has moved, and pass after the fix @slow', () => {
   const space = new SearchSpace(tornTail, { seed: '2', profile: PROFILES.crashes, strategy: 'storm' });
   const failed = outcomesOf(space, 12).find(({ status }) => status === 'violated');

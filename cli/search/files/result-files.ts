@@ -129,12 +129,13 @@ export function runCommand(
 
 /** Returns the command for a shard that consists of the finding's schedule alone, or that repeats the experiments. */
 function searchCommand({ index, experiment }: Finding, one: LoadedScenario | undefined, file: SearchFile): string {
+  const params = Object.entries(file.changed ?? {}).flatMap(([name, value]) => ['--param', `${name}=${value}`]);
   const words = file.from
-    ? ['--seed', file.seed, ...file.from.flatMap((path) => ['--from', path])]
+    ? ['--seed', file.seed, ...file.from.flatMap((path) => ['--from', path]), ...params]
     : [
         ['--seed', file.seed, '--strategy', strategyOf(file)],
         (experiment === undefined ? file.profile.split('+') : []).flatMap((name) => ['--profile', name]),
-        Object.entries(file.changed ?? {}).flatMap(([name, value]) => ['--param', `${name}=${value}`]),
+        params,
         ['--schedules', `${index + 1}`, '--shard', `${index + 1}/${index + 1}`],
       ].flat();
   return `orrery search ${one === undefined ? '…' : quoted(nameOnCommandLine(one))} ${words.map(quoted).join(' ')}`;

@@ -36,11 +36,11 @@ export function rejectOtherSources({ order, profile, strategy, shard, fleet, res
     );
 }
 
-/** A damaged repro must be an error, so this does not parse the file. */
+/** A damaged repro must be an error, so this does not parse the file. Search files and results are skipped. */
 function looksLikeRepro(path: string): boolean {
   if (path.endsWith('.repro.json')) return true;
   const text = path.endsWith('.json') ? readText(path, '--from') : '';
-  return text.includes('"schemaVersion"') && !text.includes('"findings"');
+  return text.includes('"schemaVersion"') && !/"(findings|verdicts)":/.test(text);
 }
 
 /** A folder stands for its repros of the scenario's failures. */

@@ -111,7 +111,11 @@ export class Neighbourhood extends SearchSpace {
     if (result === undefined) return super.outcomeOf(index, trial, ended);
     const isFocused =
       this.hasCheck(result) || (this.isCheckKnown ??= this.hasCheck(attempt(this.scenario, this.trial(0)).result));
-    const verdicts = result.verdicts.filter((one) => !isFocused || one.status === 'held' || this.isSought(one));
+    // A system that did no work has not shown that an exception is gone either.
+    const counts = (one: Verdict): boolean =>
+      !isFocused || one.status === 'held' || one.reason === 'no-progress' || this.isSought(one);
+    // The signs of an empty pass are looked up by the original list.
+    const verdicts = result.verdicts.every(counts) ? result.verdicts : result.verdicts.filter(counts);
     const hasHeld = verdicts.every(({ status }) => status === 'held');
     const own: RunResult = { ...result, verdicts, ...(hasHeld && { status: 'held' }) };
     const reviewed = this.turnAt(index).k === 0 ? this.own.review?.(own, this.repro) : undefined;
