@@ -77,7 +77,7 @@ export const searchOptions = <T>(command: Argv<T>) =>
     .option(
       'from',
       repeatable(
-        'A repro, a folder of repros, or last. Runs each and then similar schedules, 200 in all (30 for programs), and fails if its check is still violated. Repeatable',
+        'A repro, a folder of repros, or last. Runs each and then similar schedules, 200 per repro (30 for programs), and fails if its check is still violated. Repeatable',
       ),
     )
     .option('param', PARAM)

@@ -1,4 +1,4 @@
-/** Tells a scenario that is not deterministic from a run that only its recording has changed. */
+/** Distinguishes a scenario that is not deterministic from a run that only its recording has changed. */
 import type { RunResult, Scenario } from '../../sim/index.ts';
 import { repeatRecorded } from './repeat-run.ts';
 

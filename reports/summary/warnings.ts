@@ -26,7 +26,7 @@ export interface RunWarning {
   readonly rule?: string;
   /** The id of the fault, the name of the component, or the route. */
   readonly subject?: string;
-  /** Tells apart the warnings that have one code and subject. */
+  /** Distinguishes the warnings that have one code and subject. */
   readonly cause?: string;
   readonly message: string;
 }

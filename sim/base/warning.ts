@@ -6,7 +6,7 @@ export interface Warning {
   readonly code: string;
   /** The component, machine, route, fault, check or setting that it is about. It is empty for the run as a whole. */
   readonly subject: string;
-  /** Tells apart the warnings that have one code and subject, such as `caller-stopped api`. It is stable too. */
+  /** Distinguishes the warnings that have one code and subject, such as `caller-stopped api`. It is stable too. */
   readonly cause?: string;
   readonly message: string;
   /** The other components that it concerns. */

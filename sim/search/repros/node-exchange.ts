@@ -32,7 +32,7 @@ export class NodeExchange {
   /** Returns the fault with the current names, which are final from now on. */
   apply(fault: Fault): Fault {
     const targets = targetsOf(fault);
-    // A fault on all nodes of a class does not tell them apart, unless it partitions them.
+    // A fault on all nodes of a class does not distinguish them, unless it partitions them.
     const isOnAll = (name: string): boolean =>
       [...this.free].every(([other, kind]) => kind !== this.free.get(name) || targets.includes(other));
     for (const name of targets.filter((one) => 'groups' in fault || !isOnAll(one))) this.free.delete(name);
