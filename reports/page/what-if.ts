@@ -83,7 +83,7 @@ export class WhatIf {
       // A new table would discard what the user is typing.
       if (!document.activeElement?.matches('#faults input[name]')) this.#drawFaults();
     };
-    await findNecessity({ engine, plan: this.#base, property, elapsedMs: outcome.elapsedMs, known, found });
+    await findNecessity({ engine, plan: this.#base, property, events: outcome.events, known, found });
     this.#parts.panes.fit();
   }
 
