@@ -1,7 +1,10 @@
 /** Converts a parsed design to a scenario. */
+import { Behaviour } from '../sim/base/behaviour.ts';
 import { warning, type Warning } from '../sim/base/warning.ts';
 import { ConfigError, defineScenario, holds, violates, type Scenario } from '../sim/index.ts';
+import type { World } from '../sim/world/world.ts';
 import { buildAudits } from './audits/index.ts';
+import { asLegacy } from './core/legacy.ts';
 import { withoutAliases } from './core/stored-design.ts';
 import { buildChecks, expectedViolations } from './build/checks.ts';
 import { buildFaults, faultLimits } from './build/faults.ts';
@@ -42,7 +45,8 @@ export function scenarioOf(parsed: Design, custom: Readonly<Record<string, Custo
     recovery: false,
     ...(seed === undefined ? {} : { seed }),
     build({ world, params: given, duration }) {
-      const effective = withParams(design, given);
+      const isOld = (world as World).behaviour <= Behaviour.v0_6;
+      const effective = withParams(isOld ? asLegacy(design) : design, given);
       world.links(networkOf(effective));
       const site = buildNodes(effective, { world, duration, custom, use: (models) => models });
       return { effective, site, ledger: buildLedger(site) };

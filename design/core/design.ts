@@ -46,6 +46,8 @@ export interface ComponentDesign {
   readonly name: string;
   /** The stored key of its type, such as `balancer` for a load balancer, or the name of a custom type. */
   readonly is: string;
+  /** The product that its `type` names, such as `kafka`, if that has defaults of its own. */
+  readonly preset?: string;
   /** The fields that the file sets. Defaults are not included. */
   readonly values: Values;
   /** The calls that it makes to other components. */

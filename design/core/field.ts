@@ -60,10 +60,11 @@ export function field(name: string, type: ValueType, description: string, settin
   return { ...settings, ...term(name, settings), type, description, fallback };
 }
 
-type Owner = { readonly values: Values };
+type Owner = { readonly values: Values; readonly defaults?: Values | undefined };
 
-/** Returns the value of a field of a component, call or fault, or its default. The parser has already checked the type. */
-export const valueOf = <T>({ values }: Owner, { key, fallback }: Field<T>): T => (values[key] ?? fallback) as T;
+/** Returns the value of a field of a component, call or fault, or the default of its preset or of the field. The parser has already checked the type. */
+export const valueOf = <T>({ values, defaults }: Owner, { key, fallback }: Field<T>): T =>
+  (values[key] ?? defaults?.[key] ?? fallback) as T;
 
 /** Returns the value that the design sets, ignoring the default. */
 export const givenValue = <T>({ values }: Owner, { key }: Field<T>): T | undefined => values[key] as T | undefined;

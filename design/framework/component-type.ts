@@ -11,6 +11,7 @@ import type { Handover } from '../ledger/handovers.ts';
 import type { ActionHandler } from './actions.ts';
 import type { CheckContext, ComponentCheck, Located } from './component-checks.ts';
 import type { Optimism } from './optimism.ts';
+import type { Preset } from './preset.ts';
 import type { Hop, Routes } from './routes.ts';
 import type { AnyNodeOptions, Site, Topology } from './site.ts';
 import type { Inconsistency, Validation } from './validation.ts';
@@ -18,6 +19,8 @@ import type { Inconsistency, Validation } from './validation.ts';
 /** A component of a design, together with its type. */
 export interface Component extends ComponentDesign {
   readonly type: ComponentType;
+  /** The values of its preset, which `valueOf` prefers to the defaults of the fields. */
+  readonly defaults?: Values;
 }
 
 /** Everything that the YAML language knows about one type of component. */
@@ -26,6 +29,8 @@ export interface ComponentType extends Term {
   readonly description: string;
   /** The fields of this type. Every type also has the fields in `PLACEMENT`. */
   readonly fields: readonly Field[];
+  /** The synonyms that also select the defaults of a product. */
+  readonly presets?: readonly Preset[];
   /** Returns the traits of a component whose fields or calls change its nature, as a call makes a cache read-through. */
   formOf?(component: ComponentDesign): ComponentType | undefined;
   /** The calls that it may make. If absent, it makes none. */

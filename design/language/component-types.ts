@@ -37,7 +37,8 @@ export const isBuiltIn = (key: string): boolean => BY_KEY.has(key);
 
 export function withType(component: ComponentDesign): Component {
   const type = BY_KEY.get(component.is) ?? customType(component.is);
-  return { ...component, type: type.formOf?.(component) ?? type };
+  const defaults = type.presets?.find(({ name }) => name === component.preset)?.defaults;
+  return { ...component, type: type.formOf?.(component) ?? type, ...(defaults && { defaults }) };
 }
 
 /** Returns all fields of a type, including those that every component has. */

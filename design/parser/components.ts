@@ -7,6 +7,7 @@ import { findTerm, namesOf, plainName, term } from '../core/terms.ts';
 import { keyOf, plainValue } from '../core/yaml-tree.ts';
 import { CALL_OPTIONS } from '../framework/calls.ts';
 import type { ComponentType } from '../framework/component-type.ts';
+import type { Preset } from '../framework/preset.ts';
 import { callKey, CALLS, numbered } from '../framework/validation.ts';
 import { COMPONENT_TYPES, customType, fieldsOfType, isBuiltIn } from '../language/component-types.ts';
 import { COMPONENTS, TYPE, WITH } from '../language/top-level.ts';
@@ -45,8 +46,9 @@ function readComponent(
   path: Path,
   custom: readonly string[],
 ): ComponentDesign[] {
-  const type = readComponentType(reader, node, path, custom);
-  if (node === null || type === undefined) return [];
+  const named = readComponentType(reader, node, path, custom);
+  if (node === null || named === undefined) return [];
+  const { type, preset } = named;
   const others = isBuiltIn(type.key) ? [TYPE, CALLS] : [TYPE, CALLS, WITH];
   const { values, nested } = reader.entries(node, fieldsOfType(type), path, { part: name }, others);
   const options = nested.has(WITH.key) ? { [WITH.key]: plainValue(nested.get(WITH.key)) } : {};
@@ -56,7 +58,7 @@ function readComponent(
       .splice(0)
       .flatMap((one) => readCalls(reader, name, reader.unlessNone(one.node), one.path, { endpoint: one.endpoint })),
   ];
-  return [{ name, is: type.key, values: { ...values, ...options }, calls }];
+  return [{ name, is: type.key, ...(preset && { preset: preset.name }), values: { ...values, ...options }, calls }];
 }
 
 /** A custom type takes precedence over a built-in name or synonym, so that adding one never changes the meaning of a design. */
@@ -65,13 +67,13 @@ function readComponentType(
   node: Node | null,
   path: Path,
   custom: readonly string[],
-): ComponentType | undefined {
+): { readonly type: ComponentType; readonly preset: Preset | undefined } | undefined {
   const pair = isMap(node) ? node.items.find((one) => findTerm([TYPE], keyOf(one)) !== undefined) : undefined;
   const given = pair?.value as Node | null | undefined;
   const written = isScalar(given) ? plainName(String(given.value)) : undefined;
   const own = custom.find((name) => plainName(name) === written && !isBuiltIn(written));
   const type = own === undefined ? findTerm(COMPONENT_TYPES, written ?? '') : customType(own);
-  if (type !== undefined) return type;
+  if (type !== undefined) return { type, preset: type.presets?.find(({ name }) => name === written) };
   const all = [...COMPONENT_TYPES, ...custom.map((name) => term(name))];
   if (pair === undefined || written === undefined) {
     reader.reportAt(given ?? node, path, `\`type\` is missing; expected one of ${namesOf(all).join(', ')}`);

@@ -1,7 +1,7 @@
 /** A run can behave as an earlier release did, so that the repros of that release keep their verdicts. */
 
 /** The releases after which a behaviour has changed, in order. Old behaviour applies if `behaviour <= Behaviour.v0_3`. */
-export const Behaviour = { v0_2: 2, v0_3: 3, v0_4: 4, v0_5: 5, current: 6 } as const;
+export const Behaviour = { v0_2: 2, v0_3: 3, v0_4: 4, v0_5: 5, v0_6: 6, current: 7 } as const;
 export type Behaviour = (typeof Behaviour)[keyof typeof Behaviour];
 
 /** The form of a behaviour in options, results and repros. Each flag implies the later ones. */
@@ -31,6 +31,12 @@ export type LegacyOptions = {
    * @defaultValue `false`
    */
   legacyRoutes?: boolean | undefined;
+  /**
+   * Whether YAML designs and library models behave as up to Orrery 0.6.0, for its repros. For example, `kafka` and
+   * `cassandra` are then only other names for the neutral types. `legacyRoutes` implies it.
+   * @defaultValue `false`
+   */
+  legacyDesigns?: boolean | undefined;
 };
 
 export type LegacyFlags<Flag = true> = { [Name in keyof LegacyOptions]?: Flag };
@@ -40,6 +46,7 @@ const FLAGS = [
   ['legacyTiming', Behaviour.v0_3],
   ['legacyBehaviour', Behaviour.v0_4],
   ['legacyRoutes', Behaviour.v0_5],
+  ['legacyDesigns', Behaviour.v0_6],
 ] as const;
 
 export const behaviourOf = (flags: LegacyOptions): Behaviour =>

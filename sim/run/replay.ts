@@ -31,6 +31,7 @@ const schema = v.strictObject({
   legacyTiming: v.optional(v.literal(true)),
   legacyBehaviour: v.optional(v.literal(true)),
   legacyRoutes: v.optional(v.literal(true)),
+  legacyDesigns: v.optional(v.literal(true)),
   sequences: v.optional(sequencesSchema),
   experiment: v.optional(experimentSchema),
   schedule: v.array(v.unknown()),
@@ -88,8 +89,10 @@ const streamsOf = ({ schemaVersion, streams }: Pick<Repro, 'schemaVersion' | 'st
 
 /** Returns the options that the engine version of a repro implies. */
 function legacyOf({ engine, uses, file }: Repro): LegacyFlags {
-  if (!Object.keys(uses ?? {}).some((name) => /^(Node$|Go\b)/.test(name)))
-    return file !== undefined && /^0\.[1-4]\./.test(engine) ? { legacyBehaviour: true } : {};
+  if (!Object.keys(uses ?? {}).some((name) => /^(Node$|Go\b)/.test(name))) {
+    if (file !== undefined && /^0\.[1-4]\./.test(engine)) return { legacyBehaviour: true };
+    return /^0\.[1-6]\./.test(engine) ? { legacyDesigns: true } : {};
+  }
   if (engine === '0.2.0') return { legacyPrograms: true };
   if (engine === '0.4.0') return { legacyBehaviour: true };
   if (engine === '0.5.0') return { legacyRoutes: true };

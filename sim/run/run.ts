@@ -170,6 +170,7 @@ const RUN_OPTIONS: OptionFields<Partial<RunOptions>> = {
   legacyTiming: true,
   legacyBehaviour: true,
   legacyRoutes: true,
+  legacyDesigns: true,
   sequences: true,
   experiment: true,
 };

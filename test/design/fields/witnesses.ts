@@ -4,6 +4,8 @@
  */
 import { STEP_VERBS } from '../../../sim/faults/core/fault-step.ts';
 import { usersOf } from './hosts.ts';
+import { LOG_WITNESSES } from './log-witnesses.ts';
+import { QUORUM_WITNESSES } from './quorum-witnesses.ts';
 import { TEXTBOOK_WITNESSES } from './textbook-witnesses.ts';
 import { CACHED, fault, LONG, SWITCH, under, type Witness, type Witnesses } from './witness.ts';
 
@@ -45,6 +47,8 @@ const probe = (name: string): Witnesses =>
 
 export const COMPONENT_WITNESSES: Witnesses = {
   ...TEXTBOOK_WITNESSES,
+  ...QUORUM_WITNESSES,
+  ...LOG_WITNESSES,
   zones: ['a, b', 'other: { type: server, zones: b }', fault('zone outage: b', '1s')],
   region: ['a, b', 'other: { type: server, region: b }', fault('region outage: b', '1s')],
   mtbf: ['1h, 100h'],

@@ -1,0 +1,16 @@
+/** The repros of releases up to 0.6.0 build their designs as those releases did. */
+import type { ComponentDesign, Design } from './design.ts';
+
+const LEGACY = 'legacy';
+
+/** Removes the presets, and marks each component for `isLegacy`. */
+export const asLegacy = (design: Design): Design => ({
+  ...design,
+  components: design.components.map(({ preset: _preset, ...component }) => ({
+    ...component,
+    values: { ...component.values, [LEGACY]: true },
+  })),
+});
+
+/** Returns whether a component must build the same nodes as in release 0.6.0. */
+export const isLegacy = ({ values }: Pick<ComponentDesign, 'values'>): boolean => values[LEGACY] === true;
