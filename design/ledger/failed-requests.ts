@@ -14,10 +14,10 @@ const isLeftBehind = ({ state, accepted, isPromised }: Item): boolean =>
 
 const requestsText = (count: number): string => (count === 1 ? '1 request' : `${count} requests`);
 
-const mayHave = ({ state, mayBeDone }: Item): boolean => state !== 'unowed' || mayBeDone === true;
-
 const routeText = (doneAt: Account, missingFrom: Account): string =>
-  `took effect at ${doneAt.name} but not at ${missingFrom.name}`;
+  doneAt === missingFrom
+    ? `took effect at ${doneAt.name} only in part`
+    : `took effect at ${doneAt.name} but not at ${missingFrom.name}`;
 
 /** Counts the harm of failed requests, so that the ledger need not keep them. */
 export class FailedRequests {
@@ -38,7 +38,7 @@ export class FailedRequests {
     if (!hasFailed(entry)) return;
     const owed = this.direct.filter((account) => debtOnSuccess(entry, account) > 0);
     const doneAt = owed.find((account) => items.get(account)?.some(isLeftBehind) === true);
-    const missingFrom = owed.find((account) => items.get(account)?.some(mayHave) !== true);
+    const missingFrom = owed.find((account) => (items.get(account)?.[0]?.reached ?? 0) < debtOnSuccess(entry, account));
     if (doneAt !== undefined && missingFrom !== undefined) {
       const route = routeText(doneAt, missingFrom);
       this.halfDone.set(route, (this.halfDone.get(route) ?? 0) + 1);

@@ -39,8 +39,8 @@ export interface Item extends Tally {
   readonly status?: WorkStatus | undefined;
   readonly cause?: LossCause;
   readonly failedAt?: Micros | undefined;
-  /** For an unowed item, whether the component has it without having acknowledged it, or cannot be read. */
-  readonly mayBeDone?: boolean;
+  /** The number of the request's calls that the component has acknowledged, has anyway, or may have because it cannot be read. */
+  readonly reached: number;
 }
 
 /** Returns the number of calls that a request must lead to at the component. */
@@ -64,6 +64,9 @@ export interface Evidence {
   readonly isUsed: boolean;
 }
 
+const isReached = ({ times, status, acknowledged }: Held): boolean =>
+  times !== 0 || status !== undefined || acknowledged !== undefined;
+
 export function itemsOf(entry: Entry, account: Account, all: readonly Held[], evidence: Evidence): readonly Item[] {
   const { request } = entry;
   const handovers = (account.handovers ?? []).filter(({ standby }) => standby !== true || evidence.isUsed);
@@ -72,6 +75,7 @@ export function itemsOf(entry: Entry, account: Account, all: readonly Held[], ev
   const common = {
     entry,
     count: 1,
+    reached: all.filter(isReached).length,
     client: request && clientNodeOf(request),
     isPromised:
       (request?.outcome === 'ok' && request.background !== true) || acceptances.some((one) => one.isCommitted),
@@ -100,8 +104,7 @@ export function itemsOf(entry: Entry, account: Account, all: readonly Held[], ev
   const skipped = handovers.flatMap((one) => sideCallsOf(entry, one)).filter(({ kind }) => kind === 'optional');
   if (skipped.length > 0) items.push({ ...common, key: entry.id, count: skipped.length, state: 'optionalLost' });
   if (items.length > 0 || all.length === 0) return items;
-  const mayBeDone = all.some(({ times, status }) => times !== 0 || status !== undefined);
-  return [{ key: entry.id, state: 'unowed', mayBeDone, ...common }];
+  return [{ key: entry.id, state: 'unowed', ...common }];
 }
 
 type Outcome = Pick<Item, 'state' | 'accepted' | 'status' | 'cause' | 'failedAt'>;
