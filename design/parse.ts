@@ -100,6 +100,7 @@ function readDesign(reader: Reader, name: string, root: Node | undefined): Desig
       network === undefined ? {} : reader.entries(network, NETWORK_FIELDS, [NETWORK.key], ownerOf('network')).values,
     variants: reader.variants,
     ...(reader.uncertain.length === 0 ? {} : { uncertain: reader.uncertain }),
+    ...(Object.keys(reader.ambiguous).length === 0 ? {} : { ambiguous: reader.ambiguous }),
     ...(recorded === undefined ? {} : { recorded: readRecorded(reader, recorded, components) }),
     uses,
     places: reader.places,

@@ -46,7 +46,7 @@ export function scenarioOf(parsed: Design, custom: Readonly<Record<string, Custo
     ...(seed === undefined ? {} : { seed }),
     build({ world, params: given, duration }) {
       const isOld = (world as World).behaviour <= Behaviour.v0_6;
-      const effective = withParams(isOld ? asLegacy(design) : design, given);
+      const effective = isOld ? asLegacy(withParams(design, given)) : withParams(design, given);
       world.links(networkOf(effective));
       const site = buildNodes(effective, { world, duration, custom, use: (models) => models });
       return { effective, site, ledger: buildLedger(site) };

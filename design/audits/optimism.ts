@@ -27,7 +27,8 @@ function defaultsOf(design: Design): readonly Assumption[] {
   const all = typedComponents(design);
   return all.flatMap((one): Assumption | [] => {
     const optimism = one.type.optimism?.(one, all);
-    if (optimism === undefined || isSet(one, optimism.field)) return [];
+    if (optimism === undefined || isSet(one, optimism.field) || one.defaults?.[optimism.field.key] !== undefined)
+      return [];
     return { ...optimism, component: one.name, param: formatParam({ part: one.name }, optimism.field.name) };
   });
 }

@@ -14,6 +14,7 @@ import type { Component, ComponentType } from '../framework/component-type.ts';
 import { DEAD_LETTER_QUEUE, deadLetterQueueOf } from '../framework/dead-letters.ts';
 import { consumedBy } from '../framework/routes.ts';
 import { deduplicates, deduplicationField, EFFECT_CHECKS } from '../framework/optimism.ts';
+import { preset } from '../framework/preset.ts';
 import { asNode, defined, refOf, refsOf, type Topology } from '../framework/site.ts';
 import { pathTo, pathToCall, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
 import type { QueueBacklog } from '../ledger/backlog.ts';
@@ -64,6 +65,21 @@ const MAX_LENGTH = field(
   { absent: 'no limit', synonyms: ['max queue', 'capacity'], limit: upTo(LIMITS.freeCount) },
 );
 const STEP_TIME = optionalServiceTimeField('The CPU time of each operation on a message.');
+
+const SQS = preset({
+  name: 'sqs',
+  product: 'Amazon SQS',
+  source: 'https://docs.aws.amazon.com/AWSSimpleQueueService/latest/APIReference/API_CreateQueue.html',
+  values: [
+    { field: VISIBILITY_TIMEOUT, text: '30s', setting: 'VisibilityTimeout' },
+    { field: MAX_ATTEMPTS, text: 'unlimited', setting: 'RedrivePolicy', unless: DEAD_LETTER_QUEUE },
+    { field: DEDUPLICATION, text: 'no', setting: 'FifoQueue', unless: ORDERED },
+  ],
+  differences: [
+    'The queue is one node, and its messages never expire.',
+    'It never repeats or reorders a message by itself.',
+  ],
+});
 
 /** Returns the names of a queue, its dead-letter queue, that one's dead-letter queue and so on, each once. */
 function deadLetterChain(queue: Component, components: ReadonlyMap<string, Component>): readonly string[] {
@@ -149,6 +165,7 @@ export const QUEUE: ComponentType = {
   ],
   buffers: true,
   priorityUse: (queue) => (valueOf(queue, PRIORITIES) ? 'orders' : undefined),
+  presets: [SQS],
   sharesWork: true,
   handover: ({ name }, context) => ({ by: 'jobs', from: [refOf(context, name)] }),
   holding: (subject) => ({ unit: 'messages', queue: backlogOf(subject.component, subject) }),

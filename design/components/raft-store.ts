@@ -1,16 +1,18 @@
 /** The `raft store` component. */
 import { raft } from '../../models/raft/raft.ts';
-import { ms } from '../../sim/index.ts';
-import { field, valueOf } from '../core/field.ts';
+import { durationText, ms, type Micros } from '../../sim/index.ts';
+import { field, isSet, valueOf, type Field } from '../core/field.ts';
+import { isLegacy } from '../core/legacy.ts';
 import { MAX_DURATION, TICKS } from '../core/limits.ts';
 import { term } from '../core/terms.ts';
 import { period } from '../core/value-types.ts';
 import { IN_LEDGER, linearizabilityCheck } from '../framework/component-checks.ts';
-import type { ComponentType } from '../framework/component-type.ts';
+import type { Component, ComponentType } from '../framework/component-type.ts';
 import { tableHolding } from '../framework/holdings.ts';
+import { preset } from '../framework/preset.ts';
 import { leaderChecks } from '../framework/replica-checks.ts';
 import { roundTripOf } from '../framework/replication.ts';
-import { asNode, defined, refsOf } from '../framework/site.ts';
+import { asNode, defined, refOf, refsOf, WARM_UP } from '../framework/site.ts';
 import {
   CORES,
   cpuOf,
@@ -19,13 +21,16 @@ import {
   SHARDING,
   SHARDS,
 } from '../framework/standard-fields.ts';
-import { pathTo, problemIf } from '../framework/validation.ts';
+import { pathTo, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
 import { raftLog } from '../observation/replica-readers.ts';
 
-const MEMBERS = instancesField('The number of nodes in the Raft group of each shard. A majority must be available.', {
-  usual: 3,
-  max: 100,
-});
+const MEMBERS: Field<number> = {
+  ...instancesField('The number of nodes in the Raft group of each shard. A majority must be available.', {
+    usual: 3,
+    max: 100,
+  }),
+  synonyms: ['replicas', 'nodes', 'members'],
+};
 
 const ELECTION_TIMEOUT = field(
   'election timeout',
@@ -39,36 +44,79 @@ const ELECTION_TIMEOUT = field(
 
 const OPERATION_TIME = optionalServiceTimeField('The CPU time of one read or write on the leader.');
 
-const HEARTBEAT = ms(50);
+const HEARTBEAT = field('heartbeat interval', period, 'The time between two heartbeats of the leader.', {
+  default: '50ms',
+  synonyms: ['heartbeat'],
+  limit: MAX_DURATION,
+});
+
+const USUAL_TIMEOUT = ms(300);
+
+const ETCD = preset({
+  name: 'etcd',
+  product: 'etcd 3.5',
+  source: 'https://etcd.io/docs/v3.5/tuning/',
+  values: [
+    { field: ELECTION_TIMEOUT, text: '1s', setting: '--election-timeout' },
+    { field: HEARTBEAT, text: '100ms', setting: '--heartbeat-interval' },
+  ],
+  differences: [
+    'Without a leader, a request fails within 1 s. etcd holds it for up to 7 s.',
+    'A retried write is applied once.',
+    'There are no leases, watches, snapshots or changes of members.',
+  ],
+});
+
+/** A preset's interval gives way to an election timeout that is too short for it. */
+function heartbeatOf(store: Component): Micros {
+  const interval = valueOf(store, HEARTBEAT);
+  const fits = isSet(store, HEARTBEAT) || interval < (valueOf(store, ELECTION_TIMEOUT) ?? USUAL_TIMEOUT);
+  return fits ? interval : valueOf({ values: {} }, HEARTBEAT);
+}
+
+function validate(store: Component, design: Validation): readonly Inconsistency[] {
+  const interval = valueOf({ values: store.values }, HEARTBEAT);
+  const timeouts = [...design.valuesOf(store, ELECTION_TIMEOUT), valueOf(store, ELECTION_TIMEOUT) ?? USUAL_TIMEOUT];
+  return problemIf(
+    timeouts.some((time) => time <= interval),
+    pathTo(store, ELECTION_TIMEOUT),
+    `the leader sends a heartbeat every ${durationText(interval)}; expected a longer time, or a shorter \`${HEARTBEAT.name}\``,
+  );
+}
 
 export const RAFT_STORE: ComponentType = {
   ...term('raft store', { key: 'consensus kv store', synonyms: ['raft', 'etcd'] }),
   description:
     'A linearizable key-value store on Raft, like etcd. Its nodes elect a leader and forward requests to it, and a minority serves nothing.',
-  fields: [MEMBERS, SHARDS, SHARDING, ELECTION_TIMEOUT, OPERATION_TIME, CORES],
+  fields: [MEMBERS, SHARDS, SHARDING, ELECTION_TIMEOUT, HEARTBEAT, OPERATION_TIME, CORES],
+  presets: [ETCD],
   storesValues: true,
   isConsensusGroup: true,
   usage: (store, { run }) => [
-    { ...TICKS, path: pathTo(store), amount: (run / HEARTBEAT) * valueOf(store, MEMBERS) * valueOf(store, SHARDS) },
+    {
+      ...TICKS,
+      path: pathTo(store),
+      amount: (run / heartbeatOf(store)) * valueOf(store, MEMBERS) * valueOf(store, SHARDS),
+    },
   ],
-  validate: (store, design) =>
-    problemIf(
-      design.valuesOf(store, ELECTION_TIMEOUT).some((time) => time <= HEARTBEAT),
-      pathTo(store, ELECTION_TIMEOUT),
-      'the leader sends a heartbeat every 50ms; expected a longer time',
-    ),
+  validate,
   holding: (subject) => ({ ...tableHolding(subject, subject.use({ raftLog }).raftLog), log: true }),
   checks: { writes: IN_LEDGER, reads: linearizabilityCheck(), ...leaderChecks('raft') },
-  build: (store, site) =>
-    asNode({
+  build(store, site) {
+    const electionTimeout = valueOf(store, ELECTION_TIMEOUT) ?? roundTripOf(store, site) + USUAL_TIMEOUT;
+    // A design describes a cluster that is running when the clients start.
+    const startsLate = 2 * (electionTimeout + roundTripOf(store, site)) >= WARM_UP && !isLegacy(store);
+    return asNode({
       ...cpuOf(store),
       actor: site.use({ raft }).raft({
         nodes: refsOf(site, store.name),
-        electionTimeout: valueOf(store, ELECTION_TIMEOUT) ?? roundTripOf(store, site) + ms(300),
-        heartbeat: HEARTBEAT,
+        electionTimeout,
+        heartbeat: heartbeatOf(store),
+        ...(startsLate && { firstCandidate: refOf(site, store.name).id }),
         // The ledger reads the whole log.
         snapshotEvery: Infinity,
         ...defined({ serviceTime: valueOf(store, OPERATION_TIME) }),
       }),
-    }),
+    });
+  },
 };

@@ -29,6 +29,8 @@ export interface Design {
   readonly variants: readonly Variant[];
   /** The fields that have a range or a margin of error. Absent if there are none. */
   readonly uncertain?: readonly UncertainField[];
+  /** A warning for each entry that has two readings, by its path as in `places`. Absent if there are none. */
+  readonly ambiguous?: Readonly<Record<string, string>>;
   /** What was measured in a real system, by component or `component.endpoint`. It does not affect a run. */
   readonly recorded?: Readonly<Record<string, RecordedValues>>;
   /** The module path of each custom component type. */

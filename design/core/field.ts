@@ -12,6 +12,8 @@ interface FieldOptions {
   readonly keywords?: Keywords;
   /** The largest accepted value. By default it is derived from the value type. */
   readonly limit?: FieldLimit;
+  /** The name in the parameter of its variants, if released results have another one than `name`. */
+  readonly param?: string;
   /** The name of a field that can replace this required one. */
   readonly replacedBy?: string;
   /** The value is the name of a component of this type, or of one of these types. */

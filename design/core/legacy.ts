@@ -3,9 +3,10 @@ import type { ComponentDesign, Design } from './design.ts';
 
 const LEGACY = 'legacy';
 
-/** Removes the presets, and marks each component for `isLegacy`. */
+/** Removes the presets, marks each component for `isLegacy`, and reads `kill` as `crash`. */
 export const asLegacy = (design: Design): Design => ({
   ...design,
+  faults: design.faults.map((fault) => (fault.kind === 'kill' ? { ...fault, kind: 'crash' } : fault)),
   components: design.components.map(({ preset: _preset, ...component }) => ({
     ...component,
     values: { ...component.values, [LEGACY]: true },

@@ -47,7 +47,8 @@ function cycleStep(values: Values): RateStep | undefined {
 
 const STEP = phrase<RateStep>('a step', `${RATE}(?: (?:from|at) (${SPAN}))?`, ([amount, unit, from = '0s']) => {
   const at = span(from);
-  return at === undefined ? undefined : [at, ratePerSecond(amount, unit)];
+  const rate = ratePerSecond(amount, unit);
+  return at === undefined || rate === undefined ? undefined : [at, rate];
 });
 
 const CHANGE = phrase<RateStep>(
@@ -56,7 +57,8 @@ const CHANGE = phrase<RateStep>(
   ([kind, amount, unit, before, length, after]) => {
     const [at, lasts = 0] = [span(before ?? after ?? '0s'), span(length)];
     const isValid = at !== undefined && lasts > 0 && (before === undefined || after === undefined);
-    return isValid ? [at, ratePerSecond(amount, unit), { kind: kind as 'ramp' | 'spike', lasts }] : undefined;
+    const rate = ratePerSecond(amount, unit);
+    return isValid && rate !== undefined ? [at, rate, { kind: kind as 'ramp' | 'spike', lasts }] : undefined;
   },
 );
 

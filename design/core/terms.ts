@@ -35,10 +35,21 @@ export const aliasesOf = ({ name, key, synonyms }: Term): readonly string[] =>
 
 export const namesOf = (terms: readonly Term[]): readonly string[] => terms.map(({ name }) => name);
 
-/** Finds a term by any of its spellings. */
+/** The ending of a product's setting whose value is in milliseconds, as in `session.timeout.ms`. */
+export const IN_MILLISECONDS = /[ ._-](?:in[ ._-])?ms$/i;
+
+const joined = (spelling: string): string => spelling.replaceAll(/ |\.(?!\d)/g, '');
+
+/** Finds a term by any of its spellings. The words may also be joined, as in `readQuorum` or `min.insync.replicas`. */
 export function findTerm<T extends Term>(terms: readonly T[], written: string): T | undefined {
   const spelling = plainName(written);
-  return terms.find(({ name, key, synonyms }) => name === spelling || key === spelling || synonyms.includes(spelling));
+  const exact = terms.find(
+    ({ name, key, synonyms }) => name === spelling || key === spelling || synonyms.includes(spelling),
+  );
+  if (exact !== undefined) return exact;
+  const forms = [spelling, spelling.replace(IN_MILLISECONDS, '')].map(joined);
+  const matches = (one: string): boolean => one[0] === spelling[0] && forms.includes(joined(one));
+  return terms.find(({ name, key, synonyms }) => matches(name) || matches(key) || synonyms.some(matches));
 }
 
 /** Finds the term that has the spelling closest to a misspelt word. Earlier terms win a tie. */

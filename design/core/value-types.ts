@@ -2,8 +2,8 @@
  * The types of values in a YAML design, such as durations, rates and distributions. Each type holds its description, its JSON Schema and its
  * parser, so that the three agree. Letter case and spaces do not matter, and a decimal comma is accepted.
  */
-import type { Distribution } from '../../sim/index.ts';
-import { normalise, NUMBER, phrase, SPAN, span, type Syntax } from '../../sim/slo/syntax.ts';
+import { s, type Distribution } from '../../sim/index.ts';
+import { normalise, NUMBER, phrase, SPAN, span, TIME_UNIT, type Syntax } from '../../sim/slo/syntax.ts';
 import { aliasesOf, findTerm, namesOf, term, type Term } from './terms.ts';
 
 export { normalise, NUMBER, phrase, SPAN, span };
@@ -27,23 +27,36 @@ export const after = phrase('a duration such as 3s', `(?:after )?(${SPAN})`, ([t
 export const every = phrase('an interval such as 1s or `every 1s`', `(?:every )?(${SPAN})`, ([text]) =>
   positive(span(text)),
 );
-export const within = phrase('a duration such as 5s or `within 5s`', `(?:within )?(${SPAN})`, ([text]) =>
-  positive(span(text)),
+export const within = phrase(
+  'a duration such as 5s or `within 5s`',
+  `(?:(?:within|under|at most) |<=? ?)?(${SPAN})`,
+  ([text]) => positive(span(text)),
 );
 
-const PER: Readonly<Record<string, number>> = {
-  s: 1,
-  sec: 1,
-  second: 1,
-  m: 60,
-  min: 60,
-  minute: 60,
-  h: 3600,
-  hour: 3600,
-};
-export const RATE = String.raw`(${NUMBER}) ?(?:(?:\/|per) ?(s|sec|second|m|min|minute|h|hour)|rps|qps)`;
+/** A number of things, such as `250`, `1,500`, `10k` or `2M`. */
+const AMOUNT = String.raw`[\d.,_]+[kKmM]?`;
+
+/** Converts normalised text that matches `AMOUNT`. Returns undefined if its separators are misplaced. */
+function amountOf(text = ''): number | undefined {
+  const [, digits, suffix] = /^((?:[1-9]\d{0,2}(?:[,_]\d{3})+|\d+)(?:\.\d+)?)([km])?$/.exec(text) ?? [];
+  const exponent = suffix === undefined ? 0 : { k: 3, m: 6 }[suffix];
+  return digits === undefined ? undefined : Number(`${digits.replaceAll(/[,_]/g, '')}e${exponent}`);
+}
+
+/** Captures an amount, and the words for its period: `/s`, `per 15 minutes` or `rpm`. */
+export const RATE = String.raw`(${AMOUNT}) ?(?:(?:request|req|message|msg|op|r)s? ?)?((?:\/|per) ?(?:${NUMBER} ?)?${TIME_UNIT}|[rqt]p[sm])`;
+
+function periodOf(words = ''): number | undefined {
+  const text = words.replace(/^(?:\/|per|[rqt]p) ?/, '');
+  return positive(span(/^\d/.test(text) ? text : `1${text}`));
+}
+
 /** Converts the two groups that `RATE` captures to requests per second. */
-export const ratePerSecond = (amount = '', unit = 's'): number => Number(amount) / (PER[unit] as number);
+export function ratePerSecond(amount?: string, words?: string): number | undefined {
+  const requests = amountOf(amount);
+  const per = periodOf(words);
+  return requests === undefined || per === undefined ? undefined : requests / (per / s(1));
+}
 
 /** A limit of `rate` requests per period. */
 export interface RateLimit {
@@ -51,9 +64,10 @@ export interface RateLimit {
   /** The period, in microseconds. */
   readonly per: number;
 }
-export const rateLimit = phrase<RateLimit>('an integer rate such as 400/s', RATE, ([amount, unit]) => {
-  const rate = Number(amount);
-  return Number.isSafeInteger(rate) && rate >= 1 ? { rate, per: (PER[unit ?? 's'] as number) * 1_000_000 } : undefined;
+export const rateLimit = phrase<RateLimit>('an integer rate such as 400/s or 5/15min', RATE, ([amount, words]) => {
+  const rate = amountOf(amount) ?? 0;
+  const per = periodOf(words);
+  return Number.isSafeInteger(rate) && rate >= 1 && per !== undefined ? { rate, per } : undefined;
 });
 
 export const percent = phrase('a percentage such as 80%', `(${NUMBER}) ?%`, ([amount]) =>
@@ -83,11 +97,14 @@ export const anyNumber: ValueType<number> = {
   parse: (given) => (typeof given === 'number' && Number.isFinite(given) ? given : undefined),
 };
 
+/** The strings that stand for an integer, for the JSON Schema. */
+export const LARGE_COUNT = String.raw`^[1-9][\d.,_]*(?:[kKmM]|[,_]\d{3})$`;
+
 const integer = (least: number): ValueType<number> => ({
   expected: `an integer of at least ${least}`,
   schema: { type: 'integer', minimum: least },
   parse(given) {
-    const n = typeof given === 'string' && /^\d+$/.test(given.trim()) ? Number(given) : given;
+    const n = typeof given === 'string' ? amountOf(normalise(given)) : given;
     return Number.isSafeInteger(n) && (n as number) >= least ? (n as number) : undefined;
   },
 });
@@ -155,9 +172,7 @@ export const staleness: ValueType<string | number> = {
   parse: (value) => neverStale.parse(value) ?? boundedStaleness.parse(value),
 };
 
-export const keyCount = phrase('a number of keys such as 1500', String.raw`(\d+)(?: keys?)?`, ([n]) =>
-  positive(Number(n)),
-);
+export const keyCount = phrase('a number of keys such as 1500', `(${AMOUNT})(?: keys?)?`, ([n]) => count.parse(n));
 export const deliveryCount = phrase(
   'an integer of at least 1',
   String.raw`(?:after )?(\d+)(?: deliver(?:y|ies))?`,

@@ -14,6 +14,7 @@ import {
   type LineCounter,
   type Node,
   type Pair,
+  type Scalar,
   type YAMLMap,
 } from 'yaml';
 import { formatLimit, LIMITS } from './limits.ts';
@@ -103,6 +104,7 @@ class Resolver {
       return resolved.node;
     };
     const resolvePair = (pair: Pair): Pair => Object.assign(pair, { key: child(pair.key), value: child(pair.value) });
+    if (isSeq(node) || isMap(node)) joinThousands(node.items);
     if (isSeq(node)) node.items = node.items.map((item) => (isPair(item) ? resolvePair(item) : child(item)));
     if (isMap(node)) {
       for (const pair of node.items) resolvePair(pair);
@@ -175,6 +177,40 @@ class Resolver {
   }
 }
 
+/**
+ * Inside braces or brackets, YAML splits `1,000/s` at its comma. Joins the parts again. In a list, they must end in a
+ * unit, because `[1,100]` is two numbers.
+ */
+function joinThousands(items: unknown[]): void {
+  let kept = 0;
+  for (const item of items) {
+    const previous = items[kept - 1];
+    const head = isPair(previous) ? previous.value : previous;
+    const tail = isPair(item) && item.value === null ? item.key : item;
+    const group = isPair(item) ? /^\d{3}(?!\d)/ : /^(?:000$|\d{3}[ /])/;
+    if (
+      isPlain(head) &&
+      isPlain(tail) &&
+      head.range[1] + 1 === tail.range[0] &&
+      /\d$/.test(head.source) &&
+      group.test(tail.source)
+    ) {
+      head.source = `${head.source},${tail.source}`;
+      head.value = head.source;
+      head.range = [head.range[0], tail.range[1], tail.range[2]];
+    } else items[kept++] = item;
+  }
+  items.length = kept;
+}
+
+const isPlain = (node: unknown): node is Scalar.Parsed => isScalar(node) && node.type === 'PLAIN';
+
+/** Returns the text of a scalar or of a list of scalars as it is written, in which `10.000` is not yet 10. */
+export function sourceOf(node: unknown): string {
+  if (isSeq(node)) return node.items.map(sourceOf).join(', ');
+  return isScalar(node) ? (node.source ?? String(node.value)) : '';
+}
+
 const isMergeKey = ({ key }: Pair): boolean => isScalar(key) && key.type === 'PLAIN' && key.source === '<<';
 
 export const keyOf = ({ key }: Pair): string => (isScalar(key) ? String(key.value) : '');
@@ -186,8 +222,8 @@ export function plainValue(node: unknown): unknown {
   if (isPair(node)) return { [keyOf(node)]: plainValue(node.value) };
   if (!isScalar(node)) return null;
   // Tags such as !!binary and !!timestamp make objects.
-  const isPlain = node.value === null || ['string', 'number', 'boolean'].includes(typeof node.value);
-  return isPlain ? node.value : node.source;
+  const isJson = node.value === null || ['string', 'number', 'boolean'].includes(typeof node.value);
+  return isJson ? node.value : node.source;
 }
 
 /** Parses a short string such as `[a, b]`. Returns undefined if it is not valid YAML. */

@@ -1,5 +1,5 @@
 /** A preset is a product's name that selects a component type together with that product's defaults. */
-import type { Values } from '../core/design.ts';
+import type { ComponentDesign, Values } from '../core/design.ts';
 import type { Field } from '../core/field.ts';
 
 export interface PresetValue {
@@ -9,6 +9,8 @@ export interface PresetValue {
   readonly text: string;
   /** The product's own name for the setting, such as `session.timeout.ms`. */
   readonly setting: string;
+  /** The value does not apply to a component that switches this field on. */
+  readonly unless?: Field;
 }
 
 interface Product {
@@ -34,3 +36,9 @@ export const preset = (product: Product): Preset => ({
     product.values.map(({ field, text }) => [field.key, field.keywords?.[text] ?? field.type.parse(text)]),
   ),
 });
+
+/** Returns the defaults that apply to one component. */
+export function defaultsFor({ values, defaults }: Preset, component: ComponentDesign): Values {
+  const applied = values.filter(({ unless }) => unless === undefined || !component.values[unless.key]);
+  return Object.fromEntries(applied.map(({ field: { key } }) => [key, defaults[key]]));
+}

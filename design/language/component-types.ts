@@ -6,6 +6,7 @@ import type { Field } from '../core/field.ts';
 import { term } from '../core/terms.ts';
 import { CALL_OPTIONS } from '../framework/calls.ts';
 import { handoverByCalls } from '../framework/holdings.ts';
+import { defaultsFor } from '../framework/preset.ts';
 import { PLACEMENT } from '../framework/standard-fields.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
 
@@ -37,8 +38,12 @@ export const isBuiltIn = (key: string): boolean => BY_KEY.has(key);
 
 export function withType(component: ComponentDesign): Component {
   const type = BY_KEY.get(component.is) ?? customType(component.is);
-  const defaults = type.presets?.find(({ name }) => name === component.preset)?.defaults;
-  return { ...component, type: type.formOf?.(component) ?? type, ...(defaults && { defaults }) };
+  const preset = type.presets?.find(({ name }) => name === component.preset);
+  return {
+    ...component,
+    type: type.formOf?.(component) ?? type,
+    ...(preset && { defaults: defaultsFor(preset, component) }),
+  };
 }
 
 /** Returns all fields of a type, including those that every component has. */

@@ -1,6 +1,6 @@
 /** The fault types of a YAML design and their fields. They have the same names as the faults of the engine. */
 import type { FaultDesign } from '../core/design.ts';
-import { field, type Field } from '../core/field.ts';
+import { field, type Field, type FieldSettings } from '../core/field.ts';
 import { ABSENT, DISABLED, FOREVER, forever, never, none, unlimited } from '../core/special-values.ts';
 import { term, type Term } from '../core/terms.ts';
 import {
@@ -54,8 +54,13 @@ const PER_MESSAGE = probability('The probability for each message.');
 const STAGGER = field('stagger', duration, 'The delay from one node to the next.', { absent: '0' });
 
 export const FAULT_TYPES: readonly FaultType[] = [
-  fault(['crash', 'kill'], 'nodes', 'The process stops and loses its memory. Its disk keeps what was synced.'),
-  instant(fault(['restart', 'reboot'], 'nodes', 'The process crashes and starts again immediately.')),
+  fault(['crash'], 'nodes', 'The machine loses power. Its disk keeps what was synced.'),
+  fault(
+    ['kill'],
+    'nodes',
+    'The process gets SIGKILL. Unsynced writes survive in the page cache, and peers notice at once.',
+  ),
+  instant(fault(['restart', 'reboot'], 'nodes', 'The machine crashes and starts again immediately.')),
   fault(['wipe'], 'nodes', 'The process crashes and restarts with an empty disk.'),
   fault(
     ['crash loop'],
@@ -256,9 +261,19 @@ export const TIMING_FIELDS: readonly Field[] = [
 export const faultTypeOf = ({ kind }: FaultDesign): FaultType =>
   FAULT_TYPES.find((type) => type.kind === kind) as FaultType;
 
+/** Stored repros and scripts name the target of either fault by either word. */
+const RELEASED_PARAMS: Readonly<Record<string, FieldSettings>> = {
+  crash: { synonyms: ['kill'] },
+  kill: { synonyms: ['crash'], param: 'crash' },
+};
+
 /** Returns all fields of a fault. The first is named after the fault type and holds the target. */
 export const fieldsOfFault = (type: FaultType): readonly Field[] => [
-  required(type.name, targetType(type.target), type.description, { synonyms: type.synonyms, keywords: none([]) }),
+  required(type.name, targetType(type.target), type.description, {
+    synonyms: type.synonyms,
+    keywords: none([]),
+    ...RELEASED_PARAMS[type.kind],
+  }),
   ...(type.isInstant === true ? START_FIELDS : TIMING_FIELDS),
   ...type.fields,
 ];

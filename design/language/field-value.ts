@@ -2,6 +2,7 @@
 import { fieldLimit, type Field } from '../core/field.ts';
 import { isScoped } from '../../sim/slo/scoped-target.ts';
 import { specialValues, takesAnyText } from '../core/special-values.ts';
+import { IN_MILLISECONDS } from '../core/terms.ts';
 import { countBounds } from '../core/uncertainty.ts';
 import { normalise } from '../core/value-types.ts';
 import { parseValue } from '../core/yaml-tree.ts';
@@ -75,9 +76,10 @@ export function parseFieldText(context: FieldContext, text: string): FieldValue 
   return second.value === undefined ? first : second;
 }
 
-/** The keys `rps` and `qps` imply a unit. Adds it to a bare number, and to each variant that is one. */
+/** Keys such as `rps` and `timeout ms` imply a unit. Adds it to a bare number, and to each variant that is one. */
 export function withImpliedUnit(spelling: string, given: unknown): unknown {
-  if (!/^[rq]ps$/i.test(spelling) || (typeof given !== 'number' && typeof given !== 'string')) return given;
+  const unit = IN_MILLISECONDS.test(spelling) ? 'ms' : /^[rq]ps$/i.test(spelling) ? '/s' : undefined;
+  if (unit === undefined || (typeof given !== 'number' && typeof given !== 'string')) return given;
   const texts = String(given).split(VARIANT_SEPARATOR);
-  return texts.map((text) => (/^\d+(?:\.\d+)?$/.test(text.trim()) ? `${text.trim()}/s` : text)).join(' | ');
+  return texts.map((text) => (/^\d[\d.,_]*[kKM]?$/.test(text.trim()) ? `${text.trim()}${unit}` : text)).join(' | ');
 }

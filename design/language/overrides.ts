@@ -7,11 +7,12 @@ import { isScoped } from '../../sim/slo/scoped-target.ts';
 import { didYouMean } from '../core/suggestions.ts';
 import { parseValue } from '../core/yaml-tree.ts';
 import { REPLICAS, REPLICATION_LAG } from '../framework/replication.ts';
-import { callKey, ENDPOINTS, numbered } from '../framework/validation.ts';
+import { callKey, ENDPOINTS, numbered, type Inconsistency } from '../framework/validation.ts';
+import { ambiguityAdvice, ambiguityOf } from './ambiguities.ts';
 import { isCheckedBy } from './check-types.ts';
 import { withType } from './component-types.ts';
 import { faultTypeOf } from './fault-types.ts';
-import { addressOf, fieldAt, isCallAt, isCustomOption, paramNames } from './field-address.ts';
+import { addressOf, fieldAt, isCallAt, isCustomOption, paramNames, pathOf } from './field-address.ts';
 import { parseFieldText, VARIANT_SEPARATOR } from './field-value.ts';
 import { withTargetedActions } from './targeted-actions.ts';
 import { ACTIONS, DURATION } from './top-level.ts';
@@ -52,7 +53,7 @@ export function parseParam(design: Design, address: FieldAddress, text: string, 
   const { value, expected = context.field.type.expected } = isCustomOption(address.field)
     ? { value: parseValue(text) }
     : parseFieldText(context, text);
-  if (value === undefined) throw new ConfigError(field, text, expected);
+  if (value === undefined) throw new ConfigError(field, text, `${expected}${ambiguityAdvice(context.field, text)}`);
   return value;
 }
 
@@ -214,6 +215,16 @@ export function withParams(design: Design, params: Values): Design {
     broken: design.broken.filter((check) => !isOff(check)),
     variants: [],
   };
+}
+
+/** Returns the warnings about entries and parameters that have two readings. */
+export function ambiguousEntries(design: Design, params: Values): readonly Inconsistency[] {
+  const given = settingsOf(design, params).map(
+    ({ address, text }) => [pathOf(address), ambiguityOf(fieldAt(design, address), text)] as const,
+  );
+  return [...new Map([...Object.entries(design.ambiguous ?? {}), ...given])].flatMap(([path, message]) =>
+    message === undefined ? [] : { path, message, isWarning: true, code: 'ambiguous-value' },
+  );
 }
 
 /** Returns whether the parameters leave every field at the value that is written first in the file. */

@@ -7,7 +7,7 @@ import { isNamedRecords, isRecordType } from '../core/record-types.ts';
 import { specialValues } from '../core/special-values.ts';
 import { aliasesOf, namesOf, type Term } from '../core/terms.ts';
 import { COUNT_RANGE } from '../core/uncertainty.ts';
-import { oneOf } from '../core/value-types.ts';
+import { LARGE_COUNT, oneOf } from '../core/value-types.ts';
 import { ACTION_TYPES, fieldsOfAction } from '../framework/actions.ts';
 import { CALL_OPTIONS } from '../framework/calls.ts';
 import { CALLS, ENDPOINTS } from '../framework/validation.ts';
@@ -80,6 +80,7 @@ function fieldProperty(one: Field): Property {
   return property({
     anyOf: [
       isInteger && maximum !== undefined ? { ...type.schema, maximum } : valueSchema(one),
+      ...(isInteger && (maximum ?? 0) >= 1_000 ? [{ type: 'string', pattern: LARGE_COUNT }] : []),
       ...(special.length === 0 ? [] : [{ enum: special }]),
       ...(one.isCapacity === true ? [{ type: 'string', pattern: COUNT_RANGE }] : []),
       VARIANTS,

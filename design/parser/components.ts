@@ -1,15 +1,17 @@
 /** Parses the `components` section. */
 import { isMap, isScalar, isSeq, type Node, type Pair } from 'yaml';
 import type { CallDesign, ComponentDesign } from '../core/design.ts';
+import { isSet } from '../core/field.ts';
 import { LIMITS } from '../core/limits.ts';
-import { suggestTerm } from '../core/suggestions.ts';
-import { findTerm, namesOf, plainName, term } from '../core/terms.ts';
+import { aliasesOf, findTerm, namesOf, nearestTerm, plainName, term, type Term } from '../core/terms.ts';
 import { keyOf, plainValue } from '../core/yaml-tree.ts';
+import { CALL_PARALLEL, TIMES } from '../framework/call-fields.ts';
 import { CALL_OPTIONS } from '../framework/calls.ts';
 import type { ComponentType } from '../framework/component-type.ts';
 import type { Preset } from '../framework/preset.ts';
 import { callKey, CALLS, numbered } from '../framework/validation.ts';
 import { COMPONENT_TYPES, customType, fieldsOfType, isBuiltIn } from '../language/component-types.ts';
+import { pathOf } from '../language/field-address.ts';
 import { COMPONENTS, TYPE, WITH } from '../language/top-level.ts';
 import { isEmpty, type Path, type Reader } from './reader.ts';
 
@@ -58,7 +60,16 @@ function readComponent(
       .splice(0)
       .flatMap((one) => readCalls(reader, name, reader.unlessNone(one.node), one.path, { endpoint: one.endpoint })),
   ];
+  if (values[CALL_PARALLEL.key] === undefined) for (const call of calls) noteFanOut(reader, name, call);
   return [{ name, is: type.key, ...(preset && { preset: preset.name }), values: { ...values, ...options }, calls }];
+}
+
+/** `fan out` is a synonym of `times`, but suggests parallel calls. */
+function noteFanOut(reader: Reader, part: string, call: CallDesign): void {
+  const path = pathOf({ ...call, part, field: TIMES.key });
+  if ((reader.spellings.get(path) ?? TIMES.key) === TIMES.key || isSet(call, CALL_PARALLEL)) return;
+  reader.ambiguous[path] =
+    'these calls are made one after another; add `parallel: yes` to make them at once, or `parallel: no`';
 }
 
 /** A custom type takes precedence over a built-in name or synonym, so that adding one never changes the meaning of a design. */
@@ -73,15 +84,26 @@ function readComponentType(
   const written = isScalar(given) ? plainName(String(given.value)) : undefined;
   const own = custom.find((name) => plainName(name) === written && !isBuiltIn(written));
   const type = own === undefined ? findTerm(COMPONENT_TYPES, written ?? '') : customType(own);
-  if (type !== undefined) return { type, preset: type.presets?.find(({ name }) => name === written) };
+  if (type !== undefined)
+    return { type, preset: type.presets?.find(({ name }) => name === written?.replaceAll(' ', '')) };
   const all = [...COMPONENT_TYPES, ...custom.map((name) => term(name))];
   if (pair === undefined || written === undefined) {
     reader.reportAt(given ?? node, path, `\`type\` is missing; expected one of ${namesOf(all).join(', ')}`);
   } else {
     reader.spellings.set([...path, TYPE.key].join('.'), plainName(keyOf(pair)));
-    reader.reportAt(given, [...path, TYPE.key], `unknown component type "${written}"${suggestTerm(written, all)}`);
+    reader.reportAt(given, [...path, TYPE.key], `unknown component type "${written}"${typeAdvice(written, all)}`);
   }
   return undefined;
+}
+
+/** A suggestion must start like the word: `id generator` is no misspelling of `load generator`. */
+function typeAdvice(written: string, types: readonly Term[]): string {
+  const close = nearestTerm(types, written);
+  const isTypo =
+    close !== undefined &&
+    (!written.includes(' ') || [close.name, ...aliasesOf(close)].some((one) => one[0] === written[0]));
+  if (isTypo) return `; did you mean ${close.name}?`;
+  return `; expected one of ${namesOf(types).join(', ')}. For other topics, see docs/reference/topics.md`;
 }
 
 /** Parses a name, a map from names to call options, or a list of names and maps with one entry. */

@@ -8,8 +8,9 @@ import { isNone } from '../core/special-values.ts';
 import { suggestTerm } from '../core/suggestions.ts';
 import { findTerm, namesOf, nearestTerm, plainName, type Term } from '../core/terms.ts';
 import { boundsOf } from '../core/uncertainty.ts';
-import { keyOf, plainValue } from '../core/yaml-tree.ts';
+import { keyOf, plainValue, sourceOf } from '../core/yaml-tree.ts';
 import { CALLS, ENDPOINTS, type Unparsed } from '../framework/validation.ts';
+import { ambiguityAdvice, ambiguityOf } from '../language/ambiguities.ts';
 import { formatParam, type FieldOwner } from '../language/field-address.ts';
 import { parseFieldText, parseFieldValue, VARIANT_SEPARATOR, withImpliedUnit } from '../language/field-value.ts';
 import { COMPONENTS, DURATION } from '../language/top-level.ts';
@@ -43,6 +44,7 @@ export class Reader {
   readonly spellings = new Map<string, string>();
   readonly variants: Variant[] = [];
   readonly uncertain: UncertainField[] = [];
+  readonly ambiguous: Record<string, string> = {};
   /** The names of the components whose type is unknown. */
   readonly untyped: string[] = [];
   /** The calls of the endpoints of the component that is being read. */
@@ -184,10 +186,14 @@ export class Reader {
     const context = { field: definition, componentNames: this.componentNames, isInScope: owner.scope !== undefined };
     const spelling = this.spellings.get(path.join('.')) as string;
     const given = withImpliedUnit(spelling, plainValue(node));
+    const source = String(withImpliedUnit(spelling, sourceOf(node)));
+    const ambiguity = ambiguityOf(definition, source);
+    if (ambiguity !== undefined) this.ambiguous[path.join('.')] = ambiguity;
     const isFixed = owner.section === 'document' && definition !== DURATION;
     if (isFixed || typeof given !== 'string' || !VARIANT_SEPARATOR.test(given)) {
       const { value, expected } = parseFieldValue(context, given);
-      if (expected !== undefined) this.reportAt(node, path, `expected ${expected}`);
+      if (expected !== undefined)
+        this.reportAt(node, path, `expected ${expected}${ambiguityAdvice(definition, source)}`);
       else this.noteBounds(definition, given, owner);
       return value;
     }
@@ -196,7 +202,7 @@ export class Reader {
     const values = parsed.map(({ value }) => value);
     const invalid = values.indexOf(undefined);
     // Programs read parameter names from results, so a file with a deprecated key keeps the parameter name that it has always had.
-    const param = formatParam(owner, spelling === definition.key ? spelling : definition.name);
+    const param = formatParam(owner, definition.param ?? (spelling === definition.key ? spelling : definition.name));
     if (invalid >= 0) this.reportAt(node, path, `expected ${parsed[invalid]?.expected}, got ${texts[invalid]}`);
     else if (new Set(texts).size < texts.length)
       this.reportAt(node, path, 'two variants are the same; expected different values');

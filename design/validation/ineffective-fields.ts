@@ -26,6 +26,8 @@ interface Rule {
   readonly when: (component: Component, all: Components) => boolean;
   /** The reason and a suggestion. */
   readonly because: string;
+  /** Replaces "has no effect" if the field still has some. */
+  readonly effect?: string;
 }
 
 const fieldOf = ({ type }: Component, name: string): Field | undefined => findTerm(fieldsOfType(type), name);
@@ -59,6 +61,9 @@ function runsTransactions(one: Component, { name }: Component): boolean {
   const isOutbox = one.type === types.OUTBOX_SERVICE || one.type === types.OUTBOX_RELAY;
   return isCustom(one) || ((hasInbox || isOutbox) && one.calls.some(({ to }) => to === name));
 }
+
+const isOneNode = (one: Component): boolean =>
+  ['instances', 'replicas', 'replication factor'].every((name) => fieldOf(one, name) === undefined);
 
 /** The first rule that matches a field explains it. */
 const RULES: readonly Rule[] = [
@@ -106,6 +111,13 @@ const RULES: readonly Rule[] = [
     when: (one) => settingOf(one, 'counters') !== 'shared',
     because: 'local counters cannot fail; set `counters: shared`',
   },
+  ...[ZONES, REGION].map((place): Rule => ({
+    fields: [place.name],
+    when: (one) => new Set([valueOf(one, place)].flat()).size > 1 && isOneNode(one),
+    because:
+      'this type has a single node, which fails with the first of them; name one, or none for a managed service that survives such outages',
+    effect: 'does not replicate the component',
+  })),
   { fields: ['mttr'], when: lacks('mtbf'), because: 'the nodes never fail; set `mtbf`' },
   {
     fields: ['cores', 'threads', 'service time'],
@@ -224,12 +236,13 @@ function componentWarnings(component: Component, all: Components): readonly Inco
   // A feature that is switched off does what the design says.
   const given = fieldsOfType(component.type).filter(({ key }) => Boolean(component.values[key]));
   return given.flatMap((one): readonly Inconsistency[] => {
-    const reason = rules.find(({ fields, when }) => fields.includes(one.name) && when(component, all))?.because;
-    if (reason === undefined) return [];
+    const rule = rules.find(({ fields, when }) => fields.includes(one.name) && when(component, all));
+    if (rule === undefined) return [];
+    const { because, effect = PARTIAL_EFFECTS[one.name] } = rule;
     const path = pathTo(component, one);
-    return one.name in PARTIAL_EFFECTS
-      ? [{ path, message: `${PARTIAL_EFFECTS[one.name]}, because ${reason}`, isWarning: true }]
-      : noEffectIf(true, path, reason);
+    return effect === undefined
+      ? noEffectIf(true, path, because)
+      : [{ path, message: `${effect}, because ${because}`, isWarning: true }];
   });
 }
 
@@ -253,7 +266,9 @@ function unusedEndpoints(components: readonly Component[]): readonly Inconsisten
 }
 
 function clampedInstances(written: ComponentDesign, all: Components): readonly Inconsistency[] {
-  const initial = initialInstances(all.get(written.name) as Component);
+  const component = all.get(written.name) as Component;
+  if (settingOf(component, 'autoscale') === undefined) return [];
+  const initial = initialInstances(component);
   if ((givenValue(written, INSTANCES) ?? initial) === initial) return [];
   const message = `is outside the range of \`autoscale\`, so the run starts with ${initial}; change it, or \`min\` and \`max\``;
   return [{ path: pathTo(written, INSTANCES), message, isWarning: true }];

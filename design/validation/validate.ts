@@ -4,7 +4,7 @@ import { formatLimit, LIMITS } from '../core/limits.ts';
 import { isDisabled } from '../core/special-values.ts';
 import { isError, type Inconsistency, type Unparsed } from '../framework/validation.ts';
 import { pathOf } from '../language/field-address.ts';
-import { withParams } from '../language/overrides.ts';
+import { ambiguousEntries, withParams } from '../language/overrides.ts';
 import { DURATION } from '../language/top-level.ts';
 import { nodesOf, typedComponents } from '../language/topology.ts';
 import { inconsistencies } from './consistency.ts';
@@ -113,10 +113,10 @@ export function warningsWithParams(design: Design, params: Values): readonly Inc
   let warnings = warningsWith(params);
   for (const variant of design.variants) {
     for (const text of variant.texts) {
-      if (warnings.length === 0) return [];
+      if (warnings.length === 0) break;
       const remaining = new Set(warningsWith({ ...params, [variant.param]: text }).map(({ path }) => path));
       warnings = warnings.filter(({ path }) => remaining.has(path) || path === pathOf(variant));
     }
   }
-  return warnings;
+  return [...ambiguousEntries(design, params), ...warnings];
 }

@@ -62,7 +62,9 @@ export function raft(given: RaftOptions): Actor<RaftState, RaftProtocol> {
     init: () => freshState(settings),
     recover: (disk, ctx) => recoveredState(disk, settings, ctx),
     start(state, ctx) {
-      if (state.broken === '') awaitLeader(settings, ctx);
+      if (state.broken !== '') return;
+      if (state.term === 0 && ctx.self.id === options.firstCandidate) ctx.setTimer('election', 0);
+      else awaitLeader(settings, ctx);
     },
     on: {
       requestVote: (state, message, ctx) => onRequestVote(state, message, settings, ctx),

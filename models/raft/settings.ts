@@ -31,6 +31,11 @@ export interface RaftOptions extends ElectionTimingOptions {
    */
   readonly voters?: readonly string[];
   /**
+   * The ID of a voter that starts the first election at once, so that a new group need not wait for an election timeout.
+   * @defaultValue None.
+   */
+  readonly firstCandidate?: string;
+  /**
    * Whether a server checks that it could win an election before it enters a new term (dissertation §9.6).
    * @defaultValue `true`
    */
@@ -117,6 +122,7 @@ export const RAFT_OPTIONS: OptionFields<RaftOptions> = {
   ...ELECTION_TIMING_OPTIONS,
   nodes: 'a list of nodes',
   voters: true,
+  firstCandidate: true,
   preVote: true,
   checkQuorum: true,
   reads: true,
@@ -176,6 +182,7 @@ export function raftSettings(options: RaftOptions): RaftSettings {
   for (const id of voters) {
     if (!nodes.some((node) => node.id === id)) throw new ConfigError('raft.voters', id, 'the name of one of the nodes');
   }
+  if (options.firstCandidate !== undefined) oneOf(options.firstCandidate, voters, 'raft.firstCandidate');
   const timing = electionTiming(options, 'raft');
   oneOf(reads, ['read-index', 'lease', 'local'], 'raft.reads');
   oneOf(persistence, ['full', 'no-vote'], 'raft.persistence');

@@ -73,7 +73,7 @@ function designFields(fault: Fields): Fields | undefined {
   const isExact = percent === undefined || percent / 100 === probability;
   const isSimple =
     amounts.length < 2 && amounts.every((one) => typeof one === 'string') && Object.keys(unknown).length === 0;
-  if (target === undefined || !isExact || !isSimple || kind === 'kill' || kind === 'jitter') return undefined;
+  if (target === undefined || !isExact || !isSimple || kind === 'jitter') return undefined;
   return {
     [String(kind).replaceAll('-', ' ')]: target,
     id,

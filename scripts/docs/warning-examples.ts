@@ -142,6 +142,12 @@ const FLAWS: readonly WarningExample[] = [
     fix: ['for: reads', 'as: read'],
   },
   {
+    code: 'ambiguous-value',
+    meaning: 'A number or a spelling has two readings.',
+    components: ['api: { type: server, threads: 1.000 }'],
+    fix: ['1.000', '1000'],
+  },
+  {
     code: 'misrouted-work',
     meaning:
       'Groups of workers with different effects share a queue, or a load balancer sends an endpoint to a server that lacks it.',

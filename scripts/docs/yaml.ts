@@ -25,6 +25,7 @@ import {
 } from '../../design/core/value-types.ts';
 import { ACTION_AT, ACTION_TYPES } from '../../design/framework/actions.ts';
 import { CALL_OPTIONS, CONNECTIONS } from '../../design/framework/calls.ts';
+import type { PresetValue } from '../../design/framework/preset.ts';
 import { PLACEMENT } from '../../design/framework/standard-fields.ts';
 import type { ComponentType } from '../../design/framework/component-type.ts';
 import { CALLS } from '../../design/framework/validation.ts';
@@ -55,16 +56,16 @@ function table(head: Row, rows: readonly Row[]): string {
 
 /** The short names of the common value types, with examples. Other types are described in place. */
 const VALUE_FORMS: readonly (readonly [name: string, types: readonly ValueType[], examples: string])[] = [
-  ['duration', [duration, period, after, every, within], '`250us`, `20ms`, `5s`, `2m`, `99h`'],
+  ['duration', [duration, period, after, every, within], '`250us`, `20ms`, `5s`, `2m`, `99h`, `1d`, `15 minutes`'],
   [
     'distribution',
     [distribution],
     '`8ms`, `exponential 8ms`, `between 5ms and 20ms`, `lognormal median 8ms p99 60ms`, `percentiles p0 1ms p50 4ms p99 40ms p100 90ms` (interpolated linearly)',
   ],
-  ['integer', [count, countFromZero, keyCount, deliveryCount], '`3`'],
+  ['integer', [count, countFromZero, keyCount, deliveryCount], '`3`, `1,500`, `10k`, `2M`'],
   ['percentage', [percent], '`80%`'],
   ['factor', [factor], '`10x`'],
-  ['rate', [laterLimit], '`250/s`, `90/min`, `500 rps`'],
+  ['rate', [laterLimit], '`250/s`, `10k/s`, `90 req/min`, `500 rps`, `5/15min`, `1000/day`'],
   ['rate or steps', [steppedLimit], '`250/s`, `[100/s, 400/s from 10s, unlimited from 20s]`'],
   [
     'rate or schedule',
@@ -133,6 +134,9 @@ function componentSection(type: ComponentType): readonly string[] {
   );
   const facts = [
     `Calls: ${callRules(type)}.`,
+    ...(type.presets === undefined
+      ? []
+      : [`[Presets](#presets) with other defaults: ${codeList(type.presets.map(({ name }) => name))}.`]),
     ...(type.notCallable === undefined ? [] : [`It cannot be called: ${type.notCallable}.`]),
     ...(checks.length === 0 ? [] : [`Checks: ${codeList(checks)}.`]),
     ...(companions.length === 0 ? [] : [`Additional nodes, which faults can name: ${companions.join(', ')}.`]),
@@ -168,6 +172,23 @@ function componentSections(): readonly string[] {
     '## Call options',
     'Options are written after the name of the callee: `calls: { db: { timeout: 250ms, retries: 2 } }`. A list can name a callee several times: `calls: [{ cart: { endpoint: get } }, db, { cart: { endpoint: empty } }]`. The parameter `api.cart.timeout` then sets both calls, and `api.cart#2.timeout` the second.',
     fieldTable(CALL_OPTIONS),
+  ];
+}
+
+function presetSections(): readonly string[] {
+  const valueText = ({ field, text, setting, unless }: PresetValue): string =>
+    `${code(`${field.name}: ${text}`)}${unless === undefined ? '' : ` without ${code(unless.name)}`} (${setting})`;
+  const rows = COMPONENT_TYPES.flatMap((type) =>
+    (type.presets ?? []).map(({ name, product, source, values, differences }) => [
+      `${code(name)}, a ${code(type.name)} like [${product}](${source})`,
+      values.map(valueText).join('<br>'),
+      differences.join('<br>'),
+    ]),
+  );
+  return [
+    '## Presets',
+    'These names of products select a type with other defaults. A field in the design overrides them.',
+    table(['Type and source', "Defaults (the product's setting)", 'Remaining differences'], rows),
   ];
 }
 
@@ -286,12 +307,13 @@ export function yamlPages(): Record<string, string> {
       VALUE_FORMS.map(([name, , examples]) => [name, examples]),
     ),
     [
-      '- Letter case does not matter in keys and keywords, and dashes or underscores can replace spaces.',
+      '- Letter case does not matter in keys and keywords, and dashes, underscores, dots or camel case can replace spaces. A key that ends in `ms`, as in `session.timeout.ms: 6000`, takes a bare number.',
       '- `2 | 3` lists variants. The first is the default, and `--param api.instances=3` selects another. Every other field is a parameter too.',
       '- An uncertain value is `4 (3 to 6)` or `2 (2 to unlimited)` for `cores`, `threads`, `concurrency` and `pool`, and `exponential 25ms ±4%` (or `+-4%`) for a distribution. Runs use the estimate.',
       '- Where the tables list them, `none` means absent or zero, `never` means that the event does not happen, and `unlimited` means no limit.',
     ].join('\n'),
     ...componentSections(),
+    ...presetSections(),
     '## Network',
     'These fields go under `network`.',
     fieldTable(NETWORK_FIELDS),

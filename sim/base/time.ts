@@ -8,7 +8,7 @@ import { ConfigError } from './errors.ts';
 /** An instant or a duration in integer microseconds of virtual time. */
 export type Micros = number & { readonly __unit?: 'µs' };
 
-/** A duration: integer microseconds, or a string such as `"250ms"`, `"1.5s"`, `"10us"`, `"2m"` or `"1h"`. */
+/** A duration: integer microseconds, or a string such as `"250ms"`, `"1.5s"`, `"10us"`, `"2m"`, `"1h"` or `"1d"`. */
 export type Duration = Micros | string;
 
 /** The latest instant that a run can reach, 2^52 µs. It also stands for "never". */
@@ -33,6 +33,7 @@ const UNITS: Readonly<Record<string, number>> = {
   m: 60_000_000,
   min: 60_000_000,
   h: 3_600_000_000,
+  d: 86_400_000_000,
 };
 
 /**
@@ -46,7 +47,7 @@ export function parseDuration(value: unknown, field: string): Micros {
     throw new ConfigError(field, value, `${expected}: an integer number of microseconds from 0 to 2^52`);
   }
   if (typeof value !== 'string') throw new ConfigError(field, value, expected);
-  const match = /^(\d+(?:\.\d+)?)\s*(us|µs|ms|s|min|m|h)$/.exec(value.trim());
+  const match = /^(\d+(?:\.\d+)?)\s*(us|µs|ms|s|min|m|h|d)$/.exec(value.trim());
   // A string needs a unit, so the error does not suggest a bare number.
   if (match === null) throw new ConfigError(field, value, 'a duration with its unit, such as "250ms", "1.5s" or "2m"');
   const exact = Number(match[1]) * (UNITS[match[2] as string] as number);

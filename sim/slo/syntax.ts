@@ -13,7 +13,8 @@ export interface Syntax<T = unknown> {
 }
 
 export const NUMBER = String.raw`\d+(?:[.,]\d+)?`;
-export const SPAN = String.raw`${NUMBER} ?(?:us|µs|ms|s|sec|min|m|h)`;
+export const TIME_UNIT = '(?:(?:second|sec|minute|min|hour|hr|day)s?|[uµm]s|[smhd])';
+export const SPAN = `${NUMBER} ?${TIME_UNIT}`;
 
 /** A list of one value stands for that value. Other lists and maps have no text. */
 const scalarText = (given: unknown): string =>
@@ -50,7 +51,8 @@ export function phrase<T>(
 export function span(text: string | undefined): number | undefined {
   if (text === undefined) return undefined;
   try {
-    return parseDuration(text.replaceAll(' ', '').replace(/sec$/, 's'), 'duration');
+    // `normalise` turns the micro sign into a Greek letter. A word stands for its first letter.
+    return parseDuration(text.replace('\u03bc', 'u').replace(/(?!ms)([smhd])[a-z]+$/, '$1'), 'duration');
   } catch {
     return undefined;
   }

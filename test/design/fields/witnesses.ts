@@ -51,6 +51,7 @@ export const COMPONENT_WITNESSES: Witnesses = {
   ...LOG_WITNESSES,
   zones: ['a, b', 'other: { type: server, zones: b }', fault('zone outage: b', '1s')],
   region: ['a, b', 'other: { type: server, region: b }', fault('region outage: b', '1s')],
+  'raft store: heartbeat interval': ['20ms, 200ms'],
   mtbf: ['1h, 100h'],
   mttr: ['1m, 2h', 'it: { mtbf: 10h }'],
   cost: ['2, 7'],
