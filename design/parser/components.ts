@@ -9,6 +9,7 @@ import { CALL_PARALLEL, TIMES } from '../framework/call-fields.ts';
 import { CALL_OPTIONS } from '../framework/calls.ts';
 import type { ComponentType } from '../framework/component-type.ts';
 import type { Preset } from '../framework/preset.ts';
+import { INSTANCES } from '../framework/standard-fields.ts';
 import { callKey, CALLS, numbered } from '../framework/validation.ts';
 import { COMPONENT_TYPES, customType, fieldsOfType, isBuiltIn } from '../language/component-types.ts';
 import { pathOf } from '../language/field-address.ts';
@@ -61,7 +62,15 @@ function readComponent(
       .flatMap((one) => readCalls(reader, name, reader.unlessNone(one.node), one.path, { endpoint: one.endpoint })),
   ];
   if (values[CALL_PARALLEL.key] === undefined) for (const call of calls) noteFanOut(reader, name, call);
+  if (type.spreadsKeys === true && Number(values[INSTANCES.key]) > 1) noteShards(reader, name);
   return [{ name, is: type.key, ...(preset && { preset: preset.name }), values: { ...values, ...options }, calls }];
+}
+
+/** `replicas` is a synonym of `instances`, as in Kubernetes, but suggests copies of the data. */
+function noteShards(reader: Reader, part: string): void {
+  const path = pathOf({ part, field: INSTANCES.key });
+  if (reader.spellings.get(path) !== 'replicas') return;
+  reader.ambiguous[path] = 'these nodes divide the keys and hold no copies; write `instances`, or use a store with `replicas`';
 }
 
 /** `fan out` is a synonym of `times`, but suggests parallel calls. */

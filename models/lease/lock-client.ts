@@ -1,4 +1,5 @@
 /** A client of the replicated lock service. It acquires and releases a lock through any of the servers. */
+import { Behaviour } from '../../sim/base/behaviour.ts';
 import {
   CallError,
   ConfigError,
@@ -42,6 +43,11 @@ const LOCK_USE: OptionFields<LockUse> = {
 /** The maximum fraction of its lease that a holder uses. */
 const USED = 0.5;
 
+export interface LockUser {
+  /** The index of the lock server to try first, if not 0. */
+  lockServer?: number;
+}
+
 export interface HeldLock {
   readonly token: number;
   /** The time at which to release the lock, on the holder's own clock. It is well before the lease expires. */
@@ -64,27 +70,31 @@ export class LockClient {
   }
 
   /** Acquires the lock. Fails with `held` while another client holds it. */
-  *take<S>(ctx: Context<S>): Flow<HeldLock> {
+  *take<S extends LockUser>(ctx: Context<S>): Flow<HeldLock> {
     const asked = ctx.clock.monotonic;
     const request = { resource: this.resource, holder: ctx.self.id };
-    const grant: LeaseGrant = yield* this.ask((node) => ctx.call(node, 'lock', request, { timeout: this.deadline }));
+    const grant: LeaseGrant = yield* this.ask(ctx, (node) => ctx.call(node, 'lock', request, { timeout: this.deadline }));
     return { token: grant.token, giveBackAt: asked + Math.floor(grant.term * USED) };
   }
 
-  *giveBack<S>({ token }: HeldLock, ctx: Context<S>): Flow {
+  *giveBack<S extends LockUser>({ token }: HeldLock, ctx: Context<S>): Flow {
     const request = { resource: this.resource, holder: ctx.self.id, token };
     // If the release fails, the lease simply expires.
-    yield* attempt(this.ask((node) => ctx.call(node, 'unlock', request, { timeout: this.deadline })));
+    yield* attempt(this.ask(ctx, (node) => ctx.call(node, 'unlock', request, { timeout: this.deadline })));
   }
 
-  /** Tries the servers in turn until one responds, or rejects for a reason other than `not-leader`. */
-  private *ask<T>(call: (node: NodeRef<LockProtocol>) => Op<T>): Flow<T> {
+  /** Tries the servers in turn until one responds, or rejects for a reason other than `not-leader`. After a timeout, later requests start at the next one. */
+  private *ask<S extends LockUser, T>(ctx: Context<S>, call: (node: NodeRef<LockProtocol>) => Op<T>): Flow<T> {
+    const { length } = this.service;
+    const first = ctx.state.lockServer ?? 0;
     for (let i = 0; ; i++) {
       try {
-        return yield* call(this.service[i] as NodeRef<LockProtocol>);
+        return yield* call(this.service[(first + i) % length] as NodeRef<LockProtocol>);
       } catch (error) {
         const isElsewhere = error instanceof CallError && (!error.definite || error.code === 'not-leader');
-        if (!isElsewhere || i + 1 >= this.service.length) throw error;
+        if (isElsewhere && error.kind === 'timeout' && ctx.behaviour > Behaviour.v0_6)
+          ctx.update((state) => (state.lockServer = (first + i + 1) % length));
+        if (!isElsewhere || i + 1 >= length) throw error;
       }
     }
   }

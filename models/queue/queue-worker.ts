@@ -29,7 +29,7 @@ import {
   type OptionFields,
 } from '../../sim/index.ts';
 import { merged } from '../base/merged.ts';
-import { LockClient, type HeldLock, type LockUse } from '../lease/lock-client.ts';
+import { LockClient, type HeldLock, type LockUse, type LockUser } from '../lease/lock-client.ts';
 import { asRead, type ComponentRequest } from '../base/component-request.ts';
 import { Downstream } from '../server/downstream.ts';
 import type { DownstreamCall } from '../server/server-options.ts';
@@ -122,7 +122,7 @@ const QUEUE_WORKER_OPTIONS: OptionFields<QueueWorkerOptions> = {
   role: true,
 };
 
-export interface WorkerState {
+export interface WorkerState extends LockUser {
   /** The id of this worker until its next crash. */
   session: string;
   /** The number of jobs that it has generated. */

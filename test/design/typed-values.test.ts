@@ -97,6 +97,7 @@ test.each([
   [`${CLIENTS}, rps: 1.500`, /\b1\.5 or 1500\b/],
   ['type: cache, capacity: 10.000', /\b10 or 10000\b/],
   ['type: server, calls: { api: { fan out: 3 } }', /parallel/],
+  ['type: redis, replicas: 2', /instances/],
   ['type: kv store, replicas: 1, read preference: secondary', /replicas/],
 ])('`%s` is accepted with a warning', (fields, readings) => {
   expect(ambiguities(fields)).toEqual([expect.stringMatching(readings)]);
