@@ -1,11 +1,14 @@
 /** Checks what the instances of a rate limiter admit together, in true time. */
 import { held, violated, type CheckOutcome } from '../../models/base/end-check.ts';
+import type { AdjustableLimiterState } from '../../models/limiter/adjustable-limiter.ts';
 import type { Admission } from '../../models/limiter/policy.ts';
 import { appendTo } from '../../sim/base/collections.ts';
 import { unevaluated } from '../../sim/base/undecided.ts';
 import {
   instantText,
+  parseDuration,
   parsePeriod,
+  s,
   type Check,
   type Duration,
   type Micros,
@@ -23,65 +26,137 @@ export interface AdmittedRateOptions {
   readonly targets: readonly NodeRef[];
   /** Returns the key that a request is counted under. */
   readonly keyOf?: (message: string, payload: unknown) => string;
-  /** The store of shared counters, whose decisions count instead of the forwarded requests. */
-  readonly shared?: { readonly store: NodeRef; readonly failsOpen: boolean };
+  /** The store of shared counters. A request that it admits counts at the time of its decision. `failsOpen` is ignored. */
+  readonly shared?: { readonly store: NodeRef | readonly NodeRef[]; readonly failsOpen?: boolean };
+  /** The later limits of an `adjustableLimiter`, in order of time. Each applies once an instance has it, and after 1 s at the latest. */
+  readonly changes?: readonly { readonly at: Duration; readonly rate: number; readonly per: Duration }[];
   /** At most `rate` in any period `per` or, with `burst`, that many more than the rate allows in any period. */
   readonly limit: { readonly rate: number; readonly per: Duration; readonly burst?: number };
 }
 
-function watchAdmissions(
-  { limiters, targets, keyOf, shared }: AdmittedRateOptions,
-  view: RunView,
-): ReadonlyMap<string, readonly Micros[]> {
-  const times = new Map<string, Micros[]>();
-  const counted = new WeakSet<object>();
-  for (const node of shared === undefined ? targets : [shared.store])
-    view.observe?.(node, (event, call, at, response) => {
-      const { callerNode, message, payload } = call;
-      if (message === 'health' || counted.has(call) || !limiters.some(({ id }) => id === callerNode?.id)) return;
-      if (shared === undefined) {
-        if (event === 'sent') appendTo(times, keyOf?.(message, payload) ?? '', at);
-        return;
-      }
-      // A leaky bucket lets a request pass only after its delay.
-      const { admitted, delay = 0 }: Partial<Admission> =
-        event === 'replied' ? (response as Admission) : { admitted: event === 'failed' && shared.failsOpen };
-      if (admitted || event === 'failed') counted.add(call);
-      if (admitted) appendTo(times, (payload as { readonly key: string }).key, at + delay);
-    });
-  return times;
+interface Limit {
+  readonly rate: number;
+  readonly per: Micros;
+  readonly burst?: number;
 }
 
-function outcomeOf(
-  admissions: ReadonlyMap<string, readonly Micros[]>,
-  limit: AdmittedRateOptions['limit'],
-): CheckOutcome {
-  const { rate, burst } = limit;
-  const per = parsePeriod(limit.per, 'admittedRate.limit.per');
-  let worst = { key: '', from: 0, to: 0, admitted: 0, allowed: Infinity };
-  for (const [key, unsorted] of admissions) {
-    const times = unsorted.toSorted((a, b) => a - b);
-    let first = 0;
-    for (const [i, to] of times.entries()) {
-      const elapsed = (): Micros => to - (times[first] as Micros);
-      if (burst === undefined) while (elapsed() >= per) first++;
-      else if ((i - first) * per <= rate * elapsed()) first = i;
-      const admitted = i - first + 1;
-      const allowed = burst === undefined ? rate : burst + Math.floor((rate * elapsed()) / per);
-      if (admitted - allowed > worst.admitted - worst.allowed)
-        worst = { key, from: to - elapsed(), to, admitted, allowed };
+/** The times of the admissions under one limit, by key. */
+interface Period {
+  readonly from: Micros;
+  readonly limit: Limit;
+  readonly times: Map<string, Micros[]>;
+}
+
+const periodOf = (limit: AdmittedRateOptions['limit'], from: Duration): Period => ({
+  from: parseDuration(from, 'admittedRate.changes.at'),
+  limit: { ...limit, per: parsePeriod(limit.per, 'admittedRate.limit.per') },
+  times: new Map(),
+});
+
+/** Returns a function that removes the oldest decision of the store for an instance and a key, and returns its time. */
+function watchDecisions(
+  { shared }: AdmittedRateOptions,
+  view: RunView,
+): (limiter: string, key: string) => Micros | undefined {
+  const decidedAt = new WeakMap<object, Micros>();
+  const received = new Map<string, Micros[]>();
+  for (const store of [shared?.store ?? []].flat())
+    view.observe?.(store, (event, call, at, response) => {
+      if (call.message !== 'admit') return;
+      if (event === 'replied') {
+        const { admitted, delay } = response as Admission;
+        // A leaky bucket lets a request pass only after its delay.
+        if (admitted) decidedAt.set(call, at + delay);
+      } else if (event === 'succeeded' && decidedAt.has(call)) {
+        const { key } = call.payload as { readonly key: string };
+        appendTo(received, `${call.callerNode?.id} ${key}`, decidedAt.get(call) as Micros);
+      }
+    });
+  return (limiter, key) => received.get(`${limiter} ${key}`)?.shift();
+}
+
+/** The time that a new limit may take to reach an instance. */
+const PROPAGATION = s(1);
+
+function periodAt(at: Micros, periods: readonly Period[], state: AdjustableLimiterState | undefined): Period {
+  const candidates = periods.filter(
+    ({ from }, i) => from <= at && at < (periods[i + 1]?.from ?? Infinity) + PROPAGATION,
+  );
+  return (
+    candidates.findLast(({ limit }) => limit.rate === state?.rate && limit.per === state.per) ??
+    (candidates.at(-1) as Period)
+  );
+}
+
+function watchAdmissions(options: AdmittedRateOptions, view: RunView): readonly Period[] {
+  const { limiters, targets, keyOf, changes = [] } = options;
+  const first = periodOf(options.limit, 0);
+  const periods = [first, ...changes.map(({ at, rate, per }) => periodOf({ rate, per, burst: rate }, at))];
+  const takeDecision = watchDecisions(options, view);
+  for (const target of targets)
+    view.observe?.(target, (event, { callerNode, message, payload }, at) => {
+      if (event !== 'sent' || message === 'health') return;
+      const limiter = limiters.find(({ id }) => id === callerNode?.id);
+      if (limiter === undefined) return;
+      const key = keyOf?.(message, payload) ?? '';
+      const { times } = changes.length === 0 ? first : periodAt(at, periods, view.state(limiter));
+      appendTo(times, key, takeDecision(limiter.id, key) ?? at);
+    });
+  return periods;
+}
+
+interface Peak {
+  readonly key: string;
+  readonly from: Micros;
+  readonly to: Micros;
+  readonly admitted: number;
+  readonly allowed: number;
+}
+
+const NO_PEAK: Peak = { key: '', from: 0, to: 0, admitted: 0, allowed: Infinity };
+
+/** Returns the interval in which the admissions exceed their limit most, or come closest to it, or else the busiest window. */
+function peakOf(periods: readonly Period[], by: 'excess' | 'window'): Peak {
+  const scoreOf = ({ admitted, allowed }: Peak): number => (by === 'window' ? admitted : admitted - allowed);
+  let worst = NO_PEAK;
+  for (const period of periods) {
+    const { rate, per, burst } = period.limit;
+    for (const [key, unsorted] of period.times) {
+      const times = unsorted.toSorted((a, b) => a - b);
+      let first = 0;
+      for (const [i, to] of times.entries()) {
+        const elapsed = (): Micros => to - (times[first] as Micros);
+        if (burst === undefined || by === 'window') while (elapsed() >= per) first++;
+        else if ((i - first) * per <= rate * elapsed()) first = i;
+        const admitted = i - first + 1;
+        const allowed = burst === undefined ? rate : burst + Math.floor((rate * elapsed()) / per);
+        const peak = { key, from: to - elapsed(), to, admitted, allowed };
+        if (scoreOf(peak) > scoreOf(worst)) worst = peak;
+      }
     }
   }
-  const { key, from, to, admitted, allowed } = worst;
+  return worst;
+}
+
+function describePeak({ key, from, to, admitted, allowed }: Peak): string {
+  const owner = key && ` for ${key}`;
+  const requests = admitted === 1 ? `1 request${owner} was` : `${admitted} requests${owner} were`;
+  const when = from === to ? `at ${instantText(to)}` : `from ${instantText(from)} to ${instantText(to)}`;
+  return `${requests} admitted ${when}, and ${allowed} ${allowed === 1 ? 'is' : 'are'} allowed`;
+}
+
+function outcomeOf(periods: readonly Period[]): CheckOutcome {
+  const peak = peakOf(periods, 'excess');
+  const { to, admitted, allowed } = peak;
   if (admitted === 0) return unevaluated('no request was admitted');
-  const sentence = `${admitted} requests${key && ` for ${key}`} were admitted from ${instantText(from)} to ${instantText(to)}, and ${allowed} are allowed`;
-  return admitted > allowed
-    ? violated(sentence, {
-        at: to,
-        operations: [],
-        facts: { admitted, allowed, kind: 'limit exceeded' },
-      })
-    : held(`at the peak, ${sentence}`);
+  if (admitted > allowed)
+    return violated(describePeak(peak), {
+      at: to,
+      operations: [],
+      facts: { admitted, allowed, kind: 'limit exceeded' },
+    });
+  // Evenly spaced requests use none of the burst, so their busiest window is shown.
+  return held(`at the peak, ${describePeak(admitted === 1 ? peakOf(periods, 'window') : peak)}`);
 }
 
 /** Checks that the instances of a rate limiter together admit no more requests for a key than a limit allows. */
@@ -91,7 +166,7 @@ export const admittedRate = (options: AdmittedRateOptions): Check => ({
   promise: 'no more requests are admitted than the limit allows',
   needsHistory: false,
   begin(view) {
-    const admissions = watchAdmissions(options, view);
-    return { finish: () => ({ check: options.name, kind: 'history', ...outcomeOf(admissions, options.limit) }) };
+    const periods = watchAdmissions(options, view);
+    return { finish: () => ({ check: options.name, kind: 'history', ...outcomeOf(periods) }) };
   },
 });

@@ -1,5 +1,5 @@
 /** The `cache` component. */
-import { cacheServer } from '../../models/cache/cache-server.ts';
+import { cacheServer, type CacheServerOptions } from '../../models/cache/cache-server.ts';
 import { cache, type CacheOptions } from '../../models/cache/cache.ts';
 import type { ExpiryOptions } from '../../models/cache/expiry.ts';
 import { fifo } from '../../models/cache/fifo.ts';
@@ -13,32 +13,42 @@ import { requestCalls } from '../../models/server/request-calls.ts';
 import type { Micros } from '../../sim/index.ts';
 import type { ComponentDesign } from '../core/design.ts';
 import { field, isSet, valueOf, type Field } from '../core/field.ts';
+import { isLegacy } from '../core/legacy.ts';
 import { LIMITS, MAX_DURATION, upTo } from '../core/limits.ts';
 import { ABSENT, noLimit } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
-import { after, keyCount, oneOf, percent, period } from '../core/value-types.ts';
+import { after, keyCount, oneOf, percent, period, yesOrNo } from '../core/value-types.ts';
 import { flushCache } from '../framework/action-handlers.ts';
+import { actionsOn, NEW_SCALE, SCALE, type ActionHandler } from '../framework/actions.ts';
 import {
   CACHE_SHARDING,
+  CACHE_VIRTUAL_NODES,
   cacheNodesOf,
   HIT_RATE,
   LOOKUP_TIME,
+  membershipsOf,
   placementOf,
   WRITE_POLICY,
 } from '../framework/cache-calls.ts';
 import { CIRCUIT_BREAKER } from '../framework/call-fields.ts';
 import { BACKOFF, CALL_TIMEOUT, downstreamCalls, onlyCall, RETRIES } from '../framework/calls.ts';
 import { IN_LEDGER, linearizabilityCheck } from '../framework/component-checks.ts';
+import { initialInstances, withController } from '../framework/controller.ts';
 import { listedCacheProblems } from '../framework/listed-caches.ts';
+import { preset } from '../framework/preset.ts';
 import { CALL_READ_FROM, isProxy } from '../framework/replication.ts';
 import { CAPACITY, CLOCK, clockOptionOf, CORES, cpuOf, instancesField } from '../framework/standard-fields.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
-import { asNode, defined, refOf, type Site } from '../framework/site.ts';
-import { pathTo, problemIf, type Inconsistency } from '../framework/validation.ts';
+import { asNode, defined, refOf, refsOf, type Site } from '../framework/site.ts';
+import { noEffectIf, pathTo, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
 import type { TableHolding } from '../ledger/account.ts';
 import { withUnflushed } from '../observation/state-readers.ts';
 
-const NODES = instancesField('The number of nodes. Callers spread the keys over those in their region.', { max: 100 });
+const MAX_NODES = 100;
+
+const NODES = instancesField('The number of nodes. Callers spread the keys over those in their region.', {
+  max: MAX_NODES,
+});
 const WORKING_SET = field(
   'working set',
   keyCount,
@@ -81,9 +91,20 @@ const SINGLE_FLIGHT = field(
   { default: 'no', key: 'on miss', synonyms: ['singleflight', 'request coalescing'] },
 );
 
-/** Returns whether anything in a cache expires: its entries, or the leases of `single flight`. */
-export const expires = (cache: Component): boolean =>
-  valueOf(cache, TTL) !== undefined || valueOf(cache, SINGLE_FLIGHT) === 'one loads';
+const LEASES = field(
+  'leases',
+  yesOrNo,
+  'Whether a loaded value is rejected if its key was written during the load. This prevents a stale refill with cache-aside.',
+  { default: 'no' },
+);
+
+function tokensOf(cache: Component): NonNullable<CacheServerOptions<never>['tokens']> {
+  if (valueOf(cache, SINGLE_FLIGHT) !== 'one loads') return valueOf(cache, LEASES) ? 'shared' : 'none';
+  return valueOf(cache, LEASES) || isLegacy(cache) ? 'exclusive' : 'advisory';
+}
+
+/** Returns whether anything in a cache expires: its entries, its leases, or the locks of `single flight`. */
+export const expires = (cache: Component): boolean => valueOf(cache, TTL) !== undefined || tokensOf(cache) !== 'none';
 
 const writesBack = (component: ComponentDesign): boolean => valueOf(component, WRITE_POLICY) === 'write back';
 
@@ -113,10 +134,46 @@ const unsupported = (component: Component, fields: readonly Field[], reason: str
     problemIf(valueOf(component, one) !== one.fallback, pathTo(component, one), `${reason}; remove \`${one.name}\``),
   );
 
+const ringWarnings = (cache: Component, design: Validation): readonly Inconsistency[] =>
+  noEffectIf(
+    isSet(cache, CACHE_VIRTUAL_NODES) &&
+      (valueOf(cache, CACHE_SHARDING) === 'modulo' || design.valuesOf(cache, NODES).every((nodes) => nodes === 1)),
+    pathTo(cache, CACHE_VIRTUAL_NODES),
+    'there is no hash ring; set several `instances` with `sharding: consistent hash`',
+  );
+
+/** Returns the number of nodes that a cache ever has. */
+const totalNodes = (cache: Component): number => new Set(membershipsOf(cache).flatMap(({ nodes }) => nodes)).size;
+
+/** Callers know the times of the changes, so the operator only announces them. */
+const scaleCache: ActionHandler = {
+  type: SCALE,
+  initialValue: initialInstances,
+  validate(action, cache) {
+    if (writesBack(cache)) return [{ message: 'a write-back cache is one node; use another `write policy`' }];
+    const message = `expected at least 1 node, and at most ${MAX_NODES} different nodes during the run`;
+    return valueOf(action, NEW_SCALE) === 0 || totalNodes(cache) > MAX_NODES ? [{ field: NEW_SCALE, message }] : [];
+  },
+  steps: (action, { name }) => [{ label: `scale ${name} to ${valueOf(action, NEW_SCALE)}`, orders: [] }],
+};
+
+const REDIS = preset({
+  name: 'redis',
+  product: 'Redis 7',
+  source: 'https://redis.io/docs/latest/commands/expire/',
+  values: [{ field: CLOCK, text: 'wall', setting: 'EXPIRE' }],
+  differences: [
+    'A full node evicts keys, as with `maxmemory-policy allkeys-lru`; the default of Redis is `noeviction`.',
+    'There are no snapshots and no replicas, so a restarted node is empty.',
+    'Callers shard the keys, and `scale` copies none; Redis Cluster migrates them.',
+  ],
+});
+
 const COMMON: Omit<ComponentType, 'build'> = {
   ...term('cache', { synonyms: ['redis', 'memcached'] }),
   description:
     'An in-memory cache. For cache-aside, list it under `calls` before the store that it caches, or name it in the `cache` option of a call; a call with no store after it is a plain lookup. For read-through, call only the cache, and let it call the store.',
+  presets: [REDIS],
   fields: [
     NODES,
     CAPACITY,
@@ -128,7 +185,9 @@ const COMMON: Omit<ComponentType, 'build'> = {
     HIT_RATE,
     WORKING_SET,
     SINGLE_FLIGHT,
+    LEASES,
     CACHE_SHARDING,
+    CACHE_VIRTUAL_NODES,
     FLUSH_INTERVAL,
     LOOKUP_TIME,
     CORES,
@@ -139,6 +198,11 @@ const COMMON: Omit<ComponentType, 'build'> = {
     options: [CALL_TIMEOUT, RETRIES, BACKOFF, CIRCUIT_BREAKER, CALL_READ_FROM],
   },
   spreadsKeys: true,
+  actions: [scaleCache],
+  derive: (cache) =>
+    actionsOn(cache, SCALE).length === 0 || writesBack(cache)
+      ? cache.values
+      : withController(cache, initialInstances(cache), totalNodes(cache)),
   rejectCaller: (caller, cache, design) =>
     isProxy(caller) && design.valuesOf(cache, NODES).some((nodes) => nodes > 1)
       ? `type ${caller.type.name} cannot route requests to the node that holds their key; put a server in front of "${cache.name}"`
@@ -146,13 +210,27 @@ const COMMON: Omit<ComponentType, 'build'> = {
 };
 
 const cacheTtl = (component: Component): Micros => valueOf(component, TTL) ?? Infinity;
-const HOLDS_VALUES = 'a cache that calls its store hits only the keys that it holds';
+
+const readThroughProblems = (cache: Component, design: Validation): readonly Inconsistency[] => [
+  ...unsupported(cache, [HIT_RATE, WORKING_SET], 'a cache that calls its store hits only the keys that it holds'),
+  ...ringWarnings(cache, design),
+  ...noEffectIf(
+    isSet(cache, LEASES),
+    pathTo(cache, LEASES),
+    'a cache that calls its store always discards a load that a write overlaps; remove it',
+  ),
+  ...problemIf(
+    design.valuesOf(cache, WRITE_POLICY).includes('cache aside'),
+    pathTo(cache, WRITE_POLICY),
+    'a cache that calls its store is read-through; move the store to the `calls` of its callers, or use `invalidate`',
+  ),
+];
 
 const READ_THROUGH: ComponentType = {
   ...COMMON,
   probes: {},
   cacheTtl,
-  validate: (component) => unsupported(component, [HIT_RATE, WORKING_SET], HOLDS_VALUES),
+  validate: readThroughProblems,
   build(component, site) {
     const use = site.use({ cache, singleFlight });
     const policy = valueOf(component, WRITE_POLICY);
@@ -181,13 +259,20 @@ const WRITE_BACK: ComponentType = {
     const holding = store.type.holding?.({ ...subject, component: store });
     const { shards } = holding as TableHolding;
     const node = refOf(subject, subject.component.name);
-    const rows = subject.use({ withUnflushed }).withUnflushed(node, ...shards.map((shard) => shard.rows));
-    return { unit: 'writes', shards: [{ nodes: [node], rows }], keepers: shards.flatMap(({ nodes }) => nodes) };
+    const stored = shards.map((shard) => shard.rows);
+    const rows = subject.use({ withUnflushed }).withUnflushed(node, ...stored);
+    const every = valueOf(subject.component, FLUSH_INTERVAL);
+    return {
+      unit: 'writes',
+      shards: [{ nodes: [node], rows }],
+      keepers: shards.flatMap(({ nodes }) => nodes),
+      ...(!isLegacy(subject.component) && { writeBack: { node, every, stored } }),
+    };
   },
   validate(component, design) {
     const { type } = design.components.get(onlyCall(component).to) ?? component;
     return [
-      ...unsupported(component, [HIT_RATE, WORKING_SET], HOLDS_VALUES),
+      ...readThroughProblems(component, design),
       ...unsupported(
         component,
         [NODES, TTL, SINGLE_FLIGHT],
@@ -227,30 +312,37 @@ export const CACHE: ComponentType = {
       pathTo(component, WORKING_SET),
       '`working set` applies only to a cache with a `hit rate`; set one, or use the `keys` of the clients',
     ),
+    ...ringWarnings(component, design),
     ...listedCacheProblems(component, design),
   ],
   isCache: true,
-  actions: [flushCache],
+  actions: [flushCache, scaleCache],
   cacheTtl,
-  build(component, site) {
+  build(component, site, index) {
     const use = site.use({ cacheServer });
     return asNode({
       ...(isSet(component, CORES) ? cpuOf(component) : {}),
       actor: use.cacheServer({
         ...tableOptions(component, site),
-        tokens: valueOf(component, SINGLE_FLIGHT) === 'one loads' ? 'exclusive' : 'none',
+        tokens: tokensOf(component),
         ...expiryOptions(component),
         ...(expires(component) ? clockOptionOf(component) : {}),
-        ...hitRateOptions(component, site),
+        ...hitRateOptions(component, site, index),
       }),
     });
   },
 };
 
-function hitRateOptions(component: Component, site: Site): HitRateOptions {
+function hitRateOptions(component: Component, site: Site, index: number): HitRateOptions {
   const hitRate = valueOf(component, HIT_RATE);
   if (hitRate === undefined) return {};
-  const peers = cacheNodesOf(component.name, site);
-  const workingSet = valueOf(component, WORKING_SET);
-  return { hitRate, workingSet, ...(peers.length > 1 ? { placement: placementOf(component.name, site) } : {}) };
+  const [first, ...later] = cacheNodesOf(component, site);
+  const self = refsOf(site, component.name)[index];
+  const resizedTo = later.find(({ nodes }) => nodes.some(({ id }) => id === self?.id))?.nodes.length;
+  const isSharded = first.nodes.length > 1 || resizedTo !== undefined;
+  return {
+    hitRate,
+    workingSet: valueOf(component, WORKING_SET),
+    ...(isSharded && { placement: placementOf(component, first.nodes, site), ...defined({ resizedTo }) }),
+  };
 }

@@ -9,7 +9,7 @@ import { after } from '../core/value-types.ts';
 import { CALL_TIMEOUT, onlyCall } from '../framework/calls.ts';
 import { CAPACITY, instancesField } from '../framework/standard-fields.ts';
 import type { ComponentType } from '../framework/component-type.ts';
-import { retriesFailures, retryOnField } from '../framework/optimism.ts';
+import { finalCodesOf, retriesFailures, retryOnField } from '../framework/optimism.ts';
 import { asNode, refsOf } from '../framework/site.ts';
 
 const EDGES = instancesField('The number of edge servers.');
@@ -19,7 +19,7 @@ const TTL = field('ttl', after, 'The time for which an edge serves a cached resp
   keywords: noLimit(FOREVER),
 });
 const RETRY_ON = retryOnField(
-  'The failures after which a read goes to the next instance of the origin, each with those before it: no response, a rejection, and an `error rate`. Writes are not retried.',
+  'The failures after which a read goes to the next instance of the origin, each with those before it: no response, a rejection, and an `error rate`. Writes are not retried, and the rejections of a rate limiter only if this field is set.',
 );
 
 export const CDN: ComponentType = {
@@ -43,6 +43,7 @@ export const CDN: ComponentType = {
         upstreams: [...upstreams.slice(first), ...upstreams.slice(0, first)],
         asks: true,
         retryOn: valueOf(component, RETRY_ON),
+        ...finalCodesOf(RETRY_ON, component, site),
         capacity: valueOf(component, CAPACITY),
         policy: use.lru(),
         defaultTtl: valueOf(component, TTL),

@@ -20,6 +20,7 @@ import {
 import { ABSENT, FOREVER, forever, isDisabled, never, noLimit, none } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
 import { count, distribution, period } from '../core/value-types.ts';
+import { hashesUsers } from '../framework/backend-choice.ts';
 import { CALL_CACHE, CLIENT_CALL_OPTIONS, clientCallOptions, onlyCall, routingTo } from '../framework/calls.ts';
 import type { Component, ComponentType, Usage } from '../framework/component-type.ts';
 import { rateOption, requestCounter } from '../framework/load-profile.ts';
@@ -34,6 +35,7 @@ import {
 import { asNode, refsOf, WARM_UP, type Site } from '../framework/site.ts';
 import { SERVICE_TIME } from '../framework/standard-fields.ts';
 import { pathTo, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
+import { limitsUsers } from './rate-limiter.ts';
 
 const NO_REQUESTS: RateSchedule = [
   [0, 0],
@@ -114,9 +116,11 @@ export const CLIENTS: ComponentType = {
     const use = site.use({ client, requestMix });
     const call = onlyCall(component);
     const callee = site.components.get(call.to) as Component;
+    const namesUsers =
+      isSet(component, USERS) && [...site.components.values()].some((one) => hashesUsers(one) || limitsUsers(one));
     return asNode({
       actor: use.client<ComponentProtocol>({
-        ...use.requestMix(requestMixOptions(component, site)),
+        ...use.requestMix({ ...requestMixOptions(component, site), ...(namesUsers && { users: 'workload' }) }),
         target: callee.type.locator?.<ComponentProtocol>(callee, site) ?? refsOf<ComponentProtocol>(site, call.to),
         ...routingTo(call, site),
         ...clientCallOptions(call, site),

@@ -9,7 +9,15 @@ import { either, mapped, record, yesForDefaults } from '../core/record-types.ts'
 import { ABSENT, never, none, unlimited } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
 import { count, countFromZero, every, nameList, oneOf, percent, period, yesOrNo } from '../core/value-types.ts';
-import { choiceOptions, choiceProblems, isRouted, POLICY, ROUTES, WEIGHTS } from '../framework/backend-choice.ts';
+import {
+  activeCallees,
+  choiceOptions,
+  choiceProblems,
+  isRouted,
+  POLICY,
+  ROUTES,
+  WEIGHTS,
+} from '../framework/backend-choice.ts';
 import { PREFER } from '../framework/call-fields.ts';
 import { CALL_TIMEOUT, RETRIES } from '../framework/calls.ts';
 import { isControlled } from '../framework/controller.ts';
@@ -18,7 +26,7 @@ import { groupSize } from '../framework/replication.ts';
 import { hasLocalSessions } from '../framework/server-fields.ts';
 import { COST, INSTANCES, MTBF, timeoutField } from '../framework/standard-fields.ts';
 import type { Component, ComponentType, Usage } from '../framework/component-type.ts';
-import { retriesFailures, retryOnField } from '../framework/optimism.ts';
+import { finalCodesOf, retriesFailures, retryOnField } from '../framework/optimism.ts';
 import { asNode, componentName, defined, refsOf, type Site } from '../framework/site.ts';
 import { noEffectIf, pathTo, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
 
@@ -33,7 +41,7 @@ const BACKEND_RETRIES = field(
   },
 );
 const RETRY_ON = retryOnField(
-  'The failures that are retried, each with those before it: a backend that is not ready, any other rejection, and the `error rate` of a component in a read or in any request. Timeouts, resets and the errors of a `bad version` are not retried, because the request may have taken effect. If `retries` is set, the default is `errors`.',
+  'The failures that are retried, each with those before it: a backend that is not ready, any other rejection, and the `error rate` of a component in a read or in any request. Timeouts, resets and the errors of a `bad version` are not retried, because the request may have taken effect. If `retries` is set, the default is `errors`. The rejections of a rate limiter are retried only if this field is set.',
   'errors',
 );
 const HEALTH_CHECK = field(
@@ -336,20 +344,21 @@ export const LOAD_BALANCER: ComponentType = {
       ),
     ),
   ],
-  build(component, site) {
+  build(component, site, index) {
     const use = site.use({ loadBalancer });
     const window = valueOf(component, SLOW_START);
     const retries = settingOf(component, BACKEND_RETRIES, RETRIES);
-    const callees = component.calls.map(({ to }) => site.components.get(to) as Component);
+    const callees = activeCallees(component).map((name) => site.components.get(name) as Component);
     const backends = callees.flatMap(({ name }) => refsOf<ComponentProtocol>(site, name));
     const preference = valueOf(component, PREFER);
     return asNode({
       actor: use.loadBalancer<ComponentProtocol, unknown>({
         backends,
-        ...choiceOptions(component, site, window !== undefined),
+        ...choiceOptions(component, site, index, window !== undefined),
         timeout: settingOf(component, TIMEOUT, CALL_TIMEOUT),
         ...(retries === undefined ? {} : { attempts: 1 + retries }),
         retryOn: setsRetries(component) && !isSet(component, RETRY_ON) ? 'errors' : valueOf(component, RETRY_ON),
+        ...finalCodesOf(RETRY_ON, component, site),
         ...activeOptions(component),
         ...passiveOptions(component),
         ...defined({

@@ -7,7 +7,7 @@ import { limitStore } from '../../models/limiter/limit-store.ts';
 import { scripted } from '../../models/limiter/scripted.ts';
 import { slidingWindowCounter } from '../../models/limiter/sliding-window-counter.ts';
 import { slidingWindowLog } from '../../models/limiter/sliding-window-log.ts';
-import { ms, s, type Check } from '../../sim/index.ts';
+import { ms, s, type Check, type Micros } from '../../sim/index.ts';
 import type { ComponentProtocol } from '../../models/base/component-request.ts';
 import { adjustableLimiter } from '../../models/limiter/adjustable-limiter.ts';
 import { limiter } from '../../models/limiter/limiter.ts';
@@ -15,24 +15,28 @@ import type { LimiterPolicy } from '../../models/limiter/policy.ts';
 import { tokenBucket } from '../../models/limiter/token-bucket.ts';
 import { admittedRate, type AdmittedRateOptions } from '../checks/admitted-rate.ts';
 import { field, givenValue, isSet, valueOf, type Field } from '../core/field.ts';
+import { isLegacy } from '../core/legacy.ts';
 import { LIMITS, upTo } from '../core/limits.ts';
 import { highestLimit, limitKeywords, limitText, steppedLimit } from '../core/rate-limits.ts';
 import { ABSENT, none } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
 import { count, oneOf, type RateLimit } from '../core/value-types.ts';
 import { ACTION_AT, actionsOn, NEW_LIMIT, SET_LIMIT, type ActionHandler } from '../framework/actions.ts';
+import { CALL_ENDPOINT } from '../framework/call-fields.ts';
 import { CALL_TIMEOUT, onlyCall } from '../framework/calls.ts';
 import type { Subject } from '../framework/component-checks.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
+import { locationOf } from '../framework/placement.ts';
+import { sourcesOf } from '../framework/priorities.ts';
 import { REPLICAS, roundTripOf } from '../framework/replication.ts';
-import { asNode, defined, refOf, refsOf, type Site, type Topology } from '../framework/site.ts';
+import { asNode, defined, refOrRefs, refsOf, type Site, type Topology } from '../framework/site.ts';
 import { CLOCK, clockOptionOf, INSTANCES } from '../framework/standard-fields.ts';
-import { pathTo, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
+import { noEffectIf, pathTo, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
 
 const RATE = field(
   'rate',
   steppedLimit,
-  'The rate at which requests are admitted. Its unit is also the length of a window. Each later step is a `set limit` action.',
+  'The rate at which requests are admitted. Its period is also the length of a window. Each later step is a `set limit` action.',
   {
     isRequired: true,
     key: 'lets in',
@@ -62,10 +66,17 @@ const BURST = field(
   { absent: 'the number in `rate`', synonyms: ['bucket size'] },
 );
 
+const ROUNDING = field(
+  'rounding',
+  oneOf('down', 'up'),
+  'How a sliding window counter rounds its estimate. Under overload, `down` admits the `rate` on average, and `up` one request fewer in each window.',
+  { default: 'down' },
+);
+
 const PER = field(
   'per',
-  oneOf(term('key', { synonyms: ['user'] }), term('client', { synonyms: ['client group'] }), 'endpoint'),
-  'Gives each key, client group or endpoint its own limit. Let the `keys` of the clients stand for users or IP addresses.',
+  oneOf('key', term('user', { synonyms: ['ip'] }), term('client', { synonyms: ['client group'] }), 'endpoint'),
+  'Gives each key, user, client group or endpoint its own limit. In a client group with a `rate` instead of `users`, each key stands for a user.',
   { absent: 'one limit for all', keywords: none(ABSENT) },
 );
 
@@ -76,16 +87,30 @@ const COUNTERS = field(
   { default: 'local' },
 );
 
+const MAX_STORE_NODES = 9;
+
+const STORE_INSTANCES = field(
+  'store instances',
+  count,
+  'The number of nodes that hold shared counters. One is the primary, and replicates them asynchronously. If it does not respond, the next takes over.',
+  { absent: 'one in each zone and region of the limiter', limit: upTo(MAX_STORE_NODES) },
+);
+
 const ON_FAILURE = field(
   'on failure',
-  oneOf(term('fail closed', { synonyms: ['closed'] }), term('fail open', { synonyms: ['open'] })),
-  'Whether requests are rejected or admitted if the store of shared counters does not respond within 50ms.',
+  oneOf(
+    term('fail closed', { synonyms: ['closed'] }),
+    term('fail open', { synonyms: ['open'] }),
+    term('local counters', { synonyms: ['local'] }),
+  ),
+  'Whether requests are rejected, admitted, or counted by each instance alone if no node of the shared store responds within 50ms.',
   { default: 'fail closed', synonyms: ['fail'] },
 );
 
 const LIMIT_CLOCK = {
   ...CLOCK,
-  description: 'The clock of the algorithm. With `wall`, a `clock step` forwards resets the counters.',
+  description:
+    'The clock of the algorithm, on `<name>.store` if counters are shared. With `wall`, a `clock step` forwards resets the counters.',
 };
 
 const isBucket = (gate: Component): boolean => valueOf(gate, ALGORITHM).endsWith('bucket');
@@ -93,30 +118,47 @@ const isShared = (gate: Component): boolean => valueOf(gate, COUNTERS) === 'shar
 const isAdjusted = (gate: Component): boolean =>
   valueOf(gate, RATE)?.later !== undefined || actionsOn(gate, SET_LIMIT).length > 0;
 
+export const limitsUsers = (component: Component): boolean =>
+  valueOf(component, PER) === 'user' && !isLegacy(component);
+
+/** The nodes of the store are placed like the first instances, so it needs as many as it takes to reach their last location. */
+function storeSize(gate: Component): number {
+  if (isLegacy(gate)) return 1;
+  const length = Math.min(MAX_STORE_NODES, valueOf(gate, INSTANCES));
+  const locations = Array.from({ length }, (_, i) => JSON.stringify(locationOf(gate, i)));
+  return valueOf(gate, STORE_INSTANCES) ?? locations.findLastIndex((one, i) => locations.indexOf(one) === i) + 1;
+}
+
 function policyOf(gate: Component, site: Site): LimiterPolicy<unknown> {
   const use = site.use({ fixedWindow, leakingBucket, slidingWindowCounter, slidingWindowLog, tokenBucket });
   const { rate, per } = valueOf(gate, RATE);
   const burst = valueOf(gate, BURST);
+  const rounding = valueOf(gate, ROUNDING) === 'down' && !isLegacy(gate) ? 'down' : 'none';
   const policies = {
     'token bucket': () => use.tokenBucket({ rate, per, ...defined({ burst }) }),
     'leaky bucket': () => use.leakingBucket({ rate, per, ...defined({ queue: burst }) }),
     'fixed window': () => use.fixedWindow({ limit: rate, window: per }),
     'sliding window log': () => use.slidingWindowLog({ limit: rate, window: per }),
-    'sliding window counter': () => use.slidingWindowCounter({ limit: rate, window: per }),
+    'sliding window counter': () => use.slidingWindowCounter({ limit: rate, window: per, rounding }),
   };
   return policies[valueOf(gate, ALGORITHM)]() as LimiterPolicy<unknown>;
 }
 
-const keyOptionOf = (gate: Component, { use }: Topology): Pick<AdmittedRateOptions, 'keyOf'> =>
-  isSet(gate, PER) ? { keyOf: use({ requestKey }).requestKey(valueOf(gate, PER)) } : {};
+function keyOptionOf(gate: Component, { use }: Topology): Pick<AdmittedRateOptions, 'keyOf'> {
+  const per = valueOf(gate, PER);
+  if (per === undefined) return {};
+  return { keyOf: use({ requestKey }).requestKey(per === 'user' && isLegacy(gate) ? 'key' : per) };
+}
 
+const changesOf = (gate: Component): readonly (readonly [at: Micros, limit: RateLimit])[] => [
+  ...(valueOf(gate, RATE).later ?? []),
+  ...actionsOn(gate, SET_LIMIT).map((one) => [valueOf(one, ACTION_AT), valueOf(one, NEW_LIMIT)] as const),
+];
+
+/** Returns the first limit. For a legacy design, the highest one applies to the whole run. */
 function ownLimit(gate: Component): AdmittedRateOptions['limit'] {
-  const { later = [], ...first } = valueOf(gate, RATE);
-  const all = [
-    first,
-    ...later.map(([, limit]) => limit),
-    ...actionsOn(gate, SET_LIMIT).map((one) => valueOf(one, NEW_LIMIT)),
-  ];
+  const { later: _later, ...first } = valueOf(gate, RATE);
+  const all = isLegacy(gate) ? [first, ...changesOf(gate).map(([, limit]) => limit)] : [first];
   const highest = all.reduce((a, b) => (b.rate / b.per > a.rate / a.per ? b : a));
   const burst = valueOf(gate, BURST) ?? Math.max(...all.map(({ rate }) => rate));
   // One request leaves a leaky bucket without waiting.
@@ -125,19 +167,50 @@ function ownLimit(gate: Component): AdmittedRateOptions['limit'] {
 
 function limitCheck(subject: Subject): Check {
   const { component: gate, name, target } = subject;
+  const changes = changesOf(gate).map(([at, limit]) => ({ at, ...limit }));
   return subject.use({ admittedRate }).admittedRate({
     name,
     limiters: refsOf(subject, gate.name),
     targets: refsOf(subject, onlyCall(gate).to),
     ...keyOptionOf(gate, subject),
-    ...(isShared(gate) && {
-      shared: { store: refOf(subject, `${gate.name}.store`), failsOpen: valueOf(gate, ON_FAILURE) === 'fail open' },
-    }),
+    ...(isShared(gate) && { shared: { store: refOrRefs(subject, `${gate.name}.store`) } }),
+    ...(target === 'kept' &&
+      isAdjusted(gate) &&
+      !isLegacy(gate) && { changes: changes.toSorted((a, b) => a.at - b.at) }),
     limit: target === 'kept' ? ownLimit(gate) : (target as RateLimit),
   });
 }
 
+/** Warns if all requests count against the same limit in spite of `per`. */
+function perWarnings(gate: Component, { components }: Validation): readonly Inconsistency[] {
+  const per = valueOf(gate, PER);
+  if (per !== 'client' && per !== 'endpoint') return [];
+  const sources = sourcesOf(gate, components);
+  if (sources.length === 0) return [];
+  const warn = (reason: string): readonly Inconsistency[] => [
+    { path: pathTo(gate, PER), message: `all requests share one limit, because ${reason}`, isWarning: true },
+  ];
+  if (per === 'client')
+    return sources.length === 1 ? warn('a client group is one client; use `per: user`, or add a group') : [];
+  const endpoints = new Set([
+    ...sources.flatMap((one) => one.type.clients?.endpoints(one) ?? ''),
+    ...[...components.values()].flatMap(({ calls }) => calls.flatMap((call) => valueOf(call, CALL_ENDPOINT) ?? [])),
+  ]);
+  return endpoints.size === 1 ? warn('they do not name different endpoints; set `endpoints` on the clients') : [];
+}
+
 const validate = (gate: Component, design: Validation): readonly Inconsistency[] => [
+  ...perWarnings(gate, design),
+  ...noEffectIf(
+    isSet(gate, ROUNDING) && !design.valuesOf(gate, ALGORITHM).includes('sliding window counter'),
+    pathTo(gate, ROUNDING),
+    'this algorithm makes no estimate; set `algorithm: sliding window counter`',
+  ),
+  ...noEffectIf(
+    isSet(gate, STORE_INSTANCES) && !design.valuesOf(gate, COUNTERS).includes('shared'),
+    pathTo(gate, STORE_INSTANCES),
+    'local counters have no store; set `counters: shared`',
+  ),
   ...problemIf(
     isSet(gate, BURST) && !isBucket(gate) && !design.valuesOf(gate, ALGORITHM).some((name) => name.endsWith('bucket')),
     pathTo(gate, BURST),
@@ -165,15 +238,20 @@ const setLimit: ActionHandler = {
 export const RATE_LIMITER: ComponentType = {
   ...term('rate limiter', { key: 'limiter' }),
   description: 'Forwards requests to one component, and rejects those that exceed its rate.',
-  fields: [RATE, ALGORITHM, BURST, PER, INSTANCES, COUNTERS, ON_FAILURE, LIMIT_CLOCK],
+  fields: [RATE, ALGORITHM, BURST, ROUNDING, PER, INSTANCES, COUNTERS, STORE_INSTANCES, ON_FAILURE, LIMIT_CLOCK],
   validate,
   checks: { 'rate limit': { build: limitCheck } },
   companions: {
     store: {
       isPresent: isShared,
+      instances: storeSize,
       build: (gate, site) =>
         asNode({
-          actor: site.use({ limitStore }).limitStore({ policy: policyOf(gate, site), clock: valueOf(gate, CLOCK) }),
+          actor: site.use({ limitStore }).limitStore({
+            policy: policyOf(gate, site),
+            clock: valueOf(gate, CLOCK),
+            ...(storeSize(gate) > 1 && { nodes: refsOf(site, `${gate.name}.store`) }),
+          }),
         }),
     },
   },
@@ -207,13 +285,15 @@ export const RATE_LIMITER: ComponentType = {
       return asNode({
         actor: use.limiter({ ...common, policy: policyOf(component, site), ...clockOptionOf(component) }),
       });
+    const onFailure = valueOf(component, ON_FAILURE);
+    const mode = onFailure === 'fail open' ? 'open' : 'closed';
     return asNode({
       actor: use.centralLimiter({
         ...common,
-        store: refOf(site, `${component.name}.store`),
+        store: refOrRefs(site, `${component.name}.store`),
         counting: use.scripted(),
         storeTimeout: roundTripOf(component, site) + ms(50),
-        onStoreFailure: valueOf(component, ON_FAILURE) === 'fail open' ? 'open' : 'closed',
+        onStoreFailure: onFailure === 'local counters' ? policyOf(component, site) : mode,
       }),
     });
   },

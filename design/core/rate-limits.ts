@@ -1,8 +1,8 @@
 /** The value types of a rate limit, and of a limit that changes in steps. */
-import { durationText, NEVER, s, type Micros } from '../../sim/index.ts';
+import { durationText, s, type Micros } from '../../sim/index.ts';
 import type { Keywords } from './field.ts';
 import { LIMITS } from './limits.ts';
-import { either, mapped } from './record-types.ts';
+import { either } from './record-types.ts';
 import { unlimited } from './special-values.ts';
 import { phrase, RATE, rateLimit, span, SPAN, type RateLimit, type ValueType } from './value-types.ts';
 
@@ -15,17 +15,12 @@ const NO_LIMIT: RateLimit = { rate: LIMITS.rateLimit, per: s(1) };
 
 export const limitKeywords: Keywords = { off: NO_LIMIT, ...unlimited(NO_LIMIT) };
 
-/** A token bucket counts in `rate` × `per` units, which must stay exact. Rates above the field's limit get that error instead. */
-const rateLimitValue = mapped(rateLimit, (limit) =>
-  limit.rate * limit.per <= NEVER || limit.rate > LIMITS.rateLimit ? limit : undefined,
-);
-
 const BLOCKED = phrase<RateLimit>('0/s', RATE, ([amount]) =>
   Number(amount) === 0 ? { rate: 0, per: s(1) } : undefined,
 );
 
 /** A limit that an operator sets later can also block all requests. */
-export const laterLimit = either(rateLimitValue, BLOCKED);
+export const laterLimit = either(rateLimit, BLOCKED);
 
 const LATER_STEP = phrase('a step', `(${RATE}|unlimited|no limit) (?:from|at) (${SPAN})`, ([text, , , from]) => {
   const [limit, at] = [laterLimit.parse(text) ?? (limitKeywords[text ?? ''] as RateLimit | undefined), span(from)];
@@ -43,7 +38,7 @@ export const steppedLimit: ValueType<SteppedLimit> = {
   parse(given) {
     if (!Array.isArray(given) || given.length < 2) return rateLimit.parse(given);
     const [start, ...rest] = given as readonly unknown[];
-    const first = start === 'unlimited' ? NO_LIMIT : rateLimitValue.parse(start);
+    const first = start === 'unlimited' ? NO_LIMIT : rateLimit.parse(start);
     const later = rest.map((step) => LATER_STEP.parse(step)).filter((step) => step !== undefined);
     const ascends = later.every(([at], i) => at > (later[i - 1]?.[0] ?? 0));
     return first !== undefined && later.length === rest.length && ascends ? { ...first, later } : undefined;
@@ -54,4 +49,4 @@ export const highestLimit = ({ rate, later = [] }: SteppedLimit): number =>
   later.reduce((max, [, limit]) => Math.max(max, limit.rate), rate);
 
 export const limitText = ({ rate, per }: RateLimit): string =>
-  rate === NO_LIMIT.rate ? 'unlimited' : `${rate}/${durationText(per).replace(/^1/, '')}`;
+  rate === NO_LIMIT.rate ? 'unlimited' : `${rate}/${durationText(per).replace(/^1(?=[a-z]+$)/, '')}`;

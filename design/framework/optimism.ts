@@ -3,7 +3,8 @@ import type { Actor } from '../../sim/index.ts';
 import type { ComponentProtocol } from '../../models/base/component-request.ts';
 import type { RetryOn } from '../../models/base/retry-on.ts';
 import { withoutDeduplication } from '../../models/storage/without-deduplication.ts';
-import { field, valueOf, type Field } from '../core/field.ts';
+import { field, isSet, valueOf, type Field } from '../core/field.ts';
+import { isLegacy } from '../core/legacy.ts';
 import { oneOf, yesOrNo } from '../core/value-types.ts';
 import type { Component } from './component-type.ts';
 import { groupSize } from './replication.ts';
@@ -61,6 +62,17 @@ export const retryOnField = (description: string, ...more: readonly 'errors'[]):
   field('retry on', oneOf<RetryOn>('unreachable', 'rejections', 'read errors', ...more), description, {
     default: 'read errors',
   });
+
+/** Like nginx, a proxy passes on the rejection of a rate limiter (HTTP 429), unless its `retry on` says otherwise. */
+export function finalCodesOf(
+  setting: Field<RetryOn>,
+  proxy: Component,
+  { components }: Site,
+): { readonly finalCodes?: readonly string[] } {
+  const isRetried = isSet(proxy, setting) && valueOf(proxy, setting) !== 'unreachable';
+  const hasLimiter = [...components.values()].some(({ type }) => type.checks?.['rate limit'] !== undefined);
+  return hasLimiter && !isRetried && !isLegacy(proxy) ? { finalCodes: ['rate-limited'] } : {};
+}
 
 /** Describes a proxy, which retries only on another backend. */
 export function retriesFailures(

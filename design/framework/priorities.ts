@@ -29,6 +29,10 @@ function reachedBy(source: Component, all: Components): ReadonlySet<Component> {
   return reached;
 }
 
+/** Returns the client groups, and the other components that start requests, whose requests reach a component. */
+export const sourcesOf = (component: Component, all: Components): readonly Component[] =>
+  [...all.values()].filter((one) => startsRequests(one) && reachedBy(one, all).has(component));
+
 export function prioritiesAt(component: Component, all: Components): ReadonlySet<number> {
   const found = new Set<number>();
   for (const source of [...all.values()].filter(startsRequests)) {

@@ -236,7 +236,7 @@ export const CHECK_TYPES: readonly CheckType[] = [
   guarantee(
     'rate limit',
     either<unknown>(oneOf(term('kept', { synonyms: ['never exceeded'] })), admittedLimit),
-    'All instances of a rate limiter together admit at most this many requests in any such period, for each value of `per`. `kept` is its own highest `rate`, plus the `burst` of a bucket.',
+    'All instances of a rate limiter together admit at most this many requests in any such period, for each value of `per`. `kept` is its own `rate` at the time, plus the `burst` of a bucket.',
   ),
   guarantee(
     'message order',

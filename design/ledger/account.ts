@@ -47,6 +47,11 @@ export interface TableHolding {
    * @defaultValue `false`
    */
   readonly log?: boolean;
+  /**
+   * The write-back cache whose unflushed values the rows include, its flush interval in µs, and the rows of each shard of its store.
+   * @defaultValue None.
+   */
+  readonly writeBack?: { readonly node: NodeRef; readonly every: number; readonly stored: readonly Shard['rows'][] };
 }
 
 /** A component with side effects. */

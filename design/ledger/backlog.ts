@@ -1,5 +1,6 @@
 /** Reads the work that still waits in queues, outboxes and logs. */
 import type { Micros, NodeRef, RunView } from '../../sim/index.ts';
+import type { DirtyState } from '../../models/cache/dirty-keys.ts';
 import type { EventStoreState } from '../../models/event-sourcing/event-store.ts';
 import { hasFollowed } from '../../models/event-sourcing/subscription-position.ts';
 import type { ReactorState } from '../../models/event-sourcing/reaction.ts';
@@ -15,7 +16,7 @@ import { processorOutputs, storedRows } from '../observation/state-readers.ts';
 /** A place where accepted work can wait. */
 export type BacklogSource =
   | QueueBacklog
-  | { readonly kind: 'webhooks' | 'endpoint'; readonly node: NodeRef }
+  | { readonly kind: 'webhooks' | 'endpoint' | 'write-back'; readonly node: NodeRef }
   | { readonly kind: 'outbox'; readonly database: readonly NodeRef[]; readonly relay?: NodeRef }
   | { readonly kind: 'reactor'; readonly node: NodeRef; readonly store: NodeRef; readonly type: string }
   | ProcessorBacklog;
@@ -74,6 +75,8 @@ export function waitingIn(source: BacklogSource, view: RunView): readonly string
       const pending = view.state<WebhookSenderState>(source.node)?.pending;
       return pending && [...pending.keys()];
     }
+    case 'write-back':
+      return [...(view.state<DirtyState>(source.node)?.dirty.values() ?? [])].map(({ value }) => String(value));
     case 'endpoint':
       return view.state<WebhookReceiverState>(source.node)?.unstored ?? [];
     case 'outbox': {

@@ -14,6 +14,7 @@ import { Progress, type Timeline } from './progress.ts';
 import { Recorder } from './recorder.ts';
 import { Settlement } from './settlement.ts';
 import { TableHistory } from './table-history.ts';
+import { withPendingFlushes } from './unflushed-writes.ts';
 
 const hasUnreadableEffects = (account: Account, view: RunView): boolean =>
   'effects' in account && account.effects !== undefined && account.effects(view) === undefined;
@@ -66,6 +67,7 @@ export class Balance {
     const isUpstream = this.items.every(({ held }) => held?.status === undefined);
     return [...groupBy(statuses, ({ source }) => keyOfSource(source)).values()].flatMap((pending) => {
       const { source } = pending[0] as WorkStatus;
+      if (source.kind === 'write-back') return pending.find(({ risk }) => risk !== undefined)?.risk ?? [];
       return this.risks.about(source, pending, done) ?? (isUpstream ? this.risks.aboutJobs(source) : undefined) ?? [];
     });
   }
@@ -209,7 +211,8 @@ export class RunLedger {
     for (const entry of entries.values())
       for (const account of this.accountsOf(entry)) appendTo(byAccount, account, entry);
     const balances = this.accounts.map((account) => {
-      const holdings = finalHoldings(account, view, entries, statuses, this.tablesOf(account));
+      const final = finalHoldings(account, view, entries, statuses, this.tablesOf(account));
+      const holdings = withPendingFlushes(final, account, view, entries);
       const held = (byAccount.get(account) ?? []).map((entry) => [entry, holdings(entry)] as const);
       const settled = this.settledOf(account);
       const isUsed =

@@ -2,6 +2,7 @@
 import { JOURNAL, type JournalRecord, type QueuedMessage, type QueueState } from '../../models/queue/queue-state.ts';
 import type { WebhookSenderState } from '../../models/webhooks/webhook-sender.ts';
 import { groupBy, valueAt } from '../../sim/base/collections.ts';
+import type { Warning } from '../../sim/base/warning.ts';
 import { requestIdOf } from '../../sim/history/request-ids.ts';
 import type { Micros, NodeRef, Operation, RunView } from '../../sim/index.ts';
 import { FOREVER } from '../core/special-values.ts';
@@ -16,6 +17,8 @@ export interface WorkStatus {
   readonly source: BacklogSource;
   readonly state: 'done' | 'pending' | 'deadLettered' | 'lost';
   readonly cause?: LossCause;
+  /** For an unflushed write, why it may never be done. */
+  readonly risk?: Warning;
   /** The last attempt to process it, if that failed. */
   readonly failedJob?: Operation;
   /** The number of its deliveries so far. */

@@ -6,12 +6,12 @@ question: Is every user held to ten requests per second?
 duration: 10s
 components:
   users: { type: clients, rate: 200/s, keys: 20, calls: lb }
-  lb: { type: load balancer, retry on: unreachable, calls: gateways }
+  lb: { type: load balancer, calls: gateways }
   gateways:
     type: rate limiter
     instances: 3
     rate: 10/s
-    per: key
+    per: user
     algorithm: sliding window log
     counters: local | shared
     calls: api

@@ -9,7 +9,7 @@ components:
   lb: { type: load balancer, calls: api }
   api: { type: server, instances: 2, calls: [{ ids: { for: writes } }, redis, links] }
   ids: { type: server }
-  redis: { type: cache, ttl: 24h, single flight: yes }
+  redis: { type: cache, ttl: 24h, single flight: yes, leases: yes }
   links: { type: sql database, replicas: 1, replication lag: 500ms, read from: replicas | primary }
 checks:
   read your writes: always

@@ -21,6 +21,12 @@ export interface LoadBalancerOptions<P, S> {
    */
   readonly weights?: readonly number[];
   /**
+   * The fraction of a round that a rotating policy skips at the start, so that several load balancers are not in step.
+   * It then also skips a random fraction whenever the number of available backends changes.
+   * @defaultValue Nothing is skipped.
+   */
+  readonly phase?: number;
+  /**
    * The timeout for each attempt on a backend.
    * @defaultValue `'1s'`
    */
@@ -38,6 +44,12 @@ export interface LoadBalancerOptions<P, S> {
    * @defaultValue `'errors'`
    */
   readonly retryOn?: RetryOn;
+  /**
+   * The codes of the rejections that go to the caller like responses, such as `rate-limited`. They are not retried, and
+   * do not eject a backend.
+   * @defaultValue None.
+   */
+  readonly finalCodes?: readonly string[];
   /**
    * The messages that are safe to apply twice, and are therefore also retried after a timeout or a reset.
    * @defaultValue None.
@@ -128,10 +140,12 @@ export const LOAD_BALANCER_OPTIONS: OptionFields<LoadBalancerOptions<never, neve
   backends: 'a list of at least one backend',
   policy: 'a policy, such as roundRobin()',
   weights: true,
+  phase: true,
   timeout: true,
   deadline: renamedTo('timeout'),
   attempts: true,
   retryOn: true,
+  finalCodes: true,
   idempotent: true,
   keyOf: true,
   pools: true,

@@ -45,6 +45,7 @@ import type { ActiveRules, BackendState, PassiveRules } from './health.ts';
 import type { BackendIdentity, BackendView } from './policy.ts';
 import { priorityLevels, type PriorityLevels } from './priority-levels.ts';
 import { ReplyCache, type KeptReplies } from './reply-cache.ts';
+import { turnsToSkip, type StaggerState } from './stagger.ts';
 import { slowStart, type SlowStart } from './slow-start.ts';
 import { TlsTerminator, type TlsSessions } from './tls.ts';
 import { VrrpRouter, type VrrpAdvertisement, type VrrpState } from './vrrp.ts';
@@ -52,7 +53,7 @@ import { LOAD_BALANCER_OPTIONS, type LoadBalancerOptions } from './load-balancer
 
 export type { LoadBalancerOptions } from './load-balancer-options.ts';
 
-export interface LoadBalancerState<S> {
+export interface LoadBalancerState<S> extends StaggerState {
   backends: BackendState[];
   /** The policy state of each pool. The pool of all backends has the name `''`. */
   policies: Record<string, S>;
@@ -159,6 +160,7 @@ class BalancerBehaviour<P, S> {
         `no weights with ${policy.name}; the policies that support weights are ${WEIGHING}`,
       );
     checkFraction(panic, 'balancer.panic');
+    checkFraction(options.phase ?? 0, 'balancer.phase');
     this.identities = backends.map(({ id }, index) => ({ index, id, weight: weights?.[index] ?? 1 }));
     this.pools = poolsOf(options);
     this.panic = panic;
@@ -229,7 +231,9 @@ class BalancerBehaviour<P, S> {
         return this.affinity?.write === undefined ? reply : this.affinity.write(reply, backend.id);
       } catch (error) {
         if (!(error instanceof CallError)) throw error;
-        this.ended(ctx, request.pool, chosen, sent, error);
+        const isFinal = this.options.finalCodes?.includes(error.code) === true;
+        this.ended(ctx, request.pool, chosen, sent, isFinal ? undefined : error);
+        if (isFinal) throw error;
         request.tried.push(chosen);
         request.error = error;
         const retryOn = ctx.behaviour <= Behaviour.v0_4 && this.retryOn === 'read errors' ? 'errors' : this.retryOn;
@@ -282,7 +286,7 @@ class BalancerBehaviour<P, S> {
    */
   private choose(state: LoadBalancerState<S>, request: Placed, ctx: Context<LoadBalancerState<S>>): number {
     const now = ctx.clock.monotonic;
-    const { policy } = this.options;
+    const { policy, phase } = this.options;
     const candidates = this.isUnrestricted(state, request, now)
       ? state.backends
       : this.candidates(state, request, now, ctx);
@@ -291,7 +295,11 @@ class BalancerBehaviour<P, S> {
     if (chosen === undefined) {
       if (stuck !== undefined) ctx.count('rebound');
       const placing = { key: request.key, now, random: ctx.random };
-      chosen = policy.pick(state.policies[request.pool.name] as S, candidates, placing);
+      const { name } = request.pool;
+      const isStaggered = phase !== undefined && request.tried.length === 0;
+      const skipped = isStaggered ? turnsToSkip(state, name, candidates, phase, ctx.random) : 0;
+      for (let turn = 0; turn < skipped; turn++) policy.pick(state.policies[name] as S, candidates, placing);
+      chosen = policy.pick(state.policies[name] as S, candidates, placing);
     }
     const backend = state.backends[chosen];
     if (backend === undefined)

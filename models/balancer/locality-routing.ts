@@ -8,6 +8,7 @@
  */
 import { CallError, checkOptions, ConfigError, oneOf, s } from '../../sim/index.ts';
 import type { Context, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
+import { rotationStart } from '../client/routing.ts';
 import type { CallScope, Policy, PolicyHost } from '../resilience/policy.ts';
 import { priorityLevels } from './priority-levels.ts';
 
@@ -63,7 +64,9 @@ export function localityRouting(options: LocalityRoutingOptions): Policy<Localit
     const { members } = levels.choose(candidates, isHealthy, isAvoided, ctx.random);
     const best = preferring(preferring(members, isHealthy), (one) => !isAvoided(one));
     if (routing === 'random') return (best[ctx.random.int(best.length)] as Target).index;
-    return best.reduce((one, other) => (other.lastCall < one.lastCall ? other : one)).index;
+    const start = rotationStart(ctx as Context, best.length);
+    const rotated = start === 0 ? best : [...best.slice(start), ...best.slice(0, start)];
+    return rotated.reduce((one, other) => (other.lastCall < one.lastCall ? other : one)).index;
   }
 
   return {

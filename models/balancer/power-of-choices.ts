@@ -8,7 +8,7 @@
  * corresponds to NGINX's `random two least_conn` and to Envoy's `LEAST_REQUEST` with equal weights.
  */
 import { checkOptions, wholeNumber, type OptionFields } from '../../sim/index.ts';
-import { sampleDistinct } from './sample-distinct.ts';
+import { sampleByWeight, sampleDistinct } from './sample-distinct.ts';
 import { isLessLoaded, type BackendView, type BalancerPolicy } from './policy.ts';
 
 export interface PowerOfChoicesOptions {
@@ -17,9 +17,14 @@ export interface PowerOfChoicesOptions {
    * @defaultValue `2`
    */
   readonly choices?: number;
+  /**
+   * Whether backends are sampled in proportion to their weights, as in NGINX.
+   * @defaultValue `false`
+   */
+  readonly weighted?: boolean;
 }
 
-const POWER_OF_CHOICES_OPTIONS: OptionFields<PowerOfChoicesOptions> = { choices: true };
+const POWER_OF_CHOICES_OPTIONS: OptionFields<PowerOfChoicesOptions> = { choices: true, weighted: true };
 
 /**
  * Creates a "power of two choices" load balancing policy, which picks the less loaded of two random backends.
@@ -30,11 +35,12 @@ const POWER_OF_CHOICES_OPTIONS: OptionFields<PowerOfChoicesOptions> = { choices:
 export function powerOfChoices(options: PowerOfChoicesOptions = {}): BalancerPolicy<Record<never, never>> {
   checkOptions(options, POWER_OF_CHOICES_OPTIONS, 'powerOfChoices');
   const choices = wholeNumber(options.choices ?? 2, 'powerOfChoices.choices', { max: Infinity });
+  const sample = options.weighted === true ? sampleByWeight : sampleDistinct;
   return {
     name: 'power-of-choices',
     init: () => ({}),
     pick(_state, candidates, { random }) {
-      const drawn = sampleDistinct(candidates, choices, random);
+      const drawn = sample(candidates, choices, random);
       return drawn.reduce((best: BackendView, other) => (isLessLoaded(other, best) ? other : best)).index;
     },
   };

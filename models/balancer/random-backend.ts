@@ -1,4 +1,5 @@
-import type { BackendView, BalancerPolicy } from './policy.ts';
+import type { BalancerPolicy } from './policy.ts';
+import { pickByWeight } from './sample-distinct.ts';
 
 /**
  * Creates a load balancing policy that picks a backend at random, in proportion to the weights. It needs no state or
@@ -9,10 +10,5 @@ import type { BackendView, BalancerPolicy } from './policy.ts';
 export const randomBackend = (): BalancerPolicy<Record<never, never>> => ({
   name: 'random',
   init: () => ({}),
-  pick(_state, candidates, { random }) {
-    const [first] = candidates as readonly [BackendView, ...BackendView[]];
-    if (candidates.every(({ weight }) => weight === first.weight)) return random.pick(candidates).index;
-    let left = random.next() * candidates.reduce((sum, { weight }) => sum + weight, 0);
-    return (candidates.find(({ weight }) => (left -= weight) < 0) ?? first).index;
-  },
+  pick: (_state, candidates, { random }) => pickByWeight(candidates, random).index,
 });

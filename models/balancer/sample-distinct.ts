@@ -1,5 +1,6 @@
 /** Random sampling without replacement. */
 import type { RandomStream } from '../../sim/index.ts';
+import type { BackendView } from './policy.ts';
 
 /**
  * Returns `wanted` distinct items in random order, or all items if there are no more than that. Uses one random number
@@ -21,5 +22,30 @@ export function sampleDistinct<T>(items: readonly T[], wanted: number, random: R
     taken.push(at);
     taken.sort((a, b) => a - b);
     return items[at] as T;
+  });
+}
+
+const haveEqualWeights = (backends: readonly BackendView[]): boolean =>
+  backends.every(({ weight }) => weight === backends[0]?.weight);
+
+/** Samples one backend in proportion to the weights. */
+export function pickByWeight(backends: readonly BackendView[], random: RandomStream): BackendView {
+  if (haveEqualWeights(backends)) return random.pick(backends);
+  let left = random.next() * backends.reduce((sum, { weight }) => sum + weight, 0);
+  return backends.find(({ weight }) => (left -= weight) < 0) ?? (backends[0] as BackendView);
+}
+
+/** Like `sampleDistinct`, but samples each backend in proportion to the weights of those that remain. */
+export function sampleByWeight(
+  backends: readonly BackendView[],
+  wanted: number,
+  random: RandomStream,
+): readonly BackendView[] {
+  if (haveEqualWeights(backends)) return sampleDistinct(backends, wanted, random);
+  const remaining = [...backends];
+  return Array.from({ length: Math.min(wanted, backends.length) }, () => {
+    const chosen = pickByWeight(remaining, random);
+    remaining.splice(remaining.indexOf(chosen), 1);
+    return chosen;
   });
 }

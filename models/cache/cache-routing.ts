@@ -28,7 +28,8 @@ export function cacheRouting(options: CacheRoutingOptions): Policy<Map<string, M
       const failed = new Set<string>();
       for (;;) {
         const ejected = [...read()].flatMap(([id, until]) => (until > ctx.clock.monotonic ? [id] : []));
-        const holderWithout = (away: ReadonlySet<string>) => tier.holders(scope.key, away, ctx.self.index)[0];
+        const holderWithout = (away: ReadonlySet<string>) =>
+          tier.holders(scope.key, away, ctx.self.index, ctx.clock.monotonic)[0];
         const target = holderWithout(new Set([...ejected, ...failed])) ?? holderWithout(failed);
         if (target === undefined) throw refused('cache-away', 'no cache server is available');
         try {

@@ -9,7 +9,7 @@
  * `exclusive` tokens are the leases of R. Nishtala et al. ("Scaling Memcache at Facebook", NSDI 2013, §3.2.1). Each key
  * has one at a time, and other readers wait until it is used or `tokenFor` has elapsed, which also prevents cache
  * stampedes. A `shared` token goes to every reader that misses, and the first fill wins, as with Memcached's `gets` and
- * `cas`.
+ * `cas`. An `advisory` token only makes other readers wait (request coalescing), and every fill is accepted.
  *
  * A crash loses all data. Tokens are random, so none is valid after a crash. With `hitRate`, chance decides whether a
  * lookup hits (hit-rate.ts).
@@ -73,10 +73,10 @@ export interface CacheServerOptions<S> extends ExpiryOptions, HitRateOptions {
   /** The eviction policy, such as `lru()`. */
   readonly policy: EvictionPolicy<S>;
   /**
-   * The kind of lease tokens that guard fills. With `none`, every fill is accepted.
+   * The kind of lease tokens that guard fills. With `none` or `advisory`, every fill is accepted.
    * @defaultValue `'none'`
    */
-  readonly tokens?: 'none' | 'shared' | 'exclusive';
+  readonly tokens?: 'none' | 'shared' | 'exclusive' | 'advisory';
   /**
    * The time on the server's `clock` after which an unused token expires. Must be positive.
    * @defaultValue `'10s'`, as at Facebook.
@@ -179,13 +179,13 @@ function* updateAfterWork<S, R>(service: Sampler | undefined, ctx: Context<S>, a
 class CacheServerBehaviour<S> {
   readonly shape: CacheShape<KvFound, S>;
   private readonly expiry: Expiry;
-  private readonly tokens: 'none' | 'shared' | 'exclusive';
+  private readonly tokens: 'none' | 'shared' | 'exclusive' | 'advisory';
   private readonly tokenFor: Micros;
   private readonly hitRate: HitRate | undefined;
 
   constructor(options: CacheServerOptions<S>) {
     const { tokens = 'none' } = options;
-    oneOf(tokens, ['none', 'shared', 'exclusive'], 'cacheServer.tokens');
+    oneOf(tokens, ['none', 'shared', 'exclusive', 'advisory'], 'cacheServer.tokens');
     this.shape = new CacheShape(options.capacity, options.policy);
     this.expiry = new Expiry(options, 'cacheServer', tokens !== 'none');
     this.tokens = tokens;
@@ -247,7 +247,7 @@ class CacheServerBehaviour<S> {
     const hit = this.find(state, key, ctx, key, request);
     if (hit !== undefined) return { hit };
     if (this.tokens === 'none') return {};
-    const token = this.tokens === 'exclusive' ? this.validToken(state, key, ctx.clock[this.expiry.clock]) : undefined;
+    const token = this.tokens === 'shared' ? undefined : this.validToken(state, key, ctx.clock[this.expiry.clock]);
     if (token !== undefined) {
       ctx.count('waits');
       if (this.hitRate !== undefined) state.tokens.set(key, { ...token, isAwaited: true });
@@ -283,7 +283,8 @@ class CacheServerBehaviour<S> {
   ): { readonly stored: boolean } {
     const now = ctx.clock[this.expiry.clock];
     const token = this.validToken(state, key, now);
-    if (this.tokens !== 'none' && (token === undefined || token.number !== number)) {
+    const isGuarded = this.tokens === 'shared' || this.tokens === 'exclusive';
+    if (isGuarded && (token === undefined || token.number !== number)) {
       ctx.count('refused');
       return { stored: false };
     }

@@ -32,9 +32,19 @@ export interface HitRateOptions {
    * @defaultValue The server owns all keys.
    */
   readonly placement?: Placement;
+  /**
+   * The number of servers over which the keys of `placement` are spread when the tier is resized.
+   * @defaultValue One fewer than `placement` has, as after a failure.
+   */
+  readonly resizedTo?: number;
 }
 
-export const HIT_RATE_OPTIONS: OptionFields<HitRateOptions> = { hitRate: true, workingSet: true, placement: true };
+export const HIT_RATE_OPTIONS: OptionFields<HitRateOptions> = {
+  hitRate: true,
+  workingSet: true,
+  placement: true,
+  resizedTo: true,
+};
 
 /** The warmth for the keys of each server of the tier, by its name. A missing entry means 0. */
 export type Warmth = Map<string, number>;
@@ -46,11 +56,13 @@ export class HitRate {
   private readonly rate: number;
   private readonly workingSet: number;
   private readonly placement: Placement | undefined;
+  private readonly resizedTo: number | undefined;
 
-  private constructor(rate: number, { workingSet = 1_000, placement }: HitRateOptions, where: string) {
+  private constructor(rate: number, { workingSet = 1_000, placement, resizedTo }: HitRateOptions, where: string) {
     this.rate = checkFraction(rate, `${where}.hitRate`);
     this.workingSet = wholeNumber(workingSet, `${where}.workingSet`);
     this.placement = placement;
+    this.resizedTo = resizedTo === undefined ? undefined : wholeNumber(resizedTo, `${where}.resizedTo`);
   }
 
   /**
@@ -74,7 +86,7 @@ export class HitRate {
     if (held >= 1) return;
     const servers = this.placement?.members.length ?? 1;
     // The keys of a failed server are spread over all the others.
-    const keys = this.workingSet / servers / (owner === self.id ? 1 : Math.max(1, servers - 1));
+    const keys = this.workingSet / servers / (owner === self.id ? 1 : (this.resizedTo ?? Math.max(1, servers - 1)));
     warmth.set(owner, Math.min(1, held + (this.rate * (1 - held)) / (1 - this.rate * held) / keys));
   }
 }

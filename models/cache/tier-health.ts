@@ -39,7 +39,7 @@ export class TierHealth {
   holders<S extends EvaluationOptions>(key: string, ctx: Inner<S>): readonly CacheServerRef[] {
     const { health } = ctx.state;
     const down = health.size === 0 ? NONE_DOWN : downAt(health, ctx.clock.monotonic);
-    return this.tier.holders(key, down, this.reader ?? ctx.self.index);
+    return this.tier.holders(key, down, this.reader ?? ctx.self.index, ctx.clock.monotonic);
   }
 
   /** Performs a call to `server` and updates its health. Returns undefined if the call failed. */
@@ -56,10 +56,10 @@ export class TierHealth {
   }
 
   /** Returns how many of 100 sample keys have another first holder without this server. */
-  private movedPercent(id: string): number {
+  private movedPercent(id: string, now: Micros): number {
     const down = new Set([id]);
     const holder = (i: number, away: ReadonlySet<string>): CacheServerRef | undefined =>
-      this.tier.holders(`key ${i}`, away, this.reader ?? i)[0];
+      this.tier.holders(`key ${i}`, away, this.reader ?? i, now)[0];
     let moved = 0;
     for (let i = 0; i < 100; i++) if (holder(i, NONE_DOWN) !== holder(i, down)) moved++;
     return moved;
@@ -71,7 +71,7 @@ export class TierHealth {
     if (isDown) ctx.count('away');
     if (failures === this.failures)
       ctx.note(
-        `marks ${id} as down: the tier is ${this.tier.name}, so about ${this.movedPercent(id)} % of the keys move`,
+        `marks ${id} as down: the tier is ${this.tier.name}, so about ${this.movedPercent(id, ctx.clock.monotonic)} % of the keys move`,
       );
     state.health.set(id, { failures, awayUntil: isDown ? ctx.clock.monotonic + this.awayFor : 0 });
   }

@@ -32,6 +32,11 @@ export interface UpstreamOptions {
    */
   readonly retryOn?: RetryOn;
   /**
+   * The codes of the rejections after which no other upstream is tried, such as `rate-limited`.
+   * @defaultValue None.
+   */
+  readonly finalCodes?: readonly string[];
+  /**
    * The timeout for each upstream call. Must be positive.
    * @defaultValue `'10s'`, as in CloudFront.
    */
@@ -50,6 +55,7 @@ export const UPSTREAM_OPTIONS: OptionFields<UpstreamOptions> = {
   upstreams: 'a list of at least one node',
   attempts: true,
   retryOn: true,
+  finalCodes: true,
   timeout: true,
   deadline: renamedTo('timeout'),
   asks: true,
@@ -60,12 +66,13 @@ export class Upstreams {
   private readonly nodes: readonly NodeRef<UpstreamProtocol>[];
   private readonly attempts: number;
   private readonly retryOn: RetryOn;
+  private readonly finalCodes: readonly string[];
   private readonly timeout: Micros;
   private readonly asks: boolean;
 
   /** @throws ConfigError if an option is invalid. */
   constructor(
-    { upstreams, attempts = 1, retryOn = 'errors', timeout = '10s', asks = false }: UpstreamOptions,
+    { upstreams, attempts = 1, retryOn = 'errors', finalCodes = [], timeout = '10s', asks = false }: UpstreamOptions,
     field: string,
   ) {
     if (upstreams.length === 0 || upstreams.some((node) => typeof node?.id !== 'string'))
@@ -73,6 +80,7 @@ export class Upstreams {
     this.nodes = upstreams;
     if (typeof asks !== 'boolean') throw new ConfigError(`${field}.asks`, asks, 'true or false');
     this.asks = asks;
+    this.finalCodes = finalCodes;
     this.attempts = wholeNumber(attempts, `${field}.attempts`);
     this.retryOn = oneOf(retryOn, RETRY_ON, `${field}.retryOn`);
     this.timeout = parsePeriod(timeout, `${field}.timeout`);
@@ -89,7 +97,7 @@ export class Upstreams {
         failed = response;
       } catch (error) {
         if (!(error instanceof CallError)) throw error;
-        if (!isRetriedOn(this.retryOn, error, request)) break;
+        if (!isRetriedOn(this.retryOn, error, request) || this.finalCodes.includes(error.code)) break;
       }
     }
     return failed;

@@ -36,4 +36,6 @@ export interface ScheduledOperation {
   readonly at: Micros;
   /** The index of the trace entry that the operation replays. */
   readonly entry?: number;
+  /** In a closed loop, the index of the user who sends it. */
+  readonly user?: number;
 }

@@ -288,7 +288,7 @@ class OperationRunner<P> {
       });
       if (!allowed) return;
       ctx.count('offered');
-      yield* this.perform(ctx, { n, at }, session, false);
+      yield* this.perform(ctx, { n, at, user: session }, session, false);
       if (workload.pace !== undefined) due += Math.max(1, Math.round(workload.pace / ctx.load.rate));
       ctx.update((state) => state.open--);
     }

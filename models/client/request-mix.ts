@@ -43,10 +43,10 @@ export interface RequestMixOptions {
   readonly does?: boolean;
   /**
    * The number of users that the client represents. The idempotency key names the user: `shoppers.7-12` belongs to
-   * `shoppers.7`.
+   * `shoppers.7`. With `workload`, they are the users of its closed loop.
    * @defaultValue The client is a single user.
    */
-  readonly users?: number;
+  readonly users?: number | 'workload';
   /** @deprecated Use `users`. */
   readonly people?: number;
   /**
@@ -102,7 +102,7 @@ export function requestMix(given: RequestMixOptions = {}): RequestMix {
   const options = checkOptions(given, OPTIONS, 'requestMix');
   const { skew = 0, reads = 0.5, sideEffects = false, users, priority, endpoints } = options;
   checkFraction(reads, 'requestMix.reads');
-  if (users !== undefined) wholeNumber(users, 'requestMix.users');
+  if (users !== undefined && users !== 'workload') wholeNumber(users, 'requestMix.users');
   if (priority !== undefined) wholeNumber(priority, 'requestMix.priority', { min: 0 });
   const endpointOf = endpoints && endpointSampler(endpoints);
   const shardsOf = options.shards && shardFinder(options.shards, options.sharding);
@@ -111,11 +111,12 @@ export function requestMix(given: RequestMixOptions = {}): RequestMix {
   const popularity = zipf(names?.length ?? wholeNumber(keys as number, 'requestMix.keys'), skew);
   const opOf = (u: number): ComponentRequest['op'] => (sideEffects ? 'do' : u < reads ? 'read' : 'write');
   return {
-    operation(ctx, n, draws): RequestOf<ComponentProtocol> {
+    operation(ctx, n, draws, intended): RequestOf<ComponentProtocol> {
       const op = opOf(draws.next());
       const rank = popularity.count === 1 ? 0 : popularity.sample(draws);
       const key = ctx.load.key(names?.[rank] ?? `k${rank + 1}`);
-      const who = users === undefined ? '' : `.${Math.floor(draws.next() * users) + 1}`;
+      const user = users === 'workload' ? intended.user : users && Math.floor(draws.next() * users);
+      const who = user === undefined ? '' : `.${user + 1}`;
       const operation = `${ctx.self.id}${who}-${n}`;
       let payload: ComponentRequest =
         op === 'write' ? { op, key, operation, value: operation } : { op, key, operation };

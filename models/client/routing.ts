@@ -1,4 +1,5 @@
 /** Client-side selection among several targets. */
+import { Behaviour } from '../../sim/base/behaviour.ts';
 import { CallError, type Context, type Flow, type NodeRef } from '../../sim/index.ts';
 import type { CallScope } from '../resilience/policy.ts';
 import { targetedCall, type TargetedCall } from '../resilience/targeted-call.ts';
@@ -17,6 +18,24 @@ import type { ClientState } from './client-state.ts';
 export type Routing = (typeof ROUTINGS)[number];
 
 export const ROUTINGS = ['rotate', 'random', 'sticky', 'in-order', 'failover'] as const;
+
+/**
+ * Returns the fraction of a round at which the nth of several callers starts its rotation. Callers that start together
+ * stay in step, and load one target at a time. Multiples of the golden ratio keep any number of them apart.
+ */
+export const phaseOf = (nth: number): number => (nth * 0.618_033_988_75) % 1;
+
+type Caller = Pick<Context, 'self' | 'behaviour'>;
+
+/** Returns the position of a node among the instances of its component: 2 for `api.3`, and 0 for `api`. */
+export function instanceIndex({ self, behaviour }: Caller): number {
+  const suffix = behaviour <= Behaviour.v0_6 ? null : /\.([1-9]\d*)$/.exec(self.id);
+  return suffix === null ? 0 : Number(suffix[1]) - 1;
+}
+
+/** Returns the index of the target at which a node starts its rotation. */
+export const rotationStart = (ctx: Caller, targets: number): number =>
+  Math.floor(phaseOf(instanceIndex(ctx)) * targets);
 
 /** Returns the target for an attempt of operation `n`. Attempts are numbered from 1. */
 export function chooseTarget<P>(

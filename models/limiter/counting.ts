@@ -7,6 +7,8 @@ import type { LimitStoreProtocol } from './limit-store.ts';
 export interface CountedRequest {
   readonly key: string;
   readonly cost: number;
+  /** With several stores, the number of failovers that the gateway knows of. */
+  readonly epoch?: number;
 }
 
 export interface Counting {

@@ -23,7 +23,7 @@ import {
   type Micros,
   type NodeRef,
 } from '../../sim/index.ts';
-import { preferringCall } from '../client/routing.ts';
+import { preferringCall, rotationStart } from '../client/routing.ts';
 import type { Admission } from './policy.ts';
 
 export interface GateOptions<P> {
@@ -240,7 +240,8 @@ export class Gate<S extends GateState> {
 
   private nextTarget(ctx: Context<S>): NodeRef {
     const passed = ctx.update((state) => (state.passed = (state.passed ?? 0) + 1));
-    return this.targets[(passed - 1) % this.targets.length] as NodeRef;
+    const { length } = this.targets;
+    return this.targets[(rotationStart(ctx, length) + passed - 1) % length] as NodeRef;
   }
 
   /** Returns the decision that let the request through, or throws the rejection. */

@@ -53,8 +53,8 @@ export function leakingBucket(options: LeakingBucketOptions): LimiterPolicy<Leak
   const request = parsePeriod(options.per ?? '1s', 'leakingBucket.per');
   wholeNumber(rate, 'leakingBucket.rate');
   const full = (queue + 1) * request;
-  if (!Number.isInteger(queue) || queue < 0 || full > NEVER) {
-    const most = Math.floor(NEVER / request) - 1;
+  if (!Number.isInteger(queue) || queue < 0 || full / rate > NEVER) {
+    const most = Math.floor(NEVER / request) * rate - 1;
     throw new ConfigError('leakingBucket.queue', queue, `an integer from 0 to ${most}`);
   }
   const untilEmpty = Math.ceil(full / rate);

@@ -6,6 +6,7 @@
  * lost counts would have expired, so the limit holds across crashes. Meanwhile, each gateway fails open or closed.
  */
 import {
+  ConfigError,
   checkOptions,
   copyOf,
   defineModel,
@@ -15,17 +16,19 @@ import {
   checkMethods,
   type OptionFields,
   type Actor,
-  type Context,
   type Micros,
+  type NodeRef,
 } from '../../sim/index.ts';
-import { clockOf } from '../base/clock-option.ts';
+import { clockOf, type ClockName } from '../base/clock-option.ts';
+import type { CountedRequest } from './counting.ts';
 import type { Decision } from './gate.ts';
 import type { LimiterPolicy } from './policy.ts';
 import { policyTime, type PolicyTimeState } from './policy-time.ts';
+import { replicaHandlers, type Counter, type ReplicaState } from './store-failover.ts';
 
 export interface LimitStoreProtocol {
   /** Counts and decides atomically, like a Redis script (EVAL). */
-  admit(payload: { readonly key: string; readonly cost: number }): Decision;
+  admit(payload: CountedRequest): Decision;
   /** Returns the key's count and the store's time (GET, TIME). */
   read(payload: { readonly key: string }): { readonly count: unknown; readonly now: Micros };
   /** Replaces the key's count (SET). */
@@ -40,6 +43,11 @@ export interface LimitStoreProtocol {
 export interface LimitStoreOptions<S> {
   /** The policy that `admit` applies. Its `memory` is also how long the store waits after a crash. */
   readonly policy: LimiterPolicy<S>;
+  /**
+   * All nodes of a replicated store, including this one. The primary replicates the counts of `admit` asynchronously.
+   * @defaultValue The store is one node.
+   */
+  readonly nodes?: readonly NodeRef[];
   /**
    * How to handle the counts lost in a crash: start from zero (`fresh`), or reject requests until they would have
    * expired (`wait`).
@@ -66,14 +74,14 @@ export interface LimitStoreOptions<S> {
 
 const LIMIT_STORE_OPTIONS: OptionFields<LimitStoreOptions<never>> = {
   policy: 'a policy, such as tokenBucket({ rate: 10 })',
+  nodes: true,
   afterCrash: true,
   keys: true,
   clock: true,
   role: true,
 };
 
-export interface LimitStoreState<S> extends PolicyTimeState {
-  counts: Map<string, S>;
+export interface LimitStoreState<S> extends PolicyTimeState, ReplicaState<S> {
   totals: Map<string, { total: number; until: Micros }>;
   sweepAt: number;
   blindUntil: Micros;
@@ -85,10 +93,12 @@ export interface LimitStoreState<S> extends PolicyTimeState {
  */
 export function limitStore<S>(options: LimitStoreOptions<S>): Actor<LimitStoreState<S>, LimitStoreProtocol> {
   checkOptions(options, LIMIT_STORE_OPTIONS, 'limitStore');
-  const { policy, afterCrash = 'fresh', keys = 10_000 } = options;
+  const { policy, nodes, afterCrash = 'fresh', keys = 10_000 } = options;
   checkMethods(policy, ['init', 'admit'], 'limitStore.policy', 'a policy, such as tokenBucket({ rate: 10 })');
   wholeNumber(keys, 'limitStore.keys');
   oneOf(afterCrash, ['fresh', 'wait'], 'limitStore.afterCrash');
+  if (nodes !== undefined && afterCrash === 'wait')
+    throw new ConfigError('limitStore.afterCrash', afterCrash, 'fresh, because a replica copies the counts of a peer');
   const clock = clockOf(options, 'wall', 'limitStore');
   const boot = (blindUntil: Micros): LimitStoreState<S> => ({
     counts: new Map(),
@@ -97,11 +107,39 @@ export function limitStore<S>(options: LimitStoreOptions<S>): Actor<LimitStoreSt
     blindUntil,
   });
 
-  /**
-   * Returns the store's time and removes idle counts if necessary. Rejects the request while the store waits after a
-   * crash.
-   */
-  const ready = (state: LimitStoreState<S>, ctx: Context<LimitStoreState<S>>): Micros => {
+  const counter = counterOf(policy, keys, clock);
+  const replica = nodes && replicaHandlers<S, LimitStoreState<S>>(nodes, counter);
+  return defineModel<LimitStoreState<S>, LimitStoreProtocol>({
+    role: options.role ?? 'limit-store',
+    init: () => boot(0),
+    recover: (_disk, ctx) => boot(afterCrash === 'wait' ? ctx.clock.monotonic + policy.memory : 0),
+    ...(replica && { recover: () => ({ ...boot(0), isLoading: true }), start: replica.start }),
+    on: {
+      admit: (state, request, ctx) => counter.admit(state, request, counter.time(state, ctx)),
+      ...replica?.on,
+      read(state, { key }, ctx) {
+        const now = counter.time(state, ctx);
+        return { count: copyOf(state.counts.get(key)), now };
+      },
+      write(state, { key, count }, ctx) {
+        counter.time(state, ctx);
+        state.counts.set(key, copyOf(count) as S);
+        return {};
+      },
+      add(state, { key, by, lasts }, ctx) {
+        const now = counter.time(state, ctx);
+        const kept = state.totals.get(key);
+        const live = kept !== undefined && kept.until > now ? kept : { total: 0, until: now + lasts };
+        state.totals.set(key, { total: live.total + by, until: live.until });
+        return { total: live.total + by };
+      },
+    },
+  });
+}
+
+const counterOf = <S>(policy: LimiterPolicy<S>, keys: number, clock: ClockName): Counter<LimitStoreState<S>> => ({
+  /** Also removes idle counts if necessary, and rejects the request while the store waits after a crash. */
+  time(state, ctx) {
     if (ctx.clock.monotonic < state.blindUntil) throw reject('counts-lost', `${ctx.self.id} has lost its counts`);
     const now = policyTime(state, clock, ctx);
     if (state.counts.size + state.totals.size >= state.sweepAt) {
@@ -110,34 +148,17 @@ export function limitStore<S>(options: LimitStoreOptions<S>): Actor<LimitStoreSt
       state.sweepAt = Math.max(keys, (state.counts.size + state.totals.size) * 2);
     }
     return now;
-  };
+  },
+  admit: ({ counts }, request, now) => admitIn(counts, policy, request, now),
+});
 
-  return defineModel<LimitStoreState<S>, LimitStoreProtocol>({
-    role: options.role ?? 'limit-store',
-    init: () => boot(0),
-    recover: (_disk, ctx) => boot(afterCrash === 'wait' ? ctx.clock.monotonic + policy.memory : 0),
-    on: {
-      admit(state, { key, cost }, ctx) {
-        const now = ready(state, ctx);
-        if (!state.counts.has(key)) state.counts.set(key, policy.init(now));
-        return { ...policy.admit(state.counts.get(key) as S, now, cost), limit: policy.limit };
-      },
-      read(state, { key }, ctx) {
-        const now = ready(state, ctx);
-        return { count: copyOf(state.counts.get(key)), now };
-      },
-      write(state, { key, count }, ctx) {
-        ready(state, ctx);
-        state.counts.set(key, copyOf(count) as S);
-        return {};
-      },
-      add(state, { key, by, lasts }, ctx) {
-        const now = ready(state, ctx);
-        const kept = state.totals.get(key);
-        const live = kept !== undefined && kept.until > now ? kept : { total: 0, until: now + lasts };
-        state.totals.set(key, { total: live.total + by, until: live.until });
-        return { total: live.total + by };
-      },
-    },
-  });
+/** Decides on a request by the count of its key. */
+export function admitIn<S>(
+  counts: Map<string, S>,
+  policy: LimiterPolicy<S>,
+  { key, cost }: CountedRequest,
+  now: Micros,
+): Decision {
+  if (!counts.has(key)) counts.set(key, policy.init(now));
+  return { ...policy.admit(counts.get(key) as S, now, cost), limit: policy.limit };
 }

@@ -7,7 +7,7 @@ import type { Counting } from './counting.ts';
  */
 export const scripted = (): Counting => ({
   name: 'scripted',
-  *decide({ key, cost }, store, timeout, ctx) {
-    return yield* ctx.call(store, 'admit', { key, cost }, { timeout });
+  *decide(counted, store, timeout, ctx) {
+    return yield* ctx.call(store, 'admit', counted, { timeout });
   },
 });

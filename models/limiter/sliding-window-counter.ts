@@ -15,7 +15,7 @@ import { NEVER, checkOptions, oneOf, type OptionFields, type Micros } from '../.
 import type { LimiterPolicy } from './policy.ts';
 import { WINDOW_OPTIONS, readWindow, type WindowOptions } from './window-options.ts';
 
-/** The options of `slidingWindowCounter`. `limit` times `window` must not exceed 2^52 µs. */
+/** The options of `slidingWindowCounter`. The estimate is exact while `limit` times `window` is below 2^53 µs. */
 export interface SlidingWindowCounterOptions extends WindowOptions {
   /**
    * Whether the estimate is used exactly (`none`) or rounded down (`down`).
@@ -46,7 +46,7 @@ export const slidingWindowEstimate = (previous: number, current: number, elapsed
  */
 export function slidingWindowCounter(options: SlidingWindowCounterOptions): LimiterPolicy<SlidingWindowCounterState> {
   checkOptions(options, SLIDING_WINDOW_COUNTER_OPTIONS, 'slidingWindowCounter');
-  const { limit, window } = readWindow(options, 'slidingWindowCounter', (length) => Math.floor(NEVER / length));
+  const { limit, window } = readWindow(options, 'slidingWindowCounter');
   const down = oneOf(options.rounding ?? 'none', ['none', 'down'], 'slidingWindowCounter.rounding') === 'down';
   /**
    * Returns the maximum of previous · (window − elapsed) that is allowed when the current count is `spare` below the

@@ -6,6 +6,7 @@
  * The refill is calculated lazily from the time since the last request. The level is an integer, with one token equal
  * to as many units as `per` has microseconds. Each microsecond then adds exactly `rate` units, so there is no rounding
  * and no drift over millions of requests. With the default period of one second, the units are microtokens.
+ * Only a level above 2^53, as with a million a day, is rounded, by a tiny fraction of a token.
  */
 import { ConfigError, NEVER, checkOptions, parsePeriod, wholeNumber, type OptionFields } from '../../sim/index.ts';
 import type { Duration, Micros } from '../../sim/index.ts';
@@ -52,8 +53,8 @@ export function tokenBucket(options: TokenBucketOptions): LimiterPolicy<TokenBuc
   const token = parsePeriod(options.per ?? '1s', 'tokenBucket.per');
   wholeNumber(rate, 'tokenBucket.rate');
   const full = burst * token;
-  if (!Number.isInteger(burst) || burst < 1 || full > NEVER) {
-    throw new ConfigError('tokenBucket.burst', burst, `an integer from 1 to ${Math.floor(NEVER / token)}`);
+  if (!Number.isInteger(burst) || burst < 1 || full / rate > NEVER) {
+    throw new ConfigError('tokenBucket.burst', burst, `an integer from 1 to ${Math.floor(NEVER / token) * rate}`);
   }
   const untilFull = Math.ceil(full / rate);
   const levelAt = ({ level, at }: TokenBucketState, now: Micros): number => {

@@ -14,18 +14,16 @@ export interface WindowOptions {
 export const WINDOW_OPTIONS: OptionFields<WindowOptions> = { limit: 'an integer of at least 1', window: true };
 
 /**
- * Validates window options. `mostOf` returns the highest limit allowed for a window length.
+ * Validates window options.
  * @throws ConfigError with a field of `policy` if an option is invalid.
  */
 export function readWindow(
   options: WindowOptions,
   policy: string,
-  // NEVER is reserved to mean "no limit".
-  mostOf: (window: Micros) => number = () => NEVER - 1,
 ): { readonly limit: number; readonly window: Micros } {
   const { limit } = options;
   const window = parsePeriod(options.window ?? '1s', `${policy}.window`);
-  const most = mostOf(window);
-  wholeNumber(limit, `${policy}.limit`, { max: most });
+  // NEVER is reserved to mean "no limit".
+  wholeNumber(limit, `${policy}.limit`, { max: NEVER - 1 });
   return { limit, window };
 }

@@ -6,7 +6,7 @@ import { CallError } from '../../sim/index.ts';
 import type { CallOptions, Context, Flow, NodeRef, Op, Waitable } from '../../sim/index.ts';
 import { merged } from '../base/merged.ts';
 import type { Aside, AsideState } from '../cache/cache-aside-core.ts';
-import { preferringCall, type Preference } from '../client/routing.ts';
+import { instanceIndex, preferringCall, rotationStart, type Preference } from '../client/routing.ts';
 import {
   asRead,
   declinedBy,
@@ -403,11 +403,14 @@ const nextTurn = <S extends Guarded>(place: number, ctx: Context<S>): number =>
     return (turns[place] = (turns[place] ?? ctx.self.index) + 1);
   });
 
-function firstOf<S extends Guarded>({ routing, targets, place }: Call, n: number, ctx: Context<S>): number {
+function firstOf<S extends Guarded>({ routing, targets, place, group }: Call, n: number, ctx: Context<S>): number {
   if (routing === 'random') return ctx.random.int(targets.length);
   if (routing === 'in-order') return 0;
   if (isSticky(routing)) return ctx.state.guard?.preferred?.[placeAmongCalls(ctx.state, place)] ?? 0;
-  return n % targets.length;
+  if (targets.length === 1) return 0;
+  // The count of a group starts at the index of its node, which already differs between instances.
+  const turn = group === undefined ? n : Math.abs(n - instanceIndex(ctx));
+  return (turn + rotationStart(ctx, targets.length)) % targets.length;
 }
 
 /**

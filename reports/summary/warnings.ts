@@ -69,7 +69,7 @@ function loadWarnings(result: RunResult): readonly RunWarning[] {
       message,
     })),
     ...faultGroups(result, components).flatMap((faults) => {
-      const warnings = faults.flatMap((fault) => faultWarning(fault, result, idle));
+      const warnings = faults.flatMap((fault) => faultWarning(fault, result, idle, components));
       return warnings.length === faults.length ? warnings : [];
     }),
     ...[...names].map((name): RunWarning => ({
@@ -107,7 +107,20 @@ const WALL_CLOCK_UNUSED =
   ': the node did not read its wall clock. Timers and timeouts use the monotonic clock, which only drift changes. ' +
   "For TTLs, rate limits, visibility timeouts and leases on the wall clock, set `clock: 'wall'` on the cache, limiter, queue or lease";
 
-function faultWarning(fault: FaultOutcome, result: RunResult, idle: ReadonlySet<string>): readonly RunWarning[] {
+function clockAdvice({ nodes }: FaultOutcome, components: readonly RunComponent[]): string {
+  const target = components.find(({ instances }) => nodes.some((node) => instances.includes(node)));
+  const store = target && components.find(({ owner, role }) => owner === target.name && role === 'limit-store');
+  return store === undefined
+    ? WALL_CLOCK_UNUSED
+    : `: shared counters use only the clock of their store. Inject the fault into ${store.name}`;
+}
+
+function faultWarning(
+  fault: FaultOutcome,
+  result: RunResult,
+  idle: ReadonlySet<string>,
+  components: readonly RunComponent[],
+): readonly RunWarning[] {
   const { id, text, at, nodes, effects } = fault;
   // `result.warnings` already has the faults that start after the end.
   if (at >= result.engine.reached) return [];
@@ -116,7 +129,7 @@ function faultWarning(fault: FaultOutcome, result: RunResult, idle: ReadonlySet<
   ];
   if (effects === 0) {
     const kind = faultsById(result).get(id)?.['kind'];
-    return warn(kind === 'clock-offset' || kind === 'clock-step' ? WALL_CLOCK_UNUSED : '');
+    return warn(kind === 'clock-offset' || kind === 'clock-step' ? clockAdvice(fault, components) : '');
   }
   // A crash or a pause always counts as an effect. It can violate a check on stored state without affecting any request.
   const { traffic, status } = result;

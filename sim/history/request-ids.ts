@@ -8,3 +8,6 @@ export function requestIdOf(id: string): string {
 
 /** Returns the client behind an id. Requests are named `users-7`, or `users.3-7` if the client represents several users. */
 export const clientOfRequest = (id: string): string => requestIdOf(id).replace(/(?:\.\d+)?-\d+$/, '');
+
+/** Returns the user behind an id, such as `users.3`. Undefined if the client does not name its users. */
+export const userOfRequest = (id: string): string | undefined => /^(.+\.\d+)-\d+$/.exec(requestIdOf(id))?.[1];

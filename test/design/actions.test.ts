@@ -86,7 +86,7 @@ describe('the actions section', () => {
     ['set limit: gat, to: 5/s, at: 1s', 'actions.0.set limit'],
     ['set limit: gate.1, to: 5/s, at: 1s', 'actions.0.set limit'],
     ['set limit: gate, to: 5, at: 1s', 'actions.0.to'],
-    ['set limit: gate, to: 900000000/h, at: 1s', 'actions.0.to'],
+    ['set limit: gate, to: 9000000000/h, at: 1s', 'actions.0.to'],
     ['set limit: gate, at: 1s', 'actions.0'],
     ['set limit: gate, to: 5/s, at: 7s', 'actions.0.at'],
     ['crash: gate, at: 1s', 'actions.0'],

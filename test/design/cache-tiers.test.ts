@@ -108,7 +108,10 @@ describe('a cache with a hit rate', () => {
   });
 
   test('does not make reads look stale', () => {
-    const parts = partsWith('hit rate: 80%, single flight: yes', { users: 'keys: 20, reads: 70%', rate: 20 });
+    const parts = partsWith('hit rate: 80%, single flight: yes, leases: yes', {
+      users: 'keys: 20, reads: 70%',
+      rate: 20,
+    });
     expect(statusesOf(runDesign({ parts, promises: ['reads: never stale', 'writes: never lost'] }))).toEqual(['held']);
   });
 

@@ -102,7 +102,82 @@ test('when one of five nodes fails, modulo moves four fifths of the keys, and co
 test.each([
   ['aside', 'write policy: write back', 'write policy'],
   ['through', 'hit rate: 90%', 'hit rate'],
+  ['through', 'write policy: cache-aside', 'write policy'],
   ['through', 'write policy: write back, instances: 2', 'instances'],
 ])('%s with `%s` is an error', (pattern, fields, name) => {
   expect(errorsIn(cached(pattern, fields))).toEqual([`components.redis.${name}`]);
+});
+
+test('`cache-aside` invalidates', () => {
+  expect(missesOf(cached('aside', 'write policy: cache-aside'))).toBe(missesOf(cached('aside', 'instances: 1')));
+});
+
+test('unflushed writes are pending, and at risk while the store is cut off', () => {
+  const result = (lasts, checks = 'writes: never lost') =>
+    simulate(cached('through', 'write policy: write back', { faults: `{ isolate: db, at: 3s${lasts} }`, checks }));
+  expect(['', ', for: 1s'].map((lasts) => result(lasts).status)).toEqual(['undecided', 'held']);
+  const { ledger, warnings } = result('', 'availability: 50%');
+  expect(ledger[0].pending).toBeGreaterThan(ledger[0].done);
+  expect(ledger[0].done).toBeGreaterThan(0);
+  expect(warnings).toContainEqual(expect.stringContaining('flushes of redis'));
+});
+
+test('leases prevent a stale refill, and single flight does not', () => {
+  const status = (fields) =>
+    statusOf(`
+components:
+  readers: { type: clients, rate: 50/s, keys: 5, calls: api }
+  writers: { type: clients, rate: 10/s, keys: 5, reads: 0%, calls: api }
+  api: { type: server, calls: { slow: { cache: redis } } }
+  redis: { type: cache, ${fields} }
+  slow: { type: server, calls: [db, { render: { for: reads, optional: yes } }] }
+  render: { type: server, latency: 200ms }
+  db: { type: kv store }
+checks: { reads: at most 100ms stale }`);
+  expect(['single flight: yes', 'leases: yes', 'single flight: yes, leases: yes'].map(status)).toEqual([
+    ...BOTH_WAYS,
+    'held',
+  ]);
+});
+
+const scaled = (pattern, fields, to, options = {}) =>
+  `${cached(pattern, fields, { users: 'rate: 300/s, keys: 200, skew: uniform', ...options })}\nactions: [{ scale: redis, to: ${to}, at: 4s }]`;
+
+test.each(['aside', 'through'])(
+  'a fifth node moves four fifths of the keys with modulo, and one on a ring (%s) @slow',
+  (pattern) => {
+    const moved = (rule) => missesOf(scaled(pattern, `instances: 4, sharding: ${rule}`, 5)) / 200 - 1;
+    expect(Math.abs(moved('modulo') - 0.8)).toBeLessThan(0.1);
+    expect(Math.abs(moved('consistent hash') - 0.2)).toBeLessThan(0.1);
+  },
+);
+
+test('a new node of a cache with a hit rate starts cold', () => {
+  const result = simulate(scaled('aside', 'hit rate: 100%, working set: 100', 2));
+  expect(total(result, 'redis.1', 'misses')).toBe(0);
+  expect(total(result, 'redis.2', 'misses')).toBeCloseTo(50, -1);
+});
+
+test('a removed node gets no requests', () => {
+  const options = { users: 'rate: 50/s', faults: '{ isolate: redis.3, at: 4100ms }', checks: 'availability: 100%' };
+  expect([4, 2].map((to) => statusOf(scaled('through', 'instances: 3', to, options)))).toEqual(BOTH_WAYS);
+  for (const to of [0, 101]) expect(errorsIn(scaled('aside', 'instances: 3', to))).toEqual(['actions.0.to']);
+});
+
+test('virtual nodes spread the keys', () => {
+  const largest = (nodes) => {
+    const result = simulate(
+      cached('aside', `instances: 6, virtual nodes: ${nodes}`, { users: 'rate: 100/s, keys: 9999, skew: uniform' }),
+    );
+    return Math.max(...[1, 2, 3, 4, 5, 6].map((n) => total(result, `redis.${n}`, 'misses')));
+  };
+  expect(largest(1)).toBeGreaterThan(1.3 * largest(200));
+});
+
+test('the TTLs of `redis` follow the wall clock', () => {
+  const text = cached('aside', 'ttl: 1h', {
+    users: 'rate: 20/s, keys: 1',
+    faults: '{ clock step: redis, by: 2h, at: 4s }',
+  });
+  expect([text, text.replace('type: cache', 'type: redis')].map(missesOf)).toEqual([1, 2]);
 });

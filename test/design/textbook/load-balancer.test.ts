@@ -62,3 +62,64 @@ test('a weight or a route must name a backend', () => {
   expect(errorsIn(balanced('weights: { big: 1 }'))).toEqual(['components.lb.weights']);
   expect(errorsIn(balanced('routes: { find: other }'))).toEqual(['components.lb.routes']);
 });
+
+test.each(['least connections', 'power of two choices'])(
+  'with %s, idle backends get their weights, and only shares cause a warning',
+  (policy) => {
+    const idle = { big: 'instances: 3, service time: 10us', small: 'service time: 10us' };
+    expect(Math.abs(shareOfSmall(`policy: ${policy}, weights: { big: 9, small: 1 }`, idle) - 0.1)).toBeLessThan(0.03);
+    const warningsOf = (weights) =>
+      simulate(balanced(`policy: ${policy}, weights: ${weights}`, { users: 'until: 2s' })).warnings.length;
+    expect(['{ big: 90%, small: 10% }', '{ big: 9, small: 1 }'].map(warningsOf)).toEqual([1, 0]);
+  },
+);
+
+test('a callee with weight 0 gets no requests, and cannot be the only one on a route', () => {
+  expect(shareOfSmall('weights: { big: 100%, small: 0% }', { big: 'error rate: 10%' })).toBe(0);
+  for (const fields of ['weights: { big: 0, small: 0 }', 'weights: { big: 1, small: 0 }, routes: { a: small }'])
+    expect(errorsIn(balanced(fields))).toEqual(['components.lb.weights']);
+});
+
+test('`ip hash` spreads users behind another hop, and keeps each on one backend', () => {
+  const outcomeOf = (users, policy = 'ip hash') => {
+    const result = simulate(`
+components:
+  users: { type: clients, ${users}, calls: edge }
+  edge: { type: server, calls: lb }
+  lb: { type: load balancer, policy: ${policy}, calls: api }
+  api: { type: server, instances: 3 }
+checks: { availability: 50% }`);
+    return [[1, 2, 3].filter((n) => total(result, `api.${n}`, 'served') > 0).length, result.warnings.length];
+  };
+  expect(outcomeOf('users: 30, keys: 1')).toEqual([3, 0]);
+  expect(outcomeOf('users: 1, think time: 50ms')).toEqual([1, 0]);
+  expect(outcomeOf('rate: 30/s')).toEqual([3, 0]);
+  expect(outcomeOf('users: 30', 'hash by client')).toEqual([1, 1]);
+});
+
+const rotating = (front, api = 'instances: 20', more = '') => `
+duration: 12s
+components:
+  users: { type: clients, rate: [0/s, 60/s from 2s], zone: a, calls: front }
+  front: { instances: 16, zone: a, ${front} }
+  api: { type: server, zone: a, service time: 100ms, ${api} }
+${more}
+checks: { p90: 300ms }`;
+
+test.each([
+  'type: load balancer, calls: api',
+  'type: load balancer, slow start: 1s, calls: api',
+  'type: rate limiter, rate: 1000/s, calls: api',
+  'type: server, calls: api',
+  'type: server, calls: { api: { prefer: same zone } }',
+])('the instances of `%s` do not rotate in step, except in old repros', (front) => {
+  expect([true, false].map((legacyDesigns) => simulate(rotating(front), { legacyDesigns }).status)).toEqual(BOTH_WAYS);
+});
+
+test('load balancers are not in step after their callee has grown', () => {
+  const text = rotating('type: load balancer, calls: api', 'instances: 2', 'actions: [{ scale: api, to: 20, at: 4s }]');
+  const { operations } = simulate(text.replace('[0/s, 60/s from 2s]', '[10/s, 60/s from 7s]'));
+  expect(operations.filter((one) => one.completedAt - one.invokedAt > 300_000).length).toBeLessThan(
+    operations.length / 10,
+  );
+});

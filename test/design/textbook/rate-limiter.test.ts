@@ -70,3 +70,84 @@ test('a burst for a window, and steps for a limit per key, are errors', () => {
   expect(errorsIn(limited('algorithm: fixed window, burst: 5'))).toEqual(['components.gate.burst']);
   expect(errorsIn(limited('per: key').replace('20/s', '[20/s, 5/s from 3s]'))).toEqual(['components.gate.per']);
 });
+
+test('a limit per user follows the users of a closed loop, and the keys of an open one', () => {
+  const options = { users: 'users: 10, think time: 100ms, keys: 1', checks: 'availability: 95%, rate limit: kept' };
+  expect(['key', 'user'].map((per) => statusOf(limited(`per: ${per}`, options)))).toEqual(BOTH_WAYS);
+  expect(statusOf(limited('per: user', { ...options, users: 'users: 1, think time: 10ms' }))).toBe('violated');
+  expect(simulate(limited('per: user')).digest).toBe(simulate(limited('per: key')).digest);
+});
+
+test('a limit per endpoint or client warns if there is only one', () => {
+  const warns = (per, users) =>
+    simulate(limited(`per: ${per}`, { users })).warnings.some((one) => one.includes('gate.per'));
+  expect([warns('endpoint', 'rate: 5/s'), warns('client', 'users: 5')]).toEqual([true, true]);
+  expect(warns('endpoint', 'rate: 5/s, endpoints: { a: 50%, b: 50% }')).toBe(false);
+});
+
+test('a proxy retries the rejection of a limiter only on request, and ejects no limiter for it', () => {
+  const status = (proxy) =>
+    statusOf(
+      limited('instances: 3, per: key', {
+        users: 'rate: 60/s, keys: 1',
+        more: `lb: { ${proxy}, calls: gate }`,
+      }).replace('{ gate: { timeout: 3s } }', 'lb'),
+    );
+  const sticky = 'type: load balancer, policy: hash by key';
+  for (const proxy of [sticky, 'type: cdn, ttl: 1ms'])
+    expect([`${proxy}, retry on: rejections`, proxy].map(status)).toEqual(BOTH_WAYS);
+  expect(status(`${sticky}, retries: 2, outlier detection: { max ejected: 100% }`)).toBe('held');
+});
+
+test('`kept` follows the limit in force', () => {
+  const text = (instances, faults = '') =>
+    limited(`instances: ${instances}`, { users: 'rate: 100/s', faults }).replace(
+      '20/s,',
+      '[200/s, 20/s from 2s, 0/s from 5s, 300/10s from 6s],',
+    );
+  expect([text(3), text(1)].map(statusOf)).toEqual(BOTH_WAYS);
+});
+
+test('a sliding window counter admits a small limit, unless it rounds up', () => {
+  const admitted = (rounding) =>
+    total(
+      simulate(
+        limited(`algorithm: sliding window counter, rounding: ${rounding}`, { users: 'rate: 30/s' }).replace(
+          '20/s',
+          '2/s',
+        ),
+      ),
+      'gate',
+      'admitted',
+    );
+  expect(['down', 'up'].map(admitted)).toEqual([12, 7]);
+});
+
+test.each(['token bucket', 'leaky bucket', 'sliding window counter'])('a %s takes a large daily limit', (name) => {
+  expect(statusOf(limited(`algorithm: ${name}`, { users: 'rate: 30/s' }).replace('20/s', '1000003/day'))).toBe('held');
+});
+
+test('the peak of a saturated leaky bucket is a whole window', () => {
+  expect(simulate(limited('algorithm: leaky bucket')).verdicts[0].message).toMatch(/\b20 requests/);
+});
+
+test('local counters serve requests without the store, and bound the excess', () => {
+  const fields = 'algorithm: sliding window log, instances: 2, counters: shared, on failure: local counters';
+  const status = (options) =>
+    statusOf(limited(fields, { faults: '{ isolate: gate.store, at: 3s, for: 3s }', ...options }));
+  expect(['kept', 'at most 60/s'].map((limit) => status({ checks: `rate limit: ${limit}` }))).toEqual(BOTH_WAYS);
+  expect(status({ users: 'rate: 10/s', checks: 'availability: 95%' })).toBe('held');
+});
+
+test('shared counters survive the outage of each zone in turn', () => {
+  const result = (fields) =>
+    simulate(
+      limited(`algorithm: sliding window log, per: key, instances: 2, zones: [a, b], counters: shared${fields}`, {
+        users: 'rate: 60/s, keys: 10',
+        faults: '{ zone outage: a, at: 2s, for: 1s }, { zone outage: b, at: 5s, for: 1s }',
+      }).replace('20/s', '20/min'),
+    );
+  const results = [', store instances: 1', ''].map(result);
+  expect(results.map(({ status }) => status)).toEqual(BOTH_WAYS);
+  expect(results.map((one) => total(one, 'gate', 'failed-closed') > 0)).toEqual([true, false]);
+});

@@ -67,10 +67,11 @@ export const COMPONENT_SETTINGS: Readonly<Record<string, Groups>> = {
   store: [connections, [{ deduplication: 'yes' }]],
   database: [connections, [{ deduplication: 'yes' }], [{ endpoints: { report: { 'service time': '2ms' } } }]],
   cache: [
-    [{ instances: 3 }, { instances: 3, sharding: 'modulo' }],
+    [{ instances: 3 }, { instances: 3, sharding: 'modulo' }, { instances: 3, 'virtual nodes': 8 }],
     [{ capacity: 5 }, { capacity: 5, eviction: 'lfu' }],
     [{ ttl: '500ms' }, { ttl: '500ms', clock: 'wall' }, { ttl: '500ms', 'ttl jitter': '10%' }],
     [{ 'single flight': 'yes' }],
+    [{ leases: 'yes' }],
     [{ 'hit rate': '80%', 'working set': 50 }],
     [{ 'service time': '200us', cores: 2 }],
   ],
