@@ -112,7 +112,8 @@ export function noMessageLost(options: NoMessageLostOptions): Check {
 }
 
 /** The options of `durableWrites`. */
-export interface DurableWritesOptions extends Pick<DeliveryOptions, 'name' | 'clients' | 'handovers'>, Omit<TableHolding, 'writeBack'> {}
+export interface DurableWritesOptions
+  extends Pick<DeliveryOptions, 'name' | 'clients' | 'handovers'>, Omit<TableHolding, 'writeBack'> {}
 
 const DURABLE_WRITES_OPTIONS: OptionFields<DurableWritesOptions> = {
   name: 'the name of the check',

@@ -1,5 +1,5 @@
 /** An account describes one component to the ledger: who owes it work, where that work can be on its way, and how to read what it holds. */
-import type { LedgerRow, NodeRef, RunView } from '../../sim/index.ts';
+import type { Duration, LedgerRow, NodeRef, RunView } from '../../sim/index.ts';
 import type { BacklogSource, QueueBacklog } from './backlog.ts';
 import type { Handover } from './handovers.ts';
 import type { Rows } from './table-history.ts';
@@ -48,10 +48,10 @@ export interface TableHolding {
    */
   readonly log?: boolean;
   /**
-   * The write-back cache whose unflushed values the rows include, its flush interval in µs, and the rows of each shard of its store.
+   * The write-back cache whose unflushed values the rows include, its flush interval, and the rows of each shard of its store.
    * @defaultValue None.
    */
-  readonly writeBack?: { readonly node: NodeRef; readonly every: number; readonly stored: readonly Shard['rows'][] };
+  readonly writeBack?: { readonly node: NodeRef; readonly every: Duration; readonly stored: readonly Shard['rows'][] };
 }
 
 /** A component with side effects. */

@@ -2,7 +2,7 @@
 import type { DirtyState } from '../../models/cache/dirty-keys.ts';
 import { warning } from '../../sim/base/warning.ts';
 import { requestIdOf } from '../../sim/history/request-ids.ts';
-import { s, type Micros, type RunView } from '../../sim/index.ts';
+import { parseDuration, s, type Micros, type RunView } from '../../sim/index.ts';
 import type { Account, TableHolding } from './account.ts';
 import type { Entry } from './entry.ts';
 import { writesOf, type Held, type Holdings } from './holdings.ts';
@@ -38,6 +38,7 @@ export function withPendingFlushes(holdings: Holdings, account: Account, view: R
   if (!('shards' in account) || account.writeBack === undefined) return holdings;
   const { node, every } = account.writeBack;
   const flushed = flushedUntil(account.writeBack, view, entries);
+  const dueBefore = view.end - parseDuration(every, 'writeBack.every') - FLUSH_TIME;
   const source = { kind: 'write-back', node } as const;
   const message = `the flushes of ${node.id} fail or fall behind, so its writes exist only in memory`;
   const risk = warning('stuck-work', node.id, message, 'stalled');
@@ -46,7 +47,7 @@ export function withPendingFlushes(holdings: Holdings, account: Account, view: R
       const write = writesOf(entry, [node]).find(({ id }) => id === held.key);
       if (held.times !== 1 || write === undefined || write.repliedAt <= (flushed.get(write.key) ?? Infinity))
         return held;
-      const isOverdue = write.repliedAt + every + FLUSH_TIME < view.end;
+      const isOverdue = write.repliedAt < dueBefore;
       return { ...held, times: 0, status: { id: held.key, source, state: 'pending', ...(isOverdue && { risk }) } };
     });
 }

@@ -71,6 +71,31 @@ checks: [effects exactly once, reads never stale, writes never lost]
     expect([written.digest, written.verdicts]).toEqual([read.digest, read.verdicts]);
   });
 
+  test('users, replicated counters, a scaled cache and unflushed writes give the same run as TypeScript', async () => {
+    const source = `question: q
+duration: 8s
+components:
+  users: { type: clients, users: 20, think time: 200ms, reads: 70%, keys: 50, calls: edge }
+  edge: { type: load balancer, instances: 2, calls: gate }
+  gate: { type: rate limiter, rate: 100/10s, per: user, counters: shared, clock: wall, on failure: local counters, instances: 2, zones: [a, b], calls: lb }
+  lb: { type: load balancer, policy: least connections, weights: { api: 3, other: 0 }, calls: [api, other] }
+  api: { type: server, instances: 2, calls: [redis, db] }
+  other: { type: server }
+  redis: { type: redis, instances: 2, leases: yes, virtual nodes: 20, service time: 1ms }
+  db: { type: kv store }
+  w: { type: clients, rate: 30/s, reads: 0%, calls: g }
+  g: { type: rate limiter, rate: [100/s, 150/10s from 3s], calls: c }
+  c: { type: cache, write policy: write back, calls: d2 }
+  d2: { type: kv store }
+actions: [{ scale: redis, to: 3, at: 3s }]
+faults: [{ clock step: gate, by: 5s, at: 2s }, { isolate: d2, at: 4s }]
+checks: { rate limit: kept, writes: never lost, read your writes: always for users }
+`;
+    const written = run(await imported(designToTypeScript(parseDesign(source, 'design').design)), { seed: '1' });
+    const read = run(scenarioIn(source), { seed: '1', reruns: false });
+    expect([written.digest, written.verdicts]).toEqual([read.digest, read.verdicts]);
+  });
+
   test('components can have the names of models and of JavaScript keywords', async () => {
     const source = `question: x
 run: 4s

@@ -20,7 +20,7 @@ export const TEXTBOOK_WITNESSES: Witnesses = {
     algorithm: ['token bucket, fixed window'],
     burst: ['1, 30'],
     rounding: ['down, up', LONG, 'it: { algorithm: sliding window counter }'],
-    'store instances': ['1, 2', 'it: { counters: shared }', fault('crash: it.store.1')],
+    'store instances': ['1, 2', 'it: { counters: shared, instances: 2, zones: [a, b] }', fault('zone outage: a')],
     per: ['null, key'],
     counters: ['local, shared'],
     'on failure': ['fail open, fail closed', 'it: { counters: shared }', fault('crash: it.store')],

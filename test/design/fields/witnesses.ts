@@ -69,7 +69,7 @@ export const COMPONENT_WITNESSES: Witnesses = {
     ttl: [TIMES],
     'hit rate': ['10%, 90%'],
     'working set': ['1, 1000', 'it: { hit rate: 90% }', LONG, CRASH],
-    'single flight': [SWITCH],
+    'single flight': [SWITCH, 'users: { keys: 1 }'],
   }),
   'settlement interval': ['300ms, 1s'],
   'cdn: capacity': ['1, 100'],

@@ -98,9 +98,17 @@ export const COMPONENT_SETTINGS: Readonly<Record<string, Groups>> = {
 
 /** The fields of a rate limiter whose rate does not change. */
 export const LIMITER_SETTINGS: Groups = [
-  [{ algorithm: 'fixed window' }, { algorithm: 'token bucket', burst: 500 }],
+  [
+    { algorithm: 'fixed window' },
+    { algorithm: 'token bucket', burst: 500 },
+    { algorithm: 'sliding window counter', rounding: 'up' },
+  ],
   [{ per: 'key' }],
-  [{ instances: 2 }, { instances: 2, counters: 'shared', 'on failure': 'fail open' }],
+  [
+    { instances: 2 },
+    { instances: 2, counters: 'shared', 'on failure': 'fail open' },
+    { counters: 'shared', 'store instances': 2, 'on failure': 'local counters' },
+  ],
   [{ clock: 'wall' }],
 ];
 
