@@ -8,6 +8,7 @@ import { valueOf } from './core/field.ts';
 import { coresOf, COST, MTBF, MTTR } from './framework/standard-fields.ts';
 import type { Component } from './framework/component-type.ts';
 import { initialInstances } from './framework/controller.ts';
+import { hostOf } from './framework/hosting.ts';
 import { locationOf } from './framework/placement.ts';
 import { isReplicaGroup } from './framework/replication.ts';
 import { componentName } from './framework/site.ts';
@@ -23,7 +24,7 @@ export interface ComponentMachines extends ComponentInstances {
   readonly zones: readonly string[];
 }
 
-/** Returns the machines of every component except client groups, control planes, embedded load balancers and spare instances. `params` selects variants and overrides fields. */
+/** Returns the machines of every component except client groups, control planes, hosted nodes, embedded load balancers and spare instances. `params` selects variants and overrides fields. */
 export const machinesOf = (design: Design, params: Values = {}): readonly ComponentMachines[] => {
   const components = expandComponents(withParams(withoutAliases(design), params));
   const repairs = monitoredRepairs(components);
@@ -36,7 +37,7 @@ export const machinesOf = (design: Design, params: Values = {}): readonly Compon
   );
   return [...components.values()]
     .filter(({ name, type }) => type.clients === undefined && !controlPlanes.has(name))
-    .filter((component) => !valueOf(component, EMBEDDED))
+    .filter((component) => !valueOf(component, EMBEDDED) && hostOf(component) === undefined)
     .map((component) => machinesIn(component, repairs.get(component.name) ?? Infinity));
 };
 

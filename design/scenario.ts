@@ -7,6 +7,7 @@ import { buildAudits } from './audits/index.ts';
 import { asLegacy } from './core/legacy.ts';
 import { withoutAliases } from './core/stored-design.ts';
 import { buildChecks, expectedViolations } from './build/checks.ts';
+import { fastFailoverOf } from './build/fast-failover.ts';
 import { buildFaults, faultLimits } from './build/faults.ts';
 import { buildLagMeters } from './build/lag-meters.ts';
 import { buildLedger } from './build/ledger.ts';
@@ -68,7 +69,7 @@ export function scenarioOf(parsed: Design, custom: Readonly<Record<string, Custo
       return checks.length + also.length === 0 ? holds() : violates(checks, { also });
     },
   });
-  return { ...scenario, diagnostics };
+  return { ...scenario, diagnostics, fastFailover: (given) => fastFailoverOf(withParams(design, given)) };
 }
 
 /** The warnings depend only on the parameters, which the many runs of a search share, so the latest are kept. */

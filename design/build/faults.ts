@@ -2,6 +2,7 @@
 import { ConfigError, parseFault, type Fault, type FaultStep, type NemesisLimits } from '../../sim/index.ts';
 import type { Design, FaultDesign, Values } from '../core/design.ts';
 import { isDisabled } from '../core/special-values.ts';
+import { hostOf } from '../framework/hosting.ts';
 import { defined, type Topology } from '../framework/site.ts';
 import { isAboutClients } from '../language/check-types.ts';
 import { STEP_TARGETS } from '../language/fault-step.ts';
@@ -33,6 +34,18 @@ function engineStep(given: unknown, nodesNamed: NodesNamed): Values | undefined 
   return { ...step, node: nodes(step.node), peer: nodes(step.peer) };
 }
 
+/** Puts hosted nodes on the side of a partition that has all their machines, unless the fault names them. */
+function withHosted(fault: FaultDesign, components: Topology['components']): FaultDesign {
+  if (faultTypeOf(fault).target !== 'sides') return fault;
+  const sides = fault.on.map((side) => [side].flat().flatMap((name) => nodesAt(name, components)));
+  for (const one of components.values()) {
+    const host = hostOf(one);
+    if (host === undefined || sides.flat().includes(one.name)) continue;
+    sides.find((side) => nodesAt(host, components).every((node) => side.includes(node)))?.push(one.name);
+  }
+  return { ...fault, on: sides };
+}
+
 /** @throws ConfigError if the engine rejects a fault. The error names the fault's line in the design. */
 export function buildFaults(design: Design, { components }: Topology): readonly Fault[] {
   const nodesNamed: NodesNamed = (name) => (STEP_TARGETS.includes(name) ? [name] : nodesAt(name, components));
@@ -42,7 +55,7 @@ export function buildFaults(design: Design, { components }: Topology): readonly 
     const defaults = defined(Object.fromEntries(faultTypeOf(fault).fields.map(({ key, fallback }) => [key, fallback])));
     const fields = engineFields(kind, { ...defaults, ...values });
     const steps = { after: engineStep(values['after'], nodesNamed), until: engineStep(values['until'], nodesNamed) };
-    return targetsOf(fault, nodesNamed).map((target, nth) => {
+    return targetsOf(withHosted(fault, components), nodesNamed).map((target, nth) => {
       // Each instance of a component gets a fault of its own.
       const id = nth === 0 || values['id'] === undefined ? values['id'] : `${String(values['id'])}:${nth + 1}`;
       try {

@@ -7,6 +7,7 @@ import { ASYNC } from '../framework/call-fields.ts';
 import { CALL_CACHE, CONNECTIONS, downstreamCalls } from '../framework/calls.ts';
 import type { Component } from '../framework/component-type.ts';
 import type { CustomComponent } from '../framework/custom-component.ts';
+import { hostOf } from '../framework/hosting.ts';
 import { locationOf, upperBoundOf } from '../framework/placement.ts';
 import { hasOperator, operatorName, operatorNode } from '../framework/replication.ts';
 import { consumedBy } from '../framework/routes.ts';
@@ -79,7 +80,7 @@ export function buildNodes(design: Design, options: BuildOptions): Site {
 function buildComponent(component: Component, shared: Site, { world, custom }: BuildOptions): void {
   const nodes = refsOf<unknown>(shared, component.name);
   const buildCustom = Object.hasOwn(custom, component.is) ? custom[component.is] : undefined;
-  const declared = declarationOf(component, shared);
+  const declared = { ...declarationOf(component, shared), ...defined({ hostedBy: hostOf(component) }) };
   const byLocation = new Map<string, AnyNodeOptions>();
   const build = (site: Site, index: number): AnyNodeOptions =>
     component.type.isUniform?.(component, site) === true

@@ -5,6 +5,7 @@
 import { clientOfRequest } from '../../sim/history/request-ids.ts';
 import {
   checkOptions,
+  s,
   type Audit,
   type Check,
   type Micros,
@@ -13,6 +14,7 @@ import {
   type RunView,
 } from '../../sim/index.ts';
 import { DELAY_OPTIONS, DelayObjective, Delays, type DelayOptions } from './delay-objective.ts';
+import { idsIn, type Topic } from '../ledger/backlog.ts';
 import { ConsumerProgress, type Partitioning } from '../ledger/consumer-progress.ts';
 
 /** The origin of a consumer's messages. */
@@ -34,6 +36,16 @@ export interface LagSource {
    * @defaultValue One partition.
    */
   readonly partitions?: Partitioning;
+  /**
+   * The log that holds the messages. Those that it has lost do not wait.
+   * @defaultValue None.
+   */
+  readonly topic?: Topic;
+  /**
+   * The remedy for a growing lag.
+   * @defaultValue More capacity.
+   */
+  readonly overloadAdvice?: string;
 }
 
 /** The options of `consumerLag`. */
@@ -48,38 +60,53 @@ const SUBSCRIPTION: OptionFields<Subscription> = {
   type: true,
   sharedWith: true,
   partitions: true,
+  topic: true,
+  overloadAdvice: true,
 };
 
 interface LagListener {
   /** Called when a message begins or stops to wait. */
-  changed?(): void;
+  changed?(waiting: number): void;
   taken(id: string, storedAt: Micros, consumer: NodeRef): void;
 }
 
-/** Returns the live map of the times at which the waiting messages were stored, oldest first. */
+/** The most times in a run that a log is searched for the messages that wait. */
+const SEARCHES = 32;
+
+/** Returns a function that gives the live map of the times at which the waiting messages were stored, oldest first. */
 export function followLag(
   view: RunView,
   subscription: Subscription,
   listener: LagListener,
-): ReadonlyMap<string, Micros> {
-  const { from, consumers, type: wanted, sharedWith = [] } = subscription;
+): () => ReadonlyMap<string, Micros> {
+  const { from, consumers, type: wanted, sharedWith = [], topic } = subscription;
   const waiting = new Map<string, Micros>();
   // A retry stores a message again, and a consumer can take one before it is acknowledged.
   const taken = new Set<string>();
+  let searchedAt = 0;
+  const withoutLost = (): ReadonlyMap<string, Micros> => {
+    searchedAt = view.now;
+    // With `acks: 0`, a younger message can still be on its way to the log.
+    const old = [...waiting].filter(([, storedAt]) => view.now - storedAt > s(0.5));
+    const kept = topic !== undefined && old.length > 0 ? idsIn(topic, view) : undefined;
+    for (const [id] of old) if (kept?.has(id) === false && waiting.delete(id)) listener.changed?.(waiting.size);
+    return waiting;
+  };
   for (const node of from)
     view.observeMessages?.(node, (event, id, type) => {
       if (event !== 'stored' || (wanted ?? type) !== type || taken.has(id) || waiting.has(id)) return;
       waiting.set(id, view.now);
-      listener.changed?.();
+      listener.changed?.(waiting.size);
+      if (view.now - searchedAt > view.end / SEARCHES) withoutLost();
     });
   for (const node of [...consumers, ...sharedWith])
     view.observeMessages?.(node, (event, id) => {
       if (event !== 'taken' || taken.has(id)) return;
       taken.add(id);
       listener.taken(id, waiting.get(id) ?? view.now, node);
-      if (waiting.delete(id)) listener.changed?.();
+      if (waiting.delete(id)) listener.changed?.(waiting.size);
     });
-  return waiting;
+  return withoutLost;
 }
 
 /**
@@ -98,15 +125,18 @@ export function consumerLag(subscription: Subscription): Audit {
       const counters = new Map(consumers.map((node) => [node, metrics.counter(node.id, 'consumed', { series: true })]));
       const progress = new ConsumerProgress(view, subscription);
       const waiting = followLag(view, subscription, {
-        changed: () => length.set(waiting.size),
+        changed: (size) => length.set(size),
         taken(id, storedAt, consumer) {
           progress.taken(id, storedAt);
           delays.record(view.now - storedAt);
           counters.get(consumer)?.add();
         },
       });
-      metrics.includeOpenWaits(scope, 'queue.delay', waiting);
-      return () => ({ progress: () => progress.finish(waiting) });
+      metrics.includeOpenWaits(scope, 'queue.delay', waiting());
+      return () => {
+        const left = waiting();
+        return { progress: () => progress.finish(left) };
+      };
     },
   };
 }
@@ -134,6 +164,7 @@ export function consumerDelay(options: ConsumerDelayOptions): Check {
     place: `for ${name}`,
     nothing: `${name} received no message`,
     nodes,
+    overloadAdvice: options.overloadAdvice,
   });
   return {
     ...objective.description,
@@ -144,7 +175,7 @@ export function consumerDelay(options: ConsumerDelayOptions): Check {
       });
       return {
         finish() {
-          for (const [id, storedAt] of waiting) if (counts(id)) delays.recordUnfinished(storedAt, view.end);
+          for (const [id, storedAt] of waiting()) if (counts(id)) delays.recordUnfinished(storedAt, view.end);
           const verdict = objective.verdict(delays);
           return delays.count + delays.pending === 0 ? { ...verdict, irrelevant: true } : verdict;
         },

@@ -50,6 +50,7 @@ export interface DelayWords {
   /** The reason for an undecided verdict. */
   readonly nothing: string;
   readonly nodes: readonly string[];
+  readonly overloadAdvice?: string | undefined;
 }
 
 const percentText = (share: number): string => `${Number((100 * share).toFixed(3))} %`;
@@ -161,6 +162,7 @@ export class DelayObjective {
         budget: 1 - this.share,
         within: this.within,
         waiting: pending,
+        overloadAdvice: this.words.overloadAdvice,
       };
       return (evidence && view.steadyState?.judge(held, evidence)) ?? held;
     }

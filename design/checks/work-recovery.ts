@@ -119,7 +119,7 @@ function worstFinding(findings: readonly Finding[]): Finding | undefined {
 function readConsumer(view: RunView, subscription: Subscription): () => readonly Timeline[] {
   const progress = new ConsumerProgress(view, subscription);
   const waiting = followLag(view, subscription, progress);
-  return () => progress.finish(waiting);
+  return () => progress.finish(waiting());
 }
 
 /**

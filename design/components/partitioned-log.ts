@@ -1,91 +1,128 @@
 /** The `partitioned log` component. */
+import { ms } from '../../sim/index.ts';
 import { partitionsOf } from '../../models/log/cluster-metadata.ts';
 import { groupCoordinator } from '../../models/log/group-coordinator.ts';
-import { logBroker } from '../../models/log/log-broker.ts';
+import { logBroker, type LogBrokerOptions } from '../../models/log/log-broker.ts';
 import { logController } from '../../models/log/log-controller.ts';
-import type { Acks } from '../../models/log/log-protocol.ts';
 import { logPublisher } from '../../models/log/log-publisher.ts';
 import { transactionCoordinator } from '../../models/log/transaction-coordinator.ts';
-import { either, mapped } from '../core/record-types.ts';
-import { pathTo, problemIf } from '../framework/validation.ts';
+import { noEffectIf, pathTo, problemIf, type Inconsistency } from '../framework/validation.ts';
 import { loggedMessages } from '../observation/state-readers.ts';
-import { field, givenValue, valueOf } from '../core/field.ts';
-import { upTo } from '../core/limits.ts';
+import { givenValue, isSet, valueOf } from '../core/field.ts';
+import { isLegacy } from '../core/legacy.ts';
 import { term } from '../core/terms.ts';
-import { count, countFromZero, oneOf } from '../core/value-types.ts';
 import { IN_LEDGER } from '../framework/component-checks.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
+import { hostedBy } from '../framework/hosting.ts';
 import { consumedBy } from '../framework/routes.ts';
-import {
-  deduplicates,
-  deduplicationField,
-  EFFECT_CHECKS,
-  retryHandlingOf,
-  withDeduplication,
-} from '../framework/optimism.ts';
+import { deduplicates, EFFECT_CHECKS, retryHandlingOf, withDeduplication } from '../framework/optimism.ts';
 import { asNode, defined, refOf, refsOf, type Site } from '../framework/site.ts';
-
-const PARTITIONS = field(
-  'partitions',
-  count,
-  'The number of partitions. The messages of one key go to the same partition, in order.',
-  {
-    default: '2',
-    limit: upTo(1_000),
-  },
-);
-
-const REPLICATION_FACTOR = field(
-  'replication factor',
-  count,
-  'The number of brokers that hold each partition. There are at least three brokers.',
-  { default: '3', synonyms: ['replicas'], limit: upTo(9) },
-);
-
-const ACKS = field(
-  'acks',
-  either<Acks>(oneOf('all', 'leader', 'none'), {
-    ...mapped(countFromZero, (n) => (['none', 'leader'] as const)[n]),
-    expected: '1 or 0',
-    schema: { enum: [0, 1] },
-  }),
-  'The replicas that must have a message before it is acknowledged: all that are in sync, the leader (1), or none (0).',
-  { default: 'all' },
-);
-
-const MIN_IN_SYNC = field(
-  'min in sync replicas',
-  count,
-  'With fewer replicas in sync, a partition takes no message with `acks: all`.',
-  { absent: '2, or 1 without replication', synonyms: ['min insync replicas', 'min isr'] },
-);
-
-const DEDUPLICATION = deduplicationField(
-  'Whether requests with the same idempotency key become one message. With `no`, as in Kafka, the retry of a caller adds a message.',
-);
+import {
+  ACKS,
+  BROKER_SESSION,
+  BROKERS,
+  DEDUPLICATION,
+  DELIVERY_TIMEOUT,
+  FLUSH_INTERVAL,
+  KAFKA,
+  MAX_POLL_RECORDS,
+  MIN_IN_SYNC,
+  PARTITIONS,
+  PRODUCER_RETRIES,
+  REPLICA_LAG,
+  REPLICATION_FACTOR,
+  UNCLEAN_ELECTION,
+} from './log-fields.ts';
+import { holdsOnlyDeadLetters } from './queue.ts';
 
 /** Returns the partitions of the topic that is named after a log, or after a processor for its output. */
 export const topicOf = (component: Component): readonly string[] =>
   partitionsOf(component.name, valueOf(component, PARTITIONS));
 
+const brokerCount = (log: Component): number => valueOf(log, BROKERS) ?? Math.max(3, valueOf(log, REPLICATION_FACTOR));
+
+const replicaCount = (log: Component): number =>
+  givenValue(log, REPLICATION_FACTOR) ?? Math.min(valueOf(log, REPLICATION_FACTOR), brokerCount(log));
+
+const groupsOf = (log: Component, { components }: Site): readonly Component[] =>
+  [...components.values()].filter((one) => consumedBy(one) === log.name);
+
+const MAX_VOTERS = 9;
+
 function clusterOf(log: Component, site: Site) {
-  const processors = [...site.components.values()].filter(
-    (one) => consumedBy(one) === log.name && one.calls.length === 0,
-  );
-  return { brokers: refsOf(site, `${log.name}.brokers`), partitions: [log, ...processors].flatMap(topicOf) };
+  const processors = groupsOf(log, site).filter(({ calls }) => calls.length === 0);
+  const brokers = refsOf(site, `${log.name}.brokers`);
+  // A controller quorum has an odd size.
+  const voters = brokers.slice(0, Math.min(MAX_VOTERS, brokers.length - 1 + (brokers.length % 2)));
+  return { brokers, partitions: [log, ...processors].flatMap(topicOf), ...(!isLegacy(log) && { voters }) };
+}
+
+function brokerOptions(log: Component, site: Site): Partial<LogBrokerOptions> {
+  const flushEvery = valueOf(log, FLUSH_INTERVAL);
+  const replicaLagMax = valueOf(log, REPLICA_LAG);
+  return {
+    ...(flushEvery > 0 && { fsync: 'background', flushEvery }),
+    replicaLagMax,
+    fetchWait: Math.min(ms(200), Math.floor(replicaLagMax / 2)),
+    heartbeatEvery: Math.min(ms(2_000), Math.floor(valueOf(log, BROKER_SESSION) / 5)),
+    maxRecords: Math.max(50, ...groupsOf(log, site).map((group) => valueOf(group, MAX_POLL_RECORDS))),
+  };
+}
+
+function validate(log: Component): readonly Inconsistency[] {
+  const replicas = replicaCount(log);
+  const acks = valueOf(log, ACKS);
+  const minInSync = givenValue(log, MIN_IN_SYNC) ?? 1;
+  const unprotected = `does not protect messages that are sent with \`acks: ${acks}\`; set \`acks: all\``;
+  return [
+    ...problemIf(
+      minInSync > replicas,
+      pathTo(log, MIN_IN_SYNC),
+      `a partition has only ${replicas} replicas; raise \`replication factor\``,
+    ),
+    ...problemIf(
+      replicas > brokerCount(log),
+      pathTo(log, BROKERS),
+      `${brokerCount(log)} is too few for ${replicas} replicas; add brokers, or lower \`replication factor\``,
+    ),
+    ...(isSet(log, MIN_IN_SYNC) && acks !== 'all'
+      ? [{ path: pathTo(log, MIN_IN_SYNC), message: unprotected, isWarning: true } as const]
+      : []),
+    ...[DELIVERY_TIMEOUT, PRODUCER_RETRIES].flatMap((one) =>
+      noEffectIf(isSet(log, one) && acks === 'none', pathTo(log, one), 'the producer sees no failure; raise `acks`'),
+    ),
+    ...[REPLICA_LAG, UNCLEAN_ELECTION].flatMap((one) =>
+      noEffectIf(
+        isSet(log, one) && replicas === 1,
+        pathTo(log, one),
+        'a partition has no follower; raise `replication factor`',
+      ),
+    ),
+  ];
 }
 
 export const PARTITIONED_LOG: ComponentType = {
   ...term('partitioned log', { key: 'log', synonyms: ['kafka'] }),
   description:
-    'A replicated log, modelled on Kafka. The node with the name of the component is a producer that appends each request as a message. Each `log processor` that consumes it gets every message. It ignores reads.',
-  fields: [PARTITIONS, REPLICATION_FACTOR, ACKS, MIN_IN_SYNC, DEDUPLICATION],
-  validate: (log) =>
-    problemIf(
-      (valueOf(log, MIN_IN_SYNC) ?? 0) > valueOf(log, REPLICATION_FACTOR),
-      pathTo(log, MIN_IN_SYNC),
-      `a partition has only ${valueOf(log, REPLICATION_FACTOR)} replicas; raise \`replication factor\``,
-    ),
+    'A replicated log, modelled on Kafka. Its only machines are its brokers, and it appends each request as a message. Each `log processor` that consumes it gets every message. It ignores reads.',
+  fields: [
+    PARTITIONS,
+    REPLICATION_FACTOR,
+    BROKERS,
+    ACKS,
+    MIN_IN_SYNC,
+    DEDUPLICATION,
+    FLUSH_INTERVAL,
+    BROKER_SESSION,
+    REPLICA_LAG,
+    UNCLEAN_ELECTION,
+    DELIVERY_TIMEOUT,
+    PRODUCER_RETRIES,
+  ],
+  presets: [KAFKA],
+  validate,
+  // The producer is a library in its callers, and the controller and the coordinators fail over with the brokers.
+  derive: (log) => (isLegacy(log) ? log.values : { ...log.values, ...hostedBy(`${log.name}.brokers`) }),
   buffers: true,
   consumers: 'to consume it, use `type: consumer group` with `source` and `calls`',
   partitions: topicOf,
@@ -99,8 +136,14 @@ export const PARTITIONED_LOG: ComponentType = {
       keepers: brokers,
     };
   },
-  checks: { messages: { ...IN_LEDGER, sharesTitle: true } },
-  optimism: () => deduplicates(DEDUPLICATION, EFFECT_CHECKS),
+  checks: {
+    messages: {
+      ...IN_LEDGER,
+      sharesTitle: true,
+      isOptIn: (subject) => holdsOnlyDeadLetters(subject.component, subject),
+    },
+  },
+  optimism: ({ preset }) => (preset === undefined ? deduplicates(DEDUPLICATION, EFFECT_CHECKS) : undefined),
   // As in Kafka, a producer pipelines its batches over one connection to each broker, which keeps them in order.
   multiplexes: ({ name }) => [`${name}.brokers`],
   build: (log, site) =>
@@ -110,6 +153,8 @@ export const PARTITIONED_LOG: ComponentType = {
           brokers: refsOf(site, `${log.name}.brokers`),
           partitions: topicOf(log),
           ...defined({ acks: givenValue(log, ACKS) }),
+          deliveryTimeout: valueOf(log, DELIVERY_TIMEOUT),
+          ...(!isLegacy(log) && { retries: valueOf(log, PRODUCER_RETRIES) ?? Infinity }),
         }),
         log,
         site,
@@ -117,12 +162,14 @@ export const PARTITIONED_LOG: ComponentType = {
     }),
   companions: {
     brokers: {
-      instances: (log) => Math.max(3, valueOf(log, REPLICATION_FACTOR)),
+      instances: brokerCount,
       build: (log, site) =>
         asNode({
-          actor: site
-            .use({ logBroker })
-            .logBroker({ ...clusterOf(log, site), controller: refOf(site, `${log.name}.controller`) }),
+          actor: site.use({ logBroker }).logBroker({
+            ...brokerOptions(log, site),
+            ...clusterOf(log, site),
+            controller: refOf(site, `${log.name}.controller`),
+          }),
         }),
     },
     controller: {
@@ -130,8 +177,10 @@ export const PARTITIONED_LOG: ComponentType = {
         asNode({
           actor: site.use({ logController }).logController({
             ...clusterOf(log, site),
-            ...defined({ replicationFactor: givenValue(log, REPLICATION_FACTOR) }),
-            minInSync: valueOf(log, MIN_IN_SYNC) ?? Math.min(2, valueOf(log, REPLICATION_FACTOR)),
+            replicationFactor: replicaCount(log),
+            sessionTimeout: valueOf(log, BROKER_SESSION),
+            uncleanElection: valueOf(log, UNCLEAN_ELECTION),
+            minInSync: valueOf(log, MIN_IN_SYNC) ?? Math.min(2, replicaCount(log)),
           }),
         }),
     },

@@ -3,9 +3,11 @@ import type { CallDesign, ComponentDesign, Design } from '../core/design.ts';
 import { isSet, valueOf } from '../core/field.ts';
 import { term } from '../core/terms.ts';
 import { withoutIgnoredOptions } from '../framework/calls.ts';
+import { hostedBy, hostOf } from '../framework/hosting.ts';
 import { withCacheAside } from '../framework/listed-caches.ts';
 import { shardingRuleOf } from '../framework/request-fields.ts';
 import { resolvedCalls } from '../framework/resolved-calls.ts';
+import { consumedBy } from '../framework/routes.ts';
 import { COST, INSTANCES, MTBF, PLACEMENT, REGION, SHARDS, ZONES } from '../framework/standard-fields.ts';
 import type { Component } from '../framework/component-type.ts';
 import { groupSize, hasOperator, operatorName, spansRegions } from '../framework/replication.ts';
@@ -48,7 +50,12 @@ function withCompanions(owner: Component): readonly Component[] {
     return {
       name,
       is,
-      values: { ...placement, ...(companion.isControlPlane && apart), [INSTANCES.key]: companion.instances?.(owner) },
+      values: {
+        ...placement,
+        ...hostedBy(hostOf(owner)),
+        ...(companion.isControlPlane && apart),
+        [INSTANCES.key]: companion.instances?.(owner),
+      },
       calls: [],
       type: { ...term(is), description: '', fields: [], build: (_component, site) => companion.build(owner, site) },
     };
@@ -56,9 +63,17 @@ function withCompanions(owner: Component): readonly Component[] {
   return [owner, ...companions];
 }
 
+/** Gives a consumer the values that the preset of its source has for its fields. */
+function withSourceDefaults(one: Component, _index: number, all: readonly Component[]): Component {
+  const source = consumedBy(one);
+  const inherited = source === undefined ? undefined : all.find(({ name }) => name === source)?.defaults;
+  if (inherited === undefined) return one;
+  return { ...one, defaults: Object.fromEntries(one.type.fields.map(({ key }) => [key, inherited[key]])) };
+}
+
 /** Returns the components that a design lists, with their types and derived values. */
 export function typedComponents({ components }: Pick<Design, 'components'>): readonly Component[] {
-  const all = components.map(withType);
+  const all = components.map(withType).map(withSourceDefaults);
   return all.map((one) => ({ ...one, values: one.type.derive?.(one, all) ?? one.values }));
 }
 

@@ -15,6 +15,7 @@ import {
 } from '../../sim/index.ts';
 import { partiesOf, waitingIn, type BacklogSource, type QueueBacklog } from './backlog.ts';
 import { jobsFrom, type Entry } from './entry.ts';
+import { stuckPartition } from './group-statuses.ts';
 import { keyOfSource, type WorkStatus } from './work-statuses.ts';
 
 /** The number of times in a run at which the backlogs are measured. */
@@ -74,6 +75,7 @@ export class BacklogRisks {
         `${source.kind === 'queue' ? `every consumer of ${name}` : name} is down at the end of the run`,
         'consumers-down',
       );
+    if (source.kind === 'processor') return stuckPartition(source, this.view) ?? this.growth(source, done);
     return this.growth(source, done) ?? (source.kind === 'queue' ? this.failures(source, pending) : undefined);
   }
 
@@ -111,7 +113,8 @@ export class BacklogRisks {
     const growth = last.size - first.size;
     const jobs = sum(consumers.map(({ id }) => this.view.metrics.total(id, 'done')));
     const repeats = jobs - (last.arrived - last.size);
-    const cause = repeats >= growth ? 'repeated jobs account for the difference' : undefined;
+    const advice = source.kind === 'processor' ? source.overloadAdvice : undefined;
+    const cause = repeats >= growth ? 'repeated jobs account for the difference' : advice;
     const rates = overloadText(rateOf(arrived), rateOf(arrived - growth), cause);
     return warning('overload', name, `the backlog of ${name} grows: ${rates}`);
   }

@@ -4,8 +4,8 @@ import type { EventStoreState } from '../../models/event-sourcing/event-store.ts
 import { hasFollowed } from '../../models/event-sourcing/subscription-position.ts';
 import type { ReactorState } from '../../models/event-sourcing/reaction.ts';
 import type { GroupCoordinatorState } from '../../models/log/group-state.ts';
-import { leadingReplica } from '../../models/log/log-inspection.ts';
-import type { LogConsumerState } from '../../models/log/partition-reader.ts';
+import { leadingReplica, recordsIn } from '../../models/log/log-inspection.ts';
+import type { LogConsumerState, PartitionCursor } from '../../models/log/partition-reader.ts';
 import { eventsIn } from '../../models/outbox/outbox-event.ts';
 import type { QueueState } from '../../models/queue/queue-state.ts';
 import type { WebhookReceiverState } from '../../models/webhooks/webhook-receiver.ts';
@@ -33,7 +33,13 @@ export interface QueueBacklog {
   readonly isDeadLetterQueue?: true;
 }
 
-interface ProcessorBacklog {
+/** The partitions of a log, and the brokers that hold them. */
+export interface Topic {
+  readonly brokers: readonly NodeRef[];
+  readonly partitions: readonly string[];
+}
+
+export interface ProcessorBacklog {
   readonly kind: 'processor';
   readonly group: string;
   readonly members: readonly NodeRef[];
@@ -41,6 +47,11 @@ interface ProcessorBacklog {
   readonly brokers: readonly NodeRef[];
   readonly input: readonly string[];
   readonly output: readonly string[];
+  /** The name of its log, if it commits offsets before it makes its calls. */
+  readonly commitsFirst?: string;
+  /** The queue, or the publisher and the topic, that gets a message after its last attempt. */
+  readonly deadLetters?: { readonly node: NodeRef; readonly topic?: Topic };
+  readonly overloadAdvice?: string;
 }
 
 /** Returns the name of a source in messages, the nodes that store its work, and those that process it, if they are known. */
@@ -87,6 +98,14 @@ export function waitingIn(source: BacklogSource, view: RunView): readonly string
   }
 }
 
+/** Returns the ids of the messages in a topic, or undefined while a partition has no leader. */
+export function idsIn({ brokers, partitions }: Topic, view: RunView): ReadonlySet<string> | undefined {
+  const logs = partitions.map((partition) => recordsIn(view, brokers, partition));
+  return logs.includes(undefined)
+    ? undefined
+    : new Set(logs.flatMap((log = []) => log.map(({ message }) => message.id)));
+}
+
 function unhandledEvents(source: BacklogSource & { kind: 'reactor' }, view: RunView): readonly string[] | undefined {
   const reactor = view.state<ReactorState>(source.node);
   const store = view.state<EventStoreState>(source.store);
@@ -97,17 +116,30 @@ function unhandledEvents(source: BacklogSource & { kind: 'reactor' }, view: RunV
   return [...unread.map(({ id }) => id), ...(reactor.unfinished ?? [])];
 }
 
+/** Returns the positions in a partition of the members that are up and own it. */
+export const cursorsIn = (
+  partition: string,
+  { members }: ProcessorBacklog,
+  view: RunView,
+): readonly PartitionCursor[] =>
+  members
+    .filter((member) => view.node(member).status === 'up')
+    .flatMap((member) => view.state<LogConsumerState>(member)?.partitions[partition] ?? []);
+
 function unprocessedMessages(source: ProcessorBacklog, view: RunView): readonly string[] | undefined {
   const { group, members, coordinator, brokers, input, output } = source;
   const groups = view.state<GroupCoordinatorState>(coordinator)?.groups;
   if (groups === undefined) return undefined;
   const ids: string[] = [];
   for (const partition of input) {
-    const log = leadingReplica(view, brokers, partition)?.log;
+    const log = recordsIn(view, brokers, partition);
     if (log === undefined) return undefined;
     // A member that commits first may still be working on messages below the committed offset.
     const cursors = members.flatMap((member) => view.state<LogConsumerState>(member)?.partitions[partition] ?? []);
-    const next = Math.min(groups[group]?.committed[partition] ?? 0, ...cursors.map(({ processed }) => processed));
+    const positions = cursors.map(({ processed, written }) => Math.min(processed, written?.offset ?? processed));
+    // The committed offset can be seconds behind, and matters only to the next owner.
+    const isOwned = cursorsIn(partition, source, view).length > 0;
+    const next = Math.min(isOwned ? Infinity : (groups[group]?.committed[partition] ?? 0), ...positions);
     for (const { offset, message } of log) if (offset >= next) ids.push(message.id);
   }
   // The offsets of a transaction can be committed before its results are visible.

@@ -85,7 +85,7 @@ export function itemsOf(entry: Entry, account: Account, all: readonly Held[], ev
     const { key, times, acknowledged: accepted, shard } = held;
     const item = (outcome: Outcome): Item => Object.assign({ key, shard, accepted, held }, common, outcome);
     if (times !== undefined && times > 1) return item({ state: 'repeated' });
-    if (times === 1 && (accepted !== undefined || isTakenOver)) return item({ state: 'done' });
+    if (times === 1 && (accepted !== undefined || isTakenOver)) return item(doneOnce(entry, account, evidence));
     if (times === undefined && (accepted !== undefined || isTakenOver)) return item({ state: 'unknown' });
     if (accepted === undefined && (held.status === undefined || !isTakenOver)) return [];
     return item(missingInComponent(entry, account, held, evidence));
@@ -125,6 +125,14 @@ function statusesOnTheWay(
   return [sources.flatMap((source) => source?.get(id) ?? []), sources.includes(undefined)];
 }
 
+/** An effect is not known to happen once while its message waits for a redelivery. */
+function doneOnce(entry: Entry, account: Account, evidence: Evidence): Outcome {
+  if (account.unit !== 'effects' || evidence.statuses === undefined) return { state: 'done' };
+  const [statuses] = statusesOnTheWay(entry, account, evidence);
+  const repeat = statuses.find(({ mayRepeat }) => mayRepeat === true);
+  return repeat === undefined ? { state: 'done' } : outcomeOf(repeat);
+}
+
 /** The component has acknowledged the work and has not done it. A redelivery can still have an effect, but a write was lost once. */
 function missingInComponent(entry: Entry, account: Account, held: Held, evidence: Evidence): Outcome {
   if (held.status !== undefined) return outcomeOf(held.status);
@@ -136,6 +144,8 @@ function missingInComponent(entry: Entry, account: Account, held: Held, evidence
   const [statuses, isUnreadable] = statusesOnTheWay(entry, account, evidence);
   const pending = statuses.find(({ state }) => state === 'pending');
   if (pending !== undefined) return outcomeOf(pending);
+  const givenUp = statuses.find(({ source }) => source.kind === 'processor' && source.group === account.name);
+  if (givenUp !== undefined) return outcomeOf(givenUp);
   return isUnreadable ? { state: 'unknown' } : lost;
 }
 

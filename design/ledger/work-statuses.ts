@@ -8,6 +8,7 @@ import { FOREVER } from '../core/special-values.ts';
 import { areGone } from './account.ts';
 import { partiesOf, waitingIn, type BacklogSource, type QueueBacklog } from './backlog.ts';
 import { jobsFrom, type Entry } from './entry.ts';
+import { groupStatuses } from './group-statuses.ts';
 import { lossCause, type LossCause } from './loss-cause.ts';
 
 /** The state of one message or event in a source. */
@@ -20,6 +21,8 @@ export interface WorkStatus {
   readonly failedJob?: Operation;
   /** The number of its deliveries so far. */
   readonly attempts?: number;
+  /** Set if it will be delivered after the run, even if it has had its effect. */
+  readonly mayRepeat?: boolean;
 }
 
 /** The statuses in a source, by request id. */
@@ -46,6 +49,8 @@ export class WorkStatuses {
 
   private read(source: BacklogSource): readonly WorkStatus[] | undefined {
     if (source.kind === 'queue') return this.readQueue(source);
+    if (source.kind === 'processor')
+      return groupStatuses(source, this.view, this.entries, (queue) => this.publishedTo(queue));
     const sender = source.kind === 'webhooks' ? this.view.state<WebhookSenderState>(source.node) : undefined;
     const cause = lossCause(
       'out-of-attempts',
@@ -131,7 +136,7 @@ export class WorkStatuses {
   }
 
   /** The journal can be read while its broker is down. */
-  private publishedTo({ node }: QueueBacklog): ReadonlySet<string> {
+  private publishedTo({ node }: Pick<QueueBacklog, 'node'>): ReadonlySet<string> {
     return valueAt(this.published, node.id, () => {
       const journal = areGone([node], this.view) ? [] : this.journalOf(node);
       return new Set(journal.flatMap((record) => (record.event === 'published' ? record.message.id : [])));

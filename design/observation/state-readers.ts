@@ -14,7 +14,7 @@ import { hasFollowed } from '../../models/event-sourcing/subscription-position.t
 import type { TrackedView } from '../../models/event-sourcing/tracked-view.ts';
 import { rowsAfter } from '../../models/isolation/replicated-database.ts';
 import type { TransactionalStoreState } from '../../models/isolation/transactional-store.ts';
-import { leadingReplica, messagesIn } from '../../models/log/log-inspection.ts';
+import { messagesIn, recordsIn } from '../../models/log/log-inspection.ts';
 import type { ReplicaState } from '../../models/replication/replica-state.ts';
 import type { KvStoreState } from '../../models/storage/kv-store.ts';
 import { sentKeyOf } from '../../models/storage/without-deduplication.ts';
@@ -75,7 +75,7 @@ export const storedEvents =
 export const loggedMessages =
   (brokers: readonly NodeRef[], partitions: readonly string[]) =>
   (view: RunView): readonly (readonly [string, unknown])[] | undefined => {
-    const logs = partitions.map((partition) => leadingReplica(view, brokers, partition)?.log);
+    const logs = partitions.map((partition) => recordsIn(view, brokers, partition));
     if (logs.includes(undefined)) return undefined;
     return logs.flatMap((log = []) => log.map(({ message }) => [message.key, message.body] as const));
   };

@@ -43,6 +43,7 @@ import {
   type GroupMember,
   takeOffsets,
   type GroupRecord,
+  type MemberTimeouts,
   type Offsets,
   type TransactionEnd,
   type TransactionOffsets,
@@ -53,6 +54,11 @@ export interface Membership {
   readonly group: string;
   readonly member: string;
   readonly generation: number;
+}
+
+interface JoinRequest extends Membership {
+  readonly topics: readonly string[];
+  readonly timeouts?: MemberTimeouts;
 }
 
 export interface Joined {
@@ -72,7 +78,7 @@ export interface GroupCoordinatorProtocol {
   /**
    * Joins the group and waits for the next generation. `generation` is the member's previous generation, initially 0.
    */
-  join(request: Membership & { readonly topics: readonly string[] }): Joined;
+  join(request: JoinRequest): Joined;
   /**
    * Renews the member's session. Rejects with `rebalance-in-progress`, `illegal-generation` or `unknown-member` if the
    * member must rejoin.
@@ -255,11 +261,7 @@ function commit(state: GroupCoordinatorState, request: Membership & Offsets, ctx
   takeOffsets(group, { offsets, epochs });
 }
 
-function* join(
-  request: Membership & { readonly topics: readonly string[] },
-  settings: Settings,
-  ctx: CoordinatorContext,
-): Flow<Joined> {
+function* join(request: JoinRequest, settings: Settings, ctx: CoordinatorContext): Flow<Joined> {
   const { group: name, member } = request;
   ctx.update((state) => {
     const group = groupIn(alive(state), name);
@@ -268,6 +270,7 @@ function* join(
     if (group.phase === 'stable' && known !== undefined && request.generation < group.generation) return;
     const heardAt = ctx.clock.monotonic;
     group.members[member] = { topics: [...request.topics], heardAt, joined: true, assigned: known?.assigned ?? [] };
+    if (request.timeouts !== undefined) group.members[member].timeouts = { ...request.timeouts };
     prepare(group, name, settings, ctx);
   });
   for (;;) {
@@ -301,7 +304,8 @@ function prepare(group: ConsumerGroup, name: string, settings: Settings, ctx: Co
 
 function* rebalance(name: string, earliest: number, settings: Settings, ctx: CoordinatorContext): Flow {
   if (earliest > 0) yield* ctx.sleep(earliest);
-  const latest = ctx.clock.monotonic + settings.rebalanceTimeout;
+  const requested = Object.values(groupIn(ctx.state, name).members).map(({ timeouts }) => timeouts?.rebalance ?? 0);
+  const latest = ctx.clock.monotonic + Math.max(settings.rebalanceTimeout, ...requested);
   for (;;) {
     const left = latest - ctx.clock.monotonic;
     if (left <= 0 || allJoined(groupIn(ctx.state, name))) break;
@@ -349,8 +353,8 @@ function assign(group: ConsumerGroup, name: string, { assignor, topics }: Settin
 /** Removes members whose session has expired. Members that are waiting for a generation need no heartbeats. */
 function expire(name: string, group: ConsumerGroup, settings: Settings, ctx: CoordinatorContext): void {
   let gone = false;
-  for (const [member, { heardAt, joined }] of Object.entries(group.members)) {
-    if (joined || ctx.clock.monotonic - heardAt <= settings.sessionTimeout) continue;
+  for (const [member, { heardAt, joined, timeouts }] of Object.entries(group.members)) {
+    if (joined || ctx.clock.monotonic - heardAt <= (timeouts?.session ?? settings.sessionTimeout)) continue;
     ctx.note(`${name}: the session of ${member} expired`);
     delete group.members[member];
     gone = true;

@@ -2,7 +2,10 @@
 import { CallError, byName, s, type Context, type Flow, type Micros, type Sampler } from '../../sim/index.ts';
 import type { LogRecord } from './log-record.ts';
 import { succeeds } from '../base/attempt.ts';
+import { signalWithin } from '../base/wait-for-signal.ts';
+import { isStopped, SWITCHED, untilStarted } from '../queue/worker-lifecycle.ts';
 import type { CoordinatorRef, Joined, Membership } from './group-coordinator.ts';
+import type { MemberTimeouts } from './group-state.ts';
 import { RETRY_BACKOFF } from './partition-leaders.ts';
 import {
   cursorAt,
@@ -26,6 +29,7 @@ export interface MemberSettings extends ReaderSettings {
   readonly topics: readonly string[];
   readonly maxPollInterval: Micros;
   readonly heartbeatEvery: Micros;
+  readonly timeouts?: MemberTimeouts;
   readonly work: Sampler;
 }
 
@@ -40,15 +44,20 @@ const membership = ({ session, generation }: LogConsumerState, { group }: Member
   generation,
 });
 
-/** Keeps the node in the group indefinitely, and starts one flow for each assigned partition. */
+/**
+ * Keeps the node in the group, and starts one flow for each assigned partition. If a `scalableWorker` stops it, it commits
+ * and leaves.
+ */
 export function* runMember(settings: MemberSettings, reading: Reading, ctx: ConsumerContext): Flow {
   for (;;) {
+    yield* untilStarted(ctx);
     const joined = yield* join(settings, ctx);
     ctx.update((state) => enter(state, joined, settings));
     for (const partition of joined.partitions) ctx.spawn(read(partition, joined.generation, reading, ctx));
     let standing: Standing = 'member';
-    while (standing === 'member') {
-      yield* ctx.sleep(settings.heartbeatEvery);
+    while (standing === 'member' && !isStopped(ctx)) {
+      const { heartbeatEvery } = settings;
+      yield* 'isStopped' in ctx.state ? signalWithin(SWITCHED, heartbeatEvery, ctx) : ctx.sleep(heartbeatEvery);
       standing = yield* heartbeat(settings, ctx);
     }
     ctx.update((state) => void (state.revoked = true));
@@ -56,6 +65,7 @@ export function* runMember(settings: MemberSettings, reading: Reading, ctx: Cons
     while (ctx.state.readers > 0)
       if (!(yield* stopped(settings, ctx)) && standing !== 'gone') standing = yield* heartbeat(settings, ctx);
     ctx.update((state) => void (state.partitions = {}));
+    if (isStopped(ctx)) ctx.send(settings.coordinator, 'leave', membership(ctx.state, settings));
   }
 }
 
@@ -66,13 +76,13 @@ function* read(partition: string, generation: number, reading: Reading, ctx: Con
 }
 
 function* join(settings: MemberSettings, ctx: ConsumerContext): Flow<Joined> {
-  const { coordinator, topics } = settings;
+  const { coordinator, topics, timeouts } = settings;
   for (;;) {
     try {
       return yield* ctx.call(
         coordinator,
         'join',
-        { ...membership(ctx.state, settings), topics },
+        { ...membership(ctx.state, settings), topics, ...(timeouts && { timeouts }) },
         { timeout: JOIN_TIMEOUT },
       );
     } catch (error) {

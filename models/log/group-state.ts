@@ -16,6 +16,13 @@ export interface GroupMember {
   joined: boolean;
   /** The member's partitions in the current generation. */
   assigned: string[];
+  /** The timeouts that the member has requested instead of the coordinator's. */
+  timeouts?: MemberTimeouts;
+}
+
+export interface MemberTimeouts {
+  readonly session: number;
+  readonly rebalance: number;
 }
 
 /** The coordinator's state of one consumer group. */

@@ -32,6 +32,9 @@ export function* retryUntilFinal<T>(ask: () => Op<T> | Flow<T>, ctx: Pick<Contex
   }
 }
 
+/** Repeats the attempts to write one message. */
+type Retry = (produce: () => Flow, ctx: Pick<Context, 'sleep'>) => Flow;
+
 export type NewMessage = Pick<LogMessage, 'id' | 'key' | 'body'>;
 
 export class IdempotentWriter<S extends LeaderCache> {
@@ -54,7 +57,7 @@ export class IdempotentWriter<S extends LeaderCache> {
    * Writes a message and waits until all in-sync replicas have it.
    * @throws CallError if the partition permanently rejects it.
    */
-  *write(partition: string, { id, key, body }: NewMessage, acks: Acks = 'all'): Flow {
+  *write(partition: string, { id, key, body }: NewMessage, acks: Acks = 'all', retry: Retry = retryUntilFinal): Flow {
     const sequence = this.#sequences[partition] ?? 0;
     this.#sequences[partition] = sequence + 1;
     const stamp = { producerId: this.#producerId, sequence };
@@ -62,7 +65,7 @@ export class IdempotentWriter<S extends LeaderCache> {
     const message = { id, key, body, stamp, ...(transaction !== undefined && { transaction }) };
     // Nothing waits for the one attempt, but its failure refreshes the leaders, as a broken connection does in Kafka.
     if (acks === 'none') this.#ctx.spawn(attempt(this.#produce(partition, message, acks)));
-    else yield* retryUntilFinal(() => this.#produce(partition, message, acks), this.#ctx);
+    else yield* retry(() => this.#produce(partition, message, acks), this.#ctx);
   }
 
   /** Returns whether this writer has written to the partition. */

@@ -7,8 +7,9 @@
  * record, whether or not the change was applied. The high watermark does not advance while the ISR is smaller than
  * `min.insync.replicas` (KIP-966).
  */
-import { byName, CallError, copyOf, type Flow } from '../../sim/index.ts';
+import { byName, CallError, copyOf, reject, type Flow } from '../../sim/index.ts';
 import type { LiveBrokers, PartitionMetadata } from './cluster-metadata.ts';
+import { reachesQuorum } from './controller-quorum.ts';
 import {
   confirmedEnd,
   hasRole,
@@ -108,6 +109,7 @@ export function* changeInSync(partition: string, epoch: number, settings: Broker
     const { partitionEpoch } = metadata;
     const request = { broker: ctx.self.id, brokerEpoch, partition, leaderEpoch: epoch, partitionEpoch, isr };
     try {
+      if (!(yield* reachesQuorum(settings.voters, ctx))) throw reject('no-quorum');
       const answer = yield* ctx.call(settings.controller, 'alterPartition', request, {
         timeout: settings.requestTimeout,
       });

@@ -36,11 +36,13 @@ import { merged } from '../base/merged.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import { attempt } from '../base/attempt.ts';
 import type { ClusterMetadata, PartitionMetadata } from './cluster-metadata.ts';
+import { reachesQuorum } from './controller-quorum.ts';
 import { adopt, shrunk } from './in-sync-replicas.ts';
 import { following } from './log-follower.ts';
 import { confirm, endOfEpoch, fetch, fetchReplica, produce, propose } from './log-leader.ts';
 import type { LogBrokerProtocol } from './log-protocol.ts';
 import { readLog } from './log-storage.ts';
+import { RETRY_BACKOFF } from './partition-leaders.ts';
 import { rereadTransactions } from './partition-transactions.ts';
 import { sequencesOf } from './producer-sequences.ts';
 import {
@@ -98,6 +100,11 @@ export interface LogBrokerOptions {
    * @defaultValue `50`
    */
   readonly maxRecords?: number;
+  /**
+   * The controller's `voters`.
+   * @defaultValue None.
+   */
+  readonly voters?: BrokerSettings['brokers'];
 }
 
 const LOG_BROKER_OPTIONS: OptionFields<LogBrokerOptions> = {
@@ -111,6 +118,7 @@ const LOG_BROKER_OPTIONS: OptionFields<LogBrokerOptions> = {
   fetchWait: true,
   requestTimeout: true,
   maxRecords: true,
+  voters: true,
 };
 
 /**
@@ -160,6 +168,7 @@ export function logBroker(options: LogBrokerOptions): Actor<LogBrokerState, LogB
       fetch: (request, ctx) => fetch(request, settings, ctx),
       fetchReplica: (request, ctx) => fetchReplica(request, settings, ctx),
     },
+    optionalFlows: { *ping() {} },
     timers: {
       lag(state, ctx) {
         ctx.setTimer('lag', Math.ceil(settings.replicaLagMax / 2));
@@ -180,7 +189,7 @@ export function logBroker(options: LogBrokerOptions): Actor<LogBrokerState, LogB
 }
 
 function settingsOf(options: LogBrokerOptions): BrokerSettings {
-  const { controller, brokers, partitions, maxRecords = 50 } = options;
+  const { controller, brokers, partitions, maxRecords = 50, voters = [] } = options;
   if (!Array.isArray(partitions)) throw new ConfigError('logBroker.partitions', partitions, 'a list of names');
   const fsync = oneOf(options.fsync ?? 'always', ['always', 'background'], 'logBroker.fsync');
   const span = (
@@ -195,6 +204,7 @@ function settingsOf(options: LogBrokerOptions): BrokerSettings {
   return {
     controller,
     brokers,
+    voters,
     partitions,
     fsync,
     maxRecords,
@@ -221,6 +231,7 @@ function* session(settings: BrokerSettings, ctx: BrokerContext): Flow {
   const callOptions = { timeout: requestTimeout };
   let incarnation = ctx.random.uint32().toString(36);
   let answered = true;
+  yield* untilQuorum(settings, ctx);
   while (!ctx.state.broken) {
     const { brokerEpoch } = ctx.state;
     const broker = ctx.self.id;
@@ -251,8 +262,13 @@ function* session(settings: BrokerSettings, ctx: BrokerContext): Flow {
         continue;
       }
     }
-    yield* ctx.sleep(heartbeatEvery);
+    const pause = ctx.sleep(heartbeatEvery);
+    yield* settings.voters.length === 0 ? pause : ctx.all([pause, untilQuorum(settings, ctx)]);
   }
+}
+
+function* untilQuorum({ voters }: BrokerSettings, ctx: BrokerContext): Flow {
+  while (!(yield* reachesQuorum(voters, ctx))) yield* ctx.sleep(RETRY_BACKOFF);
 }
 
 function* flushed(ctx: BrokerContext): Flow {

@@ -16,6 +16,7 @@ import {
   checkOptions,
   copyOf,
   defineModel,
+  ms,
   parseDuration,
   reject,
   wholeNumber,
@@ -51,7 +52,9 @@ import {
   type LogControllerState,
   type RegisteredBroker,
 } from './controller-state.ts';
+import { reachesQuorum } from './controller-quorum.ts';
 import { withInSync } from './election.ts';
+import type { Brokers } from './partition-leaders.ts';
 
 export interface LogControllerOptions {
   /** The brokers of the cluster. */
@@ -80,6 +83,11 @@ export interface LogControllerOptions {
    * @defaultValue `false`, as in Kafka.
    */
   readonly uncleanElection?: boolean;
+  /**
+   * The brokers that run the controller. Elections need a majority of them.
+   * @defaultValue None.
+   */
+  readonly voters?: Brokers;
 }
 
 const LOG_CONTROLLER_OPTIONS: OptionFields<LogControllerOptions> = {
@@ -89,7 +97,10 @@ const LOG_CONTROLLER_OPTIONS: OptionFields<LogControllerOptions> = {
   minInSync: true,
   sessionTimeout: true,
   uncleanElection: true,
+  voters: true,
 };
+
+const QUORUM_CHECK = ms(250);
 
 interface Settings {
   readonly brokers: readonly NodeRef<MetadataListener>[];
@@ -105,10 +116,11 @@ interface Settings {
  */
 export function logController(options: LogControllerOptions): Actor<LogControllerState, LogControllerProtocol> {
   checkOptions(options, LOG_CONTROLLER_OPTIONS, 'logController');
-  const { brokers, uncleanElection: unclean = false } = options;
+  const { brokers, uncleanElection: unclean = false, voters } = options;
   const sessionTimeout = parseDuration(options.sessionTimeout ?? '1s', 'logController.sessionTimeout');
   if (sessionTimeout < 4) throw new ConfigError('logController.sessionTimeout', sessionTimeout, 'at least 4 µs');
   const settings: Settings = { brokers, unclean, sessionTimeout };
+  const checkEvery = Math.min(Math.ceil(sessionTimeout / 4), voters === undefined ? Infinity : QUORUM_CHECK);
   const placed = placement(options);
   const fresh = (): LogControllerState =>
     initialState(
@@ -120,7 +132,7 @@ export function logController(options: LogControllerOptions): Actor<LogControlle
     role: 'controller',
     init: fresh,
     recover: (disk, ctx) => recoveredController(fresh(), disk, ctx),
-    start: (_state, ctx) => ctx.setTimer('sessions', Math.ceil(sessionTimeout / 4)),
+    start: (_state, ctx) => ctx.setTimer('sessions', checkEvery),
     flows: {
       register: (request, ctx) => register(request, settings, ctx),
       heartbeat: (request, ctx) => heartbeat(request, settings, ctx),
@@ -128,16 +140,32 @@ export function logController(options: LogControllerOptions): Actor<LogControlle
     },
     timers: {
       sessions(state, ctx) {
-        ctx.setTimer('sessions', Math.ceil(sessionTimeout / 4));
-        if (state.broken) return;
-        for (const [id, { alive, heardAt }] of Object.entries(state.brokers)) {
-          if (!alive || ctx.clock.monotonic - heardAt <= sessionTimeout) continue;
-          unlessDiskFull(() => fence(state, id, unclean, ctx));
-        }
-        if (ctx.disk.unsynced > 0) ctx.spawn(attempt(settle(settings, ctx)));
+        ctx.setTimer('sessions', checkEvery);
+        if (voters === undefined) expire(state, settings, ctx);
+        else ctx.spawn(expireWithQuorum(voters, settings, ctx));
       },
     },
     phase: (state) => (state.broken ? 'broken' : 'controller'),
+  });
+}
+
+/** Fences the brokers whose session has expired. */
+function expire(state: LogControllerState, settings: Settings, ctx: ControllerContext): void {
+  const { sessionTimeout, unclean } = settings;
+  if (state.broken) return;
+  for (const [id, { alive, heardAt }] of Object.entries(state.brokers)) {
+    if (!alive || ctx.clock.monotonic - heardAt <= sessionTimeout) continue;
+    unlessDiskFull(() => fence(state, id, unclean, ctx));
+  }
+  if (ctx.disk.unsynced > 0) ctx.spawn(attempt(settle(settings, ctx)));
+}
+
+/** A quorum that forms again gives every broker a new session. */
+function* expireWithQuorum(voters: Brokers, settings: Settings, ctx: ControllerContext): Flow {
+  const hasQuorum = yield* reachesQuorum(voters, ctx);
+  ctx.update((state) => {
+    if (hasQuorum) expire(state, settings, ctx);
+    else for (const broker of Object.values(state.brokers)) broker.heardAt = ctx.clock.monotonic;
   });
 }
 

@@ -1,7 +1,7 @@
 /** Helpers that let checks read a log at the end of a run. */
 import type { NodeRef, RunView } from '../../sim/index.ts';
 import type { LogBrokerState } from './replica-state.ts';
-import type { LogMessage } from './log-record.ts';
+import type { LogMessage, LogRecord } from './log-record.ts';
 import { committedMessages } from './partition-transactions.ts';
 
 type Replica = LogBrokerState['replicas'][string];
@@ -17,6 +17,18 @@ export function leadingReplica(view: RunView, brokers: readonly NodeRef[], parti
   return last;
 }
 
+/** Returns the records of a partition, or undefined if it has no leader. It has none if all its replicas are destroyed. */
+export function recordsIn(
+  view: RunView,
+  brokers: readonly NodeRef[],
+  partition: string,
+): readonly LogRecord[] | undefined {
+  const leader = leadingReplica(view, brokers, partition);
+  if (leader !== undefined) return leader.log;
+  const [metadata] = brokers.flatMap((ref) => view.state<LogBrokerState>(ref)?.replicas[partition]?.metadata ?? []);
+  return (metadata?.replicas ?? brokers).every((holder) => view.node(holder).status === 'gone') ? [] : undefined;
+}
+
 /**
  * Returns the messages that a reader with `isolation: 'committed'` would find in the partitions, or undefined while one
  * of them has no leader.
@@ -26,6 +38,6 @@ export function messagesIn(
   brokers: readonly NodeRef[],
   partitions: readonly string[],
 ): readonly LogMessage[] | undefined {
-  const logs = partitions.map((partition) => leadingReplica(view, brokers, partition)?.log);
+  const logs = partitions.map((partition) => recordsIn(view, brokers, partition));
   return logs.includes(undefined) ? undefined : logs.flatMap((log) => committedMessages(log ?? []));
 }

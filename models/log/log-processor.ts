@@ -15,35 +15,40 @@
  */
 import {
   CallError,
+  checkFraction,
   checkOptions,
   ConfigError,
   defineModel,
   oneOf,
+  parseDuration,
   reject,
+  wholeNumber,
   type Actor,
+  type Duration,
   type Flow,
+  type NodeRef,
   type OptionFields,
 } from '../../sim/index.ts';
-import type { RequestCalls } from '../base/component-request.ts';
-import { murmur3 } from '../hashing/murmur3.ts';
+import type { ComponentProtocol, RequestCalls } from '../base/component-request.ts';
 import { nextIncarnation } from '../base/next-incarnation.ts';
 import { sentKeyOf } from '../storage/without-deduplication.ts';
-import { runMember, committed, noteCommittedAhead, owns, type MemberSettings } from './group-member.ts';
-import { ATTEMPT_TIMEOUT, IdempotentWriter, retryUntilFinal, type NewMessage } from './idempotent-writer.ts';
-import type { LogRecord } from './log-record.ts';
+import { runMember, committed, noteCommittedAhead, owns } from './group-member.ts';
+import { IdempotentWriter, type NewMessage } from './idempotent-writer.ts';
 import { LogTransaction, newInstance } from './log-transaction.ts';
 import { GROUP_MEMBER_OPTIONS, memberSettings, type GroupMemberOptions } from './member-options.ts';
 import { RETRY_BACKOFF } from './partition-leaders.ts';
-import {
-  cursorAt,
-  cursorIn,
-  newMember,
-  poll,
-  type Batch,
-  type ConsumerContext,
-  type LogConsumerState,
-} from './partition-reader.ts';
+import { cursorIn, newMember, poll, type Batch, type LogConsumerState } from './partition-reader.ts';
 import type { TransactionName } from './partition-transactions.ts';
+import {
+  endOf,
+  measureThreads,
+  outputFor,
+  placed,
+  type Settings,
+  type Task,
+  type ThreadSettings,
+} from './processor-task.ts';
+import { processWithThreads } from './processor-threads.ts';
 import type { TransactionCoordinatorRef } from './transaction-coordinator.ts';
 
 export interface LogProcessorOptions extends GroupMemberOptions {
@@ -69,6 +74,31 @@ export interface LogProcessorOptions extends GroupMemberOptions {
    * @defaultValue None.
    */
   readonly via?: RequestCalls;
+  /**
+   * The number of threads that the partitions share. They do not wait for outputs or commits. The options below require it.
+   * @defaultValue One for each partition, which waits.
+   */
+  readonly threads?: number;
+  /**
+   * Kafka's `auto.commit.interval.ms`, for `commit: 'after'`.
+   * @defaultValue `0`, which commits each batch.
+   */
+  readonly commitEvery?: Duration;
+  /**
+   * The fraction of messages that fail on every attempt.
+   * @defaultValue `0`
+   */
+  readonly poison?: number;
+  /**
+   * The number of attempts after which a message is skipped.
+   * @defaultValue No limit.
+   */
+  readonly maxAttempts?: number;
+  /**
+   * The queue or `logPublisher` that receives skipped messages.
+   * @defaultValue None.
+   */
+  readonly deadLetters?: NodeRef<ComponentProtocol>;
 }
 
 const LOG_PROCESSOR_OPTIONS: OptionFields<LogProcessorOptions> = {
@@ -78,26 +108,34 @@ const LOG_PROCESSOR_OPTIONS: OptionFields<LogProcessorOptions> = {
   commit: true,
   usesCpu: true,
   via: true,
+  threads: true,
+  commitEvery: true,
+  poison: true,
+  maxAttempts: true,
+  deadLetters: true,
 };
 
-interface Settings extends MemberSettings {
-  readonly output: readonly string[];
-  readonly commit: 'before' | 'after';
-  readonly usesCpu: boolean;
-  readonly via: RequestCalls | undefined;
-}
+const NEED_THREADS = ['commitEvery', 'poison', 'maxAttempts', 'deadLetters'] as const;
 
-/** The processing of one partition in one generation. */
-interface Task {
-  readonly partition: string;
-  readonly generation: number;
-  readonly settings: Settings;
-  readonly ctx: ConsumerContext;
+function threadSettings(options: LogProcessorOptions): ThreadSettings {
+  const { threads, commitEvery = 0, poison = 0, maxAttempts, deadLetters } = options;
+  const dependent = NEED_THREADS.find((name) => options[name] !== undefined);
+  if (threads === undefined && dependent !== undefined)
+    throw new ConfigError('logProcessor.threads', threads, `a number of threads, which ${dependent} requires`);
+  const limit = (value: number | undefined, name: string): number =>
+    value === undefined ? Infinity : wholeNumber(value, `logProcessor.${name}`, { max: Infinity });
+  return {
+    threads: limit(threads, 'threads'),
+    commitEvery: parseDuration(commitEvery, 'logProcessor.commitEvery'),
+    poison: checkFraction(poison, 'logProcessor.poison'),
+    maxAttempts: limit(maxAttempts, 'maxAttempts'),
+    deadLetters,
+  };
 }
 
 /**
  * Creates a consume-transform-produce stream processor, which is exactly-once when it uses transactions. The body of
- * each output is the id of the input message. It reads with `isolation: 'committed'` by default. It waits for each
+ * each output is the id of the input message. It reads with `isolation: 'committed'` by default. Without `threads`, it waits for each
  * output to be acknowledged, so it falls behind while an in-sync broker is slow.
  *
  * @throws ConfigError if an option is invalid.
@@ -115,7 +153,15 @@ export function logProcessor(options: LogProcessorOptions): Actor<LogConsumerSta
     );
   const commit = oneOf(options.commit ?? 'after', ['before', 'after'], 'logProcessor.commit');
   const member = memberSettings({ isolation: 'committed', ...options }, 'logProcessor');
-  const settings: Settings = { ...member, output, commit, via, usesCpu: options.usesCpu ?? false };
+  const settings: Settings = {
+    ...member,
+    ...threadSettings(options),
+    transactions,
+    output,
+    commit,
+    via,
+    usesCpu: options.usesCpu ?? false,
+  };
   return defineModel<LogConsumerState, Record<never, never>>({
     role: 'processor',
     init: (ctx) => ({ ...newMember(ctx.self.id), ...via?.initial(ctx) }),
@@ -123,21 +169,13 @@ export function logProcessor(options: LogProcessorOptions): Actor<LogConsumerSta
     start(_state, ctx) {
       const reading = (partition: string, generation: number): Flow => {
         const task = { partition, generation, settings, ctx };
-        measureThreads(ctx);
+        measureThreads(task);
+        if (options.threads !== undefined) return withRetries(task, () => processWithThreads(task));
         return withRetries(task, () => (transactions === undefined ? apart(task) : together(task, transactions)));
       };
       ctx.spawn(runMember(settings, reading, ctx));
     },
   });
-}
-
-/** Returns the meter of a member's concurrency, which is one thread for each partition that it owns. */
-function measureThreads(ctx: ConsumerContext): ReturnType<ConsumerContext['resource']> {
-  const owned = Object.keys(ctx.state.partitions).length;
-  const threads = ctx.resource('concurrency', owned);
-  threads.resize(owned);
-  threads.addBusy(0);
-  return threads;
 }
 
 /** Restarts the processing after it is fenced, for as long as the member owns the partition. */
@@ -164,12 +202,6 @@ function* nextBatch({ partition, generation, settings, ctx }: Task): Flow<Batch 
   return undefined;
 }
 
-/** Returns the offset and epoch to commit after a batch. */
-function endOf({ records }: Batch): { readonly offset: number; readonly epoch: number } {
-  const { offset, epoch } = records.at(-1) as LogRecord;
-  return { offset: offset + 1, epoch };
-}
-
 function done(batch: Batch, { partition, ctx }: Task): void {
   const { offset, epoch } = endOf(batch);
   ctx.update((state) => {
@@ -184,10 +216,10 @@ function* answer(
   task: Task,
 ): Flow {
   const {
-    settings: { output, work, usesCpu, via },
+    settings: { work, usesCpu, via },
     ctx,
   } = task;
-  const threads = measureThreads(ctx);
+  const threads = measureThreads(task);
   for (const { offset, message } of records) {
     if (passed.includes(offset)) continue;
     ctx.announceMessage('taken', message.id);
@@ -198,7 +230,7 @@ function* answer(
       const id = ctx.update((state) => `${state.session}/${++state.handled}`);
       const { key } = message;
       if (via !== undefined) yield* passOn(message, via, task);
-      else yield* write(output[murmur3(key) % output.length] as string, { id, key, body: message.id });
+      else yield* write(outputFor(key, task), { id, key, body: message.id });
     } finally {
       threads.addBusy(-1);
     }
@@ -236,18 +268,6 @@ function* together(task: Task, transactions: TransactionCoordinatorRef): Flow {
     done(batch, task);
     ctx.update((state) => void (cursorIn(state, partition).committed = offset));
   }
-}
-
-/** Seeks to the group's committed offset, because the one from the join response may be stale. */
-function* placed({ partition, settings, ctx }: Task): Flow {
-  const { coordinator, group } = settings;
-  const request = { group, partitions: [partition] };
-  const known = yield* retryUntilFinal(
-    () => ctx.call(coordinator, 'committed', request, { timeout: ATTEMPT_TIMEOUT }),
-    ctx,
-  );
-  const cursor = cursorAt(known.offsets[partition] ?? 0, known.epochs[partition] ?? 0, settings);
-  ctx.update((state) => void (state.partitions[partition] = cursor));
 }
 
 /** A failing message blocks its partition, which keeps the order. Each attempt is a job in the history. */

@@ -74,4 +74,6 @@ export interface LogBrokerProtocol extends MetadataListener {
   }): EpochEnd;
   /** Returns this broker's metadata for the partitions. */
   metadata(): readonly PartitionMetadata[];
+  /** Shows that a voter of the controller quorum is reachable. */
+  ping(): void;
 }

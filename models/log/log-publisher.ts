@@ -5,7 +5,7 @@
  * The request's idempotency key serves as the producer id. The leader therefore detects a retry, even through another
  * publisher or after this one has crashed.
  */
-import { checkOptions, ConfigError, defineModel, oneOf, parsePeriod, reject } from '../../sim/index.ts';
+import { checkOptions, ConfigError, defineModel, oneOf, parsePeriod, reject, wholeNumber } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, OptionFields } from '../../sim/index.ts';
 import { murmur3 } from '../hashing/murmur3.ts';
 import type { ComponentProtocol } from '../base/component-request.ts';
@@ -13,6 +13,7 @@ import { newIdempotencyKey } from '../replication/component-requests.ts';
 import { IdempotentWriter } from './idempotent-writer.ts';
 import type { Acks } from './log-protocol.ts';
 import { emptyLeaderCache, type Brokers, type LeaderCache } from './partition-leaders.ts';
+import { BufferedSend } from './buffered-send.ts';
 
 export interface LogPublisherOptions {
   /** The brokers of the cluster. */
@@ -29,6 +30,11 @@ export interface LogPublisherOptions {
    * @defaultValue `'all'`
    */
   readonly acks?: Acks;
+  /**
+   * Kafka's `retries`. With it, messages wait in order behind a failing one.
+   * @defaultValue Each message is retried separately, without a limit.
+   */
+  readonly retries?: number;
 }
 
 const OPTIONS: OptionFields<LogPublisherOptions> = {
@@ -36,6 +42,7 @@ const OPTIONS: OptionFields<LogPublisherOptions> = {
   partitions: 'a list of names',
   deliveryTimeout: true,
   acks: true,
+  retries: true,
 };
 
 /**
@@ -47,7 +54,8 @@ const OPTIONS: OptionFields<LogPublisherOptions> = {
  */
 export function logPublisher(options: LogPublisherOptions): Actor<LeaderCache, ComponentProtocol> {
   checkOptions(options, OPTIONS, 'logPublisher');
-  const { brokers, partitions } = options;
+  const { brokers, partitions, retries } = options;
+  if (retries !== undefined) wholeNumber(retries, 'logPublisher.retries', { min: 0, max: Infinity });
   for (const field of ['brokers', 'partitions'] as const)
     if (options[field].length === 0) throw new ConfigError(`logPublisher.${field}`, options[field], 'at least one');
   const acks = oneOf(options.acks ?? 'all', ['none', 'leader', 'all'], 'logPublisher.acks');
@@ -65,7 +73,13 @@ export function logPublisher(options: LogPublisherOptions): Actor<LeaderCache, C
         const { operation: id = newIdempotencyKey(ctx), key = id, value: body = id } = asked;
         const partition = partitions[murmur3(key) % partitions.length] as string;
         const writer = new IdempotentWriter(id, brokers, ctx);
-        yield* ctx.race([writer.write(partition, { id, key, body }, acks), givesUp(partition, ctx)]);
+        const send = retries === undefined ? undefined : new BufferedSend(partition, retries, ctx);
+        try {
+          const write = writer.write(partition, { id, key, body }, acks, send && ((produce) => send.retry(produce)));
+          yield* ctx.race([write, givesUp(partition, ctx)]);
+        } finally {
+          send?.leave();
+        }
         ctx.count('published');
         ctx.announceMessage('stored', id, undefined, key);
         return { by: ctx.self.id };

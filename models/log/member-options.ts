@@ -53,6 +53,11 @@ export interface GroupMemberOptions {
    */
   readonly heartbeatEvery?: Duration;
   /**
+   * Kafka's `session.timeout.ms`. With it, a rebalance also waits `maxPollInterval` for this member.
+   * @defaultValue The coordinator's.
+   */
+  readonly sessionTimeout?: Duration;
+  /**
    * Kafka's `fetch.max.wait.ms`: the maximum time that a fetch waits for records.
    * @defaultValue `'300ms'`
    */
@@ -79,6 +84,7 @@ export const GROUP_MEMBER_OPTIONS: OptionFields<GroupMemberOptions> = {
   maxPollInterval: true,
   offsetReset: true,
   heartbeatEvery: true,
+  sessionTimeout: true,
   fetchWait: true,
   isolation: true,
   criteria: true,
@@ -99,7 +105,11 @@ export function memberSettings(options: GroupMemberOptions, where: string): Memb
   const offsetReset = oneOf(options.offsetReset ?? 'earliest', ['earliest', 'latest'], `${where}.offsetReset`);
   const isolation = oneOf(options.isolation ?? 'uncommitted', ['uncommitted', 'committed'], `${where}.isolation`);
   const fits = criteriaOf(options.criteria, `${where}.criteria`);
+  const { sessionTimeout } = options;
   return {
+    ...(sessionTimeout !== undefined && {
+      timeouts: { session: parsePeriod(sessionTimeout, `${where}.sessionTimeout`), rebalance: maxPollInterval },
+    }),
     fits,
     brokers,
     coordinator,

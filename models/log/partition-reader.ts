@@ -14,6 +14,12 @@ import {
 } from './partition-leaders.ts';
 import { commonEnd, knownEpoch, type ReadPosition } from './read-position.ts';
 
+/** The offset after a record, and the leader epoch of that record. */
+export interface Position {
+  readonly offset: number;
+  readonly epoch: number;
+}
+
 export interface PartitionCursor extends ReadPosition {
   /** The next offset to process. All lower offsets are done. */
   processed: number;
@@ -26,6 +32,10 @@ export interface PartitionCursor extends ReadPosition {
   placed: boolean;
   /** The time at which processing of the current batch began, on the monotonic clock, or null while fetching. */
   busySince: number | null;
+  /** For a processor with `threads`, the position up to which its outputs are written. */
+  written?: Position;
+  /** The id of a poison message that is retried without a limit. */
+  blockedBy?: string;
 }
 
 export interface LogConsumerState extends LeaderCache {
@@ -43,6 +53,8 @@ export interface LogConsumerState extends LeaderCache {
   readers: number;
   /** The number of messages whose processing has started. */
   handled: number;
+  /** For a processor with `threads`, the partitions that have a thread, followed by those that wait for one. */
+  turns?: string[];
 }
 
 /** Returns the state of a member that has not joined yet. */

@@ -68,6 +68,7 @@ export type BrokerContext = Context<LogBrokerState>;
 export interface BrokerSettings {
   readonly controller: ControllerRef;
   readonly brokers: readonly NodeRef<LogBrokerProtocol>[];
+  readonly voters: readonly NodeRef<LogBrokerProtocol>[];
   readonly partitions: readonly string[];
   readonly fsync: 'always' | 'background';
   readonly flushEvery: Micros;

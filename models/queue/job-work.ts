@@ -89,6 +89,9 @@ function costOf(version: WorkerVersion, usual: Cost, where: string): Cost {
   };
 }
 
+/** Returns whether a message is among the `share` of all messages that fail on every attempt. */
+export const isPoison = (id: string, share: number): boolean => share > 0 && murmur3(id) / 2 ** 32 < share;
+
 /** Holds configuration only, no simulation state. */
 export class JobWork {
   private readonly cost: Cost;
@@ -132,8 +135,7 @@ export class JobWork {
     const amount = slowdown === 1 ? sampled : Math.round(sampled * slowdown);
     yield* this.grace === undefined ? ctx.work(amount) : ctx.interruptibleWork(amount);
     if (this.latency !== undefined) yield* ctx.sleep(Math.round(this.latency.sample(ctx.random) * ctx.slowdown));
-    if (this.poison > 0 && murmur3(id) / 2 ** 32 < this.poison)
-      throw reject('poison-message', `${id} cannot be processed`);
+    if (isPoison(id, this.poison)) throw reject('poison-message', `${id} cannot be processed`);
     if (errorRate > 0 && ctx.random.chance(errorRate)) throw reject('job-failed', `the job for ${id} failed`);
   }
 }

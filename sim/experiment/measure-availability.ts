@@ -16,6 +16,7 @@ import { trafficSpike } from '../faults/index.ts';
 import { clientGroups, clientNodeOf, userRequests } from '../history/client-groups.ts';
 import { latencyStart } from '../metrics/latency-start.ts';
 import type { RunResult } from '../run/result.ts';
+import { readParams } from '../run/params.ts';
 import { run } from '../run/run.ts';
 import type { Scenario } from '../run/scenario.ts';
 import { afterFailover, defaultWindow } from '../run/outage.ts';
@@ -135,7 +136,9 @@ export function measureAvailability(scenario: Scenario, given: MeasureAvailabili
     operations: userRequests(result.operations).filter((one) => !own.has(clientNodeOf(one))),
   });
   const calm = ofUsers(run(scenario, { seed, params, faults: [], traffic: true, reruns: false }));
-  const scan = { seed, params, ...defaultWindow(calm.engine.reached) };
+  // Availability depends on the service after a failover, which must therefore complete during the fault.
+  const fast = scenario.fastFailover?.(readParams(scenario.params, params));
+  const scan = { seed, params: { ...params, ...fast }, ...defaultWindow(calm.engine.reached) };
   const { at } = scan;
   const settled = afterFailover(scan);
   const usual = answeredIn(calm, settled);

@@ -5,7 +5,7 @@
  * Every run has the same seed and one long fault in the middle, and is compared with the baseline run without it. A
  * component is a single point of failure if a class of a client group's requests, or of the work that they owe, is down
  * during the second half of the fault, when a failover has had time to complete. The scan also reports lost data.
- * Clients, operators and embedded load balancers are never faulted.
+ * Clients, operators, embedded load balancers and hosted nodes are never faulted.
  */
 import { countBelow } from '../base/binary-search.ts';
 import { ConfigError } from '../base/errors.ts';
@@ -19,6 +19,7 @@ import { classKey } from '../history/request-classes.ts';
 import type { LedgerRow, WorkProgress } from '../run/audit.ts';
 import { afterFailover, baselineService, defaultWindow, isDown, serviceDuring } from '../run/outage.ts';
 import type { BaselineService, ClassService, ServedRun } from '../run/outage.ts';
+import { readParams } from '../run/params.ts';
 import type { RunResult } from '../run/result.ts';
 import { run } from '../run/run.ts';
 import type { Scenario } from '../run/scenario.ts';
@@ -197,7 +198,7 @@ const violatedIn = ({ verdicts }: RunResult): string[] =>
 /** Returns the faults to try for each component and for each shared resource. */
 export function singleFaults(scenario: Scenario, { params, clients, shared }: BaselineRun): readonly InjectedFault[] {
   const { nodes } = topologyOf(scenario, params);
-  const parts = nodes.filter(({ id, role }) => !clients.includes(id) && !isExemptRole(role));
+  const parts = nodes.filter(({ id, role, isHosted }) => !clients.includes(id) && !isHosted && !isExemptRole(role));
   return [
     ...parts.flatMap(({ id }) => faultsAt([id])),
     ...sharedResourceFaults(parts, nodes),
@@ -214,16 +215,41 @@ export function pairFaults(singles: readonly FaultImpact[]): readonly InjectedFa
   return pairsOf(left).flatMap((pair) => faultsAt(pair));
 }
 
+/**
+ * A timeout such as Kafka's 45 s can outlast the fault. A class that is served once failures are detected sooner is
+ * waiting for a failover, so it counts as degraded.
+ */
+function afterSlowFailover(
+  service: readonly ClassService[],
+  scenario: Scenario,
+  injected: InjectedFault,
+  baseline: BaselineRun,
+): readonly ClassService[] {
+  const fast = scenario.fastFailover?.(readParams(scenario.params, baseline.params));
+  const isFailing = ({ level, failed }: ClassService): boolean =>
+    level === 'down' || (level === 'undecided' && failed > 0);
+  if (fast === undefined || !service.some(isFailing)) return service;
+  const runWith = runnerOf(scenario, injected, { ...baseline, params: { ...baseline.params, ...fast } });
+  const after = serviceDuring(runWith(baseline.seed), baseline, baseline.service, injected.nodes, runWith);
+  if (after.some(isFailing)) return after;
+  return service.map((one) => (isFailing(one) ? { ...one, level: 'degraded' } : one));
+}
+
+const runnerOf =
+  (scenario: Scenario, injected: InjectedFault, scan: FaultScan) =>
+  (seed: string): RunResult & ServedRun =>
+    withProgress(scenario, (observed) => runWithFault(observed, { ...scan, seed }, injected));
+
 /** Runs the scenario with one injected fault, and measures its impact against the baseline. */
 export function faultImpact(scenario: Scenario, injected: InjectedFault, baseline: BaselineRun): FaultImpact {
   const { at, end, violated } = baseline;
-  const runWith = (seed: string): RunResult & ServedRun =>
-    withProgress(scenario, (observed) => runWithFault(observed, { ...baseline, seed }, injected));
+  const runWith = runnerOf(scenario, injected, baseline);
   const result = runWith(baseline.seed);
   const names = Object.keys(baseline.groups);
   const answers = merged(answersIn(result, names));
   const [of, left] = [baseline.answers, answers].map((all) => between(all, at, end)) as [number, number];
-  const service = serviceDuring(result, baseline, baseline.service, injected.nodes, runWith);
+  const measured = serviceDuring(result, baseline, baseline.service, injected.nodes, runWith);
+  const service = afterSlowFailover(measured, scenario, injected, baseline);
   const dataLoss = dataLossOf(result, baseline);
   const downFor = names.filter((name) => isDown(service.filter(({ client }) => client === name)));
   const outages = (result.recovery ?? []).flatMap((one) =>
@@ -235,7 +261,7 @@ export function faultImpact(scenario: Scenario, injected: InjectedFault, baselin
         status === 'undecided' && result.verdicts.some((one) => one.check === check && one.status === 'held'),
     )
     .map(({ check }) => check);
-  const stalled = stalledWork(result, service);
+  const stalled = stalledWork(result, measured);
   return {
     ...injected,
     lost: Math.max(0, of - left),

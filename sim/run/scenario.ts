@@ -188,6 +188,8 @@ export interface Scenario extends Lesson {
   warnings?(params: Readonly<Record<string, unknown>>): readonly string[];
   /** @internal */
   diagnostics?(params: Readonly<Record<string, unknown>>): readonly Warning[];
+  /** @internal Returns the parameters that shorten failure detection, if that can outlast the faults of a scan. */
+  fastFailover?(params: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> | undefined;
   assumptions?(params: Readonly<Record<string, unknown>>): readonly string[];
   expect(params: Readonly<Record<string, unknown>>): Expectation;
   /** The faults that a search may generate for this scenario. */

@@ -48,6 +48,7 @@ export function nemesisOf(scenario: Scenario, given?: Readonly<Record<string, un
   const end = guarded('duration', () => scenario.duration(params));
   const world = new World({ seed: scenario.seed });
   const built = guarded('build', () => scenario.build({ world, params, duration: end }));
+  const fastFailover = scenario.fastFailover?.(params);
   const topology: NemesisTopology = {
     nodes: world.nodes.map(({ id, role, zone, region, actor, component, throttles }) => {
       const { versions, process, faultPoints } = actor.spec;
@@ -59,6 +60,7 @@ export function nemesisOf(scenario: Scenario, given?: Readonly<Record<string, un
         zone,
         region,
         ...(component && { component: component.name }),
+        ...(component?.hostedBy !== undefined && { isHosted: true as const }),
         ...(versions === undefined ? {} : { versions }),
         ...(process && { hasProcess: true as const }),
         ...(process?.resetConnections && { hasSockets: true as const }),
@@ -73,13 +75,15 @@ export function nemesisOf(scenario: Scenario, given?: Readonly<Record<string, un
       };
     }),
     end,
+    ...(fastFailover && { fastFailover }),
   };
   const context = { ...(built as object), params, duration: end };
   const own = guarded('nemesis.limits', () => scenario.nemesis.limits(context));
   const programs = topology.nodes.filter(({ hasProcess }) => hasProcess === true);
   // A load generator stands for the users, so its failure says nothing about the system.
   const generators = programs.flatMap(({ id, role }) => (role === 'client' ? id : []));
-  const spared = generators.length === 0 ? {} : { spare: [...new Set([...(own.spare ?? []), ...generators])] };
+  const exempt = [...generators, ...topology.nodes.flatMap(({ id, isHosted }) => (isHosted ? id : []))];
+  const spared = exempt.length === 0 ? {} : { spare: [...new Set([...(own.spare ?? []), ...exempt])] };
   const limits: NemesisLimits = { quietAfter: usualQuietTime(scenario.recovery, end), ...own, ...spared };
   const claimed = scenario.nemesis.profiles;
   const names = claimed === USUAL_PROFILES && programs.length > 0 ? [...claimed, 'shutdowns'] : claimed;

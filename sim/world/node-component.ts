@@ -31,6 +31,11 @@ export interface NodeComponent {
    * @defaultValue The queue whose jobs it runs, if any.
    */
   readonly consumes?: string;
+  /**
+   * The component whose machines run it, if it is no machine itself. Outages, searches and scans then spare it.
+   * @defaultValue None.
+   */
+  readonly hostedBy?: string;
 }
 
 const FIELDS: OptionFields<NodeComponent> = {
@@ -40,6 +45,7 @@ const FIELDS: OptionFields<NodeComponent> = {
   owner: true,
   waitsFor: true,
   consumes: true,
+  hostedBy: true,
 };
 
 const isName = (value: unknown): boolean => typeof value === 'string' && value !== '';

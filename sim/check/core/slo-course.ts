@@ -23,6 +23,8 @@ export interface SloEvidence {
   readonly within?: Micros | undefined;
   /** Set if the items wait in a queue instead of being requests: the number that still wait at the end. */
   readonly waiting?: number;
+  /** The remedy for an overload, if it is not more capacity. */
+  readonly overloadAdvice?: string | undefined;
   /** The deliveries of messages that had been delivered before. */
   readonly redeliveries?: SloCourse | undefined;
 }

@@ -128,11 +128,11 @@ export class Forecaster {
     return series && this.trend({ series, arrivals: (from, to) => rate * (to - from) });
   }
 
-  private ofGrowth(fact: string, { isCertain, growth, rate }: BacklogTrend, at: Micros): Forecast {
+  private ofGrowth(fact: string, { isCertain, growth, rate }: BacklogTrend, at: Micros, advice?: string): Forecast {
     const duration = this.runUntil(at);
     if (!isCertain) return { reason: `${fact} by ${perSecondText(growth)}`, duration };
     const arrived = Math.max(growth, rate * s(1));
-    return { reason: `${fact}: ${overloadText(arrived, arrived - growth)}`, duration, isOverload: true };
+    return { reason: `${fact}: ${overloadText(arrived, arrived - growth, advice)}`, duration, isOverload: true };
   }
 
   private counts({ isCertain }: BacklogTrend, at: Micros): boolean {
@@ -144,7 +144,14 @@ export class Forecaster {
     return MARGIN * (Number.isFinite(at) ? Math.max(at, end) : HORIZON * end);
   }
 
-  private growingWait({ course, items, budget, within = Infinity, waiting }: SloEvidence): Forecast | undefined {
+  private growingWait({
+    course,
+    items,
+    budget,
+    within = Infinity,
+    waiting,
+    overloadAdvice,
+  }: SloEvidence): Forecast | undefined {
     const arrivals = (from: Micros, to: Micros): number => course.count('started', from, to);
     // Without any queueing, the number in flight rises for as long as one item takes.
     const trend = this.trend({ series: course.backlog, arrivals }, course.shortest);
@@ -158,7 +165,12 @@ export class Forecaster {
     const rateOf = (what: 'started' | 'ended'): number =>
       (course.count(what, from, this.until) * s(1)) / (this.until - from);
     const rates = { rate: rateOf('started') / s(1), growth: rateOf('started') - rateOf('ended') };
-    return this.ofGrowth(`the backlog of ${items} grows`, rates.growth > 0 ? { ...trend, ...rates } : trend, at);
+    return this.ofGrowth(
+      `the backlog of ${items} grows`,
+      rates.growth > 0 ? { ...trend, ...rates } : trend,
+      at,
+      overloadAdvice,
+    );
   }
 
   /** A healthy start can hide that the system ends in a state that misses the objective. */

@@ -10,6 +10,8 @@ export interface NodeLocation {
   readonly id: string;
   readonly zone: string;
   readonly region: string;
+  /** @internal Set if the node is no machine, so that no outage affects it. */
+  readonly isHosted?: boolean;
 }
 
 /** The names of the nodes, zones and regions that faults may target. */
@@ -116,6 +118,7 @@ export const nodesInside = <T extends NodeLocation>(
 ): T[] =>
   places.filter(
     (place) =>
+      place.isHosted !== true &&
       (fault.zone === undefined || place.zone === fault.zone) &&
       (fault.region === undefined || place.region === fault.region),
   );

@@ -157,7 +157,11 @@ export class Injector {
         return isolateNodes(force, [node()]);
       case 'zone-outage':
       case 'region-outage':
-        return this.takeDown(force, nodesInside(fault, world.nodes), fault.mode);
+        return this.takeDown(
+          force,
+          nodesInside(fault, world.nodes).filter(({ component }) => component?.hostedBy === undefined),
+          fault.mode,
+        );
       case 'correlated':
         return injectCorrelated(fault, force, this.nodesOf(fault), outages);
       case 'breakdowns':

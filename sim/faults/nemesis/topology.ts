@@ -9,6 +9,8 @@ export interface NemesisNode {
   readonly region: string;
   /** The name of the node's component, if it declares one. */
   readonly component?: string;
+  /** @internal Set if the node is no machine, and stands for code that runs on other nodes. */
+  readonly isHosted?: true;
   /** The versions that the node can run, starting with its initial one. */
   readonly versions?: readonly string[];
   /** The fault points that the node's actor declares. */
@@ -40,6 +42,8 @@ export interface NemesisTopology {
   readonly nodes: readonly NemesisNode[];
   /** The length of the run. */
   readonly end: Micros;
+  /** @internal See `Scenario.fastFailover`. */
+  readonly fastFailover?: Readonly<Record<string, unknown>>;
 }
 
 /** The key under which an actor states the `group` of its node. */

@@ -28,7 +28,7 @@ export interface SinglePointQuestion {
  */
 export function singlePointOf(question: SinglePointQuestion): string | undefined {
   const { trial, topology } = question;
-  const servers = topology.nodes.filter(({ role }) => role !== 'client' && !isExemptRole(role));
+  const servers = topology.nodes.filter(({ role, isHosted }) => role !== 'client' && !isHosted && !isExemptRole(role));
   const hit = trial.faults.map((fault) => {
     const named = targetsOf(fault);
     const targets = named.length > 0 ? named : targetsOf(fault, topology.nodes);

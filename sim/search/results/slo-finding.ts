@@ -92,7 +92,9 @@ export function describeSloFailure(failure: SloFailure, runs: FullLoadRuns, prob
     return { ...common, recovery, signature: `${NOT_RECOVERED} · ${componentsOf(faults, topology).join('+')}` };
   // Redundancy is not the remedy for a slow recovery from a fault that has ended.
   const isSlowRecovery = verdict.measured?.metric === 'recovery time' && faults.every(({ stays }) => stays !== true);
-  const runWith = (others: FaultSchedule, seed = trial.seed): Attempt => runs.of({ ...trial, seed }, others);
+  // A node whose failover takes longer than the probe's crash is no single point of failure.
+  const params = topology.fastFailover === undefined ? trial.params : { ...trial.params, ...topology.fastFailover };
+  const runWith = (others: FaultSchedule, seed = trial.seed): Attempt => runs.of({ params, seed }, others);
   const node = probes && !isSlowRecovery ? singlePointOf({ trial, property, topology, runWith }) : undefined;
   return node === undefined
     ? { ...common, recovery, signature: `${property} · ${componentCauses(faults, topology.nodes).join(', ')}` }

@@ -13,7 +13,7 @@ const topic = ({
 duration: 10s
 components:
   users: { type: clients, rate: 20/s, keys: 10, reads: 0%, until: 6s, calls: topic }
-  topic: { type: kafka, ${log} }
+  topic: { type: partitioned log, ${log} }
   writer: { type: consumer group, source: topic, ${group}, calls: sink }
   sink: { ${sink} }
   ${more}

@@ -1,0 +1,173 @@
+/** The fields of a partitioned log and of its consumer groups, and the values that Kafka gives them. */
+import { ms, type Micros } from '../../sim/index.ts';
+import type { Acks } from '../../models/log/log-protocol.ts';
+import { field, type Field } from '../core/field.ts';
+import { LIMITS, upTo } from '../core/limits.ts';
+import { either, mapped } from '../core/record-types.ts';
+import { forever, never } from '../core/special-values.ts';
+import { term } from '../core/terms.ts';
+import { count, countFromZero, duration, oneOf, period, yesOrNo } from '../core/value-types.ts';
+import { deduplicationField } from '../framework/optimism.ts';
+import { preset } from '../framework/preset.ts';
+
+/** Heartbeats and fetches follow from the timers, so shorter ones would flood a run. */
+const timerValue = {
+  ...mapped(period, (time) => (time < ms(50) ? undefined : time)),
+  expected: 'a duration of at least 50ms',
+};
+
+const timer = (name: string, usual: string, description: string, setting = `${name} ms`): Field<Micros> =>
+  field(name, timerValue, description, { default: usual, synonyms: [setting] });
+
+export const PARTITIONS = field(
+  'partitions',
+  count,
+  'The number of partitions. The messages of one key go to the same partition, in order.',
+  {
+    default: '2',
+    synonyms: ['num partitions'],
+    limit: upTo(1_000),
+  },
+);
+
+export const REPLICATION_FACTOR = field(
+  'replication factor',
+  count,
+  'The number of brokers that hold each partition.',
+  { default: '3', synonyms: ['replicas'], limit: upTo(9) },
+);
+
+export const ACKS = field(
+  'acks',
+  either<Acks>(oneOf('all', 'leader', 'none'), {
+    parse: (given) =>
+      String(given) === '-1' ? 'all' : (['none', 'leader'] as const)[countFromZero.parse(given) ?? -1],
+    expected: '-1, 1 or 0',
+    schema: { enum: [-1, 0, 1] },
+  }),
+  'The replicas that must have a message before it is acknowledged: all that are in sync (-1), the leader (1), or none (0).',
+  { default: 'all' },
+);
+
+export const MIN_IN_SYNC = field(
+  'min in sync replicas',
+  count,
+  'With fewer replicas in sync, a partition takes no message with `acks: all`.',
+  { absent: '2, or 1 without replication', synonyms: ['min insync replicas', 'min isr'] },
+);
+
+export const DEDUPLICATION = deduplicationField(
+  'Whether requests with the same idempotency key become one message. With `no`, as in Kafka, the retry of a caller adds a message.',
+);
+
+export const BROKERS = field('brokers', count, 'The number of brokers. Leaders move only while a majority is up.', {
+  absent: '3, or the replication factor if that is more',
+  limit: upTo(30),
+});
+
+export const BROKER_SESSION = timer(
+  'broker session timeout',
+  '1s',
+  'The time after which a silent broker loses its partitions and leaves the in-sync replicas.',
+);
+
+export const REPLICA_LAG = timer(
+  'replica lag time',
+  '500ms',
+  'The time after which a follower that is behind leaves the in-sync replicas.',
+  'replica lag time max ms',
+);
+
+export const FLUSH_INTERVAL = field(
+  'flush interval',
+  duration,
+  'The time between the fsyncs of a broker. A `crash` can lose what is not synced. With 0, it syncs before it acknowledges.',
+  { default: '0', synonyms: ['fsync', 'flush ms', 'log flush interval ms'], keywords: { always: 0 } },
+);
+
+export const UNCLEAN_ELECTION = field(
+  'unclean leader election',
+  yesOrNo,
+  'Whether a replica that lacks messages becomes the leader if no in-sync replica is up.',
+  { default: 'no', synonyms: ['unclean leader election enable'] },
+);
+
+export const DELIVERY_TIMEOUT = timer(
+  'delivery timeout',
+  '3s',
+  'The time for which the producer retries a message, even after its caller has given up.',
+);
+
+export const PRODUCER_RETRIES = field('producer retries', countFromZero, 'The maximum number of those retries.', {
+  absent: 'unlimited',
+  synonyms: ['retries'],
+  keywords: { ...never(0), ...forever(LIMITS.count) },
+  limit: upTo(2 ** 31),
+});
+
+export const COMMIT = field(
+  'commit',
+  oneOf(term('transactional', { key: 'together' }), 'before', 'after', 'auto'),
+  'When offsets are committed: in one transaction with the output (exactly-once), before each batch (at-most-once), after it (at-least-once), or periodically. With `calls`, the default is `after`, and `auto` for `kafka`.',
+  { default: 'transactional', key: 'commits' },
+);
+
+export const AUTO_COMMIT = timer(
+  'auto commit interval',
+  '5s',
+  'The period of `commit: auto`, which it implies. A crash repeats the messages since the last commit.',
+);
+
+export const SESSION = timer(
+  'session timeout',
+  '1s',
+  'The time after which the partitions of a silent member move, even if it has restarted.',
+);
+
+export const HEARTBEAT = timer(
+  'heartbeat interval',
+  '200ms',
+  'The time between heartbeats, from which a member learns of a rebalance. The default is at most a third of `session timeout`.',
+);
+
+export const MAX_POLL_INTERVAL = timer(
+  'max poll interval',
+  '5m',
+  'A member that takes longer for one batch leaves the group, and the batch is repeated.',
+);
+
+export const MAX_POLL_RECORDS = field('max poll records', count, 'The maximum number of messages in a batch.', {
+  default: '20',
+});
+
+/** The timers that decide how soon another node takes over. */
+export const FAILOVER_TIMERS: readonly Field<Micros>[] = [BROKER_SESSION, REPLICA_LAG, SESSION, HEARTBEAT];
+
+export const KAFKA = preset({
+  name: 'kafka',
+  product: 'Apache Kafka 4.1',
+  source: 'https://kafka.apache.org/41/configuration/',
+  values: [
+    { field: ACKS, text: 'all', setting: 'acks' },
+    { field: MIN_IN_SYNC, text: '1', setting: 'min.insync.replicas' },
+    { field: DEDUPLICATION, text: 'no', setting: 'none' },
+    { field: BROKER_SESSION, text: '9s', setting: 'broker.session.timeout.ms' },
+    { field: REPLICA_LAG, text: '30s', setting: 'replica.lag.time.max.ms' },
+    { field: FLUSH_INTERVAL, text: '30s', setting: 'vm.dirty_expire_centisecs' },
+    { field: UNCLEAN_ELECTION, text: 'no', setting: 'unclean.leader.election.enable' },
+    { field: DELIVERY_TIMEOUT, text: '2m', setting: 'delivery.timeout.ms' },
+    { field: AUTO_COMMIT, text: '5s', setting: 'auto.commit.interval.ms' },
+    { field: SESSION, text: '45s', setting: 'session.timeout.ms' },
+    { field: HEARTBEAT, text: '3s', setting: 'heartbeat.interval.ms' },
+    { field: MAX_POLL_INTERVAL, text: '5m', setting: 'max.poll.interval.ms' },
+    { field: MAX_POLL_RECORDS, text: '500', setting: 'max.poll.records' },
+  ],
+  differences: [
+    'A topic has 2 partitions and 3 replicas by default, where Kafka has 1 of each.',
+    'The idempotent producer drops its own repeats, but not those of its caller. Its attempts time out after 1.5 s instead of 30 s.',
+    'Brokers have no controlled shutdown, no retention and no preferred leader election.',
+    'The controller and the coordinators run on the brokers, move without a delay, and lose no offsets.',
+    'A new group starts at the earliest offset after 300 ms. Rebalances are eager, and a batch comes from one partition.',
+    'A group without `calls` is transactional by default.',
+  ],
+});
