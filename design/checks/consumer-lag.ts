@@ -14,7 +14,7 @@ import {
   type RunView,
 } from '../../sim/index.ts';
 import { DELAY_OPTIONS, DelayObjective, Delays, type DelayOptions } from './delay-objective.ts';
-import { idsIn, type Topic } from '../ledger/backlog.ts';
+import { idsIn, unreplicatedIn, type Topic } from '../ledger/backlog.ts';
 import { ConsumerProgress, type Partitioning } from '../ledger/consumer-progress.ts';
 
 /** The origin of a consumer's messages. */
@@ -67,6 +67,8 @@ const SUBSCRIPTION: OptionFields<Subscription> = {
 interface LagListener {
   /** Called when a message begins or stops to wait. */
   changed?(waiting: number): void;
+  /** Called with the number of messages that the log has not yet replicated, and so hides from its consumers. */
+  withheld?(count: number): void;
   taken(id: string, storedAt: Micros, consumer: NodeRef): void;
 }
 
@@ -90,14 +92,19 @@ export function followLag(
     const old = [...waiting].filter(([, storedAt]) => view.now - storedAt > s(0.5));
     const kept = topic !== undefined && old.length > 0 ? idsIn(topic, view) : undefined;
     for (const [id] of old) if (kept?.has(id) === false && waiting.delete(id)) listener.changed?.(waiting.size);
+    if (topic !== undefined && old.length > 0) listener.withheld?.(unreplicatedIn(topic, view));
     return waiting;
   };
+  // Brokers receive calls even after the load has ended.
+  for (const { id } of topic?.brokers ?? [])
+    view.observe?.(id, () => {
+      if (view.now - searchedAt > view.end / SEARCHES) withoutLost();
+    });
   for (const node of from)
     view.observeMessages?.(node, (event, id, type) => {
       if (event !== 'stored' || (wanted ?? type) !== type || taken.has(id) || waiting.has(id)) return;
       waiting.set(id, view.now);
       listener.changed?.(waiting.size);
-      if (view.now - searchedAt > view.end / SEARCHES) withoutLost();
     });
   for (const node of [...consumers, ...sharedWith])
     view.observeMessages?.(node, (event, id) => {
@@ -126,6 +133,7 @@ export function consumerLag(subscription: Subscription): Audit {
       const progress = new ConsumerProgress(view, subscription);
       const waiting = followLag(view, subscription, {
         changed: (size) => length.set(size),
+        withheld: (count) => metrics.gauge(scope, 'withheld').set(count),
         taken(id, storedAt, consumer) {
           progress.taken(id, storedAt);
           delays.record(view.now - storedAt);
@@ -133,10 +141,7 @@ export function consumerLag(subscription: Subscription): Audit {
         },
       });
       metrics.includeOpenWaits(scope, 'queue.delay', waiting());
-      return () => {
-        const left = waiting();
-        return { progress: () => progress.finish(left) };
-      };
+      return () => ({ progress: () => progress.finish(waiting()) });
     },
   };
 }

@@ -1,4 +1,5 @@
 /** Reads the work that still waits in queues, outboxes and logs. */
+import { sum } from '../../sim/base/collections.ts';
 import type { Micros, NodeRef, RunView } from '../../sim/index.ts';
 import type { EventStoreState } from '../../models/event-sourcing/event-store.ts';
 import { hasFollowed } from '../../models/event-sourcing/subscription-position.ts';
@@ -105,6 +106,14 @@ export function idsIn({ brokers, partitions }: Topic, view: RunView): ReadonlySe
     ? undefined
     : new Set(logs.flatMap((log = []) => log.map(({ message }) => message.id)));
 }
+
+/** Returns the number of messages in a topic that are above the high watermark. */
+export const unreplicatedIn = ({ brokers, partitions }: Topic, view: RunView): number =>
+  sum(
+    partitions
+      .flatMap((partition) => leadingReplica(view, brokers, partition) ?? [])
+      .map(({ log, highWatermark }) => log.length - highWatermark),
+  );
 
 function unhandledEvents(source: BacklogSource & { kind: 'reactor' }, view: RunView): readonly string[] | undefined {
   const reactor = view.state<ReactorState>(source.node);

@@ -66,7 +66,7 @@ export class Sender {
       if (yield* committed(partition, generation, uncommitted, settings, ctx)) uncommitted = undefined;
     }
     const { written, committed: offset } = cursorIn(ctx.state, partition);
-    if (written !== undefined && written.offset > offset)
+    if (written !== undefined && written.offset !== offset)
       yield* committed(partition, generation, written, settings, ctx);
   }
 

@@ -54,7 +54,7 @@ export function findBottleneck(
   const ranked = groups.toSorted((a, b) => rankOf(b.summary) - rankOf(a.summary));
   const lags = ({ nodes }: ResourceOwner): boolean => nodes.some((node) => hasLag(node, run.metrics));
   const backlogs = owners
-    .filter((owner) => hasBacklog(owner) && (lags(owner) || isConsumed(owner, owners, run)))
+    .filter((owner) => hasBacklog(owner) && !waitsForLog(owner, run) && (lags(owner) || isConsumed(owner, owners, run)))
     .map((queue) => backlogOf(queue, run.load));
   const analysis = new CauseAnalysis(ranked, nestingOf(result, groups, run), run);
   const harm = new Map<ResourceGroup, number>();
@@ -98,6 +98,10 @@ const isConsumed = (queue: ResourceOwner, owners: readonly ResourceOwner[], { me
     queue.nodes.some(
       (node) => (metrics.gauge(node, 'queue.undelivered')?.value ?? 0) < metrics.total([node], 'queue.enqueued'),
     ));
+
+/** A consumer is not the cause of a backlog that its log has mostly withheld. */
+const waitsForLog = ({ nodes, queue }: ResourceOwner, { metrics }: LoadedRun): boolean =>
+  nodes.some((node) => 2 * (metrics.gauge(node, 'withheld')?.max ?? 0) > (queue?.maxLength ?? 0));
 
 const hasBacklog = ({ queue }: ResourceOwner): boolean =>
   (queue?.maxLength ?? 0) >= MIN_BACKLOG &&

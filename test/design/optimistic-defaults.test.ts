@@ -175,7 +175,7 @@ describe('a default that hides a failure', () => {
     ['queue behind an outbox', OUTBOX, 'sink.deduplication', 'no', 'yes'],
     [
       'log',
-      republished('sink: { type: kafka }', 'proc: { type: log processor, source: sink }'),
+      republished('sink: { type: partitioned log }', 'proc: { type: log processor, source: sink }'),
       'sink.deduplication',
       'no',
       'yes',

@@ -95,7 +95,7 @@ duration: 8s
 components:
   users: { type: clients, rate: 30/s, calls: clicks }
   clicks: { type: partitioned log, partitions: 2 }
-  counter: { type: log processor, source: clicks, instances: 2, service time: 200ms }`);
+  counter: { type: log processor, source: clicks, instances: 2, service time: 210ms }`);
   const { map, dashboard } = outcome;
   for (const { links } of [map, sketchOf(design)])
     expect(links.map(({ from, to }) => `${from}→${to}`)).toEqual(['0→1', '1→2']);

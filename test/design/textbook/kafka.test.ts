@@ -1,6 +1,7 @@
 /** The answers that Kafka's documentation gives, and the laws of logs and consumer groups. */
 import { describe, expect, test } from '@jest/globals';
 import { parseDesign, scenarioOf } from '../../../design/index.ts';
+import { summariseRun } from '../../../reports/index.ts';
 import { baselineRun, faultImpact, singleFaults } from '../../../sim/experiment/weak-points.ts';
 import { run } from '../../../sim/index.ts';
 import { nemesisOf } from '../../../sim/run/topology-of.ts';
@@ -31,7 +32,7 @@ checks: { ${checks} }`;
 
 const NEUTRAL = 'partitioned log';
 const KEPT = 'messages: never lost';
-const scenario = (options) => scenarioOf(parseDesign(design(options), 'design').design);
+const scenario = (options) => scenarioOf(parseDesign(`question: q${design(options)}`, 'design').design);
 const statuses = (options, key, ...values) => values.map((value) => statusOf(design({ ...options, [key]: value })));
 
 describe('brokers', () => {
@@ -79,6 +80,12 @@ describe('brokers', () => {
     );
     expect(verdicts.map(({ status }) => status)).toEqual(BOTH_WAYS);
     expect(metrics.gauges.find(({ name }) => name === 'waiting').value).toBe(0);
+  });
+
+  test('an idle consumer is not the bottleneck while its log withholds messages', () => {
+    const faults = '{ partition: [[log.brokers.1], [log.brokers.2, log.brokers.3]], at: 2s, for: 3s }';
+    const result = simulate(design({ log: 'acks: 1', users: 'rate: 30/s', faults }));
+    expect(summariseRun(result).bottleneck.saturated).toBe(false);
   });
 
   test('scans and searches fault only machines, and a slow failover is no single point of failure @slow', () => {
@@ -196,5 +203,5 @@ test('a repro of 0.6.0 keeps its digest', () => {
   const more = 'copier: { type: consumer group, source: log }';
   const faults = '{ zone outage: a, at: 2s, for: 2s }, { crash: group.1, at: 5s, for: 1s }';
   const old = scenario({ log: 'zones: [a, b, c]', group: 'instances: 2', more, faults });
-  expect(run(old, { seed: 'a', legacyDesigns: true }).digest).toBe('');
+  expect(run(old, { seed: 'a', legacyDesigns: true }).digest).toBe('a3b97ede6e058f69');
 });
