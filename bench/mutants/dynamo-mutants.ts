@@ -22,9 +22,8 @@ export const DYNAMO_MUTANTS: readonly Mutant[] = [
     name: 'hint-deleted-before-delivered',
     bug: 'A node deletes a hint when the handoff starts, whether or not the owner accepts it.',
     file: HAND_OFF,
-    find: '  const request = { key, cell: copyOf(entry.cell) };\n',
-    replace:
-      '  const request = { key, cell: copyOf(entry.cell) };\n  ctx.update((state) => handedOver(state, owner, key, record, settings, ctx));\n',
+    find: '    for (const node of to) yield* deliver(',
+    replace: '    forget();\n    for (const node of to) yield* deliver(',
     profile: 'partitions',
   },
   {

@@ -51,3 +51,4 @@ export { keyOrder, type KeyOrderOptions } from './key-order.ts';
 export { onePrimary, type OnePrimaryOptions } from './one-primary.ts';
 export { replicaConvergence, type ReplicaConvergenceOptions } from './replica-convergence.ts';
 export { quorumValues, raftLog } from '../observation/replica-readers.ts';
+export { concurrentWrites, type ConcurrentWritesOptions } from './concurrent-writes.ts';

@@ -1,143 +1,56 @@
 /** The `quorum store` component. */
-import { dynamoNode } from '../../models/dynamo/dynamo-node.ts';
-import type { DynamoOptions } from '../../models/dynamo/dynamo-settings.ts';
-import { timestamps } from '../../models/versioning/timestamps.ts';
-import { ms } from '../../sim/index.ts';
-import { field, isSet, valueOf, type Field } from '../core/field.ts';
-import { MAX_DURATION, upTo } from '../core/limits.ts';
-import { either } from '../core/record-types.ts';
-import { FOREVER } from '../core/special-values.ts';
+import { concurrentWrites } from '../checks/concurrent-writes.ts';
+import { givenValue, isSet, valueOf, type Field } from '../core/field.ts';
+import { isLegacy } from '../core/legacy.ts';
 import { term } from '../core/terms.ts';
-import { count, every, oneOf, period, yesOrNo } from '../core/value-types.ts';
 import { actionsOn, largestScale, NEW_SCALE, SCALE, type ActionHandler } from '../framework/actions.ts';
-import { OFF } from '../framework/call-fields.ts';
 import { IN_LEDGER, linearizabilityCheck, ownWrites } from '../framework/component-checks.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
-import { locationOf } from '../framework/placement.ts';
 import { convergenceOf } from '../framework/replica-checks.ts';
-import { roundTripOf } from '../framework/replication.ts';
-import { asNode, defined, refsOf, type Topology } from '../framework/site.ts';
-import { CORES, cpuOf, instancesField, optionalServiceTimeField } from '../framework/standard-fields.ts';
+import {
+  ANTI_ENTROPY,
+  BOOTSTRAP,
+  CASSANDRA,
+  CONFLICTS,
+  HANDOFF_INTERVAL,
+  HINTS,
+  HINT_WINDOW,
+  MAX_NODES,
+  NODES,
+  OPERATION_TIME,
+  READ_QUORUM,
+  READ_REPAIR,
+  READ_TIMEOUT,
+  REPAIR_AFTER_CRASH,
+  REPLICATION_FACTOR,
+  SLOPPY,
+  SPECULATIVE_RETRY,
+  STREAMING_RATE,
+  SYNC,
+  SYNC_PERIOD,
+  TIMEOUT,
+  VIRTUAL_NODES,
+  WRITE_QUORUM,
+  WRITE_TIMEOUT,
+} from '../framework/ring-fields.ts';
+import {
+  handsOff,
+  isCassandraLevel,
+  isScaled,
+  isSloppy,
+  MEMBERS,
+  membersOf,
+  QUORUMS,
+  replicasOf,
+  ringNode,
+  ringOptions,
+  sizeOf,
+  usesCassandraModel,
+} from '../framework/ring-options.ts';
+import { refsOf } from '../framework/site.ts';
+import { CORES } from '../framework/standard-fields.ts';
 import { noEffectIf, pathTo, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
 import { quorumValues } from '../observation/replica-readers.ts';
-
-const MAX_NODES = 100;
-
-const NODES: Field<number> = {
-  ...instancesField(
-    'The number of nodes in the ring. The action `scale` adds and removes nodes, and their keys move.',
-    { usual: 3, max: MAX_NODES },
-  ),
-  synonyms: ['nodes'],
-};
-
-const REPLICATION_FACTOR = field(
-  'replication factor',
-  count,
-  'N: the number of nodes that store each key, in different zones if possible.',
-  {
-    absent: '3, or all nodes if there are fewer',
-    synonyms: ['n', 'rf'],
-  },
-);
-
-const quorumSize = either<number | 'one' | 'quorum' | 'all'>(
-  count,
-  oneOf('one', term('quorum', { synonyms: ['majority'] }), 'all'),
-);
-
-const READ_QUORUM = field(
-  'read quorum',
-  quorumSize,
-  'R: the number of replicas that a read waits for. If R + W ≤ N, it can miss the last write.',
-  { default: 'quorum', synonyms: ['r', 'read consistency'] },
-);
-const WRITE_QUORUM = field('write quorum', quorumSize, 'W: the number of replicas that must have a write on disk.', {
-  default: 'quorum',
-  synonyms: ['w', 'write consistency'],
-});
-
-const SLOPPY = field(
-  'sloppy quorum',
-  yesOrNo,
-  'Whether other nodes stand in for unreachable replicas, and pass their writes on later (hinted handoff). Two quorums then need not overlap.',
-  { default: 'no', synonyms: ['hinted handoff'] },
-);
-
-const READ_REPAIR = field(
-  'read repair',
-  oneOf(
-    term('yes', { synonyms: ['blocking', 'true'] }),
-    'background',
-    term('no', { synonyms: ['false', 'off', 'none'] }),
-  ),
-  'Whether a read updates stale replicas. With `yes`, it updates those of its quorum before it returns, as in Cassandra. With `background`, a later read can still return an older value.',
-  { default: 'yes' },
-);
-
-const ANTI_ENTROPY = field(
-  'anti entropy',
-  every,
-  'The interval at which each node compares its Merkle trees with those of one other node.',
-  {
-    default: '1s',
-    ticks: 'per node',
-    keywords: Object.fromEntries(Object.keys(OFF).map((word) => [word, FOREVER])),
-  },
-);
-
-const CONFLICTS = field(
-  'conflicts',
-  oneOf(
-    term('last write wins', { synonyms: ['lww', 'timestamps'] }),
-    term('version vectors', { synonyms: ['vector clocks'] }),
-  ),
-  'How versions are ordered. `last write wins` trusts the wall clocks of the nodes. With `version vectors`, a write first reads its key, concurrent values are kept, and a read returns the latest of them.',
-  { default: 'last write wins', synonyms: ['conflict resolution', 'versioning'] },
-);
-
-const VIRTUAL_NODES = field(
-  'virtual nodes',
-  count,
-  'The number of positions of each node on the hash ring. More spread the keys more evenly.',
-  { default: '32', synonyms: ['vnodes'], limit: upTo(1_024) },
-);
-
-const OPERATION_TIME = optionalServiceTimeField('The CPU time of a read or a write on each node that takes part.');
-
-const TIMEOUT = field('timeout', period, 'The time after which a node considers another unreachable.', {
-  absent: '100ms more than a round trip between its regions',
-  limit: MAX_DURATION,
-});
-
-/** The key of the number of nodes that are in the ring at the start, if others join later. */
-const MEMBERS = 'members';
-
-const membersOf = (store: Component): number => (store.values[MEMBERS] as number | undefined) ?? valueOf(store, NODES);
-const replicasOf = (store: Component): number => valueOf(store, REPLICATION_FACTOR) ?? Math.min(3, membersOf(store));
-
-function sizeOf(store: Component, quorum: typeof READ_QUORUM): number {
-  const size = valueOf(store, quorum);
-  const all = replicasOf(store);
-  return typeof size === 'number' ? size : { one: 1, quorum: Math.floor(all / 2) + 1, all }[size];
-}
-
-/** Returns the options that decide where a value is, and which value wins. */
-function ringOptions(store: Component, topology: Topology): DynamoOptions {
-  const nodes = refsOf(topology, store.name);
-  const zones = nodes.map(({ id }, i) => [id, Object.values(locationOf(store, i)).join()] as const);
-  return {
-    nodes,
-    ...(membersOf(store) < nodes.length && { members: nodes.slice(0, membersOf(store)).map(({ id }) => id) }),
-    ...(zones.some(([, zone]) => zone !== '') && { zones: Object.fromEntries(zones) }),
-    replicas: replicasOf(store),
-    readQuorum: sizeOf(store, READ_QUORUM),
-    writeQuorum: sizeOf(store, WRITE_QUORUM),
-    ...(valueOf(store, CONFLICTS) === 'last write wins' && { versioning: topology.use({ timestamps }).timestamps() }),
-    virtualNodes: valueOf(store, VIRTUAL_NODES),
-    ranges: 12 * nodes.length,
-  };
-}
 
 const scaleRing: ActionHandler = {
   type: SCALE,
@@ -156,31 +69,73 @@ const scaleRing: ActionHandler = {
     const changes = nodes
       .slice(Math.min(from, to), Math.max(from, to))
       .map(({ id }) => ({ node: id, status: to > from ? 'in' : 'out' }));
-    const orders = nodes.flatMap((target) => changes.map((payload) => ({ target, message: 'change', payload })));
-    return orders.length === 0 ? [] : [{ label: `scale ${store.name} to ${to}`, orders }];
+    const memberships = all
+      .slice(0, all.indexOf(action) + 1)
+      .map((one) => nodes.slice(0, valueOf(one, NEW_SCALE)).map(({ id }) => id));
+    const orders = isLegacy(store)
+      ? nodes.flatMap((target) => changes.map((payload) => ({ target, message: 'change', payload })))
+      : nodes.map((target) => ({ target, message: 'resize', payload: { memberships } }));
+    return from === to ? [] : [{ label: `scale ${store.name} to ${to}`, orders }];
   },
 };
 
 function validate(store: Component, design: Validation): readonly Inconsistency[] {
   if ([NODES, REPLICATION_FACTOR].some((one) => design.isUnparsed(store, one))) return [];
   const replicas = replicasOf(store);
-  const hasNoSpare = Math.max(valueOf(store, NODES), ...design.valuesOf(store, NODES)) === replicas;
-  const reason = 'every node holds every key; raise `instances` above the `replication factor`';
   return [
     ...problemIf(
       replicas > membersOf(store),
       pathTo(store, REPLICATION_FACTOR),
       `${replicas} replicas need as many nodes, and there are ${membersOf(store)}; raise \`instances\``,
     ),
-    ...[READ_QUORUM, WRITE_QUORUM].flatMap((one) =>
+    ...QUORUMS.flatMap((one) =>
       problemIf(
         sizeOf(store, one) > replicas,
         pathTo(store, one),
         `a key has only ${replicas} replicas; lower it, or raise \`replication factor\``,
       ),
     ),
-    ...noEffectIf(hasNoSpare && valueOf(store, SLOPPY), pathTo(store, SLOPPY), reason),
-    ...noEffectIf(hasNoSpare && isSet(store, VIRTUAL_NODES), pathTo(store, VIRTUAL_NODES), reason),
+    ...QUORUMS.flatMap((one) =>
+      problemIf(
+        isCassandraLevel(store, one) && !usesCassandraModel(store),
+        pathTo(store, one),
+        `\`${valueOf(store, one)}\` cannot be combined with a sloppy quorum or version vectors; use \`quorum\` or a number`,
+      ),
+    ),
+    ...warningsOf(store, design),
+  ];
+}
+
+function warningsOf(store: Component, design: Validation): readonly Inconsistency[] {
+  const hasSpare =
+    Math.max(valueOf(store, NODES), largestScale(store), ...design.valuesOf(store, NODES)) !== replicasOf(store);
+  const mayBe = <T>(one: Field<T>, value: T): boolean =>
+    [valueOf(store, one), ...design.valuesOf(store, one)].includes(value);
+  const ignoredUnless = (isUsed: boolean, fields: readonly Field[], reason: string): readonly Inconsistency[] =>
+    fields.flatMap((one) => noEffectIf(!isUsed && isSet(store, one), pathTo(store, one), reason));
+  const aboutHints = (applies: boolean, message: string): readonly Inconsistency[] =>
+    hasSpare && applies ? [{ path: pathTo(store, HINTS), message, isWarning: true }] : [];
+  const noSpare = 'every node holds every key; raise `instances` above the `replication factor`';
+  const noHints = 'coordinators keep no hints; set `hinted handoff: yes`';
+  return [
+    ...ignoredUnless(hasSpare || !valueOf(store, SLOPPY), [SLOPPY], noSpare),
+    ...ignoredUnless(hasSpare, [VIRTUAL_NODES], noSpare),
+    ...ignoredUnless(mayBe(HINTS, true), [HINT_WINDOW], noHints),
+    ...ignoredUnless(handsOff(store) || mayBe(HINTS, true) || mayBe(SLOPPY, true), [HANDOFF_INTERVAL], noHints),
+    ...ignoredUnless(
+      mayBe(SYNC, 'periodic'),
+      [SYNC_PERIOD, REPAIR_AFTER_CRASH],
+      'every write is synced; set `commit log sync: periodic`',
+    ),
+    ...ignoredUnless(isScaled(store), [BOOTSTRAP, STREAMING_RATE], 'the ring does not change; add a `scale` action'),
+    ...aboutHints(
+      isSloppy(store) && !isSet(store, SLOPPY),
+      'also makes the quorum sloppy, as in Dynamo, so a read can miss a write; set `sloppy quorum: yes` to confirm this, or `sloppy quorum: no` for hints as in Cassandra',
+    ),
+    ...aboutHints(
+      isSloppy(store) && givenValue(store, HINTS) === false,
+      'applies only to coordinators, and the nodes that stand in for a replica still keep hints; set `sloppy quorum: no`',
+    ),
   ];
 }
 
@@ -195,14 +150,26 @@ export const QUORUM_STORE: ComponentType = {
     READ_QUORUM,
     WRITE_QUORUM,
     SLOPPY,
+    HINTS,
+    HINT_WINDOW,
+    HANDOFF_INTERVAL,
     READ_REPAIR,
+    SPECULATIVE_RETRY,
     ANTI_ENTROPY,
     CONFLICTS,
+    SYNC,
+    SYNC_PERIOD,
+    REPAIR_AFTER_CRASH,
     VIRTUAL_NODES,
+    BOOTSTRAP,
+    STREAMING_RATE,
     OPERATION_TIME,
     CORES,
     TIMEOUT,
+    READ_TIMEOUT,
+    WRITE_TIMEOUT,
   ],
+  presets: [CASSANDRA],
   storesValues: true,
   isLeaderless: true,
   actions: [scaleRing],
@@ -219,28 +186,18 @@ export const QUORUM_STORE: ComponentType = {
   checks: {
     writes: IN_LEDGER,
     reads: linearizabilityCheck(() => ({ appliesRetries: true })),
+    'concurrent writes': {
+      traffic: ownWrites,
+      build: (subject) =>
+        subject
+          .use({ concurrentWrites })
+          .concurrentWrites({ name: subject.name, store: ringOptions(subject.component, subject) }),
+    },
     convergence: {
       traffic: ownWrites,
       build: (subject) => convergenceOf(subject, ringOptions(subject.component, subject)),
     },
   },
   isUniform: () => true,
-  build(store, site) {
-    const timeout = valueOf(store, TIMEOUT) ?? roundTripOf(store, site) + ms(100);
-    const interval = valueOf(store, ANTI_ENTROPY);
-    return asNode({
-      ...cpuOf(store),
-      actor: site.use({ dynamoNode }).dynamoNode({
-        ...ringOptions(store, site),
-        quorum: valueOf(store, SLOPPY) ? 'sloppy' : 'strict',
-        readRepair: ({ yes: 'blocking', background: true, no: false } as const)[valueOf(store, READ_REPAIR)],
-        antiEntropyEvery: interval < FOREVER ? interval : 'never',
-        handOffEvery: valueOf(store, SLOPPY) || actionsOn(store, SCALE).length > 0 ? '250ms' : 'never',
-        treeDepth: 1,
-        timeout,
-        maxWait: 4 * timeout,
-        ...defined({ serviceTime: valueOf(store, OPERATION_TIME) }),
-      }),
-    });
-  },
+  build: ringNode,
 };

@@ -229,6 +229,11 @@ export const CHECK_TYPES: readonly CheckType[] = [
     'While no fault is active, the replicas of a key agree within this time (eventual consistency).',
   ),
   guarantee(
+    'concurrent writes',
+    oneOf(term('kept', { synonyms: ['never discarded', 'never lost'] })),
+    'No acknowledged write is discarded in favour of a write that had not seen it. Version vectors keep both.',
+  ),
+  guarantee(
     'primaries',
     oneOf('at most one'),
     'No primary or leader commits a new write after another has taken over (no split brain).',

@@ -1,8 +1,9 @@
 /** The ledger of one run. It records the run, and balances each account at the end. */
+import { REPLICATION } from '../../models/dynamo/dynamo-protocol.ts';
 import { appendTo, groupBy, sum, valueAt } from '../../sim/base/collections.ts';
 import type { Warning } from '../../sim/base/warning.ts';
 import { requestIdOf } from '../../sim/history/request-ids.ts';
-import { clientNodeOf, type RunView } from '../../sim/index.ts';
+import { clientNodeOf, type Micros, type ObservedCall, type RunView } from '../../sim/index.ts';
 import { areGone, hasOutsideEffects, isCalledDirectly, shardNodesOf, type Account } from './account.ts';
 import { BacklogRisks } from './backlog-risks.ts';
 import { isAmong, type Entry } from './entry.ts';
@@ -108,6 +109,7 @@ export class RunLedger {
         if (key !== undefined) this.readAfterWrite(receiver, key);
       },
     });
+    for (const account of accounts) this.watchReplicas(account);
     const { entries } = this.recorder;
     const sources = accounts.flatMap((one) => [...(one.backlog ?? []), ...('queue' in one ? [one.queue] : [])]);
     this.risks = new BacklogRisks(view, entries, sources);
@@ -182,6 +184,28 @@ export class RunLedger {
       if (shard === undefined || rows === undefined) continue;
       this.tablesOf(account)[index]?.record(this.view.now, rows);
       if (this.isHistoryDropped() && this.settlement.hasLostLatest(shard, node)) this.needEverything();
+    }
+  }
+
+  /** The other replicas go on taking writes when one stops, so they are read before they handle the next call. */
+  private watchReplicas(account: Account): void {
+    if (!('shards' in account) || account.log === true) return;
+    for (const [index, { nodes }] of account.shards.entries()) {
+      if (nodes.length < 2) continue;
+      const replicas = nodes.map((node) => this.view.node(node));
+      const sentAt = new WeakMap<ObservedCall, Micros>();
+      let known: number | undefined;
+      for (const { id } of nodes)
+        this.view.observe?.(id, (event, call, at) => {
+          const { callerNode: caller, life, payload } = call;
+          if (event === 'sent' && call.message === REPLICATION) sentAt.set(call, at);
+          if (event === 'replied' && caller?.life !== life && sentAt.has(call))
+            this.tablesOf(account)[index]?.inTransit((payload as { key: string }).key, sentAt.get(call) as Micros, at);
+          if (event !== 'arrived') return;
+          const stops = sum(replicas.map((one) => one.life + Number(one.status === 'gone')));
+          if (stops !== (known ?? stops)) this.readAfterRestart(id);
+          known = stops;
+        });
     }
   }
 

@@ -1,6 +1,6 @@
-/** The contents of a table after each restart of its store. The final contents alone would not show a loss that later writes have covered. */
+/** The contents of a table after each crash, restart or loss of a node. The final contents alone would not show a loss that later writes have covered. */
 import type { Micros } from '../../sim/index.ts';
-import { groupBy, valueAt } from '../../sim/base/collections.ts';
+import { appendTo, groupBy, valueAt } from '../../sim/base/collections.ts';
 import { appliedBy, type StoreWrite } from '../observation/store-writes.ts';
 
 export type Rows = Iterable<readonly [key: string, value: unknown]>;
@@ -23,6 +23,8 @@ export class TableHistory {
   private readonly snapshots: Snapshot[] = [];
   /** The keys that were read when the store responded to their writes, by time. */
   private readonly samples = new Map<Micros, Snapshot>();
+  /** For each key, the periods in which a copy was on its way from a node that had stopped. */
+  private readonly transits = new Map<string, { readonly from: Micros; readonly until: Micros }[]>();
   private readonly appliesRetries: boolean;
 
   constructor(appliesRetries = false) {
@@ -43,6 +45,11 @@ export class TableHistory {
   sample(at: Micros, contents: Rows): void {
     const { rows } = valueAt(this.samples, at, () => ({ at, rows: new Map() }));
     for (const [key, value] of contents) rows.set(key, rowText(key, value));
+  }
+
+  /** Ignores what the snapshots of a period say about a key, because they missed a copy that was in the network. */
+  inTransit(key: string, from: Micros, until: Micros): void {
+    appendTo(this.transits, key, { from, until });
   }
 
   /** Returns the `rowText` of every row that some snapshot has. */
@@ -69,6 +76,7 @@ export class TableHistory {
       while ((earlier.at(-1)?.at ?? -1) > write.repliedAt) {
         const snapshot = earlier.pop() as Snapshot;
         for (const key of snapshot.rows.keys()) {
+          if (this.transits.get(key)?.some(({ from, until }) => from <= snapshot.at && snapshot.at <= until)) continue;
           const seen = observation(key, snapshot);
           if (seen.writtenBy < (oldest.get(key)?.writtenBy ?? -1)) oldest.set(key, seen);
         }

@@ -6,8 +6,10 @@ import { lastIndex, lastTerm } from '../../models/raft/raft-log.ts';
 import type { RaftState } from '../../models/raft/raft-state.ts';
 import type { ReplicaState } from '../../models/replication/replica-state.ts';
 import { appliedIndex } from '../../models/replication/standby.ts';
+import type { CellContext, CellSettings, Tables } from '../../models/storage/cell-state.ts';
 import { knownCell, ownEntries } from '../../models/storage/cell-tables.ts';
-import type { NodeRef, RunView } from '../../sim/index.ts';
+import { recoveredTables } from '../../models/storage/commit-log.ts';
+import type { DiskView, NodeRef, RunView } from '../../sim/index.ts';
 import { rowsInLog } from './state-readers.ts';
 
 export type ReplicationKind = 'primary' | 'raft';
@@ -36,7 +38,8 @@ export const raftLog =
   (view: RunView): readonly (readonly [string, unknown])[] | undefined => {
     const logs = nodes.flatMap((node) => view.state<RaftState>(node)?.log ?? []);
     const [latest] = logs.sort((a, b) => lastTerm(b) - lastTerm(a) || lastIndex(b) - lastIndex(a));
-    if (2 * logs.length <= nodes.length) return undefined;
+    const survivors = nodes.filter((node) => view.node(node).status !== 'gone');
+    if (2 * logs.length <= nodes.length && logs.length < survivors.length) return undefined;
     return latest?.entries.flatMap(({ content }) =>
       content.kind === 'command' && 'value' in content.command
         ? [[content.command.key, content.command.value] as const]
@@ -44,26 +47,46 @@ export const raftLog =
     );
   };
 
+/** Lets the recovery code read a disk without changing it. */
+const READ_ONLY = { disk: { truncate: () => undefined }, count: () => undefined } as unknown as CellContext;
+
+/** Returns a function that reads the tables of a node of a ring: from its disk if it is down, and none if it is destroyed. */
+export function tablesReader(settings: CellSettings): (view: RunView, node: NodeRef) => Tables | undefined {
+  const recovered = new WeakMap<DiskView, { readonly version: string; readonly tables: Tables }>();
+  return (view, node) => {
+    const state = view.state<DynamoState>(node);
+    if (state !== undefined) return state;
+    const { disk, life, status } = view.node(node);
+    if (disk === undefined || status === 'gone') return undefined;
+    // A fault can damage the disk of a node that is down, so it is read again at the end.
+    const version = `${life} ${view.now >= view.end}`;
+    if (recovered.get(disk)?.version !== version)
+      recovered.set(disk, { version, tables: recoveredTables(disk, settings, READ_ONLY) });
+    return recovered.get(disk)?.tables;
+  };
+}
+
+const keysIn = (tables: Tables): readonly string[] => [
+  ...ownEntries(tables).keys(),
+  ...Object.values(tables.hints).flatMap(Object.keys),
+];
+
 /**
- * Reads the value of each key, or of one, that the nodes of a Dynamo-style store converge on. The result is undefined while a
- * write quorum is down.
+ * Reads the value of each key, or of one, that the nodes of a Dynamo-style store converge on. That includes the disks of
+ * nodes that are down. The result is undefined while all nodes are down.
  */
 export function quorumValues(
   options: DynamoOptions,
 ): (view: RunView, key?: string) => ReadonlyMap<string, unknown> | undefined {
   const settings = dynamoSettings(options);
-  const { versioning, writeQuorum } = settings;
+  const { versioning } = settings;
+  const tablesOf = tablesReader(settings);
   return (view, only) => {
-    const states = options.nodes.flatMap((node) => view.state<DynamoState>(node) ?? []);
-    const down = options.nodes.filter((node) => view.state(node) === undefined);
-    if (down.length >= writeQuorum && down.some((node) => view.node(node).status !== 'gone')) return undefined;
+    if (options.nodes.every((node) => view.state(node) === undefined)) return undefined;
     const cells = new Map<string, unknown>();
-    for (const state of states) {
-      const keys =
-        only === undefined ? [...ownEntries(state).keys(), ...Object.values(state.hints).flatMap(Object.keys)] : [only];
-      for (const key of keys)
-        cells.set(key, versioning.merge(cells.get(key) ?? versioning.empty, knownCell(state, key, settings)));
-    }
+    for (const tables of options.nodes.flatMap((node) => tablesOf(view, node) ?? []))
+      for (const key of only === undefined ? keysIn(tables) : [only])
+        cells.set(key, versioning.merge(cells.get(key) ?? versioning.empty, knownCell(tables, key, settings)));
     return new Map([...cells].map(([key, cell]) => [key, latestValue(versioning.read(cell))]));
   };
 }

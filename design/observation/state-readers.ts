@@ -40,11 +40,19 @@ function primaryAmong(nodes: readonly NodeRef[], view: RunView): ReplicaState | 
   return states.filter(({ role }) => role === 'primary').sort((a, b) => b.term - a.term)[0];
 }
 
+/** Returns the most up-to-date replica, if some nodes are destroyed and all others run. */
+function bestSurvivor(nodes: readonly NodeRef[], view: RunView): ReplicaState | undefined {
+  const left = nodes.filter((node) => view.node(node).status !== 'gone');
+  const states = left.flatMap((node) => view.state<ReplicaState>(node) ?? []);
+  if (left.length === nodes.length || states.length < left.length) return undefined;
+  return states.sort((a, b) => b.term - a.term || b.log.length - a.log.length)[0];
+}
+
 /** Reads every key and value, including overwritten ones, in the log of the primary with the highest term. */
 export const replicatedLog =
   (nodes: readonly NodeRef[]) =>
   (view: RunView): readonly (readonly [string, unknown])[] | undefined => {
-    const log = primaryAmong(nodes, view)?.log;
+    const log = (primaryAmong(nodes, view) ?? bestSurvivor(nodes, view))?.log;
     return log && rowsInLog(log);
   };
 
@@ -105,7 +113,7 @@ export const storedRows =
   (view: RunView): ReadonlyMap<string, unknown> | undefined => {
     const nodes = [database].flat();
     if (nodes.length > 1) {
-      const log = primaryAmong(nodes, view)?.log;
+      const log = (primaryAmong(nodes, view) ?? bestSurvivor(nodes, view))?.log;
       return log && rowsAfter(log);
     }
     const rows = view.state<TransactionalStoreState>(nodes[0] as NodeRef)?.table.rows;

@@ -13,15 +13,20 @@
  * (row-versions.ts), requests (coordinate-write.ts, coordinate-read.ts, coordinate-find.ts), materialised views
  * (views.ts), deletions (tombstones.ts), repair (repair.ts).
  *
- * Simplifications: nodes do not join or leave. Each node detects failures from its own calls, not by gossip. Reads
+ * Simplifications: each node detects failures from its own calls, not by gossip. Reads
  * fetch whole rows, not digests. There are no lightweight transactions.
  */
 import { checkOptions, defineModel, type Actor, type Flow, byName } from '../../sim/index.ts';
+import type { ComponentProtocol, ComponentRequest, ComponentResponse } from '../base/component-request.ts';
 import { comparingSteps } from '../dynamo/anti-entropy.ts';
 import { rounds } from '../dynamo/background.ts';
 import { groupFlush, recoveredTables } from '../storage/commit-log.ts';
 import { booted, phaseOf, requireServing } from '../dynamo/dynamo-state.ts';
 import { noTables, type Recovered } from '../storage/cell-state.ts';
+import { responseOf, type Written } from '../dynamo/generic-requests.ts';
+import { maintenanceFlows, startMaintenance } from '../dynamo/maintenance.ts';
+import { replyTo, withPlan } from '../dynamo/ring-plan.ts';
+import { newIdempotencyKey } from '../replication/component-requests.ts';
 import { handOff } from '../dynamo/hinted-handoff.ts';
 import { initialMembers } from '../dynamo/membership.ts';
 import { keepSorted } from '../storage/sorted-cells.ts';
@@ -35,23 +40,23 @@ import {
 import type { CassandraContext, CassandraState } from './cassandra-state.ts';
 import { find, ownMatches } from './coordinate-find.ts';
 import { own, read } from './coordinate-read.ts';
-import { write, type RowCopy } from './coordinate-write.ts';
+import { keepCopy, write, type RowCopy } from './coordinate-write.ts';
 import { holds, mark, repair } from './repair.ts';
 import { compact } from './tombstones.ts';
-import { keepRow, ownSection, readView } from './views.ts';
+import { ownSection, readView } from './views.ts';
 
 /**
  * Creates a node of a Cassandra-style store with tunable consistency levels, read repair, hinted handoff and
  * tombstones.
  * @throws ConfigError if an option is invalid.
  */
-export function cassandraNode(given: CassandraOptions): Actor<CassandraState, CassandraProtocol> {
+export function cassandraNode(given: CassandraOptions): Actor<CassandraState, CassandraProtocol & ComponentProtocol> {
   const options = checkOptions(given, CASSANDRA_OPTIONS, 'cassandra');
   const settings = cassandraSettings(options);
-  return defineModel<CassandraState, CassandraProtocol>({
+  return defineModel<CassandraState, CassandraProtocol & ComponentProtocol>({
     role: 'replica',
-    init: () => begun(noTables(), settings),
-    recover: (disk, ctx) => begun(recoveredTables(disk, settings, ctx), settings),
+    init: (ctx) => withPlan(begun(noTables(), settings), settings, ctx),
+    recover: (disk, ctx) => withPlan(begun(recoveredTables(disk, settings, ctx), settings), settings, ctx, disk),
     start({ broken }, ctx) {
       if (!broken) begin(settings, ctx);
     },
@@ -63,16 +68,19 @@ export function cassandraNode(given: CassandraOptions): Actor<CassandraState, Ca
       write: (request, ctx) => write(request, settings, ctx),
       read: (request, ctx) => read(request, settings, ctx),
       holds: (request, ctx) => holds(request, settings, ctx),
-      *fetch({ key }, ctx) {
+      *fetch(request, ctx) {
         requireServing(ctx.state);
-        return yield* own(key, settings, ctx);
+        return replyTo(request, yield* own(request.key, settings, ctx), ctx);
       },
       *store(copy, ctx) {
         requireServing(ctx.state);
-        yield* keepRow(copy as RowCopy, settings, ctx);
+        yield* keepCopy(copy as RowCopy, settings, ctx);
+        return replyTo(copy, undefined, ctx);
       },
     },
     optionalFlows: {
+      ...maintenanceFlows(settings),
+      ask: (asked, ctx) => ask(asked, settings, ctx),
       find: (request, ctx) => find(request, settings, ctx),
       matches: (request, ctx) => ownMatches(request, settings, ctx),
       view: (request, ctx) => readView(request, settings, ctx),
@@ -89,10 +97,19 @@ export function cassandraNode(given: CassandraOptions): Actor<CassandraState, Ca
   });
 }
 
-/**
- * Returns the initial state. The boot number and membership are constant: nodes do not join or leave, and versions do
- * not depend on the boot number.
- */
+/** Serves a component request. Rows hold their values in the same form as the cells of a Dynamo node. */
+function* ask(asked: ComponentRequest, settings: CassandraSettings, ctx: CassandraContext): Flow<ComponentResponse> {
+  const { op, operation = newIdempotencyKey(ctx), key = operation, value = operation } = asked;
+  if (op === 'read') {
+    const row = yield* read({ key, level: settings.readLevel }, settings, ctx);
+    return { ...responseOf(ctx), value: (row.value as Written | null)?.value ?? null };
+  }
+  const written: Written = { value, at: ctx.clock.wall };
+  yield* write({ key, value: written, level: settings.writeLevel }, settings, ctx);
+  return responseOf(ctx);
+}
+
+/** Returns the initial state. The boot number is constant, because versions do not depend on it. */
 const begun = (tables: Recovered, { members }: CassandraSettings): CassandraState => ({
   ...booted(1, initialMembers(members), tables),
   ready: true,
@@ -104,6 +121,7 @@ const begun = (tables: Recovered, { members }: CassandraSettings): CassandraStat
 function begin(settings: CassandraSettings, ctx: CassandraContext): void {
   const { fsync, groupEvery, compactEvery, handOffEvery, repairEvery } = settings;
   ctx.spawn(keepSorted(settings, ctx));
+  startMaintenance(settings, ctx);
   if (fsync === 'group') ctx.setTimer('flush', groupEvery);
   ctx.setTimer('compaction', compactEvery);
   if (handOffEvery !== undefined) ctx.spawn(rounds(handOffEvery, ctx, () => handHintsOver(settings, ctx)));

@@ -1,6 +1,6 @@
 /** The messages that the clients and nodes of a Cassandra-style store exchange. */
 import type { Micros } from '../../sim/index.ts';
-import type { DynamoProtocol } from '../dynamo/dynamo-protocol.ts';
+import type { DynamoProtocol, MaintenanceProtocol } from '../dynamo/dynamo-protocol.ts';
 import type { ConsistencyLevel } from './consistency-level.ts';
 import type { RowVersion } from './row-versions.ts';
 
@@ -8,7 +8,7 @@ export interface RowWrite {
   readonly key: string;
   /** The new value, or null to delete the row. */
   readonly value: unknown;
-  readonly level: ConsistencyLevel;
+  readonly level: ConsistencyLevel | number;
   /**
    * The timestamp of the write.
    * @defaultValue The coordinator's wall clock, adjusted so that it never repeats.
@@ -18,7 +18,7 @@ export interface RowWrite {
 
 export interface RowRead {
   readonly key: string;
-  readonly level: ConsistencyLevel;
+  readonly level: ConsistencyLevel | number;
 }
 
 /** A query for the rows that have a given value in a secondary index. */
@@ -52,7 +52,7 @@ export interface KeyedVersion {
 /** The messages shared with Dynamo: storing and fetching replicas, and comparing Merkle trees. */
 type BetweenNodes = Pick<DynamoProtocol, 'store' | 'fetch' | 'roots' | 'hashes' | 'leaves'>;
 
-export interface CassandraProtocol extends BetweenNodes {
+export interface CassandraProtocol extends BetweenNodes, MaintenanceProtocol {
   /**
    * Writes a row through any node. Fails definitely with `unavailable` if too few replicas appear to be reachable.
    * Fails with `no-quorum` if too few respond; the write may then have taken effect, or may do so later.

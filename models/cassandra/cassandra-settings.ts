@@ -9,52 +9,33 @@ import {
   type Duration,
   type Micros,
   type NodeRef,
-  renamedTo,
+  wholeNumber,
   type OptionFields,
 } from '../../sim/index.ts';
 import type { DynamoProtocol } from '../dynamo/dynamo-protocol.ts';
-import { dynamoSettings, type DynamoOptions, type DynamoSettings } from '../dynamo/dynamo-settings.ts';
+import { DYNAMO_OPTIONS, dynamoSettings, type DynamoOptions, type DynamoSettings } from '../dynamo/dynamo-settings.ts';
 import type { Versioning } from '../versioning/versioning.ts';
 import type { CassandraProtocol } from './cassandra-protocol.ts';
+import { READ_LEVELS, WRITE_LEVELS, type ConsistencyLevel } from './consistency-level.ts';
 import type { Place, ReplicationStrategy } from './replication-strategy.ts';
 import { rowVersions } from './row-versions.ts';
 
-type Shared = Pick<
-  DynamoOptions,
-  | 'fsync'
-  | 'groupEvery'
-  | 'timeout'
-  | 'attempt'
-  | 'suspectFor'
-  | 'maxWait'
-  | 'patience'
-  | 'ranges'
-  | 'virtualNodes'
-  | 'treeDepth'
-  | 'handOffEvery'
-  | 'memoryRecords'
-  | 'compactionFanIn'
-  | 'bloomBitsPerKey'
-  | 'tableRead'
->;
+const DYNAMO_ONLY = [
+  'nodes',
+  'readQuorum',
+  'writeQuorum',
+  'quorum',
+  'versioning',
+  'antiEntropyEvery',
+  'gossipEvery',
+  'hintWindow',
+] as const;
 
-const SHARED_OPTIONS: OptionFields<Shared> = {
-  handOffEvery: true,
-  fsync: true,
-  groupEvery: true,
-  memoryRecords: true,
-  compactionFanIn: true,
-  bloomBitsPerKey: true,
-  tableRead: true,
-  timeout: true,
-  attempt: renamedTo('timeout'),
-  suspectFor: true,
-  maxWait: true,
-  patience: renamedTo('maxWait'),
-  ranges: true,
-  virtualNodes: true,
-  treeDepth: true,
-};
+type Shared = Omit<DynamoOptions, (typeof DYNAMO_ONLY)[number]>;
+
+const SHARED_OPTIONS = Object.fromEntries(
+  Object.entries(DYNAMO_OPTIONS).filter(([name]) => !DYNAMO_ONLY.some((one) => one === name)),
+) as OptionFields<Shared>;
 
 /** A materialised view, which holds the same rows with a different partitioning and sort order. */
 export interface RowView<V = never> {
@@ -70,11 +51,25 @@ export interface RowView<V = never> {
 export interface CassandraOptions extends Shared {
   /** All nodes of the cluster, without duplicates. */
   readonly nodes: readonly NodeRef<CassandraProtocol>[];
-  /** The replica placement: `simpleStrategy(…)` or `networkTopologyStrategy(…)`. */
-  readonly strategy: ReplicationStrategy;
+  /**
+   * The replica placement: `simpleStrategy(…)` or `networkTopologyStrategy(…)`. It is required unless `replicas` is
+   * set.
+   * @defaultValue `replicas` nodes, spread over `regions` and `zones`.
+   */
+  readonly strategy?: ReplicationStrategy;
+  /**
+   * The consistency level of the component requests that read, or a number of replicas.
+   * @defaultValue `'QUORUM'`
+   */
+  readonly readLevel?: ConsistencyLevel | number;
+  /**
+   * The consistency level of the component requests that write, or a number of replicas.
+   * @defaultValue `'QUORUM'`
+   */
+  readonly writeLevel?: ConsistencyLevel | number;
   /**
    * The data centre and rack of each node. They must match the strategy's `places`, if it has any.
-   * @defaultValue One data centre.
+   * @defaultValue Each of the `regions` is a data centre.
    */
   readonly places?: Readonly<Record<string, Place>>;
   /**
@@ -120,7 +115,9 @@ export interface CassandraOptions extends Shared {
 export const CASSANDRA_OPTIONS: OptionFields<CassandraOptions> = {
   ...SHARED_OPTIONS,
   nodes: 'a list of nodes',
-  strategy: 'simpleStrategy(…) or networkTopologyStrategy(…)',
+  strategy: true,
+  readLevel: true,
+  writeLevel: true,
   places: true,
   hintWindow: true,
   gcGrace: true,
@@ -134,8 +131,8 @@ export const CASSANDRA_OPTIONS: OptionFields<CassandraOptions> = {
 /** The options after validation, with defaults applied. */
 export interface CassandraSettings extends DynamoSettings {
   readonly peers: Readonly<Record<string, NodeRef<CassandraProtocol>>>;
-  readonly datacentreOf: (node: string) => string;
-  readonly hintWindow: Micros;
+  readonly readLevel: ConsistencyLevel | number;
+  readonly writeLevel: ConsistencyLevel | number;
   readonly gcGrace: Micros;
   readonly purgeRepairedOnly: boolean;
   readonly compactEvery: Micros;
@@ -150,16 +147,29 @@ export interface CassandraSettings extends DynamoSettings {
  */
 export function cassandraSettings(options: CassandraOptions): CassandraSettings {
   const { strategy, places = {}, hintWindow = '3s', repairEvery = 'never', purge = 'after-grace' } = options;
-  checkStrategy(strategy, options);
+  const { replicas = options.nodes.length, readRepair = 'blocking' } = options;
+  if (options.replicas === undefined) checkStrategy(strategy, options);
+  else if (strategy !== undefined)
+    throw new ConfigError('cassandra.replicas', replicas, 'no value, because `strategy` places the replicas');
   const peers = byName(Object.fromEntries(options.nodes.map((node) => [node.id, node])));
   // Cassandra and Dynamo nodes use the same replication messages.
   const nodes = options.nodes as readonly NodeRef<unknown>[] as readonly NodeRef<DynamoProtocol>[];
   const versioning = rowVersions() as Versioning;
-  const shared = { ...options, nodes, replicas: nodes.length, quorum: 'strict', versioning } as const;
+  const shared = {
+    ...options,
+    nodes,
+    replicas,
+    readRepair,
+    hintWindow: 'never',
+    quorum: 'strict',
+    versioning,
+  } as const;
   return {
-    ...dynamoSettings(shared, (ring, key) => strategy.replicas(ring, key)),
+    ...dynamoSettings(shared, strategy && ((ring, key) => strategy.replicas(ring, key))),
     peers,
-    datacentreOf: (node) => places[node]?.datacentre ?? '',
+    datacentreOf: (node) => places[node]?.datacentre ?? options.regions?.[node] ?? '',
+    readLevel: checkedLevel(options.readLevel ?? 'QUORUM', READ_LEVELS, 'cassandra.readLevel'),
+    writeLevel: checkedLevel(options.writeLevel ?? 'QUORUM', WRITE_LEVELS, 'cassandra.writeLevel'),
     hintWindow: hintWindow === 'never' ? 0 : parseDuration(hintWindow, 'cassandra.hintWindow'),
     gcGrace: parseDuration(options.gcGrace ?? '10s', 'cassandra.gcGrace'),
     purgeRepairedOnly: oneOf(purge, ['after-grace', 'repaired'], 'cassandra.purge') === 'repaired',
@@ -169,6 +179,12 @@ export function cassandraSettings(options: CassandraOptions): CassandraSettings 
     views: checkedViews(options.views ?? {}),
   };
 }
+
+const checkedLevel = (
+  level: ConsistencyLevel | number,
+  levels: readonly ConsistencyLevel[],
+  field: string,
+): ConsistencyLevel | number => (typeof level === 'number' ? wholeNumber(level, field) : oneOf(level, levels, field));
 
 function checkedIndexes(indexes: NonNullable<CassandraOptions['indexes']>): CassandraSettings['indexes'] {
   for (const [name, indexed] of Object.entries(indexes))
@@ -192,7 +208,7 @@ function checkedViews(views: NonNullable<CassandraOptions['views']>): CassandraS
  * Checks that the nodes and the strategy have the same `places`: consistency levels use the former, and replica
  * placement uses the latter.
  */
-function checkStrategy(strategy: ReplicationStrategy, { nodes, places = {} }: CassandraOptions): void {
+function checkStrategy(strategy: ReplicationStrategy | undefined, { nodes, places = {} }: CassandraOptions): void {
   if (typeof strategy?.replicas !== 'function')
     throw new ConfigError('cassandra.strategy', strategy, 'simpleStrategy(…) or networkTopologyStrategy(…)');
   const believed = strategy.places;

@@ -10,6 +10,9 @@
  * with LOCAL_QUORUM in the same data centre, or EACH_QUORUM with LOCAL_QUORUM in any. SERIAL and LOCAL_SERIAL
  * (lightweight transactions) are not modelled.
  */
+import type { QuorumRequirement } from '../dynamo/speculative-read.ts';
+
+export { isMet, type QuorumRequirement } from '../dynamo/speculative-read.ts';
 
 export const READ_LEVELS = [
   'ONE',
@@ -26,12 +29,6 @@ export const WRITE_LEVELS = [...READ_LEVELS, 'ANY'] as const;
 /** A Cassandra consistency level, such as ONE, QUORUM or ALL. */
 export type ConsistencyLevel = (typeof WRITE_LEVELS)[number];
 
-/** A requirement that `needed` of `nodes` respond. */
-export interface QuorumRequirement {
-  readonly nodes: readonly string[];
-  readonly needed: number;
-}
-
 const majority = (nodes: readonly string[]): QuorumRequirement => ({ nodes, needed: Math.floor(nodes.length / 2) + 1 });
 
 /**
@@ -39,11 +36,12 @@ const majority = (nodes: readonly string[]): QuorumRequirement => ({ nodes, need
  * and `local` is the coordinator's data centre.
  */
 export function required(
-  level: ConsistencyLevel,
+  level: ConsistencyLevel | number,
   replicas: readonly string[],
   datacentreOf: (node: string) => string,
   local: string,
 ): readonly QuorumRequirement[] {
+  if (typeof level === 'number') return [{ nodes: replicas, needed: level }];
   const within = (datacentre: string): readonly string[] =>
     replicas.filter((node) => datacentreOf(node) === datacentre);
   switch (level) {
@@ -67,7 +65,3 @@ export function required(
       return [{ nodes: replicas, needed: replicas.length }];
   }
 }
-
-/** Returns whether responses from the nodes in `answered` meet every requirement. */
-export const isMet = (shares: readonly QuorumRequirement[], answered: readonly string[]): boolean =>
-  shares.every(({ nodes, needed }) => nodes.filter((node) => answered.includes(node)).length >= needed);

@@ -34,7 +34,7 @@ export function* find(
   const shares = placementOf(ctx.state.ring).lists.flatMap((list) =>
     required(level, list.slice(0, replicas), datacentreOf, local),
   );
-  const live = settings.members.filter((node) => isLive(node, ctx));
+  const live = Object.keys(ctx.state.members).filter((node) => isLive(node, ctx));
   if (!isMet(shares, live)) throw reject('unavailable', `${level}: too few replicas are up for some key ranges`);
   const asks = live.map((node) => ({ node, flow: matchesAt(node, wanted, settings, ctx) }));
   const answers = yield* gather(asks, (nodes) => isMet(shares, nodes), maxWait, ctx);

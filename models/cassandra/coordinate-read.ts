@@ -8,10 +8,13 @@
  * since, and its tombstone purged.
  */
 import { copyOf, reject, type Flow } from '../../sim/index.ts';
+import { attempt } from '../base/attempt.ts';
 import { consult, entryOf, OWN } from '../storage/cell-tables.ts';
-import { ownersOf, requireServing } from '../dynamo/dynamo-state.ts';
-import { gather } from '../dynamo/gather.ts';
-import { withFallback, callPeer } from '../dynamo/reachability.ts';
+import { ownersOf, requireServing, spendServiceTime } from '../dynamo/dynamo-state.ts';
+import { gather, type Answer } from '../dynamo/gather.ts';
+import { withFallback, callPeer, nearestFirst } from '../dynamo/reachability.ts';
+import { onCurrentRing } from '../dynamo/ring-plan.ts';
+import { gatherSpeculatively } from '../dynamo/speculative-read.ts';
 import type { RowRead } from './cassandra-protocol.ts';
 import type { CassandraSettings } from './cassandra-settings.ts';
 import type { CassandraContext } from './cassandra-state.ts';
@@ -26,7 +29,14 @@ interface Copy {
   readonly cell: RowCell;
 }
 
-export function* read(
+export const read = (
+  request: RowRead,
+  settings: CassandraSettings,
+  ctx: CassandraContext,
+): Flow<{ readonly value: unknown }> =>
+  onCurrentRing(ctx, () => readAtLevel(request, { ...settings, ...settings.forReads }, ctx));
+
+function* readAtLevel(
   { key, level }: RowRead,
   settings: CassandraSettings,
   ctx: CassandraContext,
@@ -37,29 +47,42 @@ export function* read(
   const { datacentreOf, maxWait } = settings;
   const replicas = ownersOf(key, ctx.state, settings);
   const shares = required(level, replicas, datacentreOf, datacentreOf(ctx.self.id));
-  const asks = shares.flatMap(({ nodes, needed }) => {
-    const near = nearestFirst(nodes, settings, ctx).filter((node) => isLive(node, ctx));
-    if (near.length < needed)
-      throw reject('unavailable', `${level}: only ${near.length} of ${nodes.length} replicas are up`);
-    const spare = near.slice(needed);
-    return near.slice(0, needed).map((node) => ({ node, flow: fetchFrom(node, spare, key, settings, ctx) }));
-  });
-  const copies = (yield* gather(asks, asks.length, maxWait, ctx)).map(({ reply }) => reply);
-  const latest = copies.reduce<RowCell>((cell, copy) => settings.versioning.merge(cell, copy.cell) as RowCell, null);
+  const copies = yield* fetchCopies({ key, level }, shares, settings, ctx);
+  const latest = latestOf(copies, settings);
   if (ctx.clock.monotonic - began > maxWait) throw reject('no-quorum', 'the read took longer than maxWait');
-  yield* repairRead(key, latest, copies, shares, settings, ctx);
+  if (settings.readRepair === 'blocking') yield* repairRead(key, copies, shares, settings, ctx);
   return { value: latest === null ? null : copyOf(latest.value) };
 }
 
-/** Sorts nodes by distance: this node, then its data centre, then the rest. Ties are broken randomly for each read. */
-function nearestFirst(
-  nodes: readonly string[],
-  { datacentreOf }: CassandraSettings,
+const latestOf = (copies: readonly Copy[], { versioning }: CassandraSettings): RowCell =>
+  copies.reduce<RowCell>((cell, copy) => versioning.merge(cell, copy.cell) as RowCell, null);
+
+const copiesIn = (answers: readonly Answer<Copy>[]): readonly Copy[] => answers.map(({ reply }) => reply);
+
+function* fetchCopies(
+  { key, level }: RowRead,
+  shares: readonly QuorumRequirement[],
+  settings: CassandraSettings,
   ctx: CassandraContext,
-): readonly string[] {
-  const local = datacentreOf(ctx.self.id);
-  const distance = (node: string): number => (node === ctx.self.id ? 0 : datacentreOf(node) === local ? 1 : 2);
-  return ctx.random.shuffle(nodes).toSorted((a, b) => distance(a) - distance(b));
+): Flow<readonly Copy[]> {
+  const live = shares.map(({ nodes, needed }) => {
+    const near = nearestFirst(ctx.random.shuffle(nodes), settings, ctx).filter((node) => isLive(node, ctx));
+    if (near.length < needed)
+      throw reject('unavailable', `${level}: only ${near.length} of ${nodes.length} replicas are up`);
+    return { nodes: near, needed };
+  });
+  function* settled(answers: readonly Answer<Copy>[]): Flow {
+    if (settings.readRepair === true) yield* attempt(repairRead(key, copiesIn(answers), [], settings, ctx));
+  }
+  if (settings.speculativeRetry !== undefined) {
+    const fetch = (node: string): Flow<Copy> => fetchFrom(node, [], key, settings, ctx);
+    return copiesIn(yield* gatherSpeculatively(live, fetch, settings, ctx, settled));
+  }
+  const asks = live.flatMap(({ nodes, needed }) => {
+    const spare = nodes.slice(needed);
+    return nodes.slice(0, needed).map((node) => ({ node, flow: fetchFrom(node, spare, key, settings, ctx) }));
+  });
+  return copiesIn(yield* gather(asks, asks.length, settings.maxWait, ctx, settled));
 }
 
 function fetchFrom(
@@ -77,18 +100,19 @@ function fetchFrom(
 
 /** Reads this node's version of the row. */
 export function* own(key: string, settings: CassandraSettings, ctx: CassandraContext): Flow<unknown> {
+  yield* spendServiceTime(settings, ctx);
   yield* consult(key, settings, ctx);
   return copyOf(entryOf(ctx.state, OWN, key)?.cell ?? null);
 }
 
 function* repairRead(
   key: string,
-  cell: RowCell,
   copies: readonly Copy[],
   shares: readonly QuorumRequirement[],
   settings: CassandraSettings,
   ctx: CassandraContext,
 ): Flow {
+  const cell = latestOf(copies, settings);
   if (cell === null) return;
   const behind = copies.filter((copy) => settings.versioning.compare(copy.cell, cell) !== 'equal');
   if (behind.length === 0) return;

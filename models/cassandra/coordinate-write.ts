@@ -7,17 +7,18 @@
  * later. A replica that has been down for longer than the hint window gets no hints and depends on repair. Hints count
  * towards the level only at ANY.
  */
+import { Behaviour } from '../../sim/base/behaviour.ts';
 import { CallError, copyOf, reject, type Flow, type Micros } from '../../sim/index.ts';
-import { unlessDiskFull } from '../base/unless-disk-full.ts';
-import { keep } from '../storage/cell-tables.ts';
 import { durable } from '../storage/commit-log.ts';
-import { ownersOf, requireServing } from '../dynamo/dynamo-state.ts';
+import { ownersOf, requireServing, spendServiceTime } from '../dynamo/dynamo-state.ts';
 import { gather } from '../dynamo/gather.ts';
+import { hint } from '../dynamo/hinted-handoff.ts';
 import { callPeer } from '../dynamo/reachability.ts';
+import { onCurrentRing, pendingOwnersOf } from '../dynamo/ring-plan.ts';
 import type { RowWrite } from './cassandra-protocol.ts';
 import type { CassandraSettings } from './cassandra-settings.ts';
 import type { CassandraContext } from './cassandra-state.ts';
-import { isMet, required } from './consistency-level.ts';
+import { isMet, required, type QuorumRequirement } from './consistency-level.ts';
 import { isLive } from './liveness.ts';
 import type { RowVersion } from './row-versions.ts';
 import { keepRow } from './views.ts';
@@ -35,23 +36,49 @@ export function* write(
 ): Flow<{ readonly timestamp: Micros }> {
   requireServing(ctx.state);
   const { key, value, level } = request;
-  const replicas = ownersOf(key, ctx.state, settings);
-  const { datacentreOf, maxWait } = settings;
-  const shares = required(level, replicas, datacentreOf, datacentreOf(ctx.self.id));
-  const live = replicas.filter((node) => isLive(node, ctx));
+  const { replicas, shares, live } = replicasFor(request, settings, ctx);
   if (!isMet(shares, live))
     throw reject('unavailable', `${level}: only ${live.length} of ${replicas.length} replicas are up`);
   const takenAt = ctx.clock.wall;
   const at =
     request.timestamp ?? ctx.update((state) => (state.lastTimestamp = Math.max(takenAt, state.lastTimestamp + 1)));
   const copy: RowCopy = { key, cell: { at, value: copyOf(value), takenAt } };
+  yield* onCurrentRing(ctx, () => replicate(request, copy, settings, ctx));
+  return { timestamp: at };
+}
+
+interface Replicas {
+  readonly replicas: readonly string[];
+  readonly live: readonly string[];
+  readonly shares: readonly QuorumRequirement[];
+}
+
+/** While the ring changes, a write must meet its level among both the old and the new owners. */
+function replicasFor({ key, level }: RowWrite, settings: CassandraSettings, ctx: CassandraContext): Replicas {
+  const { datacentreOf } = settings;
+  const rings = [ownersOf(key, ctx.state, settings), pendingOwnersOf(key, ctx.state, settings)];
+  const replicas = [...new Set(rings.flat())];
+  const shares = rings.flatMap((owners) =>
+    owners.length === 0 ? [] : required(level, owners, datacentreOf, datacentreOf(ctx.self.id)),
+  );
+  return { replicas, shares, live: replicas.filter((node) => isLive(node, ctx)) };
+}
+
+function* replicate(request: RowWrite, copy: RowCopy, settings: CassandraSettings, ctx: CassandraContext): Flow {
+  const { maxWait } = settings;
+  const { replicas, shares, live } = replicasFor(request, settings, ctx);
   const hinted = replicas.filter((node) => !live.includes(node) && hint(node, copy, settings, ctx));
   const asks = live.map((node) => ({ node, flow: storeAt(node, copy, settings, ctx) }));
-  if (level === 'ANY') {
+  if (request.level === 'ANY') {
     const hints = hinted.slice(0, 1).map((node) => ({ node, flow: durable(settings, ctx) }));
-    yield* gather([...asks, ...hints], 1, maxWait, ctx);
+    try {
+      yield* gather([...asks, ...hints], 1, maxWait, ctx);
+    } catch (error) {
+      if (!(error instanceof CallError) || ctx.behaviour <= Behaviour.v0_6) throw error;
+      if (!live.some((node) => node !== ctx.self.id && hint(node, copy, settings, ctx))) throw error;
+      yield* durable(settings, ctx);
+    }
   } else yield* gather(asks, (nodes) => isMet(shares, nodes), maxWait, ctx);
-  return { timestamp: at };
 }
 
 function* storeAt(node: string, copy: RowCopy, settings: CassandraSettings, ctx: CassandraContext): Flow<void> {
@@ -67,22 +94,12 @@ function* storeAt(node: string, copy: RowCopy, settings: CassandraSettings, ctx:
 
 /** Durably stores a row version on a node, which may be this one. Fails with CallError. */
 export function* putCopy(node: string, copy: RowCopy, settings: CassandraSettings, ctx: CassandraContext): Flow<void> {
-  if (node === ctx.self.id) yield* keepRow(copy, settings, ctx);
+  if (node === ctx.self.id) yield* keepCopy(copy, settings, ctx);
   else yield* callPeer(node, 'store', copy, settings, ctx);
 }
 
-/** Stores a hint for `node` unless the hint window has passed. Returns whether it was stored. */
-function hint(node: string, { key, cell }: RowCopy, settings: CassandraSettings, ctx: CassandraContext): boolean {
-  const now = ctx.clock.monotonic;
-  let isKept = false;
-  // If the disk is full, the hint is dropped and only repair can update the replica.
-  unlessDiskFull(() =>
-    ctx.update((state) => {
-      const since = (state.downSince[node] ??= now);
-      if (now - since >= settings.hintWindow) return;
-      keep(state, node, key, cell, settings, ctx);
-      isKept = true;
-    }),
-  );
-  return isKept;
+/** Does a replica's part of a write. */
+export function* keepCopy(copy: RowCopy, settings: CassandraSettings, ctx: CassandraContext): Flow<void> {
+  yield* spendServiceTime(settings, ctx);
+  yield* keepRow(copy, settings, ctx);
 }

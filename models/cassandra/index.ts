@@ -6,7 +6,7 @@
  *
  * A read sees the last write if the read and write levels overlap and timestamps increase in write order. Under random
  * faults, a deleted row stays deleted if only repaired tombstones are purged, unless message delays or clock skew
- * exceed gc_grace. Joining and leaving, gossip, digest reads and lightweight transactions are not modelled, and a row
+ * exceed gc_grace. Failure detection by gossip, digest reads and lightweight transactions are not modelled, and a row
  * has one column.
  *
  * @module orrery/models/cassandra

@@ -4,11 +4,11 @@
  * hints were lost with a fallback node, or one that restarted with an empty disk.
  */
 import { CallError, copyOf, type Actor, type Flow } from '../../sim/index.ts';
-import { keep, OWN, ownEntries } from '../storage/cell-tables.ts';
-import { durable } from '../storage/commit-log.ts';
+import { ownEntries } from '../storage/cell-tables.ts';
 import type { DynamoProtocol, KeyedCell, RangeHash } from './dynamo-protocol.ts';
 import type { DynamoSettings } from './dynamo-settings.ts';
 import { nodeNamed, requireServing, type DynamoContext, type DynamoState } from './dynamo-state.ts';
+import { keepAll } from './hinted-handoff.ts';
 import { differingLeaves, hashAt, leafOf, merkleTree, ROOT, type MerkleTree } from './merkle-tree.ts';
 import { rangeOf } from './preference-list.ts';
 import { callPeer } from './reachability.ts';
@@ -105,10 +105,7 @@ function* exchange(peer: string, range: number, settings: DynamoSettings, ctx: D
   const leaves = step.value;
   if (leaves.length === 0) return;
   const theirs = yield* callPeer(peer, 'leaves', { range, leaves }, settings, ctx);
-  ctx.update((state) => {
-    for (const { key, cell } of theirs) keep(state, OWN, key, cell, settings, ctx);
-  });
-  yield* durable(settings, ctx);
+  yield* keepAll(theirs, settings, ctx);
   yield* send(peer, cellsUnder(ctx.state, range, leaves, settings), theirs, settings, ctx);
 }
 

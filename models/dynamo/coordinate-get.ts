@@ -7,17 +7,31 @@ import { CallError, copyOf, type Flow } from '../../sim/index.ts';
 import type { Reading } from '../versioning/versioning.ts';
 import { consult, keep, keepDurably, knownCell, OWN } from '../storage/cell-tables.ts';
 import type { DynamoSettings } from './dynamo-settings.ts';
-import { ownersOf, requireServing, type DynamoContext } from './dynamo-state.ts';
+import { ownersOf, requireServing, spendServiceTime, type DynamoContext } from './dynamo-state.ts';
 import { gather, type Answer } from './gather.ts';
 import { callPeer, targetsFor } from './reachability.ts';
+import { onCurrentRing } from './ring-plan.ts';
+import { gatherSpeculatively } from './speculative-read.ts';
 
-export function* get(key: string, settings: DynamoSettings, ctx: DynamoContext): Flow<Reading> {
+export const get = (key: string, settings: DynamoSettings, ctx: DynamoContext): Flow<Reading> =>
+  onCurrentRing(ctx, () => readQuorum(key, { ...settings, ...settings.forReads }, ctx));
+
+function* readQuorum(key: string, settings: DynamoSettings, ctx: DynamoContext): Flow<Reading> {
   requireServing(ctx.state);
   const { targets } = targetsFor(key, settings, ctx);
-  const asks = targets.map(({ node }) => ({ node, flow: fetchFrom(node, key, settings, ctx) }));
+  const nodes = targets.map(({ node }) => node);
+  const fetch = (node: string): Flow<unknown> => fetchFrom(node, key, settings, ctx);
   const needed = Math.min(settings.readQuorum, targets.length);
   const repair = settings.readRepair ? (all: Answers) => readRepair(key, all, settings, ctx) : undefined;
-  const answers = yield* gather(asks, needed, settings.maxWait, ctx, repair);
+  const answers = yield* settings.speculativeRetry === undefined
+    ? gather(
+        nodes.map((node) => ({ node, flow: fetch(node) })),
+        needed,
+        settings.maxWait,
+        ctx,
+        repair,
+      )
+    : gatherSpeculatively([{ nodes, needed }], fetch, settings, ctx, repair);
   if (settings.readRepair === 'blocking') yield* repairQuorum(key, answers, settings, ctx);
   const { values, context } = settings.versioning.read(together(answers, settings));
   return { values, context };
@@ -30,6 +44,7 @@ const together = (answers: Answers, { versioning }: DynamoSettings): unknown =>
 
 function* fetchFrom(node: string, key: string, settings: DynamoSettings, ctx: DynamoContext): Flow<unknown> {
   if (node !== ctx.self.id) return yield* callPeer(node, 'fetch', { key }, settings, ctx);
+  if (settings.speculativeRetry !== undefined) yield* spendServiceTime(settings, ctx);
   yield* consult(key, settings, ctx);
   return copyOf(knownCell(ctx.state, key, settings));
 }

@@ -1,19 +1,22 @@
 /**
  * The write path (Dynamo, sections 4.3–4.6). Any node accepts a put. Unless it is one of the key's target nodes, it
- * forwards the put to the first reachable node of the preference list.
+ * forwards the put to the nearest reachable one.
  *
  * That node, the coordinator, creates the new version and writes it to its own disk before it tells other nodes, so
  * that no version is issued twice. It responds once W nodes, including itself, have stored the cell durably. The whole
  * cell is replicated, including siblings (dotted-version-vectors.ts explains why).
  */
 import { CallError, copyOf, reject, type Flow } from '../../sim/index.ts';
-import { consult, entryOf, OWN, replace } from '../storage/cell-tables.ts';
+import { consult, entryOf, keepDurably, OWN, replace } from '../storage/cell-tables.ts';
 import { durable } from '../storage/commit-log.ts';
 import type { CoordinateRequest, KeyedCell, PutReply, PutRequest } from './dynamo-protocol.ts';
 import type { DynamoSettings } from './dynamo-settings.ts';
 import { ownersOf, requireServing, type DynamoContext, type DynamoState } from './dynamo-state.ts';
 import { gather } from './gather.ts';
-import { withFallback, callPeer, firstReachable, REFUSALS, targetsFor, type Target } from './reachability.ts';
+import { hint } from './hinted-handoff.ts';
+import { withFallback, callPeer, nearestTarget, REFUSALS, targetsFor, type Target } from './reachability.ts';
+import { onCurrentRing, pendingOwnersOf } from './ring-plan.ts';
+import { isMet } from './speculative-read.ts';
 
 /** The maximum number of coordinators that are tried in turn for one put. */
 const HOPS = 3;
@@ -23,7 +26,7 @@ export function* put(request: PutRequest, settings: DynamoSettings, ctx: DynamoC
   let certain = true;
   for (let hop = 1; ; hop++) {
     const { targets } = targetsFor(request.key, settings, ctx);
-    const { node, hintFor } = targets.find((target) => target.node === ctx.self.id) ?? firstReachable(targets, ctx);
+    const { node, hintFor } = nearestTarget(targets, settings, ctx);
     const passedOn: CoordinateRequest = hintFor === undefined ? request : { ...request, hintFor };
     try {
       if (node === ctx.self.id) return yield* coordinate(passedOn, settings, ctx);
@@ -40,6 +43,7 @@ export function* put(request: PutRequest, settings: DynamoSettings, ctx: DynamoC
 export function* coordinate(request: CoordinateRequest, settings: DynamoSettings, ctx: DynamoContext): Flow<PutReply> {
   requireServing(ctx.state);
   const { key, hintFor } = request;
+  const step = ctx.state.plan?.step;
   const { targets, spare } = targetsFor(key, settings, ctx);
   const owners = ownersOf(key, ctx.state, settings);
   const mine = targets.find(({ node }) => node === ctx.self.id);
@@ -57,7 +61,22 @@ export function* coordinate(request: CoordinateRequest, settings: DynamoSettings
   }));
   const needed = Math.min(settings.writeQuorum, targets.length) - 1;
   yield* gather(asks, needed, settings.maxWait, ctx);
+  if (ctx.state.plan?.step !== step || pendingOwnersOf(key, ctx.state, settings).length > 0)
+    yield* onCurrentRing(ctx, () => storeInBothRings({ key, cell: version }, settings, ctx));
   return { version };
+}
+
+/** Stores a cell on W owners in each of the rings that take writes during a change. */
+function* storeInBothRings(copy: KeyedCell, settings: DynamoSettings, ctx: DynamoContext): Flow {
+  const rings = [ownersOf(copy.key, ctx.state, settings), pendingOwnersOf(copy.key, ctx.state, settings)];
+  const shares = rings.map((nodes) => ({ nodes, needed: Math.min(settings.writeQuorum, nodes.length) }));
+  const owners = new Set(rings.flat());
+  const spare = targetsFor(copy.key, settings, ctx).spare.filter((node) => !owners.has(node));
+  const asks = [...owners].map((node) => ({
+    node,
+    flow: node === ctx.self.id ? keepDurably(OWN, copy, settings, ctx) : storeAt({ node }, spare, copy, settings, ctx),
+  }));
+  yield* gather(asks, (nodes) => isMet(shares, nodes), settings.maxWait, ctx);
 }
 
 /** Returns the owner on whose behalf a target stores the cell. */
@@ -84,8 +103,8 @@ function write(
   return copyOf(cell);
 }
 
-/** Stores a cell on the target or, if that fails, as a hint on the next fallback node. */
-function storeAt(
+/** Stores a cell on the target or, if that fails, as a hint on the next fallback node. The coordinator's own hint does not count. */
+function* storeAt(
   target: Target,
   spare: string[],
   { key, cell }: KeyedCell,
@@ -93,8 +112,15 @@ function storeAt(
   ctx: DynamoContext,
 ): Flow<void> {
   const owner = kept(target);
-  return withFallback(target.node, spare, (node) => {
-    const request = node === owner ? { key, cell } : { key, cell, hintFor: owner };
-    return callPeer(node, 'store', request, settings, ctx);
-  });
+  try {
+    yield* withFallback(target.node, spare, (node) => {
+      const request = node === owner ? { key, cell } : { key, cell, hintFor: owner };
+      return callPeer(node, 'store', request, settings, ctx);
+    });
+    if (ctx.state.downSince?.[owner] !== undefined) ctx.update((state) => void delete state.downSince?.[owner]);
+  } catch (error) {
+    const tracksDowntime = settings.hintWindow > 0 || settings.repairAfterCrash;
+    if (error instanceof CallError && tracksDowntime) hint(owner, { key, cell }, settings, ctx);
+    throw error;
+  }
 }

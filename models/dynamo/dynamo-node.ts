@@ -10,7 +10,7 @@
  *
  * Files: versions (models/versioning), placement (preference-list.ts), writes and reads (coordinate-put.ts,
  * coordinate-get.ts), outages (reachability.ts, hinted-handoff.ts), divergence (anti-entropy.ts, merkle-tree.ts),
- * ring membership (membership.ts), storage (commit-log.ts, sorted-cells.ts).
+ * ring membership (membership.ts, resizing.ts), storage (commit-log.ts, sorted-cells.ts).
  *
  * Simplifications: every value fits in one message, and old membership entries are never removed.
  *
@@ -38,11 +38,20 @@ import { coordinate, put } from './coordinate-put.ts';
 import type { DynamoProtocol, StoreRequest } from './dynamo-protocol.ts';
 import { DYNAMO_OPTIONS, dynamoSettings, type DynamoOptions, type DynamoSettings } from './dynamo-settings.ts';
 import { noTables } from '../storage/cell-state.ts';
-import { booted, phaseOf, requireServing, type DynamoContext, type DynamoState } from './dynamo-state.ts';
-import { ask, spendServiceTime } from './generic-requests.ts';
+import {
+  booted,
+  phaseOf,
+  requireServing,
+  spendServiceTime,
+  type DynamoContext,
+  type DynamoState,
+} from './dynamo-state.ts';
+import { ask } from './generic-requests.ts';
 import { handOff } from './hinted-handoff.ts';
+import { maintenanceFlows, startMaintenance } from './maintenance.ts';
 import { changeMember, initialMembers, reconcileMembers, ringOf, type Members } from './membership.ts';
 import { callPeer } from './reachability.ts';
+import { replyTo, withPlan } from './ring-plan.ts';
 import { keepSorted } from '../storage/sorted-cells.ts';
 import { recoverLog } from '../base/recover-log.ts';
 
@@ -60,10 +69,11 @@ export function dynamoNode(given: DynamoOptions): Actor<DynamoState, DynamoProto
   const settings = dynamoSettings(options);
   return defineModel<DynamoState, DynamoProtocol & ComponentProtocol>({
     role: 'replica',
-    init: () => booted(1, initialMembers(settings.members), noTables()),
+    init: (ctx) => withPlan(booted(1, initialMembers(settings.members), noTables()), settings, ctx),
     recover(disk, ctx) {
       const members = lastOf<Members>(MEMBERSHIP, disk, ctx) ?? initialMembers(settings.members);
-      return booted((lastOf<number>(BOOTS, disk, ctx) ?? 0) + 1, members, recoveredTables(disk, settings, ctx));
+      const state = booted((lastOf<number>(BOOTS, disk, ctx) ?? 0) + 1, members, recoveredTables(disk, settings, ctx));
+      return withPlan(state, settings, ctx, disk);
     },
     start(_state, ctx) {
       ctx.spawn(boot(settings, ctx));
@@ -77,11 +87,12 @@ export function dynamoNode(given: DynamoOptions): Actor<DynamoState, DynamoProto
         yield* spendServiceTime(settings, ctx);
         return yield* coordinate(request, settings, ctx);
       },
-      *fetch({ key }, ctx) {
+      *fetch(request, ctx) {
+        const { key } = request;
         requireServing(ctx.state);
         yield* spendServiceTime(settings, ctx);
         yield* consult(key, settings, ctx);
-        return copyOf(knownCell(ctx.state, key, settings));
+        return replyTo(request, copyOf(knownCell(ctx.state, key, settings)), ctx);
       },
       store: (request, ctx) => store(request, settings, ctx),
       *change({ node, status }, ctx) {
@@ -89,7 +100,7 @@ export function dynamoNode(given: DynamoOptions): Actor<DynamoState, DynamoProto
         yield* durable({ ...settings, fsync: 'always' }, ctx);
       },
     },
-    optionalFlows: { ask: (asked, ctx) => ask(asked, settings, ctx) },
+    optionalFlows: { ...maintenanceFlows(settings), ask: (asked, ctx) => ask(asked, settings, ctx) },
     timers: groupFlush(settings),
     phase: phaseOf,
   });
@@ -117,10 +128,12 @@ function learn(state: DynamoState, members: Members, ctx: DynamoContext): void {
   state.ring = ringOf(members);
 }
 
-function* store({ key, cell, hintFor = OWN }: StoreRequest, settings: DynamoSettings, ctx: DynamoContext): Flow {
+function* store(request: StoreRequest, settings: DynamoSettings, ctx: DynamoContext): Flow<unknown> {
+  const { key, cell, hintFor = OWN } = request;
   requireServing(ctx.state);
   yield* spendServiceTime(settings, ctx);
   yield* keepDurably(hintFor === ctx.self.id ? OWN : hintFor, { key, cell }, settings, ctx);
+  return replyTo(request, undefined, ctx);
 }
 
 /** Makes the boot number durable, then starts serving and starts the background tasks. */
@@ -140,7 +153,8 @@ function* boot(settings: DynamoSettings, ctx: DynamoContext): Flow {
   }
   const { antiEntropyEvery, handOffEvery, gossipEvery } = settings;
   ctx.spawn(keepSorted(settings, ctx));
-  ctx.spawn(rounds(gossipEvery, ctx, () => gossip(settings, ctx)));
+  startMaintenance(settings, ctx);
+  if (settings.resizing === undefined) ctx.spawn(rounds(gossipEvery, ctx, () => gossip(settings, ctx)));
   if (handOffEvery !== undefined) ctx.spawn(rounds(handOffEvery, ctx, () => handOff(settings, ctx)));
   if (antiEntropyEvery !== undefined)
     ctx.spawn(rounds(antiEntropyEvery, ctx, (n) => compareWith(peerAt(n, ctx), settings, ctx)));

@@ -2,6 +2,7 @@
  * The messages that the clients and nodes of a Dynamo-style store exchange. The versioning policy defines the format of
  * cells and contexts.
  */
+import type { Micros } from '../../sim/index.ts';
 import type { Reading, Writer } from '../versioning/versioning.ts';
 import type { Members, MemberStatus } from './membership.ts';
 
@@ -25,19 +26,50 @@ export interface PutReply {
   readonly version: unknown;
 }
 
-export interface StoreRequest {
+/** The changes to the ring that have been ordered, and their progress (ring-plan.ts). */
+export interface RingPlan {
+  /** The successive rings, starting with the initial one. */
+  readonly rings: readonly string[];
+  /** The number of completed phases. */
+  readonly step: number;
+  /** The nodes that have loaded their keys in the current phase. */
+  readonly loaded: readonly string[];
+}
+
+export interface WithStep {
+  /** The step of the sender's ring plan, if it has one. */
+  readonly step?: number;
+}
+
+export interface StoreRequest extends WithStep {
   readonly key: string;
   readonly cell: unknown;
   /** If set, the receiver stores the cell as a hint for this unreachable owner and hands it off later. */
   readonly hintFor?: string;
 }
 
+/** The message with which a node sends a write to a replica. */
+export const REPLICATION = 'store';
+
 export interface KeyedCell {
   readonly key: string;
   readonly cell: unknown;
 }
 
-export interface DynamoProtocol {
+export interface MaintenanceProtocol {
+  /** From an operator to any node: lists the members after each change so far. It needs the option `resizing`. */
+  resize(request: { readonly memberships: readonly (readonly string[])[] }): void;
+  /** Between nodes: exchanges ring plans. */
+  plan(request: RingPlan): RingPlan;
+  /** Between nodes: returns the cells that `node` gains in the plan's current change. */
+  stream(request: { readonly plan: RingPlan; readonly node: string }): readonly KeyedCell[];
+  /** Between nodes: stores a batch of cells. */
+  load(request: { readonly cells: readonly KeyedCell[] }): void;
+  /** Between nodes: returns the cells of `node` that were written between a wall-clock time and its crash. */
+  recent(request: { readonly node: string; readonly since: Micros }): readonly KeyedCell[];
+}
+
+export interface DynamoProtocol extends MaintenanceProtocol {
   /** Reads a key through any node. Fails with `no-quorum`. */
   get(request: { readonly key: string }): Reading;
   /**
@@ -48,9 +80,9 @@ export interface DynamoProtocol {
   /** Between nodes: makes the receiver the coordinator of a put. */
   coordinate(request: CoordinateRequest): PutReply;
   /** Between nodes: stores a cell, and responds once it is as durable as `fsync` requires. */
-  store(request: StoreRequest): void;
+  store(request: StoreRequest): unknown;
   /** Between nodes: returns the receiver's cell for the key, merged with any hints. */
-  fetch(request: { readonly key: string }): unknown;
+  fetch(request: { readonly key: string } & WithStep): unknown;
   /** Between nodes: exchanges membership histories, so that both sides end up with the merged history. */
   gossip(request: { readonly members: Members }): Members;
   /**

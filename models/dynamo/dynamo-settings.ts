@@ -8,6 +8,7 @@ import {
   parseDuration,
   parsePeriod,
   renamedTo,
+  s,
   wholeNumber,
   type Distribution,
   type Duration,
@@ -21,7 +22,7 @@ import { dottedVersionVectors } from '../versioning/dotted-version-vectors.ts';
 import type { Versioning } from '../versioning/versioning.ts';
 import type { CellSettings } from '../storage/cell-state.ts';
 import type { DynamoProtocol } from './dynamo-protocol.ts';
-import { placementsBy, preferenceList, type ListOf, type RangePlacement } from './preference-list.ts';
+import { placementsBy, preferenceList, regionalList, type ListOf, type RangePlacement } from './preference-list.ts';
 
 export interface DynamoOptions {
   /** All nodes that are in the ring or may join it, without duplicates. */
@@ -67,7 +68,7 @@ export interface DynamoOptions {
   /**
    * Whether a get updates the owners that responded with a stale version (read repair). With `blocking`, as in Cassandra,
    * it updates those of its quorum before it returns.
-   * @defaultValue `true`
+   * @defaultValue `true`, or `'blocking'` for Cassandra.
    */
   readonly readRepair?: boolean | 'blocking';
   /**
@@ -155,6 +156,66 @@ export interface DynamoOptions {
    * @defaultValue `6`
    */
   readonly treeDepth?: number;
+  /**
+   * The region of each node. A key's replicas are spread over regions before zones, and a node prefers the replicas in
+   * its own region.
+   * @defaultValue One region.
+   */
+  readonly regions?: Readonly<Record<string, string>>;
+  /**
+   * Enables the message `resize`. With `bootstrap`, a new owner serves reads only when it has loaded its keys, and
+   * gets the writes meanwhile. With `immediate`, it serves at once.
+   * @defaultValue None.
+   */
+  readonly resizing?: 'bootstrap' | 'immediate';
+  /**
+   * The number of keys that a node moves per second when the ring changes, above 0.
+   * @defaultValue No limit.
+   */
+  readonly streamingRate?: number;
+  /**
+   * The maximum number of hints or keys that are handed off in one message.
+   * @defaultValue `1`
+   */
+  readonly handOffBatch?: number;
+  /**
+   * How long a coordinator keeps storing hints for a replica that has stopped responding. These hints do not count
+   * towards a quorum.
+   * @defaultValue `'never'`
+   */
+  readonly hintWindow?: Duration | 'never';
+  /**
+   * If set, a read asks only the replicas that it needs, and one more after this delay. `p99` is that percentile of
+   * recent reads.
+   * @defaultValue Dynamo asks all replicas, and Cassandra does not speculate.
+   */
+  readonly speculativeRetry?: Duration | 'p99';
+  /**
+   * The interval between background syncs of the commit log, for `fsync: 'never'`.
+   * @defaultValue None.
+   */
+  readonly syncEvery?: Duration;
+  /**
+   * With `syncEvery`, whether a restarted node fetches the component requests that it may have lost from the other
+   * replicas.
+   * @defaultValue `false`
+   */
+  readonly repairAfterCrash?: boolean;
+  /**
+   * The interval between heartbeats to the peers that a node considers unreachable.
+   * @defaultValue None.
+   */
+  readonly heartbeatEvery?: Duration;
+  /**
+   * Replaces `timeout` for reads.
+   * @defaultValue `timeout`
+   */
+  readonly readTimeout?: Duration;
+  /**
+   * Replaces `maxWait` for reads.
+   * @defaultValue `maxWait`
+   */
+  readonly maxReadWait?: Duration;
 }
 
 export const DYNAMO_OPTIONS: OptionFields<DynamoOptions> = {
@@ -185,6 +246,17 @@ export const DYNAMO_OPTIONS: OptionFields<DynamoOptions> = {
   ranges: true,
   virtualNodes: true,
   treeDepth: true,
+  regions: true,
+  resizing: true,
+  streamingRate: true,
+  handOffBatch: true,
+  hintWindow: true,
+  speculativeRetry: true,
+  syncEvery: true,
+  repairAfterCrash: true,
+  heartbeatEvery: true,
+  readTimeout: true,
+  maxReadWait: true,
 };
 
 /** The options after validation, with defaults applied. */
@@ -206,6 +278,18 @@ export interface DynamoSettings extends CellSettings {
   readonly ranges: number;
   readonly treeDepth: number;
   readonly placementOf: (ring: string) => RangePlacement;
+  readonly datacentreOf: (node: string) => string;
+  readonly resizing: DynamoOptions['resizing'];
+  /** The time to move one key. */
+  readonly streamingTime: Micros;
+  readonly handOffBatch: number;
+  readonly hintWindow: Micros;
+  readonly speculativeRetry: Micros | 'p99' | undefined;
+  readonly syncEvery: Micros | undefined;
+  readonly repairAfterCrash: boolean;
+  readonly heartbeatEvery: Micros | undefined;
+  /** The timeouts that differ for reads. */
+  readonly forReads: { readonly attempt?: Micros; readonly maxWait?: Micros };
 }
 
 /**
@@ -256,14 +340,48 @@ export function dynamoSettings(options: DynamoOptions, listOf = byZones(options)
     compactionFanIn,
     bloomBitsPerKey,
     placementOf: placementsBy(listOf, { ranges, virtualNodes }),
+    datacentreOf: (node) => options.regions?.[node] ?? '',
     ...timesOf(options),
+    ...maintenanceOf(options),
+    ...readsOf(options),
   };
 }
 
 const byZones =
-  ({ zones = {} }: DynamoOptions): ListOf =>
+  ({ zones = {}, regions, replicas = 3 }: DynamoOptions): ListOf =>
   (ring, key) =>
-    preferenceList(ring, key, (member) => zones[member] ?? '');
+    regions === undefined
+      ? preferenceList(ring, key, (member) => zones[member] ?? '')
+      : regionalList(ring, key, replicas, { regions, zones });
+
+function maintenanceOf(options: DynamoOptions) {
+  const { resizing, streamingRate, hintWindow = 'never', repairAfterCrash = false } = options;
+  if (resizing !== undefined) oneOf(resizing, ['bootstrap', 'immediate'], 'dynamo.resizing');
+  if (streamingRate !== undefined) numberWithin(streamingRate, 'dynamo.streamingRate', { above: 0 });
+  if (typeof repairAfterCrash !== 'boolean')
+    throw new ConfigError('dynamo.repairAfterCrash', repairAfterCrash, 'true or false');
+  return {
+    resizing,
+    streamingTime: s(1) / (streamingRate ?? Infinity),
+    handOffBatch: wholeNumber(options.handOffBatch ?? 1, 'dynamo.handOffBatch'),
+    hintWindow: hintWindow === 'never' ? 0 : parseDuration(hintWindow, 'dynamo.hintWindow'),
+    syncEvery: periodOf(options.syncEvery ?? 'never', 'syncEvery'),
+    repairAfterCrash,
+    heartbeatEvery: periodOf(options.heartbeatEvery ?? 'never', 'heartbeatEvery'),
+  };
+}
+
+const readsOf = ({
+  speculativeRetry: delay,
+  readTimeout,
+  maxReadWait,
+}: DynamoOptions): Pick<DynamoSettings, 'speculativeRetry' | 'forReads'> => ({
+  speculativeRetry: delay === undefined || delay === 'p99' ? delay : parseDuration(delay, 'dynamo.speculativeRetry'),
+  forReads: {
+    ...(readTimeout !== undefined && { attempt: spanOf(readTimeout, 'readTimeout') }),
+    ...(maxReadWait !== undefined && { maxWait: spanOf(maxReadWait, 'maxReadWait') }),
+  },
+});
 
 const timesOf = (options: DynamoOptions) => ({
   antiEntropyEvery: periodOf(options.antiEntropyEvery ?? '200ms', 'antiEntropyEvery'),

@@ -1,7 +1,8 @@
 /** The state of a node of a Dynamo-style store. */
-import { reject, type Context, type Micros, type NodeRef, byName } from '../../sim/index.ts';
+import { reject, type Context, type Flow, type Micros, type NodeRef, byName } from '../../sim/index.ts';
+import type { LatencyBuckets } from '../resilience/latency-quantile.ts';
 import type { CellState, Recovered } from '../storage/cell-state.ts';
-import type { DynamoProtocol } from './dynamo-protocol.ts';
+import type { DynamoProtocol, RingPlan } from './dynamo-protocol.ts';
 import type { DynamoSettings } from './dynamo-settings.ts';
 import { ringOf, type Members } from './membership.ts';
 import { rangeOf } from './preference-list.ts';
@@ -22,6 +23,14 @@ export interface DynamoState extends CellState {
   actors: number;
   /** The number of requests coordinated in this incarnation. */
   requests: number;
+  /** Present with the option `resizing`. It then determines `members` and `ring`. */
+  plan?: RingPlan;
+  /** The time at which each unresponsive node stopped responding, on this node's monotonic clock. */
+  downSince?: Record<string, Micros>;
+  /** With heartbeats, the time at which each node last responded after it had been suspected. */
+  upSince?: Record<string, Micros>;
+  /** The recent latencies of reads, for speculative retries. */
+  readLatencies?: LatencyBuckets;
 }
 
 export type DynamoContext = Context<DynamoState>;
@@ -50,6 +59,10 @@ export function requireServing({ ready, broken }: Pick<DynamoState, 'ready' | 'b
   if (!ready) throw reject('starting');
 }
 
+export function* spendServiceTime({ service }: DynamoSettings, ctx: DynamoContext): Flow {
+  if (service !== undefined) yield* ctx.work(service.sample(ctx.random));
+}
+
 /** Returns the node's current phase, for reports. */
 export function phaseOf({ broken, ready, hints }: DynamoState): string {
   if (broken) return 'broken';
@@ -59,10 +72,13 @@ export function phaseOf({ broken, ready, hints }: DynamoState): string {
 }
 
 /** Returns the preference list of `key`: all members, most preferred first. */
-export const listFor = (key: string, { ring }: DynamoState, settings: DynamoSettings): readonly string[] =>
-  settings.placementOf(ring).lists[rangeOf(key, settings.ranges)] ?? [];
+export const listFor = (
+  key: string,
+  { ring }: Pick<DynamoState, 'ring'>,
+  settings: DynamoSettings,
+): readonly string[] => settings.placementOf(ring).lists[rangeOf(key, settings.ranges)] ?? [];
 
-export const ownersOf = (key: string, state: DynamoState, settings: DynamoSettings): readonly string[] =>
+export const ownersOf = (key: string, state: Pick<DynamoState, 'ring'>, settings: DynamoSettings): readonly string[] =>
   listFor(key, state, settings).slice(0, settings.replicas);
 
 export const nodeNamed = (name: string, { nodes }: DynamoSettings): NodeRef<DynamoProtocol> =>

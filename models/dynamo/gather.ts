@@ -14,6 +14,8 @@ export interface Answer<T> {
 export interface Ask<T> {
   readonly node: string;
   readonly flow: Flow<T>;
+  /** If positive, the node is asked only after this delay, or when the others cannot be enough. */
+  readonly after?: Micros;
 }
 
 /**
@@ -40,17 +42,28 @@ export function* gather<T>(
   settled?: (answers: readonly Answer<T>[]) => Flow,
 ): Flow<readonly Answer<T>[]> {
   if (isEnough(needed, []) && asks.length === 0) return [];
-  const tally: Tally<T> = { answers: [], open: asks.map(({ node }) => node) };
+  const first = asks.filter(({ after = 0 }) => after === 0);
+  const reserve = asks.filter((ask) => !first.includes(ask)).sort((a, b) => Number(a.after) - Number(b.after) || 0);
+  const tally: Tally<T> = { answers: [], open: first.map(({ node }) => node) };
   const signal = `request ${ctx.update((state) => ++state.requests)}`;
-  for (const ask of asks) ctx.spawn(part(ask, tally, signal, ctx, settled));
-  const until = ctx.clock.monotonic + timeout;
+  for (const ask of first) ctx.spawn(part(ask, tally, signal, ctx, settled));
+  const began = ctx.clock.monotonic;
   for (;;) {
     const answered = tally.answers.map(({ from }) => from);
     if (isEnough(needed, answered)) break;
-    const left = until - ctx.clock.monotonic;
-    if (!isEnough(needed, [...answered, ...tally.open]) || left <= 0)
+    const elapsed = ctx.clock.monotonic - began;
+    const isPossible = isEnough(needed, [...answered, ...tally.open]);
+    if ((!isPossible && reserve.length === 0) || elapsed >= timeout)
       throw reject('no-quorum', `only ${answered.length} of ${asks.length} nodes responded`, undefined, false);
-    yield* signalWithin(signal, left, ctx);
+    const due = Math.min(timeout, reserve[0]?.after ?? Infinity);
+    if (isPossible && elapsed < due) {
+      yield* signalWithin(signal, due - elapsed, ctx);
+      continue;
+    }
+    const next = reserve.shift() as Ask<T>;
+    ctx.count('speculative retries');
+    tally.open.push(next.node);
+    ctx.spawn(part(next, tally, signal, ctx, settled));
   }
   return tally.answers.slice();
 }

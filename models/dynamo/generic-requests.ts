@@ -2,13 +2,14 @@
 import type { Flow, Micros } from '../../sim/index.ts';
 import type { ComponentRequest, ComponentResponse } from '../base/component-request.ts';
 import { newIdempotencyKey } from '../replication/component-requests.ts';
+import type { ClusterResponse } from '../resilience/address-rotation.ts';
 import type { Reading } from '../versioning/versioning.ts';
 import { get } from './coordinate-get.ts';
 import { put } from './coordinate-put.ts';
 import type { DynamoSettings } from './dynamo-settings.ts';
-import type { DynamoContext } from './dynamo-state.ts';
+import { spendServiceTime, type DynamoContext } from './dynamo-state.ts';
 
-interface Written {
+export interface Written {
   readonly value: unknown;
   readonly at: Micros;
 }
@@ -16,18 +17,20 @@ interface Written {
 export const latestValue = ({ values }: Reading): unknown =>
   (values as readonly Written[]).toSorted((a, b) => a.at - b.at).at(-1)?.value ?? null;
 
-export function* spendServiceTime({ service }: DynamoSettings, ctx: DynamoContext): Flow {
-  if (service !== undefined) yield* ctx.work(service.sample(ctx.random));
+/** Returns the part of a response that names this node and, once the ring has changed, its members. */
+export function responseOf({ self, state: { plan, ring } }: DynamoContext): ComponentResponse & ClusterResponse {
+  const version = plan?.step ?? 0;
+  return { by: self.id, ...(version > 0 && { cluster: { version, members: ring.split(' ') } }) };
 }
 
 export function* ask(asked: ComponentRequest, settings: DynamoSettings, ctx: DynamoContext): Flow<ComponentResponse> {
-  const by = ctx.self.id;
   const { op, operation = newIdempotencyKey(ctx), key = operation, value = operation } = asked;
-  yield* spendServiceTime(settings, ctx);
+  // A read that asks only some replicas costs time on those alone.
+  if (op !== 'read' || settings.speculativeRetry === undefined) yield* spendServiceTime(settings, ctx);
   if (op === 'read') {
     const reading = yield* get(key, settings, ctx);
     if (reading.values.length > 1) ctx.count('conflicts');
-    return { by, value: latestValue(reading) };
+    return { ...responseOf(ctx), value: latestValue(reading) };
   }
   const written: Written = { value, at: ctx.clock.wall };
   // A timestamp needs no read, and stays the same if the put goes to a second coordinator.
@@ -36,5 +39,5 @@ export function* ask(asked: ComponentRequest, settings: DynamoSettings, ctx: Dyn
       ? { context: null, writer: { actor: operation, at: written.at } }
       : { context: (yield* get(key, settings, ctx)).context };
   yield* put({ key, value: written, ...version }, settings, ctx);
-  return { by };
+  return responseOf(ctx);
 }

@@ -40,6 +40,30 @@ export function preferenceList(ring: Placement, key: string, zoneOf: (member: st
   return list;
 }
 
+/**
+ * Returns all members, of which the first `replicas` are spread over as many regions as possible, and then over as many
+ * zones. Among equals, zones with different names are preferred, because a zone outage affects that name in all regions.
+ */
+export function regionalList(
+  ring: Placement,
+  key: string,
+  replicas: number,
+  { regions, zones }: Readonly<Record<'regions' | 'zones', Readonly<Record<string, string>>>>,
+): readonly string[] {
+  const left = [...ring.owners(key, ring.members.length)];
+  const owners: string[] = [];
+  function crowding(member: string): number {
+    const inRegion = owners.filter((owner) => regions[owner] === regions[member]);
+    const inZone = (among: readonly string[]): number => among.filter((owner) => zones[owner] === zones[member]).length;
+    return (inRegion.length * replicas + inZone(inRegion)) * replicas + inZone(owners);
+  }
+  while (owners.length < replicas && left.length > 0) {
+    const costs = left.map(crowding);
+    owners.push(...left.splice(costs.indexOf(Math.min(...costs)), 1));
+  }
+  return [...owners, ...left];
+}
+
 export interface RangePlacement {
   readonly ranges: number;
   /** The preference list of each range. */

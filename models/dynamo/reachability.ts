@@ -3,10 +3,11 @@
  * does not share the result. It avoids a peer that timed out for a while, and then tries it again. Client traffic keeps
  * all nodes communicating, so no other failure detector is needed.
  */
-import { CallError, type Flow, type MessageOf, type Payload, type Reply } from '../../sim/index.ts';
+import { byName, CallError, type Flow, type MessageOf, type Payload, type Reply } from '../../sim/index.ts';
 import type { DynamoProtocol } from './dynamo-protocol.ts';
 import type { DynamoSettings } from './dynamo-settings.ts';
 import { listFor, nodeNamed, type DynamoContext, type DynamoState } from './dynamo-state.ts';
+import { adoptPlan, type PlannedReply } from './ring-plan.ts';
 
 export const isReachable = (node: string, { suspected }: DynamoState, now: number): boolean =>
   (suspected[node] ?? 0) <= now;
@@ -20,14 +21,20 @@ export function* callPeer<M extends MessageOf<DynamoProtocol>>(
   ctx: DynamoContext,
   deadline = settings.attempt,
 ): Flow<Reply<DynamoProtocol, M>> {
+  const began = ctx.clock.monotonic;
+  const step = message === 'store' || message === 'fetch' ? ctx.state.plan?.step : undefined;
+  const request = step === undefined ? payload : { ...(payload as object), step };
   try {
-    const reply = yield* ctx.call(nodeNamed(node, settings), message, payload, { timeout: deadline });
-    if (ctx.state.suspected[node] !== undefined) ctx.update((state) => void delete state.suspected[node]);
-    return reply;
+    const response = yield* ctx.forward(nodeNamed(node, settings), message, request, { timeout: deadline });
+    if (ctx.state.suspected[node] !== undefined) clearSuspicion(node, settings, ctx);
+    const { reply, plan } = (step === undefined ? { reply: response } : response) as PlannedReply;
+    if (plan !== undefined) adoptPlan(plan, ctx);
+    return reply as Reply<DynamoProtocol, M>;
   } catch (error) {
+    const isOutdated = began < (ctx.state.upSince?.[node] ?? 0);
     // Also avoid a node that reports it cannot serve. A rejection specific to this request says nothing about the
     // node's health.
-    if (error instanceof CallError && !REFUSALS.includes(error.code)) suspect(node, settings, ctx);
+    if (error instanceof CallError && !REFUSALS.includes(error.code) && !isOutdated) suspect(node, settings, ctx);
     throw error;
   }
 }
@@ -38,6 +45,27 @@ export const REFUSALS: readonly string[] = ['version-conflict', 'no-quorum'];
 function suspect(node: string, { suspectFor }: DynamoSettings, ctx: DynamoContext): void {
   const until = ctx.clock.monotonic + suspectFor;
   ctx.update((state) => void (state.suspected[node] = until));
+}
+
+function clearSuspicion(node: string, { heartbeatEvery }: DynamoSettings, ctx: DynamoContext): void {
+  ctx.update((state) => {
+    delete state.suspected[node];
+    if (heartbeatEvery !== undefined) (state.upSince ??= byName())[node] = ctx.clock.monotonic;
+  });
+}
+
+/** Sorts nodes by distance: this node, then its region, then the rest. Unreachable nodes come last. */
+export function nearestFirst(
+  nodes: readonly string[],
+  { datacentreOf }: DynamoSettings,
+  { self, state, clock }: DynamoContext,
+): readonly string[] {
+  function distance(node: string): number {
+    if (node === self.id) return 0;
+    if (!isReachable(node, state, clock.monotonic)) return 3;
+    return datacentreOf(node) === datacentreOf(self.id) ? 1 : 2;
+  }
+  return nodes.toSorted((a, b) => distance(a) - distance(b));
 }
 
 /** A node that should store a replica: an owner, or a fallback node that holds a hint for one. */
@@ -83,6 +111,7 @@ export function* withFallback<T>(first: string, spare: string[], ask: (node: str
   }
 }
 
-/** Returns the first reachable target, or the first target if none is reachable. */
-export const firstReachable = (targets: readonly Target[], { state, clock }: DynamoContext): Target =>
-  targets.find(({ node }) => isReachable(node, state, clock.monotonic)) ?? (targets[0] as Target);
+export function nearestTarget(targets: readonly Target[], settings: DynamoSettings, ctx: DynamoContext): Target {
+  const nodes = targets.map(({ node }) => node);
+  return targets[nodes.indexOf(nearestFirst(nodes, settings, ctx)[0] as string)] as Target;
+}

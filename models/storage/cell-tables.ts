@@ -59,7 +59,7 @@ export function* consult(key: string, { tableRead }: CellSettings, ctx: CellCont
 }
 
 /** Returns the node's cell for a key, merged with its hints. */
-export function knownCell(state: CellState, key: string, { versioning }: CellSettings): unknown {
+export function knownCell(state: Tables, key: string, { versioning }: CellSettings): unknown {
   let known = entryOf(state, OWN, key)?.cell ?? versioning.empty;
   for (const owner in state.hints) {
     const hint = state.hints[owner]?.[key];

@@ -216,5 +216,5 @@ function endpointLines({ routes }: Size): readonly string[] {
 function clusterTypeOf({ role, workload: { image, baseImage } }: Service): string | undefined {
   if (role !== 'kv') return undefined;
   const images = `${image} ${baseImage}`;
-  return /cassandra|scylla/.test(images) ? 'quorum store' : /\betcd\b/.test(images) ? 'raft store' : undefined;
+  return /cassandra|scylla/.test(images) ? 'cassandra' : /\betcd\b/.test(images) ? 'etcd' : undefined;
 }

@@ -177,9 +177,9 @@ test('without access to files, a reference to one is a warning', () => {
 });
 
 test.each([
-  ['cassandra:5', 'quorum store'],
-  ['scylladb/scylla', 'quorum store'],
-  ['quay.io/coreos/etcd:v3.5', 'raft store'],
+  ['cassandra:5', 'cassandra'],
+  ['scylladb/scylla', 'cassandra'],
+  ['quay.io/coreos/etcd:v3.5', 'etcd'],
   ['mongo:7', 'kv store'],
 ])('the image %s becomes a %s', (image, type) => {
   const { components } = imported(

@@ -55,7 +55,7 @@ test.each([
 components:
   writers: { type: clients, rate: 20/s, keys: 3, reads: 0%, until: 2500ms, calls: db }
   readers: { type: clients, rate: 20/s, keys: 3, calls: db }
-  db: { type: cassandra, ${fields} }
+  db: { type: quorum store, ${fields} }
 faults: [{ crash: db.3, at: 1500ms, for: 1500ms }]
 checks: { convergence: within 3s }`),
   ).toBe(status);
