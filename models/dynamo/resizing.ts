@@ -3,7 +3,7 @@
  * depends on no single one. It waits while a new owner is down, or more than half of the old owners of a range are.
  */
 import { copyOf, ms, reject, type Actor, type Flow } from '../../sim/index.ts';
-import { attempt, succeeds } from '../base/attempt.ts';
+import { attempt } from '../base/attempt.ts';
 import { signalWithin } from '../base/wait-for-signal.ts';
 import { ownEntries } from '../storage/cell-tables.ts';
 import { durable } from '../storage/commit-log.ts';
@@ -105,18 +105,27 @@ function* advance(plan: RingPlan, settings: DynamoSettings, ctx: DynamoContext):
   adoptPlan({ ...plan, step: plan.step + 1, loaded: [] }, ctx);
 }
 
-/** Copies the ranges that this node gains from all of their old owners that respond. */
-function* load(plan: RingPlan, moves: readonly Move[], settings: DynamoSettings, ctx: DynamoContext): Flow<void> {
-  const node = ctx.self.id;
+/** Returns the cells of the ranges that this node gains, from all of their old owners that respond. */
+function* gainedCells(
+  plan: RingPlan,
+  moves: readonly Move[],
+  settings: DynamoSettings,
+  ctx: DynamoContext,
+): Flow<readonly KeyedCell[]> {
+  const request = { plan, node: ctx.self.id };
   const sources = sourcesOf(moves);
-  const replies = yield* ctx.all(sources.map((one) => attempt(callPeer(one, 'stream', { plan, node }, settings, ctx))));
+  const replies = yield* ctx.all(sources.map((one) => attempt(callPeer(one, 'stream', request, settings, ctx))));
   const responders = sources.filter((_, i) => replies[i] !== undefined);
-  if (!overlapsQuorums(moves, responders)) return;
-  const cells = replies.flatMap((reply): readonly KeyedCell[] => reply ?? []);
-  const keys = new Set(cells.map(({ key }) => key)).size;
+  if (!overlapsQuorums(moves, responders)) throw reject('no-quorum', 'too few of the old owners responded');
+  return replies.flatMap((reply) => reply ?? []);
+}
+
+/** Streams the ranges that this node gains. They arrive at the end of the transfer, so their sources must last until then. */
+function* load(plan: RingPlan, moves: readonly Move[], settings: DynamoSettings, ctx: DynamoContext): Flow<void> {
+  const keys = new Set((yield* gainedCells(plan, moves, settings, ctx)).map(({ key }) => key)).size;
   yield* ctx.sleep(Math.round(keys * settings.streamingTime));
-  if (!(yield* succeeds(keepAll(cells, { ...settings, fsync: 'always' }, ctx)))) return;
+  yield* keepAll(yield* gainedCells(plan, moves, settings, ctx), { ...settings, fsync: 'always' }, ctx);
   ctx.count('keys streamed', keys);
-  adoptPlan({ ...plan, loaded: [node] }, ctx);
-  for (const source of sources) ctx.spawn(attempt(exchangePlans(source, settings, ctx)));
+  adoptPlan({ ...plan, loaded: [ctx.self.id] }, ctx);
+  for (const source of sourcesOf(moves)) ctx.spawn(attempt(exchangePlans(source, settings, ctx)));
 }

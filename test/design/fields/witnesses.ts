@@ -488,6 +488,7 @@ export const SECTION_WITNESSES: Witnesses = {
     'monotonic reads': ['null, always'],
     convergence: ['100ms, 1s', 'db: { replicas: 1, replication lag: 400ms }'],
     primaries: ['null, at most one', 'db: { replicas: 1 }'],
+    'concurrent writes': ['null, kept', 'db: { type: quorum store }'],
     'rate limit': ['at most 1/s, kept', 'api: { type: rate limiter, instances: null, rate: 50/s }'],
     'message order': ['null, per key', 'db: { type: queue }'],
     messages: ['null, never lost', 'db: { type: queue }'],
