@@ -71,22 +71,42 @@ const keysIn = (tables: Tables): readonly string[] => [
   ...Object.values(tables.hints).flatMap(Object.keys),
 ];
 
+/** Merges the cells of several nodes, for all keys or for one. */
+function cellsIn(nodes: readonly Tables[], settings: CellSettings, only?: string): ReadonlyMap<string, unknown> {
+  const { versioning } = settings;
+  const cells = new Map<string, unknown>();
+  for (const tables of nodes)
+    for (const key of only === undefined ? keysIn(tables) : [only])
+      cells.set(key, versioning.merge(cells.get(key) ?? versioning.empty, knownCell(tables, key, settings)));
+  return cells;
+}
+
 /**
  * Reads the value of each key, or of one, that the nodes of a Dynamo-style store converge on. That includes the disks of
- * nodes that are down. The result is undefined while all nodes are down.
+ * nodes that are down. The result is undefined while all nodes are down, or if the run ends with a value that only a
+ * write quorum of stopped nodes has.
  */
 export function quorumValues(
   options: DynamoOptions,
 ): (view: RunView, key?: string) => ReadonlyMap<string, unknown> | undefined {
   const settings = dynamoSettings(options);
-  const { versioning } = settings;
+  const { versioning, writeQuorum } = settings;
   const tablesOf = tablesReader(settings);
   return (view, only) => {
-    if (options.nodes.every((node) => view.state(node) === undefined)) return undefined;
-    const cells = new Map<string, unknown>();
-    for (const tables of options.nodes.flatMap((node) => tablesOf(view, node) ?? []))
-      for (const key of only === undefined ? keysIn(tables) : [only])
-        cells.set(key, versioning.merge(cells.get(key) ?? versioning.empty, knownCell(tables, key, settings)));
+    const states = options.nodes.flatMap((node) => view.state<DynamoState>(node) ?? []);
+    const [running] = states;
+    if (running === undefined) return undefined;
+    const stopped = options.nodes.filter((node) => view.state(node) === undefined);
+    const disks = stopped.flatMap((node) => tablesOf(view, node) ?? []);
+    const cells = cellsIn([...states, ...disks], settings, only);
+    if (view.now >= view.end && disks.length > 0) {
+      const readable = cellsIn(states, settings, only);
+      for (const [key, cell] of cells) {
+        if (versioning.compare(readable.get(key) ?? versioning.empty, cell) === 'equal') continue;
+        const owners = ownersOf(key, running, settings);
+        if (stopped.filter(({ id }) => owners.includes(id)).length >= writeQuorum) return undefined;
+      }
+    }
     return new Map([...cells].map(([key, cell]) => [key, latestValue(versioning.read(cell))]));
   };
 }

@@ -22,7 +22,12 @@ export const QUORUM_WITNESSES: Witnesses = {
   'handoff interval': ['50ms, 1h', HINTED, OUTAGE],
   'speculative retry': ['always, never', SLOW],
   'commit log sync': ['batch, periodic'],
-  'commit log sync period': ['50ms, 1h', PERIODIC, fault('crash: it')],
+  'commit log sync period': [
+    '50ms, 1h',
+    PERIODIC,
+    fault('crash: it'),
+    'users: { rate: 400/s, keys: 1000, until: 1100ms }, checks: { writes: never lost }',
+  ],
   'repair after crash': ['yes, no', PERIODIC, OUTAGE],
   bootstrap: [SWITCH, GROWING],
   'streaming rate': ['1/s, 5000/s', GROWING],

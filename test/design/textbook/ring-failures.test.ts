@@ -20,6 +20,11 @@ describe.each(FORMS)('%s', (type) => {
     ).toBe('held');
   });
 
+  test('a write that only a stopped node has is neither kept nor lost', () => {
+    const faults = `faults: [${ISOLATED}, { kill: db.1, at: 4500ms, permanent: yes }]`;
+    expect(statusOf(store('w: 1', 'writes: never lost', faults, WRITERS))).toBe('undecided');
+  });
+
   test('callers skip a silent node', () => {
     const faults = 'faults: [{ isolate: db.1, at: 1s, for: 6s }]';
     expect(statusOf(store('nodes: 3', 'availability: 90%', faults, undefined, 'timeout: 100ms'))).toBe('held');
