@@ -19,6 +19,7 @@ export {
 export type { DelayOptions } from './delay-objective.ts';
 export { freshReads, type FreshReadsOptions, type ReadSource } from './fresh-reads.ts';
 export { ledgerCheck, type LedgerCheckOptions } from './ledger-check.ts';
+export { noLostUpdates, type LostUpdatesOptions } from './lost-updates.ts';
 export { metricSlo } from './metric-slo.ts';
 export type { RequestRoute } from './read-histories.ts';
 export { queueDelay, requestQueueDelay, type QueueDelayOptions, type RequestQueueDelayOptions } from './queue-delay.ts';

@@ -1,8 +1,8 @@
 /** Checks that the messages of each key are processed in order. */
-import { held, violated, type CheckOutcome } from '../../models/base/end-check.ts';
+import type { CheckOutcome } from '../../models/base/end-check.ts';
 import { groupBy } from '../../sim/base/collections.ts';
-import { unevaluated } from '../../sim/base/undecided.ts';
-import { instantText, type Check, type Micros, type NodeRef, type Operation } from '../../sim/index.ts';
+import { checkMessageOrder } from '../../sim/check/invariants/overtaken-message.ts';
+import type { Check, NodeRef, Operation } from '../../sim/index.ts';
 import {
   idempotencyKeyOf,
   originOf,
@@ -26,32 +26,13 @@ const keyOf = (call: ReceivedCall): string | undefined =>
 
 function outcomeOf(calls: readonly ReceivedCall[], jobs: readonly Operation[]): CheckOutcome {
   const attempts = groupBy(calls, idempotencyKeyOf);
-  /** By key, the processed message that was sent last. */
-  const latest = new Map<string, { readonly job: Operation; readonly sentAt: Micros }>();
-  const done = new Set<string>();
-  let compared = 0;
-  for (const job of jobs.toSorted((a, b) => a.completed - b.completed)) {
+  const outcome = checkMessageOrder(jobs, (job) => {
     const id = originOf(String(job.input), attempts);
     const own = attempts.get(id) ?? [];
-    const key = own[0] && keyOf(own[0]);
-    if (key === undefined || done.has(id)) continue;
-    done.add(id);
-    const { sentAt } = own[0] as ReceivedCall;
-    const newer = latest.get(key);
-    if (newer === undefined || newer.sentAt < sentAt) latest.set(key, { job, sentAt });
-    if (newer === undefined) continue;
-    compared++;
-    if (own.every(({ acknowledgedAt }) => acknowledgedAt >= newer.sentAt)) continue;
-    const sentence = `the message ${id} for ${key} was processed at ${instantText(job.completedAt)}, after ${String(newer.job.input)}, which was published later`;
-    return violated(sentence, {
-      at: job.completedAt,
-      operations: [newer.job.id, job.id],
-      facts: { kind: 'overtaken' },
-    });
-  }
-  return compared === 0
-    ? unevaluated('no two processed messages had the same key')
-    : held(`${done.size} messages of ${latest.size} keys`);
+    return own.map((call) => ({ id, group: keyOf(call), sent: call.sentAt, acknowledged: call.acknowledgedAt }));
+  });
+  // Stored findings identify the violation by its kind.
+  return outcome.witness ? { ...outcome, witness: { ...outcome.witness, facts: { kind: 'overtaken' } } } : outcome;
 }
 
 /** Checks that a message is first processed before any message of its key that was sent after its acknowledgement. */
@@ -61,7 +42,7 @@ export const keyOrder = ({ name, source, jobs }: KeyOrderOptions): Check => ({
   promise: 'the messages of each key are processed in order',
   begin(view) {
     const calls = receivedCalls(view, [source]);
-    const isDone = ({ f, key, outcome }: Operation): boolean => f === 'process' && key === jobs && outcome === 'ok';
-    return { finish: () => ({ check: name, kind: 'history', ...outcomeOf(calls, view.operations.filter(isDone)) }) };
+    const isJob = ({ f, key }: Operation): boolean => f === 'process' && key === jobs;
+    return { finish: () => ({ check: name, kind: 'history', ...outcomeOf(calls, view.operations.filter(isJob)) }) };
   },
 });

@@ -1,10 +1,7 @@
-/**
- * Checks the session guarantees on reads (Terry et al., PDIS 1994) for sessions whose requests overlap. A value is older than
- * another if its write was acknowledged before the other was sent.
- */
+/** Checks a session guarantee for the clients of a YAML design, whose stores order writes in real time. */
 import { held, violated } from '../../models/base/end-check.ts';
-import { groupBy } from '../../sim/base/collections.ts';
-import { clientNodeOf, instantText, type Micros, type NodeRef, type Verdict } from '../../sim/index.ts';
+import { checkSessionReads } from '../../sim/check/consistency/older-reads.ts';
+import { clientNodeOf, instantText, type NodeRef, type Verdict } from '../../sim/index.ts';
 import { notEvaluated } from './component-verdicts.ts';
 import type { Access } from './read-histories.ts';
 
@@ -20,29 +17,23 @@ export function sessionVerdict(
   reads: readonly Access[],
   writes: readonly Access[],
 ): Verdict {
-  const byValue = groupBy(writes, ({ key, value }) => `${key}\n${String(value)}`);
-  const writesOf = ({ key, value }: Access): readonly Access[] => byValue.get(`${key}\n${String(value)}`) ?? [];
-  const sentAt = (access: Access): Micros => writesOf(access)[0]?.from ?? -Infinity;
-  const sessionOf = ({ op, key }: Access): string =>
-    op === undefined
-      ? ''
-      : `${closedLoops.some(({ id }) => id === clientNodeOf(op)) ? op.client : clientNodeOf(op)}\n${key}`;
-  const ended = (guarantee === 'monotonic reads' ? reads : writes)
-    .filter(({ to }) => to < Infinity)
-    .sort((a, b) => b.to - a.to);
-  /** The newest value that each session has written or read, for each key. */
-  const newest = new Map<string, Access>();
-  let checked = 0;
-  for (const read of reads.toSorted((a, b) => a.from - b.from)) {
-    while ((ended.at(-1)?.to ?? Infinity) < read.from) {
-      const access = ended.pop() as Access;
-      const known = newest.get(sessionOf(access));
-      if (sentAt(access) > (known === undefined ? -Infinity : sentAt(known))) newest.set(sessionOf(access), access);
-    }
-    const earlier = newest.get(sessionOf(read));
-    if (earlier === undefined) continue;
-    checked++;
-    if (writesOf(read).some(({ to }) => to >= sentAt(earlier))) continue;
+  const sessionOf = ({ op }: Access): string => {
+    if (op === undefined) return '';
+    return closedLoops.some(({ id }) => id === clientNodeOf(op)) ? op.client : clientNodeOf(op);
+  };
+  const accesses = [...reads, ...writes].map((access) => ({
+    access,
+    session: sessionOf(access),
+    key: access.key,
+    invoked: access.from,
+    completed: access.to,
+    read: access.f === 'read' ? String(access.value) : undefined,
+    written: access.f === 'write' ? String(access.value) : undefined,
+  }));
+  const { checked, older } = checkSessionReads(accesses, guarantee, 'real time');
+  if (older !== undefined) {
+    const read = older.read.access;
+    const earlier = older.newer.access;
     const sentence = `${read.caller} read ${read.key}=${String(read.value)} at ${instantText(read.from)}, although its session had ${earlier.f === 'read' ? 'read' : 'written'} the newer value ${String(earlier.value)} by ${instantText(earlier.to)}`;
     const operations = [earlier, read].flatMap(({ op }) => op?.id ?? []);
     return {

@@ -95,6 +95,7 @@ export const KV_STORE: ComponentType = {
     STORE_DEDUPLICATION,
   ],
   storesValues: true,
+  isolatesUpdates: () => false,
   actions: [failOver],
   holding,
   optimism: storeOptimism,

@@ -10,7 +10,7 @@ import type { ComponentCheck } from '../framework/component-checks.ts';
 import type { ComponentType } from '../framework/component-type.ts';
 import { asNode, refOf, refOrRefs, refsOf } from '../framework/site.ts';
 import { pathTo, problemIf } from '../framework/validation.ts';
-import { ISOLATION } from './sql-database.ts';
+import { ISOLATION, singleShardProblems } from './sql-database.ts';
 
 const SOURCE = field('source', anyText, 'The SQL database to list.', {
   isRequired: true,
@@ -51,6 +51,8 @@ export const PAGINATOR: ComponentType = {
   validate(component, design) {
     const database = design.components.get(valueOf(component, SOURCE));
     if (database?.type.name !== 'sql database' || design.isUnparsed(database, ISOLATION)) return [];
+    const sharded = singleShardProblems(component, SOURCE, database.name, design);
+    if (sharded.length > 0) return sharded;
     const isReadCommitted = design.valuesOf(database, ISOLATION).every((level) => level === 'read committed');
     return problemIf(
       isReadCommitted && design.valuesOf(component, PAGINATION).includes('snapshot'),

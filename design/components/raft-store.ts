@@ -91,6 +91,7 @@ export const RAFT_STORE: ComponentType = {
   fields: [MEMBERS, SHARDS, SHARDING, ELECTION_TIMEOUT, HEARTBEAT, OPERATION_TIME, CORES],
   presets: [ETCD],
   storesValues: true,
+  isolatesUpdates: () => false,
   isConsensusGroup: true,
   usage: (store, { run }) => [
     {

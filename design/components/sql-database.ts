@@ -4,20 +4,28 @@ import { replicatedDatabase } from '../../models/isolation/replicated-database.t
 import { transactionalStore } from '../../models/isolation/transactional-store.ts';
 import { REPLICA_CHECKS } from '../framework/replica-checks.ts';
 import { storedRows } from '../observation/state-readers.ts';
-import { field, isSet, valueOf } from '../core/field.ts';
+import { field, isSet, valueOf, type Field } from '../core/field.ts';
 import { namedRecords, record } from '../core/record-types.ts';
 import { term } from '../core/terms.ts';
 import { count, oneOf, type ValueType } from '../core/value-types.ts';
-import { coresField, cpuOf, optionalServiceTimeField, serviceTimeField } from '../framework/standard-fields.ts';
+import {
+  coresField,
+  cpuOf,
+  optionalServiceTimeField,
+  serviceTimeField,
+  SHARDING,
+  SHARDS,
+} from '../framework/standard-fields.ts';
 import { IN_LEDGER, linearizabilityCheck } from '../framework/component-checks.ts';
 import { failOver } from '../framework/action-handlers.ts';
-import type { ComponentType } from '../framework/component-type.ts';
+import type { Component, ComponentType } from '../framework/component-type.ts';
 import { tableHolding } from '../framework/holdings.ts';
 import { REPLICAS, REPLICATION, replicationOptions, replicationProblems } from '../framework/replication.ts';
 import { retryHandlingOf, STORE_DEDUPLICATION, storeOptimism, withDeduplication } from '../framework/optimism.ts';
+import { preset } from '../framework/preset.ts';
 import { asNode, defined } from '../framework/site.ts';
 import { deadlineOptions } from '../framework/store-deadlines.ts';
-import { ENDPOINTS } from '../framework/validation.ts';
+import { ENDPOINTS, pathTo, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
 import { needsChangeFeed } from './outbox-relay.ts';
 
 /** More connections than any run opens. */
@@ -33,7 +41,7 @@ const connectionLimit: ValueType<number> = {
 export const ISOLATION = field(
   'isolation',
   oneOf('read committed', 'repeatable read', 'serializable'),
-  'The isolation level of transactions, as in PostgreSQL.',
+  'The isolation level of transactions, as in PostgreSQL. Above `read committed`, an unprotected `update` fails with `conflict` instead of losing a write.',
   { default: 'read committed', synonyms: ['isolation level'] },
 );
 const QUERY_CORES = coresField('The number of CPU cores of each node. Each core runs one query at a time.', 4);
@@ -54,12 +62,54 @@ const MAX_CONNECTIONS = field(
   { default: '100', key: 'connections' },
 );
 
+const MYSQL = preset({
+  name: 'mysql',
+  product: 'MySQL 8.4',
+  source: 'https://dev.mysql.com/doc/refman/8.4/en/server-system-variables.html',
+  values: [{ field: MAX_CONNECTIONS, text: '151', setting: 'max_connections' }],
+  differences: [
+    "Isolation levels and their default are PostgreSQL's, except that `repeatable read` allows lost updates, as in InnoDB.",
+  ],
+});
+
+function isolatesUpdates(database: Component): boolean {
+  const level = valueOf(database, ISOLATION);
+  return level === 'serializable' || (level === 'repeatable read' && database.preset !== MYSQL.name);
+}
+
+/** Reports a database with shards to a component whose transactions span several rows. `cause` is the field that needs them. */
+export function singleShardProblems(
+  user: Component,
+  cause: Field,
+  name: string,
+  design: Validation,
+): readonly Inconsistency[] {
+  const database = design.components.get(name);
+  return problemIf(
+    database !== undefined && design.valuesOf(database, SHARDS).some((shards) => shards > 1),
+    pathTo(user, cause),
+    `"${name}" has shards, and a transaction cannot span them; remove its \`shards\`, or use another database`,
+  );
+}
+
 export const SQL_DATABASE: ComponentType = {
   ...term('sql database', { key: 'database', synonyms: ['db', 'postgres', 'postgresql', 'mysql', 'mariadb'] }),
   description:
-    'A transactional database with MVCC, modelled on PostgreSQL. It supports primary-replica replication with failover and read replicas.',
-  fields: [ISOLATION, QUERY_CORES, QUERY_TIME, QUERIES, MAX_CONNECTIONS, ...REPLICATION, STORE_DEDUPLICATION],
+    'A transactional database with MVCC, modelled on PostgreSQL. It supports sharding, and primary-replica replication with failover and read replicas.',
+  fields: [
+    ISOLATION,
+    QUERY_CORES,
+    QUERY_TIME,
+    QUERIES,
+    MAX_CONNECTIONS,
+    SHARDS,
+    SHARDING,
+    ...REPLICATION,
+    STORE_DEDUPLICATION,
+  ],
+  presets: [MYSQL],
   storesValues: true,
+  isolatesUpdates,
   endpoints: (component) => Object.keys(valueOf(component, QUERIES) ?? {}),
   actions: [failOver],
   holding: (subject) => tableHolding(subject, subject.use({ storedRows }).storedRows),

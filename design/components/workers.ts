@@ -53,6 +53,7 @@ import {
   releaseStartupTime,
   surgeProblems,
 } from './release.ts';
+import { singleShardProblems } from './sql-database.ts';
 
 export const CONCURRENCY = concurrencyField('The number of jobs that each instance processes at the same time.', 1);
 export const SOURCE_QUEUE = field(
@@ -249,6 +250,8 @@ function validate(component: Component, design: Validation): readonly Inconsiste
   const path = pathTo(component, INBOX);
   if (!isSet(component, SOURCE_QUEUE) && !design.isUnparsed(component, SOURCE_QUEUE))
     return [{ path, message: 'workers with an inbox need messages; set `queue`' }];
+  const sharded = singleShardProblems(component, INBOX, onlyCall(component).to, design);
+  if (sharded.length > 0) return sharded;
   return problemIf(
     component.calls.length > 1 || takesLock(component),
     path,

@@ -193,9 +193,20 @@ export const CALL_AS = field(
   { absent: 'the operation of the request', synonyms: ['operation'], keywords: none(ABSENT) },
 );
 
+export const UPDATE = field(
+  'update',
+  oneOf(
+    term('unprotected', { synonyms: ['yes', 'true', 'no lock', 'without lock'] }),
+    term('lock', { synonyms: ['with lock', 'pessimistic', 'for update', 'select for update'] }),
+    term('version', { synonyms: ['with version', 'optimistic', 'compare and set', 'cas'] }),
+  ),
+  'Makes each write to a store read its key first (read-modify-write). `lock` locks the key until the write or the `timeout`. `version` rejects the write with `conflict` if the key has changed, and `retries` then read again.',
+  { absent: 'none', synonyms: ['read modify write'], keywords: OFF },
+);
+
 export const EXPECTED = field(
   'expected rejection',
-  oneOf('sold out', 'rate limited', 'queue full'),
+  oneOf('sold out', 'rate limited', 'queue full', 'conflict'),
   'A rejection by the callee that is a valid answer. It is not retried, and the request succeeds without its later calls.',
   { absent: 'none', synonyms: ['expect', 'expects'], keywords: none(ABSENT) },
 );
@@ -253,6 +264,7 @@ export const FAN_OUT_OPTIONS: readonly Field[] = [
   TIMES,
   CALL_ENDPOINT,
   CALL_AS,
+  UPDATE,
   EXPECTED,
   CALL_PARALLEL,
   ASYNC,

@@ -47,6 +47,7 @@ import {
   ROUTING,
   SHARE,
   TIMES,
+  UPDATE,
 } from './call-fields.ts';
 import { fallbackCallee, isStandby } from './resolved-calls.ts';
 import { timeoutField } from './standard-fields.ts';
@@ -320,12 +321,19 @@ const STATEFUL_OPTIONS: readonly Field[] = [
   EXPECTED,
 ];
 
+/** Returns how a call protects its read-modify-write, given the isolation level of its callee. */
+export function protectionOf(call: CallDesign, callee: Component): DownstreamCall['update'] {
+  const update = valueOf(call, UPDATE);
+  return update === 'unprotected' && callee.type.isolatesUpdates?.(callee) === true ? 'snapshot' : update;
+}
+
 function downstreamCall(call: CallDesign, calls: readonly CallDesign[], site: Site): DownstreamCall {
   const policies = policiesOf(call, site);
   const [endpoint, held] = [valueOf(call, CALL_ENDPOINT), valueOf(call, HOLDING)];
   const substitute = calls.find((other) => isStandby(other) && other.to === fallbackCallee(call, site.components));
   const optional = valueOf(call, OPTIONAL);
   const expected = valueOf(call, EXPECTED);
+  const update = protectionOf(call, site.components.get(call.to) as Component);
   return {
     target: refOrRefs(site, call.to),
     timeout: valueOf(call, CALL_TIMEOUT),
@@ -338,6 +346,8 @@ function downstreamCall(call: CallDesign, calls: readonly CallDesign[], site: Si
     ...defined({
       cancels: cancelsHedges(call, site) || undefined,
       reads: isSet(call, CALL_AS) || undefined,
+      update,
+      conflictRetry: update === 'version' && valueOf(call, RETRIES) > 0 ? backoffOf(call, site) : undefined,
       expects: expected && [expected.replace(' ', '-')],
       share: givenValue(call, SHARE),
       times: givenValue(call, TIMES),

@@ -4,6 +4,7 @@ import { forComponent, type ComponentScope } from '../checks/component-verdicts.
 import type { CopiedSource } from '../checks/copied-reads.ts';
 import { freshReads, type ReadSource } from '../checks/fresh-reads.ts';
 import { ledgerCheck } from '../checks/ledger-check.ts';
+import { noLostUpdates } from '../checks/lost-updates.ts';
 import type { RequestRoute } from '../checks/read-histories.ts';
 import type { SessionRule } from '../checks/session-reads.ts';
 import { isSet, valueOf, type Field } from '../core/field.ts';
@@ -134,16 +135,32 @@ function copiedSources(subject: Subject): readonly CopiedSource[] {
   ].filter(({ reads, endpoints }) => reads.length > 0 || endpoints !== undefined);
 }
 
+const readSourceOf = (subject: Subject): ReadSource => ({
+  name: componentName(subject.component),
+  nodes: nodesOfSubject(subject),
+  ...subject.component.type.checks?.['reads']?.source?.(subject),
+});
+
+/** The implementation of `updates`. */
+export const NO_LOST_UPDATES: ComponentCheck = {
+  build: (subject) =>
+    subject
+      .use({ noLostUpdates })
+      .noLostUpdates({
+        name: subject.name,
+        store: readSourceOf(subject),
+        ...nonEmpty({ copies: copiedSources(subject) }),
+      }),
+};
+
 /** Builds the check that reads are linearizable or have a session guarantee, for the store `only` or for all. */
 export function freshReadsOf(subject: Subject, only?: string, guarantee?: SessionRule['guarantee']): Check {
   const closedLoops = listedComponents(subject, (one) => one.type.clients?.isClosedLoop(one) === true).flatMap(
     ({ name }) => refsOf(subject, name),
   );
-  const stores = listedComponents(subject, ({ type }) => type.checks?.['reads'] !== undefined).map((component) => ({
-    name: componentName(component),
-    nodes: nodesOfSubject({ ...subject, component }),
-    ...component.type.checks?.['reads']?.source?.({ ...subject, component }),
-  }));
+  const stores = listedComponents(subject, ({ type }) => type.checks?.['reads'] !== undefined).map((component) =>
+    readSourceOf({ ...subject, component }),
+  );
   const routes = [...subject.components.values()].flatMap(
     (one) => one.type.clients?.endpoints(one).map((endpoint) => routeOf(subject, [one, endpoint], stores)) ?? [],
   );

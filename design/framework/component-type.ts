@@ -91,6 +91,8 @@ export interface ComponentType extends Term {
   readonly consumes?: Field<string | undefined>;
   /** It holds key-value data. Clients that wait for it send reads and writes. */
   readonly storesValues?: true;
+  /** Present if it has locks and conditional writes. Returns whether it also protects an `update` that asks for neither. */
+  isolatesUpdates?(component: Component): boolean;
   /** Each request has a side effect. Clients that wait for it, and for no store, send commands instead of reads and writes. */
   readonly hasEffects?: true;
   /** It responds as soon as it has stored a request, which other components process later. This implies `hasEffects`. */

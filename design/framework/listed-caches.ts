@@ -2,7 +2,7 @@
 import type { CallDesign } from '../core/design.ts';
 import { givenValue, isSet, valueOf } from '../core/field.ts';
 import { CACHE_TIMEOUT } from './cache-calls.ts';
-import { ASYNC, CALL_AS, CALL_PARALLEL } from './call-fields.ts';
+import { ASYNC, CALL_AS, CALL_PARALLEL, UPDATE } from './call-fields.ts';
 import { CALL_CACHE, CALL_FOR, CALL_OPTIONS, CALL_TIMEOUT, OPTIONAL } from './calls.ts';
 import type { Component } from './component-type.ts';
 import { resolvedCalls } from './resolved-calls.ts';
@@ -27,7 +27,7 @@ function cachedCalls(
     else if (
       cache !== undefined &&
       callee?.storesValues === true &&
-      (valueOf(call, CALL_FOR) !== 'writes' || isSet(call, CALL_AS))
+      (valueOf(call, CALL_FOR) !== 'writes' || isSet(call, CALL_AS) || isSet(call, UPDATE))
     ) {
       const followsLookup = !valueOf(call, CALL_PARALLEL) && !valueOf(call, ASYNC);
       if (followsLookup && (valueOf(call, CALL_CACHE) ?? cache.to) === cache.to) pairs.set(call, cache);

@@ -36,7 +36,7 @@ import {
   type LatencyTarget,
   type ValueType,
 } from '../core/value-types.ts';
-import { freshReadsOf, type ComponentCheck, type Subject } from '../framework/component-checks.ts';
+import { freshReadsOf, NO_LOST_UPDATES, type ComponentCheck, type Subject } from '../framework/component-checks.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
 import { componentName, type UseModels } from '../framework/site.ts';
 import { COMPONENT_TYPES, withType } from './component-types.ts';
@@ -137,6 +137,12 @@ const sessionGuarantee = (name: SessionRule['guarantee'], description: string): 
     hasOneVerdict: true,
   });
 
+/** The stores that can have replicas are those in which a write replaces the value of its key. */
+const ON_UPDATES: Traits = {
+  implementationFor: ({ checks }) => checks?.['convergence'] && NO_LOST_UPDATES,
+  hasOneVerdict: true,
+};
+
 const admittedLimit = phrase('a limit such as `at most 120/s`', `(?:at most |<=? ?)?(${RATE})`, ([text]) =>
   rateLimit.parse(text),
 );
@@ -210,6 +216,22 @@ export const CHECK_TYPES: readonly CheckType[] = [
     'Every write of a successful request reaches its stores, and they keep what they acknowledged (durability). A loss counts even if the key is written again.',
   ),
   guarantee(
+    'updates',
+    oneOf('never lost'),
+    'No request that reads a key and then writes it replaces a write that it has not seen, as in a double booking.',
+    ON_UPDATES,
+  ),
+  {
+    ...guarantee(
+      'lost updates',
+      oneOf(term('none', { synonyms: ['never'] })),
+      'The same as `updates: never lost`.',
+      ON_UPDATES,
+    ),
+    keywords: { off: ABSENT },
+    absent: 'off',
+  },
+  guarantee(
     'reads',
     staleness,
     'Every read returns the last acknowledged write (linearizability), or one that was the last within the limit, for clients and for the callers of each store or cache.',
@@ -226,7 +248,7 @@ export const CHECK_TYPES: readonly CheckType[] = [
   guarantee(
     'convergence',
     within,
-    'While no fault is active, the replicas of a key agree within this time (eventual consistency).',
+    'While no fault affects them, the replicas of a key agree within this time (eventual consistency).',
   ),
   guarantee(
     'primaries',

@@ -1,5 +1,5 @@
 /** Records the calls that carry data to a component, so that checks evaluate what it acknowledged, whatever the route. */
-import type { CallEvent, Micros, NodeRef, ObservedCall, RunView } from '../../sim/index.ts';
+import type { CallError, CallEvent, Micros, NodeRef, ObservedCall, RunView } from '../../sim/index.ts';
 import type { ComponentRequest } from '../../models/base/component-request.ts';
 
 /** One attempt of a caller. */
@@ -16,6 +16,8 @@ export interface ReceivedCall {
   /** The time at which the caller received a successful response, or `Infinity`. */
   acknowledgedAt: Micros;
   response: unknown;
+  /** Set if the call has definitely had no effect. */
+  isRejected?: true;
 }
 
 const DATA_MESSAGES: ReadonlySet<string> = new Set([
@@ -91,6 +93,7 @@ export const recordOf = ({ callerNode, life, to, message, payload }: ObservedCal
 
 export function noteEvent(record: ReceivedCall, event: CallEvent, at: Micros, response: unknown): void {
   if (event === 'replied') record.repliedAt = Math.min(at, record.repliedAt);
+  if (event === 'failed' && (response as CallError | undefined)?.definite === true) record.isRejected = true;
   if (event !== 'succeeded') return;
   record.acknowledgedAt = at;
   record.response = response;

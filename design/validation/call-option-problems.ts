@@ -2,7 +2,16 @@
 import type { CallDesign } from '../core/design.ts';
 import { isSet, valueOf, type Field } from '../core/field.ts';
 import { suggestName } from '../core/suggestions.ts';
-import { CALL_ENDPOINT, FALLBACK, HOLDING, POOL, POOL_TIMEOUT, PREFER, ROUTING } from '../framework/call-fields.ts';
+import {
+  CALL_ENDPOINT,
+  FALLBACK,
+  HOLDING,
+  POOL,
+  POOL_TIMEOUT,
+  PREFER,
+  ROUTING,
+  UPDATE,
+} from '../framework/call-fields.ts';
 import type { Component } from '../framework/component-type.ts';
 import { localityWarnings, missingLocation } from '../framework/locality.ts';
 import { isReplicaGroup, REPLICAS } from '../framework/replication.ts';
@@ -10,6 +19,7 @@ import { FALLBACK_WORDS } from '../framework/resolved-calls.ts';
 import { hasLocalSessions } from '../framework/server-fields.ts';
 import { SHARDS } from '../framework/standard-fields.ts';
 import { ENDPOINTS, pathToCall, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
+import { checkedTypeNames, supportsCheck } from '../language/check-types.ts';
 
 /** Returns an error message for one value of an option, or undefined if it is valid. */
 type Rule = (name: string, caller: Component, call: CallDesign, design: Validation) => string | undefined;
@@ -81,12 +91,22 @@ const preferError: Rule = (name, caller, { to }, design) => {
   return `"${to}" ${reason}; ${isSet(callee, REPLICAS) ? 'use `read from: nearest`' : 'remove `prefer`'}`;
 };
 
+const updateError: Rule = (protection, _caller, { to }, { components }) => {
+  const { type } = components.get(to) as Component;
+  if (!supportsCheck(type, 'updates'))
+    return `"${to}" has type ${type.name}; set \`update\` on a call to a ${checkedTypeNames('updates').join(' or ')}`;
+  return protection === 'unprotected' || type.isolatesUpdates !== undefined
+    ? undefined
+    : `"${to}" has type ${type.name}, which has no locks or conditional writes; use \`unprotected\`, or a store with a leader`;
+};
+
 const RULES: readonly (readonly [Field<string | undefined>, Rule])[] = [
   [FALLBACK, fallbackError],
   [HOLDING, holdingError],
   [CALL_ENDPOINT, endpointError],
   [ROUTING, routingError],
   [PREFER, preferError],
+  [UPDATE, updateError],
 ];
 
 export function callOptionProblems(caller: Component, call: CallDesign, design: Validation): readonly Inconsistency[] {

@@ -22,6 +22,7 @@ import {
   ROUTING,
   SHARE,
   TIMES,
+  UPDATE,
 } from '../framework/call-fields.ts';
 import {
   BACKOFF,
@@ -31,6 +32,7 @@ import {
   CALL_TIMEOUT,
   CONNECTIONS,
   OPTIONAL,
+  protectionOf,
   RETRIES,
 } from '../framework/calls.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
@@ -70,7 +72,11 @@ const onlyWrites = (caller: Component, call: CallDesign): boolean =>
   !isSet(call, CALL_AS) &&
   ([types.EVENT_HANDLER.key, types.LOG_PROCESSOR.key].includes(caller.type.key) ||
     (caller.type === types.WORKERS && !jobsRead(caller, call)));
-const sendsNoReads = ({ call, caller }: Use): boolean =>
+/** A transaction reads from the primary, whatever the call's options say. */
+const readsBeforeWriting = ({ call, callee }: Use): boolean =>
+  ['unprotected', 'version'].includes(protectionOf(call, callee) ?? '');
+const sendsNoReads = (use: Use): boolean => passesNoReads(use) && !readsBeforeWriting(use);
+const passesNoReads = ({ call, caller }: Use): boolean =>
   onlyWrites(caller, call) ||
   (valueOf(call, CALL_FOR) === 'writes' && !isSet(call, CALL_AS) && caller.type !== types.CLIENTS && !isStandby(call));
 
@@ -162,10 +168,28 @@ const OVERRIDDEN: readonly Rule[] = [
 /** Options that are not used. With its default value, such an option describes what happens anyway. */
 const REJECTS = { 'sold out': types.WAREHOUSE, 'rate limited': types.RATE_LIMITER, 'queue full': types.QUEUE };
 
+function canConflict(use: Use): boolean {
+  const calls = [use.call, ...reachedFrom(use, () => true).flatMap((one) => one.calls)];
+  return calls.some(
+    (call) => (protectionOf(call, use.all.get(call.to) ?? use.callee) ?? 'unprotected') !== 'unprotected',
+  );
+}
+
 const UNUSED: readonly Rule[] = [
+  {
+    options: [UPDATE],
+    when: ({ call }) => isSet(call, CALL_AS) || (valueOf(call, CALL_FOR) === 'reads' && !isStandby(call)),
+    because: 'this call sends no writes; remove `as` and `for`',
+  },
+  {
+    options: [EXPECTED],
+    when: (use) => valueOf(use.call, EXPECTED) === 'conflict' && !canConflict(use),
+    because: 'no write behind this call is conditional; set `update: version`',
+  },
   {
     options: [EXPECTED],
     when: (use) =>
+      valueOf(use.call, EXPECTED) !== 'conflict' &&
       !reaches(
         use,
         ({ type }) => type === REJECTS[valueOf(use.call, EXPECTED) as 'sold out'],

@@ -2,6 +2,7 @@
 import { expires } from '../components/cache.ts';
 import * as types from '../components/index.ts';
 import { releaseOf } from '../components/release.ts';
+import { UPDATE } from '../framework/call-fields.ts';
 import type { ComponentDesign, Design } from '../core/design.ts';
 import { givenValue, isSet, valueOf, type Field } from '../core/field.ts';
 import { findTerm } from '../core/terms.ts';
@@ -57,6 +58,7 @@ export const ONE_BACKEND =
 
 function runsTransactions(one: Component, { name }: Component): boolean {
   if (one.type === types.PAGINATOR) return settingOf(one, 'source') === name;
+  if (one.calls.some((call) => call.to === name && isSet(call, UPDATE))) return true;
   const hasInbox = one.type === types.WORKERS && Boolean(settingOf(one, 'inbox'));
   const isOutbox = one.type === types.OUTBOX_SERVICE || one.type === types.OUTBOX_RELAY;
   return isCustom(one) || ((hasInbox || isOutbox) && one.calls.some(({ to }) => to === name));
@@ -141,7 +143,7 @@ const RULES: readonly Rule[] = [
     fields: ['isolation'],
     when: (database, all) => noneOf(all, (one) => runsTransactions(one, database)),
     because:
-      'each call reads or writes one key; only an outbox, workers with an `inbox` and a paginator run longer transactions',
+      'each call reads or writes one key; only a call with `update`, an outbox, workers with an `inbox` and a paginator run longer transactions',
   },
   {
     types: [types.KV_STORE],

@@ -7,7 +7,7 @@ import type { CallDesign, Design } from '../core/design.ts';
 import { isSet, valueOf } from '../core/field.ts';
 import { isDisabled } from '../core/special-values.ts';
 import { findTerm } from '../core/terms.ts';
-import { CALL_AS, CALL_ENDPOINT, POOL } from '../framework/call-fields.ts';
+import { CALL_AS, CALL_ENDPOINT, POOL, UPDATE } from '../framework/call-fields.ts';
 import { CALL_FOR, withoutIgnoredOptions } from '../framework/calls.ts';
 import type { Component } from '../framework/component-type.ts';
 import { resolvedCalls } from '../framework/resolved-calls.ts';
@@ -58,6 +58,13 @@ function unmadeCall(caller: Component, call: CallDesign, arrivals: readonly Arri
   if (wanted === undefined || own.length === 0 || own.some(({ kind }) => kind === wanted)) return [];
   const message = `is never made, because no ${wanted} arrive here; ${wanted === 'reads' ? 'replace `for` with `as: read`' : 'remove `for`'}, or change \`reads\` of the clients`;
   return flaw('ineffective-setting', pathToCall(caller, call), message);
+}
+
+function unusedUpdate(caller: Component, call: CallDesign, arrivals: readonly Arrival[]): Inconsistency | [] {
+  const own = arrivals.filter(({ endpoint }) => (call.endpoint ?? endpoint) === endpoint);
+  if (!isSet(call, UPDATE) || own.length === 0 || own.some(({ kind }) => kind === 'writes')) return [];
+  const message = 'has no effect, because no writes arrive here; set `reads` of the clients below 100%';
+  return flaw('ineffective-setting', `${pathToCall(caller, call)}.${UPDATE.key}`, message);
 }
 
 /** A server answers an endpoint that it lacks, without the calls that another backend would make for it. */
@@ -138,6 +145,7 @@ export function structureWarnings(design: Design, listed: Components): readonly 
     const own = arrivals.get(one) ?? [];
     return [
       one.calls.flatMap((call) => unmadeCall(one, call, own)),
+      one.calls.flatMap((call) => unusedUpdate(one, call, own)),
       one.type.picksOneCallee === true ? misroutedEndpoints(one, own, all).slice(0, 1) : [],
       one.type.sharesWork === true ? competingWorkers(one, routes) : [],
       one.type.storesValues === true ? oversizedPools(one, all) : [],

@@ -6,7 +6,7 @@
  * A request keeps its idempotency key across all hops and retries. Stores, queues and payment services use the key to
  * detect retries. Responses travel back through every component, so a store's guarantees can be checked at the client.
  */
-import type { Context, Flow } from '../../sim/index.ts';
+import type { Context, Flow, Micros } from '../../sim/index.ts';
 import type { ServiceRequest } from './service-protocol.ts';
 
 export interface ComponentRequest extends ServiceRequest {
@@ -22,6 +22,14 @@ export interface ComponentRequest extends ServiceRequest {
    * The fencing token of the lock that the caller holds. A store with fencing rejects the tokens of earlier holders.
    */
   readonly token?: number;
+  /** For the write of a read-modify-write, the value that was read. */
+  readonly previous?: unknown;
+  /** Makes a write conditional: the store rejects it with `conflict` unless the key still has the value `previous`. */
+  readonly ifUnchanged?: true;
+  /** Makes a read lock its key, for at most this long after it arrives. */
+  readonly lockFor?: Micros;
+  /** The lock that a write holds, and releases. */
+  readonly lock?: number;
 }
 
 /** Returns an id that all attempts of a request share, if it has one. */
@@ -34,6 +42,8 @@ export interface ComponentResponse {
   readonly value?: unknown;
   /** Set if the request got an expected rejection, such as "sold out". That is a valid answer, but the request was not carried out. */
   readonly declined?: true;
+  /** The lock that a read with `lockFor` has taken. */
+  readonly lock?: number;
 }
 
 export interface ComponentProtocol {
@@ -42,6 +52,9 @@ export interface ComponentProtocol {
 
 /** The value of a hit for a key that the server has never been given, or has dropped since. */
 export const UNKNOWN_VALUE = '(cached)';
+
+/** The rejection of a conditional write whose key has changed. */
+export const CONFLICT = 'conflict';
 
 /** The output of a declined write in the history. */
 export const DECLINED = 'declined';

@@ -36,6 +36,7 @@ import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../
 import type { ScanProtocol } from './scan-protocol.ts';
 import { deadlineOf, workBefore, type DeadlineOptions } from '../storage/deadline-work.ts';
 import type { KvFound, KvProtocol } from '../storage/kv-protocol.ts';
+import { conflictOn, isConflict, withKeyLock } from '../storage/key-locks.ts';
 import { isNew, memoryFrom, rememberRequest, type Memory } from '../storage/request-memory.ts';
 import {
   committed,
@@ -217,7 +218,7 @@ export function engineStore<S extends EngineState>(
         }),
     },
     optionalFlows: {
-      ask: (asked, ctx) => store.ask(asked, ctx),
+      ask: (asked, ctx) => withKeyLock(asked, () => store.ask(asked, ctx), ctx),
       scan: (range, ctx) =>
         store.read('scan', ctx, (host) => ({
           rows: engine.scan(host, rowsWithin(range)).map(([row, value]) => [row.slice(1), found(value).value] as const),
@@ -386,9 +387,11 @@ export class EngineServer<S extends EngineState> {
       const read = yield* this.read('get', ctx, (host) => found(this.engine.get(host, rowOf(key))), deadline);
       return { by, value: read.found ? read.value : null };
     }
-    const put = (): Written<ComponentResponse> => {
+    const put = (host: EngineHost<S>): Written<ComponentResponse> => {
       const { memory, asked: before } = ctx.state;
       if (!isNew(memory, asked, { key, fencing: this.fencing }, ctx)) return { reply: { by }, changes: [] };
+      if (asked.ifUnchanged && isConflict(asked, found(this.engine.get(host, rowOf(key))).value))
+        throw conflictOn(key, ctx);
       const changes: EngineChange[] = [[rowOf(key), { value }]];
       const note: AskedRow = {
         key,

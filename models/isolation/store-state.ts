@@ -1,5 +1,6 @@
 /** The state of a transactional store. */
 import type { Context, Micros } from '../../sim/index.ts';
+import type { LockingState } from '../storage/key-locks.ts';
 import type { CommitRecord } from './store-protocol.ts';
 import type { IsolationState } from './table-state.ts';
 import type { StatementOutcome } from './transaction-table.ts';
@@ -14,7 +15,7 @@ export interface Session {
   at: Micros;
 }
 
-export interface TransactionalStoreState {
+export interface TransactionalStoreState extends LockingState {
   /** The name of this incarnation of the node, used as the prefix of transaction ids. */
   life: string;
   table: IsolationState;

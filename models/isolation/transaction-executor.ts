@@ -18,6 +18,7 @@ import {
 import type { ComponentResponse, ComponentRequest } from '../base/component-request.ts';
 import { signalWithin } from '../base/wait-for-signal.ts';
 import { deadlineOf, workBefore, type DeadlineOptions } from '../storage/deadline-work.ts';
+import { conflictOn, isConflict, withKeyLock } from '../storage/key-locks.ts';
 import { postgres, type IsolationRules } from './levels.ts';
 import type { RowStatement } from './statement.ts';
 import type { InTransaction, RowsResponse } from './store-protocol.ts';
@@ -202,15 +203,9 @@ export class TransactionExecutor {
     ctx: StoreContext,
   ): Flow {
     const { maxConnections } = this;
-    const { connections } = ctx.state;
-    if (
-      maxConnections !== undefined &&
-      connections?.has(id) !== true &&
-      (connections?.size ?? 0) + ctx.connections.idle >= maxConnections
-    ) {
+    if (ctx.state.connections?.has(id) !== true && this.isFull(ctx)) {
       ctx.update((state) => this.abort(state, transaction, ctx));
-      ctx.count('too-many-connections');
-      throw reject('too-many-connections', `all ${maxConnections} connections of ${ctx.self.id} are in use`);
+      throw this.tooManyConnections(ctx);
     }
     const mark = (isRunning: boolean): void => {
       if (maxConnections !== undefined)
@@ -229,6 +224,17 @@ export class TransactionExecutor {
     } finally {
       mark(false);
     }
+  }
+
+  /** A request that waits for the lock of its key holds a connection. */
+  private isFull({ state, connections }: StoreContext): boolean {
+    if (this.maxConnections === undefined) return false;
+    return (state.connections?.size ?? 0) + (state.keyLocks?.waiting ?? 0) + connections.idle >= this.maxConnections;
+  }
+
+  private tooManyConnections(ctx: StoreContext): CallError {
+    ctx.count('too-many-connections');
+    return reject('too-many-connections', `all ${this.maxConnections} connections of ${ctx.self.id} are in use`);
   }
 
   private disconnect(id: number | undefined, ctx: StoreContext): void {
@@ -324,11 +330,17 @@ export class TransactionExecutor {
     }
   }
 
+  *ask(asked: ComponentRequest, ctx: StoreContext): Flow<ComponentResponse> {
+    if (ctx.state.keyLocks !== undefined && asked.lock === undefined && this.isFull(ctx))
+      throw this.tooManyConnections(ctx);
+    return yield* withKeyLock(asked, () => this.autoCommit(asked, ctx), ctx);
+  }
+
   /**
    * Runs a generic request as its own transaction, and retries it if it is aborted. The idempotency key is inserted as
    * a row in the same transaction.
    */
-  *ask(asked: ComponentRequest, ctx: StoreContext): Flow<ComponentResponse> {
+  private *autoCommit(asked: ComponentRequest, ctx: StoreContext): Flow<ComponentResponse> {
     const { op, operation = '', key = operation, value = operation } = asked;
     const deadline = deadlineOf(asked, this.dropExpired, ctx);
     const time = this.endpointTimes.get(asked.endpoint);
@@ -337,6 +349,9 @@ export class TransactionExecutor {
     for (let attempt = 1, age: number | undefined; ; attempt++) {
       const begun = ctx.update((state) => this.begin(state, age, ctx));
       age = begun.age;
+      // The holder of a lock has its connection already.
+      if (asked.lock !== undefined)
+        ctx.update((state) => void state.connections?.set(numberOf(state, begun.transaction) as number, false));
       let seq = 0;
       const next = (): InTransaction => ({ transaction: begun.transaction, seq: ++seq });
       try {
@@ -350,6 +365,11 @@ export class TransactionExecutor {
           (yield* this.execute(next(), { op: 'insert', key: name, value: true }, ctx, true, deadline, time)).rows
             .length > 0;
         if (isNew) yield* this.execute(next(), { op: 'write', key, value }, ctx, operation === '', deadline, time);
+        // The write has locked the row, so its committed version cannot change any more.
+        if (isNew && isConflict(asked, ctx.state.table.rows.get(key)?.at(-1)?.value)) {
+          ctx.update((state) => this.abort(state, begun.transaction, ctx));
+          throw conflictOn(key, ctx);
+        }
         yield* this.commit(next(), ctx, true);
         return { by };
       } catch (error) {

@@ -1,6 +1,7 @@
 /** The client requests for sessions and updates (paper §8, dissertation §6.3). */
 import { reject, type Flow } from '../../sim/index.ts';
 import type { Command, UpdateReply } from '../replication/command.ts';
+import { requireExpected } from '../replication/component-requests.ts';
 import { resultOf, isApplied, sessionName } from '../replication/session-machine.ts';
 import type { SessionOpened } from '../replication/session-store.ts';
 import { requireLeader } from '../replication/leadership.ts';
@@ -20,7 +21,14 @@ export function* open(settings: RaftSettings, ctx: RaftContext): Flow<SessionOpe
 /** Appends and replicates the command, and responds once it is applied. */
 export function* update(command: Command, settings: RaftSettings, ctx: RaftContext): Flow<UpdateReply> {
   requireLeader(ctx.state, ctx);
-  if (!isApplied(ctx.state.machine, command)) yield* committed({ kind: 'command', command }, settings, ctx);
+  const { machine, log, appliedIndex } = ctx.state;
+  if (isApplied(machine, command)) return resultOf(machine, command);
+  if (command.expected !== undefined) {
+    const unapplied = log.entries.slice(appliedIndex - log.base.index);
+    const pending = unapplied.flatMap(({ content }) => (content.kind === 'command' ? content.command : []));
+    requireExpected(command, machine, pending, ctx);
+  }
+  yield* committed({ kind: 'command', command }, settings, ctx);
   return resultOf(ctx.state.machine, command);
 }
 

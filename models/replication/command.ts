@@ -14,6 +14,8 @@ export type Command = Change & {
   readonly operation?: string;
   /** A fencing token. The update is not applied if the key has had one with a higher token. It requires `operation`. */
   readonly token?: number;
+  /** The leader rejects the update with `conflict`, and does not log it, unless its key has this value. */
+  readonly expected?: unknown;
 };
 
 /** An update that a client can request. */

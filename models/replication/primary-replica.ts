@@ -38,7 +38,7 @@ import {
 } from '../../sim/index.ts';
 import type { ComponentResponse, ComponentRequest } from '../base/component-request.ts';
 import { deadlineOf, workBefore } from '../storage/deadline-work.ts';
-import { serveComponentRequest, type StoreOperations } from './component-requests.ts';
+import { requireExpected, serveComponentRequest, type StoreOperations } from './component-requests.ts';
 import type { Command, ReadReply, ReadRequest, UpdateReply } from './command.ts';
 import { ownEntriesDurable } from './election.ts';
 import { appendToAll, shipNew } from './log-shipping.ts';
@@ -143,6 +143,10 @@ function* update(
     mustBePrimary(state, settings, ctx);
     mustBeWritable(state, settings, ctx);
     if (isApplied(state, command)) return undefined;
+    if (command.expected !== undefined) {
+      const pending = state.log.slice(state.commit).flatMap((one) => one.command ?? []);
+      requireExpected(command, state.store, pending, ctx);
+    }
     const index = appendCommand(state, command, ctx);
     shipNew(state, index, settings, ctx);
     return { term: state.term, index };

@@ -14,6 +14,8 @@ import type { CallFilter } from './call-filter.ts';
 
 export const PROPAGATIONS = ['always', 'when-known', 'never'] as const;
 
+export const UPDATES = ['unprotected', 'version', 'lock', 'snapshot'] as const;
+
 /** The connection pool of a call. */
 export interface PoolOptions {
   /** The number of connections, at least 1. */
@@ -69,6 +71,17 @@ export interface DownstreamCall {
    * @defaultValue `false`
    */
   readonly reads?: boolean;
+  /**
+   * Makes each write to a store a read-modify-write. With `version`, the write fails with `conflict` if the key has changed
+   * since the read. `snapshot` does that in one transaction on the primary, and `lock` also locks the key.
+   * @defaultValue A write does not read.
+   */
+  readonly update?: (typeof UPDATES)[number];
+  /**
+   * With `update: 'version'`, the retry policy for conflicts. Each retry reads again.
+   * @defaultValue No retries.
+   */
+  readonly conflictRetry?: RetryPolicy;
   /**
    * The resilience policies that wrap the call, outermost first. Each needs a unique name.
    * @defaultValue None.
@@ -167,6 +180,8 @@ export const CALL_OPTIONS: OptionFields<DownstreamCall> = {
   optional: true,
   expects: true,
   reads: true,
+  update: true,
+  conflictRetry: true,
   policies: true,
   propagates: true,
   cancels: true,

@@ -20,7 +20,14 @@ import { bulkhead } from '../resilience/bulkhead.ts';
 import { PolicyChain } from '../resilience/chain.ts';
 import type { Policy } from '../resilience/policy.ts';
 import { callFilter } from './call-filter.ts';
-import { CALL_OPTIONS, POOL_OPTIONS, PROPAGATIONS, type DownstreamCall, type PoolOptions } from './call-options.ts';
+import {
+  CALL_OPTIONS,
+  POOL_OPTIONS,
+  PROPAGATIONS,
+  UPDATES,
+  type DownstreamCall,
+  type PoolOptions,
+} from './call-options.ts';
 
 /** The connection pool of one target. */
 export interface Pool {
@@ -227,6 +234,7 @@ function targetsOf(call: DownstreamCall, where: string): readonly NodeRef[] {
       'a `retryPolicy` under `policies`, because the call has a `networkDelay`',
     );
   if (typeof call.async === 'string') oneOf(call.async, ['in-order'], `${where}.async`);
+  if (call.update !== undefined) oneOf(call.update, UPDATES, `${where}.update`);
   if (routing !== undefined) oneOf(routing, ROUTINGS, `${where}.routing`);
   return targets;
 }
@@ -250,6 +258,7 @@ const isPlain = ({
   holding,
   networkDelay,
   expects,
+  update,
 }: DownstreamCall): boolean =>
   !Array.isArray(target) &&
-  [policies, cancels, propagates, pool, holding, networkDelay, expects].every((option) => option === undefined);
+  [policies, cancels, propagates, pool, holding, networkDelay, expects, update].every((option) => option === undefined);

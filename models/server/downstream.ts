@@ -9,6 +9,7 @@ import type { Aside, AsideState } from '../cache/cache-aside-core.ts';
 import { preferringCall, type Preference } from '../client/routing.ts';
 import {
   asRead,
+  CONFLICT,
   declinedBy,
   identityOf,
   isDeclined,
@@ -23,6 +24,7 @@ import { targetedCall, type TargetedCall } from '../resilience/targeted-call.ts'
 import type { KvFound } from '../storage/kv-protocol.ts';
 import type { DownstreamCall } from './call-options.ts';
 import { compileCalls, type Call, type Pool } from './compiled-calls.ts';
+import { isTransaction, transactionOf, updateInTwoCalls } from './read-modify-write.ts';
 import type { Guard, Guarded } from './server-state.ts';
 import type { ServiceRequest } from '../base/service-protocol.ts';
 
@@ -187,13 +189,11 @@ export class Downstream<S extends Guarded> {
 
   /** Makes a call and returns its response, or undefined if the call is optional or is for a derived key. */
   private *flow(call: Call, request: Served, ctx: Context<S>): Flow<unknown> {
-    const { aside, held, optional, substitute, suffix } = call;
+    const { aside, optional, substitute, suffix } = call;
     const served = repeated(call, request);
-    const ask = (): Waitable<unknown> =>
-      held === undefined ? this.attempts(call, served, ctx) : this.holding(held, call, served, ctx);
     const listeners = (aside ?? call.chain) && ctx.announceCall(call.targets[0] as NodeRef);
     try {
-      const answer: unknown = yield* aside === undefined ? ask() : this.cached(call, aside, ask, served, ctx);
+      const answer: unknown = yield* this.perform(call, served, ctx);
       listeners?.forEach((tell) => tell(messageOf(call, served), passedOn(call, served, served.payload), answer));
       return optional === true || (suffix !== '' && !isDeclined(answer)) ? undefined : answer;
     } catch (error) {
@@ -206,6 +206,22 @@ export class Downstream<S extends Guarded> {
       announced(call, 'optional', served, ctx)?.forEach((tell) => tell(error.code));
       return undefined;
     }
+  }
+
+  private perform(call: Call, served: Served, ctx: Context<S>): Waitable<unknown> {
+    if (call.update === undefined || isTransaction(call) || !isWrite(served.payload))
+      return this.through(call.aside, call, served, ctx);
+    // Repeating the write cannot resolve a conflict, so the policies must not see it as a failure.
+    const inner = { ...call, expects: [CONFLICT] };
+    const make = (payload: ComponentRequest, usesCache: boolean): Waitable<unknown> =>
+      this.through(usesCache ? call.aside : undefined, inner, { ...served, payload }, ctx);
+    return updateInTwoCalls(call, served.payload as ComponentRequest, make, ctx);
+  }
+
+  private through(aside: Aside | undefined, call: Call, served: Served, ctx: Context<S>): Waitable<unknown> {
+    const ask = (): Waitable<unknown> =>
+      call.held === undefined ? this.attempts(call, served, ctx) : this.holding(call.held, call, served, ctx);
+    return aside === undefined ? ask() : this.cached(call, aside, ask, served, ctx);
   }
 
   private *fallBack(call: Call, first: CallError, served: Served, ctx: Context<S>): Flow<unknown> {
@@ -263,11 +279,12 @@ export class Downstream<S extends Guarded> {
         : targetedCall(ctx, to, now);
       return call.expects === undefined ? sent : expecting(call.expects, sent, ctx);
     };
-    const attempt =
+    const sendDelayed = (now: CallScope, to = target): Flow<unknown> =>
       call.delay === undefined
-        ? send
-        : (now: CallScope): Flow<unknown> =>
-            delayed(call, now.expires, (timeout) => send(now, { ...target, timeout }), ctx);
+        ? send(now, to)
+        : delayed(call, now.expires, (timeout) => send(now, { ...to, timeout }), ctx);
+    const attempt =
+      isTransaction(call) && isWrite(payload) ? transactionOf(call, target, sendDelayed, ctx) : sendDelayed;
     const { connections } = call;
     const pooled = connections && ((now: CallScope): Flow<unknown> => withConnection(connections, attempt, now, ctx));
     return yield* chain.run(pooled ?? attempt, scopeOf(served), ctx, placeOf, call.label);
@@ -358,14 +375,14 @@ const guardOf = (state: Guarded): Guard => state.guard as Guard;
 
 const PROBE: Served = { payload: { op: 'read', key: 'probe' } as ComponentRequest, expires: Infinity, asked: true };
 
+const isWrite = ({ op }: Partial<ComponentRequest>): boolean => op === 'write' || op === 'do';
+
 const scopeOf = ({ payload, expires }: Served): CallScope => ({
   expires,
   attempt: 0,
   priority: payload.priority ?? 0,
   key: payload.key ?? '',
-  ...((payload as Partial<ComponentRequest>).op === 'write' || (payload as Partial<ComponentRequest>).op === 'do'
-    ? { isWrite: true }
-    : { readOnly: true }),
+  ...(isWrite(payload) ? { isWrite: true } : { readOnly: true }),
 });
 
 const withConnection = <S extends Guarded>(

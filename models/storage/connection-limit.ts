@@ -51,6 +51,11 @@ export function connectionLimit<S, P extends ComponentProtocol>(options: Connect
   const flows = store.optionalFlows as Actor<S, ComponentProtocol>['optionalFlows'];
   const ask = flows?.ask;
   if (ask === undefined) throw new ConfigError('connectionLimit.store', store.role, 'a store that handles `ask`');
-  const limited: typeof flows = { ...flows, ask: (request, ctx) => onConnection(max, () => ask(request, ctx), ctx) };
+  const limited: typeof flows = {
+    ...flows,
+    // The holder of a lock has its connection already.
+    ask: (request, ctx) =>
+      request.lock === undefined ? onConnection(max, () => ask(request, ctx), ctx) : ask(request, ctx),
+  };
   return { ...store, optionalFlows: limited } as Actor<S, P>;
 }

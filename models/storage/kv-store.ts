@@ -41,6 +41,7 @@ import {
 } from '../../sim/index.ts';
 import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
 import { deadlineOf, workBefore, type DeadlineOptions } from './deadline-work.ts';
+import { conflictOn, isConflict, withKeyLock } from './key-locks.ts';
 import { isNew, memoryFrom, rememberRequest, recordOf, type Memory, type MemoryRecord } from './request-memory.ts';
 import type { KvFound, KvProtocol, KvValue } from './kv-protocol.ts';
 
@@ -165,7 +166,7 @@ export function kvStore(given: KvStoreOptions = {}): Actor<KvStoreState, KvStore
           return {};
         }),
     },
-    optionalFlows: { ask: (asked, ctx) => store.ask(asked, ctx) },
+    optionalFlows: { ask: (asked, ctx) => withKeyLock(asked, () => store.ask(asked, ctx), ctx) },
   });
 }
 
@@ -204,6 +205,7 @@ class KvTable {
     }
     const put = (state: KvStoreState): void => {
       if (!isNew(state.memory, asked, { key, fencing: this.fencing }, ctx)) return;
+      if (isConflict(asked, state.values.get(key))) throw conflictOn(key, ctx);
       const named = operation === '' ? {} : { operation };
       this.write(state, ctx, key, value, token === undefined ? named : { ...named, token });
     };

@@ -55,13 +55,24 @@ function resultTexts({ check, status, measured }: CheckResult, message: string):
   return isStatedIn(sentence, measured) ? [sentence] : [sentence, measurement];
 }
 
-/** The message of a check with scopes joins theirs. Whatever it adds to them comes last. */
-function scopeTexts({ check, message }: CheckResult, scopes: NonNullable<Verdict['scopes']>): readonly string[] {
+/**
+ * The message of a check with scopes joins theirs. Whatever it adds to them comes last. A scope with another status than
+ * the check is marked and listed after the others, unless its measurement shows that status.
+ */
+function scopeTexts(
+  { check, status, message }: CheckResult,
+  scopes: NonNullable<Verdict['scopes']>,
+): readonly string[] {
   const relevant = scopes.filter(({ irrelevant }) => irrelevant !== true);
   const added = scopes.reduce((rest, one) => rest.replace(`${one.scope}: ${one.message}`, ''), message);
+  const mark = (one: Verdict): string =>
+    one.status === status || one.measured !== undefined ? '' : ` (${one.status})`;
+  const listed = (relevant.length === 0 ? scopes : relevant).toSorted(
+    (a, b) => Number(mark(a) !== '') - Number(mark(b) !== ''),
+  );
   return [
-    ...(relevant.length === 0 ? scopes : relevant).flatMap((one) =>
-      resultTexts({ ...one, check }, one.message).map((text) => `${one.scope}: ${text}`),
+    ...listed.flatMap((one) =>
+      resultTexts({ ...one, check }, one.message).map((text) => `${one.scope}${mark(one)}: ${text}`),
     ),
     withUnits(added.replace(/^[;., ]+/, '')),
   ];

@@ -343,7 +343,7 @@ export function spanOf(planned: FaultSchedule, end: Micros, owedFrom?: Micros): 
     healedAt: healed === undefined ? undefined : (owedFrom ?? healed),
     recoveryFrom: recoveryFrom(planned, end),
     firstFaultAt: planned[0]?.at,
-    faults: planned.map((fault) => ({ at: fault.at, until: fault.at + (fault.for ?? end) })),
+    faults: planned.map((fault) => ({ at: fault.at, until: fault.at + (fault.for ?? end), fault })),
   };
 }
 

@@ -45,6 +45,13 @@ export class LinkTable {
     return this.rows[row + KEY] as number;
   }
 
+  /** Returns the two ends of each link. */
+  *ends(): Iterable<readonly [from: number, to: number]> {
+    const { rows } = this;
+    for (let row = 0; row < rows.length; row += WIDTH)
+      if (rows[row + FROM] !== 0) yield [(rows[row + FROM] as number) - 1, rows[row + TO] as number];
+  }
+
   private insert(row: number, from: number, to: number): number {
     this.size++;
     if (this.size * 2 > this.mask) {

@@ -63,7 +63,7 @@ export class Network {
   variedTiming: VariedTiming | undefined = undefined;
   private version = 0;
   private readonly keys: PairKeys;
-  private readonly table: LinkTable;
+  readonly table: LinkTable;
   /** Salts that `redraw` mixes into all keys. */
   private salt0 = 0;
   private salt1 = 0;

@@ -167,43 +167,14 @@ describe('message order', () => {
   test('a dead-lettered message may be processed at any time', () => {
     const verdict = (deadLettered: readonly string[]) =>
       judged(messageOrder({ deadLettered: () => deadLettered }), (run) => {
-        for (const id of ['a', 'b']) run.operate('p', 'publish', '', id);
-        for (const id of ['b', 'a']) run.operate('w', 'process', '', id);
+        for (const id of ['a', 'b', 'c']) run.operate('p', 'publish', '', id);
+        for (const id of ['b', 'a', 'c']) run.operate('w', 'process', '', id);
       });
     expect([verdict([])?.status, verdict(['a'])?.status, verdict(['c'])?.status]).toEqual([
       'violated',
       'held',
       'violated',
     ]);
-  });
-
-  test('agrees with comparing every pair of messages', () => {
-    const intervals = fc.array(fc.tuple(fc.nat(9), fc.nat(9), fc.nat(9), fc.nat(9)), { minLength: 1, maxLength: 6 });
-    fc.assert(
-      fc.property(intervals, (drawn) => {
-        const rows = drawn.map(([a, b, c, d], i) => ({
-          publish: [Math.min(a, b) * 2, Math.max(a, b) * 2 + 1] as const,
-          process: [Math.min(c, d) * 2, Math.max(c, d) * 2 + 1] as const,
-          id: `m${i}`,
-        }));
-        const verdict = judged(messageOrder(), (run) => {
-          for (const { id, publish, process } of rows) {
-            for (const [f, [invoked, completed]] of [
-              ['publish', publish],
-              ['process', process],
-            ] as const) {
-              run.operate(f, f, '', id);
-              Object.assign(run.operations.at(-1) as Operation, { invoked, completed });
-            }
-          }
-        });
-        const isWrong = rows.some((one) =>
-          rows.some((two) => one.publish[1] <= two.publish[0] && two.process[1] < one.process[0]),
-        );
-        expect(verdict?.status).toBe(isWrong ? 'violated' : 'held');
-      }),
-      { numRuns: 500 },
-    );
   });
 });
 

@@ -197,10 +197,25 @@ export function brutePram(operations: readonly Operation[]): boolean {
 const throughReads = (ops: readonly Operation[], a: Operation, b: Operation): boolean =>
   ops.some((middle) => inSession(a, middle) && inSession(middle, b));
 
+/** Returns whether a write, or the initial value, is older than a write of the same key, by trying every chain of writes. */
+function overwrittenIn({ ops, writerOf }: Known, realTime: boolean) {
+  const showsBefore = (a, b, precedes) => ops.some((op) => (op === a || writerOf.get(op) === a) && precedes(op, b));
+  const isDirect = (a, b) => a.key === b.key && (writerOf.get(b) === a || showsBefore(a, b, inSession));
+  const leadsTo = (a, b, left) =>
+    isDirect(a, b) || left.some((next, i) => isDirect(a, next) && leadsTo(next, b, left.toSpliced(i, 1)));
+  return (a, b) =>
+    a === undefined ||
+    leadsTo(a, b, ops.filter(writes)) ||
+    (realTime && showsBefore(a, b, (x, y) => x.completed < y.invoked));
+}
+
 /**
  * Checks the session guarantees from their definitions, for unique values. Returns undefined if a read has no writer.
  */
-export function bruteGuarantees(operations: readonly Operation[]): Record<string, boolean> | undefined {
+export function bruteGuarantees(
+  operations: readonly Operation[],
+  realTime = false,
+): Record<string, boolean> | undefined {
   const known = knownReads(operations);
   if (known === undefined) return undefined;
   const { ops, writerOf } = known;
@@ -212,7 +227,10 @@ export function bruteGuarantees(operations: readonly Operation[]): Record<string
   const stale = (r: Operation, version: Operation | undefined, key: string): boolean =>
     reads(r) && r.key === key && older(saw(r), version);
   const earlier = (r: Operation): Operation[] => own.filter((op) => inSession(op, r));
-  const readYourWrites = !own.some((r) => earlier(r).some((w) => writes(w) && stale(r, w, w.key)));
+  const isOverwritten = overwrittenIn(known, realTime);
+  const misses = (r: Operation, version: Operation | undefined): boolean =>
+    reads(r) && version?.key === r.key && isOverwritten(saw(r), version);
+  const readYourWrites = !own.some((r) => earlier(r).some((w) => writes(w) && misses(r, w)));
   const regresses = (r: Operation): boolean =>
     earlier(r).some(
       (a) =>
@@ -222,7 +240,7 @@ export function bruteGuarantees(operations: readonly Operation[]): Record<string
         earlier(r).some((b) => inSession(a, b) && reads(b) && b.key === r.key && saw(b) !== saw(a)),
     );
   const monotonicReads = !own.some(
-    (r) => reads(r) && (regresses(r) || earlier(r).some((a) => reads(a) && stale(r, saw(a), a.key))),
+    (r) => reads(r) && (regresses(r) || earlier(r).some((a) => reads(a) && misses(r, saw(a)))),
   );
   const fresh = (r: Operation): boolean =>
     reads(r) && !earlier(r).some((a) => reads(a) && a.key === r.key && saw(a) === saw(r));

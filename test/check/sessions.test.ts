@@ -63,7 +63,7 @@ describe('textbook histories', () => {
     [
       'an answer that replaced its question, seen first',
       'a w x 1, b r x 1, b w x 2, c r x 2, c r x 1',
-      ['sequential', 'causal', 'causal+', 'causal memory', 'writes follow reads'],
+      ['sequential', 'causal', 'causal+', 'causal memory', 'monotonic reads', 'writes follow reads'],
     ],
     [
       'a session’s writes to two keys seen out of order',
@@ -84,6 +84,11 @@ describe('textbook histories', () => {
       'a session that goes back to what it had read',
       'a w x 1, a w x 2, b r x 1, b r x 2, b r x 1',
       ['sequential', 'causal', 'causal+', 'causal memory', 'pram', 'monotonic reads'],
+    ],
+    [
+      'a session reads the value that it has replaced',
+      'b w x 1, a r x 1, a w x 2, a r x 1',
+      ['sequential', 'causal', 'causal+', 'causal memory', 'pram', 'read your writes'],
     ],
     ['two compare-and-sets of one value', 'a c x ->1, b c x ->2', ['sequential']],
     ['an indefinite write that takes effect late', 'a w x 1?, a w x 2, b r x 2, b r x 1', []],
@@ -188,7 +193,7 @@ describe('laws', () => {
     ['causal+', ['causal', 'read your writes', 'monotonic reads', 'monotonic writes', 'writes follow reads']],
     ['causal memory', ['causal', 'pram', 'writes follow reads']],
     ['causal', ['read your writes', 'monotonic writes', 'writes follow reads']],
-    ['pram', ['read your writes', 'monotonic reads', 'monotonic writes']],
+    ['pram', ['monotonic writes']],
   ];
 
   test('a stronger model implies the weaker ones @slow', () => {
@@ -262,6 +267,9 @@ describe('stores that satisfy or violate each model', () => {
       'causal',
       'causal+',
       'causal memory',
+      // A late write can replace one that depends on it, so a session sees an overwritten value.
+      'read your writes',
+      'monotonic reads',
       'writes follow reads',
     ]);
   });

@@ -1,14 +1,16 @@
 /** Checks a session guarantee against a whole history, and reports the operations that violate it. */
 import { clientText } from '../../history/client-groups.ts';
+import { ConfigError } from '../../base/errors.ts';
 import { checkOptions } from '../../base/options.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Edge, Witness } from '../core/verdict.ts';
 import type { ConsistencyResult } from './consistency-witness.ts';
 import { intervalText, observedText, operationText, operationWithInterval } from './format-operation.ts';
+import type { WriteOrder } from './older-reads.ts';
 import { brokenGuarantee } from './session-guarantees.ts';
 import type { BrokenGuarantee, SessionGuarantee } from './session-guarantees.ts';
-import { VERSION_OPTIONS, versionedHistory } from './session-versions.ts';
-import type { VersionedStep, VersionOptions } from './session-versions.ts';
+import { SESSION_READ_OPTIONS, VERSION_OPTIONS, versionedHistory } from './session-versions.ts';
+import type { SessionReadOptions, VersionedStep, VersionOptions } from './session-versions.ts';
 import { plural } from '../core/plural.ts';
 
 /**
@@ -18,9 +20,12 @@ import { plural } from '../core/plural.ts';
 export function checkGuarantee(
   operations: readonly Operation[],
   guarantee: SessionGuarantee,
-  options: VersionOptions = {},
+  options: SessionReadOptions = {},
 ): ConsistencyResult {
-  checkOptions(options, VERSION_OPTIONS, 'checkGuarantee');
+  const isAboutReads = guarantee === 'read your writes' || guarantee === 'monotonic reads';
+  if (isAboutReads) checkOptions(options, SESSION_READ_OPTIONS, 'checkGuarantee');
+  else checkOptions<VersionOptions>(options, VERSION_OPTIONS, 'checkGuarantee');
+  const order = writeOrderOf(options);
   const history = versionedHistory(operations, options);
   if (history.kind === 'ambiguous') return { status: 'undecided', message: history.reason, steps: 0 };
   if (history.kind === 'unexplained') {
@@ -32,21 +37,29 @@ export function checkGuarantee(
       steps: 0,
     };
   }
-  const broken = brokenGuarantee(history.steps, history.clients, guarantee);
+  const { steps, clients } = history;
+  const broken = brokenGuarantee(steps, clients, guarantee, order);
   if (broken === undefined) {
-    return {
-      status: 'held',
-      message: `${guarantee}: ${plural(history.steps.length, 'operation')} of ${plural(history.clients, 'session')}`,
-      steps: 0,
-    };
+    const summary = `${guarantee}: ${plural(steps.length, 'operation')} of ${plural(clients, 'session')}`;
+    const suspect = isAboutReads && order === 'causal' && brokenGuarantee(steps, clients, guarantee, 'real time');
+    const caveat = suspect
+      ? `, but only if the store may order a write before one that had already completed. With a single primary, this is a violation: ${sentenceOf(suspect, guarantee)}`
+      : '';
+    return { status: 'held', message: summary + caveat, steps: 0 };
   }
   const witness = witnessOf(broken, guarantee);
   return { status: 'violated', message: witness.sentence, steps: 0, witness };
 }
 
+function writeOrderOf({ version, realTime = false }: SessionReadOptions): WriteOrder {
+  if (version === undefined) return realTime ? 'real time' : 'causal';
+  if (realTime) throw new ConfigError('realTime', realTime, 'false, because `version` gives the order of the writes');
+  return 'numbered';
+}
+
 function witnessOf(broken: BrokenGuarantee, guarantee: SessionGuarantee): Witness {
-  const { culprit, newer, through, replacing } = broken;
-  const shown = new Set([culprit, newer, through, replacing].filter((step) => step !== undefined));
+  const { culprit, newer, through, proof = [] } = broken;
+  const shown = new Set([culprit, newer, through, ...proof].filter((step) => step !== undefined));
   for (const { source } of shown) if (source !== undefined) shown.add(source);
   const steps = [...shown].toSorted((a, b) => a.op.invoked - b.op.invoked);
   return {

@@ -1,21 +1,31 @@
 /** Scenario checks for eventual consistency and strong eventual consistency. */
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { canonicalJson } from '../../base/json.ts';
-import { durationText, instantText, parseDuration, type Duration } from '../../base/time.ts';
-import { undecided } from '../../base/undecided.ts';
+import { durationText, parseDuration, type Duration, type Micros } from '../../base/time.ts';
+import { undecided, unevaluated } from '../../base/undecided.ts';
+import { clientNodeOf } from '../../history/client-groups.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Check, NodeView, RunView } from '../core/check.ts';
 import { nodesOfRoles } from '../core/roles.ts';
 import { notEvaluated } from '../core/not-evaluated.ts';
 import { namesOf, noneNamed } from '../core/operation-names.ts';
+import type { Verdict } from '../core/verdict.ts';
 import type { ConsistencyResult } from './consistency-witness.ts';
 import { checkConvergence, StrongConvergence, type Elements, type ReplicaState } from './convergence.ts';
+import {
+  Contacts,
+  excusedPermanently,
+  isDown,
+  ReplicaFaults,
+  withUnobserved,
+  type ReplicaGroup,
+} from './replica-faults.ts';
 
 export interface ConvergesOptions {
-  /** Returns the states that must be equal at the end of the run, one per replica. Leave out replicas that are down. */
+  /** Returns the states that must be equal at the end of the run, one per replica. Name each after its node. */
   readonly states: (view: RunView) => Iterable<ReplicaState>;
   /**
-   * The time that replicas have to converge after the last fault has healed and the last operation has ended.
+   * The time that replicas have to converge after the last fault on them has healed and the last operation has ended.
    * @defaultValue `'1s'`
    */
   readonly within?: Duration;
@@ -41,46 +51,85 @@ const CONVERGES_OPTIONS: OptionFields<ConvergesOptions> = {
 
 /**
  * Checks eventual consistency: all replicas are in the same state at the end of the run. The result is undecided if the
- * run ends too early or a fault never heals.
+ * run ends too early, or if a permanent fault separates the replicas that differ. Faults on unrelated nodes are ignored.
  */
 export function converges(options: ConvergesOptions): Check {
   checkOptions(options, CONVERGES_OPTIONS, 'converges');
-  const { states, within = '1s', elements, name = 'the replicas converge' } = options;
+  const { within = '1s', name = 'the replicas converge' } = options;
   const rest = parseDuration(within, `${name}: within`);
   return {
     name,
     kind: 'eventually',
     promise: `all replicas are in the same state ${durationText(rest)} after the last fault and the last operation`,
-    begin: (view) => ({
-      finish() {
-        const base = { check: name, kind: 'eventually' } as const;
-        if (view.healedAt === undefined)
-          return { ...base, ...undecided('fault-never-heals', 'a fault never heals, so convergence is not required') };
-        const open = view.operations.filter(({ outcome }) => outcome === 'pending').length;
-        if (open > 0)
-          return {
-            ...base,
-            ...undecided(
-              'work-pending',
-              `${open} operations were still open at the end, so the system was not quiescent`,
-            ),
-          };
-        const busy = view.operations.reduce((latest, op) => Math.max(latest, op.completedAt), view.healedAt);
-        if (view.end < busy + rest) {
-          return {
-            ...base,
-            ...undecided(
-              'run-too-short',
-              `the run ended at ${instantText(view.end)}, less than ${durationText(rest)} after ${instantText(busy)}, when the last fault or operation ended`,
-            ),
-          };
-        }
-        const result = checkConvergence([...states(view)], view.operations, view.end, elements);
-        const misnamed = elements && misnamedChanges(elements, view.operations, result);
-        return misnamed === undefined ? { ...base, ...result } : notEvaluated({ name, kind: 'eventually' }, misnamed);
-      },
-    }),
+    begin: (view) => ({ finish: () => ({ check: name, kind: 'eventually', ...finalOutcome(options, rest, view) }) }),
   };
+}
+
+/**
+ * Infers the group of the replicas that a scenario names. Nodes that are connected to them other than through a client
+ * belong to it: as replicas if they have the same role, and otherwise as relays.
+ */
+function groupOf(names: readonly string[], contacts: Contacts, { nodes, operations }: RunView): ReplicaGroup {
+  const named = nodes.filter(({ id }) => names.includes(id));
+  if (named.length === 0 || named.length < names.length) return { replicas: nodes.map(({ id }) => id) };
+  const peers = new Set(nodes.filter((node) => named.some(({ role }) => role === node.role)).map(({ id }) => id));
+  const clients = new Set(operations.filter(({ background }) => background !== true).map(clientNodeOf));
+  const areClients = names.some((id) => clients.has(id));
+  const members = [...contacts.around(names, (id) => !clients.has(id) || (areClients && peers.has(id)))];
+  return { replicas: members.filter((id) => peers.has(id)), relays: members.filter((id) => !peers.has(id)) };
+}
+
+type Outcome = Omit<Verdict, 'check' | 'kind'>;
+
+function finalOutcome({ states, elements }: ConvergesOptions, within: Micros, view: RunView): Outcome {
+  const down = new Set(view.nodes.filter(({ status }) => isDown(status)).map(({ id }) => id));
+  let given: readonly ReplicaState[];
+  try {
+    given = [...states(view)];
+  } catch (error) {
+    // The function may assume that every node has a state.
+    if (view.healedAt !== undefined || down.size === 0) throw error;
+    return undecided('fault-never-heals', `the states cannot be read while ${[...down].join(', ')} is down`);
+  }
+  const running = given.filter((one) => !down.has(one?.replica) || view.faults.length === 0);
+  const result = checkConvergence(running, view.operations, view.end, elements);
+  const contacts = new Contacts(view);
+  const group = groupOf(
+    given.map(({ replica }) => replica),
+    contacts,
+    view,
+  );
+  const faults = new ReplicaFaults(view, contacts, group);
+  const connected = contacts.around(group.replicas);
+  const isRelated = (node: string): boolean => connected.has(node) || contacts.of(node).size === 0;
+  const operations = view.operations.filter((op) => isRelated(clientNodeOf(op)));
+  const open = operations.filter(({ outcome }) => outcome === 'pending').length;
+  if (open > 0)
+    return undecided('work-pending', `${open} operations were still open at the end, so the system was not quiescent`);
+  const from = operations.reduce((latest, op) => Math.max(latest, op.completedAt), 0);
+  const early = faults.endsEarly(within, from);
+  if (early !== undefined) return early;
+  if (faults.hasPermanent && result.witness?.facts?.['kind'] === 'diverged') {
+    const pair = differingPairs(running).find(
+      ([a, b]) => faults.overdueAt({ nodes: [a.replica, b.replica], from, until: view.end }, within) !== undefined,
+    );
+    return pair === undefined ? excusedPermanently('the replicas differ') : checkConvergence(pair, [], view.end);
+  }
+  const misnamed = elements && misnamedChanges(elements, view.operations, result);
+  if (misnamed !== undefined) return unevaluated(misnamed);
+  if (faults.hasPermanent && running.length < 2 && group.replicas.length > 1)
+    return excusedPermanently('fewer than two replicas can be compared');
+  if (result.status === 'held') return { ...result, message: withUnobserved(result.message, group.replicas, view) };
+  // The missing add or remove may be on a replica that is down.
+  const isMissing = ['lost', 'resurrected'].includes(String(result.witness?.facts?.['wrong']));
+  return isMissing && faults.hasPermanent && group.replicas.some((id) => down.has(id))
+    ? excusedPermanently(result.message)
+    : result;
+}
+
+function differingPairs(states: readonly ReplicaState[]): readonly (readonly [ReplicaState, ReplicaState])[] {
+  const texts = states.map(({ state }) => canonicalJson(state));
+  return states.flatMap((a, i) => states.flatMap((b, j) => (i < j && texts[i] !== texts[j] ? [[a, b] as const] : [])));
 }
 
 /** Returns a reason if clients add or remove elements under other names. Replicas that differ are a violation anyway. */

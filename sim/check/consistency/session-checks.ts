@@ -14,7 +14,12 @@ import { noneSucceeded, notEvaluated } from '../core/not-evaluated.ts';
 import { ignoredUpdates } from '../core/operation-names.ts';
 import type { ConsistencyResult } from './consistency-witness.ts';
 import { SESSION_OPTIONS, type SessionOptions } from './session-steps.ts';
-import { VERSION_OPTIONS, type VersionOptions } from './session-versions.ts';
+import {
+  SESSION_READ_OPTIONS,
+  VERSION_OPTIONS,
+  type SessionReadOptions,
+  type VersionOptions,
+} from './session-versions.ts';
 
 const CHECKED: readonly string[] = ['read', 'write', 'cas'];
 /** The operations that can reveal a violation. Writes alone cannot, unless they return version numbers. */
@@ -114,8 +119,8 @@ export function pram(options: SessionOptions = {}): Check {
  * Checks read-your-writes consistency: a session never reads a value older than its own latest write. It needs unique
  * values or the `version` option.
  */
-export function readYourWrites(options: VersionOptions = {}): Check {
-  checkOptions(options, VERSION_OPTIONS, 'readYourWrites');
+export function readYourWrites(options: SessionReadOptions = {}): Check {
+  checkOptions(options, SESSION_READ_OPTIONS, 'readYourWrites');
   return historyCheck(
     'read your writes',
     'a session never reads a value older than its own writes',
@@ -128,8 +133,8 @@ export function readYourWrites(options: VersionOptions = {}): Check {
  * Checks monotonic reads: a session never reads a value of a key that is older than one it has already read. It needs
  * unique values or the `version` option.
  */
-export function monotonicReads(options: VersionOptions = {}): Check {
-  checkOptions(options, VERSION_OPTIONS, 'monotonicReads');
+export function monotonicReads(options: SessionReadOptions = {}): Check {
+  checkOptions(options, SESSION_READ_OPTIONS, 'monotonicReads');
   return historyCheck(
     'monotonic reads',
     'a session never reads a value older than one it has already read',

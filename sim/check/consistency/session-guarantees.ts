@@ -3,10 +3,7 @@
  * Welch, "Session guarantees for weakly consistent replicated data", PDIS 1994). "Older" means known to be older: see
  * session-versions.ts.
  *
- * Read your writes: a read returns nothing older than its session's earlier writes to the key.
- *
- * Monotonic reads: a read returns nothing older than its session's earlier reads of the key, and never a version that
- * the session has already seen replaced.
+ * Read your writes and monotonic reads: see older-reads.ts.
  *
  * Monotonic writes: a session's writes become visible in order. After a client has read one of them, it never reads a
  * version of any key that is older than the writer's earlier writes to that key, nor an earlier write of that session
@@ -17,10 +14,11 @@
  * the writer had read before that write, nor the version that the write replaced. If the store has version numbers, the
  * write's must also exceed those that its session had read for the key.
  *
- * PRAM implies the first three guarantees, and causal memory implies all four. The check takes O(n × sessions × log n).
+ * Causal memory implies all four guarantees. The check takes O(n × sessions × log n).
  */
 import { LatestSeen } from './latest-seen.ts';
-import { isOlder, isSame } from './session-versions.ts';
+import { checkSessionReads, type ReadGuarantee, type WriteOrder } from './older-reads.ts';
+import { isOlder } from './session-versions.ts';
 import type { Version, VersionedStep } from './session-versions.ts';
 
 /** The name of one of the four session guarantees. */
@@ -34,11 +32,8 @@ export interface BrokenGuarantee {
   readonly culprit: VersionedStep;
   readonly newer: VersionedStep;
   readonly through?: VersionedStep;
-  /**
-   * The read which proves that `newer` replaced the culprit's version: here the session of `newer` had read that
-   * version.
-   */
-  readonly replacing?: VersionedStep;
+  /** The operations which prove that `newer` replaced the culprit's version. */
+  readonly proof?: readonly VersionedStep[];
 }
 
 /** Returns the first violation of the guarantee, if any. `steps` must be in invocation order. */
@@ -46,12 +41,12 @@ export function brokenGuarantee(
   steps: readonly VersionedStep[],
   clients: number,
   guarantee: SessionGuarantee,
+  order: WriteOrder,
 ): BrokenGuarantee | undefined {
   switch (guarantee) {
     case 'read your writes':
-      return staleBy(steps, clients, madeOf);
     case 'monotonic reads':
-      return staleBy(steps, clients, sawOf) ?? returned(steps, clients);
+      return olderRead(steps, guarantee, order);
     case 'monotonic writes':
       return shrinkingWrite(steps, clients, madeOf) ?? outOfOrder(steps, clients, madeOf, false);
     case 'writes follow reads':
@@ -64,38 +59,25 @@ type Aspect = (step: VersionedStep) => Version | undefined;
 const madeOf: Aspect = (step) => step.made;
 const sawOf: Aspect = (step) => step.saw;
 
-/** Finds a read that is older than a version that its own session had written or read before, depending on `aspect`. */
-function staleBy(steps: readonly VersionedStep[], clients: number, aspect: Aspect): BrokenGuarantee | undefined {
-  const before = LatestSeen.perClient(clients);
-  for (const step of steps) {
-    if (!step.definite) continue;
-    const own = before[step.client] as LatestSeen;
-    const newer = step.saw === undefined ? undefined : own.newerThan(step.key, step.saw, step.rank);
-    if (newer !== undefined) return { culprit: step, newer };
-    const version = aspect(step);
-    if (version !== undefined) own.note(step, version);
-  }
-  return undefined;
+function olderRead(
+  steps: readonly VersionedStep[],
+  guarantee: ReadGuarantee,
+  order: WriteOrder,
+): BrokenGuarantee | undefined {
+  const valueOf = (version: Version | undefined): string | number | undefined =>
+    version && (order === 'numbered' ? version.rank : `${version.line} ${version.rank}`);
+  const accesses = steps.map((step) => ({
+    step,
+    session: step.client,
+    key: step.key,
+    invoked: step.op.invoked,
+    completed: step.definite ? step.op.completed : Infinity,
+    read: valueOf(step.saw),
+    written: valueOf(step.made),
+  }));
+  const { older } = checkSessionReads(accesses, guarantee, order);
+  return older && { culprit: older.read.step, newer: older.newer.step, proof: older.proof.map(({ step }) => step) };
 }
-
-/** Finds a read of a version that its session had already seen replaced. */
-function returned(steps: readonly VersionedStep[], clients: number): BrokenGuarantee | undefined {
-  const latest = Array.from({ length: clients }, () => new Map<number, VersionedStep>());
-  const replaced = new Map<string, { readonly newer: VersionedStep; readonly replacing: VersionedStep }>();
-  for (const step of steps) {
-    if (step.saw === undefined || !step.definite) continue;
-    const known = replaced.get(nameOf(step, step.saw));
-    const last = latest[step.client]?.get(step.key);
-    if (last?.saw !== undefined && !isSame(last.saw, step.saw)) {
-      if (known !== undefined) return { culprit: step, ...known };
-      replaced.set(nameOf(last, last.saw), { newer: step, replacing: last });
-    }
-    latest[step.client]?.set(step.key, step);
-  }
-  return undefined;
-}
-
-const nameOf = (step: VersionedStep, { line, rank }: Version): string => `${step.client} ${step.key} ${line} ${rank}`;
 
 /**
  * Finds a write whose version number is lower than one that its session had written or read for the key. It applies
@@ -179,7 +161,7 @@ function outOfOrderRead(
     if (!reads && step.source?.client === client && isOlder(saw, write.made))
       return { culprit: step, newer: write, through };
     const before = reads ? writer.with(step.key, saw, write.rank) : undefined;
-    if (before !== undefined) return { culprit: step, newer: write, through, replacing: before };
+    if (before !== undefined) return { culprit: step, newer: write, through, proof: [before] };
   }
   return undefined;
 }

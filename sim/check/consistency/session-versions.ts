@@ -22,6 +22,17 @@ export interface VersionOptions extends SessionOptions {
 
 export const VERSION_OPTIONS: OptionFields<VersionOptions> = { ...SESSION_OPTIONS, version: true };
 
+/** The options of read your writes and monotonic reads. */
+export interface SessionReadOptions extends VersionOptions {
+  /**
+   * Whether the store orders writes in real time, as a single primary does and as YAML designs assume.
+   * @defaultValue `false`: a value is older than a write only if the write depends on it causally.
+   */
+  readonly realTime?: boolean;
+}
+
+export const SESSION_READ_OPTIONS: OptionFields<SessionReadOptions> = { ...VERSION_OPTIONS, realTime: true };
+
 /** A version of a key. */
 export interface Version {
   /**
@@ -59,8 +70,6 @@ export type VersionedHistory =
 /** Whether `a` is known to be an older version of the key than `b`. */
 export const isOlder = (a: Version, b: Version): boolean =>
   a.line === INITIAL_LINE ? b.line !== INITIAL_LINE : a.line === b.line && a.settled && a.rank < b.rank;
-
-export const isSame = (a: Version, b: Version): boolean => a.line === b.line && a.rank === b.rank;
 
 export function versionedHistory(operations: readonly Operation[], options: VersionOptions): VersionedHistory {
   const sessions = sessionsOf(operations, options);

@@ -143,6 +143,11 @@ class WorldView implements RunView {
     });
   }
 
+  usedLinks(): readonly (readonly [string, string])[] {
+    const { network, nodes } = this.world;
+    return Array.from(network.table.ends(), ([from, to]) => [(nodes[from] as Node).id, (nodes[to] as Node).id]);
+  }
+
   measurements(): RunMeasurements {
     return measureRun(this.world);
   }

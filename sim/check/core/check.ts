@@ -1,6 +1,7 @@
 /** The interface of a check: it observes a run and returns a verdict at the end. */
 import type { DiskView } from '../../world/disk.ts';
 import type { Micros } from '../../base/time.ts';
+import type { Fault } from '../../faults/core/fault.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { UnsentRequests } from './unsent-requests.ts';
 import type { Metrics } from '../../metrics/metrics.ts';
@@ -49,7 +50,12 @@ export interface RunView {
   readonly operations: readonly Operation[];
   readonly metrics: Metrics;
   /** The active interval of each fault, sorted by start time. A permanent fault is active until the end of the run. */
-  readonly faults: readonly { readonly at: Micros; readonly until: Micros }[];
+  readonly faults: readonly { readonly at: Micros; readonly until: Micros; readonly fault?: Fault }[];
+  /**
+   * Returns the sender and the receiver of each link on which a message has been sent.
+   * @internal
+   */
+  usedLinks?(): readonly (readonly [string, string])[];
   /**
    * Returns the requests that were due but never sent, because their client waited longer than `longest` for an earlier
    * response (coordinated omission). Pass `among` to consider only those operations.

@@ -1,19 +1,16 @@
 /**
  * Checks first-in, first-out (FIFO) delivery within an ordering group, such as a producer, a key or a partition.
  *
- * Only the first time that a message is processed counts, because a redelivery may arrive at any time. Producers must
- * record `publish` operations and consumers `process` operations, each with the message id as input. The check takes
- * O(n log n).
+ * Producers must record `publish` operations and consumers `process` operations, each with the message id as input.
+ * overtaken-message.ts has the definition.
  */
-import { clientText } from '../../history/client-groups.ts';
-import { appendTo } from '../../base/collections.ts';
+import { groupBy } from '../../base/collections.ts';
 import { checkOptions, renamedTo, type OptionFields } from '../../base/options.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Check, RunView } from '../core/check.ts';
-import { notEvaluated } from '../core/not-evaluated.ts';
 import { messageIdOf as idOf, misnamedPublishes, nameList, requestBehind } from '../core/operation-names.ts';
 import type { Verdict } from '../core/verdict.ts';
-import { plural } from '../core/plural.ts';
+import { checkMessageOrder, type Publication } from './overtaken-message.ts';
 
 export interface MessageOrderOptions {
   /**
@@ -59,11 +56,6 @@ const MESSAGE_ORDER_OPTIONS: OptionFields<MessageOrderOptions> = {
   name: true,
 };
 
-interface Message {
-  readonly publish: Operation;
-  readonly process: Operation;
-}
-
 /**
  * Checks FIFO message order: no message is processed before one that was published earlier in the same ordering group.
  */
@@ -77,41 +69,26 @@ export function messageOrder(given: MessageOrderOptions = {}): Check {
   } = options;
   const published = nameList(options.published ?? 'publish', 'messageOrder.published');
   const verdict = (view: RunView): Verdict => {
-    const base = { check: name, kind: 'history' } as const;
-    const aside = new Set([...deadLettered(view)].flatMap((id) => [id, requestBehind(id)]));
-    const kept = (publish: Operation): string | undefined =>
-      aside.has(idOf(publish)) ? undefined : orderingKey(publish);
-    const lanes = lanesOf(view.operations, published, kept, subscriber);
-    let compared = 0;
-    for (const [which, messages] of lanes) {
-      compared += messages.length;
-      const found = overtaken(messages);
-      if (found === undefined) continue;
-      const { first, second } = found;
-      const sentence =
-        `${idOf(second.publish)} was published after ${idOf(first.publish)} (${which}), but ${clientText(second.process)} had processed it ` +
-        `before ${clientText(first.process)} started on the earlier message`;
-      const operations = [first.publish, second.publish, second.process, first.process].map(({ id }) => id);
-      const witness = {
-        sentence,
-        at: first.process.completedAt,
-        operations,
-        mandatory: operations,
-        facts: { lane: which },
-      };
-      return { ...base, status: 'violated', message: sentence, witness };
-    }
-    if (compared === 0) {
-      const whose = subscriber === undefined ? '' : ` for ${subscriber}`;
-      const misnamed = misnamedPublishes(published, view.operations);
-      const why = `no message was published and processed${whose}`;
-      return notEvaluated({ name, kind: 'history' }, misnamed === undefined ? why : `${why}: ${misnamed}`);
-    }
-    return {
-      ...base,
-      status: 'held',
-      message: `${plural(compared, 'message')} in ${plural(lanes.size, 'ordering group')}`,
-    };
+    const exempt = new Set([...deadLettered(view)].flatMap((id) => [id, requestBehind(id)]));
+    const publishes = view.operations.filter(({ f }) => published.includes(f));
+    const attempts = groupBy(publishes, idOf);
+    const publicationOf = (publish: Operation): Publication => ({
+      id: idOf(publish),
+      group: exempt.has(idOf(publish)) ? undefined : orderingKey(publish),
+      sent: publish.invoked,
+      acknowledged: publish.outcome === 'ok' ? publish.completed : Infinity,
+      operation: publish.id,
+    });
+    const outcome = checkMessageOrder(
+      view.operations.filter(({ f, key }) => f === 'process' && key === (subscriber ?? key)),
+      // A queue without deduplication derives the message id from that of the request.
+      (job) => (attempts.get(idOf(job)) ?? attempts.get(requestBehind(idOf(job))) ?? []).map(publicationOf),
+    );
+    const result = { check: name, kind: 'history', ...outcome } as const;
+    if (outcome.status !== 'undecided') return result;
+    const why = subscriber === undefined ? outcome.message : `${outcome.message} for ${subscriber}`;
+    const misnamed = misnamedPublishes(published, view.operations);
+    return { ...result, message: misnamed === undefined ? why : `${why}: ${misnamed}` };
   };
   return {
     name,
@@ -119,50 +96,4 @@ export function messageOrder(given: MessageOrderOptions = {}): Check {
     promise: 'no message overtakes one that was published before it',
     begin: (view) => ({ finish: () => verdict(view) }),
   };
-}
-
-/** Returns the messages that were both acknowledged and processed, by ordering group and in publication order. */
-function lanesOf(
-  operations: readonly Operation[],
-  published: readonly string[],
-  lane: (publish: Operation) => string | undefined,
-  subscriber: string | undefined,
-): Map<string, Message[]> {
-  const processed = new Map<string, Operation>();
-  for (const op of operations) {
-    if (op.f !== 'process' || op.outcome !== 'ok' || (subscriber !== undefined && op.key !== subscriber)) continue;
-    const known = processed.get(idOf(op));
-    if (known === undefined || op.completed < known.completed) processed.set(idOf(op), op);
-  }
-  // A queue without deduplication derives the message id from that of the request.
-  const derived = new Map([...processed.values()].toReversed().map((op) => [requestBehind(idOf(op)), op]));
-  const lanes = new Map<string, Message[]>();
-  for (const publish of operations) {
-    if (!published.includes(publish.f) || publish.outcome !== 'ok') continue;
-    const process = processed.get(idOf(publish)) ?? derived.get(idOf(publish));
-    const which = lane(publish);
-    if (process === undefined || which === undefined) continue;
-    appendTo(lanes, which, { publish, process });
-  }
-  return lanes;
-}
-
-/**
- * Finds two messages of which the later one was definitely processed first. It sweeps in publication order and tracks,
- * among earlier messages, the one whose processing started last.
- */
-function overtaken(messages: readonly Message[]): { readonly first: Message; readonly second: Message } | undefined {
-  const byEnd = messages.toSorted((a, b) => a.publish.completed - b.publish.completed);
-  const byBegin = messages.toSorted((a, b) => a.publish.invoked - b.publish.invoked);
-  let next = 0;
-  let last: Message | undefined;
-  for (const second of byBegin) {
-    for (; next < byEnd.length; next++) {
-      const earlier = byEnd[next] as Message;
-      if (earlier.publish.completed > second.publish.invoked) break;
-      if (last === undefined || earlier.process.invoked > last.process.invoked) last = earlier;
-    }
-    if (last !== undefined && second.process.completed < last.process.invoked) return { first: last, second };
-  }
-  return undefined;
 }

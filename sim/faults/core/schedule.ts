@@ -91,7 +91,8 @@ export function recoveryFrom(planned: FaultSchedule, end: Micros): Micros | unde
   return healed === undefined ? undefined : Math.max(healed, permanent.at(-1)?.at ?? 0);
 }
 
-function overAt(fault: Fault): Micros | undefined {
+/** Returns the time at which a fault heals, or undefined if it is permanent. */
+export function overAt(fault: Fault): Micros | undefined {
   if (fault.kind === 'rolling-restart') return fault.at + (fault.nodes.length - 1) * fault.stagger;
   if (isTransient(fault.kind)) return fault.at;
   if (fault.for === undefined) return undefined;

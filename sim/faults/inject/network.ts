@@ -8,6 +8,7 @@ import type { Condition, Disturbance } from '../../world/link.ts';
 import type { Node } from '../../world/node.ts';
 import { closeSockets, resetSockets } from '../../world/process.ts';
 import type { FaultOf } from '../core/fault.ts';
+import { acrossGroups, acrossPairs, between, clogged } from '../core/reach.ts';
 import type { ActiveFault } from './active-fault.ts';
 
 type Applies = Condition['applies'];
@@ -23,31 +24,6 @@ function impose(force: ActiveFault, disturbance: Disturbance, applies: Applies):
 }
 
 const DROP: Disturbance = { kind: 'drop' };
-
-/** Selects the links between nodes in different groups. Nodes that are in no group are not affected. */
-function acrossGroups(groups: FaultOf<'partition'>['groups']): Applies {
-  const groupOf = new Map<string, number>();
-  for (const [i, group] of groups.entries()) for (const name of group) groupOf.set(name, i);
-  const rest = groupOf.get('*');
-  const side = (node: Node): number | undefined => groupOf.get(node.id) ?? rest;
-  return (from, to) => {
-    const a = side(from);
-    const b = side(to);
-    return a !== undefined && b !== undefined && a !== b;
-  };
-}
-
-/** Selects the links from one set of nodes to another. */
-function between(from: '*' | readonly string[], to: '*' | readonly string[]): Applies {
-  const sources = from === '*' ? undefined : new Set(from);
-  const sinks = to === '*' ? undefined : new Set(to);
-  return (a, b) => (sources === undefined || sources.has(a.id)) && (sinks === undefined || sinks.has(b.id));
-}
-
-function acrossPairs(pairs: FaultOf<'partition-partial'>['pairs']): Applies {
-  const cut = new Set(pairs.flatMap(([a, b]) => [`${a}\n${b}`, `${b}\n${a}`]));
-  return (from, to) => cut.has(`${from.id}\n${to.id}`);
-}
 
 /** Partitions these nodes from all others. They can still reach each other. */
 export function isolateNodes(force: ActiveFault, nodes: readonly Node[]): void {
@@ -166,10 +142,4 @@ function shareWires({ node, bytesPerSecond }: FaultOf<'node-bandwidth'>, force: 
   const wire = (): Disturbance => ({ kind: 'shared-bandwidth', wire: { bytesPerSecond, busyUntil: 0 } });
   impose(force, wire(), (from) => from.id === node);
   impose(force, wire(), (_, to) => to.id === node);
-}
-
-function clogged(fault: FaultOf<'clog'>): Applies {
-  if (fault.nodes === undefined) return between(fault.from ?? '*', fault.to ?? '*');
-  const nodes = new Set(fault.nodes);
-  return (from, to) => nodes.has(from.id) || nodes.has(to.id);
 }

@@ -65,12 +65,19 @@ function queued(b: RouteBuilder): void {
   clients(b, { rate: '25/s', reads: '0%' });
 }
 
+function updated(b: RouteBuilder): void {
+  b.add('sql database', { isolation: b.pick('repeatable read', 'serializable'), 'service time': '10ms' }, 'target');
+  clients(b, { keys: 1, calls: b.add('server', { calls: { target: { update: 'unprotected', retries: 3 } } }) });
+}
+
 const STALE = { 'replication lag': '500ms', 'read from': 'any' };
 
 export const CERTAIN_PLANNERS = {
   'read your writes': certain('always', replicated, STALE),
   'monotonic reads': certain('always', replicated, STALE),
   convergence: certain('within 300ms', replicated, { 'replication lag': '800ms' }),
+  updates: certain('never lost', updated, { isolation: 'read committed' }),
+  'lost updates': certain('none', updated, { isolation: 'read committed' }),
   primaries: certain('at most one', divided, { 'failover policy': 'no majority' }),
   'rate limit': certain('kept', limited, { counters: 'local' }),
   'message order': certain('per key', queued, { ordered: 'no' }),

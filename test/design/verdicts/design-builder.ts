@@ -118,6 +118,10 @@ export class Builder {
         return { [cache]: { as: 'read' } };
       },
       () => {
+        const database = this.addExactly('database', { shards: 2, sharding: 'range' });
+        return { [database]: { for: 'writes', update: this.pick('unprotected', 'lock') } };
+      },
+      () => {
         const pooled = plain();
         return { [pooled]: { pool: 5 }, [plain()]: { holding: pooled } };
       },

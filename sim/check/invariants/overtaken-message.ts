@@ -1,0 +1,64 @@
+/**
+ * The definition of message order, for scenarios and YAML designs. Within an ordering group, a message must be processed
+ * before each message that was first sent after its first acknowledgement. A message is processed when its first
+ * successful job completes, so a redelivery does not count. A message whose publication timed out can overtake another,
+ * but cannot be overtaken, because it may arrive late. The check takes O(n log n).
+ */
+import { unevaluated } from '../../base/undecided.ts';
+import { instantText } from '../../base/time.ts';
+import type { Operation } from '../../history/operation.ts';
+import { plural } from '../core/plural.ts';
+import type { Verdict } from '../core/verdict.ts';
+
+/** One attempt to publish a message. Its two times need only be comparable with those of other attempts. */
+export interface Publication {
+  readonly id: string;
+  /** Undefined if the message may be processed in any order. */
+  readonly group: string | undefined;
+  readonly sent: number;
+  /** `Infinity` without an acknowledgement. */
+  readonly acknowledged: number;
+  /** The id of its operation, if it is in the history. */
+  readonly operation?: number;
+}
+
+interface Processed {
+  readonly publication: Publication;
+  readonly job: Operation;
+}
+
+type Outcome = Omit<Verdict, 'check' | 'kind'>;
+
+function overtaken(earlier: Processed, later: Processed): Outcome {
+  const { id, group } = earlier.publication;
+  const at = earlier.job.completedAt;
+  const sentence = `the message ${id} for ${group} was processed at ${instantText(at)}, after ${later.publication.id}, which was published later`;
+  const publishes = [earlier, later].flatMap(({ publication }) => publication.operation ?? []);
+  const operations = [...publishes, later.job.id, earlier.job.id];
+  const witness = { sentence, at, operations, mandatory: operations, facts: { lane: group } };
+  return { status: 'violated', message: sentence, witness };
+}
+
+/** `attemptsOf` returns the attempts to publish the message of a job, in the order in which they were sent. */
+export function checkMessageOrder(
+  jobs: readonly Operation[],
+  attemptsOf: (job: Operation) => readonly Publication[],
+): Outcome {
+  /** By group, the processed message that was sent last. */
+  const latest = new Map<string, Processed>();
+  const done = new Set<string>();
+  for (const job of jobs.filter(({ outcome }) => outcome === 'ok').sort((a, b) => a.completed - b.completed)) {
+    const attempts = attemptsOf(job);
+    const [first] = attempts;
+    if (first?.group === undefined || done.has(first.id)) continue;
+    done.add(first.id);
+    const later = latest.get(first.group);
+    const publication = later && attempts.find(({ acknowledged }) => acknowledged < later.publication.sent);
+    if (later !== undefined && publication !== undefined) return overtaken({ publication, job }, later);
+    if (later === undefined || later.publication.sent < first.sent)
+      latest.set(first.group, { publication: first, job });
+  }
+  if (done.size === 0) return unevaluated('no message was published and processed');
+  if (done.size === latest.size) return unevaluated('no two processed messages had the same ordering key');
+  return { status: 'held', message: `${done.size} messages in ${plural(latest.size, 'ordering group')}` };
+}
