@@ -78,6 +78,8 @@ const SERVICE_CALL: OptionFields<ServiceCall> = {
   optional: true,
   expects: true,
   reads: true,
+  update: true,
+  conflictRetry: true,
   policies: true,
   propagates: true,
   cancels: true,

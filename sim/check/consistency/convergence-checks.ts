@@ -106,7 +106,7 @@ function finalOutcome({ states, elements }: ConvergesOptions, within: Micros, vi
   const open = operations.filter(({ outcome }) => outcome === 'pending').length;
   if (open > 0)
     return undecided('work-pending', `${open} operations were still open at the end, so the system was not quiescent`);
-  const from = operations.reduce((latest, op) => Math.max(latest, op.completedAt), 0);
+  const from = operations.reduce((latest, op) => Math.max(latest, op.completedAt), faults.settledAt);
   const early = faults.endsEarly(within, from);
   if (early !== undefined) return early;
   if (faults.hasPermanent && result.witness?.facts?.['kind'] === 'diverged') {
