@@ -2,7 +2,6 @@
 import { Behaviour } from '../sim/base/behaviour.ts';
 import { warning, type Warning } from '../sim/base/warning.ts';
 import { ConfigError, defineScenario, holds, violates, type Scenario } from '../sim/index.ts';
-import type { World } from '../sim/world/world.ts';
 import { buildAudits } from './audits/index.ts';
 import { asLegacy } from './core/legacy.ts';
 import { withoutAliases } from './core/stored-design.ts';
@@ -46,7 +45,7 @@ export function scenarioOf(parsed: Design, custom: Readonly<Record<string, Custo
     recovery: false,
     ...(seed === undefined ? {} : { seed }),
     build({ world, params: given, duration }) {
-      const isOld = (world as World).behaviour <= Behaviour.v0_6;
+      const isOld = 'behaviour' in world && Number(world.behaviour) <= Behaviour.v0_6;
       const effective = isOld ? asLegacy(withParams(design, given)) : withParams(design, given);
       world.links(networkOf(effective));
       const site = buildNodes(effective, { world, duration, custom, use: (models) => models });

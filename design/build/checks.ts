@@ -9,12 +9,14 @@ import {
 } from '../../sim/index.ts';
 import { limitFor, objectiveText, type Objective } from '../../sim/slo/metric-limit.ts';
 import { metricSlo } from '../checks/metric-slo.ts';
+import { forFaultsOn } from '../checks/related-faults.ts';
 import { withWorkRecovery } from '../checks/work-recovery.ts';
 import type { Design, Values } from '../core/design.ts';
 import { DEFAULT_SCOPE, splitScope, targetsOf } from '../../sim/slo/scoped-target.ts';
-import { percentileName } from '../../sim/slo/slo-targets.ts';
+import { delayTargets, percentileName } from '../../sim/slo/slo-targets.ts';
 import type { LatencyTarget } from '../core/value-types.ts';
 import { valueOf } from '../core/field.ts';
+import { isLegacy } from '../core/legacy.ts';
 import { ASYNC } from '../framework/call-fields.ts';
 import {
   attributed,
@@ -25,6 +27,7 @@ import {
   type Subject,
 } from '../framework/component-checks.ts';
 import type { Component } from '../framework/component-type.ts';
+import { operatorName } from '../framework/replication.ts';
 import { Routes } from '../framework/routes.ts';
 import { componentName, defined, refsOf, type Topology } from '../framework/site.ts';
 import {
@@ -41,10 +44,13 @@ import { isAsWritten, withParams } from '../language/overrides.ts';
 import { subscriptionOf } from '../language/slo-checks.ts';
 import type { RequestLedger } from '../ledger/request-ledger.ts';
 import { disturbancesOf } from './disturbances.ts';
+import { subsystemsOf } from './subsystems.ts';
 
 interface Context extends CheckContext {
   readonly ledger: RequestLedger;
   readonly disturbances: readonly PlannedDisturbance[];
+  /** The independent parts of the design. Empty for a legacy design. */
+  readonly subsystems: readonly (readonly Component[])[];
 }
 
 /** It changes the check in place, because `convert` recognises the result of a model by its identity. */
@@ -65,22 +71,23 @@ function forEachPercentile(target: unknown, { use }: Topology, buildOne: (target
   return use({ forEachScope }).forEachScope(Object.fromEntries(checks));
 }
 
-function build(check: string, subject: Subject, group?: string): Check {
-  const { buildForWriters } = checkTypeOf(check);
+function build(check: string, subject: Subject & Context, group?: string): Check {
+  const { buildForWriters, target: syntax } = checkTypeOf(check);
   const built = forEachPercentile(subject.target, subject, (target) =>
     subject.clients !== undefined && buildForWriters !== undefined
       ? buildForWriters({ ...subject, target })
       : implementation(check, subject).build({ ...subject, target }),
   );
-  return attributed(subject, { ...implementation(check, subject).traffic?.(subject), ...defined({ group }) }, built);
+  const own = syntax === delayTargets ? withOwnFaults(subject.component, built, subject) : built;
+  return attributed(subject, { ...implementation(check, subject).traffic?.(subject), ...defined({ group }) }, own);
 }
 
 /** Leaves out the components that a check covers only if it names them. */
-const applicable = (check: string, subjects: readonly Subject[]): readonly Subject[] =>
+const applicable = <S extends Subject>(check: string, subjects: readonly S[]): readonly S[] =>
   subjects.filter((subject) => implementation(check, subject).isOptIn?.(subject) !== true);
 
 /** Returns one check that evaluates each of `subjects` separately. */
-function combined(check: string, subjects: readonly Subject[], { use }: Topology): Check {
+function combined(check: string, subjects: readonly (Subject & Context)[], { use }: Topology): Check {
   const { buildForAll } = checkTypeOf(check);
   if (buildForAll !== undefined && subjects.length > 0) return buildForAll(subjects[0] as Subject);
   const checks = subjects.map((subject) => [componentName(subject.component), build(check, subject)] as const);
@@ -105,18 +112,47 @@ function withWork(name: string, target: unknown, check: Check, context: Context,
   );
 }
 
+const nodesOf = (components: readonly Component[], topology: Topology): readonly NodeRef[] =>
+  components.flatMap((one) => [...refsOf(topology, one.name), ...refsOf(topology, operatorName(one))]);
+
+/** Hides the faults that cannot affect a component from one of its SLOs. */
+function withOwnFaults(component: Component, check: Check, context: Context): Check {
+  const subsystem = context.subsystems.find((one) => one.includes(component));
+  if (subsystem === undefined || context.subsystems.length === 1) return check;
+  return context.use({ forFaultsOn }).forFaultsOn(nodesOf(subsystem, context), check);
+}
+
+const isClientGroup = ({ type }: Component): boolean => type.clients !== undefined;
+
+/** Checks each client group separately, together with the work that is owed. */
+function forAllClients(name: string, target: unknown, check: Check, context: Context): Check {
+  const use = context.use({ forClients, forEachClient, forEachScope });
+  const groups = componentsFor(name, context);
+  const { subsystems } = context;
+  // Work without any clients belongs to no scope.
+  if (subsystems.length < 2 || subsystems.some((one) => one.some(defersWork) && !one.some(isClientGroup)))
+    return withWork(name, target, use.forEachClient(nodesOf(groups, context), check), context);
+  const checks = groups.map((group) => {
+    const subsystem = subsystems.find((one) => one.includes(group)) ?? [];
+    const senders = nodesOf(
+      subsystem.filter((one) => one === group || !isClientGroup(one)),
+      context,
+    );
+    const own = withWork(name, target, use.forClients(refsOf(context, group.name), check), context, senders);
+    return [group.name, withOwnFaults(group, own, context)] as const;
+  });
+  return use.forEachScope(Object.fromEntries(checks));
+}
+
 /** `named` are the scopes that have their own targets. */
 function unscopedChecks(name: string, target: unknown, named: readonly string[], context: Context): readonly Check[] {
   const { buildForClients } = checkTypeOf(name);
   const components = componentsFor(name, context);
   if (buildForClients !== undefined) {
-    const clients = components.flatMap((one) => refsOf(context, one.name));
     const check = forEachPercentile(target, context, (one) =>
       buildForClients(name, one, context.use, context.disturbances),
     );
-    return [
-      declared(withWork(name, target, context.use({ forEachClient }).forEachClient(clients, check), context), name),
-    ];
+    return [declared(forAllClients(name, target, check, context), name)];
   }
   // Repros store these titles, so they must not change.
   const isSingle = hasOneTitle(name, components);
@@ -136,14 +172,15 @@ function scopedCheck(check: string, scope: string, target: unknown, context: Con
   const named = [...context.components.values()].find((one) => componentName(one) === owner) as Component;
   if (callees !== undefined && measuresCalls(named.type, check))
     return forEachPercentile(target, context, (one) =>
-      callees.build({ ...context, name, component: named, endpoint, target: one }),
+      withOwnFaults(named, callees.build({ ...context, name, component: named, endpoint, target: one }), context),
     );
   if (buildForClients !== undefined) {
     const clientCheck = forEachPercentile(target, context, (one) =>
       buildForClients(name, one, context.use, context.disturbances),
     );
     const clients = refsOf(context, scope);
-    return withWork(check, target, context.use({ forClients }).forClients(clients, clientCheck), context, clients);
+    const own = withWork(check, target, context.use({ forClients }).forClients(clients, clientCheck), context, clients);
+    return withOwnFaults(named, own, context);
   }
   if (named.type.clients === undefined) return build(check, { ...context, name, component: named, target });
   const subjects = componentsFor(check, context).map((component) => ({
@@ -168,7 +205,8 @@ function metricsCheck(scope: string, limits: readonly Objective[], { use }: Topo
 
 export function buildChecks({ checks, run }: Design, topology: Topology, ledger: RequestLedger): readonly Check[] {
   const disturbances = disturbancesOf(topology, run);
-  const context = { ...topology, routes: new Routes(topology.components), ledger, disturbances };
+  const subsystems = [...topology.components.values()].some(isLegacy) ? [] : subsystemsOf(topology);
+  const context = { ...topology, routes: new Routes(topology.components), ledger, disturbances, subsystems };
   return checks.flatMap(({ name, value }) => {
     const targets = targetsOf(value);
     if (name === METRICS.key)

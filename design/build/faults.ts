@@ -34,6 +34,17 @@ function engineStep(given: unknown, nodesNamed: NodesNamed): Values | undefined 
   return { ...step, node: nodes(step.node), peer: nodes(step.peer) };
 }
 
+/** The name of a product stands for its machines. So does that of a neutral type, in a fault that erases a disk. */
+function onMachines(fault: FaultDesign, components: Topology['components']): FaultDesign {
+  if (!['nodes', 'together'].includes(faultTypeOf(fault).target)) return fault;
+  const on = fault.on.flat().map((name) => {
+    const one = components.get(name);
+    if (one?.type.companions === undefined) return name;
+    return one.preset !== undefined || ['destroy', 'wipe'].includes(fault.kind) ? (hostOf(one) ?? name) : name;
+  });
+  return on.every((name, i) => name === fault.on[i]) ? fault : { ...fault, on: [...new Set(on)] };
+}
+
 /** Puts hosted nodes on the side of a partition that has all their machines, unless the fault names them. */
 function withHosted(fault: FaultDesign, components: Topology['components']): FaultDesign {
   if (faultTypeOf(fault).target !== 'sides') return fault;
@@ -55,7 +66,7 @@ export function buildFaults(design: Design, { components }: Topology): readonly 
     const defaults = defined(Object.fromEntries(faultTypeOf(fault).fields.map(({ key, fallback }) => [key, fallback])));
     const fields = engineFields(kind, { ...defaults, ...values });
     const steps = { after: engineStep(values['after'], nodesNamed), until: engineStep(values['until'], nodesNamed) };
-    return targetsOf(withHosted(fault, components), nodesNamed).map((target, nth) => {
+    return targetsOf(withHosted(onMachines(fault, components), components), nodesNamed).map((target, nth) => {
       // Each instance of a component gets a fault of its own.
       const id = nth === 0 || values['id'] === undefined ? values['id'] : `${String(values['id'])}:${nth + 1}`;
       try {

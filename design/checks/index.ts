@@ -53,3 +53,4 @@ export { onePrimary, type OnePrimaryOptions } from './one-primary.ts';
 export { replicaConvergence, type ReplicaConvergenceOptions } from './replica-convergence.ts';
 export { quorumValues, raftLog } from '../observation/replica-readers.ts';
 export { concurrentWrites, type ConcurrentWritesOptions } from './concurrent-writes.ts';
+export { forFaultsOn } from './related-faults.ts';

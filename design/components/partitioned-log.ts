@@ -143,7 +143,7 @@ export const PARTITIONED_LOG: ComponentType = {
       isOptIn: (subject) => holdsOnlyDeadLetters(subject.component, subject),
     },
   },
-  optimism: ({ preset }) => (preset === undefined ? deduplicates(DEDUPLICATION, EFFECT_CHECKS) : undefined),
+  optimism: () => deduplicates(DEDUPLICATION, EFFECT_CHECKS),
   // As in Kafka, a producer pipelines its batches over one connection to each broker, which keeps them in order.
   multiplexes: ({ name }) => [`${name}.brokers`],
   build: (log, site) =>

@@ -15,6 +15,8 @@ import {
 } from '../../sim/index.ts';
 import { partiesOf, waitingIn, type BacklogSource, type QueueBacklog } from './backlog.ts';
 import { jobsFrom, type Entry } from './entry.ts';
+import { Contacts } from '../../sim/check/consistency/replica-faults.ts';
+import { faultsOn } from '../observation/fault-span.ts';
 import { stuckPartition } from './group-statuses.ts';
 import { keyOfSource, type WorkStatus } from './work-statuses.ts';
 
@@ -152,8 +154,9 @@ export class BacklogRisks {
     if (failed.length === 0 || deadLetters !== undefined) return undefined;
     const recent = this.finishedJobs(source).slice(-RECENT_JOBS);
     const rate = recent.filter(({ outcome }) => outcome !== 'ok').length / recent.length;
+    const connected = [...new Contacts(this.view).around([node.id])].map((id) => ({ id }));
     // While a fault lasts, a message that has failed because of it fails again.
-    const chance = this.view.healedAt === undefined && rate > 0 ? 1 : rate;
+    const chance = faultsOn(connected, this.view).healedAt === undefined && rate > 0 ? 1 : rate;
     const risks = failed.map(({ failedJob, attempts = 0 }) =>
       failedJob?.error === 'poison-message' || chance === 1 ? 1 : maths.pow(chance, maxAttempts - attempts),
     );

@@ -2,12 +2,11 @@
 import { expires } from '../components/cache.ts';
 import * as types from '../components/index.ts';
 import { releaseOf } from '../components/release.ts';
-import { UPDATE } from '../framework/call-fields.ts';
 import type { ComponentDesign, Design } from '../core/design.ts';
 import { givenValue, isSet, valueOf, type Field } from '../core/field.ts';
 import { findTerm } from '../core/terms.ts';
 import { actionsOn, SCALE } from '../framework/actions.ts';
-import { CALL_ENDPOINT, TIMES } from '../framework/call-fields.ts';
+import { CALL_ENDPOINT, TIMES, UPDATE } from '../framework/call-fields.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
 import { initialInstances, isControlled } from '../framework/controller.ts';
 import { prioritiesAt } from '../framework/priorities.ts';
@@ -102,7 +101,7 @@ const RULES: readonly Rule[] = [
     because: 'no write is held back; set `write policy: write back`',
   },
   {
-    types: [types.KV_STORE, types.RAFT_STORE],
+    types: [types.KV_STORE, types.RAFT_STORE, types.SQL_DATABASE],
     fields: ['sharding'],
     when: lacks('shards'),
     because: 'there is only one shard; set `shards`',

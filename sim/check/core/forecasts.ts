@@ -4,7 +4,12 @@ import type { Verdict } from './verdict.ts';
 
 /** Each method returns the verdict of a check that held, or an undecided one if a longer run would violate the check. */
 export interface Forecasts {
-  judge(held: Verdict, evidence: SloEvidence): Verdict;
+  /** `faults` are those that concern the checked component, by default all. */
+  judge(
+    held: Verdict,
+    evidence: SloEvidence,
+    faults?: readonly { readonly at: number; readonly until: number }[],
+  ): Verdict;
   /** `gauges` are those of the run. */
   judgeMetric(held: Verdict, objective: Objective, gauges: readonly { scope: string; name: string }[]): Verdict;
 }

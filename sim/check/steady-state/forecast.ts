@@ -62,9 +62,9 @@ export class Forecaster {
   private readonly until: Micros;
   private readonly continues: boolean;
 
-  /** Create it when the run has ended. */
-  constructor(view: RunView, plan: LoadPlan) {
-    const { end, faults } = view;
+  /** Create it when the run has ended. `faults` are those that concern the checked component. */
+  constructor(view: RunView, plan: LoadPlan, faults: RunView['faults'] = view.faults) {
+    const { end } = view;
     this.view = view;
     this.plan = plan;
     this.from = faults.reduce((last, { at, until }) => Math.max(last, until < end ? until : at), plan.from);

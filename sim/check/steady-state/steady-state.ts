@@ -92,14 +92,14 @@ class SteadyState implements SteadyStateRules {
       this.phases.set(id, { phase, since: this.view.now });
   }
 
-  judge(verdict: Verdict, evidence: SloEvidence): Verdict {
+  judge(verdict: Verdict, evidence: SloEvidence, faults?: RunView['faults']): Verdict {
     const { course, items, budget } = evidence;
     const { check } = verdict;
     const least = this.plan.failsByChance || evidence.within !== undefined ? 1 : LEAST_BUDGET_WITHOUT_CHANCE;
     const sample = valueAt(this.samples, `${check} ${budget}`, () => ({ check, items, budget, least, size: 0 }));
     this.slos.push({ ...evidence, verdict });
     sample.size += course.count('started', 0, this.view.end);
-    return withForecast(verdict, new Forecaster(this.view, this.plan).ofSlo(evidence));
+    return withForecast(verdict, new Forecaster(this.view, this.plan, faults).ofSlo(evidence));
   }
 
   judgeMetric(held: Verdict, objective: Objective, gauges: readonly { scope: string; name: string }[]): Verdict {

@@ -44,6 +44,14 @@ describe('brokers', () => {
     expect(statuses({ ...options, faults: crash }, 'log', ...flushed)).toEqual(['held', 'held']);
   });
 
+  test('a fault that names the log affects its brokers', () => {
+    const options = { users: 'rate: 10/s, until: 3s', checks: KEPT };
+    expect(statuses({ ...options, faults: '{ crash: log, at: 4s, for: 1s }' }, 'type', 'kafka', NEUTRAL)).toEqual(
+      BOTH_WAYS,
+    );
+    expect(statusOf(design({ ...options, type: NEUTRAL, faults: '{ destroy: log, at: 4s }' }))).toBe('violated');
+  });
+
   test('writes wait for the session of a dead broker to expire', () => {
     const result = simulate(design({ seconds: 15, faults: '{ crash: log.brokers.1, at: 2s }', checks: KEPT }));
     const resumed = result.operations.find(({ outcome, invokedAt }) => outcome === 'ok' && invokedAt > 2.1e6);
