@@ -8,7 +8,6 @@ import { held, violated, type CheckOutcome } from '../../models/base/end-check.t
 import { partitionPoint } from '../../sim/base/binary-search.ts';
 import { groupBy } from '../../sim/base/collections.ts';
 import { unevaluated } from '../../sim/base/undecided.ts';
-import { plural } from '../../sim/check/core/plural.ts';
 import { requestIdOf } from '../../sim/history/request-ids.ts';
 import {
   checkOptions,
@@ -141,6 +140,7 @@ function violationOf(update: Write, missed: Write, summary: string, view: RunVie
   return violated(`${sentence}; ${summary}`, {
     at: Math.max(sentAt, ...[missed.repliedAt, update.repliedAt].filter(Number.isFinite)),
     operations: view.operations.filter(({ input }) => requests.includes(input as string)).map(({ id }) => id),
+    edges: [],
     facts: { kind: 'lost update' },
   });
 }
@@ -161,9 +161,7 @@ function outcomeOf(attempts: readonly Attempt[], { appliesRetries }: ReadSource,
     };
   if (attempts.some(({ previous }) => previous === UNKNOWN_VALUE))
     return unevaluated('a cache with a `hit rate` returned unknown values; remove it, or set `update` on the call');
-  return updates.length === 0
-    ? unevaluated('no update succeeded')
-    : held(`${plural(updates.length, 'update')}, none lost`);
+  return updates.length === 0 ? unevaluated('no update succeeded') : held(`none of ${updates.length} updates was lost`);
 }
 
 /** Checks that no request that reads a key and then writes it replaces a write that it has not seen. */

@@ -22,7 +22,7 @@ import {
 } from '../../sim/index.ts';
 import { IDEMPOTENCY_ROW } from '../ledger/recorder.ts';
 import { rowText } from '../ledger/table-history.ts';
-import { ReplicaCopy } from '../observation/replica-copy.ts';
+import { ReplicaCopy } from './replica-copy.ts';
 import { contentsReader, logReplicaOf, type ReplicationKind } from '../observation/replica-readers.ts';
 import { notEvaluated } from './component-verdicts.ts';
 

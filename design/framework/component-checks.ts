@@ -144,13 +144,11 @@ const readSourceOf = (subject: Subject): ReadSource => ({
 /** The implementation of `updates`. */
 export const NO_LOST_UPDATES: ComponentCheck = {
   build: (subject) =>
-    subject
-      .use({ noLostUpdates })
-      .noLostUpdates({
-        name: subject.name,
-        store: readSourceOf(subject),
-        ...nonEmpty({ copies: copiedSources(subject) }),
-      }),
+    subject.use({ noLostUpdates }).noLostUpdates({
+      name: subject.name,
+      store: readSourceOf(subject),
+      ...nonEmpty({ copies: copiedSources(subject) }),
+    }),
 };
 
 /** Builds the check that reads are linearizable or have a session guarantee, for the store `only` or for all. */

@@ -117,7 +117,7 @@ function finalOutcome({ states, elements }: ConvergesOptions, within: Micros, vi
   }
   const misnamed = elements && misnamedChanges(elements, view.operations, result);
   if (misnamed !== undefined) return unevaluated(misnamed);
-  if (faults.hasPermanent && running.length < 2 && group.replicas.length > 1)
+  if (faults.hasPermanent && elements === undefined && running.length < 2 && group.replicas.length > 1)
     return excusedPermanently('fewer than two replicas can be compared');
   if (result.status === 'held') return { ...result, message: withUnobserved(result.message, group.replicas, view) };
   // The missing add or remove may be on a replica that is down.

@@ -5,7 +5,7 @@ import type { ReplicaState } from '../../models/replication/replica-state.ts';
 import { appliedIndex } from '../../models/replication/standby.ts';
 import { entryOf, OWN } from '../../models/storage/cell-tables.ts';
 import { rowText } from '../ledger/table-history.ts';
-import type { ReplicaContents, ReplicationKind } from './replica-readers.ts';
+import type { ReplicaContents, ReplicationKind } from '../observation/replica-readers.ts';
 
 /** A position in the changes of one incarnation of a node. */
 interface Cursor {
