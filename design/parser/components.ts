@@ -70,7 +70,8 @@ function readComponent(
 function noteShards(reader: Reader, part: string): void {
   const path = pathOf({ part, field: INSTANCES.key });
   if (reader.spellings.get(path) !== 'replicas') return;
-  reader.ambiguous[path] = 'these nodes divide the keys and hold no copies; write `instances`, or use a store with `replicas`';
+  reader.ambiguous[path] =
+    'these nodes divide the keys and hold no copies; write `instances`, or use a store with `replicas`';
 }
 
 /** `fan out` is a synonym of `times`, but suggests parallel calls. */

@@ -6,7 +6,8 @@ question: Do posts reach the followers within a second while celebrities post?
 duration: 15s
 components:
   people: { type: clients, rate: 10/s, reads: 0%, endpoint: post, calls: api }
-  stars: { type: clients, users: 1, think time: 3s, reads: 0%, endpoint: post-to-many | post-without-fan-out, calls: api }
+  stars:
+    { type: clients, users: 1, think time: 3s, reads: 0%, endpoint: post-to-many | post-without-fan-out, calls: api }
   readers: { type: clients, rate: 30/s, endpoint: feed, calls: api }
   api:
     type: server

@@ -73,7 +73,9 @@ export class LockClient {
   *take<S extends LockUser>(ctx: Context<S>): Flow<HeldLock> {
     const asked = ctx.clock.monotonic;
     const request = { resource: this.resource, holder: ctx.self.id };
-    const grant: LeaseGrant = yield* this.ask(ctx, (node) => ctx.call(node, 'lock', request, { timeout: this.deadline }));
+    const grant: LeaseGrant = yield* this.ask(ctx, (node) =>
+      ctx.call(node, 'lock', request, { timeout: this.deadline }),
+    );
     return { token: grant.token, giveBackAt: asked + Math.floor(grant.term * USED) };
   }
 
