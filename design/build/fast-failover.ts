@@ -1,5 +1,5 @@
 /** Finds the timers of a design that can outlast the faults of a scan for single points of failure. */
-import { FAILOVER_TIMERS } from '../components/log-fields.ts';
+import { FAILOVER_TIMERS } from '../framework/log-fields.ts';
 import type { Design, Values } from '../core/design.ts';
 import { valueOf } from '../core/field.ts';
 import { FOREVER } from '../core/special-values.ts';

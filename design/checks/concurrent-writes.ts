@@ -1,9 +1,9 @@
 /**
  * Checks that a leaderless store keeps concurrent writes.
  *
- * A write has *seen* the value that its replicas held when it arrived, which is what a read of them would have returned.
- * Its replicas are those that it reached before it ended. It has also seen an earlier, acknowledged write that reached
- * one of them by then. A write is *discarded* if another has won, and no write has seen it. Two writes are therefore
+ * A write has *seen* the value that its request has read. It has also seen a write that had its response before it
+ * arrived, and that one of its replicas held by its end. Its replicas are those that it reached before it ended.
+ * A write is *discarded* if another has won, and no write has seen it. Two writes are therefore
  * concurrent if they overlap, or if a partition keeps the first from the replicas of the second.
  *
  * Version vectors replace only what a write has read, so the check counts the siblings that they keep.
@@ -124,6 +124,8 @@ class Conflicts {
       arrivedAt: this.view.now,
       reached: new Set(),
     }));
+    const read = writes.get(request.previous);
+    if (read !== undefined) read.isSeen = true;
     this.open.set(call, { write, before: this.sample(key) });
   }
 
@@ -135,10 +137,10 @@ class Conflicts {
     // A write that has left no trace may have been applied anywhere.
     const replicas = holders.length > 0 ? holders : nodes;
     const read = this.writesIn(key, this.merged(replicas.map((node) => before.get(node))));
-    const earlier = this.writesIn(key, this.merged(before.values())).filter(
-      (other) => (other.repliedAt ?? Infinity) < arrivedAt && replicas.some((node) => other.reached.has(node)),
+    const earlier = this.writesIn(key, this.merged(before.values())).filter((other) =>
+      replicas.some((node) => other.reached.has(node)),
     );
-    for (const other of [...read, ...earlier]) if (other !== write) other.isSeen = true;
+    for (const other of [...read, ...earlier]) if ((other.repliedAt ?? Infinity) < arrivedAt) other.isSeen = true;
   }
 
   /** Reads a key on all nodes, and records the rivals of its writes. */

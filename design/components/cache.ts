@@ -46,9 +46,10 @@ import { withUnflushed } from '../observation/state-readers.ts';
 
 const MAX_NODES = 100;
 
-const NODES = instancesField('The number of nodes. Callers spread the keys over those in their region.', {
-  max: MAX_NODES,
-});
+const NODES: Field<number> = {
+  ...instancesField('The number of nodes. Callers spread the keys over those in their region.', { max: MAX_NODES }),
+  synonyms: ['replicas', 'nodes'],
+};
 const WORKING_SET = field(
   'working set',
   keyCount,

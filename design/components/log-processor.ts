@@ -37,7 +37,7 @@ import {
   MAX_POLL_RECORDS,
   PARTITIONS,
   SESSION,
-} from './log-fields.ts';
+} from '../framework/log-fields.ts';
 import { PARTITIONED_LOG, topicOf } from './partitioned-log.ts';
 import { QUEUE } from './queue.ts';
 

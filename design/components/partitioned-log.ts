@@ -32,7 +32,7 @@ import {
   REPLICA_LAG,
   REPLICATION_FACTOR,
   UNCLEAN_ELECTION,
-} from './log-fields.ts';
+} from '../framework/log-fields.ts';
 import { holdsOnlyDeadLetters } from './queue.ts';
 
 /** Returns the partitions of the topic that is named after a log, or after a processor for its output. */

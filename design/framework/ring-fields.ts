@@ -209,6 +209,7 @@ export const CASSANDRA = preset({
     'A node that has lost unsynced writes fetches them when it restarts, unless `repair after crash` is `no`; Cassandra needs `nodetool repair`.',
     'The coordinator assigns timestamps, whereas most drivers use the clock of the client.',
     'A node marks a peer as down after one failed call, not by gossip.',
+    'There are no lightweight transactions.',
     'Callers are not token-aware, but only replicas spend the `service time`.',
     'Nodes join together and without the ring delay of 30 s, and have 32 random tokens instead of 16 balanced ones.',
   ],

@@ -105,7 +105,7 @@ export function sizeOf(store: Component, quorum: Field<Level>): number {
 }
 
 /** Returns the delay after which a read asks one more replica than it needs. */
-export function speculationOf(store: Component): Micros | 'always' | 'p99' {
+function speculationOf(store: Component): Micros | 'always' | 'p99' {
   const given = givenValue(store, SPECULATIVE_RETRY);
   const repair = valueOf(store, READ_REPAIR);
   if (given !== undefined) return given;

@@ -274,7 +274,7 @@ export const CHECK_TYPES: readonly CheckType[] = [
   guarantee(
     'messages',
     oneOf('never lost'),
-    'Every acknowledged message is processed, held in a dead-letter queue, or still on its way.',
+    'Every acknowledged message is processed, held in a dead-letter queue, or still on its way. A log must instead keep it, whatever its consumers do.',
   ),
   guarantee(
     'payments',

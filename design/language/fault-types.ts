@@ -1,6 +1,6 @@
 /** The fault types of a YAML design and their fields. They have the same names as the faults of the engine. */
 import type { FaultDesign } from '../core/design.ts';
-import { field, type Field, type FieldSettings } from '../core/field.ts';
+import { field, type Field } from '../core/field.ts';
 import { ABSENT, DISABLED, FOREVER, forever, never, none, unlimited } from '../core/special-values.ts';
 import { term, type Term } from '../core/terms.ts';
 import {
@@ -261,18 +261,12 @@ export const TIMING_FIELDS: readonly Field[] = [
 export const faultTypeOf = ({ kind }: FaultDesign): FaultType =>
   FAULT_TYPES.find((type) => type.kind === kind) as FaultType;
 
-/** Stored repros and scripts name the target of either fault by either word. */
-const RELEASED_PARAMS: Readonly<Record<string, FieldSettings>> = {
-  crash: { synonyms: ['kill'] },
-  kill: { synonyms: ['crash'], param: 'crash' },
-};
-
 /** Returns all fields of a fault. The first is named after the fault type and holds the target. */
 export const fieldsOfFault = (type: FaultType): readonly Field[] => [
   required(type.name, targetType(type.target), type.description, {
     synonyms: type.synonyms,
     keywords: none([]),
-    ...RELEASED_PARAMS[type.kind],
+    ...(type.kind === 'kill' && { param: 'crash' }),
   }),
   ...(type.isInstant === true ? START_FIELDS : TIMING_FIELDS),
   ...type.fields,

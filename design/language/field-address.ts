@@ -60,13 +60,18 @@ export const isCustomOption = (key: string): boolean => key === WITH.key || key.
 const fieldsAt = (design: Design, owner: FieldOwner): readonly Field[] =>
   fieldsWithin(outerFields(design, owner), owner.within ?? []);
 
+/** Stored repros and scripts name the target of either of these faults by either word. */
+const STOPS: readonly string[] = ['crash', 'kill'];
+
 function outerFields(design: Design, { section, part, to, index }: FieldOwner): readonly Field[] {
   if (section === 'document') return [DURATION, ALL_FAULTS, ALL_ACTIONS];
   if (section === 'network') return NETWORK_FIELDS;
   if (section === 'promises') return CHECK_TYPES;
   if (section === 'faults') {
     const fault = design.faults[index ?? -1];
-    return fault === undefined ? [] : fieldsOfFault(faultTypeOf(fault));
+    return fault === undefined
+      ? []
+      : fieldsOfFault(faultTypeOf(fault)).map((one) => (STOPS.includes(one.key) ? { ...one, synonyms: STOPS } : one));
   }
   if (section === 'actions') {
     const action = design.actions?.[index ?? -1];

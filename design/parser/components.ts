@@ -71,7 +71,7 @@ function noteShards(reader: Reader, part: string): void {
   const path = pathOf({ part, field: INSTANCES.key });
   if (reader.spellings.get(path) !== 'replicas') return;
   reader.ambiguous[path] =
-    'these nodes divide the keys and hold no copies; write `instances`, or use a store with `replicas`';
+    'the `replicas` of a cache divide its keys and hold no copies; write `instances`, or use a replicated store';
 }
 
 /** `fan out` is a synonym of `times`, but suggests parallel calls. */

@@ -115,7 +115,7 @@ export class Reader {
     const found = findTerm(terms, spelling);
     const reject = (message: string): undefined => {
       // The path of a rejected key is already spelled as in the file.
-      const at = [...path, spelling];
+      const at = [...path, spelling.replaceAll('.', ' ')];
       if (found === undefined) this.place(at, pair);
       this.spellings.set(at.join('.'), spelling);
       this.reportAt(pair.key as Node, at, message);

@@ -16,7 +16,7 @@ import type { DynamoSettings } from './dynamo-settings.ts';
 import { ownersOf, type DynamoContext, type DynamoState } from './dynamo-state.ts';
 import { initialMembers, ringOf } from './membership.ts';
 
-export const PHASES = ['stable', 'loading', 'switching'] as const;
+const PHASES = ['stable', 'loading', 'switching'] as const;
 
 /** The name of the log, and of the signal that the plan has changed. */
 export const PLAN = 'ring plan';

@@ -154,6 +154,6 @@ function* deadLetter(request: ComponentRequest, { settings: { deadLetters }, ctx
   )
     return false;
   ctx.note(`${request.operation} is ${deadLetters === undefined ? 'dropped' : 'dead-lettered'} after its last attempt`);
-  ctx.count('skipped');
+  ctx.count(OUT_OF_ATTEMPTS);
   return true;
 }

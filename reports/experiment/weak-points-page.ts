@@ -57,7 +57,7 @@ export function weakPointsPage(
 }
 
 const COLUMNS: Readonly<Record<InjectedFaultKind, string>> = {
-  kill: 'killed',
+  kill: 'crashed',
   pause: 'paused',
   slow: 'slowed',
   'cut off': 'cut off',

@@ -101,8 +101,14 @@ export function serviceText({ takesDown, downFor, service }: FaultImpact): strin
   return texts.join('; ') || 'up';
 }
 
+/** The scan's `kill` is a power loss, which designs and scenarios call a crash. */
+function faultName({ kind, shared }: FaultImpact): string {
+  if (kind !== 'kill') return kind;
+  return shared?.is === 'disks' ? 'fail' : 'crash';
+}
+
 const COLUMNS: Readonly<Record<string, (damage: FaultImpact) => string>> = {
-  fault: ({ kind, shared }) => (shared?.is === 'disks' && kind === 'kill' ? 'fail' : kind),
+  fault: faultName,
   service: serviceText,
   'data lost': dataLossText,
   violated: ({ broke }) => broke.join(', '),
@@ -170,7 +176,7 @@ export function weakPointWarnings(baseline: readonly Warning[], damages: readonl
   const singles = damages.filter((damage) => isAvoidable(damage) && !isPair(damage));
   return onePerSubject([
     ...caused('without faults', baseline),
-    ...singles.flatMap((one) => caused(`with the fault "${one.kind} ${componentText(one)}"`, one.warnings)),
+    ...singles.flatMap((one) => caused(`with the fault "${faultName(one)} ${componentText(one)}"`, one.warnings)),
   ]);
 }
 

@@ -77,6 +77,9 @@ function namesOf(map: MapData, nodes: readonly string[], at: Micros): readonly s
 /** Describes what each violated check means for users. Latency and recovery are covered by the impact sentence. */
 const IMPACT: Readonly<Record<string, string>> = {
   writes: 'Acknowledged writes have been lost',
+  updates: 'Updates have been lost',
+  'lost updates': 'Updates have been lost',
+  'concurrent writes': 'Concurrent writes have been discarded',
   reads: 'Clients have read stale values',
   messages: 'Acknowledged messages have been lost',
   payments: 'Customers have been charged more than once',

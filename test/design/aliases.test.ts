@@ -64,7 +64,8 @@ function respell(source: string, nth: number): string {
     const type = findTerm(COMPONENT_TYPES, String(is))!;
     const hasOptions = typeof calls === 'object' && !Array.isArray(calls);
     const callees = hasOptions ? each(calls, (options) => keys(options, CALL_OPTIONS)) : calls;
-    return { [spell(TYPE)]: spell(type), ...keys(fields, fieldsOfType(type)), calls: callees };
+    const synonyms = type.synonyms.filter((one) => !type.presets?.some(({ name }) => name === one));
+    return { [spell(TYPE)]: spell({ ...type, synonyms }), ...keys(fields, fieldsOfType(type)), calls: callees };
   });
   const respelled = faults.map((fault) => keys(fault, fieldsOfFault(findTerm(FAULT_TYPES, Object.keys(fault)[0]!)!)));
   const design = { ...rest, parts: components, faults: respelled, promises: keys(promises, CHECK_TYPES) };
@@ -112,10 +113,11 @@ const SAMPLES = [
 /** Expects the same parsed design for every spelling of a field and of its values. A run depends only on the parsed design. */
 function expectSameDesigns(field: Field, designWith: (entry: Data) => Data): void {
   const parsed = (key: string, value: unknown): unknown => {
-    const { places: _, ...design } = parseDesign(
-      stringify({ question: 'x', ...designWith({ [key]: value }) }),
-      'x',
-    ).design;
+    const {
+      places: _,
+      ambiguous: _warnings,
+      ...design
+    } = parseDesign(stringify({ question: 'x', ...designWith({ [key]: value }) }), 'x').design;
     return design;
   };
   const samples = field.type.choices?.map(spellingsOf) ?? [
@@ -223,7 +225,7 @@ describe('an error', () => {
     [site('wrok: 2ms'), 'service time'],
     [site().replace('type: server', 'type: postgress'), 'sql database'],
     [`${site()}promisses: none`, 'checks'],
-    [`${site()}faults: [{ kil: api, at: 1s }]`, 'crash'],
+    [`${site()}faults: [{ rebot: api, at: 1s }]`, 'restart'],
   ])('suggests the preferred name (%#)', (source, name) => {
     expect(parseDesign(source, 'x').problems.map(({ message }) => message)).toEqual([
       expect.stringContaining(`did you mean ${name}?`),

@@ -214,7 +214,7 @@ expect: { broken: [latency] }
 describe('the language', () => {
   test('has every fault type of the engine, except those for programs and custom actors', () => {
     // No component handles signals, so SIGTERM would bypass a server's `drain`. Designs restart servers with a `release`.
-    const signals = ['kill', 'terminate', 'rolling-restart', 'failover', 'split-writes', 'connection-close'];
+    const signals = ['terminate', 'rolling-restart', 'failover', 'split-writes', 'connection-close'];
     expect([...FAULT_TYPES.map(({ kind }) => kind), ...signals, 'fault-point'].toSorted()).toEqual(
       [...FAULT_KINDS].toSorted(),
     );

@@ -52,8 +52,8 @@ describe('the result of a check', () => {
 
   test('has one line for each scope, and keeps what the message adds to them', () => {
     const scopes = [{ scope: 'a', check: 'fresh', kind: 'slo', status: 'held', message: 'fine' }];
-    expect(linesOf('a: fine', { scopes })).toEqual(['a: fine']);
-    expect(linesOf('a: fine; the backlog grows', { scopes })).toEqual(['a: fine', 'the backlog grows']);
+    expect(linesOf('a: fine', { scopes, status: 'held' })).toEqual(['a: fine']);
+    expect(linesOf('a: fine; the backlog grows', { scopes })).toEqual(['a (held): fine', 'the backlog grows']);
   });
 
   test('does not run the baseline and the recovery time together', () => {

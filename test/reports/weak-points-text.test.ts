@@ -43,7 +43,7 @@ test.each([
 test('a pair has a row for each kind of harm, within 120 columns', () => {
   const pair = { ...damage, nodes: ['a', 'b'], broke: ['a long title '.repeat(12)] };
   const text = weakPointsText([pair, { ...pair, kind: 'pause' }, { ...pair, kind: 'slow', backAfter: 'never' }]);
-  expect(text.match(/(?<=^a \+ b +)\w+/gm)).toEqual(['kill', 'slow']);
+  expect(text.match(/(?<=^a \+ b +)\w+/gm)).toEqual(['crash', 'slow']);
   expect(text).not.toMatch(/.{121}/);
   expect(text.match(/title/g)).toHaveLength(24);
 });

@@ -94,6 +94,8 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'sim/check/invariants/overtaken-message.ts',
     'sim/check/core/slo-course.ts',
     'sim/check/core/slo-windows.ts',
+    'sim/faults/core/reach.ts',
+    'sim/faults/core/schedule.ts',
     'sim/history/request-classes.ts',
     'sim/history/request-ids.ts',
     'sim/slo/',

@@ -12,7 +12,8 @@ import { NETWORK_FIELDS, TOP_LEVEL_FIELDS } from '../../../design/language/top-l
 import { draft, merged, valueAt, withValue, type Draft, type Path } from './drafts.ts';
 import { hostOf, SPECIAL_CALLERS, type Caller } from './hosts.ts';
 import type { Witness, Witnesses } from './witness.ts';
-import { CALL_WITNESSES, COMPONENT_WITNESSES, SECTION_WITNESSES, SYSTEM } from './witnesses.ts';
+import { SECTION_WITNESSES, SYSTEM } from './section-witnesses.ts';
+import { CALL_WITNESSES, COMPONENT_WITNESSES } from './witnesses.ts';
 
 export interface Position {
   /** The component type, the pair of caller and callee, or the section. */

@@ -61,6 +61,7 @@ describe.each(FORMS)('%s', (type) => {
   test.each([
     ['on both sides of a partition', 'r: 1, w: 1', `faults: [${ISOLATED}]`],
     ['that overlap', 'service time: 10ms, cores: 4', ''],
+    ['that overlap in the network', 'zones: [a, b, c]', 'network: { between zones: 20ms }'],
   ])('of writes %s, last write wins discards one and version vectors keep both', (_, fields, faults) => {
     const results = ['last write wins', 'version vectors'].map((rule) =>
       simulate(store(`${fields}, conflicts: ${rule}`, 'concurrent writes: kept', faults, 'keys: 2, reads: 0%')),

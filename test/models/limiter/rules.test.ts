@@ -233,10 +233,10 @@ describe('a limiter with rules', () => {
 
   test('names the rule that its policy does not support', () => {
     const policyOf = ({ requests, per }: { requests: number; per: number }) =>
-      slidingWindowCounter({ limit: requests, window: per }) as LimiterPolicy<unknown>;
+      slidingWindowCounter({ limit: requests / 64, window: per }) as LimiterPolicy<unknown>;
     expect(() => ruleLimiter({ target, rules: daily, descriptorsOf: () => [], policyOf })).toThrow(
       'limiter.rules a.user: got {"requests":100000,"per":"1440m"}, expected a limit that policyOf supports ' +
-        '(slidingWindowCounter.limit: got 100000, expected an integer from 1 to 52124)',
+        '(slidingWindowCounter.limit: got 1562.5, expected an integer',
     );
   });
 

@@ -7,8 +7,8 @@ import { either, mapped } from '../core/record-types.ts';
 import { forever, never } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
 import { count, countFromZero, duration, oneOf, period, yesOrNo } from '../core/value-types.ts';
-import { deduplicationField } from '../framework/optimism.ts';
-import { preset } from '../framework/preset.ts';
+import { deduplicationField } from './optimism.ts';
+import { preset } from './preset.ts';
 
 /** Heartbeats and fetches follow from the timers, so shorter ones would flood a run. */
 const timerValue = {
@@ -34,7 +34,7 @@ export const REPLICATION_FACTOR = field(
   'replication factor',
   count,
   'The number of brokers that hold each partition.',
-  { default: '3', synonyms: ['replicas'], limit: upTo(9) },
+  { default: '3', synonyms: ['replicas', 'default replication factor'], limit: upTo(9) },
 );
 
 export const ACKS = field(
