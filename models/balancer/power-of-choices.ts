@@ -35,12 +35,12 @@ const POWER_OF_CHOICES_OPTIONS: OptionFields<PowerOfChoicesOptions> = { choices:
 export function powerOfChoices(options: PowerOfChoicesOptions = {}): BalancerPolicy<Record<never, never>> {
   checkOptions(options, POWER_OF_CHOICES_OPTIONS, 'powerOfChoices');
   const choices = wholeNumber(options.choices ?? 2, 'powerOfChoices.choices', { max: Infinity });
-  const sample = options.weighted === true ? sampleByWeight : sampleDistinct;
+  const sample: typeof sampleByWeight = options.weighted === true ? sampleByWeight : sampleDistinct;
   return {
     name: 'power-of-choices',
     init: () => ({}),
-    pick(_state, candidates, { random }) {
-      const drawn = sample(candidates, choices, random);
+    pick(state, candidates, { random }) {
+      const drawn = sample(candidates, choices, random, state);
       return drawn.reduce((best: BackendView, other) => (isLessLoaded(other, best) ? other : best)).index;
     },
   };

@@ -1,5 +1,6 @@
 /** Random sampling without replacement. */
 import type { RandomStream } from '../../sim/index.ts';
+import { phaseOf } from '../client/routing.ts';
 import type { BackendView } from './policy.ts';
 
 /**
@@ -31,20 +32,36 @@ const haveEqualWeights = (backends: readonly BackendView[]): boolean =>
 /** Samples one backend in proportion to the weights. */
 export function pickByWeight(backends: readonly BackendView[], random: RandomStream): BackendView {
   if (haveEqualWeights(backends)) return random.pick(backends);
-  let left = random.next() * backends.reduce((sum, { weight }) => sum + weight, 0);
+  return backendAt(backends, random.next());
+}
+
+/** Returns the backend whose share of the total weight contains a fraction. */
+function backendAt(backends: readonly BackendView[], fraction: number): BackendView {
+  let left = fraction * backends.reduce((sum, { weight }) => sum + weight, 0);
   return backends.find(({ weight }) => (left -= weight) < 0) ?? (backends[0] as BackendView);
 }
 
-/** Like `sampleDistinct`, but samples each backend in proportion to the weights of those that remain. */
+/** The position in the total weight of the previous first choice, as a fraction. */
+export interface WeightCursor {
+  position?: number;
+}
+
+/**
+ * Like `sampleDistinct`, but samples each backend in proportion to the weights of those that remain. The first choice
+ * advances by the golden ratio from a random start, so that even a few requests get their shares.
+ */
 export function sampleByWeight(
   backends: readonly BackendView[],
   wanted: number,
   random: RandomStream,
+  cursor: WeightCursor,
 ): readonly BackendView[] {
   if (haveEqualWeights(backends)) return sampleDistinct(backends, wanted, random);
+  const position = ((cursor.position ?? random.next()) + phaseOf(1)) % 1;
+  cursor.position = position;
   const remaining = [...backends];
-  return Array.from({ length: Math.min(wanted, backends.length) }, () => {
-    const chosen = pickByWeight(remaining, random);
+  return Array.from({ length: Math.min(wanted, backends.length) }, (_, i) => {
+    const chosen = i === 0 ? backendAt(backends, position) : pickByWeight(remaining, random);
     remaining.splice(remaining.indexOf(chosen), 1);
     return chosen;
   });
