@@ -14,6 +14,7 @@ import { term } from '../core/terms.ts';
 import { IN_LEDGER } from '../framework/component-checks.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
 import { hostedBy } from '../framework/hosting.ts';
+import { locationOf, regionsOf } from '../framework/placement.ts';
 import { consumedBy } from '../framework/routes.ts';
 import { deduplicates, EFFECT_CHECKS, retryHandlingOf, withDeduplication } from '../framework/optimism.ts';
 import { asNode, defined, refOf, refsOf, type Site } from '../framework/site.ts';
@@ -67,6 +68,13 @@ function brokerOptions(log: Component, site: Site): Partial<LogBrokerOptions> {
     heartbeatEvery: Math.min(ms(2_000), Math.floor(valueOf(log, BROKER_SESSION) / 5)),
     maxRecords: Math.max(50, ...groupsOf(log, site).map((group) => valueOf(group, MAX_POLL_RECORDS))),
   };
+}
+
+/** A rack is a region if the log has several, and otherwise a zone. */
+function racksOf(log: Component): readonly string[] | undefined {
+  const level = regionsOf(log).length > 1 ? 'region' : 'zone';
+  const racks = Array.from({ length: brokerCount(log) }, (_, i) => locationOf(log, i)[level] ?? '');
+  return isLegacy(log) || new Set(racks).size === 1 ? undefined : racks;
 }
 
 function validate(log: Component): readonly Inconsistency[] {
@@ -178,6 +186,7 @@ export const PARTITIONED_LOG: ComponentType = {
           actor: site.use({ logController }).logController({
             ...clusterOf(log, site),
             replicationFactor: replicaCount(log),
+            ...defined({ racks: racksOf(log) }),
             sessionTimeout: valueOf(log, BROKER_SESSION),
             uncleanElection: valueOf(log, UNCLEAN_ELECTION),
             minInSync: valueOf(log, MIN_IN_SYNC) ?? Math.min(2, replicaCount(log)),

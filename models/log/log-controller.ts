@@ -88,6 +88,11 @@ export interface LogControllerOptions {
    * @defaultValue None.
    */
   readonly voters?: Brokers;
+  /**
+   * Kafka's `broker.rack`, for each of the `brokers`. The replicas of a partition are spread over the racks.
+   * @defaultValue One rack.
+   */
+  readonly racks?: readonly string[];
 }
 
 const LOG_CONTROLLER_OPTIONS: OptionFields<LogControllerOptions> = {
@@ -98,6 +103,7 @@ const LOG_CONTROLLER_OPTIONS: OptionFields<LogControllerOptions> = {
   sessionTimeout: true,
   uncleanElection: true,
   voters: true,
+  racks: true,
 };
 
 const QUORUM_CHECK = ms(250);
@@ -177,14 +183,21 @@ function placement({
   partitions,
   replicationFactor,
   minInSync = 1,
+  racks = brokers.map(() => ''),
 }: LogControllerOptions): PartitionMetadata[] {
   const copies = replicationFactor ?? Math.min(3, brokers.length);
   wholeNumber(copies, 'logController.replicationFactor', { max: brokers.length });
   wholeNumber(minInSync, 'logController.minInSync', { max: copies });
   if (!Array.isArray(partitions) || partitions.length === 0)
     throw new ConfigError('logController.partitions', partitions, 'at least one name');
+  if (!Array.isArray(racks) || racks.length !== brokers.length)
+    throw new ConfigError('logController.racks', racks, 'one name for each broker');
   return partitions.map((partition: string, p) => {
-    const replicas = Array.from({ length: copies }, (_, i) => (brokers[(p + i) % brokers.length] as NodeRef).id);
+    const order = brokers.map((_, i) => (p + i) % brokers.length);
+    const rankInRack = (broker: number): number =>
+      order.filter((other) => racks[other] === racks[broker]).indexOf(broker);
+    const chosen = order.toSorted((a, b) => rankInRack(a) - rankInRack(b)).slice(0, copies);
+    const replicas = chosen.map((broker) => (brokers[broker] as NodeRef).id);
     const leader = replicas[0] as string;
     return { partition, replicas, leader, leaderEpoch: 1, isr: replicas, elr: [], minInSync, partitionEpoch: 0 };
   });

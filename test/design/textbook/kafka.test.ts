@@ -67,6 +67,12 @@ describe('brokers', () => {
     );
   });
 
+  test('no zone holds two replicas of a partition, although it has two brokers', () => {
+    const log = 'brokers: 4, partitions: 4, zones: [a, b, c]';
+    const faults = '{ zone outage: a, at: 2s }';
+    expect(statusOf(design({ type: NEUTRAL, seconds: 14, log, faults, checks: 'availability: 80%' }))).toBe('held');
+  });
+
   test('a partition from all brokers stops a caller, and one from the majority deposes a leader', () => {
     const sides = ['[users], [log.brokers]', '[log.brokers.1], [log.brokers.2, log.brokers.3]'];
     const faults = sides.map((one) => `{ partition: [${one}], at: 2s }`);
