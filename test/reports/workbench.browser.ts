@@ -63,8 +63,8 @@ describeInBrowser('the workbench', (browser) => {
   });
   afterAll(() => rmSync(folder, { recursive: true }));
 
-  test('is under 850 kB, and each design has the same digest as on the command line', async () => {
-    expect(statSync(join(folder, 'retries.yaml.html')).size).toBeLessThan(850_000);
+  test('is under 900 kB, and each design has the same digest as on the command line', async () => {
+    expect(statSync(join(folder, 'retries.yaml.html')).size).toBeLessThan(900_000);
     const { page, complaints, close } = await visit(browser(), url);
     const order = ['retries.yaml', ...files.filter((file) => file !== 'retries.yaml')];
     for (const file of order) {

@@ -70,6 +70,15 @@ function updated(b: RouteBuilder): void {
   clients(b, { keys: 1, calls: b.add('server', { calls: { target: { update: 'unprotected', retries: 3 } } }) });
 }
 
+function contended(b: RouteBuilder): void {
+  b.add(
+    b.pick('quorum store', 'cassandra'),
+    { conflicts: 'version vectors', 'service time': '10ms', cores: 4 },
+    'target',
+  );
+  clients(b, { rate: '30/s', keys: 1, reads: '0%' });
+}
+
 const STALE = { 'replication lag': '500ms', 'read from': 'any' };
 
 export const CERTAIN_PLANNERS = {
@@ -78,6 +87,7 @@ export const CERTAIN_PLANNERS = {
   convergence: certain('within 300ms', replicated, { 'replication lag': '800ms' }),
   updates: certain('never lost', updated, { isolation: 'read committed' }),
   'lost updates': certain('none', updated, { isolation: 'read committed' }),
+  'concurrent writes': certain('kept', contended, { conflicts: 'last write wins' }),
   primaries: certain('at most one', divided, { 'failover policy': 'no majority' }),
   'rate limit': certain('kept', limited, { counters: 'local' }),
   'message order': certain('per key', queued, { ordered: 'no' }),
