@@ -31,10 +31,11 @@ export function withOneRoute(design, number) {
   return { ...design, components, checks, needs: needs.toReversed() };
 }
 
-/** Returns the nodes of a component, with one list for each shard. */
+/** Returns the machines of a component, with one list for each shard. */
 export function shardsOf(design, name) {
   const { nodes } = topologyOf(scenarioFrom(textOf(design)));
-  const ids = nodes.flatMap(({ id, component }) => (component === name ? id : []));
+  const machines = nodes.filter(({ isHosted }) => !isHosted);
+  const ids = machines.flatMap(({ id, component }) => ([name, `${name}.brokers`].includes(component) ? id : []));
   const shardOf = (id) => id.split('.')[0];
   return [...new Set(ids.map(shardOf))].map((shard) => ids.filter((id) => shardOf(id) === shard));
 }
