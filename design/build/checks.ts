@@ -124,7 +124,7 @@ function withOwnFaults(component: Component, check: Check, context: Context): Ch
 
 const isClientGroup = ({ type }: Component): boolean => type.clients !== undefined;
 
-/** Checks each client group separately, together with the work that is owed. */
+/** Checks each client group separately, together with the work that must finish. */
 function forAllClients(name: string, target: unknown, check: Check, context: Context): Check {
   const use = context.use({ forClients, forEachClient, forEachScope });
   const groups = componentsFor(name, context);

@@ -189,7 +189,7 @@ export class RunLedger {
     }
   }
 
-  /** The other replicas go on taking writes when one stops, so they are read before they handle the next call. */
+  /** The other replicas still accept writes when one stops, so they are read before they handle the next call. */
   private watchReplicas(account: Account): void {
     if (!('shards' in account) || account.log === true) return;
     for (const [index, { nodes }] of account.shards.entries()) {
