@@ -45,14 +45,20 @@ function onMachines(fault: FaultDesign, components: Topology['components']): Fau
   return on.every((name, i) => name === fault.on[i]) ? fault : { ...fault, on: [...new Set(on)] };
 }
 
-/** Puts hosted nodes on the side of a partition that has all their machines, unless the fault names them. */
-function withHosted(fault: FaultDesign, components: Topology['components']): FaultDesign {
+/**
+ * Keeps hosted nodes and their machines on one side of a partition, unless the fault names both. Machines follow only
+ * the name of a product.
+ */
+function withHosted(fault: FaultDesign, components: Topology['components'], nodesNamed: NodesNamed): FaultDesign {
   if (faultTypeOf(fault).target !== 'sides') return fault;
-  const sides = fault.on.map((side) => [side].flat().flatMap((name) => nodesAt(name, components)));
+  const sides = fault.on.map((side) => [side].flat().flatMap(nodesNamed));
   for (const one of components.values()) {
     const host = hostOf(one);
-    if (host === undefined || sides.flat().includes(one.name)) continue;
-    sides.find((side) => nodesAt(host, components).every((node) => side.includes(node)))?.push(one.name);
+    if (host === undefined) continue;
+    const machines = nodesNamed(host);
+    const own = sides.find((side) => side.includes(one.name));
+    if (own === undefined) sides.find((side) => machines.every((node) => side.includes(node)))?.push(one.name);
+    else if (one.preset !== undefined && !sides.flat().some((node) => machines.includes(node))) own.push(...machines);
   }
   return { ...fault, on: sides };
 }
@@ -66,7 +72,8 @@ export function buildFaults(design: Design, { components }: Topology): readonly 
     const defaults = defined(Object.fromEntries(faultTypeOf(fault).fields.map(({ key, fallback }) => [key, fallback])));
     const fields = engineFields(kind, { ...defaults, ...values });
     const steps = { after: engineStep(values['after'], nodesNamed), until: engineStep(values['until'], nodesNamed) };
-    return targetsOf(withHosted(onMachines(fault, components), components), nodesNamed).map((target, nth) => {
+    const resolved = withHosted(onMachines(fault, components), components, nodesNamed);
+    return targetsOf(resolved, nodesNamed).map((target, nth) => {
       // Each instance of a component gets a fault of its own.
       const id = nth === 0 || values['id'] === undefined ? values['id'] : `${String(values['id'])}:${nth + 1}`;
       try {

@@ -159,7 +159,8 @@ function timeoutsOf(store: Component, site: Site, operation: Field<Micros | unde
 const intervalOf = (store: Component, interval: Field<Micros>): Micros | 'never' =>
   valueOf(store, interval) < FOREVER ? valueOf(store, interval) : 'never';
 
-export const handsOff = (store: Component): boolean => isSloppy(store) || valueOf(store, HINTS) || isScaled(store);
+export const handsOff = (store: Component): boolean =>
+  isSloppy(store) || (valueOf(store, HINTS) && !isLegacy(store)) || isScaled(store);
 
 function maintenanceOptions(store: Component) {
   const { rate, per } = valueOf(store, STREAMING_RATE);

@@ -75,7 +75,8 @@ export interface LogProcessorOptions extends GroupMemberOptions {
    */
   readonly via?: RequestCalls;
   /**
-   * The number of threads that the partitions share. They do not wait for outputs or commits. The options below require it.
+   * The number of threads that the partitions share. They do not wait for outputs or commits.
+   * `commitEvery`, `poison`, `maxAttempts` and `deadLetters` require it.
    * @defaultValue One for each partition, which waits.
    */
   readonly threads?: number;

@@ -60,6 +60,9 @@ function keysOf(file: SourceFile, node: Node): string[] {
   if (node.type === 'TSUnionType') return node.types.flatMap((one) => keysOf(file, one));
   if (node.type === 'TSLiteralType') return [nameOf(node.literal)];
   if (node.type === 'TSTypeOperator') return optionsOf(file, node.typeAnnotation).map(({ name }) => name);
+  const list = /^\(typeof (\w+)\)\[number\]$/.exec(sourceOf(file, node))?.[1];
+  const constant = list === undefined ? undefined : findDeclaration(file, list);
+  if (constant !== undefined) return sourceOf(constant.file, constant.node).match(/(?<=')\w+(?=')/g) ?? [];
   const alias = node.type === 'TSTypeReference' ? findDeclaration(file, nameOf(node.typeName)) : undefined;
   return alias?.node.type === 'TSTypeAliasDeclaration' ? keysOf(alias.file, alias.node.typeAnnotation) : [];
 }

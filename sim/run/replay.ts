@@ -96,6 +96,7 @@ function legacyOf({ engine, uses, file }: Repro): LegacyFlags {
   if (engine === '0.2.0') return { legacyPrograms: true };
   if (engine === '0.4.0') return { legacyBehaviour: true };
   if (engine === '0.5.0') return { legacyRoutes: true };
+  if (engine === '0.6.0') return { legacyDesigns: true };
   return engine === '0.3.0' ? { legacyTiming: true } : {};
 }
 

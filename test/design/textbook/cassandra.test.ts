@@ -120,3 +120,10 @@ faults: [{ partition: [[db.1, db.2, db.3], [db.4, db.5, db.6]], at: 3s, for: 3s 
 checks: { reads: never stale, writes: never lost }`;
   expect(simulate(text, { seed: 'a', legacyDesigns: true }).digest).toBe('edcec6c459d0b6d1');
 });
+
+test('in a repro of 0.6.0, the parameter `sloppy-quorum` selects a variant of `hinted handoff`', () => {
+  const digestOf = (hints, params) =>
+    simulate(ring(`dynamo, nodes: 5, hinted handoff: ${hints}`, 'availability: 90%'), { params, legacyDesigns: true })
+      .digest;
+  expect(digestOf('yes | no', { 'db.sloppy-quorum': 'no' })).toBe(digestOf('no', {}));
+});

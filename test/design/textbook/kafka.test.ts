@@ -81,6 +81,18 @@ describe('brokers', () => {
     );
   });
 
+  test('a partition that names `kafka` cuts a consumer off from its brokers, unless it names them too', () => {
+    const faults = ['[group], [log]', '[group, log.brokers], [log]'].map(
+      (one) => `{ partition: [${one}], at: 2s, for: 2s }`,
+    );
+    expect(statuses({ checks: 'consumer lag: < 1s' }, 'faults', ...faults)).toEqual(BOTH_WAYS);
+  });
+
+  test('a side of a partition can be the node of a step', () => {
+    const faults = '{ partition: [[$peer], [log.brokers]], after: { receives: ask, node: log }, for: 3s }';
+    expect(statusOf(design({ faults, checks: 'availability: 90%' }))).toBe('violated');
+  });
+
   test('destroying every replica of a partition loses its messages', () => {
     const options = { type: NEUTRAL, faults: '{ destroy: log.brokers.1, at: 3s }', checks: KEPT };
     expect(statuses(options, 'log', 'replication factor: 1', 'acks: -1')).toEqual(BOTH_WAYS);

@@ -100,8 +100,8 @@ test('a proxy retries the rejection of a limiter only on request, and ejects no 
 });
 
 test('`kept` follows the limit in force', () => {
-  const text = (instances, faults = '') =>
-    limited(`instances: ${instances}`, { users: 'rate: 100/s', faults }).replace(
+  const text = (instances) =>
+    limited(`instances: ${instances}`, { users: 'rate: 100/s' }).replace(
       '20/s,',
       '[200/s, 20/s from 2s, 0/s from 5s, 300/10s from 6s],',
     );
