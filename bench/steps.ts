@@ -1,0 +1,71 @@
+/**
+ * Measures how often the steps of a failure show the events that explain its cause, and how many lines they take.
+ *
+ * Usage: npm run bench:steps -- [options] [case]...
+ * - `--base <folder>`: measures another checkout instead, with its own classics and bundled scenarios.
+ * - `--reserved`: measures the reserved cases instead of the tuning cases.
+ *
+ * It exits with 1 if a required event is not in its trace, and with 2 for an invalid option.
+ */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { inPackage } from '../cli/host/package-paths.ts';
+import { ConfigError, oneOf } from '../sim/index.ts';
+import { loadRuns, type Runs } from './steps/load-runs.ts';
+import type { Case } from './steps/recording.ts';
+import { RESERVED_CASES } from './steps/reserved-cases.ts';
+import { requirementsOf, scoreSteps, TUNING_CASES } from './steps/score.ts';
+import { scoreTable, type MeasuredRun } from './steps/table.ts';
+
+const OPTIONS = { base: { type: 'string' }, reserved: { type: 'boolean' } } as const;
+
+function parseOptions(args: string[]) {
+  try {
+    return parseArgs({ args, options: OPTIONS, allowPositionals: true });
+  } catch (error) {
+    throw new ConfigError(
+      'options',
+      args.join(' '),
+      `--base, --reserved and names of cases (${(error as Error).message})`,
+    );
+  }
+}
+
+function measureCase(runs: Runs, checkout: string, name: string, find: Case): MeasuredRun[] {
+  const scenario = runs.scenarioNamed(name, checkout);
+  return runs.failuresOf(scenario).map((failure) => {
+    const result = runs.explainFailure(scenario, failure);
+    return { ...scoreSteps(requirementsOf(find, result), result), lines: runs.countLines(result) };
+  });
+}
+
+async function measure(): Promise<void> {
+  const { values, positionals } = parseOptions(process.argv.slice(2));
+  const { base: checkout = inPackage('.'), reserved } = values;
+  if (!existsSync(join(checkout, 'explain/index.ts')))
+    throw new ConfigError('--base', checkout, 'the folder of a checkout of Orrery 0.6 or later');
+  const cases = reserved ? RESERVED_CASES : TUNING_CASES;
+  const known = Object.keys(cases);
+  const names = positionals.length === 0 ? known : positionals.map((name) => oneOf(name, known, 'case'));
+  const runs = await loadRuns(checkout);
+  const measured = new Map<string, MeasuredRun[]>();
+  for (const name of names) {
+    process.stderr.write(`${name} …\n`);
+    try {
+      measured.set(name, measureCase(runs, checkout, name, cases[name]!));
+    } catch (error) {
+      process.stderr.write(`${name} is not measured: ${(error as Error).message}\n`);
+      process.exitCode = 1;
+    }
+  }
+  if (measured.size > 0) process.stdout.write(`\n${scoreTable(measured)}`);
+}
+
+try {
+  await measure();
+} catch (error) {
+  if (!(error instanceof ConfigError)) throw error;
+  process.stderr.write(`${error.message}\n`);
+  process.exitCode = 2;
+}
