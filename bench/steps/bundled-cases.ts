@@ -58,7 +58,10 @@ export const BUNDLED_CASES: Cases = {
     const drop = run.first({ drops: 'charge reply', where: ({ sender }) => first.includes(sender!) });
     return {
       'the order is charged': first,
-      'the response is lost': bothEnds(drop),
+      'the response is lost': [
+        ...bothEnds(drop),
+        run.first({ kind: 'timeout', where: ({ parent }) => parent === first[0]!.sender }),
+      ],
       'the retry is charged again': repeats,
     };
   },
