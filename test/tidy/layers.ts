@@ -306,7 +306,7 @@ export const ENTRIES: readonly string[] = [
   'bench/real-bugs/scenario.ts',
   'bench/mutants.ts',
   'bench/mutants/search.ts',
-  'bench/steps.ts',
+  'bench/steps/main.ts',
   'bench/survival.ts',
   'bench/survival/endure.ts',
 ];

@@ -10,13 +10,13 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { inPackage } from '../cli/host/package-paths.ts';
-import { ConfigError, oneOf } from '../sim/index.ts';
-import { loadRuns, type Runs } from './steps/load-runs.ts';
-import type { Case } from './steps/recording.ts';
-import { RESERVED_CASES } from './steps/reserved-cases.ts';
-import { requirementsOf, scoreSteps, TUNING_CASES } from './steps/score.ts';
-import { scoreTable, type MeasuredRun } from './steps/table.ts';
+import { inPackage } from '../../cli/host/package-paths.ts';
+import { ConfigError, oneOf } from '../../sim/index.ts';
+import { loadRuns, type Runs } from './load-runs.ts';
+import type { Case } from './recording.ts';
+import { RESERVED_CASES } from './reserved-cases.ts';
+import { requirementsOf, scoreSteps, TUNING_CASES } from './score.ts';
+import { scoreTable, type MeasuredRun } from './table.ts';
 
 const OPTIONS = { base: { type: 'string' }, reserved: { type: 'boolean' } } as const;
 
