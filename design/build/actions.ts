@@ -26,6 +26,6 @@ export function buildOperator(site: Site, world: WorldBuilder): void {
   if (actions.length > 0)
     world.node(OPERATOR, {
       actor: site.use({ scheduledOperator }).scheduledOperator({ actions }),
-      component: { name: OPERATOR },
+      component: { name: OPERATOR, isBuiltIn: true },
     });
 }

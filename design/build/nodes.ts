@@ -102,7 +102,7 @@ function buildComponent(component: Component, shared: Site, { world, custom }: B
           );
     world.node(self as NodeRef<never>, {
       ...options,
-      component: declared,
+      component: { ...declared, isBuiltIn: buildCustom === undefined },
       ...networkLocation(component, location, site),
       ...multiplexedOf(component, site),
     });
@@ -111,7 +111,7 @@ function buildComponent(component: Component, shared: Site, { world, custom }: B
   const owner = declared.name;
   world.node(refOf(shared, operatorName(component)), {
     ...operatorNode(component, shared),
-    component: { name: operatorName({ ...component, name: owner }), type: 'failover operator', owner },
+    component: { name: operatorName({ ...component, name: owner }), type: 'failover operator', owner, isBuiltIn: true },
   });
 }
 

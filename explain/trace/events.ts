@@ -4,12 +4,13 @@
  */
 import { countBelow } from '../../sim/base/binary-search.ts';
 import { appendTo, valueAt } from '../../sim/base/collections.ts';
-import { isActivity, phaseRank } from '../../sim/base/phases.ts';
+import type { PhaseRank } from '../../sim/base/phases.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import type { RunResult } from '../../sim/run/result.ts';
-import type { StateChange } from '../../sim/trace/state-changes.ts';
+import type { StateChange, StatePath } from '../../sim/trace/state-changes.ts';
 import type { TraceData, TraceKind } from '../../sim/trace/trace.ts';
 import { readerOf, type TraceReader } from '../facts/trace-reader.ts';
+import { termsOf, type NodeTerms } from '../facts/node-terms.ts';
 
 /** The rows that belong to the event during which they were written. */
 const OUTPUTS: ReadonlySet<string> = new Set([
@@ -146,6 +147,46 @@ export class Events {
     return this.trace.customNodes?.includes(this.node(row)) ?? true;
   }
 
+  /** Returns true if the row's node is a built-in component of a YAML design. */
+  isOfDesign(row: number): boolean {
+    return this.terms(row).isOfDesign;
+  }
+
+  /** Returns what a model says about an event, as predicates. A batch has one for each write or message. */
+  sentencesOf(event: number): readonly string[] {
+    return this.rowsOf(event).flatMap((row) => this.trace.sentences?.[row] ?? []);
+  }
+
+  matters(row: number, { path }: StateChange): boolean {
+    return this.terms(row).matters(path);
+  }
+
+  /** Returns a payload, or the part of a state at `path`, with the fields that matter and with times as text. */
+  shown(row: number, value: unknown, path: StatePath = []): unknown {
+    const own = this.terms(row).shown(value, path);
+    return path.length > 0 || this.isCustom(row) ? own : termsOf(this.trace, this.trace.peer[row - 1]).shown(own, path);
+  }
+
+  rankOf(row: number, phase: string): PhaseRank {
+    return this.terms(row).rankOf(phase);
+  }
+
+  /** Returns a noun phrase without an article for the message of a send, a delivery, a drop or a timeout. */
+  messageName(row: number): string {
+    const sent = this.sending(row) || row;
+    if (this.isResponse(row)) {
+      const request = this.handler[sent] as number;
+      const isKnown = this.peer(request) === this.peer(sent) && this.label(row).startsWith(`${this.label(request)} `);
+      return isKnown ? `response to the ${this.messageName(request)}` : 'response';
+    }
+    const receivers = ['send', 'timeout'].includes(this.kind(sent)) ? this.trace.peer : this.trace.node;
+    return termsOf(this.trace, receivers[sent - 1]).messageName(this.label(row), this.data(row));
+  }
+
+  private terms(row: number): NodeTerms {
+    return termsOf(this.trace, this.trace.node[row - 1]);
+  }
+
   isPartlyHidden(row: number): boolean {
     return this.trace.partlyHidden?.includes(this.node(row)) === true;
   }
@@ -190,8 +231,10 @@ export class Events {
   /** Returns the other nodes that already have the leading role which a node takes in this row. */
   rivalsOf(row: number): string[] {
     const phase = this.label(row);
-    if (phaseRank(phase) !== 'leading') return [];
-    return this.trace.nodes.filter((node) => node !== this.node(row) && this.phaseBefore(row, node) === phase);
+    if (this.rankOf(row, phase) !== 'leading') return [];
+    return this.trace.nodes.filter(
+      (node, i) => this.terms(row).isRival(termsOf(this.trace, i)) && this.phaseBefore(row, node) === phase,
+    );
   }
 
   /** Returns true if a fault held up the message of this delivery. */
@@ -237,10 +280,11 @@ export class Events {
       return false;
     const phase = this.label(row);
     if (this.phaseBefore(row) === undefined) return false;
-    if (phaseRank(phase) === 'down' || phase === 'program' || phase === 'ended') return false;
-    if (phaseRank(phase) !== 'ordinary' || phaseRank(this.phaseBefore(row) ?? '') !== 'ordinary') return true;
+    if (this.rankOf(row, phase) === 'down' || phase === 'program' || phase === 'ended') return false;
+    if (this.rankOf(row, phase) !== 'ordinary' || this.rankOf(row, this.phaseBefore(row) ?? '') !== 'ordinary')
+      return true;
     return (
-      !isActivity(phase) &&
+      !this.terms(row).isActivity(phase) &&
       phase !== this.roles.get(this.node(row)) &&
       this.phaseRows(this.node(row)).length <= MOST_ROLE_CHANGES
     );
@@ -248,7 +292,7 @@ export class Events {
 
   private hasOnlyOrdinaryPhases(node: string): boolean {
     return valueAt(this.isOrdinary, node, () => {
-      const ranks = [...new Set(this.phaseRows(node).map((row) => this.label(row)))].map(phaseRank);
+      const ranks = this.phaseRows(node).map((row) => this.rankOf(row, this.label(row)));
       return ranks.every((rank) => rank === 'ordinary' || rank === 'down');
     });
   }

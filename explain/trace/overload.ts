@@ -5,6 +5,7 @@ import type { RunResult } from '../../sim/run/result.ts';
 import type { LinkTraffic } from '../../sim/world/traffic.ts';
 import { isQueue } from '../facts/queue-gauge.ts';
 import { counted, grouped, length } from '../base/quantity.ts';
+import { awaitedBy, componentOf } from '../facts/awaited-component.ts';
 
 export interface Symptom {
   readonly at: Micros;
@@ -13,14 +14,13 @@ export interface Symptom {
 }
 
 /** Formats a queue's name: `cpu.queue` of `database` becomes `database's CPU queue`. */
-const queueName = (scope: string, name: string): string => {
-  const words = name.replace(/^cpu\./, 'CPU ').replaceAll(/[._-]/g, ' ');
+const queueName = (result: RunResult, scope: string, name: string): string => {
+  // A resource for calls starts with the name of their first target, as in `links.1… pool`.
+  const [, callee, rest = name] = /^([^\s…]+)…? (.+)$/.exec(name) ?? [];
+  const kind = rest.replace(/^cpu\b/, 'CPU').replaceAll(/[._-]/g, ' ');
+  const words = callee === undefined ? kind : `${componentOf(result, callee)} ${kind}`;
   return scope === '' ? `the ${words}` : `${scope}'s ${words}`;
 };
-
-/** Returns the component of a node, or the node itself. */
-const componentOf = ({ components = [] }: RunResult, node: string): string =>
-  components.find(({ instances }) => instances.includes(node))?.name ?? node;
 
 /** Queues shorter than this are not reported. */
 const LEAST = 10;
@@ -40,7 +40,7 @@ export function growingQueues(result: RunResult, since: Micros): Symptom[] {
     const bucket = max.findIndex((level, i) => i >= start && level >= mark);
     if (bucket < 0) return [];
     const drains = series.values.some((level, i) => i > max.indexOf(peak) && level < mark / 2);
-    const text = `${queueName(scope, name)} exceeds ${grouped(mark)}, peaks at ${grouped(peak)}${drains ? '' : ' and does not drain'}`;
+    const text = `${queueName(result, scope, name)} exceeds ${grouped(mark)}, peaks at ${grouped(peak)}${drains ? '' : ' and does not drain'}`;
     return [{ at: Math.max(since, bucket * bucketUs), node: scope, text, peak }];
   });
   return onePerComponent(
@@ -72,8 +72,10 @@ export function exhaustedResources(result: RunResult, since: Micros): Symptom[] 
     const first = values.findIndex((level, i) => isFull(level) && isFull(values[i + 1]) && isFull(values[i + 2]));
     if (first < 0 || first < Math.floor(since / bucketUs)) return [];
     const what = name.replace(/\.(?:busy|used)$/, '');
-    const text = `${queueName(scope, what === 'cpu' ? 'CPU' : what)}: all ${grouped(capacity)} in use, for ${length(values.filter(isFull).length * bucketUs)} in total`;
-    return [{ at: Math.max(since, first * bucketUs), node: scope, text }];
+    const text = `${queueName(result, scope, what)}: all ${grouped(capacity)} in use, for ${length(values.filter(isFull).length * bucketUs)} in total`;
+    const awaited = what === 'cpu' ? undefined : awaitedBy(result, scope, (first + 1) * bucketUs, capacity / 2);
+    const reason = awaited === undefined ? '' : `, while its requests wait for ${awaited}`;
+    return [{ at: Math.max(since, first * bucketUs), node: scope, text: text + reason }];
   });
   return onePerComponent(
     result,
@@ -125,6 +127,10 @@ export function risingCalls(result: RunResult, since: Micros): Symptom[] {
       // A short burst around the end of the faults is the system catching up.
       const isBrief = levels.filter((level) => level >= before * RISE).length < 4 * width;
       if (isBrief && result.healedAt && first * every > (since + result.healedAt) / 2) return [];
+      // A backlog that drains only makes up for the calls that were missing before it.
+      const end = levels.findLastIndex((level) => level >= before * RISE) + 2 * width;
+      const excessFrom = (from: number): number => sum(calls.slice(from, end).map((count) => count - before));
+      if (excessFrom(start) < excessFrom(first < 0 ? top : first) / 2) return [];
       const usual = before / mean(requests, begin, start);
       const highest = peak / mean(requests, top, top + width);
       const ratio = Number.isFinite(highest) && highest >= Math.max(1.3, usual * RISE);

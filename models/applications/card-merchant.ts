@@ -307,6 +307,9 @@ class CardTill {
 
   private *write(ctx: MerchantContext, ...records: BookRecord[]): Flow {
     ctx.update((state) => JOURNAL.write(state, ctx, ...records));
+    for (const record of records)
+      if (record.kind === 'over')
+        ctx.narrator?.say(`records order ${record.order} as ${record.paid ? 'paid' : 'not paid'}`);
     yield* JOURNAL.sync(ctx);
     for (const record of records) if (record.kind === 'over') ctx.signal(finished(record.order));
   }

@@ -152,6 +152,7 @@ export function cardProvider(given: CardProviderOptions = {}): Actor<CardProvide
   const behaviour = new CardProviderBehaviour(options);
   return defineModel<CardProviderState, CardProtocol>({
     role: 'provider',
+    vocabulary: { messages: { authorise: 'authorisation[ of {payment}]', capture: 'capture[ of {payment}]' } },
     init: JOURNAL.initial,
     recover: JOURNAL.recover,
     start(_state, ctx) {
@@ -240,6 +241,7 @@ class CardProviderBehaviour {
       }
       if (inShare(payment, this.declines)) throw reject('declined', payment);
       ctx.count('authorised');
+      ctx.narrator?.say(`authorises ${amount} for payment ${payment}`);
       return { kind: 'authorise', payment, amount, expiresAt: ctx.clock.wall + this.holdFor };
     });
   }
@@ -256,6 +258,7 @@ class CardProviderBehaviour {
       const left = kind === 'capture' ? authorised - captured : captured - refunded;
       if (amount > left) throw reject('too-much', `cannot ${kind} ${amount} of ${payment}: only ${left} is left`);
       ctx.count(kind === 'capture' ? 'captured' : 'refunded');
+      ctx.narrator?.say(`${kind}s ${amount} of payment ${payment}`);
       return { kind, payment, id, amount };
     });
   }

@@ -61,6 +61,7 @@ export function courier(given: CourierOptions = {}): Actor<CourierState, Courier
     yield* JOURNAL.perform(ctx, ({ sent }) => {
       if (sent.has(id)) return undefined;
       ctx.count('sent');
+      ctx.narrator?.say(`sends shipment ${id}${of === id ? '' : ` of ${of}`}`);
       return { id, of };
     });
   }

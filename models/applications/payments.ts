@@ -186,6 +186,7 @@ function charge(
       if (known.order !== order || known.amount !== amount)
         throw reject('key-reused', `${looked} was used for another payment`);
       ctx.count('repeated');
+      ctx.narrator?.say(`recognises the idempotency key of ${order}, and does not charge it again`);
       return { charge: known.charge };
     }
   }
@@ -197,6 +198,7 @@ function charge(
     ...(keys === 'durable' && looked !== undefined ? { key: looked } : {}),
   };
   ctx.disk.append(LOG, record);
+  ctx.narrator?.say(`charges ${order}${state.charged.has(order) ? ' again' : ''}${ctx.narrator.forSender}`);
   note(state, record, looked);
   ctx.count('charged');
   return { charge: record.charge };

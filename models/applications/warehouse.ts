@@ -85,10 +85,13 @@ export function warehouse(options: WarehouseOptions): Actor<WarehouseState, Ware
         if (until > ctx.clock.wall) continue;
         journal.write(state, ctx, { kind: 'release', order });
         ctx.count('expired');
+        ctx.narrator?.say(`releases the expired reservation of ${order}`);
       }
     });
     yield* journal.perform(ctx, (state) => {
       const move = decide(state);
+      if (move !== undefined)
+        ctx.narrator?.say(`${move.kind}s an item for ${move.order}, with ${state.free} free before`);
       if (move?.kind === 'confirm' || move?.kind === 'take') ctx.count('sold');
       return move;
     });

@@ -82,6 +82,7 @@ export function loadBalancer<P, S>(given: LoadBalancerOptions<P, S>): Actor<Load
   const { active, passive, router } = behaviour;
   const actor: Actor<LoadBalancerState<S>, { vrrpAdvertisement(payload: VrrpAdvertisement): void }> = {
     role: options.role ?? 'balancer',
+    vocabulary: { hidden: ['policies', 'ended', 'contrary', 'outUntil'] },
     init: () => behaviour.initial(),
     start(_state, ctx) {
       if (active !== undefined) ctx.setTimer('probe', active.interval);
@@ -260,6 +261,7 @@ class BalancerBehaviour<P, S> {
   private beginAttempt(request: Placed, ctx: Context<LoadBalancerState<S>>): number {
     const chosen = ctx.update((state) => this.choose(state, request, ctx));
     ctx.count(request.tried.length === 0 ? 'forwarded' : 'retried');
+    if (request.tried.length > 0) ctx.narrator?.say(`retries a request on ${this.options.backends[chosen]?.id}`);
     return chosen;
   }
 
@@ -294,6 +296,7 @@ class BalancerBehaviour<P, S> {
     let chosen = stuck === undefined ? undefined : indexAmong(candidates, stuck);
     if (chosen === undefined) {
       if (stuck !== undefined) ctx.count('rebound');
+      if (stuck !== undefined) ctx.narrator?.say('moves a sticky session to another backend');
       const placing = { key: request.key, now, random: ctx.random };
       const { name } = request.pool;
       const isStaggered = phase !== undefined && request.tried.length === 0;
@@ -345,6 +348,7 @@ class BalancerBehaviour<P, S> {
     if (usable.length === 0 && this.options.failOpen === false)
       throw error ?? reject('no-healthy-backend', `${ctx.self.id} has no healthy backend`);
     if (panics || usable.length === 0) ctx.count('panic');
+    if (panics || usable.length === 0) ctx.narrator?.say('ignores health, because too few backends are healthy');
     return this.starting(usable.length === 0 ? untried : usable, now);
   }
 

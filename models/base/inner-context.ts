@@ -19,6 +19,10 @@ class InnerContext<S, T> {
     return this.ctx.clock;
   }
 
+  get narrator() {
+    return this.ctx.narrator;
+  }
+
   get random() {
     return this.ctx.random;
   }

@@ -27,6 +27,7 @@ export class AsideWrites {
     written: (reply: R) => KvValue | undefined,
     ctx: AsideContext,
   ): Flow<R> {
+    if (this.onWrite === 'ignore') ctx.narrator?.say(`writes ${key} without invalidating the cache`);
     if (this.onWrite === 'ignore') return yield* send();
     if (this.onWrite === 'drop-first') {
       yield* this.dropAll(key, ctx);
@@ -45,6 +46,7 @@ export class AsideWrites {
     const set = this.onWrite === 'set' && value !== undefined && (yield* this.setAll(key, value, claims, ctx));
     if (!set && !(yield* this.dropAll(key, ctx))) {
       ctx.count('undropped');
+      ctx.narrator?.say(`gives up invalidating ${key}, so the cache may keep an old value`);
       // The store has the new value, but readers may still get the old one from the cache.
       if (this.host.strict) throw new CallError('timeout', 'cache-away', `${key} may still be in the cache`, false);
     }

@@ -10,6 +10,8 @@ import type { CacheState } from './cache.ts';
 import type { Expiry } from './expiry.ts';
 import type { InvalidationFeed } from './invalidation-feed.ts';
 import type { RefreshPolicy, RefreshStep } from './refresh-policy.ts';
+import { formatEntry } from '../base/sentences.ts';
+import { lookupSentence, fillSentence } from './cache-sentences.ts';
 
 /** A cache fill in progress. */
 export interface Fill {
@@ -77,6 +79,7 @@ export class CacheReads<S> {
   private hit(key: string, ctx: CacheContext<S>, asked?: ComponentRequest): KvFound | undefined {
     const { step, found } = ctx.update((state) => this.look(state, key, ctx));
     ctx.count(step === 'load' ? 'misses' : 'hits');
+    ctx.narrator?.say(lookupSentence(key, step === 'load' ? undefined : found));
     if (step === 'load') return undefined;
     if (step === 'serve-and-load' && !ctx.state.fills.has(key)) ctx.spawn(this.loadBehind(key, ctx, asked));
     return found;
@@ -84,6 +87,7 @@ export class CacheReads<S> {
 
   private miss(key: string, ctx: CacheContext<S>, asked?: ComponentRequest): Flow<Fetched> {
     const running = this.options.refresh.shares ? ctx.state.fills.get(key)?.number : undefined;
+    if (running !== undefined) ctx.narrator?.say(`waits for the load of ${key} that is in progress`);
     return running === undefined ? this.load(key, ctx, asked) : this.join(running, ctx);
   }
 
@@ -170,6 +174,7 @@ export class CacheReads<S> {
     const current = this.endFill(state, key, number);
     if (this.options.fillGuard && (!current || state.writes.has(key))) {
       ctx.count('voided');
+      ctx.narrator?.say(`does not cache ${formatEntry(key, found.value)}, because a write or another load overlapped`);
       const entry = this.options.shape.lookup(state.table, key, ctx.clock[this.options.expiry.clock]);
       return entry === undefined ? { found, held: false } : { found: copyOf(entry.value), held: true };
     }
@@ -184,13 +189,16 @@ export class CacheReads<S> {
     // Near caches may still hold the value that is being replaced.
     if (state.table.entries.has(key)) feed.publish(state.feed, key, ctx);
     const evicted = shape.insert(state.table, key, entry, ctx.random);
+    ctx.narrator?.say(fillSentence(key, found));
     if (evicted === undefined) return;
     ctx.count('evicted');
+    ctx.narrator?.say(`evicts ${evicted}`);
     feed.publish(state.feed, evicted, ctx);
   }
 
   drop(state: CacheState<S>, key: string, ctx: CacheContext<S>): void {
     state.fills.delete(key);
+    ctx.narrator?.say(`invalidates ${key}`);
     if (this.options.shape.remove(state.table, key)) ctx.count('invalidated');
   }
 }

@@ -41,6 +41,8 @@ import { CacheShape, type CacheTable } from './cache-table.ts';
 import { EXPIRY_OPTIONS, Expiry, type ExpiryOptions } from './expiry.ts';
 import { HIT_RATE_OPTIONS, HitRate, type HitRateOptions, type Warmth } from './hit-rate.ts';
 import type { EvictionPolicy } from './policy.ts';
+import { formatEntry } from '../base/sentences.ts';
+import { lookupSentence, fillSentence } from './cache-sentences.ts';
 
 /**
  * The result of a lookup: a cached result (which may record that the store has no value), a lease token for filling the
@@ -145,6 +147,16 @@ export function cacheServer<S>(given: CacheServerOptions<S>): Actor<CacheServerS
     updateAfterWork(service, ctx, act);
   return defineModel<CacheServerState<S>, CacheServerProtocol>({
     role: options.role ?? 'cache',
+    vocabulary: {
+      state: ['table', 'tokens'],
+      hidden: ['policy', 'took', 'request'],
+      messages: {
+        lookup: 'lookup[ of {key}]',
+        claim: 'lease request[ for {key}]',
+        fill: 'fill[ of {key}]',
+        drop: 'invalidation[ of {key}]',
+      },
+    },
     init: ({ self }) => behaviour.empty([[self.id, 1]]),
     ...(options.hitRate === undefined ? {} : { recover: () => behaviour.empty() }),
     on: { health: () => ({ ok: true }) },
@@ -163,6 +175,7 @@ export function cacheServer<S>(given: CacheServerOptions<S>): Actor<CacheServerS
       flush: (_request, ctx) =>
         served(ctx, (state) => {
           ctx.count('flushes');
+          ctx.narrator?.say('drops all of its entries');
           Object.assign(state, behaviour.empty());
           return {};
         }),
@@ -218,6 +231,8 @@ class CacheServerBehaviour<S> {
       found = isHit ? (found ?? { found: true, value: UNKNOWN_VALUE }) : undefined;
     }
     ctx.count(found === undefined ? 'misses' : 'hits');
+    // The entry of a plain request has no value.
+    ctx.narrator?.say(found && name !== key ? `has a hit for ${key}` : lookupSentence(key, found));
     return found;
   }
 
@@ -250,6 +265,7 @@ class CacheServerBehaviour<S> {
     const token = this.tokens === 'shared' ? undefined : this.validToken(state, key, ctx.clock[this.expiry.clock]);
     if (token !== undefined) {
       ctx.count('waits');
+      ctx.narrator?.say(`tells the reader to wait for the fill of ${key} that is in progress`);
       if (this.hitRate !== undefined) state.tokens.set(key, { ...token, isAwaited: true });
       return { wait: true };
     }
@@ -286,16 +302,19 @@ class CacheServerBehaviour<S> {
     const isGuarded = this.tokens === 'shared' || this.tokens === 'exclusive';
     if (isGuarded && (token === undefined || token.number !== number)) {
       ctx.count('refused');
+      ctx.narrator?.say(`rejects the fill ${formatEntry(key, found.value)}, whose lease is no longer valid`);
       return { stored: false };
     }
     state.tokens.delete(key);
     if (token?.isAwaited === true) state.handovers?.set(key, ctx.clock.monotonic + HANDOVER);
     this.store(state, key, found, ctx);
+    ctx.narrator?.say(fillSentence(key, found) + ctx.narrator.forSender);
     return { stored: true };
   }
 
   drop(state: CacheServerState<S>, key: string, ctx: Context<CacheServerState<S>>): Record<never, never> {
     ctx.count('drops');
+    ctx.narrator?.say(`invalidates ${key}${ctx.narrator.forSender}`);
     state.tokens.delete(key);
     this.shape.remove(state.table, key);
     return {};

@@ -66,6 +66,7 @@ export class CacheWrites<S> {
   ): Flow<R> {
     const { service, fillGuard } = this.options;
     if (service !== undefined) yield* ctx.work(service.sample(ctx.random));
+    if (this.options.ignoresWrites === true) ctx.narrator?.say(`passes on a write of ${key} without invalidating it`);
     if (this.options.ignoresWrites === true) return yield* send();
     ctx.update((state) => {
       if (fillGuard) state.fills.delete(key);

@@ -177,6 +177,7 @@ export function cache<S>(given: CacheOptions<S>): Actor<CacheState<S>, CacheProt
   if (!Array.isArray(warm)) throw new ConfigError('cache.warm', warm, 'a list of keys');
   return defineModel<CacheState<S>, CacheProtocol>({
     role: options.role ?? 'cache',
+    vocabulary: { state: ['table'], hidden: ['policy', 'took'] },
     init: (ctx) => ({
       table: shape.empty(),
       fills: new Map(),

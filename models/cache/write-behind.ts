@@ -54,6 +54,8 @@ import { keyOf, loadFrom, responseOf } from './cache-requests.ts';
 import { CacheShape, type CacheTable } from './cache-table.ts';
 import { DirtyKeys, type Dirty, type DirtyState } from './dirty-keys.ts';
 import type { EvictionPolicy } from './policy.ts';
+import { formatEntry } from '../base/sentences.ts';
+import { lookupSentence } from './cache-sentences.ts';
 
 export interface WriteBehindOptions<S> extends ServiceTimeOptions {
   /** The key-value store that holds the data. It must support `cas`, as `kvStore` does. */
@@ -147,6 +149,7 @@ export function writeBehind<S>(
   const behaviour = new WriteBehindBehaviour(options);
   return defineModel<WriteBehindState<S>, KvProtocol & ComponentProtocol>({
     role: options.role ?? 'cache',
+    vocabulary: { activities: ['flushing'], state: ['table', 'dirty', 'failed'], hidden: ['policy', 'took'] },
     init: (ctx) => behaviour.initial({ dirty: new Map(), next: 1, generation: 0, records: 0, compacting: false }, ctx),
     recover: (disk, ctx) => behaviour.initial(behaviour.keys.recovered(disk), ctx),
     start(state, ctx) {
@@ -233,6 +236,7 @@ class WriteBehindBehaviour<S> {
     yield* this.admit(ctx);
     let found = ctx.update((state) => this.held(state, key));
     ctx.count(found === undefined ? 'misses' : 'hits');
+    ctx.narrator?.say(lookupSentence(key, found));
     if (found === undefined) {
       const loaded = yield* this.load(key, ctx);
       // A write that arrived during the load is newer.
@@ -283,6 +287,7 @@ class WriteBehindBehaviour<S> {
   private change<R>(state: WriteBehindState<S>, key: string, written: Written<R>, ctx: BehindContext<S>): Written<R> {
     if (!('value' in written)) return written;
     ctx.count('writes');
+    ctx.narrator?.say(`accepts write ${formatEntry(key, written.value)} before the store has it`);
     if (state.dirty.has(key)) ctx.count('coalesced');
     const clean = state.table.entries.get(key)?.value;
     this.keys.mark(state, key, written.value, clean === undefined ? undefined : [valueOf(copyOf(clean))], ctx);
@@ -301,6 +306,7 @@ class WriteBehindBehaviour<S> {
     const until = ctx.clock.monotonic + this.timeout;
     while (ctx.state.dirty.size >= this.mostDirty && !ctx.state.dirty.has(key)) {
       ctx.count('held-up');
+      ctx.narrator?.say(`holds up a write of ${key}, because ${ctx.state.dirty.size} keys are waiting to be flushed`);
       ctx.update((state) => this.flushSoon(state, ctx));
       const left = until - ctx.clock.monotonic;
       if (left <= 0) throw reject('overloaded', `${ctx.self.id} has ${ctx.state.dirty.size} keys to flush`);
@@ -372,11 +378,13 @@ class WriteBehindBehaviour<S> {
     } catch (error) {
       if (!(error instanceof CallError)) throw error;
       ctx.count('flush-failed');
+      ctx.narrator?.say(`fails to flush ${formatEntry(key, value)}`);
       // After an indefinite failure, the store's value is unknown.
       if (!error.definite) ctx.update((state) => this.keys.forgetStored(state, key));
       return;
     }
     ctx.count('flushed');
+    ctx.narrator?.say(`has flushed ${formatEntry(key, value)} to the store`);
     ctx.update((state) => {
       if (this.keys.flushed(state, key, number, value, ctx)) this.keepClean(state, key, foundOf(value), ctx);
     });

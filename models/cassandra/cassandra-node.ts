@@ -44,6 +44,7 @@ import { keepCopy, write, type RowCopy } from './coordinate-write.ts';
 import { holds, mark, repair } from './repair.ts';
 import { compact } from './tombstones.ts';
 import { ownSection, readView } from './views.ts';
+import { DYNAMO_VOCABULARY } from '../dynamo/dynamo-wording.ts';
 
 /**
  * Creates a node of a Cassandra-style store with tunable consistency levels, read repair, hinted handoff and
@@ -55,6 +56,7 @@ export function cassandraNode(given: CassandraOptions): Actor<CassandraState, Ca
   const settings = cassandraSettings(options);
   return defineModel<CassandraState, CassandraProtocol & ComponentProtocol>({
     role: 'replica',
+    vocabulary: DYNAMO_VOCABULARY,
     init: (ctx) => withPlan(begun(noTables(), settings), settings, ctx),
     recover: (disk, ctx) => withPlan(begun(recoveredTables(disk, settings, ctx), settings), settings, ctx, disk),
     start({ broken }, ctx) {

@@ -228,6 +228,7 @@ class CdnBehaviour<S> {
     const page = stored && responseFrom(stored, headers);
     if (stored !== undefined && page !== undefined && left + stored.staleWhileRevalidate > 0) {
       ctx.count('hits');
+      ctx.narrator?.say(`serves ${url} from its cache${left <= 0 ? ', although it has expired' : ''}`);
       if (left <= 0) {
         ctx.count('stale');
         if (!ctx.state.leading.has(url)) ctx.spawn(this.fetch(request, stored, ctx));
@@ -235,6 +236,7 @@ class CdnBehaviour<S> {
       return this.served(stored, page, ctx);
     }
     ctx.count('misses');
+    ctx.narrator?.say(`has no ${stored === undefined ? '' : 'usable '}copy of ${url}`);
     if (this.requestRules.isCacheOnly(headers)) return NO_ANSWER;
     return (yield* this.join(request, now, ctx)) ?? (yield* this.fetch(request, stored, ctx));
   }
@@ -304,6 +306,7 @@ class CdnBehaviour<S> {
       // An error must not replace the stored response, which stale-if-error may need.
       if (whole === undefined || !isKept || (isFailure && !isShared)) return whole;
       if (this.pages.store(state.table, url, whole, ctx.random) !== undefined) ctx.count('evicted');
+      ctx.narrator?.say(`caches ${url}`);
       return whole;
     });
     const isShared = fresh !== undefined && freshFor(fresh, askedAt) > 0;
@@ -380,6 +383,7 @@ class CdnBehaviour<S> {
     if (stored === undefined || page === undefined) return failure;
     if (this.freshFor(stored, request, now, ctx) + stored.staleIfError <= 0) return failure;
     ctx.count('covered');
+    ctx.narrator?.say(`serves its old copy of ${url}, because the fetch failed`);
     return this.served(stored, page, ctx);
   }
 
@@ -396,6 +400,7 @@ class CdnBehaviour<S> {
     let met = 0;
     for (const purge of purges) {
       met += this.pages.purge(state.table, purge, ctx.clock[this.clock]);
+      ctx.narrator?.say(`purges ${purge.url ?? 'a group of pages'}`);
       // A fetch in progress may return content from before the purge.
       for (const [number, url] of state.fetches) {
         if (purge.url !== undefined && purge.url !== url) continue;

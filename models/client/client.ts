@@ -369,6 +369,7 @@ class OperationRunner<P> {
     operation.target = this.options.redirect?.(error);
     operation.attempt++;
     ctx.count('retries');
+    ctx.narrator?.say(`will retry its request (attempt ${operation.attempt})`);
     if (this.retryLimit !== undefined) addInProgress(ctx, 0, 1);
     return Math.max(0, pause);
   }

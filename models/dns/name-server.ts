@@ -129,6 +129,7 @@ export function nameServer(options: NameServerOptions): Actor<NameServerState, N
   const behaviour = new NameServerBehaviour(options);
   return defineModel<NameServerState, NameServerProtocol>({
     role: options.role ?? 'name-server',
+    vocabulary: { messages: { resolve: 'DNS query[ for {name}]', report: 'health report' } },
     init: () => ({ health: byName(), drained: byName() }),
     recover: (_disk, ctx) => ({
       health: byName(),
@@ -193,6 +194,9 @@ class NameServerBehaviour {
       const chosen = candidates.length === 0 ? [] : chooseSets(routing, candidates, from, ctx.random);
       if (chosen.length === 0) continue;
       if (candidates !== ready && candidates !== healthy) ctx.count('open');
+      ctx.narrator?.say(
+        `resolves ${name} to ${chosen.map(({ target }) => target.id).join(', ')}${ctx.narrator.forSender}`,
+      );
       return { addresses: chosen.map(({ target }) => copyOf(target)), ttl: lives };
     }
     return { addresses: [], ttl: lives };

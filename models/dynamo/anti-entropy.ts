@@ -12,6 +12,7 @@ import { keepAll } from './hinted-handoff.ts';
 import { differingLeaves, hashAt, leafOf, merkleTree, ROOT, type MerkleTree } from './merkle-tree.ts';
 import { rangeOf } from './preference-list.ts';
 import { callPeer } from './reachability.ts';
+import { formatCell } from './dynamo-wording.ts';
 
 /** Builds the Merkle trees of this node's own cells for the given ranges, in the same order. */
 function treesOf(
@@ -122,6 +123,7 @@ function* send(
     const known = theirs.find((other) => other.key === key)?.cell ?? versioning.empty;
     if (versioning.compare(known, cell) === 'equal') continue;
     ctx.count('cells repaired');
+    ctx.narrator?.say(`sends ${key} = ${formatCell(cell, settings)} to ${peer}, whose copy differs (anti-entropy)`);
     yield* ctx.call(nodeNamed(peer, settings), 'store', { key, cell }, { timeout: 2 * settings.attempt });
   }
 }

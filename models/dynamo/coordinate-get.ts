@@ -12,6 +12,7 @@ import { gather, type Answer } from './gather.ts';
 import { callPeer, targetsFor } from './reachability.ts';
 import { onCurrentRing } from './ring-plan.ts';
 import { gatherSpeculatively } from './speculative-read.ts';
+import { formatCell } from './dynamo-wording.ts';
 
 export const get = (key: string, settings: DynamoSettings, ctx: DynamoContext): Flow<Reading> =>
   onCurrentRing(ctx, () => readQuorum(key, { ...settings, ...settings.forReads }, ctx));
@@ -34,6 +35,9 @@ function* readQuorum(key: string, settings: DynamoSettings, ctx: DynamoContext):
     : gatherSpeculatively([{ nodes, needed }], fetch, settings, ctx, repair);
   if (settings.readRepair === 'blocking') yield* repairQuorum(key, answers, settings, ctx);
   const { values, context } = settings.versioning.read(together(answers, settings));
+  ctx.narrator?.say(
+    `reads ${key} and finds ${answers.map(({ from, reply }) => `${formatCell(reply, settings)} on ${from}`).join(', ')}`,
+  );
   return { values, context };
 }
 
@@ -54,6 +58,7 @@ function* repairQuorum(key: string, answers: Answers, settings: DynamoSettings, 
   const cell = together(answers, settings);
   for (const { from, reply } of answers) {
     if (settings.versioning.compare(reply, cell) === 'equal') continue;
+    ctx.narrator?.say(`starts a read repair of ${key} on ${from}`);
     if (from === ctx.self.id) yield* keepDurably(OWN, { key, cell }, settings, ctx);
     else yield* callPeer(from, 'store', { key, cell }, settings, ctx);
   }
@@ -67,6 +72,7 @@ function* readRepair(key: string, answers: Answers, settings: DynamoSettings, ct
   for (const { from, reply } of answers) {
     if (!owners.includes(from) || versioning.compare(reply, cell) === 'equal') continue;
     ctx.count('read repairs');
+    ctx.narrator?.say(`starts a read repair of ${key} on ${from}`);
     try {
       if (from === ctx.self.id) ctx.update((state) => keep(state, OWN, key, cell, settings, ctx));
       else yield* callPeer(from, 'store', { key, cell }, settings, ctx);

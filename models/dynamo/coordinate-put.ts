@@ -17,6 +17,7 @@ import { hint } from './hinted-handoff.ts';
 import { withFallback, callPeer, nearestTarget, REFUSALS, targetsFor, type Target } from './reachability.ts';
 import { onCurrentRing, pendingOwnersOf } from './ring-plan.ts';
 import { isMet } from './speculative-read.ts';
+import { formatWritten, formatCell } from './dynamo-wording.ts';
 
 /** The maximum number of coordinators that are tried in turn for one put. */
 const HOPS = 3;
@@ -52,6 +53,9 @@ export function* coordinate(request: CoordinateRequest, settings: DynamoSettings
   if (owner === OWN) yield* consult(key, settings, ctx);
   const version = ctx.update((state) => write(state, owner, request, settings, ctx));
   if (version === undefined) throw reject('version-conflict', `${key} has been written since it was read`);
+  ctx.narrator?.say(
+    `coordinates write ${key} = ${formatWritten(request.value)}, and now has ${formatCell(version, settings)}`,
+  );
   yield* durable(settings, ctx);
   const others = targets.filter((target) => target !== mine && (owner === OWN || kept(target) !== owner));
   const waiting = spare.filter((node) => node !== ctx.self.id);
@@ -60,9 +64,12 @@ export function* coordinate(request: CoordinateRequest, settings: DynamoSettings
     flow: storeAt(target, waiting, { key, cell: version }, settings, ctx),
   }));
   const needed = Math.min(settings.writeQuorum, targets.length) - 1;
-  yield* gather(asks, needed, settings.maxWait, ctx);
+  const answers = yield* gather(asks, needed, settings.maxWait, ctx);
   if (ctx.state.plan?.step !== step || pendingOwnersOf(key, ctx.state, settings).length > 0)
     yield* onCurrentRing(ctx, () => storeInBothRings({ key, cell: version }, settings, ctx));
+  ctx.narrator?.say(
+    `acknowledges write ${key} = ${formatWritten(request.value)}, confirmed by ${answers.length + 1} of ${settings.replicas} replicas`,
+  );
   return { version };
 }
 

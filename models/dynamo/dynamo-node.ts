@@ -54,6 +54,7 @@ import { callPeer } from './reachability.ts';
 import { replyTo, withPlan } from './ring-plan.ts';
 import { keepSorted } from '../storage/sorted-cells.ts';
 import { recoverLog } from '../base/recover-log.ts';
+import { DYNAMO_VOCABULARY, formatCell } from './dynamo-wording.ts';
 
 // Only the last record of these logs is used, so a torn write falls back to the previous record.
 const BOOTS = 'boots';
@@ -69,6 +70,7 @@ export function dynamoNode(given: DynamoOptions): Actor<DynamoState, DynamoProto
   const settings = dynamoSettings(options);
   return defineModel<DynamoState, DynamoProtocol & ComponentProtocol>({
     role: 'replica',
+    vocabulary: DYNAMO_VOCABULARY,
     init: (ctx) => withPlan(booted(1, initialMembers(settings.members), noTables()), settings, ctx),
     recover(disk, ctx) {
       const members = lastOf<Members>(MEMBERSHIP, disk, ctx) ?? initialMembers(settings.members);
@@ -92,6 +94,7 @@ export function dynamoNode(given: DynamoOptions): Actor<DynamoState, DynamoProto
         requireServing(ctx.state);
         yield* spendServiceTime(settings, ctx);
         yield* consult(key, settings, ctx);
+        ctx.narrator?.say(`has ${formatCell(knownCell(ctx.state, key, settings), settings)} for ${key}`);
         return replyTo(request, copyOf(knownCell(ctx.state, key, settings)), ctx);
       },
       store: (request, ctx) => store(request, settings, ctx),
@@ -133,6 +136,9 @@ function* store(request: StoreRequest, settings: DynamoSettings, ctx: DynamoCont
   requireServing(ctx.state);
   yield* spendServiceTime(settings, ctx);
   yield* keepDurably(hintFor === ctx.self.id ? OWN : hintFor, { key, cell }, settings, ctx);
+  ctx.narrator?.say(
+    `receives ${key} = ${formatCell(cell, settings)}${hintFor === OWN || hintFor === ctx.self.id ? '' : ` as a hint for ${hintFor}`}`,
+  );
   return replyTo(request, undefined, ctx);
 }
 

@@ -33,6 +33,7 @@ export function hint(node: string, { key, cell }: KeyedCell, settings: DynamoSet
       isKept = true;
     }),
   );
+  ctx.narrator?.say(`keeps ${isKept ? 'a' : 'no'} hint of ${key} for ${node}, which has not confirmed the write`);
   return isKept;
 }
 
@@ -96,6 +97,9 @@ function* handOver(owner: string, { keys, to }: Batch, settings: DynamoSettings,
     ctx.update((state) => entries.forEach(({ key, record }) => handedOver(state, owner, key, record, settings, ctx)));
   try {
     for (const node of to) yield* deliver(node, cells, settings, ctx);
+    if (ctx.narrator)
+      for (const { key } of cells)
+        ctx.narrator.say(`has handed ${owner === OWN ? key : `its hint of ${key}`} to ${to.join(', ')}`);
     // After another change to the ring, this node may own the keys again.
     if (ctx.state.plan?.step === step) forget();
     return true;

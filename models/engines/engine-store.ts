@@ -60,6 +60,7 @@ import type {
   StorageEngine,
 } from './engine.ts';
 import { NodeHost } from './node-host.ts';
+import { readSentence, writeSentence } from '../base/sentences.ts';
 
 export interface EngineStoreOptions<S extends EngineState> extends DeadlineOptions {
   /** The storage engine, such as `lsm()` or `btree()`. */
@@ -385,6 +386,7 @@ export class EngineServer<S extends EngineState> {
     const deadline = deadlineOf(asked, this.dropExpired, ctx);
     if (op === 'read') {
       const read = yield* this.read('get', ctx, (host) => found(this.engine.get(host, rowOf(key))), deadline);
+      ctx.narrator?.say(readSentence(key, read.value, ctx));
       return { by, value: read.found ? read.value : null };
     }
     const put = (host: EngineHost<S>): Written<ComponentResponse> => {
@@ -403,6 +405,7 @@ export class EngineServer<S extends EngineState> {
         if (before >= MAX_IDEMPOTENCY_KEYS) changes.push([operationRow(before + 1 - MAX_IDEMPOTENCY_KEYS), undefined]);
       }
       if (token !== undefined && token >= (memory?.tokens.get(key) ?? 0)) changes.push([tokenRow(key), { key, token }]);
+      ctx.narrator?.say(writeSentence(key, value, ctx));
       return { reply: { by }, changes, note };
     };
     return yield* this.write('put', ctx, put, deadline);

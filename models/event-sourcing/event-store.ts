@@ -89,6 +89,7 @@ export function eventStore(options: EventStoreOptions = {}): Actor<EventStoreSta
   const appender = new Appender(options);
   return defineModel<EventStoreState, EventStoreProtocol>({
     role: options.role ?? 'store',
+    vocabulary: { messages: { append: 'append[ to {stream}]' } },
     init: () => booted([]),
     recover: (disk) => booted(LOG.recovered(disk)),
     start: (state, ctx) => LOG.cut(ctx.disk, state.logged),
@@ -261,6 +262,9 @@ class Appender {
     ctx.update((state) => show(state, events));
     ctx.signal('committed');
     ctx.count('appended', events.length);
+    if (ctx.narrator)
+      for (const event of events)
+        ctx.narrator.say(`commits ${event.id} to ${event.stream} at position ${event.position}`);
     for (const { id, type } of events) ctx.announceMessage('stored', id, type);
     const { version, position } = events.at(-1) as StoredEvent;
     return { version, position, isRepeated: false };

@@ -50,6 +50,7 @@ import { nextEvents } from './next-events.ts';
 import type { KeyStoreProtocol } from './key-store.ts';
 import { decryptEvents } from './encryption.ts';
 import type { EventStoreProtocol, StoredEvent } from './stored-event.ts';
+import { readSentence } from '../base/sentences.ts';
 
 export interface ProjectionOptions<V> extends Fold<V> {
   /** The `eventStore` to subscribe to. */
@@ -316,6 +317,8 @@ class Projector<V> {
       state.unkept += events.length;
     });
     ctx.count('applied', events.length);
+    if (ctx.narrator)
+      for (const { id, position } of events) ctx.narrator.say(`applies ${id} from position ${position}`);
     ctx.observe('lag', Math.max(0, ctx.clock.wall - (events.at(-1) as StoredEvent).at));
     ctx.signal('advanced');
     yield* this.keep(ctx, ctx.state.unkept >= this.snapshotEvery);
@@ -341,7 +344,9 @@ class Projector<V> {
       hasFollowed(followed, position),
     );
     const { view, followed } = ctx.state;
-    return { value: copyOf(this.query(view, key)), position: followed.position };
+    const value = copyOf(this.query(view, key));
+    ctx.narrator?.say(`${readSentence(key, value, ctx)}; its view is at position ${followed.position}`);
+    return { value, position: followed.position };
   }
 }
 

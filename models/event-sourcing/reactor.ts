@@ -204,6 +204,7 @@ class EventHandler {
       try {
         const decided = yield* reaction(event, ctx);
         ctx.count('reactions');
+        ctx.narrator?.say(`has handled ${event.id} of ${event.stream}`);
         const later = finished?.find(({ stream, version }) => stream === event.stream && version > event.version);
         if (later !== undefined && later.type !== event.type)
           ctx.note(

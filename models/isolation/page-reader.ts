@@ -146,6 +146,9 @@ class Paginator {
       const page = yield* this.inTransaction((transaction) => this.page(transaction, shown), ctx);
       if (page === undefined) return undefined;
       const [first] = page;
+      ctx.narrator?.say(
+        `shows a page of ${page.length} rows${first === undefined ? '' : `, from ${first} to ${page.at(-1)}`}`,
+      );
       if (first !== undefined && first <= (shown.at(-1) ?? ''))
         ctx.note(
           `the page at offset ${shown.length} starts with ${first}, but the previous one ended with ${shown.at(-1)}`,

@@ -32,7 +32,12 @@ import { requestDispatcher } from '../replication/request-dispatch.ts';
 import { readStandby } from '../replication/standby.ts';
 import { onConnection } from '../storage/connection-limit.ts';
 import { signalWithin } from '../base/wait-for-signal.ts';
-import type { CommitRecord, ChangesRequest, TransactionalStoreProtocol } from './store-protocol.ts';
+import {
+  TRANSACTION_MESSAGES,
+  type CommitRecord,
+  type ChangesRequest,
+  type TransactionalStoreProtocol,
+} from './store-protocol.ts';
 import type { StoreContext, TransactionalStoreState } from './store-state.ts';
 import { isolationState } from './table-state.ts';
 import {
@@ -43,6 +48,7 @@ import {
   type TransactionOptions,
 } from './transaction-executor.ts';
 import type { Rows } from './transaction-table.ts';
+import { replicaVocabulary } from '../replication/replica-wording.ts';
 
 /** The messages of a replicated database: transactions and replication. */
 export interface ReplicatedDatabaseProtocol extends TransactionalStoreProtocol, ReplicationProtocol {}
@@ -138,8 +144,10 @@ export function replicatedDatabase(
     sessions: new Map(),
     logged: 0,
   });
+  const vocabulary = replicaVocabulary(settings);
   return defineModel<ReplicatedDatabaseState, ReplicatedDatabaseProtocol>({
     role: 'replica',
+    vocabulary: { ...vocabulary, messages: { ...vocabulary.messages, ...TRANSACTION_MESSAGES } },
     init: () => booted(freshState()),
     recover: (disk, ctx) => booted(recoveredState(disk, ctx)),
     start: replica.start,

@@ -54,3 +54,15 @@ export interface TransactionalStoreProtocol extends ComponentProtocol {
   /** Returns the durable commits in order. Rejects unless the `changeFeed` option is on. */
   changes(payload: ChangesRequest): { readonly commits: readonly CommitRecord[] };
 }
+
+/** The names of the messages in explanations. */
+export const TRANSACTION_MESSAGES = {
+  begin: 'start of a transaction',
+  read: 'read[ of {key}]',
+  write: 'write[ of {key}]',
+  insert: 'insert[ of {key}]',
+  delete: 'deletion[ of {key}]',
+  commit: 'commit',
+  abort: 'rollback',
+  changes: 'read of the change feed',
+};

@@ -30,6 +30,8 @@ import {
   type StatementOutcome,
   type TableStep,
 } from './transaction-table.ts';
+import { readSentence } from '../base/sentences.ts';
+import { OPERATION_ROW, formatRows } from '../storage/row-sentences.ts';
 
 /** The options that all transactional stores share. */
 export interface TransactionOptions extends DeadlineOptions {
@@ -175,8 +177,13 @@ export class TransactionExecutor {
       if (isCharged && this.isMetered && id !== undefined && ctx.state.sessions.has(id))
         yield* this.run(asked, id, deadline, serviceTime, ctx);
       const own = this.step(asked, id, (state, known) => this.table.execute(state.table, known, statement), ctx);
+      if (ctx.narrator && isWaiting(ctx.state, own))
+        ctx.narrator.say(`makes a statement${ctx.narrator.forSender} wait for a row lock`);
       if (isWaiting(ctx.state, own)) yield* this.wait(own, ctx);
-      return responseOf(ctx.state, own, asked);
+      const response = responseOf(ctx.state, own, asked);
+      if (ctx.narrator && statement.op === 'read')
+        for (const [key, value] of response.rows) ctx.narrator.say(readSentence(key, value, ctx));
+      return response;
     } catch (error) {
       if (error instanceof CallError && error.code !== 'out-of-turn') this.disconnect(id, ctx);
       throw error;
@@ -254,9 +261,12 @@ export class TransactionExecutor {
   *commit(asked: InTransaction, ctx: StoreContext, isUpdate = false): Flow<RowsResponse> {
     const own = numberOf(ctx.state, asked.transaction);
     let writes = isUpdate;
+    let written: string | undefined;
     const append = (state: TransactionalStoreState) => (rows: Rows) => {
       this.log.append(state, rows, ctx);
       writes = true;
+      written = ctx.narrator && formatRows(rows);
+      if (written !== undefined) ctx.narrator?.say(`logs ${written}`);
     };
     try {
       const id = this.step(asked, own, (state, known) => this.table.commit(state.table, known, append(state)), ctx);
@@ -264,6 +274,7 @@ export class TransactionExecutor {
       const answer = responseOf(ctx.state, id, asked);
       yield* this.log.durable(writes, ctx);
       ctx.count('committed');
+      if (written !== undefined) ctx.narrator?.say(`acknowledges ${written}${ctx.narrator.forSender}`);
       return answer;
     } finally {
       this.disconnect(own, ctx);
@@ -345,7 +356,7 @@ export class TransactionExecutor {
     const deadline = deadlineOf(asked, this.dropExpired, ctx);
     const time = this.endpointTimes.get(asked.endpoint);
     const by = ctx.self.id;
-    const name = `operation ${operation}`;
+    const name = OPERATION_ROW + operation;
     for (let attempt = 1, age: number | undefined; ; attempt++) {
       const begun = ctx.update((state) => this.begin(state, age, ctx));
       age = begun.age;
@@ -365,6 +376,7 @@ export class TransactionExecutor {
           (yield* this.execute(next(), { op: 'insert', key: name, value: true }, ctx, true, deadline, time)).rows
             .length > 0;
         if (isNew) yield* this.execute(next(), { op: 'write', key, value }, ctx, operation === '', deadline, time);
+        else ctx.narrator?.say(`ignores the repeated request ${operation}`);
         // The write has locked the row, so its committed version cannot change any more.
         if (isNew && isConflict(asked, ctx.state.table.rows.get(key)?.at(-1)?.value)) {
           ctx.update((state) => this.abort(state, begun.transaction, ctx));
@@ -391,6 +403,7 @@ function numberOf({ life }: TransactionalStoreState, transaction: string): numbe
 function conclude(session: Session, outcome: StatementOutcome, ctx: StoreContext): void {
   session.outcome = outcome;
   session.at = ctx.clock.monotonic;
+  if (outcome.kind === 'aborted') ctx.narrator?.say(`aborts a transaction (${outcome.why})`);
   if (outcome.kind === 'aborted') ctx.count('aborted');
   if (outcome.kind === 'aborted' && outcome.why === 'deadlock') ctx.count('deadlocks');
 }

@@ -15,7 +15,12 @@ import { signalWithin } from '../base/wait-for-signal.ts';
 import { logSynced } from '../storage/log-file.ts';
 import { nextIncarnation } from '../base/next-incarnation.ts';
 import { numberedFile } from '../storage/numbered-log.ts';
-import type { CommitRecord, ChangesRequest, TransactionalStoreProtocol } from './store-protocol.ts';
+import {
+  TRANSACTION_MESSAGES,
+  type CommitRecord,
+  type ChangesRequest,
+  type TransactionalStoreProtocol,
+} from './store-protocol.ts';
 import type { StoreContext, TransactionalStoreState } from './store-state.ts';
 import { isolationState } from './table-state.ts';
 import {
@@ -88,6 +93,7 @@ export function transactionalStore(
   return defineModel<TransactionalStoreState, TransactionalStoreProtocol>({
     ...transactionHandlers(manager),
     role: options.role ?? 'store',
+    vocabulary: { state: ['table', 'broken'], hidden: ['seq', 'begun'], messages: TRANSACTION_MESSAGES },
     init: (ctx) => booted(ctx.self.id, []),
     recover(disk, ctx) {
       const committed = LOG.recovered(disk);

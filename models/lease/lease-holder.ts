@@ -135,6 +135,7 @@ export function leaseHolder(given: LeaseHolderOptions): Actor<LeaseHolderState, 
   };
   return defineModel<LeaseHolderState, Record<never, never>>({
     role: 'holder',
+    vocabulary: { leading: ['holding'] },
     init: () => ({ token: 0, validUntil: 0, saved: 0, grants: 0 }),
     start: (_state, ctx) => ctx.spawn(sequentialLoop(settings, ctx, () => tenure(settings, ctx))),
     phase: ({ token }) => (token === 0 ? 'waiting' : 'holding'),

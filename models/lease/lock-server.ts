@@ -114,6 +114,8 @@ export function lockServer(given: LockServerOptions): Actor<LockServerState, Loc
     const next = { token: held.token + 1, holder };
     if (!(yield* replace(resource, held, next, ctx))) throw reject('held', `another client was granted ${resource}`);
     isOver(resource, textOf(next), term, ctx.clock[clock], ctx);
+    if (held.holder !== '' && held.holder !== holder)
+      ctx.narrator?.say(`takes ${resource} from ${held.holder}, whose lease has expired`);
     ctx.note(`grants ${resource} to ${holder}, token ${next.token}`);
     ctx.count('granted');
     return { token: next.token, term };
@@ -125,10 +127,19 @@ export function lockServer(given: LockServerOptions): Actor<LockServerState, Loc
     const isTheirs = held.holder === holder && held.token === token;
     if (!isTheirs || !(yield* replace(resource, held, { token, holder: '' }, ctx)))
       throw reject('expired', `${holder} does not hold ${resource} any more`);
+    ctx.narrator?.say(`releases the lock of ${holder} on ${resource}`);
   }
 
   return defineModel<LockServerState, LockServerProtocol>({
     ...server,
+    vocabulary: {
+      ...server.vocabulary,
+      messages: {
+        ...server.vocabulary?.messages,
+        lock: 'lock request[ for {resource}]',
+        unlock: 'release[ of {resource}]',
+      },
+    },
     flows: {
       ...server.flows,
       lock: (request, ctx) => byLeader('lock', { ...request, passOn: true }, ctx, (own) => grant(own, ctx)),

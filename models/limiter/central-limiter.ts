@@ -95,12 +95,14 @@ export function centralLimiter<P>(given: CentralLimiterOptions<P>): Actor<GateSt
       if (!(error instanceof CallError)) throw error;
       if (typeof onStoreFailure === 'object') {
         ctx.count('counted-locally');
+        ctx.narrator?.say('counts a request locally, because the shared counter is unavailable');
         return ctx.update((state) => {
           state.local ??= new Map();
           return admitIn(state.local, onStoreFailure, { key, cost }, ctx.clock.monotonic);
         });
       }
       ctx.count(`failed-${onStoreFailure}`);
+      ctx.narrator?.say(`fails ${onStoreFailure}, because the shared counter is unavailable`);
       if (onStoreFailure === 'open') return UNKNOWN;
       throw reject(
         'limiter-unavailable',

@@ -250,14 +250,17 @@ export class Gate<S extends GateState> {
     let decision = behind === undefined ? yield* this.ask(arrival, ctx) : { ...behind.refusal };
     if (behind === undefined && decision.admitted) {
       ctx.count('admitted');
+      ctx.narrator?.say(decisionSentence(arrival, decision));
       return decision;
     }
     if (this.grace > 0 && this.tolerates(arrival.key, ctx)) {
       ctx.count('limited');
+      ctx.narrator?.say('admits a request over its soft limit');
       return { ...decision, delay: 0 };
     }
     if (this.capacity > 0) decision = yield* this.wait(arrival, decision, ctx);
     ctx.count(decision.admitted ? 'admitted' : 'limited');
+    ctx.narrator?.say(decisionSentence(arrival, decision));
     if (decision.admitted) return decision;
     const { limit, remaining, resetAfter, retryAfter } = decision;
     const detail: RateLimited = { limit, remaining, resetAfter, retryAfter };
@@ -294,6 +297,7 @@ export class Gate<S extends GateState> {
     const ticket = ctx.update((state) => enter(state, key, refusal, this.capacity));
     if (ticket === 0) return refusal;
     ctx.count('enqueued');
+    ctx.narrator?.say(`queues a request${key && ` of ${key}`} that is over the limit`);
     try {
       while (ctx.state.lines.get(key)?.tickets[0] !== ticket)
         yield* ctx.wait(turn(ticket), Math.max(0, until - ctx.clock.monotonic));
@@ -313,6 +317,11 @@ export class Gate<S extends GateState> {
       if (next !== undefined) ctx.signal(turn(next));
     }
   }
+}
+
+function decisionSentence({ key }: Arrival, { admitted, limit, remaining }: Decision): string {
+  const decision = `${admitted ? 'admits' : 'rejects'} a request${key && ` of ${key}`}`;
+  return limit === NEVER ? `${decision} without counting it` : `${decision}, with ${remaining} of ${limit} left`;
 }
 
 const turn = (ticket: number): string => `turn ${ticket}`;

@@ -111,6 +111,7 @@ export function limitStore<S>(options: LimitStoreOptions<S>): Actor<LimitStoreSt
   const replica = nodes && replicaHandlers<S, LimitStoreState<S>>(nodes, counter);
   return defineModel<LimitStoreState<S>, LimitStoreProtocol>({
     role: options.role ?? 'limit-store',
+    vocabulary: { hidden: ['sweepAt'], messages: { admit: 'limit check[ for {key}]' } },
     init: () => boot(0),
     recover: (_disk, ctx) => boot(afterCrash === 'wait' ? ctx.clock.monotonic + policy.memory : 0),
     ...(replica && { recover: () => ({ ...boot(0), isLoading: true }), start: replica.start }),

@@ -163,6 +163,10 @@ export function groupCoordinator(
   const settings: Settings = { topics, assignor, sessionTimeout, rebalanceTimeout, initialDelay };
   return defineModel<GroupCoordinatorState, GroupCoordinatorProtocol>({
     role: 'coordinator',
+    vocabulary: {
+      hidden: ['heardAt', 'durableGeneration'],
+      messages: { heartbeat: 'heartbeat', join: 'request to join[ {group}]', commit: 'offset commit' },
+    },
     init: () => ({ groups: byName(), broken: false }),
     recover: recoveredGroups,
     start: (_state, ctx) => ctx.setTimer('sessions', Math.ceil(sessionTimeout / 4)),
@@ -258,6 +262,9 @@ function commit(state: GroupCoordinatorState, request: Membership & Offsets, ctx
   }
   if (Object.keys(offsets).length === 0) return;
   write({ kind: 'commit', group: request.group, offsets, epochs }, ctx);
+  if (ctx.narrator)
+    for (const [partition, offset] of Object.entries(offsets))
+      ctx.narrator.say(`commits offset ${offset} of ${partition}${ctx.narrator.forSender}`);
   takeOffsets(group, { offsets, epochs });
 }
 
@@ -299,6 +306,7 @@ function prepare(group: ConsumerGroup, name: string, settings: Settings, ctx: Co
   if (group.phase === 'preparing') return;
   const earliest = group.phase === 'empty' ? settings.initialDelay : 0;
   group.phase = 'preparing';
+  ctx.narrator?.say(`starts a rebalance of ${name}`);
   ctx.spawn(rebalance(name, earliest, settings, ctx));
 }
 
@@ -343,6 +351,7 @@ function assign(group: ConsumerGroup, name: string, { assignor, topics }: Settin
   const assignment = assignor.assign(subscriptions, topics);
   for (const [member, own] of members) {
     own.assigned = [...(assignment[member] ?? [])];
+    ctx.narrator?.say(`assigns ${own.assigned.join(', ') || 'no partition'} to ${member}`);
     own.joined = false;
     own.heardAt = ctx.clock.monotonic;
   }

@@ -121,6 +121,21 @@ const LOG_BROKER_OPTIONS: OptionFields<LogBrokerOptions> = {
   voters: true,
 };
 
+const VOCABULARY = {
+  leading: ['leader'],
+  // Each partition has its own leader.
+  rivals: [],
+  state: ['replicas', 'full', 'broken'],
+  hidden: ['followers', 'before', 'brokerEpoch'],
+  messages: {
+    produce: 'write[ of {message.id}][ to {partition}]',
+    fetch: 'fetch[ from {partition}]',
+    fetchReplica: 'replication request[ for {partition}]',
+    metadata: 'metadata request',
+    metadataChanged: 'metadata update',
+  },
+};
+
 /**
  * Creates a Kafka-style broker that leads or follows the partitions of a replicated log.
  *
@@ -131,6 +146,7 @@ export function logBroker(options: LogBrokerOptions): Actor<LogBrokerState, LogB
   const settings = settingsOf(options);
   return defineModel<LogBrokerState, LogBrokerProtocol>({
     role: 'broker',
+    vocabulary: VOCABULARY,
     init: () => stateWith(settings, emptyReplica),
     recover: (disk, ctx) =>
       stateWith(settings, (partition) => {

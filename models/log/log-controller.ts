@@ -136,6 +136,10 @@ export function logController(options: LogControllerOptions): Actor<LogControlle
 
   return defineModel<LogControllerState, LogControllerProtocol>({
     role: 'controller',
+    vocabulary: {
+      hidden: ['heardAt', 'durable', 'brokerEpochs'],
+      messages: { heartbeat: 'heartbeat', register: 'registration' },
+    },
     init: fresh,
     recover: (disk, ctx) => recoveredController(fresh(), disk, ctx),
     start: (_state, ctx) => ctx.setTimer('sessions', checkEvery),

@@ -75,6 +75,7 @@ function take(replica: Replica, { records, highWatermark }: Fetched, ctx: Broker
     // A full disk may have dropped the end of an earlier response.
     if (record.offset !== replica.log.length || record.before !== epochAt(replica.log, record.offset - 1)) continue;
     writeRecord(replica, record, ctx);
+    ctx.narrator?.say(`copies ${record.message.id} from ${replica.metadata?.leader}`);
   }
   const known = Math.min(highWatermark, replica.log.length);
   if (known <= replica.highWatermark) return;

@@ -45,7 +45,20 @@ export function* produce(
   ctx.signal(appendedTo(partition));
   yield* confirm(partition, epoch, settings, ctx);
   if (acks === 'all') yield* replicated(partition, epoch, offset, settings, ctx);
+  if (acks !== 'none') ctx.narrator?.say(acknowledgementSentence(ctx.state, request, offset));
   return { offset };
+}
+
+function acknowledgementSentence(
+  state: LogBrokerState,
+  { partition, message }: ProduceRequest,
+  offset: number,
+): string {
+  const { followers, synced } = state.replicas[partition] as Replica;
+  const holders = Object.entries(followers).flatMap(([id, follower]) => (follower.offset > offset ? id : []));
+  const sentence = `acknowledges ${message.id}${synced > offset ? '' : ' without waiting for fsync'}`;
+  if (Object.keys(followers).length === 0) return sentence;
+  return `${sentence}; ${holders.length === 0 ? 'no follower has confirmed it' : `it is also on ${holders.join(', ')}`}`;
 }
 
 function append(
@@ -58,10 +71,14 @@ function append(
   if (acks === 'all' && isr.length < minInSync)
     throw reject('not-enough-replicas', `${isr.length} of ${minInSync} are in sync`);
   const known = knownEnd(replica, message) ?? knownOffset(replica.producers, message);
-  if (known !== undefined) return { offset: known, epoch };
+  if (known !== undefined) {
+    ctx.narrator?.say(`recognises ${message.id} as a duplicate`);
+    return { offset: known, epoch };
+  }
   const offset = replica.log.length;
   const record: LogRecord = { offset, epoch, before: lastEpoch(replica.log), message: copyOf(message) };
   writeRecord(replica, record, ctx);
+  ctx.narrator?.say(`appends ${message.id} to partition ${partition} at offset ${offset}`);
   noteSequence(replica.producers, record);
   return { offset, epoch };
 }

@@ -81,6 +81,7 @@ export function logPublisher(options: LogPublisherOptions): Actor<LeaderCache, C
           send?.leave();
         }
         ctx.count('published');
+        if (acks === 'none') ctx.narrator?.say(`reports ${id} as published without an acknowledgement from a broker`);
         ctx.announceMessage('stored', id, undefined, key);
         return { by: ctx.self.id };
       },

@@ -31,6 +31,9 @@ export function writeRecord(replica: Replica, record: LogRecord, ctx: BrokerCont
 export function truncate(replica: Replica, end: number, ctx: BrokerContext): void {
   if (end >= replica.log.length) return;
   ctx.note(`${replica.partition}: truncates its log from ${replica.log.length} to ${end}`);
+  if (ctx.narrator)
+    for (const { message } of replica.log.slice(end))
+      ctx.narrator.say(`discards ${message.id}, which the new leader does not have`);
   replica.log.length = end;
   replica.synced = Math.min(replica.synced, end);
   replica.highWatermark = Math.min(replica.highWatermark, end);

@@ -109,6 +109,7 @@ function* processMessage({ id, key, body }: NewMessage, task: Task): Flow<'done'
   for (let attempts = 1; mayContinue(task); attempts++) {
     ctx.announceMessage('taken', id);
     yield* whileBusy(work(task), task);
+    ctx.narrator?.say(`processes ${id} from ${partition}${attempts > 1 ? ` (attempt ${attempts})` : ''}`);
     if (via === undefined && !isPoisoned) return 'done';
     const job = ctx.invoked({ f: 'process', key: group, input: operation, background: true }, partition);
     try {

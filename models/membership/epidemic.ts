@@ -102,6 +102,7 @@ export function epidemic(options: EpidemicOptions): Actor<EpidemicState, Epidemi
   const mongering = rumours === false ? undefined : new RumourMongering(rumours);
   return defineModel<EpidemicState, EpidemicProtocol>({
     role: 'member',
+    vocabulary: { activities: ['spreading'] },
     init: () => ({ round: 0, updates: new Map(), hot: new Map() }),
     start(_state, ctx) {
       ctx.setTimer('round', stagger ? ctx.random.between(1, period) : period);

@@ -39,6 +39,7 @@ export function swim(options: SwimOptions): Actor<SwimState, SwimProtocol> {
   const tell = (state: SwimState, to: SwimRef, ctx: SwimContext) => carrierTo(to, state, settings, ctx);
   return defineModel<SwimState, SwimProtocol>({
     role: 'member',
+    vocabulary: { changing: ['joining'] },
     init: (ctx) =>
       boot(
         settings,

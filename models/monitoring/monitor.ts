@@ -133,6 +133,7 @@ export function monitor(given: MonitorOptions): Actor<MonitorState, Record<never
       const isFiring = ctx.state.alerts.get(name)?.firing === true;
       if (isFiring) ctx.count('alerts');
       ctx.mark(markOf(name), isFiring ? FIRING : QUIET);
+      ctx.narrator?.say(`${isFiring ? 'fires' : 'resolves'} the alert ${name}`);
       for (const one of notify) ctx.send(one, 'alert', { name, isFiring });
     }
   }

@@ -226,6 +226,7 @@ class Inbox {
     const isNew = yield* this.transaction((transaction) => this.apply(transaction, id, now), ctx);
     ctx.update((state) => void (isNew ? state.done++ : state.skipped++));
     ctx.count(isNew ? 'done' : 'skipped');
+    ctx.narrator?.say(isNew ? `has committed the effect of ${id}` : `skips ${id}, which is already in its inbox`);
   }
 
   private *apply(transaction: OpenTransaction, id: string, now: Micros): Flow<boolean> {

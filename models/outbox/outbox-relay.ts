@@ -206,10 +206,12 @@ class Relay {
         yield* ctx.call(this.queue, 'publish', { id, body: event, group, isRequest: true }, { timeout: this.timeout });
         ctx.update((state) => state.sent++);
         ctx.count('sent');
+        ctx.narrator?.say(`has published ${id} from the outbox`);
         return;
       } catch (error) {
         if (!(error instanceof CallError)) throw error;
         ctx.count('failures');
+        ctx.narrator?.say(`gets no confirmation for ${id}, and will publish it again`);
         yield* ctx.sleep(this.interval);
       }
     }

@@ -189,6 +189,10 @@ class Service {
     };
     if (this.mode === 'before-commit') yield* this.publish(event, ctx);
     const isNew = yield* this.committed((transaction) => this.keep(transaction, event, op), ctx);
+    if (isNew)
+      ctx.narrator?.say(
+        `has committed ${event.id}${this.mode === 'after-commit' ? ', and has yet to publish its event' : ''}`,
+      );
     if (this.mode === 'outbox') ctx.announceMessage('stored', event.id);
     if (this.mode === 'after-commit' && isNew) yield* this.publish(event, ctx);
     ctx.count('done');
@@ -234,5 +238,6 @@ class Service {
       throw reject('not-announced', `${event.id}: ${error.code}`, undefined, false);
     }
     ctx.count('published');
+    ctx.narrator?.say(`has published ${event.id}${this.mode === 'before-commit' ? ' before committing it' : ''}`);
   }
 }

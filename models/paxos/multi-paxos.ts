@@ -46,6 +46,13 @@ export function multiPaxos(given: MultiPaxosOptions): Actor<MultiPaxosState, Mul
   const byLeader = leaderForwarder(settings.nodes, settings.maxWait, otherLeader);
   return defineModel<MultiPaxosState, MultiPaxosProtocol>({
     role: 'replica',
+    vocabulary: {
+      leading: ['leader'],
+      changing: ['canvassing', 'candidate'],
+      rivals: options.nodes.map(({ id }) => id),
+      hidden: ['roundWanted', 'sentAt', 'heardAt', 'serial', 'firstCopy'],
+      times: ['heardFrom'],
+    },
     init: freshState,
     recover: recoveredState,
     start(state, ctx) {

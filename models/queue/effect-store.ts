@@ -73,6 +73,9 @@ function* apply(effect: Effect, ctx: Context<EffectStoreState>): Flow<{ readonly
     const known = state.first[effect.id];
     if (known !== undefined && effect.once) return known;
     ctx.disk.append(EFFECTS, effect);
+    ctx.narrator?.say(
+      `applies the effect of ${effect.id}${known === undefined ? '' : ' again'}${ctx.narrator.forSender}`,
+    );
     note(state, effect);
     return effect.by;
   });

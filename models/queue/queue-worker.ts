@@ -136,6 +136,8 @@ export interface WorkerState extends LockUser {
 /** The pause after a worker releases its lock. */
 const TURN = ms(50);
 
+const nameOf = ({ id, body }: Job): string => body?.operation ?? id;
+
 type WorkerContext = Context<WorkerState>;
 
 interface Job {
@@ -254,16 +256,19 @@ class Worker {
       String(lane),
     );
     this.changeBusy(1, ctx);
+    ctx.narrator?.say(`starts job ${nameOf(job)}${held ? ` under the lock with token ${held.token}` : ''}`);
     try {
       yield* this.work.supervise(held === undefined ? this.serve(job, ctx) : this.underLock(held, job, ctx), ctx);
       ctx.completed(operation, 'ok');
       ctx.update((state) => state.done++);
       ctx.count('done');
+      ctx.narrator?.say(`finishes job ${nameOf(job)}`);
       return true;
     } catch (error) {
       if (!(error instanceof CallError)) throw error;
       ctx.completed(operation, error.definite ? 'fail' : 'info', error.code);
       ctx.count('failed');
+      ctx.narrator?.say(`fails job ${nameOf(job)} (${error.code})`);
       return false;
     } finally {
       this.changeBusy(-1, ctx);
@@ -277,7 +282,7 @@ class Worker {
   }
 
   private *serve(job: Job, ctx: WorkerContext): Flow {
-    const request: ComponentRequest = merged(job.body, { op: 'do', operation: job.body.operation ?? job.id });
+    const request: ComponentRequest = merged(job.body, { op: 'do', operation: nameOf(job) });
     if (this.options.reads === true) yield* this.call(asRead(request), ctx);
     yield* this.work.run(job.id, ctx);
     yield* this.call(request, ctx);
@@ -293,6 +298,6 @@ class Worker {
     const { resource: key } = this.lock as LockClient;
     yield* this.call({ op: 'read', key, token }, ctx);
     yield* this.work.run(job.id, ctx);
-    yield* this.call({ op: 'write', key, value: job.id, operation: job.body.operation ?? job.id, token }, ctx);
+    yield* this.call({ op: 'write', key, value: job.id, operation: nameOf(job), token }, ctx);
   }
 }

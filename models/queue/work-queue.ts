@@ -79,6 +79,16 @@ export function workQueue(given: WorkQueueOptions = {}): Actor<QueueState, Queue
   const settings = settingsOf(given);
   return defineModel<QueueState, QueueProtocol & QueueDepthProtocol>({
     role: 'broker',
+    vocabulary: {
+      state: ['ready', 'inFlight', 'dead', 'finished', 'broken'],
+      hidden: ['asks', 'sequence'],
+      messages: {
+        publish: 'message[ {id}]',
+        receive: 'poll for messages',
+        acknowledge: 'acknowledgement[ of {id}]',
+        extend: 'visibility extension[ of {id}]',
+      },
+    },
     init: emptyQueue,
     recover(disk, ctx) {
       const state = recoveredQueue(disk, settings.dedupeWindow, ctx);
@@ -161,6 +171,7 @@ function* publish(given: PublishRequest, settings: Settings, ctx: QueueContext):
   const request = group === undefined ? given : { ...given, group, priority: 0 };
   yield* accepted(request, settings, ctx);
   yield* durable(settings, ctx);
+  if (settings.fsync === 'never') ctx.narrator?.say(`acknowledges ${nameOf(request)} without fsync`);
   ctx.signal(ARRIVED);
 }
 
@@ -213,7 +224,10 @@ function accept(
   if (state.broken) throw reject('disk-failed');
   if (group !== '' && priority !== 0)
     throw reject('group-priority', `${id} is in the FIFO group ${group}, so it cannot have a priority`);
-  if (state.known.has(id) || state.finished.has(id)) return true;
+  if (state.known.has(id) || state.finished.has(id)) {
+    ctx.narrator?.say(`drops a duplicate of ${id}`);
+    return true;
+  }
   if (lengthOf(state) >= capacity) return false;
   const message: QueuedMessage = {
     id,
@@ -227,11 +241,16 @@ function accept(
   state.known.add(id);
   state.arrivals++;
   enqueue(state.ready, message);
+  ctx.narrator?.say(`enqueues ${nameOf(message)}`);
   ctx.gauge('waiting', state.ready.length);
   measureLength(state, capacity, ctx);
   delay.enqueued(id, ctx);
   return true;
 }
+
+/** Returns the id that the producer knows. Without deduplication, the queue's own id has a random suffix. */
+const nameOf = ({ id, body }: Pick<PublishRequest, 'id' | 'body'>): string =>
+  (body as Partial<MessageBody> | undefined)?.operation ?? id;
 
 const lengthOf = ({ ready, inFlight }: QueueState): number => ready.length + Object.keys(inFlight).length;
 
@@ -291,6 +310,7 @@ function nextPlace(state: QueueState, maxAttempts: number, prefers: readonly str
     const at = mostPreferred(state.ready, prefers) ?? firstFree(state);
     const next = state.ready[at];
     if (next === undefined || next.attempts < maxAttempts || !deadLetter(state, copyOf(next), ctx)) return at;
+    ctx.narrator?.say(`dead-letters ${nameOf(next)} after attempt ${next.attempts}`);
     state.ready.splice(at, 1);
     ctx.gauge('waiting', state.ready.length);
     delete state.lapsed[next.id];
@@ -310,6 +330,7 @@ function deliver(
   if (next === undefined) return undefined;
   if (delivery === 'at-most-once') {
     journal(state, { event: 'finished', id: next.id }, ctx);
+    ctx.narrator?.say(`delivers ${nameOf(next)} to ${consumer} and deletes it at once`);
     state.ready.splice(at, 1);
     ctx.gauge('waiting', state.ready.length);
     delay.delivered(next.id, ctx);
@@ -323,6 +344,9 @@ function deliver(
   ctx.gauge('waiting', state.ready.length);
   delay.delivered(next.id, ctx);
   const message: QueuedMessage = { ...copyOf(next), attempts: next.attempts + 1 };
+  ctx.narrator?.say(
+    `delivers ${nameOf(next)} to ${consumer}${message.attempts > 1 ? ` again (attempt ${message.attempts})` : ''}`,
+  );
   const receipt = ++state.receipts;
   delete state.lapsed[next.id];
   state.inFlight[message.id] = { message, consumer, receipt, visibleAt: ctx.clock[clock] + visibilityTimeout };
@@ -343,6 +367,7 @@ function finish(
   const valid = delivery?.receipt ?? state.lapsed[id];
   if (valid !== receipt) throw reject('expired', `receipt ${receipt} of ${id} is not valid any more`);
   journal(state, { event: 'finished', id }, ctx);
+  ctx.narrator?.say(`deletes ${delivery ? nameOf(delivery.message) : id}, which its consumer has acknowledged`);
   const group = delivery?.message.group ?? '';
   if (delivery === undefined) {
     state.ready = state.ready.filter((message) => message.id !== id);
@@ -385,6 +410,7 @@ function redeliver(state: QueueState, { clock }: Settings, ctx: QueueContext): v
     delete state.inFlight[id];
     if (message.group === '') state.lapsed[id] = receipt;
     enqueue(state.ready, message);
+    ctx.narrator?.say(`requeues ${nameOf(message)}, which was not acknowledged within the visibility timeout`);
   }
   ctx.gauge('waiting', state.ready.length);
   if (next < Infinity) checkVisibilityIn(next - now, clock, ctx);

@@ -8,6 +8,7 @@ import type { RaftContext, RaftState, Snapshot } from './raft-state.ts';
 import { PROGRESS } from './roles.ts';
 import type { RaftSettings } from './settings.ts';
 import { compactTo, onDisk, writeSnapshot } from './storage.ts';
+import { formatChange } from '../replication/replica-wording.ts';
 
 /** Marks the log as committed up to `index` and applies the new entries. */
 export function commitTo(state: RaftState, index: number, settings: RaftSettings, ctx: RaftContext): void {
@@ -16,6 +17,8 @@ export function commitTo(state: RaftState, index: number, settings: RaftSettings
   state.commitIndex = end;
   for (let i = state.appliedIndex + 1; i <= end; i++) {
     const { content } = entryAt(state.log, i) as LogEntry;
+    if (content.kind === 'command')
+      ctx.narrator?.say(`${state.role === 'leader' ? 'commits' : 'applies'} ${formatChange(content.command)}`);
     if (content.kind !== 'configuration') apply(state.machine, i, content, settings.mostSessions);
   }
   state.appliedIndex = end;

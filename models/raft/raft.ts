@@ -59,6 +59,20 @@ export function raft(given: RaftOptions): Actor<RaftState, RaftProtocol> {
   const byLeader = leaderForwarder([...settings.nodes.values()], settings.maxWait, otherLeader);
   return defineModel<RaftState, RaftProtocol>({
     role: 'replica',
+    vocabulary: {
+      leading: ['leader'],
+      changing: ['precandidate', 'candidate'],
+      rivals: options.nodes.map(({ id }) => id),
+      hidden: ['round', 'roundWanted', 'sentAt', 'heardAt', 'serial', 'firstCopy', 'countedBy'],
+      times: ['heardFrom'],
+      messages: {
+        append: 'replication message',
+        appended: 'replication acknowledgement',
+        requestVote: 'vote request',
+        vote: 'vote',
+        install: 'snapshot',
+      },
+    },
     init: () => freshState(settings),
     recover: (disk, ctx) => recoveredState(disk, settings, ctx),
     start(state, ctx) {

@@ -17,6 +17,7 @@ import { leaseEnd } from './roles.ts';
 import { nodeNamed, type RaftSettings } from './settings.ts';
 import { heartbeatAll } from './replication.ts';
 import { until } from './waiting.ts';
+import { readSentence } from '../base/sentences.ts';
 
 export function* read({ key }: ReadRequest, settings: RaftSettings, ctx: RaftContext): Flow<ReadReply> {
   if (ctx.state.role !== 'leader' && settings.followerReads) {
@@ -25,6 +26,7 @@ export function* read({ key }: ReadRequest, settings: RaftSettings, ctx: RaftCon
   } else if (!mayTrust(ctx.state, settings, ctx)) {
     yield* readIndex(settings, ctx);
   }
+  ctx.narrator?.say(readSentence(key, ctx.state.machine.values[key], ctx));
   return { value: copyOf(ctx.state.machine.values[key] ?? null) };
 }
 

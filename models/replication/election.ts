@@ -18,6 +18,7 @@ export function onElectionTimeout(state: ReplicaState, settings: ReplicaSettings
       if (state.term === 0 && settings.nodes[0]?.id === ctx.self.id) ctx.spawn(beginAsPrimary(1, settings, ctx));
     } else if (settings.failover === 'naive') {
       enterTerm(state, state.term + 1, ctx.self.id, ctx);
+      ctx.narrator?.say('has not heard from a primary, and promotes itself without a vote');
       becomePrimary(state, settings, ctx);
     } else {
       askWhetherToStand(state, settings, ctx);
@@ -95,6 +96,7 @@ export function onAskVote(
   const granted = eligible && term === state.term && free && state.role !== 'primary';
   if (granted) {
     if (state.votedFor === '') enterTerm(state, term, candidate, ctx);
+    ctx.narrator?.say(`votes for ${candidate} in term ${term}`);
     state.heardAt = ctx.clock.monotonic;
     becomeReplica(state, '', settings, ctx);
   }

@@ -8,6 +8,7 @@ import { reachedBy } from './quorum-index.ts';
 import { becomeReplica, followTerm, NEVER_HEARD, onDisk, PROGRESS } from './replica-role.ts';
 import type { Progress, ReplicaContext, ReplicaState } from './replica-state.ts';
 import { replay } from './standby.ts';
+import { narrateCommit } from './replica-wording.ts';
 
 /** Returns the index of the last entry that is not held back by the replication lag. */
 const shippable = ({ log, held }: ReplicaState): number => (held?.[0] === undefined ? log.length : held[0].index - 1);
@@ -176,6 +177,7 @@ export function advanceCommit(state: ReplicaState, settings: ReplicaSettings, ct
   // Only entries of the current term are committed by counting replicas. Earlier entries are committed with them (Raft
   // §5.4.2).
   if (settings.failover !== 'naive' && termAt(state.log, index) !== state.term) return;
+  if (ctx.narrator) narrateCommit(state, index, settings, ctx);
   commitTo(state, index);
   ctx.signal(PROGRESS);
 }

@@ -57,6 +57,8 @@ import { appendCommand } from './replicated-log.ts';
 import { requestDispatcher } from './request-dispatch.ts';
 import { readStandby } from './standby.ts';
 import { adoptTail } from './tail-adoption.ts';
+import { readSentence } from '../base/sentences.ts';
+import { replicaVocabulary, formatChange } from './replica-wording.ts';
 
 /**
  * Creates a node of a primary-replica key-value store with a configurable failover policy, replication mode and
@@ -75,6 +77,7 @@ export function primaryReplica(given: PrimaryReplicaOptions): Actor<ReplicaState
   return defineModel<ReplicaState, ReplicaProtocol>({
     ...handlers,
     role: 'replica',
+    vocabulary: replicaVocabulary(settings),
     init: freshState,
     recover: recoveredState,
     flows: {
@@ -103,6 +106,7 @@ function* read(
     mustBePrimary(ctx.state, settings, ctx);
     yield* untilReadable(ctx.state.termStart, settings, ctx);
   } else trusted(ctx.state, settings, ctx);
+  ctx.narrator?.say(readSentence(key, ctx.state.store.values[key], ctx));
   return { value: copyOf(ctx.state.store.values[key] ?? null) };
 }
 
@@ -148,6 +152,8 @@ function* update(
       requireExpected(command, state.store, pending, ctx);
     }
     const index = appendCommand(state, command, ctx);
+    if (settings.replication !== 'async')
+      ctx.narrator?.say(`logs ${formatChange(command)} and sends it to its replicas`);
     shipNew(state, index, settings, ctx);
     return { term: state.term, index };
   });

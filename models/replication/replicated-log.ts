@@ -10,6 +10,7 @@ import { change } from './apply-change.ts';
 import type { Command } from './command.ts';
 import { doOnce } from './idempotency-keys.ts';
 import { LOG_FILE, type LogEntry, type ReplicaContext, type ReplicaState, type Store } from './replica-state.ts';
+import { narrateEntries } from './replica-wording.ts';
 
 /** Returns the term of the entry at `index`, or 0 for index 0. `index` must not exceed the log's length. */
 export const termAt = (log: readonly LogEntry[], index: number): number =>
@@ -63,6 +64,7 @@ export function takeOver(
       cut(state, entry.index - 1, ctx);
     }
     appendEntry(state, entry, ctx);
+    if (ctx.narrator) narrateEntries([entry], (write) => `receives ${write} from ${ctx.sender.id}`, ctx);
   }
   return previous.index + entries.length;
 }
@@ -88,6 +90,8 @@ export function retreat(log: readonly LogEntry[], index: number): number {
 function cut(state: ReplicaState, length: number, ctx: ReplicaContext): void {
   ctx.disk.truncate(LOG_FILE, length);
   ctx.note(`truncates its log from ${state.log.length} to ${length} entries`);
+  if (ctx.narrator)
+    narrateEntries(state.log.slice(length), (write) => `discards ${write}, which the new primary does not have`, ctx);
   state.log.splice(length);
   state.synced.index = Math.min(state.synced.index, length);
   if (state.commit <= length) return;

@@ -13,6 +13,7 @@ import type { StoredValue } from './command.ts';
 import type { ReplicaSettings } from './replica-protocol.ts';
 import type { ReplicaContext, ReplicaState, Standby } from './replica-state.ts';
 import { applyCommand, termAt } from './replicated-log.ts';
+import { narrateEntries, replicaReadSentence } from './replica-wording.ts';
 
 /** Returns the index of the last log entry that a node has applied, or has received if it has no apply step. */
 export const appliedIndex = ({ standby, log }: ReplicaState): number => standby?.index ?? log.length;
@@ -64,6 +65,7 @@ function* applyBacklog(applyTime: Sampler, ctx: ReplicaContext): Flow {
     const writes = log.slice(index, received).filter(({ command, rows }) => (command ?? rows) !== undefined);
     if (writes.length > 0) yield* ctx.all(writes.map(() => ctx.work(applyTime.sample(ctx.random))));
     ctx.update((state) => applyUpTo(state, received));
+    if (ctx.narrator) narrateEntries(writes, (write) => `applies ${write}`, ctx);
   }
 }
 
@@ -73,14 +75,12 @@ export function mustBeReadable({ standby, broken }: ReplicaState, { self }: Pick
 }
 
 /** Reads a key on a replica, which takes the service time. */
-export function* readStandby(
-  request: ComponentRequest,
-  { service, dropExpired }: ReplicaSettings,
-  ctx: ReplicaContext,
-): Flow<unknown> {
+export function* readStandby(request: ComponentRequest, settings: ReplicaSettings, ctx: ReplicaContext): Flow<unknown> {
+  const { service, dropExpired } = settings;
   const { operation = '', key = operation } = request;
   if (service !== undefined) yield* workBefore(deadlineOf(request, dropExpired, ctx), service, ctx);
   mustBeReadable(ctx.state, ctx);
   ctx.count('replica-reads');
+  ctx.narrator?.say(replicaReadSentence(ctx.state, key, settings, ctx));
   return copyOf(ctx.state.standby?.store.values[key] ?? null);
 }

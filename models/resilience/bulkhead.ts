@@ -88,6 +88,7 @@ export function bulkhead<S = null>(options: BulkheadOptions<S> = {}): Policy<Bul
     *around(call, scope, host) {
       const { ctx } = host;
       const ticket = host.update((state) => compartments.enter(state, host));
+      if (ticket >= 0) narrateWait(connectsTo[0], name, nodeContext(ctx));
       if (ticket >= 0) yield* compartments.wait(ticket, scope.expires, host);
       if (connectsTo.length > 0) nodeContext(ctx).connections.poolTo(connectsTo, limit.current(host.read().limit));
       const began = ctx.clock.monotonic;
@@ -109,6 +110,10 @@ export function bulkhead<S = null>(options: BulkheadOptions<S> = {}): Policy<Bul
       }
     },
   };
+}
+
+function narrateWait(callee: NodeRef | undefined, name: string, { narrator }: Context): void {
+  narrator?.say(`waits for ${callee ? `a connection to ${narrator.componentOf(callee)}` : `a place in its ${name}`}`);
 }
 
 const ENTERED = -1;

@@ -13,7 +13,7 @@ import {
   type RetriesInProgress,
   type RetryConcurrencyOptions,
 } from './retry-concurrency.ts';
-import type { Policy, PolicyHost } from './policy.ts';
+import { nodeContext, type Policy, type PolicyHost } from './policy.ts';
 
 export interface RetryPolicyOptions {
   /** The number of attempts, the delays and the retryable errors, such as `fullJitter({ attempts: 3 })`. */
@@ -79,6 +79,7 @@ export function retryPolicy(options: RetryPolicyOptions): Policy<RetryState> {
             (budget === undefined || update((state) => withdrawn(state, budget.withdraw(state.budget))));
           if (!paid) {
             ctx.count(named('budget-exhausted'));
+            nodeContext(ctx).narrator?.say('does not retry, because its retry budget is used up');
             throw error;
           }
           wait = backoff.delay(n, wait, ctx.random);
@@ -87,6 +88,7 @@ export function retryPolicy(options: RetryPolicyOptions): Policy<RetryState> {
         }
         ctx.count(named(''));
         ctx.count('retry.retries');
+        nodeContext(ctx).narrator?.say(`retries a call${scope.key && ` for ${scope.key}`} (attempt ${n + 1})`);
         if (pause > 0) yield* limit === undefined ? ctx.sleep(pause) : inProgress(ctx.sleep(pause), host, 0, 1);
       }
     },

@@ -119,6 +119,7 @@ export function sidecar<P>(given: SidecarOptions<P>): Actor<SidecarState, P> {
 
   const actor: Actor<SidecarState, Record<never, never>> = {
     role: options.role ?? 'sidecar',
+    vocabulary: { activities: ['forwarding'] },
     init: (ctx) => ({ next: 0, booted: ctx.clock.monotonic, inFlight: 0, policies: chain.init() }),
     forward,
     phase: ({ inFlight }) => (inFlight > 0 ? 'forwarding' : 'idle'),

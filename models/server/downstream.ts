@@ -172,6 +172,7 @@ export class Downstream<S extends Guarded> {
       if (!(error instanceof CallError)) throw error;
       listeners?.forEach((tell) => tell(error.code));
       ctx.count('async-failed');
+      ctx.narrator?.say(`drops a failed asynchronous call to ${calleeOf(call, ctx)}`);
     }
   }
 
@@ -203,6 +204,7 @@ export class Downstream<S extends Guarded> {
         return suffix === '' ? answer : undefined;
       }
       if (optional !== true) throw error;
+      ctx.narrator?.say(`continues without ${calleeOf(call, ctx)}, whose optional call failed`);
       announced(call, 'optional', served, ctx)?.forEach((tell) => tell(error.code));
       return undefined;
     }
@@ -226,6 +228,7 @@ export class Downstream<S extends Guarded> {
 
   private *fallBack(call: Call, first: CallError, served: Served, ctx: Context<S>): Flow<unknown> {
     ctx.count('fallbacks');
+    ctx.narrator?.say(`falls back to ${calleeOf(call, ctx)}`);
     try {
       return yield* this.flow(call, served, ctx);
     } catch (error) {
@@ -366,6 +369,9 @@ const announced = <S>(
   ctx: Context<S>,
 ): ReturnType<Context['announceSideCall']> =>
   ctx.announceSideCall(call.targets[0] as NodeRef, kind, passedOn(call, served, served.payload));
+
+const calleeOf = <S>({ targets }: Call, ctx: Context<S>): string | undefined =>
+  ctx.narrator?.componentOf(targets[0] as NodeRef);
 
 const needsState = ({ chain, aside, substitute }: Call): boolean =>
   chain !== undefined || aside !== undefined || (substitute !== undefined && needsState(substitute));

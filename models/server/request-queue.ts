@@ -163,6 +163,7 @@ export class RequestQueue {
     }
     const ticket = item.ticket === UNTICKETED ? state.nextTicket++ : item.ticket;
     this.discipline.enter(state.queue, { ...item, ticket }, ctx.clock.monotonic);
+    ctx.narrator?.say(`queues a request, because all ${capacity} threads are in use`);
     if (id !== undefined) state.names?.tickets.set(id, ticket);
     this.measure(state, ctx);
     return ticket;

@@ -55,6 +55,7 @@ export function clusterMember(options: MemberOptions): Actor<MemberState, Member
   const settings = memberSettings(options);
   return defineModel<MemberState, MemberProtocol>({
     role: 'member',
+    vocabulary: { changing: ['joining'] },
     init: () => {
       const members = settings.nodes.map(({ id }) => id);
       return { ...emptyState(), role: 'member', view: { epoch: 1, members }, side: members };

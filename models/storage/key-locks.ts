@@ -65,6 +65,7 @@ function* serveLocked(
     const response = yield* serve();
     if (lockFor === undefined) return response;
     isKept = true;
+    ctx.narrator?.say(`locks ${key}${ctx.narrator.forSender}`);
     ctx.update(({ keyLocks }) => void keyLocks.idle.add(ticket));
     ctx.spawn(expire(key, ticket, deadline, ctx));
     return { ...response, lock: ticket };
@@ -89,6 +90,7 @@ const isHolder = (key: string, ticket: number, { state }: LockContext): boolean 
 
 function* waitForLock(key: string, ticket: number, deadline: Micros, ctx: LockContext): Flow {
   ctx.count('lock-waits');
+  ctx.narrator?.say(`waits for the lock on ${key}${ctx.narrator.forSender}`);
   ctx.update(({ keyLocks }) => keyLocks.waiting++);
   try {
     while (!isHolder(key, ticket, ctx))
@@ -103,6 +105,7 @@ function* expire(key: string, ticket: number, deadline: Micros, ctx: LockContext
   yield* signalBefore(`lock ${ticket} released`, deadline, ctx);
   if (!ctx.update(({ keyLocks }) => keyLocks.idle.delete(ticket))) return;
   ctx.count('locks-expired');
+  ctx.narrator?.say(`releases the expired lock on ${key}`);
   release(key, ticket, ctx);
 }
 

@@ -44,6 +44,7 @@ import { deadlineOf, workBefore, type DeadlineOptions } from './deadline-work.ts
 import { conflictOn, isConflict, withKeyLock } from './key-locks.ts';
 import { isNew, memoryFrom, rememberRequest, recordOf, type Memory, type MemoryRecord } from './request-memory.ts';
 import type { KvFound, KvProtocol, KvValue } from './kv-protocol.ts';
+import { readSentence, writeSentence } from '../base/sentences.ts';
 
 export interface KvStoreOptions extends DeadlineOptions {
   /**
@@ -131,6 +132,7 @@ export function kvStore(given: KvStoreOptions = {}): Actor<KvStoreState, KvStore
   const store = new KvTable(options);
   return defineModel<KvStoreState, KvStoreProtocol>({
     role: options.role ?? 'store',
+    vocabulary: { state: ['values', 'failed'] },
     init: () => ({ values: new Map(), generation: 0, compacting: false, records: 0, failed: false }),
     recover: (disk) => recovered(disk),
     start(state, ctx) {
@@ -141,7 +143,7 @@ export function kvStore(given: KvStoreOptions = {}): Actor<KvStoreState, KvStore
     },
     on: { health: () => ({ ok: true }) },
     flows: {
-      get: ({ key }, ctx) => store.serve('get', ctx, (state) => found(state, key)),
+      get: ({ key }, ctx) => store.serve('get', ctx, (state) => found(state, key, ctx)),
       put: ({ key, value }, ctx) =>
         store.serve('put', ctx, (state) => {
           store.write(state, ctx, key, value);
@@ -170,8 +172,10 @@ export function kvStore(given: KvStoreOptions = {}): Actor<KvStoreState, KvStore
   });
 }
 
-const found = (state: KvStoreState, key: string): KvFound =>
-  state.values.has(key) ? { found: true, value: copyOf(state.values.get(key)) } : { found: false };
+function found({ values }: KvStoreState, key: string, ctx: StoreContext): KvFound {
+  ctx.narrator?.say(readSentence(key, values.get(key), ctx));
+  return values.has(key) ? { found: true, value: copyOf(values.get(key)) } : { found: false };
+}
 
 /** The behaviour of a store. It holds only options, no state. */
 class KvTable {
@@ -200,7 +204,7 @@ class KvTable {
     const by = ctx.self.id;
     const deadline = deadlineOf(asked, this.dropExpired, ctx);
     if (op === 'read') {
-      const read = yield* this.serve('get', ctx, (state) => found(state, key), deadline);
+      const read = yield* this.serve('get', ctx, (state) => found(state, key, ctx), deadline);
       return { by, value: read.found ? read.value : null };
     }
     const put = (state: KvStoreState): void => {
@@ -244,6 +248,7 @@ class KvTable {
   ): void {
     const record: LogRecord = value === undefined ? { key } : { key, value, ...asked };
     ctx.disk.append(logName(state.generation), record);
+    ctx.narrator?.say(writeSentence(key, value, ctx) + (this.durable ? '' : ' and acknowledges it without fsync'));
     remember(state, record);
     state.records++;
     if (value === undefined) state.values.delete(key);

@@ -53,10 +53,13 @@ export function isNew(
   memory: Memory | undefined,
   { operation, token }: ComponentRequest,
   { key, fencing }: { readonly key: string; readonly fencing: boolean },
-  ctx: Pick<Context, 'note'>,
+  ctx: Pick<Context, 'note' | 'narrator'>,
 ): boolean {
   if (memory === undefined) return true;
-  if (operation !== undefined && memory.operations.has(operation)) return false;
+  if (operation !== undefined && memory.operations.has(operation)) {
+    ctx.narrator?.say(`ignores the repeated request ${operation}`);
+    return false;
+  }
   const highest = memory.tokens.get(key) ?? 0;
   if (token === undefined || token >= highest) return true;
   if (fencing) throw reject('stale-token', `token ${token} is below ${highest}`);

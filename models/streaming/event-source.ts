@@ -77,6 +77,7 @@ export function eventSource(options: EventSourceOptions = {}): Actor<EventSource
   const every = parsePeriod(options.watermarkEvery ?? ms(50), 'eventSource.watermarkEvery');
   return defineModel<EventSourceState, EventSourceProtocol>({
     role: 'source',
+    vocabulary: { times: ['watermark'], messages: { read: 'poll for events' } },
     init: JOURNAL.initial,
     recover: JOURNAL.recover,
     start(state, ctx) {
@@ -110,6 +111,7 @@ function* record(event: TimedEvent, ctx: SourceContext): Flow {
   yield* JOURNAL.perform(ctx, (state) => {
     if (state.known.has(event.id)) return undefined;
     ctx.count('events');
+    ctx.narrator?.say(`appends event ${event.id} of ${event.key}`);
     state.arrived = ctx.clock.monotonic;
     return { kind: 'event', event: copyOf(event) };
   });

@@ -10,6 +10,7 @@ import { Journal, type JournalledState } from '../storage/journal.ts';
 import type { WindowOutput } from './keyed-windows.ts';
 import type { WindowDelivery, MissedEvent, ResultSinkProtocol } from './stream-protocol.ts';
 import type { WindowResult } from './window-results.ts';
+import { formatEntry } from '../base/sentences.ts';
 
 export interface ResultSinkOptions {
   /**
@@ -54,6 +55,7 @@ export function resultSink(options: ResultSinkOptions = {}): Actor<ResultSinkSta
   );
   return defineModel<ResultSinkState, ResultSinkProtocol>({
     role: 'sink',
+    vocabulary: { messages: { deliver: 'batch of results' } },
     init: journal.initial,
     recover: journal.recover,
     flows: {
@@ -61,6 +63,9 @@ export function resultSink(options: ResultSinkOptions = {}): Actor<ResultSinkSta
         yield* journal.perform(ctx, ({ had }) => {
           if ((had.get(lifeOf(delivery)) ?? 0) >= delivery.batch) return undefined;
           ctx.count('deliveries');
+          if (ctx.narrator)
+            for (const { key, value, end } of delivery.answers)
+              ctx.narrator.say(`records ${formatEntry(key, value)} for the window that ends at ${end / 1_000_000} s`);
           return copyOf(delivery);
         });
       },

@@ -179,6 +179,7 @@ export function windowWorker(given: WindowWorkerOptions): Actor<WindowWorkerStat
   const worker = new Worker(options);
   return defineModel<WindowWorkerState, Record<never, never>>({
     role: 'worker',
+    vocabulary: { times: ['watermark'] },
     init: () => worker.fresh(),
     recover: (_disk, ctx) => worker.recovered(ctx),
     start: (_state, ctx) => ctx.spawn(worker.works(ctx)),
@@ -318,6 +319,9 @@ class Worker {
       const { answers, missed } = this.operator.take(state, entry.event);
       ctx.count('events');
       ctx.announceMessage('taken', entry.event.id);
+      ctx.narrator?.say(
+        `${missed.length > 0 ? 'has already closed a window of' : 'counts'} event ${entry.event.id} of ${entry.event.key}`,
+      );
       if (missed.length > 0) ctx.count('missed');
       state.answers.push(...answers);
       for (const { start } of missed) state.missed.push({ id: entry.event.id, start });

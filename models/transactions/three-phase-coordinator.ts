@@ -83,6 +83,7 @@ export function threePhaseCoordinator(
   };
   return defineModel<CommitCoordinatorState, ThreePhaseCoordinatorProtocol>({
     role: 'coordinator',
+    vocabulary: { leading: ['coordinator'], changing: ['recovering'], rivals: [] },
     init: emptyCoordinator,
     recover(disk, ctx) {
       const state = emptyCoordinator();

@@ -91,6 +91,7 @@ export function twoPhaseCoordinator(
   };
   return defineModel<CommitCoordinatorState, CoordinatorProtocol>({
     role: 'coordinator',
+    vocabulary: { leading: ['coordinator'], changing: ['recovering'], rivals: [] },
     init: emptyCoordinator,
     recover(disk, ctx) {
       const state = emptyCoordinator();

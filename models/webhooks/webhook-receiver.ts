@@ -94,6 +94,7 @@ export function webhookReceiver(given: WebhookReceiverOptions = {}): Actor<Webho
   const receiver = new Receiver(options);
   return defineModel<WebhookReceiverState, WebhookProtocol>({
     role: 'endpoint',
+    vocabulary: { messages: { deliver: 'webhook[ {id}]' } },
     init: JOURNAL.initial,
     recover: JOURNAL.recover,
     flows: { deliver: (call, ctx) => receiver.take(call, ctx) },
@@ -130,6 +131,7 @@ class Receiver {
 
   private *applyLater(id: string, ctx: ReceiverContext): Flow {
     ctx.update((state) => void (state.unstored ??= []).push(id));
+    ctx.narrator?.say(`acknowledges ${id} before it has stored it`);
     try {
       yield* this.apply(id, ctx);
     } finally {
@@ -145,6 +147,7 @@ class Receiver {
     yield* JOURNAL.perform(ctx, ({ known }) => {
       const isKnown = this.idempotent && known.has(id);
       ctx.count(isKnown ? 'repeats' : 'effects');
+      ctx.narrator?.say(isKnown ? `ignores a duplicate of ${id}` : `applies ${id}${known.has(id) ? ' again' : ''}`);
       return isKnown ? undefined : id;
     });
   }

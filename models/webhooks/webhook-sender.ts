@@ -257,6 +257,7 @@ class Sender {
         yield* ctx.call(endpoint, 'ask', { op: 'do', key, operation: id, value: body as string }, { timeout });
       } else yield* ctx.call(endpoint, 'deliver', { id, key, body, signedAt: ctx.clock.wall }, { timeout });
       ctx.count('delivered');
+      ctx.narrator?.say(`has delivered ${id} to ${endpoint.id}`);
       ctx.update((state) => {
         if (state.broken) return;
         // The endpoint has recovered, so all waiting events are due.
@@ -293,9 +294,11 @@ class Sender {
     const giveUp = (): void => JOURNAL.write(state, ctx, { kind: 'given-up', id });
     if (event.failed >= this.retry.attempts && unlessDiskFull(giveUp)) {
       ctx.count('given-up');
+      ctx.narrator?.say(`gives up on ${id} after attempt ${event.failed}`);
       return;
     }
     event.pause = this.retry.delay(event.failed, event.pause, ctx.random);
     event.due = ctx.clock.monotonic + event.pause;
+    ctx.narrator?.say(`schedules attempt ${event.failed + 1} of ${id}`);
   }
 }

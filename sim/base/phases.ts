@@ -1,6 +1,6 @@
 /**
- * Classifies node phases for reports: leading, changing or down. Each protocol uses the terms of its paper, so the
- * classes are word lists.
+ * Guesses the class of a phase from its name: leading, changing or down. Explanations use the guess only for custom
+ * actors, because a model declares its phases (sim/trace/vocabulary.ts).
  */
 
 export type PhaseRank = 'leading' | 'changing' | 'down' | 'ordinary';

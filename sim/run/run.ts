@@ -68,6 +68,7 @@ import type { OperationLimits } from '../world/operation-limits.ts';
 import { scenarioWarnings, warningsOf, withActorWarnings, withSources } from './warnings.ts';
 import { keepAborted } from './aborted-run.ts';
 import { play } from './play.ts';
+import { wordingOf } from '../world/narrator.ts';
 
 /** The options of `run`. */
 export interface RunOptions extends LegacyOptions, Pick<WorldOptions, 'sequences' | 'experiment'> {
@@ -446,6 +447,7 @@ function conclude(scenario: Scenario, world: World, options: RunOptions, run: Fi
               engine.reached,
             ),
             customNodes: world.nodes.flatMap(({ id, guard }) => (guard === undefined ? [] : id)),
+            wordings: world.nodes.map(wordingOf),
           },
         }),
     digest: world.isScreening ? '' : run.isAborted ? world.digest.hex() : digestOf(world),

@@ -8,6 +8,7 @@
  */
 import type { Micros } from '../base/time.ts';
 import type { StateChange, StatePath } from './state-changes.ts';
+import type { NodeWording } from './vocabulary.ts';
 
 /** The kinds of trace row. Stored traces refer to them by index, so only append to this list. */
 export const TRACE_KINDS = [
@@ -129,6 +130,10 @@ export interface TraceData {
    * @internal
    */
   readonly customNodes?: readonly string[];
+  /** @internal By node index. */
+  readonly wordings?: readonly NodeWording[];
+  /** @internal The sentences in which models state what their events mean, by row. */
+  readonly sentences?: Readonly<Record<number, readonly string[]>>;
   /** @internal The nodes whose state can change without a recorded change. */
   readonly partlyHidden?: readonly string[];
   /** The state of each node when recording started, by name. */
@@ -137,6 +142,14 @@ export interface TraceData {
   readonly to: Micros;
   /** The number of rows that exceeded `maxRows`. */
   readonly omitted: number;
+}
+
+interface Sentence {
+  readonly at: Micros;
+  readonly node: number;
+  /** The number of rows at the time. */
+  readonly after: number;
+  readonly text: string;
 }
 
 export class Trace {
@@ -162,6 +175,7 @@ export class Trace {
     sending: [] as number[],
     previous: [] as number[],
   };
+  private readonly sentences: Sentence[] = [];
   private readonly detail: Record<number, string> = {};
   private readonly changes: Record<number, readonly StateChange[]> = {};
   private readonly patches: Record<number, readonly StatePatch[]> = {};
@@ -176,6 +190,10 @@ export class Trace {
 
   get rows(): number {
     return this.size;
+  }
+
+  get isFull(): boolean {
+    return this.size >= this.maxRows;
   }
 
   /** Returns the time of a stored row. */
@@ -205,7 +223,7 @@ export class Trace {
   ): number {
     if (at < this.from || at > this.to) return 0;
     this.listener?.(kind, at, node, peer, label, detail);
-    if (this.size >= this.maxRows) {
+    if (this.isFull) {
       this.omitted++;
       return 0;
     }
@@ -238,6 +256,27 @@ export class Trace {
     this.patches[row] = earlier === undefined ? patches : [...earlier, ...patches];
   }
 
+  /** Attaches a sentence to a node's current event. It adds no row. */
+  addSentence(at: Micros, node: number, text: string): void {
+    this.sentences.push({ at, node, text, after: this.size });
+  }
+
+  /** Returns the node's latest row of that instant. A flow that has just resumed has none, and uses its next. */
+  private rowOfSentence({ at, node, after }: Sentence): number | undefined {
+    for (let row = after; this.timeOf(row) === at; row--) if (this.nodeOf(row) === node) return row;
+    for (let row = after + 1; this.timeOf(row) === at; row++) if (this.nodeOf(row) === node) return row;
+    return undefined;
+  }
+
+  private sentencesByRow(): Record<number, string[]> {
+    const byRow: Record<number, string[]> = {};
+    for (const sentence of this.sentences) {
+      const row = this.rowOfSentence(sentence);
+      if (row !== undefined) (byRow[row] ??= []).push(sentence.text);
+    }
+    return byRow;
+  }
+
   private stringNumber(text: string): number {
     let number = this.stringNumbers.get(text);
     if (number === undefined) this.stringNumbers.set(text, (number = this.stringNumbers.size));
@@ -254,6 +293,7 @@ export class Trace {
       detail: this.detail,
       patches: this.patches,
       changes: this.changes,
+      sentences: this.sentencesByRow(),
       checkReads: this.checkReads,
       initial,
       from: this.from,

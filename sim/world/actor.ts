@@ -15,6 +15,7 @@ import type { Operation } from '../history/operation.ts';
 import type { Context } from './context.ts';
 import type { DiskView } from './disk.ts';
 import type { Op } from './op.ts';
+import type { Vocabulary } from '../trace/vocabulary.ts';
 
 /**
  * The constraint on a protocol type, in which each message is a function from payload to reply: `interface Kv { get(p:
@@ -183,6 +184,11 @@ export interface Actor<S, P> {
    * @defaultValue The `role`.
    */
   phase?(state: S): string;
+  /**
+   * The meaning of the model's phases, fields and messages, for explanations.
+   * @internal
+   */
+  readonly vocabulary?: Vocabulary;
 }
 
 /**

@@ -24,7 +24,8 @@ const ACTOR_FIELDS = [
   'process',
 ];
 
-const DEPRECATED_FIELDS = ['doors', 'books', 'upkeep'];
+/** The deprecated and internal fields, which errors do not suggest. */
+const UNLISTED_FIELDS = ['doors', 'books', 'upkeep', 'vocabulary'];
 
 type Handlers = Readonly<Record<string, unknown>>;
 
@@ -40,7 +41,7 @@ export function checkActor(value: unknown): void {
   }
   const where = `actor ${actor['role']}`;
   for (const field of Object.keys(actor)) {
-    if (!ACTOR_FIELDS.includes(field) && !DEPRECATED_FIELDS.includes(field))
+    if (!ACTOR_FIELDS.includes(field) && !UNLISTED_FIELDS.includes(field))
       rejectUnknownFields({ [field]: actor[field] }, ACTOR_FIELDS, where);
   }
   const { init, recover, start, faultPoints = [] } = actor;

@@ -37,6 +37,7 @@ import { NO_EVENT } from '../kernel/event-queue.ts';
 import { awaited, type ActorGuard } from './actor-guard.ts';
 import { attempting, type Attempted } from './attempt.ts';
 import { createCall, duration } from './create-call.ts';
+import type { Narrator } from './narrator.ts';
 
 /** The part of NodeClock that an actor may read. */
 export type ClockView = Pick<NodeClock, 'wall' | 'monotonic'>;
@@ -397,8 +398,7 @@ export class Context<S = unknown> {
    * @internal
    */
   announceMessage(event: MessageEvent, id: string, type?: string, key?: string): void {
-    const observers = this.#node.messageObservers;
-    if (observers !== undefined) for (const observer of observers) observer(event, id, type, key);
+    this.#node.messageObservers?.forEach((observer) => observer(event, id, type, key));
   }
 
   /**
@@ -453,6 +453,11 @@ export class Context<S = unknown> {
    */
   note(text: string): void {
     this.#world.note(this.#node, text);
+  }
+
+  /** @internal States what events mean. It is undefined unless the event is recorded. */
+  get narrator(): Narrator | undefined {
+    return this.#world.trace?.narratorOf(this.#node);
   }
 
   /**

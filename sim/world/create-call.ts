@@ -31,7 +31,8 @@ export function createCall(
   const replySize = options.replySizeBytes ?? DEFAULT_SIZE_BYTES;
   const { retry } = options;
   if (retry === undefined) return new CallOp(target, message, payload, timeout, size, replySize);
-  const attempt = (): CallOp => {
+  const attempt = (n: number): CallOp => {
+    if (n > 1 && from.guard === undefined) from.ctx.narrator?.say(`retries a call to ${target.id} (attempt ${n})`);
     // A custom actor may have changed the payload of an earlier attempt.
     const own = target.guard === undefined ? payload : world.guards.copier.copy(payload);
     return new CallOp(target, message, own, timeout, size, replySize);

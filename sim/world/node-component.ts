@@ -36,6 +36,8 @@ export interface NodeComponent {
    * @defaultValue None.
    */
   readonly hostedBy?: string;
+  /** @internal Whether it is a built-in component of a YAML design, whose author knows none of its internals. */
+  readonly isBuiltIn?: boolean;
 }
 
 const FIELDS: OptionFields<NodeComponent> = {
@@ -46,13 +48,14 @@ const FIELDS: OptionFields<NodeComponent> = {
   waitsFor: true,
   consumes: true,
   hostedBy: true,
+  isBuiltIn: true,
 };
 
 const isName = (value: unknown): boolean => typeof value === 'string' && value !== '';
 
 /** @throws ConfigError if a field is invalid. */
 export function checkNodeComponent(component: NodeComponent, where: string): void {
-  const { endpoints = [], waitsFor = [], ...names } = checkOptions(component, FIELDS, where);
+  const { endpoints = [], waitsFor = [], isBuiltIn: _isBuiltIn, ...names } = checkOptions(component, FIELDS, where);
   for (const [field, value] of Object.entries(names))
     if (value !== undefined && !isName(value)) throw new ConfigError(`${where}.${field}`, value, 'a non-empty string');
   for (const [field, list] of Object.entries({ endpoints, waitsFor }))

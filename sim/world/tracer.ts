@@ -9,6 +9,7 @@ import type { Node } from './node.ts';
 import { Snapshots } from './snapshots.ts';
 import type { World } from './world.ts';
 import type { CallOp, Response } from './call.ts';
+import { Narrator, type Commit } from './narrator.ts';
 
 export class Tracer {
   protected readonly world: World;
@@ -16,6 +17,7 @@ export class Tracer {
   private readonly phases: string[] = [];
   private lastDisk = { key: '', row: 0 };
   private readonly json = new CanonicalWriter();
+  private readonly commits = new Map<string, Commit[]>();
   private readonly snapshots: Snapshots[] = [];
   /** The row in which a flow spawned each flow that has not yet started. */
   private readonly spawners = new Map<Flow<unknown>, number>();
@@ -24,6 +26,10 @@ export class Tracer {
   constructor(world: World, trace: Trace) {
     this.world = world;
     this.trace = trace;
+  }
+
+  narratorOf(node: Node): Narrator | undefined {
+    return this.trace.isFull ? undefined : new Narrator(node, this.trace, this.commits);
   }
 
   protected label(kind: number, message: number, payload: unknown): string {

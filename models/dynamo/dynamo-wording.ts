@@ -1,0 +1,25 @@
+/** The vocabulary of a leaderless store, and the phrases of its sentences. */
+import { copyOf } from '../../sim/index.ts';
+import { isObject } from '../../sim/base/objects.ts';
+import { formatValue } from '../base/sentences.ts';
+import type { DynamoSettings } from './dynamo-settings.ts';
+
+export const DYNAMO_VOCABULARY = {
+  activities: ['holding hints'],
+  hidden: ['written', 'synced', 'unsynced', 'actors', 'requests', 'record', 'readLatencies'],
+  messages: {
+    store: 'replica write[ of {key}]',
+    fetch: 'replica read[ of {key}]',
+    coordinate: 'write[ of {key}]',
+    load: 'batch of keys',
+    gossip: 'gossip message',
+  },
+};
+
+/** Formats a value without the timestamp that a component's write adds to it. */
+export const formatWritten = (value: unknown): string =>
+  formatValue(isObject(value) && 'at' in value && 'value' in value ? value.value : value);
+
+/** Formats the value of a cell, or all of its siblings. */
+export const formatCell = (cell: unknown, { versioning }: DynamoSettings): string =>
+  versioning.read(copyOf(cell)).values.map(formatWritten).join(' and ') || 'nothing';
