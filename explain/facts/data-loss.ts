@@ -40,16 +40,25 @@ function lossOf(result: RunResult, lost: Operation, cause: LossCause): Loss {
     const text = `${node} becomes ${became} (was ${was}) and discards its unreplicated data, ${among}`;
     return { at, node, text, row: rowOf(result, 'phase', cause) };
   }
+  const { successor } = cause;
+  if (successor !== undefined && successor.at < at) {
+    const text = `${successor.node} becomes ${successor.became} without the data that ${node} had not replicated to it, ${among}`;
+    return { at: successor.at, node: successor.node, text, row: rowOf(result, 'phase', successor) };
+  }
   // A wipe is both the crash and the disk fault.
   const [crash, ...others] = [...new Set(cause.faults)].flatMap(
     (id) => result.faults.find((fault) => fault.id === id) ?? [],
   );
   const named = crash === undefined ? `${node} crashes` : faultLine(crash);
   const kind = (result.schedule as readonly Fault[]).find(({ id }) => id === crash?.id)?.kind;
+  const effect =
+    successor === undefined
+      ? `${node} loses ${lostDataText(kind, others)}`
+      : `${successor.node} will take over without the data that ${node} had not replicated to it`;
   const text =
     cause.kind === 'removal'
       ? `${crash === undefined ? `After an event on ${node},` : `${named}:`} ${describeRequest(lost)} is no longer stored`
-      : `${named}: ${node} loses ${lostDataText(kind, others)}, ${among}`;
+      : `${named}: ${effect}, ${among}`;
   return { at, node, text, row: rowOf(result, 'crash', cause), ...(crash === undefined ? {} : { fault: crash.id }) };
 }
 
@@ -60,7 +69,7 @@ function lostDataText(crash: Fault['kind'] | undefined, diskFaults: readonly Fau
   return `the data that it had not persisted because of ${diskFaults.map(faultLine).join(' and ')}`;
 }
 
-function rowOf({ trace }: RunResult, kind: 'phase' | 'crash', { at, node }: LossCause): number {
+function rowOf({ trace }: RunResult, kind: 'phase' | 'crash', { at, node }: Pick<LossCause, 'at' | 'node'>): number {
   if (trace === undefined) return 0;
   const reader = readerOf(trace);
   for (let row = reader.firstAt(at); row > 0 && row <= reader.rows && trace.at[row - 1] === at; row++)

@@ -5,7 +5,7 @@ import { isPlainRecord } from '../../sim/base/same-data.ts';
 import { NEVER } from '../../sim/base/time.ts';
 import type { StatePath } from '../../sim/trace/state-changes.ts';
 import type { TraceData } from '../../sim/trace/trace.ts';
-import { SHARED_VOCABULARY, type NodeWording, type Vocabulary } from '../../sim/trace/vocabulary.ts';
+import { SHARED_VOCABULARY, type NodeWording, type Vocabulary } from '../../sim/base/vocabulary.ts';
 import { memoize } from '../base/memoize.ts';
 
 /** A smaller number in a field for times is a position or a count. */

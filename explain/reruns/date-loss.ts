@@ -36,6 +36,7 @@ export function withDatedLoss(result: RunResult, scenario: Scenario): RunResult 
   if (witness === undefined || lost === undefined || write === undefined) return result;
   // Only a plain crash of the acknowledging node is in doubt, because that node may be a proxy.
   if (lost.stored !== undefined || (lost.by !== undefined && lost.by.kind !== 'crash')) return result;
+  if (lost.by?.kind === 'crash' && lost.by.successor !== undefined) return result;
   const by = findLoss({ result, scenario, check, write }, 0, result.engine.events);
   if (by === undefined || by.at === lost.by?.at) return result;
   const dated = { ...witness, lost: { ...lost, by } };

@@ -136,6 +136,7 @@ function deployable(behaviour: VersionedServerBehaviour): VersionedActor {
   const { initial } = behaviour;
   return {
     role: 'server',
+    vocabulary: { messages: { deploy: 'deployment', report: 'status request' } },
     versions: [behaviour.first, ...[...behaviour.versions.keys()].filter((name) => name !== behaviour.first)],
     controlMessages: ['health', 'report', 'deploy', 'stop'],
     init: (ctx) => ({

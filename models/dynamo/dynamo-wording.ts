@@ -12,6 +12,9 @@ export const DYNAMO_VOCABULARY = {
     fetch: 'replica read[ of {key}]',
     coordinate: 'write[ of {key}]',
     load: 'batch of keys',
+    roots: 'anti-entropy request',
+    hashes: 'anti-entropy request',
+    leaves: 'anti-entropy request',
     gossip: 'gossip message',
   },
 };

@@ -89,7 +89,7 @@ export function eventStore(options: EventStoreOptions = {}): Actor<EventStoreSta
   const appender = new Appender(options);
   return defineModel<EventStoreState, EventStoreProtocol>({
     role: options.role ?? 'store',
-    vocabulary: { messages: { append: 'append[ to {stream}]' } },
+    vocabulary: { messages: { append: 'append[ to {stream}]', follow: 'poll for events' } },
     init: () => booted([]),
     recover: (disk) => booted(LOG.recovered(disk)),
     start: (state, ctx) => LOG.cut(ctx.disk, state.logged),

@@ -12,7 +12,7 @@
 import { checkOptions, defineModel, parsePeriod, reject, byName } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
 import { clockOf } from '../base/clock-option.ts';
-import { raft } from '../raft/raft.ts';
+import { raftServer } from '../raft/raft.ts';
 import type { RaftProtocol } from '../raft/raft-protocol.ts';
 import type { RaftState } from '../raft/raft-state.ts';
 import { RAFT_OPTIONS, type RaftOptions } from '../raft/settings.ts';
@@ -93,7 +93,7 @@ export function lockServer(given: LockServerOptions): Actor<LockServerState, Loc
   const { term: length, clock: _clock, ...group } = options;
   const term = parsePeriod(length ?? '1s', 'lockServer.term');
   const clock = clockOf(options, 'monotonic', 'lockServer');
-  const server = raft(group as RaftOptions) as unknown as Actor<LockServerState, LockServerProtocol>;
+  const server = raftServer(group as RaftOptions, true) as unknown as Actor<LockServerState, LockServerProtocol>;
   const { read, update } = server.flows as unknown as { read: OwnFlow<'read'>; update: OwnFlow<'update'> };
   const byLeader = leaderForwarder<LockServerState>(options.nodes as readonly NodeRef[], term, otherLeader);
 

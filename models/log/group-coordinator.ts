@@ -128,6 +128,17 @@ export interface GroupCoordinatorOptions {
   readonly initialDelay?: Duration;
 }
 
+const VOCABULARY = {
+  hidden: ['heardAt', 'durableGeneration'],
+  messages: {
+    heartbeat: 'heartbeat',
+    join: 'request to join[ {group}]',
+    commit: 'offset commit',
+    commitInTransaction: 'offset commit',
+    committed: 'offset lookup',
+  },
+};
+
 const GROUP_COORDINATOR_OPTIONS: OptionFields<GroupCoordinatorOptions> = {
   topics: 'the number of partitions of each topic',
   assignor: true,
@@ -163,10 +174,7 @@ export function groupCoordinator(
   const settings: Settings = { topics, assignor, sessionTimeout, rebalanceTimeout, initialDelay };
   return defineModel<GroupCoordinatorState, GroupCoordinatorProtocol>({
     role: 'coordinator',
-    vocabulary: {
-      hidden: ['heardAt', 'durableGeneration'],
-      messages: { heartbeat: 'heartbeat', join: 'request to join[ {group}]', commit: 'offset commit' },
-    },
+    vocabulary: VOCABULARY,
     init: () => ({ groups: byName(), broken: false }),
     recover: recoveredGroups,
     start: (_state, ctx) => ctx.setTimer('sessions', Math.ceil(sessionTimeout / 4)),

@@ -131,6 +131,7 @@ const VOCABULARY = {
     produce: 'write[ of {message.id}][ to {partition}]',
     fetch: 'fetch[ from {partition}]',
     fetchReplica: 'replication request[ for {partition}]',
+    ping: 'heartbeat',
     metadata: 'metadata request',
     metadataChanged: 'metadata update',
   },

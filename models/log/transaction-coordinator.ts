@@ -102,6 +102,7 @@ export function transactionCoordinator(
   const timeout = parsePeriod(options.timeout ?? '3s', 'transactionCoordinator.timeout');
   return defineModel<TransactionCoordinatorState, TransactionCoordinatorProtocol>({
     role: 'coordinator',
+    vocabulary: { messages: { initProducer: 'producer registration', endTransaction: 'end of a transaction' } },
     init: noTransactions,
     recover: recoveredTransactions,
     start(state, ctx) {

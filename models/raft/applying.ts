@@ -17,7 +17,7 @@ export function commitTo(state: RaftState, index: number, settings: RaftSettings
   state.commitIndex = end;
   for (let i = state.appliedIndex + 1; i <= end; i++) {
     const { content } = entryAt(state.log, i) as LogEntry;
-    if (content.kind === 'command')
+    if (content.kind === 'command' && !settings.isEmbedded)
       ctx.narrator?.say(`${state.role === 'leader' ? 'commits' : 'applies'} ${formatChange(content.command)}`);
     if (content.kind !== 'configuration') apply(state.machine, i, content, settings.mostSessions);
   }

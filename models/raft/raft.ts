@@ -54,8 +54,13 @@ function* ask(asked: ComponentRequest, settings: RaftSettings, ctx: RaftContext)
  * @throws ConfigError if an option is invalid.
  */
 export function raft(given: RaftOptions): Actor<RaftState, RaftProtocol> {
+  return raftServer(given, false);
+}
+
+/** Creates a Raft server. An embedded one stores the data of another model. */
+export function raftServer(given: RaftOptions, isEmbedded: boolean): Actor<RaftState, RaftProtocol> {
   const options = checkOptions(given, RAFT_OPTIONS, 'raft');
-  const settings = raftSettings(options);
+  const settings = { ...raftSettings(options), isEmbedded };
   const byLeader = leaderForwarder([...settings.nodes.values()], settings.maxWait, otherLeader);
   return defineModel<RaftState, RaftProtocol>({
     role: 'replica',

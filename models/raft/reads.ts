@@ -26,7 +26,7 @@ export function* read({ key }: ReadRequest, settings: RaftSettings, ctx: RaftCon
   } else if (!mayTrust(ctx.state, settings, ctx)) {
     yield* readIndex(settings, ctx);
   }
-  ctx.narrator?.say(readSentence(key, ctx.state.machine.values[key], ctx));
+  if (!settings.isEmbedded) ctx.narrator?.say(readSentence(key, ctx.state.machine.values[key], ctx));
   return { value: copyOf(ctx.state.machine.values[key] ?? null) };
 }
 

@@ -143,6 +143,8 @@ export const RAFT_OPTIONS: OptionFields<RaftOptions> = {
 
 /** The validated options, with defaults applied. */
 export interface RaftSettings extends ElectionTiming {
+  /** @internal Whether the keys and values are the encoding of another model, which sentences must not show. */
+  readonly isEmbedded?: boolean;
   readonly nodes: ReadonlyMap<string, NodeRef<RaftProtocol>>;
   readonly voters: readonly string[];
   readonly preVote: boolean;

@@ -56,7 +56,7 @@ const logName = ({ nodes }: ReplicaSettings): string => nodes[0]?.id ?? '';
 
 /** Call it before the primary's commit index advances to `end`. */
 export function narrateCommit(
-  { log, commit, peers }: ReplicaState,
+  { log, commit, peers, termStart }: ReplicaState,
   end: number,
   settings: ReplicaSettings,
   ctx: Narrated,
@@ -67,8 +67,10 @@ export function narrateCommit(
     if (holders.length > 0) return `commits ${write}, confirmed by ${holders.join(', ')}`;
     return `commits ${write}${replicas.length === 0 ? '' : ' before any replica has confirmed it'}`;
   };
-  ctx.narrator?.committed(logName(settings), commit, end);
-  narrateEntries(log.slice(commit, end), sentence, ctx);
+  // After a restart, a primary commits the entries of earlier terms once more.
+  const start = Math.min(end, Math.max(commit, termStart - 1));
+  ctx.narrator?.committed(logName(settings), start, end);
+  narrateEntries(log.slice(start, end), sentence, ctx);
 }
 
 export function replicaReadSentence(

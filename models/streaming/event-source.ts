@@ -77,7 +77,7 @@ export function eventSource(options: EventSourceOptions = {}): Actor<EventSource
   const every = parsePeriod(options.watermarkEvery ?? ms(50), 'eventSource.watermarkEvery');
   return defineModel<EventSourceState, EventSourceProtocol>({
     role: 'source',
-    vocabulary: { times: ['watermark'], messages: { read: 'poll for events' } },
+    vocabulary: { times: ['watermark'], messages: { read: 'poll for events', barrier: 'checkpoint barrier' } },
     init: JOURNAL.initial,
     recover: JOURNAL.recover,
     start(state, ctx) {

@@ -1,6 +1,6 @@
 /**
  * Guesses the class of a phase from its name: leading, changing or down. Explanations use the guess only for custom
- * actors, because a model declares its phases (sim/trace/vocabulary.ts).
+ * actors, because a model declares its phases (sim/base/vocabulary.ts).
  */
 
 export type PhaseRank = 'leading' | 'changing' | 'down' | 'ordinary';

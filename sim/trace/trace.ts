@@ -8,7 +8,7 @@
  */
 import type { Micros } from '../base/time.ts';
 import type { StateChange, StatePath } from './state-changes.ts';
-import type { NodeWording } from './vocabulary.ts';
+import type { NodeWording } from '../base/vocabulary.ts';
 
 /** The kinds of trace row. Stored traces refer to them by index, so only append to this list. */
 export const TRACE_KINDS = [

@@ -15,7 +15,7 @@ import type { Operation } from '../history/operation.ts';
 import type { Context } from './context.ts';
 import type { DiskView } from './disk.ts';
 import type { Op } from './op.ts';
-import type { Vocabulary } from '../trace/vocabulary.ts';
+import type { Vocabulary } from '../base/vocabulary.ts';
 
 /**
  * The constraint on a protocol type, in which each message is a function from payload to reply: `interface Kv { get(p:

@@ -8,7 +8,7 @@ import { partitionPoint } from '../base/binary-search.ts';
 import { valueAt } from '../base/collections.ts';
 import type { Micros } from '../base/time.ts';
 import type { Trace } from '../trace/trace.ts';
-import type { NodeWording } from '../trace/vocabulary.ts';
+import type { NodeWording } from '../base/vocabulary.ts';
 import type { NodeRef } from './actor.ts';
 import type { Node } from './node.ts';
 

@@ -16,6 +16,12 @@ test('a steady load that starts late has not risen', () => {
   expect(risingCalls(runWith(1), s(8))).toEqual([]);
 });
 
+test('a backlog that drains is not a rise', () => {
+  const result = runWith(1);
+  result.traffic.links[0].calls.fill(0, 8, 14).fill(200, 14, 20);
+  expect(risingCalls(result, s(8))).toEqual([]);
+});
+
 test('a rise starts at the rate under load', () => {
   expect(risingCalls(runWith(3), s(8))).toEqual([
     { at: s(8), node: 'api', text: expect.stringMatching(/100\/s.*300\/s/) },

@@ -8,6 +8,8 @@ import type { CrashLoss, Observer } from '../../world/observer.ts';
 export type Disruption = { readonly at: Micros; readonly node: string } & (
   | ({ readonly kind: 'crash' } & CrashLoss)
   | { readonly kind: 'failover'; readonly was: string; readonly became: string }
+  /** A node of a model starts to lead a group that has one leader. */
+  | { readonly kind: 'takeover'; readonly became: string; readonly rivals: readonly string[] }
 );
 
 export class DisruptionRecorder implements Observer {
@@ -28,6 +30,9 @@ export class DisruptionRecorder implements Observer {
     const { phase, index } = node;
     if (phase === this.phases[index]) return;
     this.phases[index] = phase;
+    const { leading, rivals } = node.actor.spec.vocabulary ?? {};
+    if (rivals !== undefined && leading?.includes(phase))
+      this.all.push({ kind: 'takeover', at: this.world.now, node: node.id, became: phase, rivals });
     const rank = this.rankOf(phase);
     const was = this.led[index];
     // A leader that crashes loses leadership only when it restarts in a non-leading phase.

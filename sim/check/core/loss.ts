@@ -26,6 +26,12 @@ export interface LossProbe {
   isStored(write: Operation): boolean;
 }
 
+interface Successor {
+  readonly node: string;
+  readonly at: Micros;
+  readonly became: string;
+}
+
 /** The event that caused a loss. */
 export type LossCause = {
   readonly at: Micros;
@@ -42,6 +48,8 @@ export type LossCause = {
        * revealed it. `removal`: the data was readable until this event, such as a deletion or the crash of several nodes.
        */
       readonly kind: 'crash' | 'disk' | 'removal';
+      /** @internal The replica that took over without the data, which explains the loss better than this event does. */
+      readonly successor?: Successor;
     }
   | {
       /** The node lost leadership, and with it the data that it had not replicated. */
@@ -84,7 +92,9 @@ function causeOf(
   disruptions: readonly Disruption[],
   faults: readonly Disturbance[],
 ): LossCause | undefined {
-  const later = disruptions.filter((disruption) => disruption.node === node && disruption.at >= completedAt);
+  const later = disruptions
+    .filter((disruption) => disruption.kind !== 'takeover')
+    .filter((disruption) => disruption.node === node && disruption.at >= completedAt);
   // Prefer a failover, or a crash that lost writes made before the acknowledgement. Any other crash can only have lost
   // data held in memory.
   const found =
@@ -95,7 +105,8 @@ function causeOf(
   if (found.kind === 'crash') {
     const isDisk = found.diskFaults.length > 0 && found.lostSince <= completedAt;
     const ids = isDisk ? [...found.crashFaults, ...found.diskFaults] : found.crashFaults;
-    return { kind: isDisk ? 'disk' : 'crash', at, node: where, faults: ids };
+    const successor = successorOf(where, completedAt, disruptions);
+    return { kind: isDisk ? 'disk' : 'crash', at, node: where, faults: ids, ...(successor && { successor }) };
   }
   const inForce = faults.filter(
     (fault) =>
@@ -103,4 +114,18 @@ function causeOf(
   );
   const { was, became } = found;
   return { kind: 'failover', at, node: where, faults: inForce.map(({ id }) => id), was, became };
+}
+
+/**
+ * Returns the replica that replaced a node as the leader after `since`, if it was the only new leader and ran without
+ * disruption. It cannot have lost a write of that time, so it never received it.
+ */
+function successorOf(node: string, since: Micros, disruptions: readonly Disruption[]): Successor | undefined {
+  const later = disruptions.filter(({ at }) => at >= since);
+  const [only, ...others] = later
+    .filter((one) => one.kind === 'takeover')
+    .filter(({ rivals }) => rivals.includes(node));
+  if (only === undefined || others.length > 0 || later.some((one) => one !== only && one.node === only.node))
+    return undefined;
+  return { node: only.node, at: only.at, became: only.became };
 }
