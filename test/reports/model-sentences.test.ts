@@ -81,7 +81,10 @@ describe('the models of designs @slow', () => {
   });
 
   test('the leaders of different partitions, shards and components are not rivals', () => {
-    for (const { events, rows } of [...runs(), recorded(replicated('shards: 2'))])
+    for (const { events, rows } of [
+      ...runs(),
+      recorded(replicated('shards: 2', '  api: { type: server, calls: db }').replace('calls: db', 'calls: api')),
+    ])
       expect(rows.filter((row) => events.kind(row) === 'phase').flatMap((row) => events.rivalsOf(row))).toEqual([]);
   });
 
@@ -98,7 +101,7 @@ test('a replica states the age of the oldest write that it lacks', () => {
   for (const event of events.all.filter((one) => events.at(one) > s(1)))
     for (const sentence of events.sentencesOf(event)) {
       if (sentence.startsWith('commits')) missing.push(events.at(event));
-      if (sentence.startsWith('applies')) missing.shift();
+      if (sentence.startsWith('receives')) missing.shift();
       if (!sentence.startsWith('reads') || events.node(event) !== 'db.2') continue;
       const stated = Number(/([\d.]+) ms behind/.exec(sentence)?.[1] ?? 0) * ms(1);
       expect(Math.abs(events.at(event) - (missing[0] ?? events.at(event)) - stated)).toBeLessThan(ms(1));
