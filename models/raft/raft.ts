@@ -54,11 +54,30 @@ function* ask(asked: ComponentRequest, settings: RaftSettings, ctx: RaftContext)
  * @throws ConfigError if an option is invalid.
  */
 export function raft(given: RaftOptions): Actor<RaftState, RaftProtocol> {
+  return raftServer(given, false);
+}
+
+/** Creates a Raft server. An embedded one stores the data of another model. */
+export function raftServer(given: RaftOptions, isEmbedded: boolean): Actor<RaftState, RaftProtocol> {
   const options = checkOptions(given, RAFT_OPTIONS, 'raft');
-  const settings = raftSettings(options);
+  const settings = { ...raftSettings(options), isEmbedded };
   const byLeader = leaderForwarder([...settings.nodes.values()], settings.maxWait, otherLeader);
   return defineModel<RaftState, RaftProtocol>({
     role: 'replica',
+    vocabulary: {
+      leading: ['leader'],
+      changing: ['precandidate', 'candidate'],
+      rivals: options.nodes.map(({ id }) => id),
+      hidden: ['round', 'roundWanted', 'sentAt', 'heardAt', 'serial', 'firstCopy', 'countedBy'],
+      times: ['heardFrom'],
+      messages: {
+        append: 'replication message',
+        appended: 'replication acknowledgement',
+        requestVote: 'vote request',
+        vote: 'vote',
+        install: 'snapshot',
+      },
+    },
     init: () => freshState(settings),
     recover: (disk, ctx) => recoveredState(disk, settings, ctx),
     start(state, ctx) {
