@@ -3,7 +3,7 @@ import { groupBy } from '../../sim/base/collections.ts';
 import { isSameData } from '../../sim/base/same-data.ts';
 import type { StateChange, StatePath } from '../../sim/trace/state-changes.ts';
 import { counted, grouped } from '../base/quantity.ts';
-import { compactValue, isTimeField, withTimes } from './compact-value.ts';
+import { compactValue } from './compact-value.ts';
 import { notableChanges, type Analysis } from './interest.ts';
 
 /** The width of the values of one line, in characters. */
@@ -22,14 +22,7 @@ export function valueText(
   width: number,
   path: StatePath = [],
 ): string {
-  return compactValue(
-    events.isCustom(row) ? value : withTimes(value, path.slice(-2).find(isTimeField)),
-    width,
-    (part, field) => {
-      const bits = subjects.inValue(part, field);
-      return (bits & ~subjects.keys) === 0 ? Math.sign(bits) : 2;
-    },
-  );
+  return compactValue(events.shown(row, value, path), width, (part, field) => subjects.rankOf(part, field));
 }
 
 export function changeLines(analysis: Analysis, event: number): string[] {

@@ -1,6 +1,4 @@
 /** Formats a payload or a part of a state in few characters: `{key: x, cell: {at: 3722869, value: c1.18}}`. */
-import { isObject } from '../../sim/base/objects.ts';
-import { isPlainRecord } from '../../sim/base/same-data.ts';
 import { truncate } from '../../sim/base/text.ts';
 import { NEVER } from '../../sim/base/time.ts';
 
@@ -29,26 +27,6 @@ const isEmpty = (value: unknown): boolean =>
   value === undefined ||
   value === '' ||
   (!isScalar(value) && !Array.isArray(value) && entriesOf(value as object).length === 0);
-
-/** The models of the library name their fields for times in this way. A smaller number is a position or a count. */
-const TIME_FIELD =
-  /^(?:at|until|since|deadline|expires|time|timestamp|now|watermark|timeout|ttl|booted|filled|arrived|wait|heardFrom)$|[a-z](?:At|Until|Since|Time|Timestamp|Timeout|Deadline)$/;
-const LEAST_TIME = 1_000;
-
-/** Returns the data of a library model without empty lists, and with its times as text: `readyAt: 15s`. */
-export function withTimes(value: unknown, field: unknown): unknown {
-  if (Array.isArray(value)) return value.map((item) => withTimes(item, field));
-  if (isObject(value) && isPlainRecord(value))
-    return Object.fromEntries(
-      Object.entries(value)
-        .filter(([, item]) => !Array.isArray(item) || item.length > 0)
-        .map(([key, item]) => [key, withTimes(item, isTimeField(field) ? field : key)]),
-    );
-  const isTime = typeof value === 'number' && value >= LEAST_TIME && value < NEVER && isTimeField(field);
-  return isTime ? `${Number((value / 1_000_000).toFixed(4))}s` : value;
-}
-
-export const isTimeField = (field: unknown): boolean => TIME_FIELD.test(String(field));
 
 function scalarText(value: unknown): string {
   if (value === undefined) return 'nothing';

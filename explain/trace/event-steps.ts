@@ -5,6 +5,7 @@ import type { Micros } from '../../sim/base/time.ts';
 import type { StateRead, TraceData } from '../../sim/trace/trace.ts';
 import { counted } from '../base/quantity.ts';
 import { causalPast } from '../facts/causal-past.ts';
+import { pastEnds } from '../facts/past-ends.ts';
 import { pathText } from './change-text.ts';
 import { compactValue } from './compact-value.ts';
 import type { Draft, StepContext } from './context.ts';
@@ -12,16 +13,17 @@ import { EventText, listed } from './event-text.ts';
 import { Events } from './events.ts';
 import type { Site } from './fault-steps.ts';
 import { Frequencies } from './frequencies.ts';
-import { notableChanges, type Analysis } from './interest.ts';
+import { notableChanges, troubleOf, type Analysis } from './interest.ts';
 import { Losses } from './losses.ts';
 import { quorumOf } from './quorum.ts';
 import { Relevance, TIE, type Focus } from './relevance.ts';
-import { Selection, type Choice } from './selection.ts';
+import { canShow, Selection, type Choice } from './selection.ts';
+import { awaitedMessage, heldItems, lastProgress, repeatedExchanges } from './stuck.ts';
 import { Subjects } from './subjects.ts';
 import { programNodes } from './symptom-steps.ts';
 import { witnessOperations } from '../facts/witness-operations.ts';
 import type { WitnessSteps } from './witness-steps.ts';
-import type { Leftovers } from './writers.ts';
+import { overlaps } from './writers.ts';
 
 export interface Inquiry {
   readonly witness: WitnessSteps | undefined;
@@ -49,6 +51,8 @@ export interface EventSteps {
 
 const MOST_VALUES = 4;
 const MOST_CITED = 8;
+/** If the causal past has at most this many events that change a state, all of them are shown. */
+const SMALL_PAST = 15;
 
 export function eventSteps(context: StepContext, trace: TraceData, inquiry: Inquiry): EventSteps {
   const { witness, showsOnsets } = inquiry;
@@ -66,18 +70,18 @@ export function eventSteps(context: StepContext, trace: TraceData, inquiry: Inqu
     losses: new Losses(events, context.result),
   };
   const eligible = eligibleEvents(context, analysis);
-  for (const step of described) if (step.operation !== undefined) eligible[events.eventOf[step.row] as number] = 0;
+  for (const { operation, row } of described)
+    if (operation !== undefined || row === context.loss?.row) eligible[events.eventOf[row] as number] = 0;
   const choices = new Selection(analysis, {
     eligible,
     since: Math.min(firstAnchor, disturbedAt),
     settledAt: showsOnsets ? Math.max(context.until, context.result.healedAt || Infinity) : Infinity,
     showsOnsets,
-    violation: events.eventOf[witness?.violation.row ?? 0] as number,
-    isAboutState: focus.reads.length > 0 && !showsOnsets,
-    named: focus.named,
-    decisiveAt: context.decisiveAt,
     ends: showsOnsets ? [] : [...described.map(({ row }) => row).toReversed(), ...relevance.readWriters],
-  }).choose(inquiry.most);
+  }).choose(
+    requiredEvents(context, analysis, inquiry).filter(({ event }) => eligible[event] === 1),
+    inquiry.most,
+  );
   const text = new EventText(analysis, new Set(choices.map(({ event }) => event)));
   const steps = choices.map((choice): Draft => ({
     at: events.at(choice.event),
@@ -99,7 +103,10 @@ export function eventSteps(context: StepContext, trace: TraceData, inquiry: Inqu
       showsOnsets ? context.until : Infinity,
     ),
     sites: (tied.length > 0 ? tied : choices).map(siteOf),
-    values: [...valuesRead(analysis, focus.reads), ...relevance.leftovers.map(leftoverText)],
+    values: valuesRead(
+      analysis,
+      focus.reads.flatMap((read) => rewound(events, read, context.until)),
+    ),
     handlers: new Map(
       choices
         .filter(({ event }) => events.isCustom(event) && events.kind(event) !== 'drop' && events.kind(event) !== 'boot')
@@ -109,11 +116,47 @@ export function eventSteps(context: StepContext, trace: TraceData, inquiry: Inqu
   };
 }
 
+/** Returns the events that are shown whatever their scores. */
+function requiredEvents(context: StepContext, analysis: Analysis, { showsOnsets, faultAt = 0 }: Inquiry): Choice[] {
+  const { verdict, decisiveAt, result, until } = context;
+  const { events, relevance } = analysis;
+  if (verdict === undefined || showsOnsets) return [];
+  const isShown = (event: number): boolean => canShow(analysis, event);
+  const changesState = (event: number): boolean => events.changesOf(event).length > 0 || events.has(event, 'write');
+  const past = causalPast(events.trace, pastEnds(events.trace, verdict.check, until));
+  const changes = events.all.filter((event) => past[event] === 1 && changesState(event) && events.at(event) > 0);
+  const decisive = events.all.filter((event) => events.at(event) === decisiveAt);
+  const isStuck = verdict.kind === 'eventually';
+  const single = [
+    ...(changes.length <= SMALL_PAST ? changes : []),
+    ...(isStuck ? [] : [events.eventOf[relevance.focus.row] as number].filter(changesState)),
+    ...(decisive.some((event) => events.kind(event) === 'fault-begin') ? [] : decisive.filter(isShown).slice(0, 1)),
+  ].map((event) => ({ event, repeats: [] }));
+  const loops = isStuck ? repeatedExchanges(analysis, faultAt, result.healedAt ?? faultAt, isShown) : [];
+  const awaited = isStuck
+    ? [...lastProgress(analysis), ...(loops.length > 0 ? [] : awaitedMessage(analysis)), ...heldItems(analysis)]
+    : [];
+  return [...loops, ...awaited, ...single].filter(({ event }) => isShown(event));
+}
+
+/** A liveness check reads the final state. Returns the read with its value at the time `at`, if that is known. */
+function rewound(events: Events, read: StateRead, at: Micros): StateRead[] {
+  if (events.isOfDesign(events.phaseRows(read.node)[0] ?? 0)) return [];
+  for (const event of events.between(countAtMost(events.trace.at, at), Infinity)) {
+    const change =
+      events.node(event) === read.node && events.changesOf(event).find(({ path }) => overlaps(path, read.path));
+    if (!change) continue;
+    const isExact = read.size === undefined && !change.isItem && change.path.length === read.path.length;
+    return isExact ? [{ ...read, value: change.before }] : [];
+  }
+  return [read];
+}
+
 /** Collects what the check used: its operations, the state that it read, and the values that it names. */
 function focusOf(
   { result, verdict, acknowledged, until }: StepContext,
   events: Events,
-  { witness, showsOnsets, latest, faultAt = 0 }: Inquiry,
+  { witness, showsOnsets, latest }: Inquiry,
   described: readonly Draft[],
 ): { readonly subjects: Subjects; readonly focus: Focus } {
   const { trace } = events;
@@ -136,8 +179,6 @@ function focusOf(
     operations,
     reads: trace.checkReads?.find(({ check }) => check === verdict?.check)?.reads ?? [],
     named: new Set([...(verdict?.witness?.nodes ?? []), ...clues.sentence.split(/[\s,:;']+/)]),
-    isLiveness: verdict?.kind === 'eventually' && !showsOnsets,
-    faultAt,
   };
   return { subjects, focus };
 }
@@ -158,9 +199,6 @@ function lastEventOf(
   return row === undefined ? undefined : { at: events.at(row), row, node: events.node(row) };
 }
 
-const leftoverText = ({ node, path, events, flag }: Leftovers): string =>
-  `${node}.${pathText(path)} ${flag === undefined ? `still has ${counted(events.length, 'item')}` : `is still ${flag}`}`;
-
 function quorumsOf(events: Events, steps: readonly Draft[]): ReadonlyMap<number, string> {
   const quorums = new Map<number, string>();
   for (const { operation, row } of steps) {
@@ -174,9 +212,9 @@ function quorumsOf(events: Events, steps: readonly Draft[]): ReadonlyMap<number,
   return quorums;
 }
 
-/** Without a fault, overload can follow a change such as a deployment. The first 2 % of a run are its start-up. */
+/** Without a fault, overload can follow a change such as a deployment. */
 function firstRoleChange(events: Events): Micros {
-  const change = events.all.find((event) => events.at(event) > events.trace.to / 50 && events.changesRole(event));
+  const change = events.all.find((event) => !events.isStartUp(event) && events.changesRole(event));
   return change === undefined ? Infinity : events.at(change);
 }
 
@@ -188,7 +226,15 @@ function eligibleEvents(context: StepContext, { events, relevance }: Analysis): 
   const isOpenEnded = context.verdict?.kind !== 'always' || relevance.anchors.length === 0;
   const eligible = isOpenEnded
     ? new Uint8Array(events.eventOf.length).fill(1)
-    : causalPast(events.trace, relevance.anchors);
+    : causalPast(events.trace, [
+        ...relevance.anchors,
+        ...pastEnds(events.trace, context.verdict?.check ?? '', context.until),
+      ]);
+  // A check of a rate names its window. Routine events outside it do not count.
+  const from = context.verdict?.witness?.facts?.['from'];
+  if (context.verdict?.kind === 'history' && typeof from === 'number')
+    for (const event of events.between(0, events.reader.firstAt(from)))
+      if (troubleOf(events, event) === 0) eligible[event] = 0;
   const programs = programNodes(context);
   if (programs.size === 0 && context.verdict !== undefined) return eligible;
   for (const event of events.all) if (!events.changesRole(event)) eligible[event] = 0;

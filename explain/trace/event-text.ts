@@ -6,7 +6,7 @@ import { untabbed } from '../base/printable.ts';
 import { counted, grouped, instant, length, window } from '../base/quantity.ts';
 import { changeLines, valueText } from './change-text.ts';
 import type { Draft } from './context.ts';
-import type { Analysis } from './interest.ts';
+import { TROUBLE, type Analysis } from './interest.ts';
 import { NODE_IS_DOWN } from './losses.ts';
 import { quorumAt, type Quorum } from './quorum.ts';
 import { TIE } from './relevance.ts';
@@ -18,6 +18,7 @@ const PAYLOAD_WIDTH = 64;
 const VALUE_WIDTH = 48;
 const LONGEST_PAYLOAD = 4_000;
 const MOST_REPLIES = 5;
+const MOST_SENTENCES = 2;
 const MOST_WRITES = 2;
 const MOST_MESSAGES = 2;
 /** Events within this many µs need no times of their own. */
@@ -29,6 +30,11 @@ export const listed = (names: readonly string[]): string =>
     ? `${names.slice(0, MOST_NAMES).join(', ')} and ${names.length - MOST_NAMES} more`
     : names.join(', ');
 
+const withLines = (text: string, changes: readonly string[]): Pick<Draft, 'text' | 'changes'> => ({
+  text,
+  ...(changes.length > 0 && { changes }),
+});
+
 export class EventText {
   private readonly analysis: Analysis;
   /** The events that have steps. */
@@ -39,23 +45,21 @@ export class EventText {
     this.shown = shown;
   }
 
-  of({ event, repeats }: Choice): Pick<Draft, 'text' | 'changes' | 'payload'> {
-    const { events, losses } = this.analysis;
+  of(choice: Choice): Pick<Draft, 'text' | 'changes' | 'payload'> {
+    const { event, repeats } = choice;
+    const { events } = this.analysis;
+    if (events.isOfDesign(event) || events.sentencesOf(event).length > 0) return this.inWords(choice);
     const acts = events.next[event] !== 0 || events.changesOf(event).length > 0;
     const quorum = acts && repeats.length === 0 ? quorumAt(events, event) : undefined;
     const lines = [...this.replies(quorum), ...this.notes(event), ...changeLines(this.analysis, event)];
-    const effects = this.effects(event, events.kind(event) === 'timer' && lines.length === 0);
+    const effects = this.effects(event, lines.length === 0);
     const trigger =
       quorum === undefined || quorum.replies.length === 1 ? this.trigger(event) : this.gathering(event, quorum);
-    const isLoss = repeats.length > 0 && losses.groupOf(event)?.includes(repeats[0] as number);
-    const repetition = isLoss
-      ? this.otherLosses(event, repeats)
-      : this.repetitions(event, repeats).map((text) => text + this.variation(event, repeats));
     const below = [...lines, ...effects];
     const isBare = trigger === events.node(event);
     const fits = isBare || (lines.length === 0 && trigger.length + (effects[0]?.length ?? 0) <= LINE_WIDTH);
     const effect = this.phases(event)[0] ?? (fits ? below.shift() : undefined);
-    const changes = [...below, ...repetition];
+    const changes = [...below, ...this.folded(choice)];
     const payload = events.kind(event) === 'send' ? '' : (events.payload(event) ?? '');
     return {
       text: effect === undefined ? trigger : `${trigger}${isBare && effect !== lines[0] ? '' : ':'} ${effect}`,
@@ -64,9 +68,67 @@ export class EventText {
     };
   }
 
-  /** Lists what the event did apart from changing the state, and what it unusually did not do. */
+  /** Describes an event without states and payloads, by what its model says. */
+  private inWords(choice: Choice): Pick<Draft, 'text' | 'changes'> {
+    const { event } = choice;
+    const { events } = this.analysis;
+    const sends = events.rowsOf(event).filter((row) => events.kind(row) === 'send');
+    const errors = sends.filter((row) => events.isError(row)).map((row) => `fails the ${this.failure(row)}`);
+    const own = [...this.sentences(event), ...this.phases(event)];
+    const [first, ...others] = own.length > 0 ? own : [...this.notes(event), ...errors.slice(0, 1)];
+    const lost = events.lostSends(event);
+    const targets = listed([...new Set(lost.map((row) => events.peer(row)))]);
+    const isTrouble = first === undefined || TROUBLE.has(events.kind(event));
+    if (first === undefined && !TROUBLE.has(events.kind(event)) && lost[0] !== undefined)
+      return withLines(
+        `${events.node(event)}'s ${events.messageName(lost[0])} to ${targets} is lost`,
+        this.folded(choice),
+      );
+    const changes = [
+      ...(isTrouble && first !== undefined ? [first] : []),
+      ...others,
+      ...(lost[0] === undefined ? [] : [`its ${events.messageName(lost[0])} to ${targets} is lost`]),
+      ...this.folded(choice),
+    ];
+    const text = isTrouble
+      ? this.trigger(event)
+      : `${events.node(event)}${first.startsWith('“') ? ':' : ''} ${first}${this.lateness(event)}`;
+    return withLines(text, changes);
+  }
+
+  private failure(send: number): string {
+    const { events } = this.analysis;
+    const request = events.handler[send] as number;
+    const name = events.peer(request) === events.peer(send) ? events.messageName(request) : 'request';
+    return `${name} from ${events.peer(send)} (${errorName(events.errorCode(send) ?? 'error')})`;
+  }
+
+  /** Of the sentences of a batch, returns those that are about the violation. */
+  private sentences(event: number): string[] {
+    const { events, subjects } = this.analysis;
+    const all = [...new Set(events.sentencesOf(event))];
+    const best = all.reduce((most, sentence) => Math.max(most, subjects.rankOf(sentence)), 0);
+    return all.filter((sentence) => subjects.rankOf(sentence) === best).slice(0, MOST_SENTENCES);
+  }
+
+  private lateness(event: number): string {
+    const { events, frequencies } = this.analysis;
+    if (events.kind(event) !== 'deliver' || !frequencies.isLate(event)) return '';
+    return ` (${events.peer(event)} sent the message ${length(events.at(event) - events.at(events.sending(event)))} earlier)`;
+  }
+
+  private folded({ event, repeats, remark }: Choice): string[] {
+    if (repeats.length === 0) return remark === undefined ? [] : [remark];
+    if (remark !== undefined)
+      return [`${remark}: ${this.repetitions(event, repeats)}${this.variation(event, repeats)}`];
+    return this.analysis.losses.groupOf(event)?.includes(repeats[0] as number)
+      ? this.otherLosses(event, repeats)
+      : [this.repetitions(event, repeats) + this.variation(event, repeats)];
+  }
+
+  /** Lists what the event did apart from changing the state. */
   private effects(event: number, isOnlyEffect: boolean): string[] {
-    const { events, frequencies, relevance } = this.analysis;
+    const { events, frequencies } = this.analysis;
     const isIgnored =
       events.kind(event) === 'deliver' &&
       !events.isResponse(event) &&
@@ -76,13 +138,9 @@ export class EventText {
     const unchanged = events.isPartlyHidden(event)
       ? 'no change is visible without a toJSON()'
       : 'its state does not change';
-    const omitted = relevance.isTied(event) ? frequencies.omittedMessage(event) : undefined;
-    return [
-      isIgnored ? unchanged : undefined,
-      ...this.writes(event),
-      ...this.messages(event, isOnlyEffect),
-      omitted && `omits the usual \`${omitted}\``,
-    ].filter((effect) => effect !== undefined);
+    return [isIgnored ? unchanged : undefined, ...this.writes(event), ...this.messages(event, isOnlyEffect)].filter(
+      (effect) => effect !== undefined,
+    );
   }
 
   private gathering(event: number, { replies, isDivided }: Quorum): string {
@@ -111,7 +169,9 @@ export class EventText {
     const drops = all.filter((row) => events.kind(row) === 'drop');
     const names = listed([...new Set(drops.map((row) => `\`${events.label(row)}\``))]);
     const timeouts = all.length === drops.length ? '' : `, with ${counted(all.length - drops.length, 'timeout')}`;
-    return [`${counted(drops.length, 'message')} lost during ${losses.faultOf(event)?.id} (${names})${timeouts}`];
+    return [
+      `${counted(drops.length, 'message')} lost during ${losses.faultOf(event)?.id}${events.isOfDesign(event) ? '' : ` (${names})`}${timeouts}`,
+    ];
   }
 
   /** Names the sender, and says whether the node has had this message, or one with the same values, before. */
@@ -148,6 +208,8 @@ export class EventText {
   /** Returns the name of a message with its payload: `` `put` {key: x} ``. */
   private message(row: number, width = PAYLOAD_WIDTH): string {
     const { events } = this.analysis;
+    if (events.isOfDesign(row))
+      return `the ${events.messageName(row)}${events.isError(row) ? ` (${errorName(events.errorCode(row) ?? 'error')})` : ''}`;
     const [, name, outcome] = /^(.*?)(?: (reply|error))?$/s.exec(events.label(row)) as string[];
     const payload = events.data(row);
     if (outcome === 'error') {
@@ -177,8 +239,10 @@ export class EventText {
       }
       case 'drop':
         return `${this.message(event)} from ${peer} to ${node} is lost (${this.lossReason(event)})`;
-      case 'timeout':
-        return `${node}'s call ${this.message(event, VALUE_WIDTH)} to ${peer} times out${sent === 0 ? '' : ` after ${since(sent)}`}`;
+      case 'timeout': {
+        const call = events.isOfDesign(event) ? events.messageName(event) : `call ${this.message(event, VALUE_WIDTH)}`;
+        return `${node}'s ${call} to ${peer} times out${sent === 0 ? '' : ` after ${since(sent)}`}`;
+      }
       case 'timer':
         return `${node}'s timer \`${label}\` fires${events.cause(event) === 0 ? '' : ` after ${since(events.cause(event))}`}`;
       case 'boot':
@@ -198,7 +262,10 @@ export class EventText {
   private occasion(delivery: number): string {
     const { events } = this.analysis;
     const sender = events.eventOf[events.sending(delivery)] as number;
-    return events.kind(sender) === 'timer' && !this.shown.has(sender) && !events.isOnClient(sender)
+    return events.kind(sender) === 'timer' &&
+      !this.shown.has(sender) &&
+      !events.isOnClient(sender) &&
+      !events.isOfDesign(sender)
       ? ` (on ${events.node(sender)}'s timer \`${events.label(sender)}\`)`
       : '';
   }
@@ -303,14 +370,13 @@ export class EventText {
 
   private variation(event: number, repeats: readonly number[]): string {
     const valuesOf = (one: number): string =>
-      [this.analysis.events.payload(one), ...changeLines(this.analysis, one)].join();
+      [this.analysis.events.payload(one), ...this.sentences(one), ...changeLines(this.analysis, one)].join();
     const own = valuesOf(event);
     return repeats.every((other) => valuesOf(other) === own) ? '' : ' (values vary)';
   }
 
-  private repetitions(event: number, repeats: readonly number[]): string[] {
+  private repetitions(event: number, repeats: readonly number[]): string {
     const { events } = this.analysis;
-    if (repeats.length === 0) return [];
     const others = [...new Set(repeats.map((other) => events.node(other)))].filter(
       (node) => node !== events.node(event),
     );
@@ -318,10 +384,10 @@ export class EventText {
     const from = times.reduce((a, b) => Math.min(a, b));
     const to = times.reduce((a, b) => Math.max(a, b));
     if (others.length === repeats.length)
-      return [`likewise ${listed(others)}${to - from < AT_ONCE ? '' : `, in ${window(from, to)}`}`];
+      return `likewise ${listed(others)}${to - from < AT_ONCE ? '' : `, in ${window(from, to)}`}`;
     if (others.length === 0 && repeats.length === 1 && instant(from) !== instant(to))
-      return [`also at ${instant(from === events.at(event) ? to : from)}`];
+      return `also at ${instant(from === events.at(event) ? to : from)}`;
     const also = others.length === 0 ? '' : `, also on ${listed(others)}`;
-    return [`${counted(times.length, 'time')}${to - from < 1_000 ? '' : ` in ${window(from, to)}`}${also}`];
+    return `${counted(times.length, 'time')}${to - from < 1_000 ? '' : ` in ${window(from, to)}`}${also}`;
   }
 }

@@ -62,6 +62,7 @@ export class Events {
   private readonly errors: readonly boolean[];
   /** The rows of sends. */
   private readonly held = new Set<number>();
+  private speakers: ReadonlySet<string> | undefined = undefined;
   private readonly isOrdinary = new Map<string, boolean>();
   private readonly phases = new Map<string, number[]>();
   /** The nodes that run a user's program, whatever their role. */
@@ -225,7 +226,12 @@ export class Events {
         outline += ` ${this.label(row)}${this.kind(this.fate[row] as number) === 'drop' ? ' lost' : ''}`;
       else if (this.isRoleChange(row)) outline += ` ${this.rivalsOf(row).length}`;
     }
-    return outline;
+    return (
+      outline +
+      this.sentencesOf(event)
+        .join()
+        .replaceAll(/\S*\d\S*/g, '')
+    );
   }
 
   /** Returns the other nodes that already have the leading role which a node takes in this row. */
@@ -249,18 +255,6 @@ export class Events {
   /** Returns the code of the error that a row carries. */
   errorCode(row: number): string | undefined {
     return this.isError(row) ? ERROR_CODE.exec(this.payload(row) ?? '')?.[1] : undefined;
-  }
-
-  /** Returns the code of the first error that an event receives or sends. */
-  errorOf(event: number): string | undefined {
-    for (let row = event; row > 0; row = this.next[row] as number) if (this.isError(row)) return this.errorCode(row);
-    return undefined;
-  }
-
-  /** Returns the event that started the flow which this event resumes. */
-  handlerOf(event: number): number {
-    const row = this.rowsOf(event).find((one) => this.previous(one) > 0);
-    return (row === undefined ? this.eventOf[this.cause(event)] : this.handler[row]) as number;
   }
 
   /** Returns true if the event has no trigger of its own: a flow goes on after a wait. */
@@ -325,6 +319,36 @@ export class Events {
   /** Returns the rows in which a node changed its phase. */
   phaseRows(node: string): readonly number[] {
     return this.phases.get(node) ?? [];
+  }
+
+  /** Returns the events after the row `from` and before the row `to`. */
+  between(from: number, to: number): number[] {
+    return this.all.slice(countBelow(this.all, from + 1), countBelow(this.all, to));
+  }
+
+  /** Returns the rows in which an event sends messages that are lost. */
+  lostSends(event: number): number[] {
+    return this.rowsOf(event).filter((row) => this.kind(this.fate[row] as number) === 'drop');
+  }
+
+  has(event: number, kind: TraceKind): boolean {
+    return this.rowsOf(event).some((row) => this.kind(row) === kind);
+  }
+
+  /** Returns the origin of the flow that an event resumes, or else its own. */
+  originOf(event: number): number {
+    return this.origin[this.rowsOf(event).find((row) => this.previous(row) > 0) ?? event] as number;
+  }
+
+  /** The first 2 % of a run are its start-up. */
+  isStartUp(row: number): boolean {
+    return this.at(row) <= this.trace.to / 50;
+  }
+
+  /** Returns true if the model of the row's node has sentences in this trace. */
+  isOnSpeaker(row: number): boolean {
+    this.speakers ??= new Set(Object.keys(this.trace.sentences ?? {}).map((one) => this.node(Number(one))));
+    return this.speakers.has(this.node(row));
   }
 
   rowsOf(event: number): number[] {

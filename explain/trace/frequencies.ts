@@ -13,8 +13,6 @@ class Field {
   wildcard: Field | undefined = undefined;
   count = 0;
   earlier = 0;
-  /** The changes that added or subtracted one. */
-  increments = 0;
 
   constructor(id: number) {
     this.id = id;
@@ -30,7 +28,7 @@ const NAME = /^[A-Za-z_]+$/;
 const WORD = /^[A-Za-z _-]{1,24}$/;
 
 /** A change has one of these directions, or else the number of the word that it assigns. */
-const DIRECTION = { other: 0, added: 1, removed: 2, up: 3, down: 4, true: 5, false: 6, mismatch: 7 } as const;
+const DIRECTION = { other: 0, added: 1, removed: 2, up: 3, down: 4, true: 5, false: 6 } as const;
 const FEATURE = { noChange: -1, noMessage: -2, late: -3, tooLate: -4, duplicate: -5 } as const;
 const RADIX = 1024;
 
@@ -69,8 +67,6 @@ export class Frequencies {
   private readonly words = new Map<string, number>();
   private readonly labels: (number | undefined)[] = [];
   private readonly typeIds = new Map<number, number>();
-  /** The names of the requests and messages, by their feature. */
-  private readonly messages = new Map<number, string>();
   private readonly since: number;
   /** A tenth of all events is routine. */
   private readonly logOfRoutine: number;
@@ -106,10 +102,7 @@ export class Frequencies {
   surpriseOf(event: number, change: StateChange): number {
     const type = this.typeAt(event);
     const field = this.fieldOf(event, change);
-    return Math.max(
-      this.rarity(field),
-      this.deviation(type, type.features.get(this.changeFeature(event, field, change))),
-    );
+    return Math.max(this.rarity(field), this.deviation(type, type.features.get(this.changeFeature(field, change))));
   }
 
   /** Returns a number that events share if they are of one type and unusual in the same way. */
@@ -129,23 +122,10 @@ export class Frequencies {
     return (this.distinctFeature(event) ?? type).count;
   }
 
-  /** Returns the name of a message that most events of this type send, but that this one does not. */
-  omittedMessage(event: number): string | undefined {
-    const { count, features } = this.typeAt(event);
-    const kind = this.events.kind(event);
-    if (kind !== 'deliver' && kind !== 'timer') return undefined;
-    const own = this.features.slice(this.firstFeature[event], this.endOfFeatures[event]);
-    const [feature] =
-      [...features].find(
-        ([id, tally]) => this.messages.has(id) && tally.count > count * 0.85 && !own.includes(tally),
-      ) ?? [];
-    return feature === undefined ? undefined : this.messages.get(feature);
-  }
-
   /** Returns true if `other` changes the same fields in the same way as these changes of `event` do. */
   changesAlike(other: number, event: number, changes: readonly StateChange[]): boolean {
     const featureOf = (one: number, change: StateChange): number =>
-      this.changeFeature(one, this.fieldOf(one, change), change);
+      this.changeFeature(this.fieldOf(one, change), change);
     return changes.every((change) =>
       this.events.changesOf(other).some((own) => featureOf(other, own) === featureOf(event, change)),
     );
@@ -154,18 +134,6 @@ export class Frequencies {
   /** Returns the events of the same type, in order. */
   eventsOfType(event: number): readonly number[] {
     return this.typeAt(event).events;
-  }
-
-  /** Returns true if the field changes seldom, and not only in a steady stream like a counter. */
-  isRareField(event: number, change: StateChange): boolean {
-    const field = this.fieldOf(event, change);
-    return this.rarity(field) > UNUSUAL && !this.wasCommon(field);
-  }
-
-  /** Returns true if the field only counts up or down, as statistics and sequence numbers do. */
-  isCounter(event: number, change: StateChange): boolean {
-    const field = this.fieldOf(event, change);
-    return field.increments > 0.9 * field.count && field.count > MOST_FIELDS && isCount(change);
   }
 
   /** Returns true if most events of this type change the state. */
@@ -263,18 +231,14 @@ export class Frequencies {
     for (const change of changes) {
       const field = this.fieldOf(event, change);
       this.tally(event, field);
-      if (isCount(change)) field.increments++;
-      if (!events.isOnClient(event)) this.add(event, this.changeFeature(event, field, change));
+      if (!events.isOnClient(event)) this.add(event, this.changeFeature(field, change));
     }
     let hasMessages = false;
     for (let row = event; row > 0; row = events.next[row] as number) {
       const output = events.kind(row);
       if (output !== 'send' && output !== 'note' && output !== 'write') continue;
-      const feature = -this.labelOf(row);
-      this.add(event, feature);
+      this.add(event, -this.labelOf(row));
       hasMessages ||= output === 'send';
-      if (output === 'send' && !events.isResponse(row) && !this.messages.has(feature))
-        this.messages.set(feature, events.label(row));
     }
     if (changes.length === 0) this.add(event, FEATURE.noChange);
     if (!hasMessages) this.add(event, FEATURE.noMessage);
@@ -329,34 +293,13 @@ export class Frequencies {
     );
   }
 
-  private changeFeature(event: number, field: Field, { before, after }: StateChange): number {
+  private changeFeature(field: Field, { before, after }: StateChange): number {
     let direction: number = DIRECTION.other;
     if (before === undefined) direction = DIRECTION.added;
-    else if (after === undefined || after === null)
-      direction = contradicts(this.events.payload(event), before) ? DIRECTION.mismatch : DIRECTION.removed;
+    else if (after === undefined || after === null) direction = DIRECTION.removed;
     else if (typeof after === 'boolean') direction = after ? DIRECTION.true : DIRECTION.false;
     else if (typeof after === 'number') direction = after < (before as number) ? DIRECTION.down : DIRECTION.up;
     else if (typeof after === 'string' && WORD.test(after) && !this.nodeNames.has(after)) direction = this.word(after);
     return field.id * RADIX + (direction % RADIX);
   }
-}
-
-const isCount = ({ before, after }: StateChange): boolean =>
-  typeof before === 'number' && typeof after === 'number' && Math.abs(after - before) === 1;
-
-/**
- * Returns true if a record and a message have a field of the same name with different values. A message that removes a
- * record, such as a lock or a request, usually names it.
- */
-function contradicts(payload: string | undefined, record: unknown): boolean {
-  if (payload === undefined || typeof record !== 'object' || record === null) return false;
-  for (const field in record) {
-    const value = (record as Record<string, unknown>)[field];
-    const at = typeof value === 'number' || typeof value === 'string' ? payload.indexOf(`"${field}":`) : -1;
-    if (at < 0) continue;
-    const text = JSON.stringify(value);
-    const start = at + field.length + 3;
-    if (!payload.startsWith(text, start) || /[\d.]/.test(payload[start + text.length] ?? '')) return true;
-  }
-  return false;
 }

@@ -90,6 +90,7 @@ function hop({ events, subjects, relevance }: Analysis, row: number, value: numb
   const creator = flow.findLast((event) => events.rowsOf(event).some((one) => events.kind(one) === 'send' && has(one)));
   if (writer > 0 && (creator === undefined || writer < creator)) {
     found.carriers.add(writer);
+    found.carriers.add(events.eventOf[row] as number);
     return events.rowsOf(writer).at(-1) as number;
   }
   if (creator !== undefined && !events.isOnClient(creator)) found.carriers.add(creator);

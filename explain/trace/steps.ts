@@ -86,8 +86,8 @@ function draftsOf(context: StepContext): Account<Draft> {
   const { result, verdict, until } = context;
   const witness = verdict && witnessSteps(context, verdict);
   const isOverload = verdict?.status === 'violated' && verdict.kind !== 'always' && !isOrderingFailure(result);
-  const latest = isOverload ? result.engine.reached : latestCause(context, witness);
-  const faultAt = result.faults.find((fault) => matters(fault) && fault.at <= latest)?.at;
+  const horizon = isOverload ? result.engine.reached : latestCause(context, witness);
+  const faultAt = result.faults.find((fault) => matters(fault) && fault.at <= horizon)?.at;
   const since = faultAt ?? until;
   // Without a fault, the first quarters of the time before the violation show what is normal.
   const symptoms = isOverload ? overloadSteps(context, faultAt ?? Math.floor(until * 0.75)) : [];
@@ -104,6 +104,7 @@ function draftsOf(context: StepContext): Account<Draft> {
       : Math.max(isOverload ? FEWEST_EVENTS_OF_OVERLOAD : FEWEST_EVENTS, MOST_STEPS - 1 - fixed.length);
   // A liveness check can also fail because one request is stuck.
   const showsOnsets = isOverload && (verdict.kind !== 'eventually' || symptoms.length > 0);
+  const latest = verdict?.kind === 'eventually' && !showsOnsets ? until : horizon;
   const found = result.trace
     ? eventSteps(context, result.trace, { witness, faultAt, latest, showsOnsets, most })
     : NO_EVENTS;
@@ -136,14 +137,18 @@ function worded(draft: Draft, { quorums }: EventSteps, values: readonly string[]
  */
 function latestCause({ result, verdict, until, loss }: StepContext, witness: WitnessSteps | undefined): Micros {
   if (verdict?.kind !== 'history' || loss !== undefined || verdict.witness?.edges !== undefined) return until;
-  return witness?.violation.operation === undefined && !isDatedByLoss(verdict, result) ? result.engine.reached : until;
+  return witness?.violation.operation === undefined && !isDatedByEffect(verdict, result)
+    ? result.engine.reached
+    : until;
 }
 
-/** A check that knows when acknowledged work was dropped dates its violation by that. */
-function isDatedByLoss({ witness }: Verdict, { operations }: RunResult): boolean {
+/** A check that knows when acknowledged work was dropped or repeated dates its violation by that. */
+function isDatedByEffect({ witness }: Verdict, { operations }: RunResult): boolean {
   const kind = witness?.facts?.['kind'];
   const first = operations[witness?.operations[0] ?? -1];
-  return (kind === 'lost' || kind === 'missing') && first !== undefined && (witness?.at ?? 0) > first.completedAt;
+  if (first === undefined || witness === undefined) return false;
+  if (kind === 'twice') return witness.at > first.invokedAt && witness.at !== first.completedAt;
+  return (kind === 'lost' || kind === 'missing') && witness.at > first.completedAt;
 }
 
 /**

@@ -25,8 +25,6 @@ function mentions(text: string, name: string): boolean {
   return false;
 }
 
-const stemsOf = (text: string): string[] => (text.match(/[a-z]{4,}/g) ?? []).map((word) => word.slice(0, 4));
-
 function stringsIn(value: unknown): string[] {
   if (typeof value === 'string') return value === '' ? [] : [value];
   return typeof value === 'object' && value !== null ? Object.values(value).flatMap(stringsIn) : [];
@@ -134,23 +132,18 @@ export class Subjects {
   /** The bits of strings in states, of which most are repeated. */
   private readonly known = new Map<string, number>();
   private readonly hasNumbers: boolean;
-  /** The first letters of the words in the check's sentence. */
-  private readonly stems: ReadonlySet<string>;
+  /** Whether any message has one of the values. */
+  readonly hasValues: boolean;
 
   constructor(events: Events, clues: Clues) {
     const { values, keys } = namesOf(events, clues);
     this.names = [...new Set([...values, ...keys])].slice(0, MOST_SUBJECTS);
     this.keys = this.names.reduce((bits, name, i) => (values.includes(name) ? bits : bits | (1 << i)), 0);
-    this.stems = new Set(stemsOf(clues.sentence));
     this.hasNumbers = this.names.some((name) => name.startsWith('"'));
     this.inRow = new Uint8Array(events.eventOf.length);
     this.inChanges = new Uint8Array(events.eventOf.length);
     if (this.names.length > 0) this.find(events, clues.last);
-  }
-
-  /** Whether any message has one of the values. */
-  get hasValues(): boolean {
-    return this.inRow.some((bits) => (bits & ~this.keys) !== 0);
+    this.hasValues = this.inRow.some((bits) => (bits & ~this.keys) !== 0);
   }
 
   /** `field` is the name under which the value is stored. */
@@ -170,32 +163,21 @@ export class Subjects {
     return bits;
   }
 
+  /** Returns 2 if the data has a value of the violation, 1 if it has only a key, and otherwise 0. */
+  rankOf(data: unknown, field?: string): number {
+    const bits = this.inValue(data, field);
+    return (bits & ~this.keys) === 0 ? Math.sign(bits) : 2;
+  }
+
   inChange({ path, before, after, isItem }: StateChange): number {
     const field = path[path.length - 1];
     let bits = this.inValue(before, field) | this.inValue(after, field);
-    // A list of ids has no field for them.
-    if (this.hasNumbers && isItem && typeof (after ?? before) === 'number')
-      bits |= this.names.reduce(
-        (own, name, i) => (name.endsWith(`":${String(after ?? before)}`) ? own | (1 << i) : own),
-        0,
-      );
+    // The ids in a list, and those that are the keys of a table, have no field.
+    const id = isItem ? (after ?? before) : (before === undefined || after === undefined) && field;
+    if (this.hasNumbers && (typeof id === 'number' || typeof id === 'string'))
+      bits |= this.names.reduce((own, name, i) => (name.endsWith(`":${id}`) ? own | (1 << i) : own), 0);
     for (const key of path) if (typeof key === 'string') bits |= this.inValue(key);
     return bits;
-  }
-
-  /** Returns true if the check's sentence speaks of the field, as `has forgotten its vote` does of `votedFor`. */
-  namesField({ path }: StateChange): boolean {
-    return stemsOf(String(path.at(-1)))
-      .slice(0, 1)
-      .some((stem) => this.stems.has(stem));
-  }
-
-  /** Returns true if the change stores or deletes the value of a key, as opposed to a link or a counter beside it. */
-  isEntry({ path, before, after }: StateChange): boolean {
-    const entry = after ?? before;
-    const isOwn = (this.inValue(path.at(-1)) & this.keys) !== 0;
-    const isWhole = typeof entry === 'object' && entry !== null ? Object.keys(entry).length > 2 : isOwn;
-    return (this.inValue(path) & this.keys) !== 0 && (isWhole || (this.inValue(entry, path.at(-1)) & ~this.keys) !== 0);
   }
 
   private inText(text: string): number {

@@ -1,5 +1,6 @@
 /** The client side of a consumer group: joining, heartbeats, reading the assigned partitions and committing offsets. */
 import { CallError, byName, s, type Context, type Flow, type Micros, type Sampler } from '../../sim/index.ts';
+import { sentKeyOf } from '../storage/without-deduplication.ts';
 import type { LogRecord } from './log-record.ts';
 import { succeeds } from '../base/attempt.ts';
 import { signalWithin } from '../base/wait-for-signal.ts';
@@ -145,7 +146,14 @@ function* stopped({ heartbeatEvery }: MemberSettings, ctx: ConsumerContext): Flo
 }
 
 /** Logs that a backlog is committed before it is processed. A member that keeps up gets one record at a time. */
-export function noteCommittedAhead(partition: string, records: readonly LogRecord[], ctx: Pick<Context, 'note'>): void {
+export function noteCommittedAhead(
+  partition: string,
+  records: readonly LogRecord[],
+  ctx: Pick<Context, 'note' | 'narrator'>,
+): void {
+  if (ctx.narrator)
+    for (const { message } of records)
+      ctx.narrator.say(`commits the offset of ${sentKeyOf(message.id)} before processing it`);
   if (records.length < NOTED_BACKLOG) return;
   const { offset } = records.at(-1) as LogRecord;
   const last = records.slice(-NOTED_BACKLOG).map(({ message }) => message.id);

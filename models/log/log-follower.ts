@@ -7,6 +7,7 @@
  * Kafka once did, loses acknowledged records, because a follower learns the high watermark one fetch late.
  */
 import { CallError, ms, type Flow, type NodeRef } from '../../sim/index.ts';
+import { sentKeyOf } from '../storage/without-deduplication.ts';
 import { flush } from './log-leader.ts';
 import { epochAt, epochEnd, lastEpoch } from './log-record.ts';
 import { truncate, writeRecord } from './log-storage.ts';
@@ -75,7 +76,7 @@ function take(replica: Replica, { records, highWatermark }: Fetched, ctx: Broker
     // A full disk may have dropped the end of an earlier response.
     if (record.offset !== replica.log.length || record.before !== epochAt(replica.log, record.offset - 1)) continue;
     writeRecord(replica, record, ctx);
-    ctx.narrator?.say(`copies ${record.message.id} from ${replica.metadata?.leader}`);
+    ctx.narrator?.say(`copies ${sentKeyOf(record.message.id)} from ${replica.metadata?.leader}`);
   }
   const known = Math.min(highWatermark, replica.log.length);
   if (known <= replica.highWatermark) return;

@@ -2,6 +2,7 @@
 import { copyOf, reject, type Flow } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import { signalBefore } from '../base/wait-for-signal.ts';
+import { sentKeyOf } from '../storage/without-deduplication.ts';
 import type { PartitionMetadata } from './cluster-metadata.ts';
 import { advance, changeInSync, grown, noteFetch } from './in-sync-replicas.ts';
 import type { Fetched, FetchRequest, ProduceRequest, ReplicaFetch } from './log-protocol.ts';
@@ -56,7 +57,7 @@ function acknowledgementSentence(
 ): string {
   const { followers, synced } = state.replicas[partition] as Replica;
   const holders = Object.entries(followers).flatMap(([id, follower]) => (follower.offset > offset ? id : []));
-  const sentence = `acknowledges ${message.id}${synced > offset ? '' : ' without waiting for fsync'}`;
+  const sentence = `acknowledges ${sentKeyOf(message.id)}${synced > offset ? '' : ' without waiting for fsync'}`;
   if (Object.keys(followers).length === 0) return sentence;
   return `${sentence}; ${holders.length === 0 ? 'no follower has confirmed it' : `it is also on ${holders.join(', ')}`}`;
 }
@@ -72,13 +73,13 @@ function append(
     throw reject('not-enough-replicas', `${isr.length} of ${minInSync} are in sync`);
   const known = knownEnd(replica, message) ?? knownOffset(replica.producers, message);
   if (known !== undefined) {
-    ctx.narrator?.say(`recognises ${message.id} as a duplicate`);
+    ctx.narrator?.say(`recognises ${sentKeyOf(message.id)} as a duplicate`);
     return { offset: known, epoch };
   }
   const offset = replica.log.length;
   const record: LogRecord = { offset, epoch, before: lastEpoch(replica.log), message: copyOf(message) };
   writeRecord(replica, record, ctx);
-  ctx.narrator?.say(`appends ${message.id} to partition ${partition} at offset ${offset}`);
+  ctx.narrator?.say(`appends ${sentKeyOf(message.id)} to partition ${partition} at offset ${offset}`);
   noteSequence(replica.producers, record);
   return { offset, epoch };
 }

@@ -10,6 +10,7 @@ import type { Actor, Context, Duration, Flow, OptionFields } from '../../sim/ind
 import { murmur3 } from '../hashing/murmur3.ts';
 import type { ComponentProtocol } from '../base/component-request.ts';
 import { newIdempotencyKey } from '../replication/component-requests.ts';
+import { sentKeyOf } from '../storage/without-deduplication.ts';
 import { IdempotentWriter } from './idempotent-writer.ts';
 import type { Acks } from './log-protocol.ts';
 import { emptyLeaderCache, type Brokers, type LeaderCache } from './partition-leaders.ts';
@@ -81,7 +82,8 @@ export function logPublisher(options: LogPublisherOptions): Actor<LeaderCache, C
           send?.leave();
         }
         ctx.count('published');
-        if (acks === 'none') ctx.narrator?.say(`reports ${id} as published without an acknowledgement from a broker`);
+        if (acks === 'none')
+          ctx.narrator?.say(`reports ${sentKeyOf(id)} as published without an acknowledgement from a broker`);
         ctx.announceMessage('stored', id, undefined, key);
         return { by: ctx.self.id };
       },

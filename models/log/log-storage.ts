@@ -11,6 +11,7 @@
  */
 import type { DiskView } from '../../sim/index.ts';
 import { recoverLog } from '../base/recover-log.ts';
+import { sentKeyOf } from '../storage/without-deduplication.ts';
 import { epochAt, type LogRecord } from './log-record.ts';
 import { noteTransaction, rereadTransactions } from './partition-transactions.ts';
 import type { BrokerContext, Replica } from './replica-state.ts';
@@ -33,7 +34,7 @@ export function truncate(replica: Replica, end: number, ctx: BrokerContext): voi
   ctx.note(`${replica.partition}: truncates its log from ${replica.log.length} to ${end}`);
   if (ctx.narrator)
     for (const { message } of replica.log.slice(end))
-      ctx.narrator.say(`discards ${message.id}, which the new leader does not have`);
+      ctx.narrator.say(`discards ${sentKeyOf(message.id)}, which the new leader does not have`);
   replica.log.length = end;
   replica.synced = Math.min(replica.synced, end);
   replica.highWatermark = Math.min(replica.highWatermark, end);

@@ -9,6 +9,7 @@ import { signalWithin } from '../base/wait-for-signal.ts';
 import { succeeds } from '../base/attempt.ts';
 import { isPoison } from '../queue/job-work.ts';
 import { sentKeyOf } from '../storage/without-deduplication.ts';
+import { sentKeyOf } from '../storage/without-deduplication.ts';
 import { committed, noteCommittedAhead, owns } from './group-member.ts';
 import { ATTEMPT_TIMEOUT, type NewMessage } from './idempotent-writer.ts';
 import { newInstance } from './log-transaction.ts';
@@ -109,7 +110,7 @@ function* processMessage({ id, key, body }: NewMessage, task: Task): Flow<'done'
   for (let attempts = 1; mayContinue(task); attempts++) {
     ctx.announceMessage('taken', id);
     yield* whileBusy(work(task), task);
-    ctx.narrator?.say(`processes ${id} from ${partition}${attempts > 1 ? ` (attempt ${attempts})` : ''}`);
+    ctx.narrator?.say(`processes ${sentKeyOf(id)} from ${partition}${attempts > 1 ? ` (attempt ${attempts})` : ''}`);
     if (via === undefined && !isPoisoned) return 'done';
     const job = ctx.invoked({ f: 'process', key: group, input: operation, background: true }, partition);
     try {

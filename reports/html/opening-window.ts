@@ -38,5 +38,5 @@ function spanOf(step: Step, { operations }: RunResult, reader: TraceReader): Win
   if (step.row === 0) return [step.at, step.at];
   const { at, sending } = reader.row(step.row);
   const start = operations[step.operation ?? -1]?.invokedAt ?? (sending > 0 ? reader.row(sending).at : at);
-  return [Math.min(start, at), at];
+  return [Math.min(start, at), step.kind === 'violation' ? Math.max(at, step.at) : at];
 }

@@ -11,10 +11,12 @@ import { datedHeadline } from '../../explain/trace/dated-headline.ts';
 import { bandNodes, type Lane, lanesOf } from '../views/lanes.ts';
 import { idleOptionalNodes } from '../../explain/facts/maelstrom-run.ts';
 import { type MapData, mapOf } from '../map/map-data.ts';
+import { pastEnds } from '../../explain/facts/past-ends.ts';
 import { recordedWindowOf } from '../../explain/facts/recording.ts';
 import { type Step, stepsOf } from '../../explain/trace/steps.ts';
 import { witnessOperations } from '../../explain/facts/witness-operations.ts';
 import { readerOf } from '../../explain/facts/trace-reader.ts';
+import { hasPrograms } from '../log/recorded-log.ts';
 import { openingWindow } from './opening-window.ts';
 
 export interface PageFault extends Pick<FaultOutcome, 'id' | 'text' | 'whole' | 'timing' | 'at' | 'effects'> {
@@ -46,6 +48,8 @@ export interface PageData {
   readonly steps: readonly Step[];
   /** The rows that the steps have in the replay, in a report without a trace whose steps come from a recorded run. */
   readonly stepRows?: readonly number[];
+  /** The rows whose causal past is that of the violation. Absent without a violation or a trace, and for programs. */
+  readonly pastEnds?: readonly number[];
   /** The ids of the operations in the violation. The last has the wrong response. */
   readonly contradiction: readonly number[];
   /** The rows that caused the steps. The diagram emphasises them. */
@@ -110,6 +114,10 @@ export function unmeasuredData(result: RunResult): Omit<PageData, 'charts' | 'ma
     opening: openingWindow(result, steps),
     faults: result.faults.map((fault, i) => faultOf(fault, i, result, reported)),
     steps,
+    ...(result.trace &&
+      verdict &&
+      at !== undefined &&
+      !hasPrograms(result) && { pastEnds: pastEnds(result.trace, verdict.check, at) }),
     contradiction: witnessOperations(verdict, result.operations).map((op) => op.id),
     highlighted: highlightedRows(result, steps),
     ...(verdict === undefined ? {} : { property: verdict.check }),

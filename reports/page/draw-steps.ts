@@ -20,8 +20,9 @@ export interface Badge extends Point {
   readonly step: Step;
 }
 
-/** The violation can be dated later than its event. */
-const timeOf = ({ row, at }: Step, { trace }: Stage): number => trace.at[row - 1] ?? at;
+/** A violation can be dated later than its event, and is drawn at its own time. */
+const timeOf = ({ kind, row, at }: Step, { trace }: Stage): number =>
+  kind === 'violation' ? at : (trace.at[row - 1] ?? at);
 
 /** Draws the numbers of the visible steps, starting with the violation, and names the others at the ends of the axis. */
 export function drawBadges(canvas: Canvas, labels: Labels, stage: Stage, strips: readonly Strip[]): readonly Badge[] {

@@ -4,7 +4,7 @@ import { StateHistory } from '../views/state-history.ts';
 import { element } from './elements.ts';
 import type { StateSource } from './engine-client.ts';
 import type { EngineRequest } from './engine/messages.ts';
-import { statesAt, trackOf } from './engine/states-at.ts';
+import { pastChanges, statesAt, trackOf } from './engine/states-at.ts';
 import type { Panes } from './panes.ts';
 import { StatePane } from './state-pane.ts';
 import { textOf } from './unpack.ts';
@@ -14,12 +14,13 @@ const UNKNOWN = 'not available: the browser could not reproduce the recorded run
 export async function showEmbeddedStates(panes: Panes): Promise<void> {
   const block = document.getElementById('trace-states');
   if (block === null) return element('state-said', HTMLElement)?.replaceChildren(UNKNOWN);
-  const { at, node, cause } = panes.stage.trace;
-  const trace = { at, node, cause, ...unpackStates(await textOf(block)) };
+  const { at, node, cause, sending } = panes.stage.trace;
+  const trace = { at, node, cause, sending, ...unpackStates(await textOf(block)) };
   const history = new StateHistory(trace);
-  const ask = async (request: EngineRequest<'states' | 'track'>): Promise<unknown> => {
+  const ask = async (request: EngineRequest<'states' | 'past' | 'track'>): Promise<unknown> => {
     if (request.which !== 'recorded') throw new Error(UNKNOWN);
     if (request.name === 'track') return trackOf(history, trace, request.node, request.field);
+    if (request.name === 'past') return pastChanges(history, trace, request);
     const answer = statesAt(history, trace, request);
     return { ...answer, states: answer.states.filter(({ fields }) => fields.length > 0) };
   };

@@ -11,6 +11,8 @@ import type { StateSource } from './engine-client.ts';
 import type { EngineResponse, NodeState, StateField } from './engine/messages.ts';
 import { button } from './forms.ts';
 import type { Panes } from './panes.ts';
+import { offerPastChanges } from './past-changes.ts';
+import { readable } from './readable-json.ts';
 import { Tracks } from './tracks.ts';
 
 export class StatePane {
@@ -26,6 +28,7 @@ export class StatePane {
     this.#engine = engine;
     this.#panes = panes;
     this.#tracks = new Tracks(engine, panes);
+    offerPastChanges(engine, panes);
     this.#all?.addEventListener('change', () => {
       this.#asked = '';
       void this.#update();
@@ -141,15 +144,6 @@ const NAMED =
   /^(term|epoch|view|ballot|promised\w*|accepted\w*|votedFor|leader|primary|commit\w*|token|highestToken|fence|holder|lease\w*|validUntil|expiresAt|vectors?|versions?|clocks?|stamps?|breaker|mode)$/;
 
 const namedFirst = ({ name }: StateField): number => (NAMED.test(name) ? 0 : 1);
-
-/** Makes JSON easier to read by removing the quotes from simple strings and adding spaces. */
-const readable = (json: string): string =>
-  json === '""' || json === 'null'
-    ? '–'
-    : json.replace(
-        /"([A-Za-z_#][\w.:/@#+-]*)"|"(?:[^"\\]|\\.)*"|([:,])(?=\S)/g,
-        (text, name?: string, mark?: string) => name ?? (mark ? `${mark} ` : text),
-      );
 
 function entry(term: HTMLElement, text: string, className: string): HTMLElement {
   const line = makeElement('div', className);

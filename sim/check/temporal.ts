@@ -6,6 +6,7 @@
  */
 import { ConfigError } from '../base/errors.ts';
 import { checkOptions } from '../base/options.ts';
+import { isSameData } from '../base/same-data.ts';
 import { durationText, instantText, parseDuration, type Duration, type Micros } from '../base/time.ts';
 import type { Check, CheckRun, PredicateResult, RunView } from './core/check.ts';
 import { notEvaluated } from './core/not-evaluated.ts';
@@ -14,12 +15,20 @@ import type { Verdict } from './core/verdict.ts';
 import { watchInputs } from './core/constant-inputs.ts';
 import { EVENTUALLY_OPTIONS, watchedBy, type EventuallyOptions, type StateCheckOptions } from './states.ts';
 
-/** A period in which a predicate was false, with its last result. `until` is infinite while the period lasts. */
+/** A period in which a predicate was false, with the changes of its result. `until` is infinite while the period lasts. */
 interface Lapse {
   readonly from: Micros;
   until: Micros;
-  result: PredicateResult;
+  readonly results: { readonly at: Micros; readonly result: PredicateResult }[];
 }
+
+function addResult({ results }: Lapse, at: Micros, result: PredicateResult): void {
+  if (!isSameData(results.at(-1)?.result, result)) results.push({ at, result });
+}
+
+/** A violation is explained by the result at its own time, although the lapse can last longer. */
+const resultAt = ({ results }: Lapse, time: Micros): PredicateResult =>
+  results.findLast(({ at }) => at <= time)?.result ?? false;
 
 function checkPredicate(predicate: unknown, field: string): void {
   if (typeof predicate !== 'function') throw new ConfigError(field, predicate, 'a function of the view');
@@ -57,10 +66,10 @@ export function leadsTo(
       let longest: Micros | undefined;
       const evaluate = (): void => {
         if (open === undefined && !isSatisfied(trigger(view), name)) return;
-        open ??= { from: view.now, until: Infinity, result: false };
+        open ??= { from: view.now, until: Infinity, results: [] };
         const result = response(view);
         if (!isSatisfied(result, name)) {
-          open.result = result;
+          addResult(open, view.now, result);
           return;
         }
         open.until = view.now;
@@ -76,9 +85,9 @@ export function leadsTo(
           const deadline = Math.max(lapse.from, healedAt) + within;
           if (lapse.until <= deadline) continue;
           if (deadline <= end) {
-            if (lapse === open) view.recordReads?.(name, response);
+            view.recordReads?.(name, response);
             const summary = `“${name}” was triggered at ${instantText(lapse.from)} and had no response by ${instantText(deadline)}`;
-            return violation(check, summary, deadline, lapse.result);
+            return violation(check, summary, deadline, resultAt(lapse, deadline));
           }
           // Earlier responses prove nothing about a trigger that a fault may have blocked permanently.
           if (longest === undefined || lapse.from < healedAt) return endedEarly(check, end, deadline);
@@ -118,8 +127,10 @@ export function eventuallyAlways(
         const result = predicate(view);
         if (isSatisfied(result, name)) {
           if (last?.until === Infinity) last.until = view.now;
-        } else if (last?.until === Infinity) last.result = result;
-        else last = { from: view.now, until: Infinity, result };
+          return;
+        }
+        if (last?.until !== Infinity) last = { from: view.now, until: Infinity, results: [] };
+        addResult(last, view.now, result);
       };
       const finish = (): Verdict => {
         if (view.healedAt === undefined) return neverHealed(check);
@@ -128,10 +139,10 @@ export function eventuallyAlways(
         evaluate();
         if (last === undefined || last.until <= deadline)
           return { check: name, kind: 'eventually', status: 'held', message: `since ${instantText(last?.until ?? 0)}` };
-        if (last.until === Infinity) view.recordReads?.(name, predicate);
+        view.recordReads?.(name, predicate);
         const at = Math.max(last.from, deadline);
         const summary = `“${name}” must hold from ${instantText(deadline)} on, but was false at ${instantText(at)}`;
-        return violation(check, summary, at, last.result);
+        return violation(check, summary, at, resultAt(last, at));
       };
       return { handled: evaluate, disturbed: evaluate, finish };
     },

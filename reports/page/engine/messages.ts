@@ -131,9 +131,18 @@ export interface EngineProtocol {
     ask: { readonly which: RunKind; readonly row: number; readonly since: number; readonly nodes: readonly string[] };
     answer: {
       readonly states: readonly NodeState[];
-      /** The changes made by the row, or by the event that produced it. `invalidatedUrls` is the row that made them. */
+      /** The changes made by the row, or by the event that produced it. `changedBy` is the row that made them. */
       readonly changes: readonly StateChange[];
       readonly changedBy: number;
+    };
+  };
+  /** Returns the last state changes before the row `before` in the causal past of the rows `ends`, in order. */
+  past: {
+    ask: { readonly which: RunKind; readonly ends: readonly number[]; readonly before: number };
+    answer: {
+      readonly events: readonly { readonly row: number; readonly changes: readonly StateChange[] }[];
+      /** The number of such events before these. */
+      readonly earlier: number;
     };
   };
   /** Returns the history of a primitive state field: each value and the time at which it was set. */

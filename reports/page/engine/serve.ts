@@ -13,7 +13,7 @@ import { withFaultSwitched } from '../../views/plan-edits.ts';
 import { firstDifference } from '../../../explain/facts/first-difference.ts';
 import { StateHistory } from '../../views/state-history.ts';
 import { checkOutcome, execute, outcomeOf, displayDataOf } from './execution.ts';
-import { statesAt, trackOf } from './states-at.ts';
+import { pastChanges, statesAt, trackOf } from './states-at.ts';
 import type { EngineResponse, EngineRequest, RequestName, Envelope, ParamForm, Reply, RunKind } from './messages.ts';
 
 /** The worker's end of the message channel. */
@@ -71,6 +71,8 @@ class RequestHandler {
         return this.future(ask);
       case 'states':
         return this.states(ask);
+      case 'past':
+        return this.past(ask);
       case 'track':
         return this.track(ask);
     }
@@ -124,6 +126,11 @@ class RequestHandler {
     const trace = this.kept.get(which)?.trace;
     if (trace === undefined) return { states: [], changes: [], changedBy: 0 };
     return statesAt(this.historyOf(which, trace), trace, { row, since, nodes });
+  }
+
+  private past(ask: EngineRequest<'past'>): EngineResponse<'past'> {
+    const trace = this.kept.get(ask.which)?.trace;
+    return trace === undefined ? { events: [], earlier: 0 } : pastChanges(this.historyOf(ask.which, trace), trace, ask);
   }
 
   private track({ which, node, field }: EngineRequest<'track'>): EngineResponse<'track'> {

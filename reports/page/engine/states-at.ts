@@ -1,8 +1,9 @@
 /** Formats the node states at the selected event. */
+import { causalPast, type CausalColumns } from '../../../explain/facts/causal-past.ts';
 import { canonicalJson } from '../../../sim/base/json.ts';
 import { abbreviate, isObjectLiteral } from '../../base/abbreviate.ts';
 import type { StateHistory, StateTrace } from '../../views/state-history.ts';
-import type { EngineResponse, NodeState, PlainValue, StateChange, StateField } from './messages.ts';
+import type { EngineRequest, EngineResponse, NodeState, PlainValue, StateChange, StateField } from './messages.ts';
 
 export interface Cursor {
   readonly row: number;
@@ -22,8 +23,25 @@ export function statesAt(
     const fields = fieldsOf(history.at(index, row), history.at(index, since), history.at(index, changedBy - 1));
     return { node, changedBy: history.lastChange(index, row), fields };
   });
-  const changes = history.changes(changedBy).flatMap(({ path, before, after }) => differences(path, before, after));
-  return { states, changes, changedBy };
+  return { states, changes: changesAt(history, changedBy), changedBy };
+}
+
+const changesAt = (history: StateHistory, row: number): StateChange[] =>
+  history.changes(row).flatMap(({ path, before, after }) => differences(path, before, after));
+
+const EVENTS_PER_PAGE = 200;
+
+export function pastChanges(
+  history: StateHistory,
+  trace: StateTrace & CausalColumns,
+  { ends, before }: Pick<EngineRequest<'past'>, 'ends' | 'before'>,
+): EngineResponse<'past'> {
+  const past = causalPast(trace, ends);
+  const rows = Object.keys(trace.patches)
+    .map(Number)
+    .filter((row) => row < before && past[row] === 1);
+  const events = rows.slice(-EVENTS_PER_PAGE).map((row) => ({ row, changes: changesAt(history, row) }));
+  return { events, earlier: rows.length - events.length };
 }
 
 /** A value of up to this many characters is shown whole. */
