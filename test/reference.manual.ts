@@ -29,6 +29,7 @@ test('an entry lists inherited options with their defaults, and no deprecated on
   expect(entry).toMatch(/^\| `probability` \| `number` \| Required \|/m);
   expect(entry).toMatch(/^\| `from` /m);
   expect(Object.values(pages).filter((text) => text.includes('@deprecated'))).toEqual([]);
+  expect(pages['docs/reference/api/design.md']).not.toContain('failsOpen');
 });
 
 test('every type that an option of a model mentions has an entry', () => {

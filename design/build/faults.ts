@@ -63,6 +63,16 @@ function withHosted(fault: FaultDesign, components: Topology['components'], node
   return { ...fault, on: sides };
 }
 
+/** Returns the names at one end of a link. Seen from outside, a product, its machines and their hosted nodes are one end. */
+function linkEnd(name: string, other: string, components: Topology['components']): readonly string[] {
+  const named = components.get(name);
+  const host = (named?.preset === undefined ? undefined : hostOf(named)) ?? name;
+  // `*` includes the hosted nodes, and a message that they forward must be affected only once.
+  if (other === '*' || other === name) return [host];
+  const names = [host, ...[...components.values()].filter((one) => hostOf(one) === host).map((one) => one.name)];
+  return names.some((one) => other === one || other.startsWith(`${one}.`)) ? [name] : names;
+}
+
 /** @throws ConfigError if the engine rejects a fault. The error names the fault's line in the design. */
 export function buildFaults(design: Design, { components }: Topology): readonly Fault[] {
   const nodesNamed: NodesNamed = (name) => (STEP_TARGETS.includes(name) ? [name] : nodesAt(name, components));
@@ -73,7 +83,7 @@ export function buildFaults(design: Design, { components }: Topology): readonly 
     const fields = engineFields(kind, { ...defaults, ...values });
     const steps = { after: engineStep(values['after'], nodesNamed), until: engineStep(values['until'], nodesNamed) };
     const resolved = withHosted(onMachines(fault, components), components, nodesNamed);
-    return targetsOf(resolved, nodesNamed).map((target, nth) => {
+    return targetsOf(resolved, components, nodesNamed).map((target, nth) => {
       // Each instance of a component gets a fault of its own.
       const id = nth === 0 || values['id'] === undefined ? values['id'] : `${String(values['id'])}:${nth + 1}`;
       try {
@@ -93,12 +103,12 @@ export const faultLimits = ({ checks }: Design): NemesisLimits =>
     : {};
 
 /** Returns the target fields of each engine fault that one entry expands to. */
-function targetsOf(fault: FaultDesign, nodesNamed: NodesNamed): readonly Values[] {
+function targetsOf(fault: FaultDesign, components: Topology['components'], nodesNamed: NodesNamed): readonly Values[] {
   const { target } = faultTypeOf(fault);
   const names = fault.on as readonly string[];
   const sides = fault.on as readonly (readonly string[])[];
   const [from = '', to = ''] = names;
-  const endOf = (name: string): string | readonly string[] => (name === '*' ? name : nodesNamed(name));
+  const endOf = (name: string, other: string): string[] => linkEnd(name, other, components).flatMap(nodesNamed);
   switch (target) {
     case 'nodes':
       return names.flatMap(nodesNamed).map((node) => ({ node }));
@@ -111,9 +121,9 @@ function targetsOf(fault: FaultDesign, nodesNamed: NodesNamed): readonly Values[
     case 'sides':
       return [{ groups: sides.map((side) => side.flatMap(nodesNamed)) }];
     case 'pairs':
-      return [{ pairs: sides.flatMap(([a = '', b = '']) => pairsOf(nodesNamed(a), nodesNamed(b))) }];
+      return [{ pairs: sides.flatMap(([a = '', b = '']) => pairsOf(endOf(a, b), endOf(b, a))) }];
     case 'link':
-      return [{ from: endOf(from), to: endOf(to) }];
+      return [{ from: from === '*' ? from : endOf(from, to), to: to === '*' ? to : endOf(to, from) }];
   }
 }
 

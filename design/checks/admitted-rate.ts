@@ -26,8 +26,12 @@ export interface AdmittedRateOptions {
   readonly targets: readonly NodeRef[];
   /** Returns the key that a request is counted under. */
   readonly keyOf?: (message: string, payload: unknown) => string;
-  /** The store of shared counters. A request that it admits counts at the time of its decision. `failsOpen` is ignored. */
-  readonly shared?: { readonly store: NodeRef | readonly NodeRef[]; readonly failsOpen?: boolean };
+  /** The store of shared counters. A request that it admits counts at the time of its decision. */
+  readonly shared?: {
+    readonly store: NodeRef | readonly NodeRef[];
+    /** @deprecated It has no effect. Remove it. */
+    readonly failsOpen?: boolean;
+  };
   /** The later limits of an `adjustableLimiter`, in order of time. Each applies once an instance has it, and after 1 s at the latest. */
   readonly changes?: readonly { readonly at: Duration; readonly rate: number; readonly per: Duration }[];
   /** At most `rate` in any period `per` or, with `burst`, that many more than the rate allows in any period. */

@@ -6,10 +6,10 @@
  * A write is *discarded* if another has won, and no write has seen it. Two writes are therefore
  * concurrent if they overlap, or if a partition keeps the first from the replicas of the second.
  *
- * Version vectors replace only what a write has read, so the check counts the siblings that they keep.
+ * A store with siblings reads before each write, so there a write has seen only what it or its request has read.
  */
 import { held, violated, type CheckOutcome } from '../../models/base/end-check.ts';
-import { REPLICATION, type KeyedCell } from '../../models/dynamo/dynamo-protocol.ts';
+import { REPLICATION, type KeyedCell, type PutRequest } from '../../models/dynamo/dynamo-protocol.ts';
 import { dynamoSettings, type DynamoOptions, type DynamoSettings } from '../../models/dynamo/dynamo-settings.ts';
 import type { Written } from '../../models/dynamo/generic-requests.ts';
 import { knownCell } from '../../models/storage/cell-tables.ts';
@@ -45,13 +45,16 @@ interface Write {
   repliedAt?: Micros;
   isAcknowledged?: true;
   isSeen?: true;
-  /** The first write that was found in its place, or beside it as a sibling. */
+  /** The first write that was found in its place. */
   rival?: { readonly write: Write; readonly at: Micros };
+  hadSibling?: true;
+  /** In a store with siblings, the last merged cell that held it. */
+  heldIn?: unknown;
 }
 
 interface KeyHistory {
-  readonly writes: Map<unknown, Write>;
-  /** The writes that have a response and no rival. */
+  readonly writes: Map<string, Write>;
+  /** The writes that have no rival, and have a response or are among the siblings. */
   readonly current: Set<Write>;
   /** The merged cell of all nodes at the last sample. */
   cell: unknown;
@@ -80,6 +83,11 @@ class Conflicts {
 
   observe(event: CallEvent, call: ObservedCall): void {
     if (event === 'arrived') return this.arrived(call);
+    if (event === 'replied' && call.message === 'coordinate' && this.settings.versioning.keepsConcurrent) {
+      // The coordinator can lose its disk before the request has its response.
+      const { key } = call.payload as PutRequest;
+      if (this.keys.has(key)) this.sample(key);
+    }
     const attempt = this.open.get(call);
     if (attempt === undefined) return;
     const { write } = attempt;
@@ -95,13 +103,18 @@ class Conflicts {
     }
   }
 
+  markRead(key: string, json: string): void {
+    const write = this.keys.get(key)?.writes.get(json);
+    if (write !== undefined) write.isSeen = true;
+  }
+
   /** Returns the acknowledged writes. Call it when the run has ended. */
   close(): readonly Write[] {
     for (const attempt of this.open.values()) this.markSeen(attempt);
     return [...this.keys].flatMap(([key, { writes }]) => {
       const survivors = this.writesIn(key, this.merged(this.sample(key).values()));
       // A retry can bring back a write that had lost.
-      if (!this.settings.versioning.keepsConcurrent) for (const write of survivors) delete write.rival;
+      for (const write of survivors) delete write.rival;
       return [...writes.values()].filter(({ isAcknowledged }) => isAcknowledged);
     });
   }
@@ -117,21 +130,21 @@ class Conflicts {
     if (key === undefined) return;
     const { empty: cell } = this.settings.versioning;
     const { writes } = valueAt(this.keys, key, (): KeyHistory => ({ writes: new Map(), current: new Set(), cell }));
-    const write = valueAt(writes, value, (): Write => ({
+    const write = valueAt(writes, JSON.stringify(value), (): Write => ({
       key,
       value,
       coordinator: call.to.id,
       arrivedAt: this.view.now,
       reached: new Set(),
     }));
-    const read = writes.get(request.previous);
-    if (read !== undefined) read.isSeen = true;
+    this.markRead(key, JSON.stringify(request.previous));
     this.open.set(call, { write, before: this.sample(key) });
   }
 
   private markSeen({ write, before }: Attempt): void {
     const { key, reached, arrivedAt } = write;
     const cells = this.sample(key);
+    if (this.settings.versioning.keepsConcurrent) return;
     const nodes = [...cells.keys()];
     const holders = nodes.filter((node) => reached.has(node) || this.writesIn(key, cells.get(node)).includes(write));
     // A write that has left no trace may have been applied anywhere.
@@ -158,10 +171,16 @@ class Conflicts {
     if (versioning.compare(cell, history.cell) === 'before') history.current.clear();
     history.cell = cell;
     const winners = this.writesIn(key, cell);
-    for (const write of versioning.keepsConcurrent ? winners : history.current) {
-      const rival = winners.find((other) => other !== write);
-      if (rival === undefined) continue;
-      write.rival ??= { write: rival, at: view.now };
+    for (const write of versioning.keepsConcurrent ? winners : []) {
+      write.heldIn = cell;
+      if (winners.some((other) => other !== write)) write.hadSibling = true;
+      history.current.add(write);
+    }
+    for (const write of history.current) {
+      const rival = winners.at(-1);
+      if (rival === undefined || winners.includes(write)) continue;
+      const isLostWithDisk = this.writesIn(key, versioning.merge(cell, write.heldIn ?? cell)).includes(write);
+      if (!isLostWithDisk) write.rival ??= { write: rival, at: view.now };
       history.current.delete(write);
     }
     return cells;
@@ -174,7 +193,7 @@ class Conflicts {
 
   private writesIn(key: string, cell: unknown): readonly Write[] {
     const values = this.settings.versioning.read(cell).values as readonly Written[];
-    return values.flatMap(({ value }) => this.keys.get(key)?.writes.get(value) ?? []);
+    return values.flatMap(({ value }) => this.keys.get(key)?.writes.get(JSON.stringify(value)) ?? []);
   }
 }
 
@@ -184,16 +203,18 @@ const describe = ({ key, value, coordinator, arrivedAt }: Write): string =>
 function outcomeOf(writes: readonly Write[], keepsConcurrent: boolean): CheckOutcome {
   if (writes.length === 0) return unevaluated('no write was acknowledged');
   const conflicts = writes
-    .filter(({ rival, isSeen }) => rival !== undefined && (keepsConcurrent || isSeen !== true))
+    .filter(({ rival, isSeen }) => rival !== undefined && isSeen !== true)
     .sort((a, b) => Number(a.rival?.at) - Number(b.rival?.at));
   const [first] = conflicts;
+  const kept = writes.filter(({ hadSibling }) => hadSibling).length;
+  if (first === undefined && kept > 0)
+    return held(`the store kept ${kept} of ${writes.length} acknowledged writes as siblings, and discarded none`);
   if (first?.rival === undefined) return held(`none of ${writes.length} acknowledged writes was in a conflict`);
   const { write: rival, at } = first.rival;
   const share = `${conflicts.length} of ${writes.length} acknowledged writes`;
-  if (keepsConcurrent)
-    return held(`version vectors kept ${share} as siblings, first ${describe(first)} beside ${describe(rival)}`);
+  const loss = `discarded ${share}, first ${describe(first)} for ${describe(rival)}, which had not seen it`;
   return violated(
-    `last write wins discarded ${share}, first ${describe(first)} for ${describe(rival)}, which had not seen it; \`conflicts: version vectors\` keeps both`,
+    keepsConcurrent ? `the store ${loss}` : `last write wins ${loss}; \`conflicts: version vectors\` keeps both`,
     { at, operations: [], nodes: [...new Set([first.coordinator, rival.coordinator])], facts: { kind: 'discarded' } },
   );
 }
@@ -207,7 +228,10 @@ export function concurrentWrites({ name, store }: ConcurrentWritesOptions): Chec
     promise: 'no acknowledged write is discarded in favour of a write that had not seen it',
     begin(view) {
       const conflicts = new Conflicts(view, settings);
-      for (const node of store.nodes) view.observe?.(node, (event, call) => conflicts.observe(event, call));
+      for (const node of store.nodes) {
+        view.observe?.(node, (event, call) => conflicts.observe(event, call));
+        view.observeMessages?.(node, (_read, json, _type, key = '') => conflicts.markRead(key, json));
+      }
       return {
         finish: () => ({
           check: name,

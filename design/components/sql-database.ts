@@ -72,6 +72,16 @@ const MYSQL = preset({
   ],
 });
 
+const MARIADB = preset({
+  name: 'mariadb',
+  product: 'MariaDB 11.8',
+  source: 'https://mariadb.com/docs/server/server-management/variables-and-modes/server-system-variables',
+  values: [{ field: MAX_CONNECTIONS, text: '151', setting: 'max_connections' }],
+  differences: [
+    "Isolation levels and their default are PostgreSQL's. Use `mysql` if innodb_snapshot_isolation is off, the default before 11.6.2.",
+  ],
+});
+
 function isolatesUpdates(database: Component): boolean {
   const level = valueOf(database, ISOLATION);
   return level === 'serializable' || (level === 'repeatable read' && database.preset !== MYSQL.name);
@@ -107,7 +117,7 @@ export const SQL_DATABASE: ComponentType = {
     ...REPLICATION,
     STORE_DEDUPLICATION,
   ],
-  presets: [MYSQL],
+  presets: [MYSQL, MARIADB],
   storesValues: true,
   isolatesUpdates,
   endpoints: (component) => Object.keys(valueOf(component, QUERIES) ?? {}),

@@ -2,7 +2,7 @@
 import type { Values } from './design.ts';
 import { MAX_COUNT, MAX_DELAY, MAX_FACTOR, type FieldLimit } from './limits.ts';
 import { term, type Aliases, type Term } from './terms.ts';
-import { count, countFromZero, distribution, factor, slowdown, type ValueType } from './value-types.ts';
+import { coreCount, count, countFromZero, distribution, factor, slowdown, type ValueType } from './value-types.ts';
 
 /** Special words such as `never`, each with the value that it stands for. `null` means that the field is treated as absent. */
 export type Keywords = Readonly<Record<string, unknown>>;
@@ -80,5 +80,5 @@ export function fieldLimit({ limit, type }: Field): FieldLimit | undefined {
   if (limit !== undefined) return limit;
   if (type === distribution) return MAX_DELAY;
   if (type === factor || type === slowdown) return MAX_FACTOR;
-  return type === count || type === countFromZero ? MAX_COUNT : undefined;
+  return type === count || type === coreCount || type === countFromZero ? MAX_COUNT : undefined;
 }

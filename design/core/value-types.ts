@@ -111,6 +111,19 @@ const integer = (least: number): ValueType<number> => ({
 export const count = integer(1);
 export const countFromZero = integer(0);
 
+/** In a number of cores, `m` is Kubernetes' suffix for thousandths. */
+export const coreCount: ValueType<number> = {
+  ...count,
+  parse: (given) => (normalise(given).endsWith('m') ? undefined : count.parse(given)),
+  expectedFor(text) {
+    const cores = text.endsWith('m') ? Number(text.slice(0, -1)) / 1_000 : Number(text);
+    if (!Number.isFinite(cores) || cores <= 0) return undefined;
+    const whole = Math.ceil(cores);
+    const scaling = whole === cores ? '' : `, and multiply \`service time\` by ${Number((whole / cores).toFixed(2))}`;
+    return `whole cores, not millicores or fractions: write ${whole}${scaling}`;
+  },
+};
+
 export const anyText: ValueType<string> = {
   expected: 'a string',
   schema: { type: 'string', minLength: 1 },

@@ -4,7 +4,7 @@ import type { Acks } from '../../models/log/log-protocol.ts';
 import { field, type Field } from '../core/field.ts';
 import { LIMITS, upTo } from '../core/limits.ts';
 import { either, mapped } from '../core/record-types.ts';
-import { forever, never } from '../core/special-values.ts';
+import { FOREVER, forever, never } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
 import { count, countFromZero, duration, oneOf, period, yesOrNo } from '../core/value-types.ts';
 import { deduplicationField } from './optimism.ts';
@@ -60,10 +60,15 @@ export const DEDUPLICATION = deduplicationField(
   'Whether requests with the same idempotency key become one message. With `no`, as in Kafka, the retry of a caller adds a message.',
 );
 
-export const BROKERS = field('brokers', count, 'The number of brokers. Leaders move only while a majority is up.', {
-  absent: '3, or the replication factor if that is more',
-  limit: upTo(30),
-});
+export const BROKERS = field(
+  'brokers',
+  count,
+  'The number of brokers. The first 1, 3, 5, 7 or 9 vote, and leaders move only while most voters are up.',
+  {
+    absent: '3, or the replication factor if that is more',
+    limit: upTo(30),
+  },
+);
 
 export const BROKER_SESSION = timer(
   'broker session timeout',
@@ -82,7 +87,11 @@ export const FLUSH_INTERVAL = field(
   'flush interval',
   duration,
   'The time between the fsyncs of a broker. A `crash` can lose what is not synced. With 0, it syncs before it acknowledges.',
-  { default: '0', synonyms: ['fsync', 'flush ms', 'log flush interval ms'], keywords: { always: 0 } },
+  {
+    default: '0',
+    synonyms: ['fsync', 'flush ms', 'log flush interval ms'],
+    keywords: { always: 0, ...never(FOREVER) },
+  },
 );
 
 export const UNCLEAN_ELECTION = field(

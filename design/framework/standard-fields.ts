@@ -7,6 +7,7 @@ import { term, type Aliases } from '../core/terms.ts';
 import {
   after,
   anyText,
+  coreCount,
   count,
   countFromZero,
   distribution,
@@ -70,7 +71,7 @@ export const instancesField = (description: string, { usual = 1, max = 10_000 } 
   });
 
 export const coresField = (description: string, usual = 1): Field<number> =>
-  field('cores', count, description, {
+  field('cores', coreCount, description, {
     default: String(usual),
     synonyms: ['cpu', 'cpus', 'vcpus'],
     keywords: unlimited(LIMITS.count),

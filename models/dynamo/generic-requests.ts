@@ -23,6 +23,14 @@ export function responseOf({ self, state: { plan, ring } }: DynamoContext): Comp
   return { by: self.id, ...(version > 0 && { cluster: { version, members: ring.split(' ') } }) };
 }
 
+/** Reads the context for a write of `own`, and tells checks which other values the write has seen. */
+function* readContext(key: string, own: unknown, settings: DynamoSettings, ctx: DynamoContext): Flow<unknown> {
+  const { values, context } = yield* get(key, settings, ctx);
+  for (const one of values as readonly (Written | null)[])
+    if (one?.value !== own) ctx.announceMessage('read', JSON.stringify(one?.value), undefined, key);
+  return context;
+}
+
 export function* ask(asked: ComponentRequest, settings: DynamoSettings, ctx: DynamoContext): Flow<ComponentResponse> {
   const { op, operation = newIdempotencyKey(ctx), key = operation, value = operation } = asked;
   // A read that asks only some replicas costs time on those alone.
@@ -37,7 +45,7 @@ export function* ask(asked: ComponentRequest, settings: DynamoSettings, ctx: Dyn
   const version =
     settings.versioning.name === 'timestamps'
       ? { context: null, writer: { actor: operation, at: written.at } }
-      : { context: (yield* get(key, settings, ctx)).context };
+      : { context: yield* readContext(key, value, settings, ctx) };
   yield* put({ key, value: written, ...version }, settings, ctx);
   return responseOf(ctx);
 }

@@ -5,6 +5,7 @@ import { optionsOf, typePartsOf, type Option } from './options.ts';
 
 export const oneLine = (text: string): string =>
   text
+    .replace(/\/\*\* @deprecated.*\*\/[^;]*;/g, '')
     .replace(/\/\*\*[\s\S]*?\*\//g, '')
     .replace(/\breadonly /g, '')
     .replace(/\s+/g, ' ')

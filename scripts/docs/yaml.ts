@@ -8,6 +8,7 @@ import { aliasesOf, namesOf, type Term } from '../../design/core/terms.ts';
 import {
   after,
   anyText,
+  coreCount,
   count,
   countFromZero,
   deliveryCount,
@@ -62,7 +63,7 @@ const VALUE_FORMS: readonly (readonly [name: string, types: readonly ValueType[]
     [distribution],
     '`8ms`, `exponential 8ms`, `between 5ms and 20ms`, `lognormal median 8ms p99 60ms`, `percentiles p0 1ms p50 4ms p99 40ms p100 90ms` (interpolated linearly)',
   ],
-  ['integer', [count, countFromZero, keyCount, deliveryCount], '`3`, `1,500`, `10k`, `2M`'],
+  ['integer', [count, coreCount, countFromZero, keyCount, deliveryCount], '`3`, `1,500`, `10k`, `2M`'],
   ['percentage', [percent], '`80%`'],
   ['factor', [factor], '`10x`'],
   ['rate', [laterLimit], '`250/s`, `10k/s`, `90 req/min`, `500 rps`, `5/15min`, `1000/day`'],

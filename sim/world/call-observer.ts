@@ -33,7 +33,10 @@ export interface SideCall {
 /** Called when a side call begins. The returned function gets the code of its error, if any, after its last attempt. */
 export type SideCallObserver = (call: SideCall) => (error?: string) => void;
 
-/** A log or an outbox has `stored` a message, or a consumer has `taken` it and begins to process it. Either can be repeated. */
-export type MessageEvent = 'stored' | 'taken';
+/**
+ * A log or an outbox has `stored` a message, or a consumer has `taken` it and begins to process it. Either can be repeated.
+ * A leaderless store has `read` a value that a write is about to replace.
+ */
+export type MessageEvent = 'stored' | 'taken' | 'read';
 
 export type MessageObserver = (event: MessageEvent, id: string, type: string | undefined, key?: string) => void;

@@ -198,9 +198,11 @@ const throughReads = (ops: readonly Operation[], a: Operation, b: Operation): bo
   ops.some((middle) => inSession(a, middle) && inSession(middle, b));
 
 /** Returns whether a write, or the initial value, is older than a write of the same key, by trying every chain of writes. */
-function overwrittenIn({ ops, writerOf }: Known, realTime: boolean) {
+function overwrittenIn({ ops, writerOf }: Known, realTime: boolean, reader: string) {
   const showsBefore = (a, b, precedes) => ops.some((op) => (op === a || writerOf.get(op) === a) && precedes(op, b));
-  const isDirect = (a, b) => a.key === b.key && (writerOf.get(b) === a || showsBefore(a, b, inSession));
+  const isDirect = (a, b) =>
+    a.key === b.key &&
+    (realTime || b.client === reader ? writerOf.get(b) === a || showsBefore(a, b, inSession) : inSession(a, b));
   const leadsTo = (a, b, left) =>
     isDirect(a, b) || left.some((next, i) => isDirect(a, next) && leadsTo(next, b, left.toSpliced(i, 1)));
   return (a, b) =>
@@ -227,9 +229,8 @@ export function bruteGuarantees(
   const stale = (r: Operation, version: Operation | undefined, key: string): boolean =>
     reads(r) && r.key === key && older(saw(r), version);
   const earlier = (r: Operation): Operation[] => own.filter((op) => inSession(op, r));
-  const isOverwritten = overwrittenIn(known, realTime);
   const misses = (r: Operation, version: Operation | undefined): boolean =>
-    reads(r) && version?.key === r.key && isOverwritten(saw(r), version);
+    reads(r) && version?.key === r.key && overwrittenIn(known, realTime, r.client)(saw(r), version);
   const readYourWrites = !own.some((r) => earlier(r).some((w) => writes(w) && misses(r, w)));
   const regresses = (r: Operation): boolean =>
     earlier(r).some(

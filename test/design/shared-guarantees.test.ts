@@ -73,6 +73,10 @@ describe.each([
       return status === 'violated';
     }));
 
+  test('two orders of writes are rejected before a run', () => {
+    expect(() => checkOf({ realTime: true, version: () => 1 })).toThrow(sim.ConfigError);
+  });
+
   test('in TypeScript and check-history', async () => {
     const { decide } = await historyModel(guarantee.replaceAll(' ', '-'), {});
     const blocks = (a, b) => a.client === b.client && a.outcome === 'ok' && a.id < b.id && a.completed > b.invoked;

@@ -124,3 +124,7 @@ test.each(['capacity: 1.500', 'ttl: 1,500s'])('the error for `%s` names both rea
     { message: expect.stringMatching(/\b1\.5 or 1500\b/) },
   ]);
 });
+
+test.each(Object.entries({ '500m': 1, '1m': 1, '2000m': 2, '2.5': 3 }))('`cores: %s` suggests %d', (text, cores) => {
+  expect(parsed(`type: server, cores: ${text}`).problems[0].message).toMatch(new RegExp(`millicores.* ${cores}\\b`));
+});

@@ -51,7 +51,8 @@ export function checkGuarantee(
   return { status: 'violated', message: witness.sentence, steps: 0, witness };
 }
 
-function writeOrderOf({ version, realTime = false }: SessionReadOptions): WriteOrder {
+/** @throws ConfigError if the options give two orders. */
+export function writeOrderOf({ version, realTime = false }: SessionReadOptions): WriteOrder {
   if (version === undefined) return realTime ? 'real time' : 'causal';
   if (realTime) throw new ConfigError('realTime', realTime, 'false, because `version` gives the order of the writes');
   return 'numbered';

@@ -4,7 +4,8 @@
  * read, before the read began. Monotonic reads also forbid a return to a value after another has been read.
  *
  * The initial value is older than all others. A value is also older than a write if the writer's session had written
- * or read it before, and that is transitive within a key. If the store orders writes in real time, the operations of
+ * it before, or is the checked session and had read it, and that is transitive within a key. The reads of other sessions
+ * belong to writes follow reads, which PRAM does not imply. If the store orders writes in real time, the operations of
  * all sessions count instead. An operation that timed out precedes nothing, because it may take effect late.
  *
  * The operations of a session may overlap. The check takes O(n log n), plus O(n) for each session with a suspect read.
@@ -91,12 +92,14 @@ interface Dependency<A> {
 /** The values that are causally older than those that one session knows. */
 class CausalPast<A extends SessionAccess> {
   private readonly key: KeyAccesses<A>;
+  private readonly order: WriteOrder;
   private readonly unexplored: (readonly [Value, Dependency<A>])[] = [];
   private readonly older = new Map<Value, Dependency<A>>();
   /** The number of explored accesses of each session. */
   private readonly explored = new Map<Value, number>();
 
-  constructor(key: KeyAccesses<A>) {
+  constructor(key: KeyAccesses<A>, order: WriteOrder) {
+    this.order = order;
     this.key = key;
   }
 
@@ -105,7 +108,7 @@ class CausalPast<A extends SessionAccess> {
   }
 
   find(read: A, value: Value): OlderRead<A> | undefined {
-    for (const [known, dependency] of this.unexplored) this.explore(known, dependency);
+    for (const [known, dependency] of this.unexplored) this.explore(known, dependency, read.session);
     this.unexplored.length = 0;
     const proof: A[] = [];
     for (let link = this.older.get(value); link !== undefined; link = link.next) proof.push(link.access);
@@ -113,14 +116,16 @@ class CausalPast<A extends SessionAccess> {
     return newer && { read, newer, proof };
   }
 
-  private explore(value: Value, next: Dependency<A>): void {
+  private explore(value: Value, next: Dependency<A>, reader: Value): void {
     const [write] = this.key.writesOf(value);
     if (write === undefined) return;
-    if (write.read !== undefined) this.mark(write.read, { access: write, next });
+    const followsReads = write.session === reader || this.order === 'real time';
+    if (followsReads && write.read !== undefined) this.mark(write.read, { access: write, next });
     const session = this.key.sessions.get(write.session) ?? [];
     let count = this.explored.get(write.session) ?? 0;
     for (let access = session[count]; access && access.completed < write.invoked; access = session[++count])
-      for (const older of valuesOf(access)) this.mark(older, { access, next });
+      for (const older of valuesOf(access))
+        if (followsReads || older === access.written) this.mark(older, { access, next });
     this.explored.set(write.session, count);
   }
 
@@ -145,7 +150,7 @@ class KnownValues<A extends SessionAccess> {
   constructor(key: KeyAccesses<A>, order: WriteOrder) {
     this.key = key;
     this.order = order;
-    this.past = new CausalPast(key);
+    this.past = new CausalPast(key, order);
   }
 
   add(value: Value, access: A): void {

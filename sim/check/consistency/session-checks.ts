@@ -8,7 +8,7 @@ import { durationText, parseDuration, type Duration } from '../../base/time.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Check } from '../core/check.ts';
 import { checkStaleness, checkVersionsBehind } from './bounded-staleness.ts';
-import { checkGuarantee } from './check-guarantee.ts';
+import { checkGuarantee, writeOrderOf } from './check-guarantee.ts';
 import { SEQUENTIAL_OPTIONS, checkCausal, checkSequential, type SequentialOptions } from './check-sessions.ts';
 import { noneSucceeded, notEvaluated } from '../core/not-evaluated.ts';
 import { ignoredUpdates } from '../core/operation-names.ts';
@@ -121,6 +121,7 @@ export function pram(options: SessionOptions = {}): Check {
  */
 export function readYourWrites(options: SessionReadOptions = {}): Check {
   checkOptions(options, SESSION_READ_OPTIONS, 'readYourWrites');
+  writeOrderOf(options);
   return historyCheck(
     'read your writes',
     'a session never reads a value older than its own writes',
@@ -135,6 +136,7 @@ export function readYourWrites(options: SessionReadOptions = {}): Check {
  */
 export function monotonicReads(options: SessionReadOptions = {}): Check {
   checkOptions(options, SESSION_READ_OPTIONS, 'monotonicReads');
+  writeOrderOf(options);
   return historyCheck(
     'monotonic reads',
     'a session never reads a value older than one it has already read',

@@ -14,7 +14,7 @@
  * the writer had read before that write, nor the version that the write replaced. If the store has version numbers, the
  * write's must also exceed those that its session had read for the key.
  *
- * Causal memory implies all four guarantees. The check takes O(n × sessions × log n).
+ * PRAM implies the first three guarantees, and causal memory implies all four. The check takes O(n × sessions × log n).
  */
 import { LatestSeen } from './latest-seen.ts';
 import { checkSessionReads, type ReadGuarantee, type WriteOrder } from './older-reads.ts';

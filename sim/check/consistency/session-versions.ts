@@ -26,7 +26,7 @@ export const VERSION_OPTIONS: OptionFields<VersionOptions> = { ...SESSION_OPTION
 export interface SessionReadOptions extends VersionOptions {
   /**
    * Whether the store orders writes in real time, as a single primary does and as YAML designs assume.
-   * @defaultValue `false`: a value is older than a write only if the write depends on it causally.
+   * @defaultValue `false`: only each session's write order and the reader's own reads order values.
    */
   readonly realTime?: boolean;
 }

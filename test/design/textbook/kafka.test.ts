@@ -42,6 +42,7 @@ describe('brokers', () => {
     expect(statuses(options, 'faults', crash, kill)).toEqual(BOTH_WAYS);
     const flushed = ['brokers: 1, flush interval: 1s', 'brokers: 1, fsync: always'];
     expect(statuses({ ...options, faults: crash }, 'log', ...flushed)).toEqual(['held', 'held']);
+    expect(statusOf(design({ ...options, type: NEUTRAL, faults: crash, log: 'fsync: never' }))).toBe('violated');
   });
 
   test('a fault that names the log affects its brokers', () => {
@@ -86,6 +87,22 @@ describe('brokers', () => {
       (one) => `{ partition: [${one}], at: 2s, for: 2s }`,
     );
     expect(statuses({ checks: 'consumer lag: < 1s' }, 'faults', ...faults)).toEqual(BOTH_WAYS);
+  });
+
+  test.each([
+    ['partition one way: log -> group', 'consumer lag: < 1s', 'violated'],
+    ['partition one way: log -> group', 'latency: p99 < 500ms', 'held'],
+    ['partition partial: [[group, log]]', 'consumer lag: < 1s', 'violated'],
+    ['clog: users -> log.brokers', 'latency: p99 < 500ms', 'violated'],
+    ['clog: log -> log.brokers.1', 'latency: p99 < 500ms', 'violated'],
+    ['clog: log -> log.brokers.3', 'latency: p99 < 500ms', 'held'],
+  ])('with `%s`, `%s` is %s', (fault, checks, status) => {
+    expect(statusOf(design({ users: 'rate: 20/s', faults: `{ ${fault}, at: 2s, for: 2s }`, checks }))).toBe(status);
+  });
+
+  test('of two brokers, only the first is a voter', () => {
+    const options = { type: NEUTRAL, seconds: 12, log: 'brokers: 2, min isr: 1', checks: 'availability: 75%' };
+    expect(statuses(options, 'faults', ...[1, 2].map((n) => `{ crash: log.brokers.${n}, at: 2s }`))).toEqual(BOTH_WAYS);
   });
 
   test('a side of a partition can be the node of a step', () => {

@@ -1,5 +1,8 @@
 /** Placement, routing, losses and conflicts, for both forms of a leaderless store. */
-import { describe, expect, test } from '@jest/globals';
+import { describe, expect, jest, test } from '@jest/globals';
+import { QUORUM_STORE } from '../../../design/components/quorum-store.ts';
+import { dynamoNode } from '../../../models/dynamo/dynamo-node.ts';
+import { dottedVersionVectors } from '../../../models/versioning/index.ts';
 import { FORMS, ring, WRITERS } from './rings.ts';
 import { BOTH_WAYS, simulate, statusOf, total } from './yaml.ts';
 
@@ -94,4 +97,19 @@ test.each([
       'keys: 3, reads: 0%, until: 4s',
     );
   expect(['2s', '4800ms'].map(text).map(statusOf)).toEqual(BOTH_WAYS);
+});
+
+test('version vectors that replace an unread sibling discard a write, and a lost disk does not', () => {
+  const fields = 'quorum store, r: 1, w: 1, conflicts: version vectors';
+  const text = (more) => ring(fields, 'concurrent writes: kept', `duration: 4s\n${more}`, 'keys: 1, reads: 0%');
+  expect(statusOf(text(`faults: [${ISOLATED}, { destroy: db.1, at: 3s }]`))).toBe('held');
+  const overlapping = text('network: { between zones: 20ms }').replace('r: 1', 'zones: [a, b, c], r: 3');
+  const correct = dottedVersionVectors();
+  const versioning = { ...correct, write: (cell, value, _read, by) => correct.write(cell, value, cell.seen, by) };
+  const use = (models) => ({ ...models, dynamoNode: (options) => dynamoNode({ ...options, versioning }) });
+  const { build } = QUORUM_STORE;
+  const mutant = jest.spyOn(QUORUM_STORE, 'build').mockImplementation((store, site) => build(store, { ...site, use }));
+  const status = statusOf(overlapping);
+  mutant.mockRestore();
+  expect([status, statusOf(overlapping)]).toEqual(BOTH_WAYS);
 });

@@ -43,9 +43,9 @@ test('an update must not replace a plain write either', () => {
   expect(['unprotected', 'lock'].map(text).map(statusOf)).toEqual(BOTH_WAYS);
 });
 
-test('repeatable read prevents lost updates in PostgreSQL, but not in MySQL', () => {
+test('repeatable read prevents lost updates in PostgreSQL and MariaDB, but not in MySQL', () => {
   const text = (type) => booking(`${type}, isolation: repeatable read`, updating('unprotected'));
-  expect(['mysql', 'postgres'].map(text).map(statusOf)).toEqual(BOTH_WAYS);
+  expect(['mysql', 'postgres', 'mariadb'].map(text).map(statusOf)).toEqual([...BOTH_WAYS, 'held']);
 });
 
 test('a conflict fails its request, unless it is expected', () => {
