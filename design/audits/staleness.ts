@@ -1,13 +1,8 @@
-/**
- * Measures how far reads and replicas are behind the acknowledged writes. These are metrics: only a check sets a limit.
- *
- * A value is superseded when a write that began after its own acknowledgement is acknowledged. A read that begins later and
- * returns that value is stale by the difference.
- */
+/** Measures how far reads and replicas are behind the acknowledged writes. These are metrics: only a check sets a limit. */
 import { DECLINED, UNKNOWN_VALUE } from '../../models/base/component-request.ts';
 import type { ReplicaState } from '../../models/replication/replica-state.ts';
 import { appliedIndex } from '../../models/replication/standby.ts';
-import { groupBy, valueAt } from '../../sim/base/collections.ts';
+import { groupBy } from '../../sim/base/collections.ts';
 import {
   clientNodeOf,
   type Audit,
@@ -21,43 +16,7 @@ import type { Component } from '../framework/component-type.ts';
 import { REPLICAS } from '../framework/replication.ts';
 import { Routes, type Hop } from '../framework/routes.ts';
 import { refsOf, type Topology } from '../framework/site.ts';
-
-interface Version {
-  readonly acknowledgedAt: Micros;
-  supersededAt: Micros;
-}
-
-/** The acknowledged writes of one key. */
-interface Register {
-  readonly initial: Version;
-  /** The versions that a further write can still supersede earlier. */
-  recent: readonly Version[];
-}
-
-/** The writes to one store. */
-class Versions {
-  private readonly registers = new Map<string, Register>();
-  private readonly byValue = new Map<unknown, Version>();
-
-  /** Pass the writes in the order of their start. */
-  add({ key, input, invokedAt, completedAt }: Operation): void {
-    const register = valueAt(this.registers, key, () => ({
-      initial: { acknowledgedAt: -1, supersededAt: Infinity },
-      recent: [],
-    }));
-    for (const older of [register.initial, ...register.recent])
-      if (older.acknowledgedAt < invokedAt) older.supersededAt = Math.min(older.supersededAt, completedAt);
-    const version = { acknowledgedAt: completedAt, supersededAt: Infinity };
-    register.recent = [...register.recent.filter(({ supersededAt }) => supersededAt > invokedAt), version];
-    this.byValue.set(input, version);
-  }
-
-  /** Returns a positive time if the read is stale. */
-  ageOf({ key, output, invokedAt }: Operation): Micros {
-    const version = output === null ? this.registers.get(key)?.initial : this.byValue.get(output);
-    return version === undefined ? 0 : invokedAt - version.supersededAt;
-  }
-}
+import { Versions } from '../observation/versions.ts';
 
 /** The store whose value the requests of a client group to one endpoint return, and those that they write. */
 interface Stores {

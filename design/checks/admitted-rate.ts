@@ -1,4 +1,5 @@
 /** Checks what the instances of a rate limiter admit together, in true time. */
+import { withPlot, type Plot } from '../../sim/check/core/plot.ts';
 import { held, violated, type CheckOutcome } from '../../models/base/end-check.ts';
 import type { AdjustableLimiterState } from '../../models/limiter/adjustable-limiter.ts';
 import type { Admission } from '../../models/limiter/policy.ts';
@@ -115,10 +116,8 @@ interface Peak {
 
 const NO_PEAK: Peak = { key: '', from: 0, to: 0, admitted: 0, allowed: Infinity };
 
-/** Returns the interval in which the admissions exceed their limit most, or come closest to it, or else the busiest window. */
-function peakOf(periods: readonly Period[], by: 'excess' | 'window'): Peak {
-  const scoreOf = ({ admitted, allowed }: Peak): number => (by === 'window' ? admitted : admitted - allowed);
-  let worst = NO_PEAK;
+/** Yields, for each admission, the interval up to it that comes closest to the limit, or else its window. */
+function* intervalsOf(periods: readonly Period[], by: 'excess' | 'window'): Iterable<Peak> {
   for (const period of periods) {
     const { rate, per, burst } = period.limit;
     for (const [key, unsorted] of period.times) {
@@ -130,13 +129,29 @@ function peakOf(periods: readonly Period[], by: 'excess' | 'window'): Peak {
         else if ((i - first) * per <= rate * elapsed()) first = i;
         const admitted = i - first + 1;
         const allowed = burst === undefined ? rate : burst + Math.floor((rate * elapsed()) / per);
-        const peak = { key, from: to - elapsed(), to, admitted, allowed };
-        if (scoreOf(peak) > scoreOf(worst)) worst = peak;
+        yield { key, from: to - elapsed(), to, admitted, allowed };
       }
     }
   }
+}
+
+/** Returns the interval in which the admissions exceed their limit most, or come closest to it, or else the busiest window. */
+function peakOf(periods: readonly Period[], by: 'excess' | 'window'): Peak {
+  const scoreOf = ({ admitted, allowed }: Peak): number => (by === 'window' ? admitted : admitted - allowed);
+  let worst = NO_PEAK;
+  for (const peak of intervalsOf(periods, by)) if (scoreOf(peak) > scoreOf(worst)) worst = peak;
   return worst;
 }
+
+const plotOf = (periods: readonly Period[]): Plot => ({
+  title: `Admitted per ${periods[0]?.limit.burst === undefined ? 'window' : 'burst'}`,
+  kind: 'levels',
+  samples: Array.from(intervalsOf(periods, 'excess'), (one) => ({
+    at: one.to,
+    value: one.admitted,
+    limit: one.allowed,
+  })),
+});
 
 function describePeak({ key, from, to, admitted, allowed }: Peak): string {
   const owner = key && ` for ${key}`;
@@ -167,6 +182,12 @@ export const admittedRate = (options: AdmittedRateOptions): Check => ({
   needsHistory: false,
   begin(view) {
     const periods = watchAdmissions(options, view);
-    return { finish: () => ({ check: options.name, kind: 'history', ...outcomeOf(periods) }) };
+    return {
+      finish: () => ({
+        check: options.name,
+        kind: 'history',
+        ...withPlot(outcomeOf(periods), view, () => plotOf(periods)),
+      }),
+    };
   },
 });

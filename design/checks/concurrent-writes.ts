@@ -8,6 +8,7 @@
  *
  * Version vectors replace only what a write has read, so the check counts the siblings that they keep.
  */
+import { eventPlot, withPlot } from '../../sim/check/core/plot.ts';
 import { held, violated, type CheckOutcome } from '../../models/base/end-check.ts';
 import { REPLICATION, type KeyedCell } from '../../models/dynamo/dynamo-protocol.ts';
 import { dynamoSettings, type DynamoOptions, type DynamoSettings } from '../../models/dynamo/dynamo-settings.ts';
@@ -181,7 +182,7 @@ class Conflicts {
 const describe = ({ key, value, coordinator, arrivedAt }: Write): string =>
   `${key} = ${String(value)} (through ${coordinator} at ${instantText(arrivedAt)})`;
 
-function outcomeOf(writes: readonly Write[], keepsConcurrent: boolean): CheckOutcome {
+function outcomeOf(writes: readonly Write[], keepsConcurrent: boolean, view: RunView): CheckOutcome {
   if (writes.length === 0) return unevaluated('no write was acknowledged');
   const conflicts = writes
     .filter(({ rival, isSeen }) => rival !== undefined && (keepsConcurrent || isSeen !== true))
@@ -192,10 +193,12 @@ function outcomeOf(writes: readonly Write[], keepsConcurrent: boolean): CheckOut
   const share = `${conflicts.length} of ${writes.length} acknowledged writes`;
   if (keepsConcurrent)
     return held(`version vectors kept ${share} as siblings, first ${describe(first)} beside ${describe(rival)}`);
-  return violated(
+  const outcome = violated(
     `last write wins discarded ${share}, first ${describe(first)} for ${describe(rival)}, which had not seen it; \`conflicts: version vectors\` keeps both`,
     { at, operations: [], nodes: [...new Set([first.coordinator, rival.coordinator])], facts: { kind: 'discarded' } },
   );
+  const times = conflicts.flatMap((write) => write.rival?.at ?? []);
+  return withPlot(outcome, view, () => eventPlot('Discarded writes', times));
 }
 
 /** Checks that no acknowledged write is discarded in favour of a write that had not seen it. */
@@ -212,7 +215,7 @@ export function concurrentWrites({ name, store }: ConcurrentWritesOptions): Chec
         finish: () => ({
           check: name,
           kind: 'history',
-          ...outcomeOf(conflicts.close(), settings.versioning.keepsConcurrent),
+          ...outcomeOf(conflicts.close(), settings.versioning.keepsConcurrent, view),
         }),
       };
     },

@@ -1,4 +1,5 @@
 /** The part that the SLOs on waiting times share: a limit, counts in constant memory, and the verdict. */
+import { withPlot, type Sample } from '../../sim/check/core/plot.ts';
 import {
   checkFraction,
   durationText,
@@ -72,6 +73,7 @@ export class Delays {
   readonly view: RunView;
   readonly course: SloCourse | undefined;
   redeliveries: SloCourse | undefined = undefined;
+  readonly samples: Sample[] = [];
   private readonly within: Micros;
 
   constructor({ within, window }: DelayObjective, view: RunView) {
@@ -86,6 +88,7 @@ export class Delays {
   /** Records a wait that has ended. An item that is `lost` is late, however briefly it waited. */
   record(from: Micros, to: Micros, isLost = false): void {
     this.count++;
+    if (this.view.wantsPlots === true) this.samples.push({ at: to, value: to - from, limit: this.within });
     this.longest = Math.max(this.longest, to - from);
     const isLate = to - from > this.within || isLost;
     this.windows?.add(from, isLate);
@@ -133,6 +136,11 @@ export class DelayObjective {
   }
 
   verdict(delays: Delays): Verdict {
+    const { view, samples } = delays;
+    return withPlot(this.evaluate(delays), view, () => ({ title: `Wait ${this.words.place}`, kind: 'waits', samples }));
+  }
+
+  private evaluate(delays: Delays): Verdict {
     const { longest, pending, firstLateAt, problem } = delays;
     const { window } = this;
     const { total: count = delays.count, bad: late = delays.late, from = 0, text = '' } = delays.windows?.worst() ?? {};

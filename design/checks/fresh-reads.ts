@@ -2,6 +2,7 @@
  * The staleness check of a YAML design. Each store must be linearizable for the clients that received or waited for its values, which
  * covers delayed writes, for its direct callers, and for the callers that got copies of its values, whatever they did with them.
  */
+import { eventPlot, withPlot, type Plot } from '../../sim/check/core/plot.ts';
 import { UNKNOWN_VALUE } from '../../models/base/component-request.ts';
 import { clientOfRequest, requestIdOf } from '../../sim/history/request-ids.ts';
 import {
@@ -14,6 +15,7 @@ import {
   type Check,
   type Micros,
   type NodeRef,
+  type Operation,
   type OptionFields,
   type RunView,
   type Verdict,
@@ -32,6 +34,7 @@ import {
   type RequestRoute,
 } from './read-histories.ts';
 import { receivedCalls, requestOf, sentCalls } from '../observation/received-calls.ts';
+import { Versions } from '../observation/versions.ts';
 import { sessionVerdict, type SessionRule } from './session-reads.ts';
 
 /** A component that serves reads. */
@@ -170,12 +173,25 @@ function markStored(writes: ReadonlyMap<string, ClientAccess>, traffic: Readonly
 
 type Limit = Required<Pick<FreshReadsOptions, 'name' | 'staleness' | 'session'>>;
 
+function staleReads(operations: readonly Operation[], staleness: Micros): Plot {
+  const completed = operations.filter(({ outcome }) => outcome === 'ok');
+  const versions = new Versions();
+  for (const operation of completed) if (operation.f === 'write') versions.add(operation);
+  const stale = completed.filter((operation) => operation.f === 'read' && versions.ageOf(operation) > staleness);
+  const title = staleness > 0 ? `Reads stale by over ${durationText(staleness)}` : 'Stale reads';
+  return eventPlot(
+    title,
+    stale.map(({ completedAt }) => completedAt),
+  );
+}
+
 function registerVerdict({ name, staleness }: Limit, accesses: readonly Access[], view: RunView): Verdict {
   const known = view.operations.length;
   const operations = asOperations(accesses, known, staleness);
-  const verdict = linearizable(register(), { name })
+  const checked = linearizable(register(), { name })
     .begin(withOperations(view, () => operations))
     .finish();
+  const verdict = withPlot(checked, view, () => staleReads(operations, staleness));
   if (verdict.status === 'held' && staleness > 0)
     return { ...verdict, message: `no read is more than ${durationText(staleness)} out of date` };
   if (verdict.witness === undefined) return verdict;
@@ -223,7 +239,13 @@ function storeVerdict(
   } else {
     const seen = awaited.map((read) => ({ ...(waiting.get(requestIdOf(read.id)) as Access), value: read.value }));
     verdicts.push(
-      sessionVerdict(name, session, [...served, ...seen], writesSeenByClients(store, traffic.writes, writes, served)),
+      sessionVerdict(
+        name,
+        session,
+        [...served, ...seen],
+        writesSeenByClients(store, traffic.writes, writes, served),
+        view,
+      ),
     );
   }
   if (ambiguous > 0)

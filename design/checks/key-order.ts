@@ -1,8 +1,9 @@
 /** Checks that the messages of each key are processed in order. */
+import { eventPlot, withPlot } from '../../sim/check/core/plot.ts';
 import type { CheckOutcome } from '../../models/base/end-check.ts';
 import { groupBy } from '../../sim/base/collections.ts';
-import { checkMessageOrder } from '../../sim/check/invariants/overtaken-message.ts';
-import type { Check, NodeRef, Operation } from '../../sim/index.ts';
+import { checkMessageOrder, type Publication } from '../../sim/check/invariants/overtaken-message.ts';
+import type { Check, Micros, NodeRef, Operation, RunView } from '../../sim/index.ts';
 import {
   idempotencyKeyOf,
   originOf,
@@ -24,13 +25,16 @@ export interface KeyOrderOptions {
 const keyOf = (call: ReceivedCall): string | undefined =>
   (requestOf(call) ?? (call.payload as { readonly body?: { readonly key?: string } }).body)?.key;
 
-function outcomeOf(calls: readonly ReceivedCall[], jobs: readonly Operation[]): CheckOutcome {
+function outcomeOf(calls: readonly ReceivedCall[], jobs: readonly Operation[], view: RunView): CheckOutcome {
   const attempts = groupBy(calls, idempotencyKeyOf);
-  const outcome = checkMessageOrder(jobs, (job) => {
+  const attemptsOf = (job: Operation): readonly Publication[] => {
     const id = originOf(String(job.input), attempts);
     const own = attempts.get(id) ?? [];
     return own.map((call) => ({ id, group: keyOf(call), sent: call.sentAt, acknowledged: call.acknowledgedAt }));
-  });
+  };
+  const times: Micros[] = [];
+  const order = checkMessageOrder(jobs, attemptsOf, (job) => times.push(job.completedAt));
+  const outcome = withPlot(order, view, () => eventPlot('Messages out of order', times));
   // Stored findings identify the violation by its kind.
   return outcome.witness ? { ...outcome, witness: { ...outcome.witness, facts: { kind: 'overtaken' } } } : outcome;
 }
@@ -43,6 +47,8 @@ export const keyOrder = ({ name, source, jobs }: KeyOrderOptions): Check => ({
   begin(view) {
     const calls = receivedCalls(view, [source]);
     const isJob = ({ f, key }: Operation): boolean => f === 'process' && key === jobs;
-    return { finish: () => ({ check: name, kind: 'history', ...outcomeOf(calls, view.operations.filter(isJob)) }) };
+    return {
+      finish: () => ({ check: name, kind: 'history', ...outcomeOf(calls, view.operations.filter(isJob), view) }),
+    };
   },
 });

@@ -3,6 +3,7 @@
  * a write whose request has read its key. It must not replace a write that it has not seen. That is certain if another
  * update has replaced the value that it read, or if another write lies between that value's write and its own.
  */
+import { eventPlot, withPlot } from '../../sim/check/core/plot.ts';
 import { UNKNOWN_VALUE } from '../../models/base/component-request.ts';
 import { held, violated, type CheckOutcome } from '../../models/base/end-check.ts';
 import { partitionPoint } from '../../sim/base/binary-search.ts';
@@ -152,8 +153,13 @@ function outcomeOf(attempts: readonly Attempt[], { appliesRetries }: ReadSource,
   const updates = keys.flatMap((key) => key.updates.map((update) => ({ update, missed: key.missedBy(update) })));
   const lost = updates.filter(({ missed }) => missed !== undefined).sort((a, b) => a.update.sentAt - b.update.sentAt);
   const [first] = lost;
-  if (first?.missed !== undefined)
-    return violationOf(first.update, first.missed, `${lost.length} of ${updates.length} updates missed a write`, view);
+  if (first?.missed !== undefined) {
+    const summary = `${lost.length} of ${updates.length} updates missed a write`;
+    const times = lost.map(({ update }) => update.sentAt);
+    return withPlot(violationOf(first.update, first.missed, summary, view), view, () =>
+      eventPlot('Lost updates', times),
+    );
+  }
   if (attempts.every(({ previous }) => previous === undefined))
     return {
       ...unevaluated('no request read a key and then wrote it; send writes, and set `update` on the call to the store'),

@@ -1,4 +1,5 @@
 /** Checks that a replicated store has no split brain. */
+import { withPlot, type Plot, type Sample } from '../../sim/check/core/plot.ts';
 import { held, violated, type CheckOutcome } from '../../models/base/end-check.ts';
 import { valueAt } from '../../sim/base/collections.ts';
 import { instantText, type Check, type Micros, type NodeRef } from '../../sim/index.ts';
@@ -33,6 +34,8 @@ export const onePrimary = ({ name, groups, store }: OnePrimaryOptions): Check =>
     // Both are by node and term.
     const primaries = new Set<string>();
     const takeovers = new Map<string, Takeover>();
+    const samples: Sample[] = [];
+    const plot = (): Plot => ({ title: 'Primaries', kind: 'levels', samples });
     let violation: CheckOutcome | undefined;
     const primaryAt = (id: string): ReturnType<typeof logReplicaOf> | undefined => {
       const state = view.state(id);
@@ -41,6 +44,10 @@ export const onePrimary = ({ name, groups, store }: OnePrimaryOptions): Check =>
     };
     return {
       handled({ id }) {
+        if (view.wantsPlots === true) {
+          const leaders = (peers.get(id) ?? []).filter((peer) => primaryAt(peer.id) !== undefined);
+          samples.push({ at: view.now, value: leaders.length, limit: 1 });
+        }
         const own = peers.has(id) ? primaryAt(id) : undefined;
         if (own === undefined || violation !== undefined) return;
         const tenure = `${id} ${own.term}`;
@@ -64,7 +71,11 @@ export const onePrimary = ({ name, groups, store }: OnePrimaryOptions): Check =>
       finish: () =>
         primaries.size === 0
           ? notEvaluated(name, 'no node became the primary')
-          : { check: name, kind: 'always', ...(violation ?? held(`one at a time, of ${primaries.size} in all`)) },
+          : {
+              check: name,
+              kind: 'always',
+              ...withPlot(violation ?? held(`one at a time, of ${primaries.size} in all`), view, plot),
+            },
     };
   },
 });

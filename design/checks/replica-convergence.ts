@@ -1,4 +1,5 @@
 /** Checks that replicas converge under load, by comparing them at intervals. */
+import { withPlot, type Plot } from '../../sim/check/core/plot.ts';
 import { held, violated, type CheckOutcome } from '../../models/base/end-check.ts';
 import type { DynamoOptions } from '../../models/dynamo/dynamo-settings.ts';
 import { undecided, unevaluated } from '../../sim/base/undecided.ts';
@@ -124,6 +125,14 @@ function problemOf(shard: Divergences, faults: ReplicaFaults, within: Micros, en
   return { ...undecided(early ? early.reason : 'run-too-short', message), unjudged: true };
 }
 
+const plotOf = (shards: readonly Divergences[], limit: Micros, end: Micros): Plot => ({
+  title: 'Age of replica differences',
+  kind: 'waits',
+  samples: shards
+    .flatMap((shard) => [...shard.long, ...shard.stillOpen(end)])
+    .map(({ from, until }) => ({ at: until, value: until - from, limit })),
+});
+
 function outcomeOf(
   shards: readonly Divergences[],
   within: Micros,
@@ -191,7 +200,9 @@ const checkOf = ({ name, groups, store }: ReplicaConvergenceOptions, within: Mic
       },
       finish() {
         sample();
-        const outcome = outcomeOf(shards, within, leadsSince, view);
+        const outcome = withPlot(outcomeOf(shards, within, leadsSince, view), view, () =>
+          plotOf(shards, within, view.end),
+        );
         return outcome.status === 'held' && interval > within
           ? notEvaluated(name, `in a run this long, the limit must be at least ${durationText(Math.ceil(interval))}`)
           : { check: name, kind: 'eventually', ...outcome };

@@ -1,7 +1,8 @@
 /** Checks a session guarantee for the clients of a YAML design, whose stores order writes in real time. */
+import { eventPlot, withPlot, type Plot } from '../../sim/check/core/plot.ts';
 import { held, violated } from '../../models/base/end-check.ts';
 import { checkSessionReads } from '../../sim/check/consistency/older-reads.ts';
-import { clientNodeOf, instantText, type NodeRef, type Verdict } from '../../sim/index.ts';
+import { clientNodeOf, instantText, type Micros, type NodeRef, type RunView, type Verdict } from '../../sim/index.ts';
 import { notEvaluated } from './component-verdicts.ts';
 import type { Access } from './read-histories.ts';
 
@@ -16,6 +17,7 @@ export function sessionVerdict(
   { guarantee, closedLoops }: SessionRule,
   reads: readonly Access[],
   writes: readonly Access[],
+  view: RunView,
 ): Verdict {
   const sessionOf = ({ op }: Access): string => {
     if (op === undefined) return '';
@@ -36,10 +38,15 @@ export function sessionVerdict(
     const earlier = older.newer.access;
     const sentence = `${read.caller} read ${read.key}=${String(read.value)} at ${instantText(read.from)}, although its session had ${earlier.f === 'read' ? 'read' : 'written'} the newer value ${String(earlier.value)} by ${instantText(earlier.to)}`;
     const operations = [earlier, read].flatMap(({ op }) => op?.id ?? []);
+    const plot = (): Plot => {
+      const times: Micros[] = [];
+      checkSessionReads(accesses, guarantee, 'real time', ({ completed }) => times.push(completed));
+      return eventPlot('Stale reads in a session', times);
+    };
     return {
       check: name,
       kind: 'history',
-      ...violated(sentence, { at: read.to, operations, facts: { kind: 'older value' } }),
+      ...withPlot(violated(sentence, { at: read.to, operations, facts: { kind: 'older value' } }), view, plot),
     };
   }
   const event = guarantee === 'monotonic reads' ? 'read' : 'written';

@@ -180,7 +180,9 @@ function checkSession<A extends SessionAccess>(
   ended: readonly A[],
   known: KnownValues<A>,
   guarantee: ReadGuarantee,
+  onOlder: ((read: A) => void) | undefined,
 ): SessionReads<A> {
+  let first: OlderRead<A> | undefined;
   const isMonotonic = guarantee === 'monotonic reads';
   let checked = 0;
   let count = 0;
@@ -193,15 +195,20 @@ function checkSession<A extends SessionAccess>(
     if (known.newest !== undefined) checked++;
     const older =
       known.findNewer(access, access.read) ?? (isMonotonic ? known.findReplacement(access, access.read) : undefined);
-    if (older !== undefined) return { checked, older };
+    if (older === undefined) continue;
+    first ??= older;
+    if (onOlder === undefined) break;
+    onOlder(access);
   }
-  return { checked, older: undefined };
+  return { checked, older: first };
 }
 
+/** With `onOlder`, the check continues after a session's first violation, and passes each violating read to it. */
 export function checkSessionReads<A extends SessionAccess>(
   accesses: readonly A[],
   guarantee: ReadGuarantee,
   order: WriteOrder,
+  onOlder?: (read: A) => void,
 ): SessionReads<A> {
   const sorted = accesses.toSorted((a, b) => a.invoked - b.invoked);
   let checked = 0;
@@ -209,7 +216,7 @@ export function checkSessionReads<A extends SessionAccess>(
   for (const sameKey of groupBy(sorted, ({ key }) => key).values()) {
     const key = new KeyAccesses(sameKey);
     for (const ended of key.sessions.values()) {
-      const found = checkSession(ended, new KnownValues(key, order), guarantee);
+      const found = checkSession(ended, new KnownValues(key, order), guarantee, onOlder);
       checked += found.checked;
       if (found.older && found.older.read.invoked < (older?.read.invoked ?? Infinity)) older = found.older;
     }

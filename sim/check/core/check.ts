@@ -75,6 +75,11 @@ export interface RunView {
    * @internal
    */
   readonly steadyState?: Forecasts | undefined;
+  /**
+   * Asks the checks that begin afterwards for a `plot` in their verdicts, which takes memory for each event.
+   * @internal
+   */
+  wantsPlots?: boolean;
   /** Returns the node metrics and unsent requests as the result has them. Call it only when the run has ended. */
   measurements?(): RunMeasurements;
   /** Passes the events of every call to a node to `observer`, except those of control messages such as health checks. */

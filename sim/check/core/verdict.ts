@@ -3,6 +3,7 @@ import type { UndecidedCode } from '../../base/undecided.ts';
 import type { Warning } from '../../base/warning.ts';
 import type { ViolationIdentity } from '../../base/violation-identity.ts';
 import type { Loss } from './loss.ts';
+import type { Plot } from './plot.ts';
 
 /**
  * The outcome of a check. `held`: it was evaluated and found no violation in this run. `violated`: it found a violation
@@ -128,6 +129,11 @@ export interface Verdict {
   readonly scopes?: readonly (Verdict & { readonly scope: string })[];
   /** The number of steps that the checker's search took, if it searched. */
   readonly steps?: number;
+  /**
+   * Present only if the view has `wantsPlots`.
+   * @internal
+   */
+  readonly plot?: Plot;
 }
 
 /** Repeats the run with these parameters changed and without the audits that only report. Returns its verdicts, or none if it aborts or is not allowed. */

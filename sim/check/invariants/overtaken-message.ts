@@ -39,11 +39,16 @@ function overtaken(earlier: Processed, later: Processed): Outcome {
   return { status: 'violated', message: sentence, witness };
 }
 
-/** `attemptsOf` returns the attempts to publish the message of a job, in the order in which they were sent. */
+/**
+ * `attemptsOf` returns the attempts to publish the message of a job, in the order in which they were sent. The outcome
+ * describes the first overtaken message, and `onOvertaken` receives the job of each.
+ */
 export function checkMessageOrder(
   jobs: readonly Operation[],
   attemptsOf: (job: Operation) => readonly Publication[],
+  onOvertaken?: (job: Operation) => void,
 ): Outcome {
+  let violation: Outcome | undefined;
   /** By group, the processed message that was sent last. */
   const latest = new Map<string, Processed>();
   const done = new Set<string>();
@@ -54,10 +59,14 @@ export function checkMessageOrder(
     done.add(first.id);
     const later = latest.get(first.group);
     const publication = later && attempts.find(({ acknowledged }) => acknowledged < later.publication.sent);
-    if (later !== undefined && publication !== undefined) return overtaken({ publication, job }, later);
+    if (later !== undefined && publication !== undefined) {
+      violation ??= overtaken({ publication, job }, later);
+      onOvertaken?.(job);
+    }
     if (later === undefined || later.publication.sent < first.sent)
       latest.set(first.group, { publication: first, job });
   }
+  if (violation !== undefined) return violation;
   if (done.size === 0) return unevaluated('no message was published and processed');
   if (done.size === latest.size) return unevaluated('no two processed messages had the same ordering key');
   return { status: 'held', message: `${done.size} messages in ${plural(latest.size, 'ordering group')}` };
