@@ -17,6 +17,7 @@ import { callsTo } from '../ledger/entry.ts';
 import type { Item } from '../ledger/items.ts';
 import type { Reading, RequestLedger } from '../ledger/request-ledger.ts';
 import { notEvaluated, withoutWrites } from './component-verdicts.ts';
+import { ledgerPlot } from './ledger-plot.ts';
 
 /** The options of `ledgerCheck`. */
 export interface LedgerCheckOptions {
@@ -76,7 +77,8 @@ export function ledgerCheck(options: LedgerCheckOptions): Check {
           if (witness === undefined) return verdictWithoutLoss(name, account, balance);
           // Reports show the operations of a witness.
           reading.needHistory();
-          return { check: name, kind: 'history', status: 'violated', message: witness.sentence, witness };
+          const plot = view.wantsPlots === true && { plot: ledgerPlot(account, balance, witness) };
+          return { check: name, kind: 'history', status: 'violated', message: witness.sentence, witness, ...plot };
         },
       };
     },

@@ -103,14 +103,41 @@ export interface Counterpart {
 
 const VARIANT_TONES = ['purple', 'teal', 'pink'] as const;
 
+/** Styles a series of the variant with this index. */
+export const variantLine = (
+  { name, values }: NamedSeries,
+  { title, bins }: Omit<Counterpart, 'subject'>,
+  index: number,
+): Line => ({
+  name: `${name} (${title})`,
+  values,
+  bins,
+  tone: VARIANT_TONES[index % VARIANT_TONES.length] as Line['tone'],
+  shape: index < VARIANT_TONES.length ? 'solid' : 'dotted',
+});
+
+/** Refers to a chart of a component or a client group. Without a subject, it is a chart of the clients that are shown. */
+export interface ChartReference {
+  readonly title: string;
+  readonly subject: string | undefined;
+}
+
+/** The chart that comes before those of the clients. */
+export type FirstChart = Panel | ChartReference;
+
+/** Moves a panel to the front or adds it there. An added one takes the space of an error chart without errors. */
+export function withFirst(panels: readonly Panel[], first: Panel | undefined): readonly Panel[] {
+  if (first === undefined) return panels;
+  const rest = panels.filter((panel) => panel !== first);
+  return [first, ...rest.filter(({ unit, lines }) => panels.includes(first) || unit !== 'share' || highest(lines) > 0)];
+}
+
 /** Adds to a panel its first line as each of the other variants has it. */
 export function overlaid(panel: Panel, others: readonly Counterpart[]): Panel {
   const added = others.flatMap(({ title, bins, subject }, i): Line[] => {
     const same = panelsOf(subject).find((one) => one.title === panel.title);
     const line = same?.lines.find(({ name }) => name === panel.lines[0]?.name);
-    const tone = VARIANT_TONES[i % VARIANT_TONES.length] as Line['tone'];
-    const shape = i < VARIANT_TONES.length ? 'solid' : 'dotted';
-    return line === undefined ? [] : [{ name: `${line.name} (${title})`, values: line.values, bins, tone, shape }];
+    return line === undefined ? [] : [variantLine(line, { title, bins }, i)];
   });
   if (added.length === 0) return panel;
   const { unit, axis, slos } = panel;

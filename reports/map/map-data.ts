@@ -3,7 +3,7 @@
  * from a run whose traffic was counted.
  */
 import { consumersOf, withDeliveries, type BinnedSeries } from './consumers.ts';
-import { type Bins, countsIn, type Series } from '../base/time-bins.ts';
+import { type Bins, countsIn, ratios, totalsPerBin, type Series } from '../base/time-bins.ts';
 import { smoothedAt } from './smoothing.ts';
 import { clientNodeOf } from '../../sim/history/client-groups.ts';
 import { isTransient } from '../../sim/base/instantaneous-faults.ts';
@@ -12,11 +12,12 @@ import { latencyStart } from '../../sim/metrics/latency-start.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import type { Traffic } from '../../sim/world/traffic.ts';
 import { faultKind } from '../../explain/facts/fault-window.ts';
+import { headline } from '../../explain/facts/headline.ts';
 import { bandNodes } from '../views/lanes.ts';
 import { idleOptionalNodes } from '../../explain/facts/maelstrom-run.ts';
 import { componentsWith } from '../base/components.ts';
 import { linksOf, type MapLink, withRequests } from './links.ts';
-import { type MapNode, nodesOf, unusedNodes } from './map-nodes.ts';
+import { type MapNode, metricsOf, nodesOf, unusedNodes } from './map-nodes.ts';
 import { boxesOf, type ComponentNodes } from './boxes.ts';
 
 export interface ChartedRequests {
@@ -46,6 +47,8 @@ export interface MapPart {
   readonly consumes?: string;
   /** For the consumer of a log, a stream or an outbox, the mean number of messages that it has not taken in each bin. */
   readonly lag?: BinnedSeries;
+  /** For a cache, the share of its lookups that were hits. */
+  readonly hitRate?: BinnedSeries;
   /** The regions of its nodes, if the system has more than one. */
   readonly regions?: readonly string[];
   /** For a box that stands for a tier or a region, the components in it. */
@@ -114,14 +117,16 @@ export function buildMap(result: RunResult, traffic: Traffic, components?: reado
       .filter((fault) => fault.nodes.length === 0 || fault.nodes.some((id) => !unused.has(id)))
       .map((fault) => withoutHidden(fault, shown)),
   };
-  return { ...map, opening: openingOf(map, earliestOpening(map.faults, result)) };
+  return { ...map, opening: openingOf(map, earliestOpening(map.faults, result), headline(result).at) };
 }
 
 /** Operations are counted at their start, so those that the first fault interrupts seem to fail before it. */
 function earliestOpening(faults: readonly MapFault[], { operations }: RunResult): Micros {
-  if (faults.length === 0) return 0;
+  // Nodes call their peers before those have booted, which affects no client.
+  const start = operations[0]?.invokedAt ?? 0;
+  if (faults.length === 0) return start;
   const first = Math.min(...faults.map(({ at }) => at));
-  return operations.some(({ outcome, completedAt }) => outcome !== 'ok' && completedAt < first) ? 0 : first;
+  return operations.some(({ outcome, completedAt }) => outcome !== 'ok' && completedAt < first) ? start : first;
 }
 
 /** A fault that affects only internal nodes keeps them, so that it can still be described. */
@@ -180,7 +185,18 @@ function partOf(
   const own = new Set(ids);
   const regions = [...new Set(result.nodes.filter(({ id }) => own.has(id)).map(({ region }) => region))];
   const placed = result.nodes.some(({ region }) => region !== result.nodes[0]?.region) ? { regions } : {};
-  return { name, role: type, count: ids.length, nodes: nodesOf(ids, result, bins), ...clients, ...placed };
+  const cache = type === 'cache' || type === 'cdn' ? hitRateOf(ids, result, bins) : {};
+  return { name, role: type, count: ids.length, nodes: nodesOf(ids, result, bins), ...clients, ...placed, ...cache };
+}
+
+function hitRateOf(ids: readonly string[], result: RunResult, bins: Bins): Pick<MapPart, 'hitRate'> {
+  const counted = (...names: readonly string[]): readonly number[] => {
+    const series = ids.flatMap((id) => names.flatMap((name) => metricsOf(result).counter(id, name)?.series ?? []));
+    const counts = totalsPerBin({ ...bins, end: bins.count * bins.width }, series);
+    return counts.map((_, bin) => smoothedAt(bins, counts, (bin + 0.5) * bins.width));
+  };
+  const values = ratios(counted('hits'), counted('hits', 'misses'));
+  return values.every((value) => value === null) ? {} : { hitRate: { bins, values } };
 }
 
 const WORDS: Readonly<Record<string, string>> = {
@@ -224,9 +240,13 @@ const faultsOf = (result: RunResult): readonly MapFault[] =>
 
 /**
  * Returns the time at which the most client operations fail, otherwise the time at which the most calls fail or
- * messages are lost. If few fail, returns the middle of the first fault, or of the run.
+ * messages are lost. If few fail, returns the middle of the first fault, the time of the violation, or the middle of the run.
  */
-function openingOf({ bins, parts, links, faults, end }: Omit<MapData, 'opening'>, from: Micros): Micros {
+function openingOf(
+  { bins, parts, links, faults, end }: Omit<MapData, 'opening'>,
+  from: Micros,
+  violatedAt = end,
+): Micros {
   const middles = Array.from({ length: bins.count }, (_, i) => Math.min(end, (i + 0.5) * bins.width)).filter(
     (at) => at >= from,
   );
@@ -241,5 +261,7 @@ function openingOf({ bins, parts, links, faults, end }: Omit<MapData, 'opening'>
     if (wrong(worst) > total(asked, worst) * 0.2) return Math.round(worst);
   }
   const [first] = faults;
-  return Math.round(first === undefined ? end / 2 : (first.at + Math.min(end, first.until)) / 2);
+  return Math.round(
+    first === undefined ? (violatedAt < end ? violatedAt : end / 2) : (first.at + Math.min(end, first.until)) / 2,
+  );
 }

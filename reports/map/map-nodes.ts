@@ -5,6 +5,11 @@ import type { Micros } from '../../sim/base/time.ts';
 import type { MetricsJson } from '../../sim/metrics/metrics.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import { isQueue } from '../../explain/facts/queue-gauge.ts';
+import { memoize } from '../../explain/base/memoize.ts';
+import { componentsByNode } from '../base/components.ts';
+import { identify, limitedResources, qualifiedName, shareOf } from '../summary/limited-resources.ts';
+import { NodeMetrics } from '../summary/node-metrics.ts';
+import { QUEUE_LIMIT, RATE_LIMIT } from '../summary/rejections.ts';
 import { ejectionsOf, type Stretch } from './ejections.ts';
 
 export interface MapNode {
@@ -15,6 +20,8 @@ export interface MapNode {
   readonly phases?: readonly (readonly [at: Micros, phase: string])[];
   /** The CPU utilisation in each bin, from 0 to 1. */
   readonly busy?: readonly number[];
+  /** The utilisation of the limited resources that are ever notable, such as threads or a connection pool. The CPU is first. */
+  readonly resources?: readonly { readonly name: string; readonly used: readonly number[] }[];
   /** The queue length in each bin. */
   readonly queue?: readonly number[];
   /** The periods during which a load balancer had ejected the node. */
@@ -61,8 +68,10 @@ function nodeOf(node: ResultNode, result: RunResult, bins: Bins): MapNode {
   const place = placeOf(node, result.nodes);
   const phases = phasesOf(node, result);
   const ejected = ejectionsOf(result).get(id);
+  const resources = resourcesOf(id, result, bins);
   return {
     id,
+    ...(resources.length === 0 ? {} : { resources }),
     ...(place === undefined ? {} : { place }),
     ...(phases.length === 0 ? {} : { phases }),
     ...(busy === undefined ? {} : { busy: levelOf(busy, bins, busy.capacity) }),
@@ -70,6 +79,26 @@ function nodeOf(node: ResultNode, result: RunResult, bins: Bins): MapNode {
     ...(ejected === undefined ? {} : { ejected }),
     ...(running === undefined ? {} : { running: levelOf(running, bins) }),
   };
+}
+
+/** The map omits a resource whose utilisation stays below this. */
+const NOTABLE = 0.5;
+
+export const metricsOf = memoize(({ metrics }: RunResult): NodeMetrics => new NodeMetrics(metrics));
+
+/** Rate limits and queue limits show as rejected calls. A single unit that has no queue is in use, not exhausted. */
+function resourcesOf(id: string, result: RunResult, bins: Bins): NonNullable<MapNode['resources']> {
+  const metrics = metricsOf(result);
+  const componentOf = (node: string): string | undefined => componentsByNode(result).get(node)?.name;
+  return limitedResources(id, metrics)
+    .filter(({ name }) => name !== RATE_LIMIT && name !== QUEUE_LIMIT)
+    .filter(({ name, capacity }) => capacity > 1 || (metrics.gauge(id, `${name}.queue`)?.max ?? 0) > 0)
+    .sort((a, b) => Number(b.name === 'cpu') - Number(a.name === 'cpu'))
+    .map((resource) => ({
+      name: resource.name === 'cpu' ? 'CPU' : qualifiedName(identify(resource.name, componentOf)),
+      used: levelOf(shareOf(resource), bins),
+    }))
+    .filter(({ used }) => used.some((share) => share >= NOTABLE));
 }
 
 const levelOf = ({ series }: MetricsJson['gauges'][number], bins: Bins, full = 1): readonly number[] =>

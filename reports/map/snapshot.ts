@@ -17,7 +17,7 @@ export type Tone = 'bad' | 'warn' | 'lead' | 'calm';
 export interface NodeSnapshot {
   readonly text: string;
   readonly tone: Tone;
-  /** The CPU utilisation from 0 to 1, or undefined if it is not measured. */
+  /** The utilisation of the busiest resource from 0 to 1, or undefined if it is not measured. */
   readonly busy?: number;
 }
 
@@ -76,22 +76,51 @@ export function downNodesAt(map: MapData, at: Micros): Readonly<Record<'down' | 
   return { down: ids(false), starting: ids(true) };
 }
 
+/** A resource is exhausted from this utilisation. */
+const EXHAUSTED = 0.95;
+
+/** Returns the name of the resource that a node has exhausted, if any. */
+export function exhaustedAt({ bins }: MapData, node: MapNode, at: Micros): string | undefined {
+  if (phaseRank(phaseAt(node, at)) === 'down') return undefined;
+  return node.resources?.find(({ used }) => smoothedAt(bins, used, at) >= EXHAUSTED)?.name;
+}
+
+/** Returns the utilisation of the CPU, or that of another resource that is busier. */
+function usageAt({ bins }: MapData, { busy, resources = [] }: MapNode, at: Micros): Omit<NodeSnapshot, 'tone'> {
+  const levelOf = (used: readonly number[]): number => Math.min(1, smoothedAt(bins, used, at));
+  const cpu = levelOf(busy ?? []);
+  const [top] = resources.map(({ name, used }) => ({ name, level: levelOf(used) })).sort((a, b) => b.level - a.level);
+  if (top !== undefined && top.level > cpu)
+    return { text: `${top.name} ${roundedPercent(top.level)}`, busy: top.level };
+  return busy === undefined ? { text: '' } : { text: `${roundedPercent(cpu)} busy`, busy: cpu };
+}
+
+/** Returns labels such as `threads full` and `12 queued`. */
+function overloadAt(map: MapData, nodes: readonly MapNode[], at: Micros): readonly string[] {
+  const [resource] = nodes.flatMap((node) => exhaustedAt(map, node, at) ?? []);
+  const waiting = Math.round(nodes.reduce((sum, node) => sum + smoothedAt(map.bins, node.queue ?? [], at), 0));
+  return [
+    ...(resource === undefined ? [] : [`${resource} full`]),
+    ...(waiting >= LONG * Math.max(1, nodes.length) ? [`${grouped(waiting)} queued`] : []),
+  ];
+}
+
 export function nodeAt(map: MapData, node: MapNode, at: Micros): NodeSnapshot {
   if (!isRunning(map, node, at)) return { text: '', tone: 'calm' };
   const phase = phaseAt(node, at);
   const rank = phaseRank(phase);
-  const busy = node.busy === undefined ? undefined : Math.min(1, smoothedAt(map.bins, node.busy, at));
-  const level = busy === undefined ? {} : { busy };
+  const { text: usage, ...level } = usageAt(map, node, at);
   if (rank === 'down') return { text: phase, tone: 'bad', ...level };
   const said = phase === '' ? [] : [phase];
   const words = faultsOn(map, node, at);
-  if (words.length > 0) return { text: [...said, ...words].join(', '), tone: 'bad', ...level };
+  const overload = overloadAt(map, [node], at);
+  const full = exhaustedAt(map, node, at) === undefined ? [] : overload.slice(0, 1);
+  if (words.length > 0) return { text: [...said, ...words, ...full].join(', '), tone: 'bad', ...level };
   if (node.ejected?.some(([from, until]) => from <= at && at < until) === true)
-    return { text: [...said, 'ejected'].join(', '), tone: 'warn', ...level };
-  const waiting = Math.round(smoothedAt(map.bins, node.queue ?? [], at));
-  if (waiting >= LONG) return { text: [...said, `${grouped(waiting)} queued`].join(', '), tone: 'warn', ...level };
+    return { text: [...said, 'ejected', ...full].join(', '), tone: 'warn', ...level };
+  if (overload.length > 0) return { text: [...said, ...overload].join(', '), tone: 'warn', ...level };
   // The utilisation bar shows this too.
-  if (busy !== undefined && phase === '') said.push(`${roundedPercent(busy)} busy`);
+  if (phase === '') said.push(usage);
   return { text: said.join(', '), tone: rank === 'leading' ? 'lead' : rank === 'changing' ? 'warn' : 'calm', ...level };
 }
 
@@ -108,8 +137,8 @@ const faultsOn = (map: MapData, { id }: MapNode, at: Micros): readonly string[] 
 ];
 
 /** Returns true if the map ever has anything to show for the node. Other nodes get no space. */
-export const hasDetails = (map: MapData, { id, phases, busy, queue, ejected }: MapNode): boolean =>
-  (phases ?? busy ?? queue ?? ejected) !== undefined ||
+export const hasDetails = (map: MapData, { id, phases, busy, resources, queue, ejected }: MapNode): boolean =>
+  (phases ?? busy ?? resources ?? queue ?? ejected) !== undefined ||
   map.faults.some((fault) => !isForAll(fault, map) && fault.nodes.includes(id));
 
 export interface ComponentSnapshot {
@@ -158,8 +187,31 @@ export function lagAt({ lag }: MapPart, at: Micros): number {
   return behind < LAGGING ? 0 : behind;
 }
 
+/** Returns the share of the calls to a component that fail. */
+function errorRateAt(map: MapData, part: MapPart, at: Micros): number {
+  const incoming = map.links.filter(({ to }) => map.parts[to] === part).map((link) => linkAt(map, link, at));
+  const failed = incoming.reduce((sum, { rate, share }) => sum + rate * share, 0);
+  return failed === 0 ? 0 : failed / incoming.reduce((sum, { rate }) => sum + rate, 0);
+}
+
+/** A cache counts only the lookups that reach it, so its hit rate says little while calls fail or instances are faulty. */
+function cacheAt(map: MapData, part: MapPart, at: Micros): ComponentSnapshot | undefined {
+  if (part.hitRate === undefined) return undefined;
+  const rate = part.hitRate.values[binAt(part.hitRate.bins, at)] ?? undefined;
+  const faulty = part.nodes.filter((node) => nodeAt(map, node, at).tone === 'bad').length;
+  const isDown = part.nodes.every((node) => phaseRank(phaseAt(node, at)) === 'down');
+  if (isDown || (rate === undefined && faulty > 0)) return { text: 'no hits', tone: 'bad' };
+  const errors = errorRateAt(map, part, at);
+  if (errors >= FAILING) return { text: `${roundedPercent(errors)} fail`, tone: 'warn' };
+  if (rate === undefined) return { text: 'no lookups', tone: 'calm' };
+  const text = `${roundedPercent(rate)} hits`;
+  return faulty > 0 ? { text: `${text}, ${faulty} faulty`, tone: 'warn' } : { text, tone: 'calm' };
+}
+
 export function partAt(map: MapData, part: MapPart, at: Micros): ComponentSnapshot {
   const { name, role, asked, good } = part;
+  const cache = cacheAt(map, part, at);
+  if (cache !== undefined) return cache;
   const lag = lagAt(part, at);
   if (lag > 0) return { text: `${grouped(lag)} messages behind`, tone: 'warn' };
   const count = instancesAt(map, part, at);
@@ -180,12 +232,31 @@ export function partAt(map: MapData, part: MapPart, at: Micros): ComponentSnapsh
 
 /** The error rate from which a compact box reports errors. */
 const FAILING = 0.05;
+/** A compact box has no space for the leaders of more shards. */
+const MOST_LEADERS = 3;
 const SEVERITY: readonly Tone[] = ['bad', 'warn', 'lead', 'calm'];
 
-/** Summarises a component in one line, for a compact box: its faults, or else its queue, its errors or its utilisation. */
+/** Summarises a component in one line, for a compact box. Its leaders follow its problem, unless there are several. */
 export function healthAt(map: MapData, part: MapPart, at: Micros): NodeSnapshot {
   if (part.members !== undefined) return groupHealthAt(map.ungrouped ?? map, part.members, at);
   const nodes = part.nodes.filter((node) => isRunning(map, node, at));
+  const leaders = nodes.filter((node) => phaseRank(phaseAt(node, at)) === 'leading');
+  const [first] = leaders;
+  if (first === undefined || leaders.length > MOST_LEADERS || part.count === 1)
+    return conditionAt(map, part, nodes, at);
+  const condition = conditionAt(
+    map,
+    part,
+    nodes.map((node) => (leaders.includes(node) ? { ...node, phases: [] } : node)),
+    at,
+  );
+  const label = `${phaseAt(first, at)} ${leaders.map(({ id }) => id.replace(`${part.name}.`, '#')).join(', ')}`;
+  if (condition.tone === 'calm') return { ...condition, text: label, tone: 'lead' };
+  return { ...condition, text: leaders.length > 1 ? `${label}; ${condition.text}` : `${condition.text}; ${label}` };
+}
+
+/** Describes the faults of a component, or else its overload, its errors, its hit rate or its utilisation. */
+function conditionAt(map: MapData, part: MapPart, nodes: readonly MapNode[], at: Micros): NodeSnapshot {
   const now = nodes.map((node) => nodeAt(map, node, at));
   const levels = now.flatMap(({ busy }) => busy ?? []);
   const level = levels.length === 0 ? {} : { busy: levels.reduce((a, b) => a + b, 0) / levels.length };
@@ -195,17 +266,14 @@ export function healthAt(map: MapData, part: MapPart, at: Micros): NodeSnapshot 
   const affected = now.filter(({ tone }) => tone === 'bad');
   if (affected.length > 0) return { text: some(affected), tone: 'bad', ...level };
   if (part.asked !== undefined || lagAt(part, at) > 0) return partAt(map, part, at);
-  const waiting = Math.round(nodes.reduce((sum, node) => sum + smoothedAt(map.bins, node.queue ?? [], at), 0));
-  if (waiting >= LONG * Math.max(1, nodes.length))
-    return { text: `${grouped(waiting)} queued`, tone: 'warn', ...level };
-  const incoming = map.links.filter(({ to }) => map.parts[to] === part).map((link) => linkAt(map, link, at));
-  const failed = incoming.reduce((sum, { rate, share }) => sum + rate * share, 0);
-  const share = failed === 0 ? 0 : failed / incoming.reduce((sum, { rate }) => sum + rate, 0);
+  const overload = overloadAt(map, nodes, at);
+  if (overload.length > 0) return { text: overload.join(', '), tone: 'warn', ...level };
+  const share = errorRateAt(map, part, at);
   if (share >= FAILING) return { text: `${roundedPercent(share)} fail`, tone: 'warn', ...level };
   const degraded = now.filter(({ tone, text }) => tone === 'warn' && !text.endsWith('queued'));
   if (degraded.length > 0) return { text: some(degraded), tone: 'warn', ...level };
   const state = level.busy === undefined ? part.role : `${roundedPercent(level.busy)} busy`;
-  return { text: state, tone: 'calm', ...level };
+  return { text: state, tone: 'calm', ...cacheAt(map, part, at), ...level };
 }
 
 /** Describes the member in the worst state, or lists the members if all are healthy. A cause comes before clients. */
@@ -214,7 +282,7 @@ function groupHealthAt(map: MapData, members: readonly MapPart[], at: Micros): N
     .toSorted((a, b) => Number(a.asked !== undefined) - Number(b.asked !== undefined))
     .map((member) => ({ name: member.name, ...healthAt(map, member, at) }))
     .toSorted((a, b) => SEVERITY.indexOf(a.tone) - SEVERITY.indexOf(b.tone));
-  if (worst === undefined || worst.tone === 'calm')
+  if (worst === undefined || worst.tone === 'calm' || worst.tone === 'lead')
     return { text: members.map(({ name }) => name).join(', '), tone: 'calm' };
   return { text: `${worst.name}: ${worst.text}`, tone: worst.tone };
 }

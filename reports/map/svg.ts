@@ -164,24 +164,25 @@ function row(
 ): Markup {
   const name = single ? '' : place === undefined ? id : `${id} ${place}`;
   const left = PAD + (single ? 0 : Math.min(room * 0.4, name.length * CHARACTER + 8));
-  const bar =
-    busy === undefined
-      ? ''
-      : html`<rect x="${left}" y="${top + 4}" width="${BAR}" height="6" rx="3" class="track" /><rect
-            x="${left}"
-            y="${top + 4}"
-            width="${(BAR * busy).toFixed(1)}"
-            height="6"
-            rx="3"
-            class="level ${tone}"
-          />`;
-  const used = left - PAD + (busy === undefined ? 0 : BAR + 6);
+  // The text takes the space of the bar if it needs it.
+  const hasBar = busy !== undefined && cut(text, room - (left - PAD) - BAR - 6) === text;
+  const bar = !hasBar
+    ? ''
+    : html`<rect x="${left}" y="${top + 4}" width="${BAR}" height="6" rx="3" class="track" /><rect
+          x="${left}"
+          y="${top + 4}"
+          width="${(BAR * busy).toFixed(1)}"
+          height="6"
+          rx="3"
+          class="level ${tone}"
+        />`;
+  const used = left - PAD + (hasBar ? BAR + 6 : 0);
   return html`<g
     >${tone === 'bad' ? html`<rect x="5" y="${top - 4}" width="${room + 2 * PAD - 10}" height="${ROW - 2}" rx="4" class="strike" />` : ''}<text
       x="${PAD}"
       y="${top + 11}"
       >${cut(name, left)}</text
-    >${bar}<text x="${PAD + room}" y="${top + 11}" class="end ${tone}">${cut(text, room - used)}</text></g
+    >${bar}<text x="${PAD + room}" y="${top + 11}" class="end ${tone}">${cut(text, (room - used) * 1.1)}</text></g
   >`;
 }
 

@@ -5,7 +5,7 @@ import { html } from '../base/markup.ts';
 import { chartSvg, timeAt, xOf } from '../dashboard/chart.ts';
 import type { DashboardData, Subject } from '../dashboard/dashboard-data.ts';
 import { binText, panelFrame, readingsAt } from '../dashboard/dashboard-markup.ts';
-import { overlaid, panelsOf, type Counterpart, type Panel } from '../dashboard/panels.ts';
+import type { Panel } from '../dashboard/panels.ts';
 
 export interface CursorHooks {
   /** The pointer is over a time, or has left the charts. */
@@ -46,8 +46,7 @@ export class DashboardPanels {
   }
 
   /** `root` must be in the document, so that the charts can be measured. */
-  show(data: DashboardData, subject: Subject, others: readonly Counterpart[]): void {
-    const panels = panelsOf(subject).map((panel) => overlaid(panel, others));
+  show(data: DashboardData, subject: Subject, panels: readonly Panel[]): void {
     const frames = panels.map((panel) => panelFrame(panel, subject, data.bins));
     this.#data = data;
     this.root.innerHTML = html`${panels.length === 0 ? 'This component received no requests.' : frames}`.text;

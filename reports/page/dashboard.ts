@@ -3,7 +3,7 @@ import type { Micros } from '../../sim/base/time.ts';
 import { html, isolated } from '../base/markup.ts';
 import type { DashboardData, Subject } from '../dashboard/dashboard-data.ts';
 import { binText, endpointButtons, markerList, subjectButtons } from '../dashboard/dashboard-markup.ts';
-import type { Counterpart } from '../dashboard/panels.ts';
+import { overlaid, panelsOf, withFirst, type FirstChart, type Panel } from '../dashboard/panels.ts';
 import { DashboardPanels } from './dashboard-panels.ts';
 
 export interface DashboardHooks {
@@ -26,7 +26,7 @@ export interface Variant {
 
 export interface Dashboard {
   /** Shows another run. The selected component, client group and endpoint are kept if that run has them. */
-  show(data: DashboardData | undefined, others?: readonly Variant[]): void;
+  show(data: DashboardData | undefined, others?: readonly Variant[], first?: FirstChart): void;
   /** Selects a component by its name or by one of its nodes. An unknown one is ignored. Initially the first in the list is shown. */
   select(component: string | undefined): void;
   /** Moves the cursor, and shows the values at that time in the legends. */
@@ -65,7 +65,7 @@ class Section {
   }
 
   /** `index` is the position of the pressed button, or -1. */
-  show(data: DashboardData, subject: Subject, index: number, title: string, others: readonly Counterpart[]): void {
+  show(data: DashboardData, subject: Subject, index: number, title: string, panels: readonly Panel[]): void {
     if (subject === this.shown) return;
     this.shown = subject;
     const buttons = this.root.querySelectorAll<HTMLElement>('[data-index]');
@@ -73,7 +73,7 @@ class Section {
     scrollWithinParent(buttons[index]);
     const heading = this.root.querySelector('.dash-title strong');
     if (heading !== null) heading.innerHTML = isolated(title).text;
-    this.panels.show(data, subject, others);
+    this.panels.show(data, subject, panels);
   }
 
   setTime(at: Micros | undefined, text: string): void {
@@ -98,6 +98,7 @@ class Mounted implements Dashboard {
   readonly #components: Section;
   #data: DashboardData | undefined;
   #others: readonly Variant[] = [];
+  #first: FirstChart | undefined;
   #group: Subject | undefined;
   #groupName: string | undefined;
   #endpoint: string | undefined;
@@ -134,7 +135,8 @@ class Mounted implements Dashboard {
     (hooks.componentsRoot ?? root).append(this.#components.root);
   }
 
-  show(data: DashboardData | undefined, others: readonly Variant[] = []): void {
+  show(data: DashboardData | undefined, others: readonly Variant[] = [], first?: FirstChart): void {
+    this.#first = first;
     this.#data = data;
     this.#others = others;
     this.#clients.root.hidden = data === undefined;
@@ -174,8 +176,8 @@ class Mounted implements Dashboard {
     const component = selectable(data, this.#component) ?? components[0];
     if (group !== undefined) this.#showClients(data, group);
     if (component !== undefined) {
-      const others = this.#counterparts((other) => selectable(other, component.name));
-      this.#components.show(data, component, components.indexOf(component), component.name, others);
+      const panels = this.#panelsOf(component, (other) => selectable(other, component.name));
+      this.#components.show(data, component, components.indexOf(component), component.name, panels);
     }
     this.#showTime(this.#at);
   }
@@ -187,19 +189,37 @@ class Mounted implements Dashboard {
     this.#group = group;
     const list = this.#clients.root.querySelector('.dash-endpoints');
     if (list !== null) list.innerHTML = endpointButtons(group, subject).text;
-    const others = this.#counterparts(({ clients }) => {
+    const panels = this.#panelsOf(subject, ({ clients }) => {
       const same = findSubject(clients, group.name);
       return endpoint === undefined ? same : findSubject(same?.endpoints ?? [], endpoint.name);
     });
     const title = endpoint === undefined ? group.name : `${group.name}: ${endpoint.name}`;
-    this.#clients.show(data, subject, data.clients.indexOf(group), title, others);
+    this.#clients.show(
+      data,
+      subject,
+      data.clients.indexOf(group),
+      title,
+      withFirst(panels, this.#firstPanel(data, group, panels)),
+    );
   }
 
-  #counterparts(find: (data: DashboardData) => Subject | undefined): readonly Counterpart[] {
-    return this.#others.flatMap(({ title, dashboard }) => {
+  #firstPanel(data: DashboardData, group: Subject, panels: readonly Panel[]): Panel | undefined {
+    const first = this.#first;
+    if (first === undefined || 'lines' in first) return first;
+    const subject = selectable(data, first.subject) ?? group;
+    const isWanted = ({ title }: Panel): boolean => title === first.title;
+    if (subject === group) return panels.find(isWanted);
+    const panel = this.#panelsOf(subject, (other) => selectable(other, subject.name)).find(isWanted);
+    return panel && { ...panel, title: `${panel.title} of ${subject.name}` };
+  }
+
+  /** `find` returns the same subject in another variant. */
+  #panelsOf(own: Subject, find: (data: DashboardData) => Subject | undefined): readonly Panel[] {
+    const others = this.#others.flatMap(({ title, dashboard }) => {
       const subject = dashboard && find(dashboard);
       return dashboard === undefined || subject === undefined ? [] : { title, bins: dashboard.bins, subject };
     });
+    return panelsOf(own).map((panel) => overlaid(panel, others));
   }
 
   #showTime(at: Micros | undefined): void {

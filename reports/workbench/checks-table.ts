@@ -6,7 +6,7 @@ import type { CheckResult, Outcome } from './messages.ts';
 import { counted } from '../../explain/base/quantity.ts';
 import { clock, listed } from './format.ts';
 
-const MARKS = { held: '✓', violated: '✗', undecided: '?' } as const;
+export const MARKS = { held: '✓', violated: '✗', undecided: '?' } as const;
 
 /** Mentions the design's `expect` section only if it asks for a violation. An unwanted violation needs no remark. */
 function expectationText(isViolated: boolean, isExpected: boolean): string {
@@ -19,7 +19,7 @@ function writtenOf({ check, type, scope }: CheckResult, design: Design, text: st
   const place = design.places[`promises.${type}`];
   const line = place === undefined ? undefined : text.split('\n')[place.line - 1];
   const written = line === undefined ? undefined : /^\s*([^{}#]*?)\s*(#.*)?$/.exec(line)?.[1];
-  const suffix = scope === undefined ? '' : ` (${scope})`;
+  const suffix = scope === undefined || written?.endsWith(` for ${scope}`) === true ? '' : ` (${scope})`;
   // A list can have several items for one check, and the place is that of the last.
   return written === undefined || /^$|^-|:$/.test(written) ? check : `${written}${suffix}`;
 }
@@ -38,7 +38,7 @@ export function checksMarkup(outcomes: readonly Outcome[], chosen: number, desig
 
 /** `expects` is true for the first variant, because the design's `expect` section applies only to that one. */
 function checkMarkup(
-  { status, measured, isExpected, from }: CheckResult,
+  { check, status, measured, isExpected, from }: CheckResult,
   { map, expects }: { readonly map: MapData; readonly expects: boolean },
   written: string,
 ): Markup {
@@ -46,7 +46,9 @@ function checkMarkup(
   const jump =
     from === undefined
       ? ''
-      : html` <button type="button" class="link" data-at="${from}">from ${clock(from, map.end)}</button>`;
+      : html` <button type="button" class="link" data-at="${from}" data-check="${check}">
+          from ${clock(from, map.end)}
+        </button>`;
   return html`<li class="${status}">
     <span class="mark" aria-hidden="true">${MARKS[status]}</span>
     <div>

@@ -68,6 +68,7 @@ const RESULTS = html`<div id="results">
     <button type="button" id="stop">Stop the run</button>
   </div>
   <section id="now" aria-label="Current state">
+    <p id="headline"></p>
     <p id="story"><output id="clock"></output> <span id="struck"></span> <strong id="fare"></strong></p>
     <p id="why"></p>
     <div id="variants" role="group" aria-label="Variants"></div>

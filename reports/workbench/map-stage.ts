@@ -3,7 +3,7 @@
  * into the selection.
  */
 import type { Micros } from '../../sim/base/time.ts';
-import { healthAt, nodeAt, partAt } from '../map/snapshot.ts';
+import { healthAt, partAt } from '../map/snapshot.ts';
 import { mapSvg } from '../map/svg.ts';
 import { type Area, COMFORTABLE, fittedFrame, scaleIn } from '../map/fit.ts';
 import { type Frame, frameOf, isLarge, PHONE } from '../map/frame.ts';
@@ -118,7 +118,7 @@ export class MapStage {
     this.#offer(map, at, chosen);
     const { frame, shown } = this.#layOut(map);
     this.#fitHeight(frame);
-    setHtml(this.#figure, mapSvg(shown, withSpace(shown, frame, at), at, chosen?.name).text);
+    setHtml(this.#figure, mapSvg(shown, frame, at, chosen?.name).text);
     // Skip the table while it is collapsed.
     if (this.#details.open) setHtml(byId('map-table'), mapTable(map, at).text);
     for (const [i, part] of shown.parts.entries()) {
@@ -206,21 +206,6 @@ function defaultView(map: MapData, area: Area): View {
   const isTall = down && height > window.innerHeight && !frameOf(map, width, true).down;
   return isTall || needed * 0.8 > width ? 'component' : 'instance';
 }
-
-/** Removes the utilisation bar from faulty or degraded nodes, to make space for their status text. */
-const withSpace = (map: MapData, frame: Frame, at: Micros): Frame => ({
-  ...frame,
-  boxes: frame.boxes.map((box) => ({
-    ...box,
-    nodes: box.cells
-      ? box.nodes
-      : box.nodes.map((node) => {
-          const { tone } = nodeAt(map, node, at);
-          const { busy: _, ...bare } = node;
-          return tone === 'bad' || tone === 'warn' ? bare : node;
-        }),
-  })),
-});
 
 const LENGTHS = [1, 2, 3, 5, 10, 15, 30, 60, 120, 300, 600];
 

@@ -5,6 +5,8 @@
 import type { Micros } from '../../sim/base/time.ts';
 import type { Design, Problem } from '../../design/core/design.ts';
 import type { DashboardData } from '../dashboard/dashboard-data.ts';
+import type { ChartReference, Panel } from '../dashboard/panels.ts';
+import type { Series } from '../base/time-bins.ts';
 import type { MapData } from '../map/map-data.ts';
 import type { SummaryTable } from '../summary/tables.ts';
 
@@ -35,6 +37,17 @@ export type WorkerRequest =
   /** Replaces the design's faults with random ones until a check is violated, and then shrinks them. */
   | { readonly kind: 'hunt'; readonly document: NamedDocument; readonly runs: number };
 
+/** The plot of a verdict, in the dashboard's bins. */
+export interface PlottedChart extends Pick<Panel, 'title' | 'remark' | 'unit'> {
+  /** The name of the line. */
+  readonly name: string;
+  readonly values: Series;
+  /** Absent if `values` count violations. */
+  readonly limits?: Series;
+}
+
+export type CheckChart = PlottedChart | ChartReference;
+
 /** The result of one check in a run. */
 export interface CheckResult {
   readonly check: string;
@@ -43,6 +56,9 @@ export interface CheckResult {
   readonly status: 'held' | 'violated' | 'undecided';
   /** A sentence with the measured values. */
   readonly measured: string;
+  /** The same for its worst scope only, which `chart` shows. */
+  readonly sentence: string;
+  readonly chart: CheckChart | undefined;
   readonly isExpected: boolean;
   /** The time of the first violation. */
   readonly from?: Micros;

@@ -6,13 +6,23 @@ import { binAt, ratesPerBin, totalsPerBin } from '../base/time-bins.ts';
 import { smoothedAt } from '../map/smoothing.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import type { Design } from '../../design/core/design.ts';
-import { faultsAt, isRunning, linkAt, nodeAt, lagAt, successAt, ENOUGH, IDLE_RATE } from '../map/snapshot.ts';
+import {
+  exhaustedAt,
+  faultsAt,
+  isRunning,
+  linkAt,
+  nodeAt,
+  lagAt,
+  successAt,
+  ENOUGH,
+  IDLE_RATE,
+} from '../map/snapshot.ts';
 import type { MapLink } from '../map/links.ts';
 import type { MapData, MapFault, MapPart } from '../map/map-data.ts';
 import type { MapNode } from '../map/map-nodes.ts';
 import { length } from '../../explain/base/quantity.ts';
-import type { Measurements, Outcome } from './messages.ts';
-import { amount, clock, listed } from './format.ts';
+import type { Outcome } from './messages.ts';
+import { amount, listed } from './format.ts';
 
 export interface Narration {
   /** Describes the active faults, or the most recent ones. */
@@ -20,6 +30,8 @@ export interface Narration {
   /** Describes the impact on users. */
   readonly fare: string;
   readonly isBad: boolean;
+  /** Successful requests are not good news in a run with a violated or an undecided check. */
+  readonly tone: 'bad' | 'good' | 'neutral';
   /** Explains how the faults cause the impact. Empty if there is nothing to explain. */
   readonly why: string;
 }
@@ -30,9 +42,6 @@ export function narrationAt(outcome: Outcome, design: Design, at: Micros): Narra
   const clientMetrics = clients.map((part) => ({ part, ...clientMetricsOf(outcome, part, at) }));
   const worst = clientMetrics.toSorted((a, b) => b.rank - a.rank)[0] ?? { text: 'There are no requests.', rank: 0 };
   const isBad = worst.rank > 0;
-  const broken = promises.filter(({ from, type }) => from !== undefined && from <= at && IMPACT[type] !== undefined);
-  const [first] = broken;
-  const why = [...broken.map(({ measured }) => `${measured}.`), ...(isBad ? causes(outcome, at) : asides(map, at))];
   const isCrowded = clients.some((part) => queueLengthOf(map, part, at) >= LONG_QUEUE);
   const isOver = !isCrowded && faultsAt(map, at).length === 0 && map.faults.some(({ until }) => until <= at);
   const isWorse = 'part' in worst && worst.rank > rankBeforeFaults(outcome, worst.part);
@@ -40,14 +49,23 @@ export function narrationAt(outcome: Outcome, design: Design, at: Micros): Narra
     isWorse && isOver ? `Not recovered: ${worst.text.charAt(0).toLowerCase()}${worst.text.slice(1)}` : worst.text;
   return {
     struck: faultText(map, design, at),
-    // A violated check takes priority over the news that all requests succeed.
-    fare:
-      first === undefined || isBad
-        ? clientSummary
-        : `${IMPACT[first.type]} since ${clock(first.from as Micros, map.end)}.`,
-    isBad: isBad || broken.length > 0,
-    why: why.join(' '),
+    fare: isBad ? clientSummary : (totalText(outcome, at) ?? clientSummary),
+    isBad,
+    tone: isBad ? 'bad' : promises.every(({ status }) => status === 'held') ? 'good' : 'neutral',
+    why: (isBad ? causes(outcome, at) : asides(map, at)).join(' '),
   };
+}
+
+/** Describes several healthy client groups together, as the charts do. */
+function totalText(outcome: Outcome, at: Micros): string | undefined {
+  const { clients = [], bins = outcome.map.bins } = outcome.dashboard ?? {};
+  const requests = clients[0]?.requests;
+  if (clients.length < 2 || requests === undefined) return undefined;
+  return clientMetricsOf(
+    outcome,
+    { name: '', role: 'clients', count: 0, nodes: [], charted: { ...requests, bins } },
+    at,
+  ).text;
 }
 
 /** Workers also run operations, but no user waits for those. */
@@ -73,21 +91,6 @@ function namesOf(map: MapData, nodes: readonly string[], at: Micros): readonly s
   for (const { id } of whole.flatMap((part) => part.nodes)) left.delete(id);
   return [...whole.map(({ name }) => name), ...left];
 }
-
-/** Describes what each violated check means for users. Latency and recovery are covered by the impact sentence. */
-const IMPACT: Readonly<Record<string, string>> = {
-  writes: 'Acknowledged writes have been lost',
-  updates: 'Updates have been lost',
-  'lost updates': 'Updates have been lost',
-  'concurrent writes': 'Concurrent writes have been discarded',
-  reads: 'Clients have read stale values',
-  messages: 'Acknowledged messages have been lost',
-  payments: 'Customers have been charged more than once',
-  effects: 'Exactly-once processing has been violated',
-  locks: 'Mutual exclusion has been violated',
-  'queue delay': 'Messages have waited too long',
-  'replication lag': 'Replicas have lagged too far behind',
-};
 
 // --- Faults ---
 
@@ -164,10 +167,11 @@ function rankBeforeFaults({ map: { bins, faults, parts }, measurements }: Outcom
 
 function clientMetricsOf({ map, measurements }: Outcome, part: MapPart, at: Micros): ClientMetrics {
   const { bins, parts } = map;
-  const { failing } = measurements[parts.indexOf(part)] as Measurements;
+  const { failing = [] } = measurements[parts.indexOf(part)] ?? {};
   const asks = isUser(part);
   const { due, done, inFlight, completed } = successAt(map, part, at);
-  const who = parts.filter(({ asked }) => asked !== undefined).length > 1 ? ` from ${part.name}` : '';
+  const who =
+    parts.includes(part) && parts.filter(({ asked }) => asked !== undefined).length > 1 ? ` from ${part.name}` : '';
   const noun = asks ? 'requests' : 'jobs';
   const what = `${amount(due)} ${noun} per second${who}`;
   // A request can start in one interval and complete in the next, so the sentence quotes both lines of the chart.
@@ -179,9 +183,11 @@ function clientMetricsOf({ map, measurements }: Outcome, part: MapPart, at: Micr
   // The margin absorbs the rounding errors of smoothing.
   const percent = done < due * (1 - 1e-6) ? Math.min(99, 100 - Math.round(100 * (1 - done / due))) : 100;
   const succeed = `${percent < 100 ? `${percent} % of` : 'All'} ${noun}${who} succeed`;
+  // The percentage is that of the error chart, and is not the ratio of the two rates.
+  const share = `${percent} % of the finished ${noun}${who} have succeeded, and ${amount(due)} per second start`;
   if (done < due * ENOUGH)
     return {
-      text: completed === undefined ? `Only ${amount(done)} of ${what} succeed.` : `Only ${succeed}: ${rates}.`,
+      text: completed === undefined ? `Only ${amount(done)} of ${what} succeed.` : `Only ${share}.`,
       rank: 2,
     };
   const bin = binAt(bins, at);
@@ -197,7 +203,7 @@ function clientMetricsOf({ map, measurements }: Outcome, part: MapPart, at: Micr
   const usual = known[Math.floor(known.length / 4)] ?? 0;
   if (asks && now > usual * SLOWER && now > NOTICED)
     return { text: `${succeed}, but slowly: p50 is ${length(now)}.`, rank: 1 };
-  return { text: `${succeed}: ${rates}.`, rank: 0 };
+  return { text: percent < 100 ? `${share}.` : `${succeed}: ${rates}.`, rank: 0 };
 }
 
 // --- Causes ---
@@ -285,7 +291,8 @@ function stateOf(map: MapData, part: MapPart, at: Micros): string {
   );
   if (busy.length > 0 && waiting >= 2)
     return `${listed(names)} ${names.length > 1 ? 'are' : 'is'} saturated, with ${amount(waiting)} requests queued.`;
-  return '';
+  const resource = part.nodes.map((node) => exhaustedAt(map, node, at)).find((name) => name !== undefined);
+  return resource === undefined ? '' : `${part.name} has exhausted its ${resource}.`;
 }
 
 /** Describes notable events that do not affect users. */

@@ -2,7 +2,8 @@
 import type { Micros } from '../../sim/base/time.ts';
 import { mountDashboard } from '../page/dashboard.ts';
 import { setText, byId } from './elements.ts';
-import type { Outcome } from './messages.ts';
+import type { CheckResult, Outcome } from './messages.ts';
+import { firstChart } from './violation.ts';
 import { clock } from './format.ts';
 
 /** The playback duration of the whole run, in milliseconds. */
@@ -13,7 +14,9 @@ export class TimePane {
   readonly #button = byId('play');
   readonly #dashboard: ReturnType<typeof mountDashboard>;
   readonly #moveTo: (at: Micros) => void;
-  #drawn: { readonly outcomes: readonly Outcome[]; readonly variant: number } | undefined;
+  #drawn:
+    | { readonly outcomes: readonly Outcome[]; readonly variant: number; readonly leading: CheckResult | undefined }
+    | undefined;
   #end: Micros = 1;
   #at: Micros = 0;
   #playing = false;
@@ -33,13 +36,15 @@ export class TimePane {
   draw(
     outcomes: readonly Outcome[],
     variant: number,
+    leading: CheckResult | undefined,
     { at, spoken }: { readonly at: Micros; readonly spoken: string },
   ): void {
     const outcome = outcomes[variant] as Outcome;
     const { end } = outcome.map;
-    if (this.#drawn?.outcomes !== outcomes || this.#drawn.variant !== variant)
-      this.#dashboard.show(outcome.dashboard, outcomes.toSpliced(variant, 1));
-    this.#drawn = { outcomes, variant };
+    const others = outcomes.toSpliced(variant, 1);
+    if (this.#drawn?.outcomes !== outcomes || this.#drawn.variant !== variant || this.#drawn.leading !== leading)
+      this.#dashboard.show(outcome.dashboard, others, firstChart(leading, others));
+    this.#drawn = { outcomes, variant, leading };
     this.#dashboard.setTime(at);
     this.#end = end;
     this.#at = at;

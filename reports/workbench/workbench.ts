@@ -16,6 +16,7 @@ import { encodeShareLink } from './share.ts';
 import { designSchema, Simulator } from './simulator.ts';
 import { narrationAt } from './narration.ts';
 import { TimePane } from './time-pane.ts';
+import { headlineMarkup, leadingCheck, openingTime } from './violation.ts';
 import { clock } from './format.ts';
 import { withFault, withFinding, type Edit } from './write-fault.ts';
 import { withField } from './write-field.ts';
@@ -84,6 +85,8 @@ export class Workbench {
   /** The map of a design whose run has not finished. */
   #sketch: MapData | undefined;
   #variant = 0;
+  /** The violated check that the user chose for the headline and the first chart. */
+  #check: string | undefined;
   #at: Micros = 0;
   #chosen: MapSelection | undefined;
   #waiting: ReturnType<typeof setTimeout> | undefined;
@@ -91,8 +94,10 @@ export class Workbench {
 
   constructor() {
     byId('promises').addEventListener('click', ({ target }) => {
-      const at = (target as HTMLElement).closest<HTMLElement>('[data-at]')?.dataset['at'];
-      if (at !== undefined) this.#moveTo(Number(at));
+      const { at, check } = (target as HTMLElement).closest<HTMLElement>('[data-at]')?.dataset ?? {};
+      if (at === undefined) return;
+      this.#check = check;
+      this.#moveTo(Number(at));
     });
     byId('variants').addEventListener('click', ({ target }) => {
       const variant = (target as HTMLElement).closest<HTMLElement>('[data-variant]')?.dataset['variant'];
@@ -119,10 +124,12 @@ export class Workbench {
     this.#shown = undefined;
     this.#sketch = undefined;
     this.#variant = 0;
+    this.#check = undefined;
     this.#select(undefined);
     this.#map.reset();
     document.body.classList.add('no-result');
     for (const id of ['verdict', 'clock', 'struck', 'why', 'stale-reads']) setText(byId(id), '');
+    setHtml(byId('headline'), '');
     setText(byId('question'), file);
     setText(byId('fare'), 'Starting the simulator …');
     byId('now').className = '';
@@ -220,7 +227,8 @@ export class Workbench {
   }
 
   #show(shown: Shown): void {
-    if (this.#shown === undefined) this.#at = shown.outcomes[0]?.map.opening ?? 0;
+    const [first] = shown.outcomes;
+    if (this.#shown === undefined && first !== undefined) this.#at = openingTime(first, shown.design);
     this.#shown = shown;
     this.#sketch = undefined;
     document.body.classList.remove('stale', 'no-result');
@@ -266,18 +274,20 @@ export class Workbench {
     const story = narrationAt(outcome, design, at);
     setText(byId('question'), design.question);
     setText(byId('verdict'), verdictText(outcome, variant === 0));
-    byId('verdict').className = verdictTone(outcome);
+    const leading = leadingCheck(outcome, this.#check);
+    setHtml(byId('headline'), headlineMarkup(outcome, leading).text);
+    for (const id of ['verdict', 'headline']) byId(id).className = verdictTone(outcome);
     setText(byId('clock'), clock(at, map.end));
     setText(byId('struck'), story.struck);
     setText(byId('fare'), story.fare);
     setText(byId('why'), story.why);
     setText(byId('stale-reads'), outcome.staleReads.join('; '));
-    byId('now').className = story.isBad ? 'is-bad' : 'is-good';
+    byId('now').className = `is-${story.tone}`;
     setHtml(byId('variants'), variantsMarkup(outcomes, variant, variants, fixError).text);
     setHtml(byId('promises'), checksMarkup(outcomes, variant, design, text).text);
     setHtml(byId('warnings'), warningsMarkup(outcome).text);
     setHtml(byId('tables'), html`${outcome.tables.map(summaryTable)}`.text);
-    this.#time.draw(outcomes, variant, { at, spoken: `${story.struck} ${story.fare}` });
+    this.#time.draw(outcomes, variant, leading, { at, spoken: `${story.struck} ${story.fare}` });
     // The map takes the height that the charts leave.
     this.#map.draw(map, at, this.#chosen);
     if (this.#isFresh) this.#editor.mark({ part: this.#chosenLines, faults: faultLines(design, at) });

@@ -21,7 +21,13 @@ export function withChartedRates(
     const own = components.find(({ name }) => name === part.name);
     const requests = clients.findLast(({ name }) => name === part.name)?.requests ?? (own?.isWorker && own.requests);
     const lag = own?.lag;
-    return { ...part, ...(requests && { charted: { ...requests, bins } }), ...(lag && { lag: { bins, values: lag } }) };
+    const hitRate = part.hitRate && own?.hitRate;
+    return {
+      ...part,
+      ...(requests && { charted: { ...requests, bins } }),
+      ...(lag && { lag: { bins, values: lag } }),
+      ...(hitRate && { hitRate: { bins, values: hitRate } }),
+    };
   });
   const boxOf = new Map(boxes.flatMap(({ ids }, box) => ids.map((id) => [id, box] as const)));
   const calls = groupBy(latency.links, ({ from, to }) => `${boxOf.get(from)} ${boxOf.get(to)}`);

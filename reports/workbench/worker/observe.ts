@@ -10,7 +10,7 @@ import { violationTime } from '../../../explain/facts/violation-time.ts';
 import { totalsPerBin } from '../../base/time-bins.ts';
 import { clientGroups, run, type RunResult, type Scenario } from '../../../sim/index.ts';
 import type { Traffic } from '../../../sim/world/traffic.ts';
-import { dashboardOf } from '../../dashboard/dashboard-data.ts';
+import { dashboardOf, type DashboardData } from '../../dashboard/dashboard-data.ts';
 import { counterSeries } from '../../dashboard/resource-series.ts';
 import { NodeMetrics } from '../../summary/node-metrics.ts';
 import { EjectionLog } from '../../map/ejections.ts';
@@ -22,6 +22,7 @@ import { runWarnings } from '../../summary/warnings.ts';
 import type { CheckResult, Measurements, Outcome } from '../messages.ts';
 import { EJECTIONS, ejectionsCheck } from './balancers.ts';
 import { withChartedRates } from './charted-rates.ts';
+import { chartOf, plotting } from './check-chart.ts';
 import { PROGRESS, progressCheck } from './progress.ts';
 import type { Choice } from './variants.ts';
 
@@ -29,7 +30,7 @@ import type { Choice } from './variants.ts';
 export function outcomeOf(scenario: Scenario, { title, params }: Choice, report: (fraction: number) => void): Outcome {
   const ejections = new EjectionLog();
   const observers = [ejectionsCheck(ejections), progressCheck(report)];
-  const watched: Scenario = { ...scenario, checks: (built) => [...scenario.checks(built), ...observers] };
+  const watched: Scenario = { ...scenario, checks: (built) => [...scenario.checks(built).map(plotting), ...observers] };
   const result = run(watched, { seed: scenario.seed, params, traffic: { latency: true } });
   const components = boxesOf(componentsOf(result).filter(({ owner }) => owner === undefined));
   const traffic = result.traffic as Required<Traffic>;
@@ -43,7 +44,7 @@ export function outcomeOf(scenario: Scenario, { title, params }: Choice, report:
     map: dashboard === undefined ? map : withChartedRates(map, dashboard, components, traffic.latency),
     dashboard,
     measurements: measurementsOf(result, components, map),
-    promises: checksOf(result),
+    promises: checksOf(result, dashboard),
     warnings: codedWarnings(runWarnings(result)).map(warningText),
     staleReads: (result.staleness ?? []).filter(({ unit }) => unit === 'reads').map(stalenessNote),
     tables: [clientTable(summary), ledgerTable(summary)],
@@ -51,7 +52,7 @@ export function outcomeOf(scenario: Scenario, { title, params }: Choice, report:
   };
 }
 
-const checksOf = (result: RunResult): readonly CheckResult[] =>
+const checksOf = (result: RunResult, dashboard: DashboardData | undefined): readonly CheckResult[] =>
   result.verdicts
     .filter(({ check }) => check !== EJECTIONS && check !== PROGRESS)
     .map((verdict) => {
@@ -62,6 +63,8 @@ const checksOf = (result: RunResult): readonly CheckResult[] =>
         ...typeAndScope(verdict),
         status,
         measured: withUnits(message),
+        sentence: withUnits(verdict.witness?.sentence ?? message),
+        chart: dashboard && chartOf(verdict, from, dashboard),
         isExpected: (status === 'violated') === (result.expectation.checks?.includes(check) ?? false),
         ...(from === undefined ? {} : { from }),
       };
