@@ -2,7 +2,7 @@
  * The staleness check of a YAML design. Each store must be linearizable for the clients that received or waited for its values, which
  * covers delayed writes, for its direct callers, and for the callers that got copies of its values, whatever they did with them.
  */
-import { eventPlot, withPlot, type Plot } from '../../sim/check/core/plot.ts';
+import { withPlot } from '../../sim/check/core/plot.ts';
 import { UNKNOWN_VALUE } from '../../models/base/component-request.ts';
 import { clientOfRequest, requestIdOf } from '../../sim/history/request-ids.ts';
 import {
@@ -15,7 +15,6 @@ import {
   type Check,
   type Micros,
   type NodeRef,
-  type Operation,
   type OptionFields,
   type RunView,
   type Verdict,
@@ -34,7 +33,7 @@ import {
   type RequestRoute,
 } from './read-histories.ts';
 import { receivedCalls, requestOf, sentCalls } from '../observation/received-calls.ts';
-import { Versions } from '../observation/versions.ts';
+import { staleReadPlot } from './stale-read-plot.ts';
 import { sessionVerdict, type SessionRule } from './session-reads.ts';
 
 /** A component that serves reads. */
@@ -173,25 +172,13 @@ function markStored(writes: ReadonlyMap<string, ClientAccess>, traffic: Readonly
 
 type Limit = Required<Pick<FreshReadsOptions, 'name' | 'staleness' | 'session'>>;
 
-function staleReads(operations: readonly Operation[], staleness: Micros): Plot {
-  const completed = operations.filter(({ outcome }) => outcome === 'ok');
-  const versions = new Versions();
-  for (const operation of completed) if (operation.f === 'write') versions.add(operation);
-  const stale = completed.filter((operation) => operation.f === 'read' && versions.ageOf(operation) > staleness);
-  const title = staleness > 0 ? `Reads stale by over ${durationText(staleness)}` : 'Stale reads';
-  return eventPlot(
-    title,
-    stale.map(({ completedAt }) => completedAt),
-  );
-}
-
 function registerVerdict({ name, staleness }: Limit, accesses: readonly Access[], view: RunView): Verdict {
   const known = view.operations.length;
   const operations = asOperations(accesses, known, staleness);
   const checked = linearizable(register(), { name })
     .begin(withOperations(view, () => operations))
     .finish();
-  const verdict = withPlot(checked, view, () => staleReads(operations, staleness));
+  const verdict = withPlot(checked, view, () => staleReadPlot(operations, staleness));
   if (verdict.status === 'held' && staleness > 0)
     return { ...verdict, message: `no read is more than ${durationText(staleness)} out of date` };
   if (verdict.witness === undefined) return verdict;

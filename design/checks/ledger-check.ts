@@ -17,7 +17,7 @@ import { callsTo } from '../ledger/entry.ts';
 import type { Item } from '../ledger/items.ts';
 import type { Reading, RequestLedger } from '../ledger/request-ledger.ts';
 import { notEvaluated, withoutWrites } from './component-verdicts.ts';
-import { ledgerPlot } from './ledger-plot.ts';
+import { ledgerPlot, repeatedAt } from './ledger-plot.ts';
 
 /** The options of `ledgerCheck`. */
 export interface LedgerCheckOptions {
@@ -96,12 +96,12 @@ function duplicate(account: Account, balance: Balance): Witness | undefined {
   const repeated = allowsRepeats(account) ? [] : balance.items.filter(({ state }) => state === 'repeated');
   const [first] = repeated;
   if (first === undefined) return undefined;
-  const { request, calls } = first.entry;
+  const { request } = first.entry;
   const more = repeated.length === 1 ? '' : `; ${repeated.length} requests took effect more than once`;
   const operations = request === undefined ? [] : [request.id];
   return {
     sentence: `request ${first.key} took effect ${first.held?.times} times${more}`,
-    at: request?.invokedAt ?? calls[0]?.sentAt ?? 0,
+    at: repeatedAt(first, account),
     operations,
     mandatory: operations,
     facts: { kind: 'twice', ok: balance.acknowledged, done: balance.count('done'), twice: repeated.length },

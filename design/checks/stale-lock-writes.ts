@@ -1,4 +1,5 @@
 /** The mutual exclusion check for a store that is protected by a lock. */
+import { eventPlot, withPlot } from '../../sim/check/core/plot.ts';
 import {
   checkOptions,
   type CallObserver,
@@ -29,6 +30,8 @@ interface LateWrite {
 /** Follows the writes under a lock. Their responses show the order even if a store keeps no tokens, or has lost them. */
 class TokenWatch {
   late: LateWrite | undefined;
+  /** The time at which each late write was acknowledged. */
+  readonly lateWrites = new Map<string, Micros>();
   /** The highest token that the store has acknowledged for each key. */
   readonly tokens = new Map<string, number>();
   /** For each write, whether a later holder's write had been acknowledged when its first attempt arrived. */
@@ -41,7 +44,10 @@ class TokenWatch {
     if (event === 'arrived' && !this.isOvertaken.has(operation)) this.isOvertaken.set(operation, token < highest);
     if (event === 'rejected' && this.isOvertaken.get(operation) === true) this.isOvertaken.delete(operation);
     if (event !== 'replied') return;
-    if (token < highest && this.isOvertaken.get(operation) === true) this.late ??= { at, node: call.to.id };
+    if (token < highest && this.isOvertaken.get(operation) === true) {
+      this.late ??= { at, node: call.to.id };
+      this.lateWrites.set(operation, at);
+    }
     this.tokens.set(key, Math.max(highest, token));
   };
 }
@@ -71,7 +77,8 @@ export function noStaleLockWrites(options: StaleLockWritesOptions): Check {
             const sentence = `${node} accepted a write from a former lock holder after a later holder had written`;
             const violation = { code: 'stale-lock-write', node };
             const witness = { sentence, at, operations: [], nodes: [node], facts: {}, violation };
-            return { ...base, status: 'violated', message: sentence, witness };
+            const verdict = { ...base, status: 'violated', message: sentence, witness } as const;
+            return withPlot(verdict, view, () => eventPlot('Writes by former holders', [...watch.lateWrites.values()]));
           }
           if (watch.tokens.size === 0) return { ...notEvaluated(name, 'no write was made under a lock'), ...base };
           const message = `lock holders wrote to ${stores.join(', ')} in the order in which they got the lock`;

@@ -86,13 +86,12 @@ const NOTABLE = 0.5;
 
 export const metricsOf = memoize(({ metrics }: RunResult): NodeMetrics => new NodeMetrics(metrics));
 
-/** Rate limits and queue limits show as rejected calls. A single unit that has no queue is in use, not exhausted. */
+/** Rate limits and queue limits show as rejected calls. */
 function resourcesOf(id: string, result: RunResult, bins: Bins): NonNullable<MapNode['resources']> {
   const metrics = metricsOf(result);
   const componentOf = (node: string): string | undefined => componentsByNode(result).get(node)?.name;
   return limitedResources(id, metrics)
     .filter(({ name }) => name !== RATE_LIMIT && name !== QUEUE_LIMIT)
-    .filter(({ name, capacity }) => capacity > 1 || (metrics.gauge(id, `${name}.queue`)?.max ?? 0) > 0)
     .sort((a, b) => Number(b.name === 'cpu') - Number(a.name === 'cpu'))
     .map((resource) => ({
       name: resource.name === 'cpu' ? 'CPU' : qualifiedName(identify(resource.name, componentOf)),

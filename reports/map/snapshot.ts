@@ -97,10 +97,11 @@ function usageAt({ bins }: MapData, { busy, resources = [] }: MapNode, at: Micro
 
 /** Returns labels such as `threads full` and `12 queued`. */
 function overloadAt(map: MapData, nodes: readonly MapNode[], at: Micros): readonly string[] {
-  const [resource] = nodes.flatMap((node) => exhaustedAt(map, node, at) ?? []);
+  const exhausted = nodes.flatMap((node) => exhaustedAt(map, node, at) ?? []);
+  const where = exhausted.length < nodes.length ? ` on ${exhausted.length}` : '';
   const waiting = Math.round(nodes.reduce((sum, node) => sum + smoothedAt(map.bins, node.queue ?? [], at), 0));
   return [
-    ...(resource === undefined ? [] : [`${resource} full`]),
+    ...(exhausted.length === 0 ? [] : [`${exhausted[0]} full${where}`]),
     ...(waiting >= LONG * Math.max(1, nodes.length) ? [`${grouped(waiting)} queued`] : []),
   ];
 }

@@ -69,8 +69,10 @@ const RESULTS = html`<div id="results">
   </div>
   <section id="now" aria-label="Current state">
     <p id="headline"></p>
-    <p id="story"><output id="clock"></output> <span id="struck"></span> <strong id="fare"></strong></p>
-    <p id="why"></p>
+    <div id="moment">
+      <p id="story"><output id="clock"></output> <span id="struck"></span> <strong id="fare"></strong></p>
+      <p id="why"></p>
+    </div>
     <div id="variants" role="group" aria-label="Variants"></div>
   </section>
   <section id="time" aria-label="Dashboard">

@@ -244,6 +244,8 @@ function causes(outcome: Outcome, at: Micros): readonly string[] {
   }
   for (const [index, part] of map.parts.entries()) {
     if (part.asked === undefined || !isUser(part)) continue;
+    if (isWaiting(map, part, at))
+      description.push(`Requests from ${name(index)} are waiting, and have not failed yet.`);
     const due = rateAt(outcome, part.asked, at);
     const sent = due + rateAt(outcome, measurements[index]?.retries, at);
     const queueLength = queueLengthOf(map, part, at);
@@ -253,6 +255,12 @@ function causes(outcome: Outcome, at: Micros): readonly string[] {
       description.push(`Retries amplify the load ${amount(sent / due)} times.`);
   }
   return description;
+}
+
+/** Charts and arrows count a failure when the request ends, so they show no errors until the first timeout. */
+function isWaiting(map: MapData, part: MapPart, at: Micros): boolean {
+  const { due, done } = successAt(map, part, at);
+  return done < due * ENOUGH && part.charted !== undefined && !part.charted.errorRate[binAt(part.charted.bins, at)];
 }
 
 /** Returns the request rate as a multiple of the usual rate, or 1 if there are too few requests to tell. */

@@ -33,14 +33,21 @@ export function headlineMarkup(outcome: Outcome, leading: CheckResult | undefine
     ${withCode(sentence)}.${also}`;
 }
 
-/** Returns the time of the violation. An SLO on requests opens on its worst failures, and a loss that is found at the end on the peak of its chart. */
+/**
+ * Returns the time of the violation. An SLO on requests opens on its worst failures. A loss that is found only at the end
+ * opens on the peak of its chart, or on the fault that follows it.
+ */
 export function openingTime(outcome: Outcome, design: Design): Micros {
-  const { opening, end } = outcome.map;
-  const { from = end, chart } = leadingCheck(outcome) ?? {};
+  const { opening, end, faults } = outcome.map;
+  const { from, chart } = leadingCheck(outcome) ?? {};
+  if (from === undefined) return opening;
   if (chart === undefined || !('values' in chart))
     return from >= end || (opening > from && narrationAt(outcome, design, opening).isBad) ? opening : from;
   if (from < end) return from;
-  return (chart.values.indexOf(peakOf(chart.values)) + 0.5) * (outcome.dashboard?.bins.width ?? 0);
+  const bin = chart.values.indexOf(peakOf(chart.values));
+  if (bin === chart.values.length - 1) return opening;
+  const peak = (bin + 0.5) * (outcome.dashboard?.bins.width ?? 0);
+  return Math.max(peak, faults.find(({ until }) => until > peak)?.at ?? 0);
 }
 
 /** Returns the line of the same check in each other variant. A check that counts violations and held has counted none. */

@@ -218,3 +218,11 @@ describe('the map of a run', () => {
     }
   });
 });
+
+test('a server whose threads are all in use shows them instead of its idle CPU', () => {
+  const scenario = bundledScenarios.find(({ name }) => name === 'cascading-failure');
+  const map = mapOf(run(scenario, { seed: scenario.seed, traffic: true }));
+  const reviews = nodeOf(map, 'reviews');
+  expect(nodeAt(map, reviews, s(6.3))).toMatchObject({ text: expect.stringContaining('threads full'), tone: 'warn' });
+  expect(nodeAt(map, reviews, s(2)).tone).toBe('calm');
+});

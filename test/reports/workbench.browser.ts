@@ -201,6 +201,30 @@ components:
     await close();
   });
 
+  test('opens on the violation, is never green beside it, and switches to another violated check', async () => {
+    const text = `question: Why?
+duration: 6s
+components:
+  users: { type: clients, rate: 40/s, reads: 50%, keys: 2, calls: db }
+  db: { type: kv store, replicas: "1, async", replication lag: 1s, read from: replicas }
+checks: { reads: never stale, p99: 100us }
+expect: { violated: [reads] }`;
+    const { page, complaints, close } = await visit(browser(), urlOf('violated', text));
+    const firstChart = page.locator('#time figcaption').first();
+    const [stale] = (await page.innerText('#stale-reads')).match(/\d+/);
+    expect(await page.innerText('#headline')).toContain(`“reads” is violated at ${await page.innerText('#clock')}`);
+    expect(await firstChart.innerText()).toMatch(new RegExp(`^Stale reads\\s+${stale} `));
+    for (const at of [0, 3, 6]) {
+      await scrub(page, at);
+      expect(await page.locator('#now:not(.is-good) #headline.bad').count()).toBe(1);
+    }
+    await page.click('[data-check=p99]');
+    expect(await page.innerText('#headline')).toContain('“p99”');
+    expect(await firstChart.innerText()).toMatch(/^Latency/);
+    expect(complaints).toEqual([]);
+    await close();
+  });
+
   test('crashing a component on the map adds the fault to the YAML, and undo removes it', async () => {
     const { page, complaints, close } = await visit(browser(), url);
     const before = await textOf(page);

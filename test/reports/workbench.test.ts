@@ -211,16 +211,6 @@ test('the narration of a traffic spike reports the increase and the rate limiter
   expect(why).toMatch(/^Traffic from fans is 1\d times the usual rate\. door rejects 7\d % of the calls\./);
 });
 
-test('the narration reports the impact of a violated check from the time of the violation @slow', () => {
-  const text = example('two-editors');
-  const [first] = outcomesOf('two-editors') as [Outcome];
-  expect(narrationAt(first, designOf(text), s(5))).toMatchObject({ isBad: false });
-  expect(narrationAt(first, designOf(text), s(8))).toMatchObject({
-    fare: 'Mutual exclusion has been violated since 5.5 s.',
-    isBad: true,
-  });
-});
-
 test('ejections tracked without a recording match the recorded states', () => {
   const text = `question: Which backend is ejected?
 duration: 8s

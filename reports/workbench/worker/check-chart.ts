@@ -18,10 +18,16 @@ export const plotting = (check: Check): Check => ({
   },
 });
 
-function eventChart({ title, samples }: Plot, bins: TimeBins): PlottedChart {
+function eventChart({ title, samples, breakdown }: Plot, bins: TimeBins): PlottedChart {
   const values = zeros(bins);
   for (const { at, value } of samples) values[binAt(bins, at)] = (values[binAt(bins, at)] as number) + value;
-  return { title, remark: `${formatValue(sum(values), 'count')} in total`, unit: 'count', name: 'count', values };
+  return {
+    title,
+    remark: breakdown ?? `${formatValue(sum(values), 'count')} in total`,
+    unit: 'count',
+    name: 'count',
+    values,
+  };
 }
 
 const excessOf = ({ value, limit = 0 }: Sample): number => value - limit;

@@ -14,6 +14,8 @@ export interface Plot {
   /** The values of `events` add up, those of `levels` are readings, and those of `waits` are durations that end at their time. */
   readonly kind: 'events' | 'levels' | 'waits';
   readonly samples: readonly Sample[];
+  /** Replaces the total of events of several kinds: `10 stale, 2 regressed`. */
+  readonly breakdown?: string;
 }
 
 export const eventPlot = (title: string, times: readonly Micros[]): Plot => ({

@@ -1,0 +1,31 @@
+/** Plots the reads that are not linearizable. A stale read misses an acknowledged write, and a regressed one only a value that was read before. */
+import { checkSessionReads } from '../../sim/check/consistency/older-reads.ts';
+import { eventPlot, type Plot } from '../../sim/check/core/plot.ts';
+import { durationText, type Micros, type Operation } from '../../sim/index.ts';
+import { Versions } from '../observation/versions.ts';
+
+/** `operations` are those of `asOperations`, whose order already allows for `staleness`. */
+export function staleReadPlot(operations: readonly Operation[], staleness: Micros): Plot {
+  const completed = operations.filter(({ outcome }) => outcome === 'ok');
+  const versions = new Versions();
+  for (const operation of completed) if (operation.f === 'write') versions.add(operation);
+  const stale = completed.filter((operation) => operation.f === 'read' && versions.ageOf(operation) > staleness);
+  const accesses = operations.map((operation) => ({
+    operation,
+    session: '',
+    key: operation.key,
+    invoked: operation.invoked,
+    completed: operation.outcome === 'ok' ? operation.completed : Infinity,
+    read: operation.f === 'read' ? String(operation.output) : undefined,
+    written: operation.f === 'write' ? String(operation.input) : undefined,
+  }));
+  const all = new Set(stale);
+  checkSessionReads(accesses, 'monotonic reads', 'real time', ({ operation }) => all.add(operation));
+  const title = staleness > 0 ? `Reads stale by over ${durationText(staleness)}` : 'Stale reads';
+  const times = [...all].map(({ completedAt }) => completedAt);
+  const regressed = all.size - stale.length;
+  return {
+    ...eventPlot(title, times),
+    ...(regressed > 0 && { breakdown: `${stale.length} stale, ${regressed} regressed` }),
+  };
+}
