@@ -41,7 +41,7 @@ export function sessionVerdict(
     const plot = (): Plot => {
       const times: Micros[] = [];
       checkSessionReads(accesses, guarantee, 'real time', ({ completed }) => times.push(completed));
-      return eventPlot('Stale reads in a session', times);
+      return eventPlot(guarantee === 'monotonic reads' ? 'Non-monotonic reads' : 'Stale reads in a session', times);
     };
     return {
       check: name,

@@ -20,7 +20,11 @@ export function staleReadPlot(operations: readonly Operation[], staleness: Micro
     written: operation.f === 'write' ? String(operation.input) : undefined,
   }));
   const all = new Set(stale);
-  checkSessionReads(accesses, 'monotonic reads', 'real time', ({ operation }) => all.add(operation));
+  const sent = new Map(accesses.map(({ written, invoked }) => [written, invoked]));
+  checkSessionReads(accesses, 'monotonic reads', 'real time', ({ operation, read }, newer) => {
+    // A return to the later of two values is not monotonic either, but it is no regression.
+    if ((sent.get(read) ?? -1) < (sent.get(newer.read) ?? -1)) all.add(operation);
+  });
   const title = staleness > 0 ? `Reads stale by over ${durationText(staleness)}` : 'Stale reads';
   const times = [...all].map(({ completedAt }) => completedAt);
   const regressed = all.size - stale.length;

@@ -111,7 +111,7 @@ export function nodeAt(map: MapData, node: MapNode, at: Micros): NodeSnapshot {
   const phase = phaseAt(node, at);
   const rank = phaseRank(phase);
   const { text: usage, ...level } = usageAt(map, node, at);
-  if (rank === 'down') return { text: phase, tone: 'bad', ...level };
+  if (rank === 'down') return { text: phase, tone: 'bad' };
   const said = phase === '' ? [] : [phase];
   const words = faultsOn(map, node, at);
   const overload = overloadAt(map, [node], at);

@@ -47,7 +47,7 @@ function checkMarkup(
     from === undefined
       ? ''
       : html` <button type="button" class="link" data-at="${from}" data-check="${check}">
-          from ${clock(from, map.end)}
+          ${from < map.end ? `from ${clock(from, map.end)}` : 'found at the end'}
         </button>`;
   return html`<li class="${status}">
     <span class="mark" aria-hidden="true">${MARKS[status]}</span>

@@ -143,7 +143,7 @@ function faultText(map: MapData, design: Design, at: Micros): string {
 
 interface ClientMetrics {
   readonly text: string;
-  /** The severity, where 0 is healthy. */
+  /** The severity, where 0 is healthy and -1 is idle. */
   readonly rank: number;
 }
 
@@ -175,10 +175,11 @@ function clientMetricsOf({ map, measurements }: Outcome, part: MapPart, at: Micr
   const noun = asks ? 'requests' : 'jobs';
   const what = `${amount(due)} ${noun} per second${who}`;
   // A request can start in one interval and complete in the next, so the sentence quotes both lines of the chart.
-  const rates = `${amount(due)} per second start and ${amount(completed ?? done)} complete`;
+  const rest = (completed ?? done) < due * ENOUGH ? ' now, the rest later' : '';
+  const rates = `${amount(due)} per second start and ${amount(completed ?? done)} complete${rest}`;
 
   if (due < IDLE_RATE && inFlight >= IDLE_RATE) return { text: 'The last requests are still in flight.', rank: 0 };
-  if (due < IDLE_RATE) return { text: 'There are no requests.', rank: 0 };
+  if (due < IDLE_RATE) return { text: 'There are no requests.', rank: -1 };
   if (done < due * NEXT_TO_NONE) return { text: `${done === 0 ? 'None' : 'Almost none'} of ${what} succeed.`, rank: 3 };
   // The margin absorbs the rounding errors of smoothing.
   const percent = done < due * (1 - 1e-6) ? Math.min(99, 100 - Math.round(100 * (1 - done / due))) : 100;

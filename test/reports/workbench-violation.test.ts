@@ -77,7 +77,7 @@ const CASES = {
   metrics: [SLOW, /Throughput/],
   reads: [LAGGING, /Stale/],
   'read your writes': [LAGGING, /Stale/],
-  'monotonic reads': [LAGGING, /Stale/],
+  'monotonic reads': [LAGGING, /monotonic/],
   'replication lag': [LAGGING, /Wait/],
   convergence: [LAGGING, /differences/],
   writes: [SPLIT, /Lost/, /^(\d+) of/],
