@@ -12,7 +12,7 @@
 import { checkOptions, defineModel, parsePeriod, reject, byName } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
 import { clockOf } from '../base/clock-option.ts';
-import { raft } from '../raft/raft.ts';
+import { raftServer } from '../raft/raft.ts';
 import type { RaftProtocol } from '../raft/raft-protocol.ts';
 import type { RaftState } from '../raft/raft-state.ts';
 import { RAFT_OPTIONS, type RaftOptions } from '../raft/settings.ts';
@@ -93,7 +93,7 @@ export function lockServer(given: LockServerOptions): Actor<LockServerState, Loc
   const { term: length, clock: _clock, ...group } = options;
   const term = parsePeriod(length ?? '1s', 'lockServer.term');
   const clock = clockOf(options, 'monotonic', 'lockServer');
-  const server = raft(group as RaftOptions) as unknown as Actor<LockServerState, LockServerProtocol>;
+  const server = raftServer(group as RaftOptions, true) as unknown as Actor<LockServerState, LockServerProtocol>;
   const { read, update } = server.flows as unknown as { read: OwnFlow<'read'>; update: OwnFlow<'update'> };
   const byLeader = leaderForwarder<LockServerState>(options.nodes as readonly NodeRef[], term, otherLeader);
 
@@ -114,6 +114,8 @@ export function lockServer(given: LockServerOptions): Actor<LockServerState, Loc
     const next = { token: held.token + 1, holder };
     if (!(yield* replace(resource, held, next, ctx))) throw reject('held', `another client was granted ${resource}`);
     isOver(resource, textOf(next), term, ctx.clock[clock], ctx);
+    if (held.holder !== '' && held.holder !== holder)
+      ctx.narrator?.say(`takes ${resource} from ${held.holder}, whose lease has expired`);
     ctx.note(`grants ${resource} to ${holder}, token ${next.token}`);
     ctx.count('granted');
     return { token: next.token, term };
@@ -125,10 +127,19 @@ export function lockServer(given: LockServerOptions): Actor<LockServerState, Loc
     const isTheirs = held.holder === holder && held.token === token;
     if (!isTheirs || !(yield* replace(resource, held, { token, holder: '' }, ctx)))
       throw reject('expired', `${holder} does not hold ${resource} any more`);
+    ctx.narrator?.say(`releases the lock of ${holder} on ${resource}`);
   }
 
   return defineModel<LockServerState, LockServerProtocol>({
     ...server,
+    vocabulary: {
+      ...server.vocabulary,
+      messages: {
+        ...server.vocabulary?.messages,
+        lock: 'lock request[ for {resource}]',
+        unlock: 'release[ of {resource}]',
+      },
+    },
     flows: {
       ...server.flows,
       lock: (request, ctx) => byLeader('lock', { ...request, passOn: true }, ctx, (own) => grant(own, ctx)),

@@ -128,6 +128,17 @@ export interface GroupCoordinatorOptions {
   readonly initialDelay?: Duration;
 }
 
+const VOCABULARY = {
+  hidden: ['heardAt', 'durableGeneration'],
+  messages: {
+    heartbeat: 'heartbeat',
+    join: 'request to join[ {group}]',
+    commit: 'offset commit',
+    commitInTransaction: 'offset commit',
+    committed: 'offset lookup',
+  },
+};
+
 const GROUP_COORDINATOR_OPTIONS: OptionFields<GroupCoordinatorOptions> = {
   topics: 'the number of partitions of each topic',
   assignor: true,
@@ -163,6 +174,7 @@ export function groupCoordinator(
   const settings: Settings = { topics, assignor, sessionTimeout, rebalanceTimeout, initialDelay };
   return defineModel<GroupCoordinatorState, GroupCoordinatorProtocol>({
     role: 'coordinator',
+    vocabulary: VOCABULARY,
     init: () => ({ groups: byName(), broken: false }),
     recover: recoveredGroups,
     start: (_state, ctx) => ctx.setTimer('sessions', Math.ceil(sessionTimeout / 4)),
@@ -258,6 +270,9 @@ function commit(state: GroupCoordinatorState, request: Membership & Offsets, ctx
   }
   if (Object.keys(offsets).length === 0) return;
   write({ kind: 'commit', group: request.group, offsets, epochs }, ctx);
+  if (ctx.narrator)
+    for (const [partition, offset] of Object.entries(offsets))
+      ctx.narrator.say(`commits offset ${offset} of ${partition}${ctx.narrator.forSender}`);
   takeOffsets(group, { offsets, epochs });
 }
 
@@ -299,6 +314,7 @@ function prepare(group: ConsumerGroup, name: string, settings: Settings, ctx: Co
   if (group.phase === 'preparing') return;
   const earliest = group.phase === 'empty' ? settings.initialDelay : 0;
   group.phase = 'preparing';
+  ctx.narrator?.say(`starts a rebalance of ${name}`);
   ctx.spawn(rebalance(name, earliest, settings, ctx));
 }
 
@@ -343,6 +359,7 @@ function assign(group: ConsumerGroup, name: string, { assignor, topics }: Settin
   const assignment = assignor.assign(subscriptions, topics);
   for (const [member, own] of members) {
     own.assigned = [...(assignment[member] ?? [])];
+    ctx.narrator?.say(`assigns ${own.assigned.join(', ') || 'no partition'} to ${member}`);
     own.joined = false;
     own.heardAt = ctx.clock.monotonic;
   }
