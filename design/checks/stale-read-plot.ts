@@ -1,4 +1,5 @@
 /** Plots the reads that are not linearizable. A stale read misses an acknowledged write, and a regressed one only a value that was read before. */
+import { groupBy } from '../../sim/base/collections.ts';
 import { checkSessionReads } from '../../sim/check/consistency/older-reads.ts';
 import { eventPlot, type Plot } from '../../sim/check/core/plot.ts';
 import { durationText, type Micros, type Operation } from '../../sim/index.ts';
@@ -21,9 +22,16 @@ export function staleReadPlot(operations: readonly Operation[], staleness: Micro
   }));
   const all = new Set(stale);
   const sent = new Map(accesses.map(({ written, invoked }) => [written, invoked]));
-  checkSessionReads(accesses, 'monotonic reads', 'real time', ({ operation, read }, newer) => {
+  const readsByKey = groupBy(
+    accesses.filter(({ read }) => read !== undefined),
+    ({ key }) => key,
+  );
+  checkSessionReads(accesses, 'monotonic reads', 'real time', ({ operation, key, read, invoked }) => {
+    if (all.has(operation)) return;
     // A return to the later of two values is not monotonic either, but it is no regression.
-    if ((sent.get(read) ?? -1) < (sent.get(newer.read) ?? -1)) all.add(operation);
+    const own = sent.get(read) ?? -1;
+    if (readsByKey.get(key)?.some((other) => other.completed < invoked && (sent.get(other.read) ?? -1) > own))
+      all.add(operation);
   });
   const title = staleness > 0 ? `Reads stale by over ${durationText(staleness)}` : 'Stale reads';
   const times = [...all].map(({ completedAt }) => completedAt);

@@ -1,7 +1,7 @@
 /** Builds the chart of a check: the plot of its verdict, or else the dashboard's chart of the metric that it limits. */
 import { sum } from '../../../sim/base/collections.ts';
 import type { Micros } from '../../../sim/base/time.ts';
-import { eventPlot, type Plot, type Sample } from '../../../sim/check/core/plot.ts';
+import type { Plot, Sample } from '../../../sim/check/core/plot.ts';
 import type { Check, Verdict } from '../../../sim/index.ts';
 import { binAt, binEnd, peakOf, zeros, type TimeBins } from '../../base/time-bins.ts';
 import { formatValue } from '../../dashboard/axes.ts';
@@ -76,5 +76,6 @@ export function chartOf(verdict: Verdict, from: Micros | undefined, data: Dashbo
   if (plot !== undefined && plot.samples.length > 0)
     return (plot.kind === 'events' ? eventChart : levelChart)(plot, data.bins);
   if (from === undefined) return undefined;
-  return metricChart(verdict, data) ?? { ...eventChart(eventPlot('First violation', [from]), data.bins), remark: '' };
+  const first: Plot = { title: 'First violation', kind: 'events', samples: [{ at: from, value: 1 }], breakdown: '' };
+  return metricChart(verdict, data) ?? eventChart(first, data.bins);
 }

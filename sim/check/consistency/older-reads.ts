@@ -180,7 +180,7 @@ function checkSession<A extends SessionAccess>(
   ended: readonly A[],
   known: KnownValues<A>,
   guarantee: ReadGuarantee,
-  onOlder: ((read: A, newer: A) => void) | undefined,
+  onOlder: ((read: A) => void) | undefined,
 ): SessionReads<A> {
   let first: OlderRead<A> | undefined;
   const isMonotonic = guarantee === 'monotonic reads';
@@ -198,7 +198,7 @@ function checkSession<A extends SessionAccess>(
     if (older === undefined) continue;
     first ??= older;
     if (onOlder === undefined) break;
-    onOlder(access, older.newer);
+    onOlder(access);
   }
   return { checked, older: first };
 }
@@ -208,7 +208,7 @@ export function checkSessionReads<A extends SessionAccess>(
   accesses: readonly A[],
   guarantee: ReadGuarantee,
   order: WriteOrder,
-  onOlder?: (read: A, newer: A) => void,
+  onOlder?: (read: A) => void,
 ): SessionReads<A> {
   const sorted = accesses.toSorted((a, b) => a.invoked - b.invoked);
   let checked = 0;
