@@ -16,7 +16,7 @@ const SLOW = `
   api: { type: server, latency: 20ms }
 faults: [{ crash: api, at: 4s }]
 checks:
-  { latency: p99 < 5ms, p50: 5ms, p90: 5ms, p95: 5ms, p99: 5ms, p999: 5ms, availability: 99%, error rate: 1%,
+  { latency: p99 < 5ms, p50: 5ms, p90: 5ms, p95: 5ms, p99: 5ms, p999: 1s, availability: 99%, error rate: 1%,
     recovery: within 1s, metrics: goodput >= 100/s }`;
 const LAGGING = `
   users: { type: clients, rate: 30/s, reads: 50%, keys: 2, calls: db }
@@ -70,7 +70,9 @@ checks: { pages: each row once, windows: exactly once }`;
 
 /** For each check: a design that violates it, its chart, and the number in its verdict that the chart adds up to. */
 const CASES = {
-  ...Object.fromEntries(['latency', 'p50', 'p90', 'p95', 'p99', 'p999'].map((name) => [name, [SLOW, /Latency/]])),
+  ...Object.fromEntries(['latency', 'p50', 'p90', 'p95', 'p99'].map((name) => [name, [SLOW, /Latency/]])),
+  // Only failures miss this limit.
+  p999: [SLOW, /Error rate/],
   availability: [SLOW, /Error rate/],
   'error rate': [SLOW, /Error rate/],
   recovery: [SLOW, /Throughput/],

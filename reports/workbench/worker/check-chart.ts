@@ -64,7 +64,12 @@ function metricChart(verdict: Verdict, { clients, components }: DashboardData): 
   const { metric = '', value } = verdict.measured ?? {};
   const worst = verdict.scopes?.find(({ status, measured }) => status === 'violated' && measured?.value === value);
   const slo = slosOf([{ ...verdict, ...(worst && { scopes: [worst] }) }], names).find(({ line }) => line.isViolated);
-  if (slo !== undefined) return { title: slo.line.chart === 'latency' ? 'Latency' : 'Error rate', subject: slo.scope };
+  if (slo !== undefined) {
+    const { requests } = [...clients, ...components].find(({ name }) => name === slo.scope) ?? clients[0] ?? {};
+    // Failed requests count as late, so a latency SLO can be missed without a slow response.
+    const isFailing = peakOf(requests?.errorRate) > 0 && peakOf(requests?.latency?.p99) <= slo.line.value;
+    return { title: slo.line.chart === 'errors' || isFailing ? 'Error rate' : 'Latency', subject: slo.scope };
+  }
   const title = METRIC_CHARTS.find(([pattern]) => pattern.test(metric))?.[1];
   const subject = [/^(.+)\//.exec(metric)?.[1], worst?.scope, verdict.scope].find((name) => names.has(name ?? ''));
   return title && { title, subject };
