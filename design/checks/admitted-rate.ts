@@ -1,4 +1,5 @@
 /** Checks what the instances of a rate limiter admit together, in true time. */
+import { withPlot, type Plot } from '../../sim/check/core/plot.ts';
 import { held, violated, type CheckOutcome } from '../../models/base/end-check.ts';
 import type { AdjustableLimiterState } from '../../models/limiter/adjustable-limiter.ts';
 import type { Admission } from '../../models/limiter/policy.ts';
@@ -57,11 +58,11 @@ const periodOf = (limit: AdmittedRateOptions['limit'], from: Duration): Period =
   times: new Map(),
 });
 
-/** Returns a function that removes the oldest decision of the store for an instance and a key, and returns its time. */
+/** Returns a function that removes the oldest decision of the store for an incarnation and a key, and returns its time. */
 function watchDecisions(
   { shared }: AdmittedRateOptions,
   view: RunView,
-): (limiter: string, key: string) => Micros | undefined {
+): (limiter: string, life: number, key: string) => Micros | undefined {
   const decidedAt = new WeakMap<object, Micros>();
   const received = new Map<string, Micros[]>();
   for (const store of [shared?.store ?? []].flat())
@@ -73,10 +74,10 @@ function watchDecisions(
         if (admitted) decidedAt.set(call, at + delay);
       } else if (event === 'succeeded' && decidedAt.has(call)) {
         const { key } = call.payload as { readonly key: string };
-        appendTo(received, `${call.callerNode?.id} ${key}`, decidedAt.get(call) as Micros);
+        appendTo(received, `${call.callerNode?.id} ${call.life} ${key}`, decidedAt.get(call) as Micros);
       }
     });
-  return (limiter, key) => received.get(`${limiter} ${key}`)?.shift();
+  return (limiter, life, key) => received.get(`${limiter} ${life} ${key}`)?.shift();
 }
 
 /** The time that a new limit may take to reach an instance. */
@@ -98,13 +99,13 @@ function watchAdmissions(options: AdmittedRateOptions, view: RunView): readonly 
   const periods = [first, ...changes.map(({ at, rate, per }) => periodOf({ rate, per, burst: rate }, at))];
   const takeDecision = watchDecisions(options, view);
   for (const target of targets)
-    view.observe?.(target, (event, { callerNode, message, payload }, at) => {
+    view.observe?.(target, (event, { callerNode, life, message, payload }, at) => {
       if (event !== 'sent' || message === 'health') return;
       const limiter = limiters.find(({ id }) => id === callerNode?.id);
       if (limiter === undefined) return;
       const key = keyOf?.(message, payload) ?? '';
       const { times } = changes.length === 0 ? first : periodAt(at, periods, view.state(limiter));
-      appendTo(times, key, takeDecision(limiter.id, key) ?? at);
+      appendTo(times, key, takeDecision(limiter.id, life, key) ?? at);
     });
   return periods;
 }
@@ -119,10 +120,8 @@ interface Peak {
 
 const NO_PEAK: Peak = { key: '', from: 0, to: 0, admitted: 0, allowed: Infinity };
 
-/** Returns the interval in which the admissions exceed their limit most, or come closest to it, or else the busiest window. */
-function peakOf(periods: readonly Period[], by: 'excess' | 'window'): Peak {
-  const scoreOf = ({ admitted, allowed }: Peak): number => (by === 'window' ? admitted : admitted - allowed);
-  let worst = NO_PEAK;
+/** Yields, for each admission, the interval up to it that comes closest to the limit, or else its window. */
+function* intervalsOf(periods: readonly Period[], by: 'excess' | 'window'): Iterable<Peak> {
   for (const period of periods) {
     const { rate, per, burst } = period.limit;
     for (const [key, unsorted] of period.times) {
@@ -134,13 +133,29 @@ function peakOf(periods: readonly Period[], by: 'excess' | 'window'): Peak {
         else if ((i - first) * per <= rate * elapsed()) first = i;
         const admitted = i - first + 1;
         const allowed = burst === undefined ? rate : burst + Math.floor((rate * elapsed()) / per);
-        const peak = { key, from: to - elapsed(), to, admitted, allowed };
-        if (scoreOf(peak) > scoreOf(worst)) worst = peak;
+        yield { key, from: to - elapsed(), to, admitted, allowed };
       }
     }
   }
+}
+
+/** Returns the interval in which the admissions exceed their limit most, or come closest to it, or else the busiest window. */
+function peakOf(periods: readonly Period[], by: 'excess' | 'window'): Peak {
+  const scoreOf = ({ admitted, allowed }: Peak): number => (by === 'window' ? admitted : admitted - allowed);
+  let worst = NO_PEAK;
+  for (const peak of intervalsOf(periods, by)) if (scoreOf(peak) > scoreOf(worst)) worst = peak;
   return worst;
 }
+
+const plotOf = (periods: readonly Period[]): Plot => ({
+  title: `Admitted per ${periods[0]?.limit.burst === undefined ? 'window' : 'burst'}`,
+  kind: 'levels',
+  samples: Array.from(intervalsOf(periods, 'excess'), (one) => ({
+    at: one.to,
+    value: one.admitted,
+    limit: one.allowed,
+  })),
+});
 
 function describePeak({ key, from, to, admitted, allowed }: Peak): string {
   const owner = key && ` for ${key}`;
@@ -156,6 +171,7 @@ function outcomeOf(periods: readonly Period[]): CheckOutcome {
   if (admitted > allowed)
     return violated(describePeak(peak), {
       at: to,
+      since: peak.from,
       operations: [],
       facts: { admitted, allowed, kind: 'limit exceeded' },
     });
@@ -171,6 +187,12 @@ export const admittedRate = (options: AdmittedRateOptions): Check => ({
   needsHistory: false,
   begin(view) {
     const periods = watchAdmissions(options, view);
-    return { finish: () => ({ check: options.name, kind: 'history', ...outcomeOf(periods) }) };
+    return {
+      finish: () => ({
+        check: options.name,
+        kind: 'history',
+        ...withPlot(outcomeOf(periods), view, () => plotOf(periods)),
+      }),
+    };
   },
 });

@@ -8,6 +8,7 @@
  *
  * A store with siblings reads before each write, so there a write has seen only what it or its request has read.
  */
+import { eventPlot, withPlot } from '../../sim/check/core/plot.ts';
 import { held, violated, type CheckOutcome } from '../../models/base/end-check.ts';
 import { REPLICATION, type KeyedCell, type PutRequest } from '../../models/dynamo/dynamo-protocol.ts';
 import { dynamoSettings, type DynamoOptions, type DynamoSettings } from '../../models/dynamo/dynamo-settings.ts';
@@ -200,7 +201,7 @@ class Conflicts {
 const describe = ({ key, value, coordinator, arrivedAt }: Write): string =>
   `${key} = ${String(value)} (through ${coordinator} at ${instantText(arrivedAt)})`;
 
-function outcomeOf(writes: readonly Write[], keepsConcurrent: boolean): CheckOutcome {
+function outcomeOf(writes: readonly Write[], keepsConcurrent: boolean, view: RunView): CheckOutcome {
   if (writes.length === 0) return unevaluated('no write was acknowledged');
   const conflicts = writes
     .filter(({ rival, isSeen }) => rival !== undefined && isSeen !== true)
@@ -213,10 +214,12 @@ function outcomeOf(writes: readonly Write[], keepsConcurrent: boolean): CheckOut
   const { write: rival, at } = first.rival;
   const share = `${conflicts.length} of ${writes.length} acknowledged writes`;
   const loss = `discarded ${share}, first ${describe(first)} for ${describe(rival)}, which had not seen it`;
-  return violated(
+  const outcome = violated(
     keepsConcurrent ? `the store ${loss}` : `last write wins ${loss}; \`conflicts: version vectors\` keeps both`,
     { at, operations: [], nodes: [...new Set([first.coordinator, rival.coordinator])], facts: { kind: 'discarded' } },
   );
+  const times = conflicts.flatMap((write) => write.rival?.at ?? []);
+  return withPlot(outcome, view, () => eventPlot('Discarded writes', times));
 }
 
 /** Checks that no acknowledged write is discarded in favour of a write that had not seen it. */
@@ -236,7 +239,7 @@ export function concurrentWrites({ name, store }: ConcurrentWritesOptions): Chec
         finish: () => ({
           check: name,
           kind: 'history',
-          ...outcomeOf(conflicts.close(), settings.versioning.keepsConcurrent),
+          ...outcomeOf(conflicts.close(), settings.versioning.keepsConcurrent, view),
         }),
       };
     },

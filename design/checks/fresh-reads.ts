@@ -2,6 +2,7 @@
  * The staleness check of a YAML design. Each store must be linearizable for the clients that received or waited for its values, which
  * covers delayed writes, for its direct callers, and for the callers that got copies of its values, whatever they did with them.
  */
+import { withPlot } from '../../sim/check/core/plot.ts';
 import { UNKNOWN_VALUE } from '../../models/base/component-request.ts';
 import { clientOfRequest, requestIdOf } from '../../sim/history/request-ids.ts';
 import {
@@ -32,6 +33,7 @@ import {
   type RequestRoute,
 } from './read-histories.ts';
 import { receivedCalls, requestOf, sentCalls } from '../observation/received-calls.ts';
+import { staleReadPlot } from './stale-read-plot.ts';
 import { sessionVerdict, type SessionRule } from './session-reads.ts';
 
 /** A component that serves reads. */
@@ -173,9 +175,10 @@ type Limit = Required<Pick<FreshReadsOptions, 'name' | 'staleness' | 'session'>>
 function registerVerdict({ name, staleness }: Limit, accesses: readonly Access[], view: RunView): Verdict {
   const known = view.operations.length;
   const operations = asOperations(accesses, known, staleness);
-  const verdict = linearizable(register(), { name })
+  const checked = linearizable(register(), { name })
     .begin(withOperations(view, () => operations))
     .finish();
+  const verdict = withPlot(checked, view, () => staleReadPlot(operations, staleness));
   if (verdict.status === 'held' && staleness > 0)
     return { ...verdict, message: `no read is more than ${durationText(staleness)} out of date` };
   if (verdict.witness === undefined) return verdict;
@@ -223,7 +226,13 @@ function storeVerdict(
   } else {
     const seen = awaited.map((read) => ({ ...(waiting.get(requestIdOf(read.id)) as Access), value: read.value }));
     verdicts.push(
-      sessionVerdict(name, session, [...served, ...seen], writesSeenByClients(store, traffic.writes, writes, served)),
+      sessionVerdict(
+        name,
+        session,
+        [...served, ...seen],
+        writesSeenByClients(store, traffic.writes, writes, served),
+        view,
+      ),
     );
   }
   if (ambiguous > 0)

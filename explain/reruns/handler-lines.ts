@@ -5,12 +5,14 @@ import { isObject } from '../../sim/base/objects.ts';
 import { sourceLines } from '../../sim/base/source-line.ts';
 import type { RunResult, Scenario } from '../../sim/index.ts';
 import type { Step } from '../../sim/run/report-step.ts';
+import { EventKind } from '../../sim/world/event-kind.ts';
 import type { Node } from '../../sim/world/node.ts';
+import { readerOf } from '../facts/trace-reader.ts';
 import { followed } from './followed-run.ts';
 import { rerun } from './rerun.ts';
 
 /** A handler's line is that of its last use of the highest rank. One that only reads has returned at its last read. */
-const RANK = { read: 0, send: 1, useOfChanged: 2, assignment: 3 } as const;
+const RANK = { read: 0, send: 1, useOfChanged: 2, assignment: 3, journalWrite: 4 } as const;
 
 type Observer = (rank: number) => void;
 
@@ -41,16 +43,26 @@ function watch(node: Node, field: unknown, observe: Observer): () => void {
         })
       : state;
   node.state = view;
-  const methods = { send: ctx.send, call: ctx.call };
+  const methods = { send: ctx.send, call: ctx.call, operation: ctx.operation };
   for (const [name, method] of Object.entries(methods))
     Reflect.set(ctx, name, (...args: unknown[]): unknown => {
-      observe(RANK.send);
+      observe(name === 'operation' ? RANK.journalWrite : RANK.send);
       return Reflect.apply(method, ctx, args);
     });
   return () => {
     if (node.state === view) node.state = state;
     Object.assign(ctx, methods);
   };
+}
+
+/** If several messages reach a step's node at its instant, returns the position of its own, from 1. Otherwise returns 0. */
+function arrivalOf({ trace }: RunResult, { at, node, row: own }: Step): number {
+  if (trace === undefined) return 0;
+  const reader = readerOf(trace);
+  const arrivals: number[] = [];
+  for (let row = reader.firstAt(at); trace.at[row - 1] === at; row++)
+    if (reader.kind(row) === 'deliver' && reader.row(row).node === node) arrivals.push(row);
+  return arrivals.length > 1 ? arrivals.indexOf(own) + 1 : 0;
 }
 
 /** `fields` has, by row, the top-level field of each handler's most relevant change. Other steps have no handler. */
@@ -66,6 +78,7 @@ export function withHandlerLines(
   );
   if (wanted.size === 0) return steps;
   const found = new Map<Step, { readonly rank: number; readonly source: string }>();
+  const arrivals = new Map<Step, number>();
   let isHandling = false;
   const watched = followed(scenario, {
     check(_check, run) {
@@ -81,7 +94,10 @@ export function withHandlerLines(
       if (due === undefined) return dispatch();
       // The code that has started the run is on the stack too.
       const callers = stack().length;
-      const stops = due.map((step) =>
+      const receiver = world.queue.kind <= EventKind.response ? world.nodes[world.queue.node]?.id : undefined;
+      for (const step of due) if (step.node === receiver) arrivals.set(step, (arrivals.get(step) ?? 0) + 1);
+      const current = due.filter((step) => [0, arrivals.get(step)].includes(arrivalOf(result, step)));
+      const stops = current.map((step) =>
         watch(world.nodes.find(({ id }) => id === step.node) as Node, fields.get(step.row), (rank) => {
           if (!isHandling || world.now !== step.at || rank < (found.get(step)?.rank ?? 0)) return;
           const source = stack().at(-1 - callers);

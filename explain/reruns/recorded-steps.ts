@@ -47,7 +47,7 @@ export function withSteps(
     whole,
     isExpected || !bisects ? undefined : pointOfNoReturn(whole, scenario, trace, budget),
   );
-  return { ...result, steps: withHandlerLines(steps, handlers, result, scenario) };
+  return { ...result, steps: withHandlerLines(steps, handlers, whole, scenario) };
 }
 
 /** An actor that compares parts of its state by identity can notice the proxies of a light recording. */

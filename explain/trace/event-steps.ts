@@ -231,8 +231,7 @@ function eligibleEvents(context: StepContext, { events, relevance }: Analysis): 
         ...pastEnds(events.trace, context.verdict?.check ?? '', context.until),
       ]);
   // A check of a rate names its window. Routine events outside it do not count.
-  const from = context.verdict?.witness?.facts?.['from'];
-  if (context.verdict?.kind === 'history' && typeof from === 'number')
+  const from = context.verdict?.witness?.since ?? 0;
     for (const event of events.between(0, events.reader.firstAt(from)))
       if (troubleOf(events, event) === 0) eligible[event] = 0;
   const programs = programNodes(context);

@@ -18,7 +18,7 @@ export interface Analysis {
 export const INTEREST = {
   /** A node gains or loses leadership, or its author chose to note the event. An event gains this if a rule points to it. */
   decisive: 5,
-  /** Trouble, a sentence of a model, or a change to a value that the check read or names. */
+  /** Trouble, a late message, a sentence of a model, or a change to a value that the check read or names. */
   notable: 3,
   /** A node changes its state or its disk, or it sends something other than it received. */
   routine: 1,
@@ -81,7 +81,7 @@ export function interestOf(analysis: Analysis, event: number): number {
   const isIgnored = events.kind(event) === 'deliver' && changes.length === 0 && frequencies.usuallyChangesState(event);
   const interest = Math.max(
     troubleOf(events, event),
-    isEvidence || speaks ? INTEREST.notable : 0,
+    isEvidence || speaks || (events.kind(event) === 'deliver' && frequencies.isLate(event)) ? INTEREST.notable : 0,
     (acts || isIgnored) && !events.isOnClient(event) ? INTEREST.routine : 0,
   );
   if (interest === 0) return 0;

@@ -124,14 +124,15 @@ export class Relevance {
     this.anchors.push(row);
   }
 
-  /** Rates the last writers of what the check read. If the witness names a node, its peers are not to blame. */
+  /** Rates the last writers of what the check read. If the witness names a node or an entry, its peers are not to blame. */
   private rateReads(): void {
     const { reads, named } = this.focus;
     const { roles } = this.events;
     const blamed = new Set([...named].map((word) => roles.get(word)));
     for (const [node, own] of groupBy(reads, (read) => read.node)) {
       if (!named.has(node) && blamed.has(roles.get(node))) continue;
-      for (const { path } of own.slice(-MOST_READS)) {
+      const entries = own.filter(({ path }) => path.slice(1).some((key) => named.has(String(key))));
+      for (const { path } of (entries.length > 0 ? entries : own).slice(-MOST_READS)) {
         const writer = this.writers.last(node, path);
         this.anchor(writer, TIE.direct);
         if (writer > 0) this.readWriters.add(writer);

@@ -77,8 +77,10 @@ export class Selection {
   /** `required` are shown whatever their scores. */
   choose(required: readonly Choice[], most: number): readonly Choice[] {
     for (const choice of required) this.add(choice);
+    // A cause need not change any state, so a few events are always chosen.
+    const limit = Math.max(most, this.chosen.length + 2);
     this.followValues();
-    while (this.chosen.length < Math.max(most, required.length + 2)) {
+    while (this.chosen.length < limit) {
       const best = this.best();
       if (best === undefined) break;
       this.add(this.folded(best));

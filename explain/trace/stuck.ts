@@ -29,7 +29,7 @@ const outcomeOf = (events: Events, event: number): string =>
 
 /**
  * Returns the exchanges that repeat from `since` until the deadline. Those that did not occur before `faultAt` come first,
- * and then those that change nothing.
+ * and then those that change nothing or have watched nodes at both ends.
  */
 export function repeatedExchanges(
   analysis: Analysis,
@@ -61,7 +61,12 @@ export function repeatedExchanges(
     (2 * Number(!usual.has(outcomeOf(events, event))) + Number(isIdle(event))) *
     [events.node(event), events.peer(event)].filter((node) => watched.has(node)).length ** 2;
   const best = loops.filter((loop) => rank(loop) > 0).toSorted((a, b) => rank(b) - rank(a));
-  return best.slice(0, MOST_EXCHANGES);
+  const shown = best.slice(0, MOST_EXCHANGES);
+  // A node that ignores a message does so because of the state in which its last change left it.
+  const reasons = shown
+    .filter(({ event }) => events.kind(event) === 'deliver' && isIdle(event))
+    .map(({ event }) => ({ event: relevance.writers.last(events.node(event), [], event), repeats: [] }));
+  return [...shown, ...reasons.filter(({ event }) => event > 0)];
 }
 
 /** Returns the last change to what the check read, preferring a node or an entry that the witness names. */

@@ -68,8 +68,11 @@ const RESULTS = html`<div id="results">
     <button type="button" id="stop">Stop the run</button>
   </div>
   <section id="now" aria-label="Current state">
-    <p id="story"><output id="clock"></output> <span id="struck"></span> <strong id="fare"></strong></p>
-    <p id="why"></p>
+    <p id="headline"></p>
+    <div id="moment">
+      <p id="story"><output id="clock"></output> <span id="struck"></span> <strong id="fare"></strong></p>
+      <p id="why"></p>
+    </div>
     <div id="variants" role="group" aria-label="Variants"></div>
   </section>
   <section id="time" aria-label="Dashboard">

@@ -63,8 +63,8 @@ describeInBrowser('the workbench', (browser) => {
   });
   afterAll(() => rmSync(folder, { recursive: true }));
 
-  test('is under 900 kB, and each design has the same digest as on the command line', async () => {
-    expect(statSync(join(folder, 'retries.yaml.html')).size).toBeLessThan(900_000);
+  test('is under 920 kB, and each design has the same digest as on the command line', async () => {
+    expect(statSync(join(folder, 'retries.yaml.html')).size).toBeLessThan(920_000);
     const { page, complaints, close } = await visit(browser(), url);
     const order = ['retries.yaml', ...files.filter((file) => file !== 'retries.yaml')];
     for (const file of order) {
@@ -198,6 +198,30 @@ components:
     expect(await page.locator('.of-fault').innerText()).toContain('slow: stock');
     await scrub(page, 16);
     expect(await page.locator('#story').innerText()).toMatch(/The fault on stock ended 8 s ago\. Not recovered: none/);
+    await close();
+  });
+
+  test('opens on the violation, is never green beside it, and switches to another violated check', async () => {
+    const text = `question: Why?
+duration: 6s
+components:
+  users: { type: clients, rate: 40/s, reads: 50%, keys: 2, calls: db }
+  db: { type: kv store, replicas: "1, async", replication lag: 1s, read from: replicas }
+checks: { reads: never stale, p99: 100us }
+expect: { violated: [reads] }`;
+    const { page, complaints, close } = await visit(browser(), urlOf('violated', text));
+    const firstChart = page.locator('#time figcaption').first();
+    const [stale] = (await page.innerText('#stale-reads')).match(/\d+/);
+    expect(await page.innerText('#headline')).toContain(`“reads” is violated at ${await page.innerText('#clock')}`);
+    expect(await firstChart.innerText()).toMatch(new RegExp(`^Stale reads\\s+${stale} `));
+    for (const at of [0, 3, 6]) {
+      await scrub(page, at);
+      expect(await page.locator('#now:not(.is-good) #headline.bad').count()).toBe(1);
+    }
+    await page.click('[data-check=p99]');
+    expect(await page.innerText('#headline')).toContain('“p99”');
+    expect(await firstChart.innerText()).toMatch(/^Latency/);
+    expect(complaints).toEqual([]);
     await close();
   });
 

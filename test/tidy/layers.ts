@@ -86,6 +86,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   design: [
     'project/',
     'sim/index.ts',
+    'sim/check/core/plot.ts',
     'sim/check/core/service-level.ts',
     'sim/check/steady-state/backlog-growth.ts',
     'sim/check/steady-state/backlog-trend.ts',

@@ -151,3 +151,13 @@ test('shared counters survive the outage of each zone in turn', () => {
   expect(results.map(({ status }) => status)).toEqual(BOTH_WAYS);
   expect(results.map((one) => total(one, 'gate', 'failed-closed') > 0)).toEqual([true, false]);
 });
+
+test('the requests that a restart drops from a leaky bucket hide no later excess', () => {
+  const text = (mode) =>
+    limited(`algorithm: leaky bucket, counters: shared, fail: ${mode}`, {
+      users: 'rate: 40/s',
+      faults: '{ restart: gate, at: 3s }, { crash: gate.store, at: 5s, for: 500ms }',
+      checks: 'rate limit: at most 30/s',
+    });
+  expect(['open', 'closed'].map(text).map(statusOf)).toEqual(BOTH_WAYS);
+});
