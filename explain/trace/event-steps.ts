@@ -232,8 +232,8 @@ function eligibleEvents(context: StepContext, { events, relevance }: Analysis): 
       ]);
   // A check of a rate names its window. Routine events outside it do not count.
   const from = context.verdict?.witness?.since ?? 0;
-    for (const event of events.between(0, events.reader.firstAt(from)))
-      if (troubleOf(events, event) === 0) eligible[event] = 0;
+  for (const event of events.between(0, events.reader.firstAt(from)))
+    if (troubleOf(events, event) === 0) eligible[event] = 0;
   const programs = programNodes(context);
   if (programs.size === 0 && context.verdict !== undefined) return eligible;
   for (const event of events.all) if (!events.changesRole(event)) eligible[event] = 0;

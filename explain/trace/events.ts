@@ -3,7 +3,7 @@
  * and the rows that it produced on its node. An event is identified by its first row.
  */
 import { countBelow } from '../../sim/base/binary-search.ts';
-import { appendTo, valueAt } from '../../sim/base/collections.ts';
+import { appendTo, groupBy, valueAt } from '../../sim/base/collections.ts';
 import type { PhaseRank } from '../../sim/base/phases.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import type { RunResult } from '../../sim/run/result.ts';
@@ -27,6 +27,9 @@ const OUTPUTS: ReadonlySet<string> = new Set([
 
 /** The phases of a node that changes them more often describe its work, and not its role. */
 const MOST_ROLE_CHANGES = 60;
+
+const RARE_SENTENCE = 12;
+const formOf = (sentence: string): string => sentence.replaceAll(/\S*\d\S* ?/g, '');
 
 const ERROR_CODE = /"code":"([^"]*)"/;
 const NO_CHANGES: readonly StateChange[] = [];
@@ -62,6 +65,7 @@ export class Events {
   private readonly errors: readonly boolean[];
   /** The rows of sends. */
   private readonly held = new Set<number>();
+  private sentencesByForm: ReadonlyMap<string, readonly string[]> | undefined = undefined;
   private speakers: ReadonlySet<string> | undefined = undefined;
   private readonly isOrdinary = new Map<string, boolean>();
   private readonly phases = new Map<string, number[]>();
@@ -226,12 +230,7 @@ export class Events {
         outline += ` ${this.label(row)}${this.kind(this.fate[row] as number) === 'drop' ? ' lost' : ''}`;
       else if (this.isRoleChange(row)) outline += ` ${this.rivalsOf(row).length}`;
     }
-    return (
-      outline +
-      this.sentencesOf(event)
-        .join()
-        .replaceAll(/\S*\d\S*/g, '')
-    );
+    return outline + formOf(this.sentencesOf(event).join());
   }
 
   /** Returns the other nodes that already have the leading role which a node takes in this row. */
@@ -343,6 +342,12 @@ export class Events {
   /** The first 2 % of a run are its start-up. */
   isStartUp(row: number): boolean {
     return this.at(row) <= this.trace.to / 50;
+  }
+
+  /** Returns true if a model says something about the event that it seldom says, whatever the names and numbers. */
+  hasRareSentence(event: number): boolean {
+    const alike = (this.sentencesByForm ??= groupBy(Object.values(this.trace.sentences ?? {}).flat(), formOf));
+    return this.sentencesOf(event).some((sentence) => (alike.get(formOf(sentence))?.length ?? 0) <= RARE_SENTENCE);
   }
 
   /** Returns true if the model of the row's node has sentences in this trace. */

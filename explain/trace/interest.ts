@@ -71,7 +71,7 @@ export function troubleOf(events: Events, event: number): number {
 }
 
 export function interestOf(analysis: Analysis, event: number): number {
-  const { events, frequencies, relevance } = analysis;
+  const { events, frequencies } = analysis;
   const changes = events.changesOf(event).filter((change) => events.matters(event, change));
   const isEvidence = changes.some((change) => rate(analysis, event, change) >= RATING.evidence);
   const speaks = events.sentencesOf(event).length > 0;
@@ -85,12 +85,15 @@ export function interestOf(analysis: Analysis, event: number): number {
     (acts || isIgnored) && !events.isOnClient(event) ? INTEREST.routine : 0,
   );
   if (interest === 0) return 0;
-  // A model says what matters about its requests. Its other events only explain a check of its state.
-  const isDetail =
-    !speaks &&
-    troubleOf(events, event) === 0 &&
-    !events.isOfDesign(event) &&
-    relevance.focus.reads.length === 0 &&
-    events.isOnSpeaker(event);
-  return (interest + frequencies.surprise(event) * INTEREST.notable) / (isDetail ? 3 : 1);
+  return (
+    (interest + frequencies.surprise(event) * INTEREST.notable) / (isDetail(analysis, event) ? INTEREST.notable : 1)
+  );
 }
+
+/** A model says what matters about its requests. Its other events only explain a check of its state. */
+export const isDetail = ({ events, relevance }: Analysis, event: number): boolean =>
+  events.sentencesOf(event).length === 0 &&
+  troubleOf(events, event) === 0 &&
+  !events.isOfDesign(event) &&
+  relevance.focus.reads.length === 0 &&
+  events.isOnSpeaker(event);

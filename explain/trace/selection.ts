@@ -6,7 +6,7 @@ import { valueAt } from '../../sim/base/collections.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import { causesOf } from './causes.ts';
 import { UNUSUAL } from './frequencies.ts';
-import { INTEREST, interestOf, notableChanges, troubleOf, type Analysis } from './interest.ts';
+import { INTEREST, interestOf, isDetail, notableChanges, troubleOf, type Analysis } from './interest.ts';
 import { provenanceOf, reasonsOf } from './provenance.ts';
 import { quorumAt } from './quorum.ts';
 import { INHERITED, TIE } from './relevance.ts';
@@ -104,19 +104,16 @@ export class Selection {
   /** Returns true if a model speaks of another request, which merely shares a batch or a queue with the violation's. */
   private isAboutOthers(event: number): boolean {
     const { events, relevance } = this.analysis;
-    const isRoutine = events.sentencesOf(event).length > 0 && troubleOf(events, event) === 0;
+    const isRoutine =
+      events.sentencesOf(event).length > 0 && troubleOf(events, event) === 0 && !events.hasRareSentence(event);
     return (
-      isRoutine &&
-      relevance.hasValues &&
-      this.valuesOf(event) === 0 &&
-      !relevance.operationAt(events.originOf(event)) &&
-      events.kind(events.originOf(event)) === 'invoke'
+      isRoutine && relevance.hasValues && this.valuesOf(event) === 0 && !relevance.operationAt(events.originOf(event))
     );
   }
 
   private promote(event: number, tie: number): void {
     this.analysis.relevance.raise(event, tie);
-    this.promoted.add(event);
+    if (!isDetail(this.analysis, event)) this.promoted.add(event);
   }
 
   private add(choice: Choice): void {
@@ -143,12 +140,15 @@ export class Selection {
     const { events, frequencies, relevance } = this.analysis;
     const { since, settledAt, showsOnsets } = this.scope;
     if (events.at(event) < since || events.at(event) > settledAt) return 0;
-    if (events.changesRole(event)) return TIE.shared;
+    if (events.changesRole(event) || (!showsOnsets && events.hasRareSentence(event))) return TIE.shared;
     const trouble = troubleOf(events, event);
     if (frequencies.isUsual(event) || (trouble === 0 && frequencies.surprise(event) <= UNUSUAL)) return 0;
     // A symptom of overload matters more the more often it occurs.
     if (showsOnsets) return TIE.shared * Math.min(1, Math.log10(10 * frequencies.patternCount(event)) / 2);
-    const isOfOtherValue = relevance.hasValues && trouble < INTEREST.decisive && events.kind(event) !== 'boot';
+    const isOfRequest = [event, events.originOf(event)].some((row) =>
+      ['drop', 'timeout', 'invoke'].includes(events.kind(row)),
+    );
+    const isOfOtherValue = relevance.hasValues && trouble < INTEREST.decisive && isOfRequest;
     return isOfOtherValue ? TIE.shared / 2 : TIE.shared;
   }
 

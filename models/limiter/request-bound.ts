@@ -84,7 +84,7 @@ export function requestsWithin(bound: RequestBound, options: RequestBoundOptions
       `${instantText(to)}; ${bound.most(to - from)} are allowed in ${durationText(to - from)} (${bound.text})`;
     const ids = operations.map(({ id }) => id).toSorted((a, b) => a - b);
     const facts = { key, from, to, letThrough: ids.length, allowed: bound.most(to - from) };
-    return violated(sentence, { at: to, operations: ids, mandatory: ids, facts });
+    return violated(sentence, { at: to, since: from, operations: ids, mandatory: ids, facts });
   };
   return endCheck({
     name,

@@ -141,6 +141,8 @@ function* readOnce(partition: string, { brokers, wait, fits }: Settings, ctx: Su
       read.epoch = common.epoch;
     });
   // Without a position, fetch beyond the end: the error reports the end offset.
+  if (ctx.state.positions[partition] === undefined)
+    ctx.narrator?.say(`has no position in ${partition}, and starts at its end`);
   const offset = ctx.state.positions[partition] ?? Number.MAX_SAFE_INTEGER;
   const leaderEpoch = knownEpoch(ctx.state, partition, readIn(ctx.state, partition));
   const request = { partition, offset, wait, leaderEpoch };

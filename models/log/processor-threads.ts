@@ -9,7 +9,6 @@ import { signalWithin } from '../base/wait-for-signal.ts';
 import { succeeds } from '../base/attempt.ts';
 import { isPoison } from '../queue/job-work.ts';
 import { sentKeyOf } from '../storage/without-deduplication.ts';
-import { sentKeyOf } from '../storage/without-deduplication.ts';
 import { committed, noteCommittedAhead, owns } from './group-member.ts';
 import { ATTEMPT_TIMEOUT, type NewMessage } from './idempotent-writer.ts';
 import { newInstance } from './log-transaction.ts';

@@ -41,6 +41,18 @@ describe.each<[string, (predicate: Parameters<typeof always>[1]) => Check]>([
   });
 });
 
+test.each([
+  ['eventually', (predicate) => eventually('c', predicate, options)],
+  ['eventuallyAlways', (predicate) => eventuallyAlways('c', predicate, options)],
+  ['leadsTo', (predicate) => leadsTo('c', () => true, predicate, options)],
+])('%s explains its violation with the result at the deadline', (_name, check) => {
+  const { witness } = verdict(
+    check((view) => `tick ${view.state('a')?.ticks}`),
+    until(105),
+  );
+  expect(witness).toMatchObject({ at: 305_000, sentence: expect.stringMatching(/tick 30$/) });
+});
+
 test.each<[string, number[], number[], Fault[], string]>([
   ['a response at the deadline', [10], [30], [], 'held'],
   ['a late response', [10], [31], [], 'violated'],

@@ -60,7 +60,7 @@ describe('an invariant of plain actors', () => {
     const { steps } = stepsFor(failover);
     expectInOrder(steps, [
       /partition/,
-      /`alive`.* lost/,
+      /`alive`.*lost/,
       /n2's timer `silence`.*serves: false → true/,
       /n2\.serves = true/,
     ]);
@@ -74,7 +74,10 @@ describe('an invariant of plain actors', () => {
   });
 
   test('folds repeated events into one step', () => {
-    const lost = stepsFor(failover).steps.filter(({ text }) => text.includes('lost'));
+    const lost = stepsFor({
+      ...failover,
+      faults: () => [partition({ at: '2s', for: '1s', groups: [['n1'], ['n2']] })],
+    }).steps.filter(({ text }) => text.includes('lost'));
     expect(lost).toHaveLength(1);
   });
 
@@ -128,12 +131,7 @@ describe('a number in the sentence of a check', () => {
 describe('both sides of a conflict @slow', () => {
   test('are two deliveries around a visibility timeout', () => {
     const { steps, result } = bundled('visibility-timeout');
-    expectInOrder(steps, [
-      /p1\.1, attempt: 1/,
-      /timer `visibility`.*attempt: 2/,
-      /store receives .*p1\.1/,
-      /store receives .*p1\.1.* after one from w3/,
-    ]);
+    expectInOrder(steps, [/broker delivers p1\.1 to w3/, /p1\.1.*attempt 2/, /^store .*p1\.1/, /^store .*p1\.1/]);
     expect(result.trace.at[steps.at(-1).row - 1]).toBe(266_928);
     expect(steps.filter(({ kind }) => kind === 'fault')).toEqual([]);
   });
@@ -156,13 +154,13 @@ describe('both sides of a conflict @slow', () => {
   test('are a write and the late fill of a cache', () => {
     expectInOrder(bundled('cache-race').steps, [
       /acknowledges write k18 = c3-58/,
-      /cache receives `fill`.*c3-36/,
+      /^cache caches k18 = c3-36/,
       /gets c3-36/,
     ]);
   });
 
   test('are two windows of a rate limiter', () => {
-    expectInOrder(bundled('rate-limit-fixed-window').steps, [/rate-limited/, /window: 4 → 5.*count: 100 → 1/]);
+    expectInOrder(bundled('rate-limit-fixed-window').steps, [/ 0 of 100/, /99 of 100/]);
   });
 });
 
@@ -183,5 +181,7 @@ test('the steps of a request leave out other requests that the same fault hit', 
   const [id] = result.verdicts.find(({ status }) => status === 'violated').witness.operations;
   const events = steps.filter(({ kind }) => kind === 'event');
   expect(events.length).toBeGreaterThanOrEqual(3);
-  for (const { text } of events) expect(text).toContain(`order: ${result.operations[id].key},`);
+  expect(new Set(events.flatMap(({ text }) => text.match(/c\d\/\d+/g) ?? []))).toEqual(
+    new Set([result.operations[id].key]),
+  );
 });

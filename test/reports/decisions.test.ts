@@ -185,10 +185,10 @@ test.each([
 });
 
 test.each([
-  ['stale-failback', /east is healthy again/, /routing|guard\./],
+  ['stale-failback', /east-db reads k11.* 3\.41 s behind/, /routing|guard\./],
   ['paxos-lost-promise', /n2 restarts/, /F2/],
   ['oversold', /`look` reply/, /crash|restarts/],
-  ['pub-sub-ephemeral', /offset: max/, /\d{10}/],
+  ['pub-sub-ephemeral', /audit1 has no position/, /\d{10}/],
   ['scale-up-lag', /readyAt: never → 15s/, /\d{7}/],
 ])('the steps of %s have %s and no %s @slow', (name, wanted, unwanted) => {
   const text = linesOf(stepsOf(bundledScenarios.find((one) => one.name === name))).join('\n');

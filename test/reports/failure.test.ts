@@ -235,10 +235,10 @@ describe('consistent presentation', () => {
 });
 
 describe('the opening view', () => {
-  test('is around the row of the violation, even if the violation is dated much later', () => {
+  test('has the last event of a violation and its time, even if that is much later', () => {
     const steps = [{ number: 1, at: END, kind: 'violation', text: '', row: 3 }] as const;
     const [from, to] = pageData({ ...result, steps }).opening;
-    expect([from <= trace.at[2], to >= trace.at[2], to < WRONG]).toEqual([true, true, true]);
+    expect([from <= trace.at[2], to >= trace.at[2], to >= END]).toEqual([true, true, true]);
   });
 
   test('starts with the lanes of the steps only if there are many nodes', () => {

@@ -124,6 +124,22 @@ describeInBrowser('the first screen of a report', (browser) => {
   const opened = (options = {}, hash = '') =>
     visit(browser(), folder.write(named('skewed-clock-update'), options).url + hash, { viewport: LAPTOP });
 
+  test('offers all state changes instead of the steps, and each selects its event', async () => {
+    const { page, complaints, close } = await opened();
+    await page.click('#all-changes');
+    const items = page.locator('.past-changes .step');
+    await items.nth(199).waitFor();
+    expect(await page.locator('.steps').isVisible()).toBe(false);
+    await page.click('.past-changes > :first-child button');
+    await items.nth(200).locator('button').click();
+    await frames(page);
+    expect(await page.textContent('#event-detail')).toContain(await items.nth(200).locator('time').textContent());
+    await page.click('#all-changes');
+    expect(await page.locator('.steps').isVisible()).toBe(true);
+    expect(complaints).toEqual([]);
+    await close();
+  });
+
   test('arrow keys visit every step, and the state marks the changed fields', async () => {
     const { page, close } = await opened();
     const marked = new Set();

@@ -10,17 +10,15 @@ import { heldRun, SPLIT, staleRead, WRONG } from '../support/register-result.ts'
 const { result, rows } = staleRead();
 
 describe('the steps of a run', () => {
-  test('for a stale read are the partition, its lost message, the new primary, both requests and the violation', () => {
+  test('for a stale read are the partition, the new primary, both requests and the violation', () => {
     expect(stepsOf(result).map(({ number, kind, node }) => `${number} ${kind} ${node}`)).toEqual([
       '1 fault n1',
-      '2 event n2',
-      '3 phase n2',
-      '4 event n2',
-      '5 operation c1',
-      '6 event n1',
-      '7 violation c2',
+      '2 phase n2',
+      '3 operation c1',
+      '4 event n1',
+      '5 violation c2',
     ]);
-    expect(stepsOf(result)[2].text).toBe('n2 becomes primary while n1 still is');
+    expect(stepsOf(result)[1].text).toBe('n2 becomes primary while n1 still is');
   });
 
   test('each have their trace row, for navigation', () => {
