@@ -74,7 +74,8 @@ export function eventSteps(context: StepContext, trace: TraceData, inquiry: Inqu
     if (operation !== undefined || row === context.loss?.row) eligible[events.eventOf[row] as number] = 0;
   const choices = new Selection(analysis, {
     eligible,
-    since: Math.min(firstAnchor, disturbedAt),
+    // Without a fault, overload can have built up since the start.
+    since: showsOnsets && inquiry.faultAt === undefined ? 0 : Math.min(firstAnchor, disturbedAt),
     settledAt: showsOnsets ? Math.max(context.until, context.result.healedAt || Infinity) : Infinity,
     showsOnsets,
     ends: showsOnsets ? [] : [...described.map(({ row }) => row).toReversed(), ...relevance.readWriters],
@@ -116,20 +117,45 @@ export function eventSteps(context: StepContext, trace: TraceData, inquiry: Inqu
   };
 }
 
+/** Returns the message that delayed the violating request most, if any was late. */
+function longestDelay({ events, frequencies, relevance }: Analysis): Choice[] {
+  const origins = relevance.focus.cited.map(({ id }) => events.reader.operation(id, 'invoke'));
+  const delayOf = (event: number): Micros => events.at(event) - events.at(events.sending(event));
+  return events.all
+    .filter(
+      (event) =>
+        events.kind(event) === 'deliver' &&
+        frequencies.isLate(event) &&
+        origins.includes(events.origin[event] as number),
+    )
+    .toSorted((a, b) => delayOf(b) - delayOf(a))
+    .slice(0, 1)
+    .map((event) => ({ event, repeats: [] }));
+}
+
 /** Returns the events that are shown whatever their scores. */
 function requiredEvents(context: StepContext, analysis: Analysis, { showsOnsets, faultAt = 0 }: Inquiry): Choice[] {
   const { verdict, decisiveAt, result, until } = context;
   const { events, relevance } = analysis;
-  if (verdict === undefined || showsOnsets) return [];
+  if (verdict === undefined) return [];
+  if (showsOnsets) return longestDelay(analysis);
   const isShown = (event: number): boolean => canShow(analysis, event);
   const changesState = (event: number): boolean => events.changesOf(event).length > 0 || events.has(event, 'write');
-  const past = causalPast(events.trace, pastEnds(events.trace, verdict.check, until));
+  const past = causalPast(events.trace, pastEnds(events.trace, verdict, until));
   const changes = events.all.filter((event) => past[event] === 1 && changesState(event) && events.at(event) > 0);
   const decisive = events.all.filter((event) => events.at(event) === decisiveAt);
   const isStuck = verdict.kind === 'eventually';
+  const violation = events.eventOf[relevance.focus.row] as number;
+  // A model can describe an effect before the event that completes it.
+  const isEffect = (event: number): boolean =>
+    events.node(event) === events.node(violation) &&
+    events.originOf(event) === events.originOf(violation) &&
+    events.sentencesOf(event).length > 0;
+  const effect =
+    isShown(violation) && changesState(violation) ? violation : events.between(0, violation + 1).findLast(isEffect);
   const single = [
     ...(changes.length <= SMALL_PAST ? changes : []),
-    ...(isStuck ? [] : [events.eventOf[relevance.focus.row] as number].filter(changesState)),
+    ...(isStuck || effect === undefined ? [] : [effect]),
     ...(decisive.some((event) => events.kind(event) === 'fault-begin') ? [] : decisive.filter(isShown).slice(0, 1)),
   ].map((event) => ({ event, repeats: [] }));
   const loops = isStuck ? repeatedExchanges(analysis, faultAt, result.healedAt ?? faultAt, isShown) : [];
@@ -190,7 +216,12 @@ function lastEventOf(
   until: Micros,
 ): EventSteps['lastEvent'] {
   const withValues = choices.filter(
-    ({ event }) => (((subjects.inRow[event] as number) | (subjects.inChanges[event] as number)) & ~subjects.keys) !== 0,
+    ({ event }) =>
+      (((subjects.inRow[event] as number) |
+        (subjects.inChanges[event] as number) |
+        subjects.inValue(events.sentencesOf(event))) &
+        ~subjects.keys) !==
+      0,
   );
   const rows = (withValues.length > 0 ? withValues : choices)
     .flatMap(({ event, repeats }) => (until < Infinity ? [event, ...repeats] : [event]))
@@ -223,13 +254,11 @@ function firstRoleChange(events: Events): Micros {
  * fail because an event had no effect. Of programs and of runs that held, only changes of role are shown.
  */
 function eligibleEvents(context: StepContext, { events, relevance }: Analysis): Uint8Array {
-  const isOpenEnded = context.verdict?.kind !== 'always' || relevance.anchors.length === 0;
+  const { verdict } = context;
+  const isOpenEnded = verdict?.kind !== 'always' || relevance.anchors.length === 0;
   const eligible = isOpenEnded
     ? new Uint8Array(events.eventOf.length).fill(1)
-    : causalPast(events.trace, [
-        ...relevance.anchors,
-        ...pastEnds(events.trace, context.verdict?.check ?? '', context.until),
-      ]);
+    : causalPast(events.trace, [...relevance.anchors, ...pastEnds(events.trace, verdict, context.until)]);
   // A check of a rate names its window. Routine events outside it do not count.
   const from = context.verdict?.witness?.since ?? 0;
   for (const event of events.between(0, events.reader.firstAt(from)))

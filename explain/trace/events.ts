@@ -339,9 +339,9 @@ export class Events {
     return this.origin[this.rowsOf(event).find((row) => this.previous(row) > 0) ?? event] as number;
   }
 
-  /** The first 2 % of a run are its start-up. */
+  /** A run's start-up lasts until its first operation, or for 2 % of its time. */
   isStartUp(row: number): boolean {
-    return this.at(row) <= this.trace.to / 50;
+    return row < this.reader.operation(0, 'invoke') || this.at(row) <= this.trace.to / 50;
   }
 
   /** Returns true if a model says something about the event that it seldom says, whatever the names and numbers. */

@@ -17,7 +17,10 @@ export interface Symptom {
 const queueName = (result: RunResult, scope: string, name: string): string => {
   // A resource for calls starts with the name of their first target, as in `links.1… pool`.
   const [, callee, rest = name] = /^([^\s…]+)…? (.+)$/.exec(name) ?? [];
-  const kind = rest.replace(/^cpu\b/, 'CPU').replaceAll(/[._-]/g, ' ');
+  const kind = rest
+    .replace(/^cpu\b/, 'CPU')
+    .replace(/^waiting$/, 'backlog')
+    .replaceAll(/[._-]/g, ' ');
   const words = callee === undefined ? kind : `${componentOf(result, callee)} ${kind}`;
   return scope === '' ? `the ${words}` : `${scope}'s ${words}`;
 };
@@ -27,7 +30,7 @@ const LEAST = 10;
 
 /**
  * Returns the longest queue of each component, the longest first, with the time after `since` at which it passed twice
- * its earlier maximum. The time is accurate to one bucket.
+ * its earlier maximum. The time is the end of that bucket.
  */
 export function growingQueues(result: RunResult, since: Micros): Symptom[] {
   const grown = result.metrics.gauges.flatMap(({ scope, name, max: peak, series }) => {
@@ -41,7 +44,7 @@ export function growingQueues(result: RunResult, since: Micros): Symptom[] {
     if (bucket < 0) return [];
     const drains = series.values.some((level, i) => i > max.indexOf(peak) && level < mark / 2);
     const text = `${queueName(result, scope, name)} exceeds ${grouped(mark)}, peaks at ${grouped(peak)}${drains ? '' : ' and does not drain'}`;
-    return [{ at: Math.max(since, bucket * bucketUs), node: scope, text, peak }];
+    return [{ at: Math.min(result.engine.reached, (bucket + 1) * bucketUs), node: scope, text, peak }];
   });
   return onePerComponent(
     result,

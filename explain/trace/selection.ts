@@ -139,8 +139,8 @@ export class Selection {
   private nearness(event: number): number {
     const { events, frequencies, relevance } = this.analysis;
     const { since, settledAt, showsOnsets } = this.scope;
-    if (events.at(event) < since || events.at(event) > settledAt) return 0;
-    if (events.changesRole(event) || (!showsOnsets && events.hasRareSentence(event))) return TIE.shared;
+    if (events.at(event) < since || events.at(event) > settledAt || (since === 0 && events.isStartUp(event))) return 0;
+    if (events.changesRole(event) || events.hasRareSentence(event)) return TIE.shared;
     const trouble = troubleOf(events, event);
     if (frequencies.isUsual(event) || (trouble === 0 && frequencies.surprise(event) <= UNUSUAL)) return 0;
     // A symptom of overload matters more the more often it occurs.

@@ -106,10 +106,9 @@ const itemName = ({ isItem, path, before, after }: StateChange): string =>
 /** Returns the events that added the oldest items, such as locks or waiting requests, to containers that normally drain. */
 export function heldItems(analysis: Analysis): Choice[] {
   const { events, relevance } = analysis;
-  const roles = new Set(watchedNodes(analysis).map((node) => events.roles.get(node)));
   const containers = new Map<string, { name: string; removed: number; held: Map<string, number> }>();
   for (const event of events.between(0, relevance.focus.last + 1))
-    for (const change of roles.has(events.roles.get(events.node(event))) ? events.changesOf(event) : []) {
+    for (const change of events.isOnClient(event) ? [] : events.changesOf(event)) {
       if ((change.before !== undefined && change.after !== undefined) || !events.matters(event, change)) continue;
       const name = pathText(change.isItem ? change.path : change.path.slice(0, -1));
       const container = valueAt(containers, `${events.node(event)} ${name}`, () => ({

@@ -64,12 +64,16 @@ function lossSteps(context: StepContext, { check, witness }: Verdict, acknowledg
 
 function operationStep({ reader, until }: StepContext, op: Operation): Draft {
   const answered = (hasResponse(op) || op.outcome === 'info') && op.completedAt <= until;
+  const row = reader?.operation(op.id, answered ? 'complete' : 'invoke') ?? 0;
+  // A worker describes its own jobs.
+  const sentence = reader?.trace.sentences?.[row]?.[0];
+  const text = answered ? answeredText(op) : `${clientText(op)} starts ${describeRequest(op)}`;
   return {
     at: answered ? op.completedAt : op.invokedAt,
     kind: 'operation',
-    text: answered ? answeredText(op) : `${clientText(op)} starts ${describeRequest(op)}`,
+    text: sentence === undefined || op.background !== true ? text : `${clientNodeOf(op)} ${sentence}`,
     node: clientNodeOf(op),
-    row: reader?.operation(op.id, answered ? 'complete' : 'invoke') ?? 0,
+    row,
     operation: op.id,
   };
 }
@@ -97,7 +101,8 @@ function wrongResponseStep(context: StepContext, verdict: Verdict, op: Operation
   const { check, status } = verdict;
   const consequence = status === 'undecided' ? `: “${check}” is undecided` : `, which violates “${check}”`;
   const reason = violationReason(context.result, verdict);
-  return { ...operationStep(context, op), kind: 'violation', text: answeredText(op), consequence, reason };
+  const step = operationStep(context, op);
+  return { ...step, kind: 'violation', text: op.outcome === 'ok' ? step.text : answeredText(op), consequence, reason };
 }
 
 function violationStep(context: StepContext, verdict: Verdict): Draft {

@@ -8,6 +8,7 @@ import type { Actor, Context, Distribution, Flow, OptionFields } from '../../sim
 import type { ComponentProtocol } from '../base/component-request.ts';
 import { newIdempotencyKey } from '../replication/component-requests.ts';
 import { Journal } from '../storage/journal.ts';
+import { sentKeyOf } from '../storage/without-deduplication.ts';
 
 export interface CourierOptions {
   /**
@@ -61,7 +62,7 @@ export function courier(given: CourierOptions = {}): Actor<CourierState, Courier
     yield* JOURNAL.perform(ctx, ({ sent }) => {
       if (sent.has(id)) return undefined;
       ctx.count('sent');
-      ctx.narrator?.say(`sends shipment ${id}${of === id ? '' : ` of ${of}`}`);
+      ctx.narrator?.say(`sends shipment ${sentKeyOf(id)}${of === id ? '' : ` of ${of}`}`);
       return { id, of };
     });
   }

@@ -52,6 +52,8 @@ export interface Call extends DownstreamCall {
   readonly label: string;
   /** The number of earlier calls to the same target. Each call needs its own idempotency key. */
   readonly nth: number;
+  /** The number of times that each request makes this call, if it is repeated. */
+  readonly times?: number;
   /** It repeats the call before it, and is made if and only if that one is. */
   readonly isRepeat: boolean;
   /** The suffix that a repeat adds to the key and the idempotency key. It is empty for the first of the `times`. */

@@ -106,6 +106,8 @@ export class Downstream<S extends Guarded> {
       const call = calls[i] as Call;
       if (call.wants?.(served.payload) === false) continue;
       if (!call.isRepeat) isMade = call.chance === 1 || ctx.chanceFor(this.subjectOf(i, served.payload), call.chance);
+      if (isMade && !call.isRepeat && (call.times ?? 1) > 1)
+        ctx.narrator?.say(`makes ${call.times} calls to ${calleeOf(call, ctx)}${ctx.narrator.forSender}`);
       if (!isMade || call.ownsKey?.(repeated(call, served).payload) === false) continue;
       // An `in-order` call has nothing to wait for if no call precedes it.
       if (call.async === true || (call.async === 'in-order' && (only === undefined || this.parallel)))

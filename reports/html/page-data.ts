@@ -117,7 +117,7 @@ export function unmeasuredData(result: RunResult): Omit<PageData, 'charts' | 'ma
     ...(result.trace &&
       verdict &&
       at !== undefined &&
-      !hasPrograms(result) && { pastEnds: pastEnds(result.trace, verdict.check, at) }),
+      !hasPrograms(result) && { pastEnds: pastEnds(result.trace, verdict, at) }),
     contradiction: witnessOperations(verdict, result.operations).map((op) => op.id),
     highlighted: highlightedRows(result, steps),
     ...(verdict === undefined ? {} : { property: verdict.check }),

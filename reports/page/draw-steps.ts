@@ -116,10 +116,11 @@ export function drawCaptions(labels: Labels, stage: Stage, badges: readonly Badg
   return captioned;
 }
 
-function captionOf({ row, operation, fault }: Step, { trace, scene }: Stage): string {
+function captionOf({ at, row, operation, fault }: Step, { trace, scene }: Stage): string {
   if (row === 0 || fault !== undefined) return '';
   const bar = operation === undefined ? undefined : scene.operations.flat().find(({ id }) => id === operation);
   if (bar !== undefined) return bar.text;
+  if (at !== trace.at[row - 1]) return '';
   const label = trace.strings[trace.label[row - 1] as number] ?? '';
   const kind = trace.kinds[trace.kind[row - 1] as number] ?? '';
   switch (kind) {

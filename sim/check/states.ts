@@ -180,7 +180,10 @@ export function eventually(
             return { check: name, kind: 'eventually', status: 'held', message: `at ${instantText(met)}` };
           if (view.end < deadline) return endedEarly(check, view.end, deadline);
           view.recordReads?.(name, predicate);
-          const sentence = `“${name}” had not become true by ${instantText(deadline)}, ${durationText(within)} after the last fault ${view.faults.some(({ fault }) => fault?.stays === true) ? 'began or healed' : 'healed'}`;
+          const isPermanent = view.faults.some(({ fault }) => fault?.stays === true);
+          const start =
+            view.healedAt === 0 ? 'the start' : `the last fault ${isPermanent ? 'began or healed' : 'healed'}`;
+          const sentence = `“${name}” had not become true by ${instantText(deadline)}, ${durationText(within)} after ${start}`;
           return violation(check, sentence, deadline, last);
         },
       };

@@ -82,6 +82,12 @@ test('a system that waits in silence shows its last progress and the message tha
   expect(result.trace.kinds[result.trace.kind[events.at(-1).row - 1]]).toBe('drop');
 });
 
+test('a small stuck run also shows the nodes that its check did not read', () => {
+  const result = counting(2, [eventually('done', (view) => view.state('a').n === 3, { within: '1s' })]);
+  const nodes = stepsOf(result).flatMap(({ kind, node }) => (kind === 'event' ? node : []));
+  expect(nodes.toSorted().join('')).toBe('aabbcc');
+});
+
 test('a stuck system shows its last progress, its loop, and the values at the deadline @slow', async () => {
   const steps = await foundSteps('stray-reject');
   expect(steps.map(linesOf).join('\n')).toMatch(/match\.f1: 7 → 8[^]*snapshot: 0 → 10[^]*ok: false.*\n.* 20 times/);
