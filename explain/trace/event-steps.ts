@@ -23,6 +23,7 @@ import { Subjects } from './subjects.ts';
 import { programNodes } from './symptom-steps.ts';
 import { witnessOperations } from '../facts/witness-operations.ts';
 import type { WitnessSteps } from './witness-steps.ts';
+import { longestDelay, surgingSentence } from './waits.ts';
 import { overlaps } from './writers.ts';
 
 export interface Inquiry {
@@ -117,28 +118,12 @@ export function eventSteps(context: StepContext, trace: TraceData, inquiry: Inqu
   };
 }
 
-/** Returns the message that delayed the violating request most, if any was late. */
-function longestDelay({ events, frequencies, relevance }: Analysis): Choice[] {
-  const origins = relevance.focus.cited.map(({ id }) => events.reader.operation(id, 'invoke'));
-  const delayOf = (event: number): Micros => events.at(event) - events.at(events.sending(event));
-  return events.all
-    .filter(
-      (event) =>
-        events.kind(event) === 'deliver' &&
-        frequencies.isLate(event) &&
-        origins.includes(events.origin[event] as number),
-    )
-    .toSorted((a, b) => delayOf(b) - delayOf(a))
-    .slice(0, 1)
-    .map((event) => ({ event, repeats: [] }));
-}
-
 /** Returns the events that are shown whatever their scores. */
 function requiredEvents(context: StepContext, analysis: Analysis, { showsOnsets, faultAt = 0 }: Inquiry): Choice[] {
   const { verdict, decisiveAt, result, until } = context;
   const { events, relevance } = analysis;
   if (verdict === undefined) return [];
-  if (showsOnsets) return longestDelay(analysis);
+  if (showsOnsets) return [...longestDelay(analysis), ...surgingSentence(analysis, faultAt)];
   const isShown = (event: number): boolean => canShow(analysis, event);
   const changesState = (event: number): boolean => events.changesOf(event).length > 0 || events.has(event, 'write');
   const past = causalPast(events.trace, pastEnds(events.trace, verdict, until));

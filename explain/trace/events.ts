@@ -29,7 +29,8 @@ const OUTPUTS: ReadonlySet<string> = new Set([
 const MOST_ROLE_CHANGES = 60;
 
 const RARE_SENTENCE = 12;
-const formOf = (sentence: string): string => sentence.replaceAll(/\S*\d\S* ?/g, '');
+/** Returns a sentence without its names and numbers. */
+export const formOf = (sentence: string): string => sentence.replaceAll(/\S*\d\S* ?/g, '');
 
 const ERROR_CODE = /"code":"([^"]*)"/;
 const NO_CHANGES: readonly StateChange[] = [];

@@ -4,7 +4,7 @@
  * direction of each change, and the messages that it sends.
  */
 import type { StateChange } from '../../sim/trace/state-changes.ts';
-import type { Events } from './events.ts';
+import { formOf, type Events } from './events.ts';
 
 /** A field of the state, in which keys that are data are replaced by one wildcard: `sessions.*.seq`. */
 class Field {
@@ -157,7 +157,7 @@ export class Frequencies {
   }
 
   private rarity(tally: Tally): number {
-    return Math.max(0, 1 - Math.log(tally.count) / this.logOfRoutine);
+    return Math.max(0, 1 - Math.log(tally.count || 1) / this.logOfRoutine);
   }
 
   /** A feature that one event in a hundred has is nearly as unusual as a unique event. So is one that is new. */
@@ -227,7 +227,9 @@ export class Frequencies {
     this.typeAt(event).events.push(event);
     this.firstFeature[event] = this.features.length;
     this.tally(event, this.typeAt(event));
-    const changes = events.changesOf(event);
+    // The state of a design's component is internal. Its sentences take the place of its changes.
+    const changes = events.isOfDesign(event) ? [] : events.changesOf(event);
+    for (const sentence of events.sentencesOf(event)) this.add(event, -this.word(formOf(sentence)));
     for (const change of changes) {
       const field = this.fieldOf(event, change);
       this.tally(event, field);

@@ -43,7 +43,7 @@ const NOT_SHOWN: ReadonlySet<string> = new Set(['fault-begin', 'fault-end', 'res
 const MOST_DECISIONS = 2;
 const MOST_REASONS = 2;
 
-export function canShow({ events, losses }: Analysis, event: number): boolean {
+export function canShow({ events, losses, frequencies }: Analysis, event: number): boolean {
   const kind = events.kind(event);
   if (losses.faultOf(event)?.unneeded) return false;
   if (kind === 'crash' || kind === 'gone') return events.kind(events.cause(event)) !== 'fault-begin';
@@ -51,7 +51,12 @@ export function canShow({ events, losses }: Analysis, event: number): boolean {
   if (kind === 'boot') return events.at(event) > 0;
   if (NOT_SHOWN.has(kind)) return false;
   if (events.sentencesOf(event).length > 0) return true;
-  if (events.isOfDesign(event)) return troubleOf(events, event) > 0 || events.lostSends(event).length > 0;
+  if (events.isOfDesign(event))
+    return (
+      troubleOf(events, event) > 0 ||
+      events.lostSends(event).length > 0 ||
+      (kind === 'deliver' && frequencies.isLate(event))
+    );
   return (
     (kind !== 'send' && kind !== 'duplicate') || events.handler[event] !== event || events.changesOf(event).length > 0
   );
@@ -194,7 +199,11 @@ export class Selection {
     const alike = shown.filter(
       (other) => frequencies.typeOf[other] === frequencies.typeOf[event] && this.valuesOf(other) === values,
     );
-    const related = shown.filter((other) => events.eventOf[events.sending(other)] === event);
+    const related = shown.filter(
+      (other) =>
+        events.eventOf[events.sending(other)] === event ||
+        (this.scope.showsOnsets && events.origin[other] === events.origin[event]),
+    );
     return SIMILAR ** (Math.max(0, alike.length - Number(this.isTied(event))) + related.length);
   }
 
@@ -212,7 +221,7 @@ export class Selection {
     // A restart belongs after its own crash.
     if (events.kind(event) === 'boot' && !this.scope.showsOnsets) return [event];
     const isTied = this.isTied(event);
-    const shown = notableChanges(this.analysis, event).slice(0, isTied ? 3 : 1);
+    const shown = events.isOfDesign(event) ? [] : notableChanges(this.analysis, event).slice(0, isTied ? 3 : 1);
     const outline = events.outline(event);
     const isSame = (other: number): boolean =>
       frequencies.pattern(other) === frequencies.pattern(event) && this.valuesOf(other) === this.valuesOf(event);

@@ -9,7 +9,7 @@ import { pageData } from '../../reports/html/page-data.ts';
 import { stepsOf } from '../../reports/index.ts';
 import { pastChanges } from '../../reports/page/engine/states-at.ts';
 import { StateHistory } from '../../reports/views/state-history.ts';
-import { always, defineActor, defineScenario, eventually, holds, isolate, run } from '../../sim/index.ts';
+import { always, crash, defineActor, defineScenario, eventually, holds, isolate, run } from '../../sim/index.ts';
 import { attempt } from '../support/attempt-command.ts';
 
 const linesOf = ({ text, changes = [] }) => [text, ...changes].join('\n');
@@ -138,3 +138,11 @@ test.each(['chat-service', 'notification-service'])(
     expect(events.filter((step) => step.payload !== undefined || /[{`→]/.test(linesOf(step)))).toEqual([]);
   },
 );
+
+test('the steps of a missed SLO say what the requests wait for @slow', () => {
+  const scenario = scenarioNamed('url-shortener');
+  const faults = [crash({ node: 'links.1', at: '3s', for: '3s' })];
+  const result = run(scenario, { params: { 'links.read-from': 'primary' }, faults, record: { isLight: true } });
+  const steps = stepsOf({ ...result, leadingCheck: 'p99' });
+  expect(steps).toContainEqual(expect.objectContaining({ node: 'redis', text: expect.stringContaining('wait') }));
+});

@@ -55,7 +55,7 @@ test('a passing search leaves the details of its gaps to the documents', () => {
 });
 
 test('toHold prints the steps of an unrecorded run too, and says how to get those of a copy', () => {
-  expect(orreryMatchers.toHold(run(named('split-brain'))).message()).toMatch(/^1\. .*partition[^]*`election`/m);
+  expect(orreryMatchers.toHold(run(named('split-brain'))).message()).toMatch(/^1\. .*partition[^]*becomes primary/m);
   expect(orreryMatchers.toHold({ ...result, trace: undefined }).message()).toMatch(/^1\. [^]*record: true/m);
 });
 
