@@ -29,7 +29,7 @@ export function surgingSentence({ events }: Analysis, faultAt: Micros): Choice[]
   const before = new Map<string, number[]>();
   const after = new Map<string, number[]>();
   for (const event of events.all) {
-    const [sentence] = events.sentencesOf(event);
+    const sentence = events.sentencesOf(event).at(-1);
     if (sentence !== undefined) appendTo(events.at(event) < faultAt ? before : after, formOf(sentence), event);
   }
   const { from, to } = events.trace;
