@@ -144,5 +144,5 @@ test('the steps of a missed SLO say what the requests wait for @slow', () => {
   const faults = [crash({ node: 'links.1', at: '3s', for: '3s' })];
   const result = run(scenario, { params: { 'links.read-from': 'primary' }, faults, record: { isLight: true } });
   const steps = stepsOf({ ...result, leadingCheck: 'p99' });
-  expect(steps).toContainEqual(expect.objectContaining({ node: 'redis', text: expect.stringContaining('wait') }));
+  expect(steps.map(linesOf)).toContainEqual(expect.stringMatching(/^redis [^]*wait/));
 });
