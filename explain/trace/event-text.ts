@@ -46,9 +46,19 @@ export class EventText {
   }
 
   of(choice: Choice): Pick<Draft, 'text' | 'changes' | 'payload'> {
+    const { event } = choice;
+    const { events } = this.analysis;
+    const payload = events.kind(event) === 'send' ? '' : (events.payload(event) ?? '');
+    const hasWords = events.isOfDesign(event) || events.sentencesOf(event).length > 0;
+    return {
+      ...(hasWords ? this.inWords(choice) : this.withData(choice)),
+      ...(payload.length > VALUE_WIDTH && { payload: truncate(payload, LONGEST_PAYLOAD) }),
+    };
+  }
+
+  private withData(choice: Choice): Pick<Draft, 'text' | 'changes'> {
     const { event, repeats } = choice;
     const { events } = this.analysis;
-    if (events.isOfDesign(event) || events.sentencesOf(event).length > 0) return this.inWords(choice);
     const acts = events.next[event] !== 0 || events.changesOf(event).length > 0;
     const quorum = acts && repeats.length === 0 ? quorumAt(events, event) : undefined;
     const lines = [...this.replies(quorum), ...this.notes(event), ...changeLines(this.analysis, event)];
@@ -59,13 +69,8 @@ export class EventText {
     const isBare = trigger === events.node(event);
     const fits = isBare || (lines.length === 0 && trigger.length + (effects[0]?.length ?? 0) <= LINE_WIDTH);
     const effect = this.phases(event)[0] ?? (fits ? below.shift() : undefined);
-    const changes = [...below, ...this.folded(choice)];
-    const payload = events.kind(event) === 'send' ? '' : (events.payload(event) ?? '');
-    return {
-      text: effect === undefined ? trigger : `${trigger}${isBare && effect !== lines[0] ? '' : ':'} ${effect}`,
-      ...(changes.length > 0 && { changes }),
-      ...(payload.length > VALUE_WIDTH && { payload: truncate(payload, LONGEST_PAYLOAD) }),
-    };
+    const text = effect === undefined ? trigger : `${trigger}${isBare && effect !== lines[0] ? '' : ':'} ${effect}`;
+    return withLines(text, [...below, ...this.folded(choice)]);
   }
 
   /** Describes an event without states and payloads, by what its model says. */

@@ -32,7 +32,9 @@ function typesIn(file: SourceFile, type: Node | undefined): Named[] {
 
 const typesOfOptions = (options: readonly Option[]): Named[] =>
   options.flatMap((one) =>
-    one.annotation === undefined || isDeprecated(one) ? [] : typesIn(one.annotation.file, one.annotation.node),
+    one.annotation === undefined || isDeprecated(one) || one.doc.includes('@internal')
+      ? []
+      : typesIn(one.annotation.file, one.annotation.node),
   );
 
 /** Returns the types in the options of a function, and the option types among its other parameters. */

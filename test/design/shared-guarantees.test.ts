@@ -68,7 +68,7 @@ describe.each([
             from: op.invoked,
             to: op.outcome === 'ok' ? op.completed : Infinity,
           }));
-      const { status } = sessionVerdict('', { guarantee, closedLoops: [] }, accesses('read'), accesses('write'));
+      const { status } = sessionVerdict('', { guarantee, closedLoops: [] }, accesses('read'), accesses('write'), {});
       expect(status !== 'violated').toBe(bruteGuarantees(operations, true)[guarantee]);
       return status === 'violated';
     }));

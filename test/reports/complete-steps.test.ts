@@ -135,7 +135,7 @@ test.each(['chat-service', 'notification-service'])(
   (name) => {
     const events = explained(name).steps.filter(({ kind }) => kind === 'event');
     expect(events.length).toBeGreaterThan(1);
-    expect(events.filter((step) => step.payload !== undefined || /[{`→]/.test(linesOf(step)))).toEqual([]);
+    expect(events.filter((step) => /[{`→]/.test(linesOf(step)))).toEqual([]);
   },
 );
 
