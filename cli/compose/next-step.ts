@@ -9,6 +9,7 @@ import { serviceSetting } from '../../compose/load/served-documents.ts';
 import { textAt, unique } from '../../project/base/data.ts';
 import { joinPath } from '../../project/base/sources.ts';
 import { VARIABLE } from '../../programs/clients/sessions/unreachable.ts';
+import { refusalIn } from '../../programs/os/base/refusals.ts';
 import { literalVariablesIn } from '../../programs/secrets/env-text.ts';
 import { exitsOf } from '../../explain/facts/program-exits.ts';
 import { s, type RunResult, type Verdict } from '../../sim/index.ts';
@@ -42,6 +43,7 @@ const withAliasSetting = (advice: string, service: string): string =>
 const MISSING_TABLE = /relation .* does not exist/;
 const ASKS_FOR_VALUE = /missing|required|empty|not (?:set|defined|provided|found)|undefined|must be/i;
 const MAX_VARIABLES = 8;
+const CREATE_TABLES = 'create the tables, for example with x-orrery: { setup: [npm run migrate] }';
 
 /** Returns the variables in the errors of a service that are blank, or that are unset and seem to be required. */
 function lackingVariables(message: string, service: string, { entries }: ScenarioPlan): readonly string[] {
@@ -52,6 +54,20 @@ function lackingVariables(message: string, service: string, { entries }: Scenari
     .slice(0, MAX_VARIABLES);
 }
 
+function variablesStep(message: string, service: string, plan: ScenarioPlan): string | undefined {
+  const values = lackingVariables(message, service, plan).map((name) => `${name}: '${sampleValueFor(name)}'`);
+  if (values.length === 0) return undefined;
+  return `${service} names variables that have no value, so set ${serviceSetting(service, `environment: { ${values.join(', ')} }`)}`;
+}
+
+/** A program may do without the feature that it was refused, so its own last error comes first. */
+function gapStep(verdict: Verdict, run: FirstRun, plan: ScenarioPlan): string {
+  const service = serviceOf(verdict, plan);
+  const exit = exitsOf(run).find(({ node, text }) => node === verdict.scope && refusalIn(text) === undefined);
+  if (exit !== undefined && MISSING_TABLE.test(exit.text)) return CREATE_TABLES;
+  return variablesStep(exit?.text ?? '', service, plan) ?? withAliasSetting(verdict.gap ?? '', service);
+}
+
 /** Returns the step for a service that never served, from what its start-up has revealed. */
 function startUpStep(service: string, problems: readonly Verdict[], plan: ScenarioPlan): string {
   const own = problems.filter((one) => serviceOf(one, plan) === service);
@@ -59,13 +75,11 @@ function startUpStep(service: string, problems: readonly Verdict[], plan: Scenar
   const { refusal, ports = [] } = own.find(({ setUp }) => setUp !== undefined)?.setUp ?? {};
   if (refusal !== undefined) return withAliasSetting(refusal, service);
   const port = ports.find(isHttp) ?? ports[0];
-  const lacking = port === undefined ? lackingVariables(message, service, plan) : [];
-  if (lacking.length > 0) {
-    const values = lacking.map((name) => `${name}: '${sampleValueFor(name)}'`).join(', ');
-    return `${service} names variables that have no value, so set ${serviceSetting(service, `environment: { ${values} }`)}`;
-  }
   if (port === undefined)
-    return `make ${service} start: set its command, environment or ports in x-orrery.services.${service}`;
+    return (
+      variablesStep(message, service, plan) ??
+      `make ${service} start: set its command, environment or ports in x-orrery.services.${service}`
+    );
   // `load.url` would turn off the loads of the other services.
   const isOnly = plan.entries.filter(({ factory }) => factory === 'httpLoad').length === 1;
   const setting = isOnly
@@ -113,10 +127,9 @@ function stepOf(plan: ScenarioPlan, run: FirstRun, folder: string): string | und
   const exits = exitsOf(run).map(({ node, text }) => ({ scope: node, message: text }));
   const [missing] = [...problems, ...exits].flatMap((one) => packageStep(one, plan, folder) ?? []);
   const unfaithful = problems.find((one) => one.gap !== undefined);
-  if (unfaithful?.gap !== undefined) return withAliasSetting(unfaithful.gap, serviceOf(unfaithful, plan));
+  if (unfaithful !== undefined) return gapStep(unfaithful, run, plan);
   if (missing !== undefined) return missing;
-  if (problems.some(({ message }) => MISSING_TABLE.test(message)))
-    return 'create the tables, for example with x-orrery: { setup: [npm run migrate] }';
+  if (problems.some(({ message }) => MISSING_TABLE.test(message))) return CREATE_TABLES;
   const tooEarly = diagnostics.find(({ code }) => code === 'early-start');
   if (tooEarly !== undefined && problems.length > 0) return tooEarly.advice;
   const stuck = problems.find(({ reason }) => NEVER_SERVED.includes(reason));

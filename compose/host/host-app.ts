@@ -1,9 +1,10 @@
 /** Describes an application that a developer starts on the host, beside the containers of its databases. */
 import { posix } from 'node:path';
-import { formatList, listAt, textAt, textOf } from '../../project/base/data.ts';
+import { formatList, listAt, textAt, textOf, unique } from '../../project/base/data.ts';
 import { joinPath, type Files } from '../../project/base/sources.ts';
 import { parseEnvFile } from '../../project/compose/env-file.ts';
 import type { ComposeProject } from '../draft/compose-project.ts';
+import { isBlank, originalOf } from '../env/env-examples.ts';
 import { goStartIn, ownModuleOf } from '../go/go-guesses.ts';
 import { HOST_PROGRAM, START_SCRIPTS, BACKENDS, PORT_IN_CODE, USUAL_VARIABLES } from '../guesses/project.ts';
 import { imageOf } from '../base/image.ts';
@@ -41,7 +42,7 @@ export function onHost(
   const given = textAt(container.service, 'working_dir');
   const usual = 'command' in container.service ? root : (module ?? ownPackageOf(root, files) ?? root);
   const folder = given === '' ? usual : joinPath(project.folder, given.replace(/^\/app(?:\/|$)/, ''));
-  const dotenv = { ...project.dotenvIn(root), ...project.dotenvIn(folder) };
+  const dotenv = dotenvOf(container, unique([root, folder]), project, around);
   const lacksConfig = module === undefined && [root, folder].every((one) => configFilesIn(one, files).length === 0);
   const guessed = lacksConfig ? guessDotenv(container, folder, project, around) : {};
   const env = withServiceAddresses(
@@ -80,6 +81,38 @@ export function onHost(
       .map(running)
       .find(starts) ?? running('start')
   );
+}
+
+/** Returns the env files that a package has for development or names in its sources, the local overrides last. */
+function ownEnvFilesIn(folder: string, files: Files): readonly string[] {
+  const isUsed = (name: string): boolean =>
+    /\b(?:dev|development|local)\b/.test(name) ||
+    findInSources(folder, files, /[jt]s$|^package\.json$/, /['"`/= ]([\w-]*\.env[\w.-]*)/g).includes(name);
+  const isLocal = (path: string): number => Number(path.endsWith('.local'));
+  return configFilesIn(folder, files)
+    .filter((path) => originalOf(posix.basename(path)) === undefined && isUsed(posix.basename(path)))
+    .sort((a, b) => isLocal(a) - isLocal(b));
+}
+
+/**
+ * Returns the variables of the `.env` files in these folders. A loader such as dotenv keeps a variable that is already
+ * set, so the value of an example must give way to that of a real file such as `.env.development`.
+ */
+function dotenvOf({ name }: Container, folders: readonly string[], project: ComposeProject, around: Environment): Env {
+  const { envFiles } = project;
+  const given: Env = Object.assign({}, ...folders.map((folder) => project.dotenvIn(folder)));
+  const env = { ...given };
+  if (!folders.some((folder) => envFiles.examples.has(`${folder}/.env`))) return env;
+  for (const path of folders.flatMap((folder) => ownEnvFilesIn(folder, around.files))) {
+    const own = [...parseEnvFile(envFiles.files.read(path) ?? '', () => undefined, path)].filter(
+      ([key, value]) =>
+        key in given && envFiles.isExample(key, given[key] ?? '') && !isBlank(value) && value !== env[key],
+    );
+    Object.assign(env, Object.fromEntries(own));
+    if (own.length > 0)
+      around.note(name, `${posix.basename(path)} overrides the example: ${formatList(own.map(([key]) => key))}.`);
+  }
+  return env;
 }
 
 /** Supplies the `.env` of a package that has no example of it, and returns its variables. */

@@ -1,12 +1,12 @@
 /** Finds the migration and seed commands that a developer runs by hand before the first start. */
-import { joinPath, type Files } from '../../project/base/sources.ts';
+import { folderOf, joinPath, type Files } from '../../project/base/sources.ts';
 import { quoted } from '../../programs/node/shell/words.ts';
 import { USUAL_SETUP, NEUTRAL, OTHER_ACTION, TOOLS } from '../guesses/project.ts';
 import { fromSources } from './host-app.ts';
 import { imageOf } from '../base/image.ts';
 import type { Container, Entry, Env, Environment } from '../base/model.ts';
 import { nodeProgramsOf, scriptsIn, type NodeProgram, type NodePrograms } from '../commands/node-programs.ts';
-import { prismaSetting } from '../commands/prisma.ts';
+import { prismaMigrations, prismaSetting } from '../commands/prisma.ts';
 import { findInSources, sourcesIn } from '../guesses/project-sources.ts';
 import { migrationsOf } from '../servers/postgres-init.ts';
 
@@ -51,10 +51,33 @@ function sequelizeCommand(folder: string, files: Files): string | undefined {
   return isUsed ? SEQUELIZE : undefined;
 }
 
-/** Returns nothing for an application that creates its tables from its models at start-up. */
+/** The block after a condition such as `=== 'test'` or `isTest`, up to its first closing brace. */
+const TEST_BRANCH =
+  /(?:(?<![!=])===?\s*['"]test\w*['"]|(?<![!\w])is_?test\w*)\s*(?:\)\s*(?:return\s*)?|\?\s*)\{[^}]*/gi;
+
+/** Returns the module in which TypeORM creates the tables from its models at start-up, other than for tests. */
+const synchronizingModule = (folder: string, files: Files): string | undefined =>
+  sourcesIn(folder, files)
+    .filter((path) => path.endsWith('module.ts'))
+    .find((path) => /^\s*synchronize: true/m.test((files.read(`${folder}/${path}`) ?? '').replace(TEST_BRANCH, '')));
+
+/** The seed of a schema at the top may be declared by a workspace that has no migrations of its own. */
+function prismaSeedOf(folder: string, files: Files): readonly string[] {
+  if (prismaSetting(folder, 'seed') !== '') return ['prisma db seed'];
+  const migrations = prismaMigrations(folder, '');
+  if (migrations === undefined) return [];
+  const declaresSeed = (place: string): boolean =>
+    prismaSetting(place, 'seed') !== '' && (prismaMigrations(place, '') ?? migrations) === migrations;
+  const workspace = sourcesIn(folder, files)
+    .filter((path) => path.endsWith('/package.json'))
+    .map((path) => folderOf(path))
+    .find((path) => declaresSeed(joinPath(folder, path)));
+  return workspace === undefined ? [] : [`cd ${quoted(workspace)}`, 'prisma db seed'];
+}
+
 function setupCommandsOf(folder: string, scripts: Env, files: Files): readonly string[] {
   const hasMigrations = sourcesIn(folder, files).some((path) => /migrat|\.sql$/i.test(path));
-  if (!hasMigrations || findInSources(folder, files, /module\.ts$/, /^\s*(synchronize): true/gm).length > 0) return [];
+  if (!hasMigrations) return [];
   const tool = TOOLS.find(([file]) => files.entries(folder).some(({ name }) => file.test(name)))?.[1];
   const migration =
     scriptFor(/^migrat(?:e|ions?)$/, scripts) ??
@@ -63,8 +86,7 @@ function setupCommandsOf(folder: string, scripts: Env, files: Files): readonly s
     typeormCommand(folder, scripts, files);
   if (migration === undefined) return [];
   const hasSeeders = migration === SEQUELIZE && sourcesIn(folder, files).some((path) => /(?:^|\/)seeders\//.test(path));
-  const prismaSeed = prismaSetting(folder, 'seed') === '' ? [] : 'prisma db seed';
-  const usualSeed = hasSeeders ? 'sequelize db:seed:all' : prismaSeed;
+  const usualSeed = hasSeeders ? 'sequelize db:seed:all' : prismaSeedOf(folder, files);
   return [migration, scriptFor(/^seed(?:s|ers?)?$/, scripts) ?? usualSeed].flat();
 }
 
@@ -85,9 +107,15 @@ export function usualSetupOf(
       ? ''
       : setupCommandsOf(place, scriptsIn(place), around.files).join(' && ');
   const shared = /\/(?:apps|packages|services)\/[^/]+$/.test(own) ? ['db', 'database'] : [];
-  const folder = [own, ...shared.map((name) => joinPath(own, `../../packages/${name}`))].find(commandIn);
+  const top = shared.length > 0 && prismaSetting(own, 'seed') !== '' ? [joinPath(own, '../..')] : [];
+  const folder = [own, ...shared.map((name) => joinPath(own, `../../packages/${name}`)), ...top].find(commandIn);
   if (folder === undefined) return { programs: [], migrations: [] };
   const command = commandIn(folder);
+  const module = synchronizingModule(folder, around.files);
+  if (module !== undefined) {
+    around.note(owner.name, `${module} has synchronize: true, so "${command}" is not run. x-orrery.setup can add it.`);
+    return { programs: [], migrations: [] };
+  }
   around.guess(
     USUAL_SETUP,
     owner.name,

@@ -298,7 +298,13 @@ class Planner implements Draft {
   }
 
   publish(container: Container, addresses: readonly string[]): void {
-    this.published.push(this.targetOf(container, addresses));
+    // Several proxies may lead to one service, which gets one load.
+    const known = this.published.find((one) => one.addresses.some((address) => addresses.includes(address)));
+    if (known === undefined) return void this.published.push(this.targetOf(container, addresses));
+    this.published[this.published.indexOf(known)] = {
+      ...known,
+      addresses: [...new Set([...known.addresses, ...addresses])],
+    };
   }
 
   /** Reports the services that a container's programs will miss. */

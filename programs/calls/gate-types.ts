@@ -10,6 +10,8 @@ export interface GatedCall extends ExperimentCall {
   readonly isToProgram: boolean;
   /** Distinguishes calls of the same name without their values: the text of a statement, or what a COMMIT commits. */
   readonly detail: string;
+  /** The text of an SQL statement, with its literals. */
+  readonly statement?: string | undefined;
   readonly access: Access;
   /** The time at which the callee responded. */
   readonly repliedAt?: Micros;

@@ -77,6 +77,10 @@ class ArrivedCall implements GatedCall {
     if (content?.statement === undefined || name === 'COMMIT') this.#detail = detail ?? '';
   }
 
+  get statement(): string | undefined {
+    return this.#content?.statement;
+  }
+
   get detail(): string {
     return (this.#detail ??= maskedSql(this.#content?.statement ?? ''));
   }

@@ -5,6 +5,7 @@ import type { ProgramExit } from '../os/machine/exit-log.ts';
 import { hasSessions, linkName, programsOf, type EndedRun, type Finding, type Problem } from './ended-run.ts';
 import type { CheckSettings } from './options.ts';
 import { serverHeardAt } from './open-calls.ts';
+import { endOf, exchangesOf } from './session-requests.ts';
 
 /** The name is the same for all instances. */
 const programOf = (machine: string): string => machine.replace(/-\d+$/, '');
@@ -59,4 +60,15 @@ export function findCrash(run: EndedRun, settings: CheckSettings): Finding {
   const alike = groupBy(crashes, ({ kind, subject }) => `${kind} ${subject}`);
   if (alike.size > 0) return [...alike.values()].map(([first]) => first as Problem);
   return isObserved ? 'no process ended with an uncaught error' : undefined;
+}
+
+/** Attributes each crash to the route of the last request before it. */
+export function crashWarnings({ world }: EndedRun, crashes: readonly Problem[]): Problem[] {
+  return crashes.flatMap((crash) => {
+    const last = exchangesOf(world).findLast(({ start }) => start <= crash.at);
+    if (last === undefined) return [];
+    const { route } = last.request;
+    const sentence = `${endOf(last) < crash.at ? 'after' : 'during'} ${route}, ${crash.sentence}`;
+    return { ...crash, subject: route, sentence };
+  });
 }

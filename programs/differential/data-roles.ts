@@ -1,6 +1,7 @@
 /** Decides from the executions of a survey which data is bookkeeping. Names play no part in it. */
 import { groupBy } from '../../sim/base/collections.ts';
 import type { GatedCall } from '../calls/gate-types.ts';
+import { SECOND } from '../clients/sessions/session.ts';
 import { isWriteStep } from '../clients/sessions/step-resources.ts';
 import type { Task } from '../clients/sessions/task.ts';
 import { textOf } from '../clients/sessions/template.ts';
@@ -10,11 +11,11 @@ import { RECOVERY, withFault } from './faults.ts';
 import { alone } from './interleave.ts';
 import type { Lab } from './lab.ts';
 import { isOk, QUIET, type Execution } from './lab.ts';
-import { dataName, increaseOf, setCells } from './outcomes.ts';
+import { cellsOf, dataName, increaseOf, setCells } from './outcomes.ts';
 import type { Operation } from './plan.ts';
 import { scriptOf } from './scripts.ts';
 import type { ServiceChange } from './stages.ts';
-import { isTimeText, timeOf } from './times.ts';
+import { timeOf } from './times.ts';
 
 /** A request that has changed data when it was sent alone. */
 export interface Sample {
@@ -136,6 +137,53 @@ const selectsBy = ({ access, detail }: GatedCall, { change, column }: ChangedCel
     ([, name]) => name?.toLowerCase() === column.toLowerCase(),
   );
 
+const namesOf = (cells: readonly ChangedCell[]): string[] => [...new Set(cells.map(({ name }) => name))];
+
+/** Returns the columns that a request changes again when it is repeated. */
+function* renewedBy(lab: Lab, operation: Operation): Task<string[]> {
+  const { step } = operation;
+  if (!(yield* lab.prepare(scriptOf(operation)))) return [];
+  const execution = yield* lab.execute(function* () {
+    const exchanges = [yield* lab.send(step)];
+    yield* lab.settle(Math.max(SECOND, lab.quietAfter(step)));
+    const once = lab.observe(lab.date).changes;
+    yield* lab.send(step, 0, true);
+    return { exchanges, once };
+  }, lab.quietAfter(step));
+  const isRenewed = ({ change, column, value }: ChangedCell): boolean =>
+    execution.once.some(
+      ({ table, key, after }) => table === change.table && key === change.key && cellsOf(after).get(column) !== value,
+    );
+  return namesOf(changedCells({ operation, execution }).filter((cell) => cell.value !== null && isRenewed(cell)));
+}
+
+/**
+ * Returns the columns in which a time marks a state: a statement tests it for null, or it is set only once. The time of
+ * the last visit, in contrast, is overwritten by the next.
+ */
+function* stateTimes(batch: Batch, updates: readonly ChangedCell[], calls: readonly GatedCall[]): Task<string[]> {
+  const { lab } = batch;
+  const times = updates.filter(
+    ({ change, value }) => change.kind === 'tables' && timeOf(value, lab.date) !== undefined,
+  );
+  const selectors = namesOf(times.filter((cell) => calls.some((call) => selectsBy(call, cell))));
+  const renewed = namesOf(times.filter(({ change, column }) => (cellsOf(change.before).get(column) ?? null) !== null));
+  const isSetOnce = ({ name }: ChangedCell): boolean => !selectors.includes(name) && !renewed.includes(name);
+  for (const [operation, own] of groupBy(times, (cell) => cell.operation)) {
+    if (!own.some(isSetOnce)) continue;
+    const repeated = yield* batch.attempt(operation.route, () => renewedBy(lab, operation));
+    renewed.push(...(repeated?.value ?? namesOf(own)));
+  }
+  return [...selectors, ...namesOf(times.filter(isSetOnce))];
+}
+
+/** Returns the tables that a read has looked into, if it has only added rows. */
+function createdByRead(sample: Sample): string[] {
+  const { operation, execution } = sample;
+  if (isWriteStep(operation.step) || execution.changes.some(({ before }) => before !== undefined)) return [];
+  return tablesOf(sample).filter((table) => footprintOf(execution.calls).reads.has(table));
+}
+
 /** `reads` are the calls of the requests that change nothing. */
 export function* learnRoles(batch: Batch, samples: readonly Sample[], reads: readonly GatedCall[]): Task {
   const { lab } = batch;
@@ -156,13 +204,13 @@ export function* learnRoles(batch: Batch, samples: readonly Sample[], reads: rea
   }
   const cells = samples.flatMap(changedCells);
   const calls = [...reads, ...samples.flatMap(({ execution }) => execution.calls)];
-  const namesOf = (some: readonly ChangedCell[]): string[] => [...new Set(some.map(({ name }) => name))];
   const updates = cells.filter(({ change }) => change.before !== undefined);
   lab.learn({
     logs: [...new Set(logs)],
     histories,
     counters: countersAmong(cells),
-    selectors: namesOf(updates.filter((cell) => isTimeText(cell.value) && calls.some((call) => selectsBy(call, cell)))),
+    selectors: yield* stateTimes(batch, updates, calls),
+    onDemand: [...new Set(samples.flatMap(createdByRead))],
     updated: namesOf(updates),
   });
 }

@@ -19,7 +19,7 @@ import { Batch } from './batch.ts';
 import { searchCaches } from './cache-search.ts';
 import { searchFaults } from './fault-search.ts';
 import { Lab } from './lab.ts';
-import { isRequestFor, operationsOf } from './operations.ts';
+import { hasUnknownWrites, incidentalRoutesOf, isRequestFor, operationsOf } from './operations.ts';
 import type { Case, Habits, Job } from './plan.ts';
 import { prove, referenceFor, type Proof, type ProofPlan, type Reference } from './proof.ts';
 import { RaceSearch } from './race-search.ts';
@@ -66,6 +66,7 @@ export function experimentRunOf(world: object): ExperimentRun {
 export class ExperimentEngine extends ExploringEngine {
   private hasStarted = false;
   private writes: readonly string[] | undefined;
+  private incidental: readonly string[] = [];
 
   override start(thread: Thread, ctx: Context<unknown>): void {
     const { shared } = this;
@@ -141,7 +142,14 @@ export class ExperimentEngine extends ExploringEngine {
     this.writes = [...new Set([...writes.map(({ route }) => route), ...unreached])];
     const cases = proofs?.map((one) => one.case);
     const batches = batchesOf(batch, survey, experimentRunOf(world).settings.oracles, cases);
-    if (cases === undefined) return this.end(batch, batches);
+    if (cases === undefined) {
+      const incidental = incidentalRoutesOf(services, writes);
+      const hasOthers = this.writes.some((route) => !incidental.includes(route));
+      const mayHaveOthers = !hasOthers && incidental.length > 0 && services.some(hasUnknownWrites);
+      if (mayHaveOthers) batch.skip('no-successful-request', 'all other writes', 'their routes are unknown');
+      if (hasOthers || mayHaveOthers) this.incidental = incidental;
+      return this.end(batch, batches);
+    }
     const routes = (this.writes = [...new Set(cases.flatMap(({ script }) => script.routes))]);
     const jobs = batches.flatMap(({ task }) => (task.plan as Plan).jobs ?? []);
     const reason =
@@ -172,6 +180,7 @@ export class ExperimentEngine extends ExploringEngine {
       executions: batch?.lab.executions ?? 0,
       ...(batch && { interleavings: batch.interleavings }),
       ...(this.writes && { writes: this.writes }),
+      ...(this.incidental.length > 0 && { incidental: this.incidental }),
       tested: [...(batch?.tested ?? [])],
       untested,
       suspects: batch?.suspects.map((one) => ({ ...one, proof: complete(one.proof) })) ?? [],

@@ -113,7 +113,7 @@ export function differingCells(
 
 /** `otherwise` introduces the expected value, as in `in either order`. */
 export function cellText({ table, column, row, actual, expected }: DifferingCell, otherwise: string): string {
-  const usual = expected.filter((one) => one !== actual).join(' or ') || expected.join(' or ');
+  const usual = expected.join(' or ');
   if (column !== undefined) return `${table}.${column} is ${actual}; ${otherwise} it is ${usual}`;
   if (/^\d/.test(actual)) return `${table} has ${actual}; ${otherwise} it has ${usual.replace(/ new \w+/g, '')}`;
   return `the row of ${table} with ${row} is ${actual}; ${otherwise} it is ${usual}`;

@@ -7,6 +7,7 @@ import { asList, flatten, propertiesOf } from '../clients/openapi/schema.ts';
 import { isWrite, succeeded } from '../clients/sessions/exchange.ts';
 import { isWriteStep, routeOf } from '../clients/sessions/step-resources.ts';
 import { jsonOf } from '../clients/sessions/template.ts';
+import { writeRoutesOf } from '../clients/sessions/writes.ts';
 import type { Operation } from './plan.ts';
 import { withFreshValues } from './scripts.ts';
 import { withEachFlagFlipped } from './values.ts';
@@ -124,4 +125,21 @@ export function signUpOf(services: readonly Service[]): Operation[] {
     };
     return [{ route: request.route, setup: [], step }];
   });
+}
+
+export const hasUnknownWrites = ({ shared }: Service): boolean =>
+  shared.discovered.hasUnknownWrites === true && shared.settings.steps.length === 0;
+
+/** The routes of accounts are the business only of a service that has no other writes, not even unknown ones. */
+function businessRoutesOf(service: Service): string[] {
+  const routes = writeRoutesOf(service.shared);
+  const hasOnlyAccounts = signUpOf([service]).some(({ route }) => routes.has(route));
+  return hasOnlyAccounts && hasUnknownWrites(service) ? [] : [...routes];
+}
+
+/** Returns the routes among `writes` that are not the application's business, such as the sign-up and the login. */
+export function incidentalRoutesOf(services: readonly Service[], writes: readonly Operation[]): string[] {
+  const own = services.flatMap(businessRoutesOf);
+  const others = writes.filter((one) => isWriteStep(one.step) && !own.some((route) => isRequestFor(one, route)));
+  return [...new Set(others.map(({ route }) => route))];
 }

@@ -76,8 +76,10 @@ export interface DataRoles {
   readonly histories: readonly string[];
   /** The columns that count reads. */
   readonly counters: readonly string[];
-  /** The columns with a time by which a statement selects rows, such as that of a soft deletion. */
+  /** The columns in which a time marks a state, such as that of a soft deletion. */
   readonly selectors: readonly string[];
+  /** The tables in which a read creates the row that it misses, such as an empty basket. Repros of 0.6.0 lack it. */
+  readonly onDemand: readonly string[];
   /** The columns that requests update without any fault. */
   readonly updated: readonly string[];
 }

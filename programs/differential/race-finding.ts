@@ -1,6 +1,7 @@
 /** Names the request, the read and the write that have caused a race. */
 import type { DifferingCell } from '../../sim/world/experiment.ts';
 import type { GatedCall } from '../calls/gate-types.ts';
+import { textOf } from '../clients/sessions/template.ts';
 import {
   addressOf,
   callAt,
@@ -15,7 +16,9 @@ import {
 import { callOf, cellText, dataOf, evidenceOf, MAX_CELLS, statusesOf, type Finding } from './findings.ts';
 import { backgroundOf } from './interleave.ts';
 import { isOk, type Execution, type Lab } from './lab.ts';
+import { cellsOf, nameOfFact, type Fact } from './outcomes.ts';
 import type { Case } from './plan.ts';
+import { hasExtraRows } from './race-rules.ts';
 
 const REMEDIES = {
   'lost update':
@@ -27,6 +30,10 @@ const REMEDIES = {
   'race on a key': 'Use one atomic command, such as INCR or SET NX, or a script, or WATCH with MULTI.',
 };
 
+/** The remedy if the request that inserts has failed and left no duplicate, as when a constraint has rejected its row. */
+const FAILED_INSERT =
+  'Make the writes of the request one transaction, so that a failure undoes them all. If the row may exist already, use INSERT … ON CONFLICT.';
+
 /** An interleaving that no serial order explains. In each pair, the held request comes first. */
 export interface Race {
   readonly held: Case;
@@ -37,6 +44,12 @@ export interface Race {
   readonly footprints: readonly [Footprint, Footprint];
   /** Whether a serial order accepts the same requests. */
   readonly isAccepted: boolean;
+  /** Whether the expected values include those of every serial order. */
+  readonly coversAllOrders: boolean;
+  /** For each allowed execution, a cell in which the interleaving differs from it. */
+  readonly contrasts: readonly DifferingCell[];
+  /** The amount that both requests have spent, although it was enough for only one. */
+  readonly spent: Fact | undefined;
   /** The serial order that leaves this data with other statuses, if a response has misinformed its user. */
   readonly sameData: Execution | undefined;
 }
@@ -108,6 +121,34 @@ function diagnose(
   return isAccepted ? 'lost update' : 'check-then-act race';
 }
 
+const statusText = (execution: Execution): string => statusesOf(execution).join(' and ');
+
+/** Names the executions that have the expected values. */
+function basisOf({ coversAllOrders, isAccepted, execution }: Race): string {
+  if (coversAllOrders) return 'in either order';
+  if (isAccepted) return 'in the order with these outcomes';
+  return `without the failed ${execution.exchanges.some(isOk) ? 'request' : 'requests'}`;
+}
+
+/** `cell` has a value that no allowed execution has. */
+function damageText(race: Race, cells: readonly DifferingCell[], cell: DifferingCell | undefined): string {
+  const { execution, serial, sameData, spent } = race;
+  const got = `they get ${statusText(execution)}`;
+  if (sameData !== undefined)
+    return `${got}, but leave the data of the order in which they get ${statusText(sameData)}`;
+  if (cell !== undefined) return cellText(cell, basisOf(race));
+  const mixed = [...race.contrasts, ...cells].map(
+    ({ table, column, actual }) => `${table}${column ? `.${column} is` : ' has'} ${actual}`,
+  );
+  if (race.isAccepted && mixed.length > 0)
+    return `${[...new Set(mixed)].slice(0, 3).join(' and ')}, which no serial order gives together`;
+  const inTurn = `in turn they get ${[...new Set(serial.map(statusText))].join(', or ')}`;
+  if (spent === undefined) return `${got}; ${inTurn}`;
+  const { change, column = '' } = spent;
+  const fall = [change.before, change.after].map((row) => textOf(cellsOf(row).get(column))).join(' to ');
+  return `${got}, but ${nameOfFact(spent)} falls only once, from ${fall}; ${inTurn}`;
+}
+
 export function describeRace(lab: Lab, race: Race, cells: readonly DifferingCell[]): Finding {
   const { held, execution, serial, lone, sameData } = race;
   const { script } = held;
@@ -119,13 +160,6 @@ export function describeRace(lab: Lab, race: Race, cells: readonly DifferingCell
   const isOverdrawn = ({ actual, expected }: DifferingCell): boolean =>
     Number(actual) < 0 && expected.every((one) => Number(one) >= 0);
   const cell = wrong.find(isOverdrawn) ?? wrong.find(({ table }) => tables.has(table)) ?? wrong[0];
-  const inTurn = expectedStatuses.map((one) => one.join(' and ')).join(', or ');
-  const statuses = `they get ${statusesOf(execution).join(' and ')}; in turn they get ${inTurn}`;
-  const mixed = cells.map(({ table, column, actual }) => `${table}${column ? `.${column} is` : ' has'} ${actual}`);
-  const otherwise =
-    race.isAccepted && mixed.length > 0
-      ? `${mixed.slice(0, 3).join(' and ')}, which no serial order gives together`
-      : statuses;
   const twin = callAt(addressOf(execution.caught as GatedCall, execution.calls), lone.calls);
   const [a, b] = script.routes;
   const isJob = twin !== undefined && backgroundOf(lone).includes(twin);
@@ -135,12 +169,12 @@ export function describeRace(lab: Lab, race: Race, cells: readonly DifferingCell
   const users = typeof script.b === 'object' && script.b.user !== script.a.user ? ', by two users' : '';
   const diagnosis = diagnose(lab, write, cell, race.isAccepted && sameData === undefined);
   const [source = 'data'] = [...footprintOf(read ? [read] : []).reads, ...tables];
-  const damage =
-    sameData === undefined
-      ? cell && cellText(cell, 'in either order')
-      : `they get ${statusesOf(execution).join(' and ')}, but leave the data of the order in which they get ${statusesOf(sameData).join(' and ')}`;
+  const hasFailedInsert =
+    diagnosis === 'check-then-insert race' &&
+    !isOk(execution.exchanges[side]) &&
+    ![...tables].some((table) => hasExtraRows(table, execution, serial));
   const route = script.routes[side] as string;
-  const data = cells.length > 0 ? dataOf(cells) : [source];
+  const data = cells.length > 0 ? dataOf(cells) : [race.spent ? nameOfFact(race.spent) : source];
   const shown = cell === undefined ? cells : [cell, ...cells.filter((one) => one !== cell)];
   return {
     data,
@@ -152,16 +186,17 @@ export function describeRace(lab: Lab, race: Race, cells: readonly DifferingCell
     ...(read && write && { culprits: [read, write].map(callOf) }),
     violation: { code: isJob && side === 0 ? 'outdated-read-in-job' : 'outdated-read', subject: route, data: source },
     route,
-    sentence: `${subject}${users}: ${damage ?? otherwise}`,
+    sentence: `${subject}${users}: ${damageText(race, cells, cell)}`,
     evidence: {
       ...evidenceOf(held, execution),
       expectedStatuses,
+      ...(!race.coversAllOrders && { excludesAnOrder: true }),
       ...(sameData && { dependsOnStatuses: true }),
       ...(write && (!race.isAccepted || cell === undefined || tables.has(cell.table)) && { staleWrite: callOf(write) }),
       ...(read && { staleRead: callOf(read) }),
       cells: shown.slice(0, MAX_CELLS),
       diagnosis,
-      remedy: REMEDIES[diagnosis],
+      remedy: hasFailedInsert ? FAILED_INSERT : REMEDIES[diagnosis],
       ignore: [],
     },
   };

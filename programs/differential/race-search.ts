@@ -10,6 +10,7 @@ import { isOk, type Execution } from './lab.ts';
 import { NoVerdict, type Operation, type Script } from './plan.ts';
 import { searchInterleavings } from './race-causes.ts';
 import { RaceReferences } from './races.ts';
+import { logTable, omitsOf, timestamp } from './rules.ts';
 import {
   aimed,
   fills,
@@ -125,10 +126,12 @@ export class RaceSearch {
 
   private *raceOneMore(x: Operation, y: Operation): Task {
     const { lab } = this.batch;
+    const bookkeeping = omitsOf([logTable(lab.habits), timestamp(lab.habits)]);
     for (const script of oneMoreBefore(x, y)) {
       if (!(yield* lab.prepare(script))) return;
-      const { exchanges, changes } = yield* alone(lab, script.a);
-      if (isOk(exchanges[0]) && changes.length > 0) return void (yield* this.race(script, false, true));
+      const execution = yield* alone(lab, script.a);
+      const facts = this.batch.comparison().factsOf(execution, bookkeeping);
+      if (isOk(execution.exchanges[0]) && facts.length > 0) return void (yield* this.race(script, false, true));
     }
   }
 

@@ -12,9 +12,10 @@ import { compareSteadyRows } from './drift.ts';
 import { differingCells, statusesOf, type Finding } from './findings.ts';
 import { alone, backgroundOf, holdFor, inTurn, preempt, stopBefore } from './interleave.ts';
 import { isOk, QUIET, type Execution, type Lab } from './lab.ts';
-import { NOTHING, type Comparison, type Outcome } from './outcomes.ts';
+import { NOTHING, type Comparison, type Omits, type Outcome } from './outcomes.ts';
 import { NoVerdict, type Case, type Script } from './plan.ts';
 import { checksKey, describeRace } from './race-finding.ts';
+import { isCreatedOnDemand, ON_DEMAND, spentTwice, STATUS_ONLY } from './race-rules.ts';
 import { RECORDED, recordsRejection } from './recovery.ts';
 import {
   eventLog,
@@ -28,14 +29,13 @@ import {
   SHORT_LIFE,
   timestamp,
   unreadTable,
+  type Leniency,
 } from './rules.ts';
 import { needsFirst, swapped } from './scripts.ts';
 import { NOW } from './times.ts';
 
 /** The calls of a request that are held: those between conflicting calls, and others for a program's memory. */
 const MAX_HOLDS = { conflicting: 40, others: 10 };
-
-const STATUS_ONLY = { name: 'status-only', reason: 'the data is that of a serial order' };
 
 const okFlags = ({ exchanges }: Execution): string => exchanges.map(isOk).join();
 
@@ -213,7 +213,9 @@ export class RaceReferences {
     const alike = orders.filter((one) => okFlags(one) === okFlags(execution));
     const isBoth = !flags.includes(false);
     const survivor = flags[0] ? lone[0] : flags[1] ? (lone[1] ?? lone[0]) : NOTHING;
-    const allowed: Outcome[] = [...alike, ...(isBoth || survivor === undefined ? [] : [survivor])];
+    // A request may leave something behind even if it is rejected without a race.
+    const rejected = flags.includes(true) ? [] : lone.filter(({ exchanges }) => !isOk(exchanges[0]));
+    const allowed: Outcome[] = [...alike, ...rejected, ...(isBoth || survivor === undefined ? [] : [survivor])];
     if (comparison.matches(execution, allowed)) return undefined;
     const { habits } = this.lab;
     const always = [logTable(habits), timestamp(habits), expiring(SHORT_LIFE)];
@@ -226,10 +228,11 @@ export class RaceReferences {
     const isContested = isBoth && !comparison.matches(serial[0] as Execution, serial.slice(1, 2), omitsOf(rules));
     // If a serial order has these statuses and other data, a response has misinformed its user.
     const isBroken = alike.length > 0 || (isContested && this.directions.length > 1);
-    const left = isBoth ? undefined : survivor && comparison.differenceOf(execution, survivor, omitsOf(rules));
-    const isRecorded = left !== undefined && recordsRejection(comparison, execution, left, [...lone, ...serial]);
-    const excuses =
-      lenient ?? (asSerial && !isBroken ? [STATUS_ONLY, ...asSerial] : isRecorded ? [RECORDED] : undefined);
+    const isStatusOnly = asSerial !== undefined && !isBroken;
+    const facts = isStatusOnly && isBoth ? comparison.factsOf(execution, omitsOf(rules)) : [];
+    const spent = spentTwice(facts, serial[0] as Execution, script);
+    const ofLoser = isBoth ? undefined : survivor && this.excuseLoser(execution, survivor, omitsOf(rules));
+    const excuses = lenient ?? (isStatusOnly && !spent ? [STATUS_ONLY, ...asSerial] : ofLoser && [ofLoser]);
     const candidates = allowed.length > 0 ? allowed : serial;
     const cells = differingCells(comparison, execution, candidates, excuses ? undefined : omitsOf(rules));
     const inOrder = (one: Execution): Execution => (side === 0 ? one : reversed(one));
@@ -241,11 +244,22 @@ export class RaceReferences {
       lone: lone[side] as Execution,
       footprints: [this.footprintOfOther(1 - side), this.footprintOfOther(side)] as const,
       isAccepted: alike.length > 0,
+      coversAllOrders: serial.every((order) => comparison.matches(order, candidates)),
+      contrasts: candidates.flatMap((one) => differingCells(comparison, execution, [one], omitsOf(rules)).slice(0, 1)),
+      spent,
       sameData: alike.length > 0 && twin !== undefined ? inOrder(twin) : undefined,
     };
     const finding = describeRace(this.lab, race, cells);
     const ignore = lenient ? ignorableData(comparison, execution, allowed, lenient) : [];
     return { ...finding, excuse: excuses && excuseOf(excuses), evidence: { ...finding.evidence, ignore } };
+  }
+
+  /** Returns the rule that explains what the rejected requests have added to the effects of the `survivor`. */
+  private excuseLoser(execution: Execution, survivor: Outcome, omits: Omits): Omit<Leniency, 'omits'> | undefined {
+    const { comparison, lone, serial } = this;
+    const left = comparison.differenceOf(execution, survivor, omits);
+    if (recordsRejection(comparison, execution, left, [...lone, ...serial])) return RECORDED;
+    return isCreatedOnDemand(this.lab.habits, execution, left, serial) ? ON_DEMAND : undefined;
   }
 
   private footprintOfOther(side: number): Footprint {

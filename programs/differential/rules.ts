@@ -62,7 +62,7 @@ export const unreadTable = ({ read }: Habits): Leniency => ({
   omits: ({ kind, table }) => kind === 'tables' && !read.includes(table),
 });
 
-/** Whether a time is set or null is a business value if a statement selects rows by it. */
+/** Whether a time is set or null is a business value if a statement selects rows by it, or no request renews it. */
 export const timestamp = ({ selectors = [] }: Habits): Leniency => ({
   name: 'timestamp',
   reason: 'only a timestamp differs',

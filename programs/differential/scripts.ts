@@ -3,10 +3,11 @@ import { isRecord } from '../../sim/base/objects.ts';
 import { valueLike } from '../clients/exploration/fresh-values.ts';
 import type { SequenceStep } from '../clients/exploration/to-steps.ts';
 import { OTHER_USER } from '../clients/exploration/visitor.ts';
+import { isWriteStep } from '../clients/sessions/step-resources.ts';
 import { placeholdersIn } from '../clients/sessions/template.ts';
 import { KeyedRandom } from '../../sim/index.ts';
 import type { Operation, Script } from './plan.ts';
-import { withNewCodes, withOtherValues, withOtherWords } from './values.ts';
+import { withEachNumberRaised, withNewCodes, withOtherValues, withOtherWords } from './values.ts';
 
 type Steps = readonly SequenceStep[];
 
@@ -170,6 +171,13 @@ export const scriptOf = ({ setup, step, route }: Operation): Script => ({ setup,
 export const fills = (x: Operation, y: Operation): boolean =>
   prepares(x, y) && providersOf(y).every((step) => shapeOf(step) !== shapeOf(x.step));
 
+/** Makes a read capture the second item of its list in place of the first. */
+function withNextItem(step: SequenceStep): SequenceStep {
+  if (isWriteStep(step) || step.capture === undefined) return step;
+  const paths = Object.entries(step.capture).map(([name, path]) => [name, path.replace(/\b0\b/, '1')] as const);
+  return { ...step, capture: Object.fromEntries(paths) };
+}
+
 /** Returns the ways to send one more `x` once `y` is prepared, such as a second item during the checkout. */
 export function oneMoreBefore(x: Operation, y: Operation): Script[] {
   const twins = y.setup.filter((step) => shapeOf(step) === shapeOf(x.step));
@@ -178,5 +186,13 @@ export function oneMoreBefore(x: Operation, y: Operation): Script[] {
   const pair = { b: y.step, routes: [x.route, y.route] };
   if (twins.length > 1) return [{ ...pair, setup: others, a: last }];
   const { capture: _, ...fresh } = withFreshValues(last, others, 1);
-  return [fresh, withOtherWords(withNewCodes(fresh))].map((a) => ({ ...pair, setup: y.setup, a }));
+  const sending = (a: SequenceStep, more: Steps = []): Script => ({ ...pair, setup: [...y.setup, ...more], a });
+  // Adding the same item again may change nothing. Another one is created, taken from a list, or named by its number.
+  const another = twiceWith({ ...x, setup: others, step: last }, providersOf(y));
+  return [
+    sending(fresh),
+    sending(withOtherWords(withNewCodes(fresh))),
+    sending(another.b as SequenceStep, another.setup.slice(others.length).map(withNextItem)),
+    ...withEachNumberRaised(fresh).map((a) => sending(a)),
+  ];
 }

@@ -35,6 +35,7 @@ const POLL = ms(10);
 const GRACE = s(10);
 /** The time that the services get to handle the last requests and to replicate them. */
 const SETTLE = s(1);
+const SHOWN_LINES = { last: 30, earlier: 5 };
 
 class StepRun {
   /** The latest state of the step's machine. */
@@ -115,11 +116,13 @@ export function runStep(step: SetupStep, machine: string, place: PlaceStep, onPr
     checks: () => [],
     expect: holds(),
   });
-  const { verdicts, engine, uses } = run(scenario, { seed: machine });
+  const { verdicts, engine, uses, output } = run(scenario, { seed: machine });
   const gap = verdicts.find((verdict) => verdict.gap !== undefined);
   const failure = gap === undefined ? own.failure : `it met ${gap.message}`;
-  const output = own.state?.output ?? [];
-  if (failure !== undefined) throw errorOf(step, failure, mask?.(output) ?? output);
+  if (failure !== undefined) {
+    const lines = (output?.lines ?? []).filter(({ node }) => node === machine).map(({ text }) => text);
+    throw errorOf(step, failure, lastLines(mask?.(lines) ?? lines));
+  }
   const inputs = log.all();
   return {
     state: serialize(save()),
@@ -127,6 +130,14 @@ export function runStep(step: SetupStep, machine: string, place: PlaceStep, onPr
     uses: { ...dataDigests(inputs, step.start.seenFrom), ...uses },
     inputs,
   };
+}
+
+/** The stack and the fields of an error can fill the last lines, so the messages just before them are kept too. */
+function lastLines(lines: readonly string[]): readonly string[] {
+  const telling = lines.filter((line) => !/^\s+\w+: undefined,?$/.test(line));
+  const messages = telling.slice(0, -SHOWN_LINES.last).filter((line) => /^(?!\s).*\p{L}/u.test(line));
+  const earlier = messages.length === 0 ? [] : [...messages.slice(-SHOWN_LINES.earlier), '…'];
+  return [...earlier, ...telling.slice(-SHOWN_LINES.last)];
 }
 
 function errorOf({ where, title, until }: SetupStep, failure: string, output: readonly string[]): ConfigError {

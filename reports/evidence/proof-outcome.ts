@@ -18,8 +18,10 @@ const VALUE_LABELS: Readonly<Record<Oracle, readonly [actual: string, expected: 
 };
 
 /** Returns the labels of the actual value and of the allowed values. */
-export const valueLabelsOf = ({ oracle, dependsOnStatuses }: ExperimentEvidence): readonly [string, string] =>
-  dependsOnStatuses === true ? ['here', 'with these statuses'] : VALUE_LABELS[oracle];
+export function valueLabelsOf(evidence: ExperimentEvidence): readonly [string, string] {
+  if (evidence.dependsOnStatuses === true) return ['here', 'with these statuses'];
+  return evidence.excludesAnOrder === true ? ['here', 'expected'] : VALUE_LABELS[evidence.oracle];
+}
 
 /** Whether each value occurs in some allowed execution, so that only their combination is wrong. */
 export const isOnlyCombination = ({ cells }: ExperimentEvidence): boolean =>

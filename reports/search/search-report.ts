@@ -119,7 +119,8 @@ function sessionSection(load: SessionSummary): Section {
 const MOST_REASONS = 5;
 
 function experimentSections(summary: SearchSummary): readonly Section[] {
-  const { untested = [], isUndecided } = summary.experiments ?? {};
+  const { tested = [], untested = [], isUndecided } = summary.experiments ?? {};
+  const exception = tested.length === 0 ? '' : ` other than ${truncatedList(tested)}`;
   const gapBlock = (label: string, ofData: boolean): Block => {
     const gaps = untested.filter(({ isData = false }) => isData === ofData);
     const shown = firstLines(untestedTexts(gaps, truncatedList), MOST_REASONS, 'more reasons in the search report');
@@ -132,7 +133,7 @@ function experimentSections(summary: SearchSummary): readonly Section[] {
       'no verdict',
       isUndecided &&
         'the search cannot pass, because its experiments ' +
-          (summary.from ? 'could not repeat a repro' : 'tested no write'),
+          (summary.from ? 'could not repeat a repro' : `tested no write${exception}`),
     ),
   ];
   return experimentCounts(summary).map((title) => ({ kind: 'totals', title, remarks: [], blocks }));

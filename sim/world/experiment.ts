@@ -83,6 +83,8 @@ export interface ExperimentReport {
   readonly interleavings?: number | undefined;
   /** From a survey: all routes that are known to write, whether or not they can be tested. */
   readonly writes?: readonly string[];
+  /** @internal Those of `writes` that cannot decide a search, such as the sign-up of an application with other writes. */
+  readonly incidental?: readonly string[];
   /** The routes whose executions were compared. */
   readonly tested: readonly string[];
   readonly untested: readonly UntestedSubject[];
@@ -132,6 +134,8 @@ export interface ExperimentEvidence {
   readonly expectedStatuses: readonly (readonly number[])[];
   /** Set if the cells are right for an order with other statuses, and expected values are those for these statuses. */
   readonly dependsOnStatuses?: true;
+  /** @internal Set if the expected values leave out a serial order, because other requests succeed in it. */
+  readonly excludesAnOrder?: true;
   /** What the gate did. A held call continued at `until`. */
   readonly gate?: ExperimentCall & {
     readonly action: 'hold' | 'drop' | 'lose reply' | 'kill';

@@ -123,6 +123,12 @@ test.each([
   expect(search({ survey }).status).toBe(status);
 });
 
+test('the sign-up alone decides only a shard whose other writes belong to another', () => {
+  const survey = { incidental: ['POST /a'], batches: [batch('POST /a'), batch('POST /b')] };
+  expect(search({ suspects: [], survey }).status).toBe('undecided');
+  expect(search({ suspects: [], survey, owns: (index) => index === 0 }).status).toBe('passed');
+});
+
 test('the batches of other shards and a planned sign-up are not left out', () => {
   expect(search({ owns: () => false, strict: true }).status).toBe('passed');
   expect(search({ suspects: [], survey: { untested: [gap('no-successful-request')] } }).untested).toEqual([]);

@@ -248,6 +248,7 @@ export const experimentOutcome = v.object({
       executions: count,
       interleavings: v.optional(count),
       writes: v.optional(texts),
+      incidental: v.optional(texts),
       tested: texts,
       untested,
       suspects: v.array(

@@ -1,7 +1,7 @@
 /** Finds the rejected write that keeps most other operations from succeeding, and the field that it is rejected for. */
 import { hadEffect, isWrite, succeeded } from '../sessions/exchange.ts';
 import { apiRoutesOf } from '../sessions/step-resources.ts';
-import { handlerOf, messageIn } from '../sessions/summary.ts';
+import { handlerOf, messageIn, withoutProvokedDenials } from '../sessions/summary.ts';
 import type { Explorer } from './explorer.ts';
 import { producersFor, type Operation } from './operations.ts';
 import { nameOf } from './sequences.ts';
@@ -33,12 +33,33 @@ function isReachedBySteps({ service: { shared }, route }: Operation): boolean {
   return reached.some((one) => (names.get(one) ?? one) === route.operation.route);
 }
 
+/** Of two ways to create a resource, the plain one has the shorter path: `/books`, and not `/import/books`. */
+const plainFirst = (a: Operation, b: Operation): number =>
+  a.route.operation.path.length - b.route.operation.path.length;
+
+function remedyFor(status: number, rejectedFields: readonly string[]): string {
+  if (status === 401 || status === 403)
+    return 'set `login` to an account with that right, or list `steps` with another `user` and set `explore`';
+  if (status === 429) return "raise the service's rate limit";
+  if (rejectedFields.length > 0) return `set a valid ${rejectedFields.slice(0, 3).join(' or ')} in \`values\``;
+  if (status >= 500) return "find the error in the program's output";
+  return 'set valid fields in `values`, or list `steps` that prepare it and set `explore`';
+}
+
+/** Returns the attempt whose response says most about the failure of an operation. */
+function clearestAttempt({ attempts }: Operation): Attempt {
+  const own = withoutProvokedDenials(attempts.map(({ exchange }) => exchange));
+  const answered = attempts.filter(({ exchange }) => exchange.status !== undefined && own.includes(exchange));
+  const last = answered.at(-1) as Attempt;
+  return last.exchange.status === 429 ? last : (answered.findLast((one) => one.rejectedFields.length > 0) ?? last);
+}
+
 /** Notes why operations were not sent in earnest, and the change that would help most. */
 export function explainUnreached({ operations, story }: Explorer, first: Service): void {
   const unreached = operations.filter(({ success }) => success === undefined);
   const name = ({ route, service }: Operation): string => nameOf(route.operation.route, service, first);
   for (const operation of unreached) {
-    const [producer] = producersFor(operation, unreached);
+    const [producer] = producersFor(operation, unreached).sort(plainFirst);
     // An operation that only left out an optional reference has failed for another reason.
     const isNeeded = operation.attempts[0]?.request.guessed ?? true;
     if (producer === undefined || !isNeeded) continue;
@@ -51,12 +72,13 @@ export function explainUnreached({ operations, story }: Explorer, first: Service
     .map((operation) => ({ operation, count: blockedBy(operation, unreached) }))
     .sort(
       (a, b) =>
-        b.count - a.count || Number(b.operation.stage === 'creation') - Number(a.operation.stage === 'creation'),
+        b.count - a.count ||
+        Number(b.operation.stage === 'creation') - Number(a.operation.stage === 'creation') ||
+        (a.count > 0 ? plainFirst(a.operation, b.operation) : 0),
     );
   if (worst === undefined) return;
   const { operation, count } = worst;
-  const answered = operation.attempts.filter(({ exchange }) => exchange.status !== undefined);
-  const { exchange, rejectedFields } = answered.findLast((one) => one.rejectedFields.length > 0) ?? answered.at(-1)!;
+  const { exchange, rejectedFields } = clearestAttempt(operation);
   const status = exchange.status as number;
   const culprit = switchIn(story, operation.service)?.route.operation.route;
   if (culprit !== undefined) {
@@ -64,14 +86,7 @@ export function explainUnreached({ operations, story }: Explorer, first: Service
     return;
   }
   const others = count === 0 ? '' : `, which blocks ${count} other ${count === 1 ? 'operation' : 'operations'}`;
-  const remedy =
-    status === 401 || status === 403
-      ? 'set `login` to an account with that right, or list `steps` with another `user` and set `explore`'
-      : rejectedFields.length > 0
-        ? `set a valid ${rejectedFields.slice(0, 3).join(' or ')} in \`values\``
-        : status >= 500
-          ? "find the error in the program's output"
-          : 'set valid fields in `values`, or list `steps` that prepare it and set `explore`';
+  const remedy = remedyFor(status, rejectedFields);
   const response = `${status} ${messageIn(exchange.body)}`.trim();
   const route = name(operation);
   const place = handlerOf(operation.service.shared, operation.route.operation.route);

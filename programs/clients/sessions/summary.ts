@@ -7,7 +7,7 @@ import { SET_UP_PROBLEMS, type ReportsSetUp, type SetUpProblems } from '../../..
 import { SESSION_SUMMARY } from '../../../sim/run/session-summary.ts';
 import type { ReportsSessions, RouteSummary, SessionSummary } from '../../../sim/run/session-summary.ts';
 import { isExcluded } from '../openapi/exclude.ts';
-import { hadEffect, succeeded, type Exchange } from './exchange.ts';
+import { hadEffect, isWrite, succeeded, type Exchange } from './exchange.ts';
 import { needsLogin } from './exchange.ts';
 import { graphqlErrorsIn } from './graphql.ts';
 import type { Session } from './session.ts';
@@ -40,11 +40,23 @@ export function handlerOf({ discovery }: Shared, route = ''): string {
   return line === undefined ? '' : ` (${line})`;
 }
 
+/** Leaves out the denials that a guessed header has caused: the route has admitted a request without it. */
+export function withoutProvokedDenials(exchanges: readonly Exchange[]): Exchange[] {
+  const headersOf = ({ request }: Exchange): string[] => Object.keys(request.headers ?? {});
+  const admitted = exchanges.filter((one) => isAuthenticated(one) && one.status !== 403);
+  const accepted = new Set(admitted.flatMap(headersOf));
+  const isProvoked = (one: Exchange): boolean =>
+    admitted.length > 0 && [401, 403].includes(one.status ?? 0) && headersOf(one).some((name) => !accepted.has(name));
+  return exchanges.filter((one) => !isProvoked(one));
+}
+
+const isAuthenticated = ({ status = 401 }: Exchange): boolean => status !== 401 && status !== 429 && status < 500;
+
 /** Describes the most frequent failure. A response to a request with real ids says most. */
 function failureOf(exchanges: readonly Exchange[]): Pick<RouteSummary, 'status' | 'reason'> {
-  const wasAuthenticated = exchanges.some(({ status = 401 }) => status !== 401 && status !== 429 && status < 500);
-  const final = exchanges.filter((one) => one.isSuperseded !== true || one === exchanges.at(-1));
-  const answered = final.filter(({ status }) => status !== undefined && !(wasAuthenticated && status === 401));
+  const own = withoutProvokedDenials(exchanges);
+  const final = own.filter((one) => one.status !== undefined && (one.isSuperseded !== true || one === own.at(-1)));
+  const answered = final.some(isAuthenticated) ? final.filter(({ status }) => status !== 401) : final;
   const linked = answered.filter(({ request }) => request.guessed !== true);
   const counts = new Map<number | undefined, number>();
   let usual: Exchange | undefined;
@@ -52,7 +64,8 @@ function failureOf(exchanges: readonly Exchange[]): Pick<RouteSummary, 'status' 
     counts.set(one.status, (counts.get(one.status) ?? 0) + 1);
     if ((counts.get(one.status) ?? 0) >= (counts.get(usual?.status) ?? 0)) usual = one;
   }
-  if (usual?.status === undefined) return { reason: `no response (${exchanges[0]?.error ?? 'the run ended'})` };
+  if (usual?.status === undefined)
+    return { reason: `no response (${exchanges.find(({ error }) => error !== undefined)?.error ?? 'the run ended'})` };
   // A 401 is followed by trials of other ways to send the token, whose rejections say nothing about the route.
   const { status } = usual;
   const { body } = status === 401 ? answered.find((one) => one.status === 401)! : usual;
@@ -114,6 +127,19 @@ function accountNeedsLogin({ settings: { account, steps, headers }, auth, api }:
   return auth.has('login') || !isSentDirectly;
 }
 
+/** Explains a sign-up or a login that met a rate limit before it had ever succeeded. */
+function limitAdvice(shared: Shared): string | undefined {
+  const { log, working } = shared;
+  const failed = log.exchanges.filter(({ phase, request }) => phase === 'login' && !working.has(request.route));
+  const route = failed.find(({ request }) => isWrite(request))?.request.route;
+  const own = failed.filter(({ request, status }) => request.route === route && status !== undefined);
+  if (own.at(-1)?.status !== 429) return undefined;
+  const rejected = own.findLast(({ status }) => status !== 429);
+  const { reason } = failureOf(rejected === undefined ? own : [rejected]);
+  const gets = `${route} gets "${reason}"${handlerOf(shared, route)}${rejected === undefined ? '' : ', and then 429'}`;
+  return `${gets}; raise the service's rate limit, or else ${loginRemedy(shared)}`;
+}
+
 function loginAdvice(shared: Shared): string {
   const { log, working, auth } = shared;
   // Other credentials would not help a service that cannot reach its database.
@@ -157,7 +183,7 @@ function adviceOf(shared: Shared, routes: readonly RouteSummary[]): string[] {
     advice.push(`${problem}, so only the steps were sent: set \`openapi\` to the document's file or path`);
   const needsLogin = settings.loginSteps?.length ?? (api && (auth.has('login') || count(401, 403) > 0));
   if (!hasLoggedIn && (needsLogin || accountNeedsLogin(shared)))
-    advice.push(`no user logged in: ${loginAdvice(shared)}`);
+    advice.push(`no user logged in: ${limitAdvice(shared) ?? loginAdvice(shared)}`);
   advice.push(...unusedSettings(shared));
   if (hasLoggedIn && api && count(401, 403) > routes.length / 5)
     advice.push('many operations were denied: set `login` to an account with more rights');
@@ -206,7 +232,7 @@ function whyNoWrite(shared: Shared): SetUpProblems['onlyErrors'] {
   // Any fault may be the cause, so only a run without one is undecided. The others are not evaluated.
   const problem = { component: (settings.targets[0] as URL).hostname, since: world.now };
   const [usual] = routesOf(shared)
-    .filter(({ isWrite }) => isWrite)
+    .filter((one) => one.isWrite)
     .sort((a, b) => Number(b.sent > 0) - Number(a.sent > 0));
   if (usual !== undefined) return { ...problem, message: `no write succeeded; ${usual.route}: ${usual.reason}` };
   if (shared.discovered.hasUnknownWrites !== true || settings.steps.length > 0) return undefined;

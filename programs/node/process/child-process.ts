@@ -6,7 +6,8 @@ import type { EventEmitter } from 'node:events';
 import type * as Stream from 'node:stream';
 import { sharedModule } from '../realm/turn.ts';
 import type { Feature, Thread } from '../runtime/thread.ts';
-import { recordedRefusal } from '../runtime/unsupported.ts';
+import { packagesOnStack } from '../runtime/culprit.ts';
+import { recordedRefusal, refusal } from '../runtime/unsupported.ts';
 import { uv } from '../../os/base/linux.ts';
 
 interface SpawnOptions {
@@ -17,7 +18,10 @@ interface SpawnOptions {
 
 function spawnError({ file, args }: SpawnOptions): Error {
   const instead = 'run that program on a machine of its own, or turn off the feature that starts it';
-  return Object.assign(recordedRefusal(`the child process \`${args.join(' ')}\``, instead), {
+  // A package such as stripe only asks for the system's name to describe its client, and works without it.
+  const isProbe = /^(?:\S+ -c )?uname(?: -\w+)*$/.test(args.join(' ')) && packagesOnStack().length > 0;
+  const errorOf = isProbe ? refusal : recordedRefusal;
+  return Object.assign(errorOf(`the child process \`${args.join(' ')}\``, instead), {
     path: file,
     spawnargs: args.slice(1),
   });

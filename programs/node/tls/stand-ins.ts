@@ -7,6 +7,8 @@ import type { Failure } from './verify.ts';
 
 /** The facts about one end of a connection that a resumed session needs. */
 export interface Endpoint {
+  /** Whether it is the server of a simulated service, such as PostgreSQL. */
+  readonly isService?: boolean;
   /** The lifetime of the sessions that this end issues, in microseconds. */
   readonly sessionLifetime: number;
   /** The result of verifying the peer's certificate, once it is known. */

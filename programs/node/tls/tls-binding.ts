@@ -2,11 +2,14 @@
  * Replaces `tls_wrap`. The native implementation negotiates and encrypts. This handle passes Node's calls and callbacks
  * on, and replaces each value that depends on OpenSSL's random numbers or on the host's clock.
  */
+import { Behaviour } from '../../../sim/base/behaviour.ts';
 import type { StreamHandle } from '../network/stream-handle.ts';
 import { bindingOf } from '../realm/internals.ts';
 import type { Thread } from '../runtime/thread.ts';
 import { refusal } from '../runtime/unsupported.ts';
-import { certificateFrom, type Certificate } from '../../os/tls/certificate.ts';
+import { asHost } from '../../os/base/as-host.ts';
+import { testAuthority } from '../../os/tls/authority.ts';
+import { certificateFrom, certificatesIn, type Certificate } from '../../os/tls/certificate.ts';
 import { withoutThreadId } from './codec.ts';
 import { HelloCallbacks } from './hello-callbacks.ts';
 import type { NativeContext } from './native.ts';
@@ -16,7 +19,7 @@ import { Sessions } from './sessions.ts';
 import { standInsOf, type Endpoint, type StandIns } from './stand-ins.ts';
 import { TlsStream } from './tls-stream.ts';
 import { verifyError, withoutFrames } from './verify-error.ts';
-import { verify } from './verify.ts';
+import { verify, type TrustStore } from './verify.ts';
 
 /** A ticket starts with the name of its key, which is not random. */
 const KEY_NAME_SIZE = 16;
@@ -49,7 +52,10 @@ class TlsHandle extends TlsStream {
 
   constructor(thread: Thread, below: StreamHandle, context: NativeContext, isServer: boolean) {
     const settings = settingsOf(context) as ContextSettings;
-    const own = { sessionLifetime: settings.sessionTimeout * 1e6 };
+    const own = {
+      sessionLifetime: settings.sessionTimeout * 1e6,
+      isService: isServer && thread.program.builtIn !== undefined,
+    };
     super(thread, below, context, isServer, own);
     this.#isServer = isServer;
     this.#own = own;
@@ -121,10 +127,25 @@ class TlsHandle extends TlsStream {
       // Without a certificate the result does not depend on the time.
       if (leaf === undefined) return this.codec.call('verifyError');
       const [peer, now] = [this.#isServer ? 'client' : 'server', this.thread.machine.wall() / 1_000] as const;
-      verdict = { failure: verify({ sent: [leaf, ...others], peer, store: this.#trust, now }) };
+      verdict = { failure: verify({ sent: [leaf, ...others], peer, store: this.#storeForPeer(), now }) };
     }
     this.#own.verdict = verdict;
     return verdict.failure === undefined ? null : verifyError(this.thread, verdict.failure, this.#rejectsUnauthorized);
+  }
+
+  /** A simulated service stands in for the server whose authority the client lists in `ca`, so it is trusted too. */
+  #storeForPeer(): TrustStore {
+    const trust = this.#trust;
+    if (this.reader.peer?.isService !== true || this.thread.machine.settings.behaviour <= Behaviour.v0_6) return trust;
+    const roots = certificatesIn(asHost(testAuthority).cert);
+    return {
+      find(subject) {
+        const own = roots.filter((root) => root.subject === subject);
+        return own.length > 0 ? own : trust.find(subject);
+      },
+      revocationLists: [],
+      allowsPartialChain: trust.allowsPartialChain,
+    };
   }
 
   #peerChain(): Certificate[] {

@@ -13,6 +13,7 @@ import { activityListeners } from '../base/activity.ts';
 import { PoolTiming } from '../base/pool-timing.ts';
 import type { Program } from '../base/program.ts';
 import type { Settings } from '../base/settings.ts';
+import { refusalIn } from '../base/refusals.ts';
 import { CaughtRefusals } from './caught-refusals.ts';
 import { extendDigest } from './digest.ts';
 import { ExitLog } from './exit-log.ts';
@@ -408,7 +409,11 @@ export class Incarnation implements Host {
     if (process?.refusal !== undefined) return { at, reason: `the program died: ${process.refusal}` };
     const caught = this.wasSignalled ? undefined : this.refusals.ended(code, process?.hasCrashed === true, at);
     if (caught === undefined) return undefined;
-    return { at, reason: `the program ended with exit code ${code} after it caught this error: ${caught}` };
+    const ended = `the program ended with exit code ${code}`;
+    const own = code === 0 ? undefined : process?.cause.error;
+    if (own === undefined || refusalIn(own) !== undefined)
+      return { at, reason: `${ended} after it caught this error: ${caught}` };
+    return { at, reason: `${ended} and "${own}". Earlier, it caught this error: ${caught}`, isUncertain: true };
   }
 
   // Waiting for the disk.

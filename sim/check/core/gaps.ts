@@ -8,6 +8,8 @@ export interface SimulationGap {
   readonly at: Micros;
   /** What Orrery could not simulate, and what the user can do about it. */
   readonly reason: string;
+  /** @internal Set if the program has reported an error of its own, which may be the real cause. */
+  readonly isUncertain?: true;
 }
 
 /** The key under which an actor reports gaps. The services for Node programs use it. */
@@ -41,8 +43,8 @@ export function undecidedAfterGaps(verdicts: readonly Verdict[], world: World): 
     if (status === 'violated' && kind === 'always' && witness !== undefined && witness.at < first.at) return verdict;
     return withheld(verdict, `the simulation has a gap at ${durationText(first.at)}`, 'simulation-gap');
   });
-  const own = gaps.map(({ node, at, reason }): Verdict => {
-    const message = `a gap in Orrery, not a bug in your system: ${reason}`;
+  const own = gaps.map(({ node, at, reason, isUncertain }): Verdict => {
+    const message = `${isUncertain ? 'possibly a gap in Orrery' : 'a gap in Orrery, not a bug in your system'}: ${reason}`;
     const witness = { sentence: message, at, operations: [], nodes: [node] };
     return { ...unmetPrecondition(node, 'is simulated faithfully', 'simulation-gap', message), gap: reason, witness };
   });

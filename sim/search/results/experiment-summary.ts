@@ -88,13 +88,18 @@ function harmlessOf(suspect: LoggedSuspect): ExperimentSummary['harmless'][numbe
   return { ...(code && { code }), subject, route, message, ignore };
 }
 
+const hasDecidingWrite = (routes: readonly string[], { incidental = [] }: ExperimentReport): boolean =>
+  routes.some((route) => !incidental.includes(route));
+
 /**
  * Returns whether the verdict of a search depends on testing some write. It does not if there is no write or no service
  * with data, if the checks are off or only warn, or if all batches belong to other shards.
  */
 function mustTestWrites(survey: ExperimentReport, owns: (batch: number) => boolean): boolean {
   const { batches, warningsOnly, writes, untested } = survey;
-  const ofWrites = batches.flatMap(({ oracle, routes }, batch) => (routes.length > 0 ? { oracle, batch } : []));
+  const ofWrites = batches.flatMap(({ oracle, routes }, batch) =>
+    hasDecidingWrite(routes, survey) ? { oracle, batch } : [],
+  );
   if (ofWrites.length > 0) return ofWrites.some(({ oracle, batch }) => owns(batch) && !warningsOnly.includes(oracle));
   if (warningsOnly.length > 0 || writes?.length === 0) return false;
   return untested.some(({ isData }) => !isData) && untested.every(({ code }) => code !== 'no-data-store');
@@ -169,7 +174,7 @@ export function resultsOf(
     summary: {
       executions: reports.reduce((sum, { executions }) => sum + executions, 0),
       ...(survey.writes && { writes: survey.writes }),
-      ...((isStale || (tested.length === 0 && mustTestWrites(survey, owns))) && { isUndecided: true }),
+      ...((isStale || (!hasDecidingWrite(tested, survey) && mustTestWrites(survey, owns))) && { isUndecided: true }),
       tested,
       checks: countsByCheck(log, survey, groups),
       untested: distinct(untested, (gap) => canonicalJson(gap)),

@@ -97,6 +97,29 @@ x-orrery:
   });
 }, 120_000);
 
+test('spent coins, a time that is set once and a lost second line are findings, unlike their harmless twins @slow', () => {
+  const { findings, experiments } = search(backend('http/harmless-or-not'));
+  const dataOf = ({ identities }) => identities.flatMap(({ data }) => data);
+  expect(findings.flatMap(dataOf)).toEqual(
+    expect.arrayContaining(['purses.coins', 'files.deleted_at', 'baskets.ordered']),
+  );
+  // The empty basket of two rejected requests is no finding.
+  expect(findings.map(({ message }) => message).join()).not.toContain('baskets has 1');
+  expect(findings.flatMap(dataOf).join()).not.toMatch(/lamps|bills|guests/);
+  expect(experiments.harmless.map(({ route, code }) => `${route} ${code}`)).toEqual(
+    expect.arrayContaining(['POST /dim status-only', 'POST /pay status-only', 'POST /visit timestamp']),
+  );
+}, 120_000);
+
+test('a search that tested only the sign-up is undecided, and reports the real rejection and a crash @slow', () => {
+  const { status, experiments, coverage } = search(backend('express/only-sign-up'));
+  expect([status, experiments.tested]).toEqual([3, ['POST /auth/register']]);
+  const [{ routes, advice }] = coverage.sessions;
+  expect(routes.find(({ route }) => route === 'POST /lockers').status).toBe(400);
+  expect(advice).toContainEqual(expect.stringMatching(/^POST \/lockers .*400.*`values`/));
+  expect(coverage.routeWarnings).toContainEqual(expect.objectContaining({ subject: 'DELETE /alarm' }));
+}, 120_000);
+
 describe('backends with one known result', () => {
   function expectFinding(name, oracle, data) {
     const { status, findings } = search(backend(name));
