@@ -1,5 +1,5 @@
 /** Finds the rejected write that keeps most other operations from succeeding, and the field that it is rejected for. */
-import { hadEffect, isWrite, succeeded } from '../sessions/exchange.ts';
+import { hadEffect, isWrite, succeeded, type Exchange } from '../sessions/exchange.ts';
 import { apiRoutesOf } from '../sessions/step-resources.ts';
 import { handlerOf, messageIn, withoutProvokedDenials } from '../sessions/summary.ts';
 import type { Explorer } from './explorer.ts';
@@ -47,10 +47,15 @@ function remedyFor(status: number, rejectedFields: readonly string[]): string {
 }
 
 /** Returns the attempt whose response says most about the failure of an operation. */
-function clearestAttempt({ attempts }: Operation): Attempt {
-  const own = withoutProvokedDenials(attempts.map(({ exchange }) => exchange));
-  const answered = attempts.filter(({ exchange }) => exchange.status !== undefined && own.includes(exchange));
-  const last = answered.at(-1) as Attempt;
+function clearestAttempt({ attempts, service, route }: Operation): Pick<Attempt, 'exchange' | 'rejectedFields'> {
+  // The log also has the requests that were sent again with further fields.
+  const own = withoutProvokedDenials(
+    service.shared.log.exchanges.filter(
+      ({ request, status }) => request.route === route.operation.route && status !== undefined,
+    ),
+  );
+  const answered = attempts.filter(({ exchange }) => own.includes(exchange));
+  const last = answered.at(-1) ?? { exchange: own.at(-1) as Exchange, rejectedFields: [] };
   return last.exchange.status === 429 ? last : (answered.findLast((one) => one.rejectedFields.length > 0) ?? last);
 }
 

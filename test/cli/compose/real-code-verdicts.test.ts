@@ -99,13 +99,11 @@ x-orrery:
 
 test('spent coins, a time that is set once and a lost second line are findings, unlike their harmless twins @slow', () => {
   const { findings, experiments } = search(backend('http/harmless-or-not'));
-  const dataOf = ({ identities }) => identities.flatMap(({ data }) => data);
-  expect(findings.flatMap(dataOf)).toEqual(
-    expect.arrayContaining(['purses.coins', 'files.deleted_at', 'baskets.ordered']),
-  );
-  // The empty basket of two rejected requests is no finding.
-  expect(findings.map(({ message }) => message).join()).not.toContain('baskets has 1');
-  expect(findings.flatMap(dataOf).join()).not.toMatch(/lamps|bills|guests/);
+  expect(findings.map(({ experiment, message }) => `${experiment.route}: ${message}`).sort()).toEqual([
+    expect.stringMatching(/^POST \/lines: .*baskets\.ordered/),
+    expect.stringMatching(/^POST \/spend: .*purses\.coins/),
+    expect.stringMatching(/^POST \/trash: .*files\.deleted_at/),
+  ]);
   expect(experiments.harmless.map(({ route, code }) => `${route} ${code}`)).toEqual(
     expect.arrayContaining(['POST /dim status-only', 'POST /pay status-only', 'POST /visit timestamp']),
   );

@@ -1,4 +1,4 @@
-/** Projects in which the first explanation or guess that comes to hand is wrong. */
+/** The plans and the advice for projects with a misleading error or setting. */
 import { spawnSync } from 'node:child_process';
 import { join, resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
@@ -39,8 +39,8 @@ test('a failed set-up step shows the message of an error with many fields @slow'
 }, 60_000);
 
 test.each([
-  ['/auth/register', /^Next: .*400 no invitation.*429.*rate limit/m],
-  ['/notes', /^ *POST \/notes gets "429.*rate limit/m],
+  ['/auth/register', /^Next: .*400 invitation is required.*429.*rate limit/m],
+  ['/notes', /POST \/notes gets "429.*rate limit/m],
 ])(
   'a limiter in front of %s is named @slow',
   (path, advice) => {
@@ -59,7 +59,7 @@ test.each([
       }),
       'server.js': `let left = ${Number(isSignUp)};
       require('http').createServer(({ method }, response) => {
-        if (method === 'POST' && left-- > 0) response.writeHead(400).end('no invitation');
+        if (method === 'POST' && left-- > 0) response.writeHead(400).end('{"message":"invitation is required"}');
         else response.writeHead(429).end();
       }).listen(3000);`,
     });
