@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { withTemplates } from '../../programs/clients/discovery/served-routes.ts';
+import { mailDomainIn } from '../../programs/clients/openapi/errors/mail-domain.ts';
 import { columnValuesIn } from '../../services/postgres/sql/column-values.ts';
 import { sequencesFor } from '../../sim/search/strategies/choose-sequences.ts';
 import { simulate } from './simulate.ts';
@@ -18,6 +19,32 @@ test('fields come from reads and from columns, and their sequences work without 
   const sequences = result.explored.map((one) => ({ ...one, from: 0, until: 0 }));
   expect(reached(await run('depot', { sequences, seed: 'other' }))).toEqual(reached(result));
 }, 60_000);
+
+test('values come from the program, harmful guesses are undone, and unknown handlers are listed @slow', async () => {
+  const result = await run('studio');
+  const writes = ['/auth/login', '/beta/count', '/in/films', '/in/trips', '/in/tilt/{way}', '/in/shy'];
+  const all = expect.arrayContaining(writes.map((path) => `POST ${path}`));
+  expect(reached(result)).toEqual(all);
+  expect(result.sessions[0].routes.find(({ route }) => route === 'POST /in/lockers').status).toBe(400);
+  const [trip] = result.explored.find(({ route }) => route === 'POST /in/trips').steps;
+  expect(trip.body).toEqual({ goal: 'north', remark: expect.not.stringMatching('north') });
+  const unknown = result.diagnostics.filter(({ code }) => code === 'unknown-routes');
+  expect(unknown.map(({ subject }) => subject)).toEqual(['/rpc', '/proxy']);
+  const sequences = result.explored.map((one) => ({ ...one, from: 0, until: 0 }));
+  expect(reached(await run('studio', { sequences, seed: 'other' }))).toEqual(all);
+}, 60_000);
+
+test.each([
+  ['ann@example.com must end with @campus.test.', 'campus.test'],
+  [String.raw`must match /^.+@uni\\.test$/`, 'uni.test'],
+  ['Allowed domains: a.test, b.test', 'a.test'],
+  ['Use a .edu address', 'example.edu'],
+  ['ann@example.com is taken, write to help@shop.test', undefined],
+  ['body.email is invalid at node_modules/@nestjs/core/index.js', undefined],
+  ['The avatar must be a .png file', undefined],
+])('the mail domain in "%s" is %s', (response, domain) => {
+  expect(mailDomainIn(response, 'ann@example.com')).toBe(domain);
+});
 
 test('a creation that starts a session is the sign-up, and its name fills paths @slow', async () => {
   const result = await run('diary');

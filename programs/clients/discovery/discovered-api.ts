@@ -28,6 +28,12 @@ export interface DiscoveredApi {
   tokenHeader?: string;
   /** The route that creates an account and starts its session, if neither its path nor its fields show that. */
   signUp?: string;
+  /** The routes that are named like a sign-up, but register an OAuth client. */
+  clientRegistrations?: readonly string[];
+  /** The domain that the address of a new account must have. */
+  mailDomain?: string;
+  /** The paths of the mounted handlers whose routes are unknown. */
+  mounts?: readonly string[];
   /** Set if a service without a document may have writes that are not among the routes. */
   hasUnknownWrites?: true;
 }

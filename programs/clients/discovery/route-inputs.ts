@@ -26,8 +26,8 @@ export class RouteInputs {
   /** Whether the handler passes on a copy of the body, so that it may have the columns of a table as further fields. */
   isOpen = false;
   private readonly validated: Inputs = {};
-  /** The values that the database has for some fields. */
-  private readonly existing: Inputs = {};
+  /** The values that the database or a rejection has for some fields. */
+  private existing: Inputs = {};
 
   constructor(declared: ApiOperation) {
     const body = flatten(declared.body?.schema);
@@ -49,8 +49,11 @@ export class RouteInputs {
     if (this.validated.body !== undefined) this.validated.body = withOnly(this.validated.body, isKept);
   }
 
-  setValues([place, ...names]: FieldPath, values: readonly unknown[]): void {
-    this.existing[place] = merged(this.existing[place], withField(names, { enum: values }, false));
+  /** Returns a function that undoes the change, if no other has followed it. */
+  setValues([place, ...names]: FieldPath, values: readonly unknown[]): () => void {
+    const before = this.existing;
+    this.existing = { ...before, [place]: merged(before[place], withField(names, { enum: values }, false)) };
+    return () => (this.existing = before);
   }
 
   /** Whether the document has the field, or a validator has its type. */

@@ -6,12 +6,12 @@ import { bareOperation } from '../openapi/read.ts';
 import type { DiscoveredRoute } from './discovered-api.ts';
 
 /** `*`, `*rest`, `{*rest}`, `(.*)` or `:rest*`. */
-const WILDCARD = /\{?\/\{?(?:\*\w*|(?::\w+)?\(\.[*+]\)|:\w+[*+])\}?(?=\/|$)|(?<!\.)\*\w*$/g;
+export const WILDCARD: RegExp = /\{?\/\{?(?:\*\w*|(?::\w+)?\(\.[*+]\)|:\w+[*+])\}?(?=\/|$)|(?<!\.)\*\w*$/g;
 const METHODS = ['GET', 'POST', 'PUT', 'PATCH', 'DELETE'];
 
 /**
  * Gives each route a path template. A read with a wildcard serves files or a fallback page, and a wildcard for all
- * methods is middleware, so these are left out.
+ * methods is middleware or a mounted handler, so these are left out.
  */
 export function withTemplates(served: readonly ServedRoute[]): ServedRoute[] {
   return served.flatMap((route) => {

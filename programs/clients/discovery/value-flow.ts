@@ -17,12 +17,12 @@ export interface Flow {
   readonly isMiss: boolean;
 }
 
-type Leaf = Pick<Flow, 'path' | 'value'>;
+export type Leaf = Pick<Flow, 'path' | 'value'>;
 
 /** A shorter value may be in a statement by chance. */
-const DISTINCT_LENGTH = 5;
+export const DISTINCT_LENGTH = 5;
 
-function leavesOf(data: unknown, path: readonly string[]): Leaf[] {
+export function leavesOf(data: unknown, path: readonly string[]): Leaf[] {
   if (typeof data === 'string' || typeof data === 'number') return [{ path, value: data }];
   if (Array.isArray(data)) return leavesOf(data[0], [...path, ITEM]);
   if (!isRecord(data) || 'toJSON' in data) return [];

@@ -5,6 +5,7 @@ import type { Feature, FileHook, Thread } from '../../node/runtime/thread.ts';
 import { ifPossible } from './base/hooks.ts';
 import { Observation } from './base/observation.ts';
 import { ThreadWatch, type Adapter } from './base/thread-watch.ts';
+import { betterAuth } from './frameworks/better-auth.ts';
 import { express } from './frameworks/express.ts';
 import { fastify } from './frameworks/fastify.ts';
 import { graphql } from './frameworks/graphql.ts';
@@ -55,7 +56,7 @@ export class Observer {
   }
 
   private featureFor(thread: Thread): Feature {
-    const watch = new ThreadWatch(thread);
+    const watch = new ThreadWatch(thread, this.world.behaviour);
     const hooksOf = (adapter: Adapter): FileHook[] =>
       adapter(watch).map(({ file, loaded }) => ({
         file,
@@ -64,6 +65,9 @@ export class Observer {
           return ifPossible(() => loaded(exports));
         },
       }));
-    return { files: [...FRAMEWORKS, ...VALIDATORS].flatMap(hooksOf), install: () => watch.install(this.pending) };
+    return {
+      files: [...FRAMEWORKS, ...VALIDATORS, betterAuth].flatMap(hooksOf),
+      install: () => watch.install(this.pending),
+    };
   }
 }

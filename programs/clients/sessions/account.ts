@@ -9,6 +9,7 @@ import { needsLogin, succeeded, type Exchange } from './exchange.ts';
 import { SECRET, secretIn, type MailSecret } from './mail.ts';
 import { omittingOptionalFields } from './optional-fields.ts';
 import { generated, isIndefinite, SECOND, type Session } from './session.ts';
+import { correctSignUp, useMailDomain } from './sign-up-rules.ts';
 import type { Task } from './task.ts';
 import { jsonOf, scalarsIn } from './template.ts';
 import { nextUserRole, userRolesOf } from './user-roles.ts';
@@ -151,11 +152,14 @@ export class Account {
 
   private *signUp(): Task<Exchange | undefined> {
     const { identity, values } = this.session;
-    const { email, username, password } = identity;
-    const guesses = [{ email, username, password, name: username }, { email, password }, { user: { ...identity } }];
+    useMailDomain(this.session);
+    const guesses = (): Fields[] => {
+      const { email, username, password } = identity;
+      return [{ email, username, password, name: username }, { email, password }, { user: { ...identity } }];
+    };
     const exchange =
       (yield* this.signUpInRole()) ??
-      (yield* this.attempt('signUp', (operation) => (lacksSchema(operation) ? guesses : [{}])));
+      (yield* this.attempt('signUp', (operation) => (lacksSchema(operation) ? guesses() : [{}])));
     // The document's constraints may have changed the identity.
     for (const [name, value] of this.profile) {
       const key = /^e-?mail/i.test(name) ? 'email' : name.toLowerCase().replace('_', '');
@@ -217,7 +221,10 @@ export class Account {
       const known = this.known(operation);
       return [{ ...named(email), ...known }, ...[username, email].map((one) => ({ ...known, ...named(one) }))];
     });
-    if (exchange !== undefined && !isNewBrowser && isAlreadyLoggedIn(exchange)) {
+    // A guard against CSRF may check only the requests that have a cookie.
+    const isGuarded =
+      exchange?.status === 403 && /origin/i.test(exchange.body) && shared.world.behaviour > Behaviour.v0_6;
+    if (exchange !== undefined && !isNewBrowser && (isAlreadyLoggedIn(exchange) || isGuarded)) {
       const restore = credentials.clearCookies();
       const isIn = yield* this.logIn(true);
       if (!isIn) restore();
@@ -285,6 +292,11 @@ export class Account {
         if (shared.backoff(operation.route) > 2 * SECOND) return last;
         yield* shared.transport.sleep(shared.backoff(operation.route));
         last = yield* this.send(role, operation, fields);
+        if (role === 'signUp' && correctSignUp(this.session, last)) {
+          last.isSuperseded = true;
+          this.profile.clear();
+          return yield* this.attempt(role, variantsOf);
+        }
         // Observed fields replace the guessed ones, and with them the variants.
         const variant = lacksSchema(before) && !lacksSchema(operation) ? 0 : i;
         if (succeeded(last)) shared.proven.set(role, [operation, variant]);

@@ -1,10 +1,13 @@
 /** Connects the sessions of a load with the discovery of its routes and fields. */
 import { Behaviour } from '../../../sim/base/behaviour.ts';
+import { warning, type Warning } from '../../../sim/base/warning.ts';
 import { secretsOf } from '../../secrets/run-secrets.ts';
 import { withDiscovered } from '../discovery/discovered-api.ts';
 import { Discovery } from '../discovery/discovery.ts';
+import { isBelow } from '../discovery/mounts.ts';
 import type { ApiRequest } from '../openapi/api.ts';
 import { isExcluded } from '../openapi/exclude.ts';
+import { bareOperation } from '../openapi/read.ts';
 import { asFields, asList } from '../openapi/schema.ts';
 import type { ApiUser } from '../openapi/user.ts';
 import { authRoutesOf } from './auth-routes.ts';
@@ -39,6 +42,19 @@ export function addDiscovered(shared: Shared): void {
     if (asFields(one).isPattern) shared.blocked.set(route, 'not sent: its path is a regular expression');
 }
 
+/** Lists the mounted handlers whose routes are unknown, unless the user has steps for them or has excluded them. */
+export function mountWarnings({ discovered, settings: { steps, exclude } }: Shared): Warning[] {
+  const paths = steps.flatMap((step) => ('request' in step && /\/[^?\s]*/.exec(step.request)?.[0]) || []);
+  return asList(discovered.mounts)
+    .map(String)
+    .filter((prefix) => !paths.some((path) => isBelow(path, prefix)))
+    .filter((prefix) => !isExcluded(bareOperation('POST', `${prefix}/*`), exclude))
+    .map((prefix) => {
+      const problem = `the handler at ${prefix} does not list its routes, so it may have writes that were not tested`;
+      return warning('unknown-routes', prefix, `${problem}: set openapi, har or steps, or exclude ${prefix}/*`);
+    });
+}
+
 /** Returns what the loads have discovered, as a field for the first request sequence or for an experiment's plan. */
 export function discoveredBy(loads: readonly { readonly shared: Shared }[]): { discovered?: Record<string, unknown> } {
   const entries = loads
@@ -50,7 +66,9 @@ export function discoveredBy(loads: readonly { readonly shared: Shared }[]): { d
 /** Finds the operations that manage accounts. It uses their fields, so it is repeated when those change. */
 export function recogniseAuth(shared: Shared): void {
   const { api, settings, document, proven } = shared;
-  const allowed = api?.operations.filter((one) => !isExcluded(one, settings.exclude, api.basePath)) ?? [];
+  const allowed = (api?.operations ?? [])
+    .filter((one) => !isExcluded(one, settings.exclude, api?.basePath))
+    .filter(({ route }) => !asList(shared.discovered.clientRegistrations).includes(route));
   const all = authRoutesOf(allowed);
   // Without a login, a `POST /accounts` whose fields are unknown is an ordinary write.
   const isPlain = document === undefined && !all.has('login');

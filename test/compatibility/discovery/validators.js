@@ -57,6 +57,8 @@ route(
   body('parts.*.grams').isInt({ min: 71, max: 80 }),
 );
 route('multer', (req) => req.file && req.body.caption, multer().single('scan'));
+const ofPath = zod4.object({ side: zod4.enum(['port']) });
+route('zod-path/:side', (req) => ofPath.safeParse(req.params).success);
 app.listen(3000);
 
 const object = (properties) => ({ type: 'object', properties, required: Object.keys(properties) });
@@ -66,4 +68,5 @@ await fastify()
   .addSchema({ $id: 'part', ...object({ grams: { type: 'integer', minimum: 71, maximum: 80 } }) })
   .setErrorHandler((_error, _request, reply) => reply.code(400).send())
   .post('/ajv', { schema }, async () => ({}))
+  .post('/ajv-path/:way', { schema: { params: object({ way: { enum: ['up', 'down'] } }) } }, async () => ({}))
   .listen({ port: 3001, host: '0.0.0.0' });

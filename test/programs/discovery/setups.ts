@@ -23,3 +23,10 @@ export const brokenLogin = plain('middleware', {
   login: [{ request: 'POST /accounts' }, { request: 'PUT /sessions' }],
   steps: [{ request: 'POST /stock' }],
 });
+export const studio = () => ({
+  programs: {
+    db: postgres({ migrations: 'schema.sql' }),
+    api: { main: 'studio.cjs' },
+    users: load({ exclude: ['/excluded/*'] }),
+  },
+});

@@ -2,7 +2,7 @@
 import type { Micros } from '../../../../sim/index.ts';
 import type { Fields } from '../../openapi/api.ts';
 
-export type Place = 'body' | 'query' | 'header';
+export type Place = 'body' | 'query' | 'header' | 'path';
 /** The names that lead to a field. `ITEM` stands for any index of a list. */
 export type FieldPath = readonly [Place, ...string[]];
 export const ITEM = '[]';
@@ -18,6 +18,14 @@ export interface ServedRoute {
   /** Whether a part of the path is a regular expression. */
   readonly isPattern?: boolean | undefined;
   readonly locate?: Locator | undefined;
+}
+
+/** A package that serves fixed routes below a path of the project's choice. */
+export interface MountedLibrary {
+  readonly defaultPrefix: string;
+  /** A read whose response shows that the package is mounted at a path. */
+  readonly probe: { readonly path: string; readonly response: string };
+  readonly routes: readonly ServedRoute[];
 }
 
 /** The code that has read a field. */
@@ -60,6 +68,9 @@ export class Observation {
   hasOtherHandlers = false;
   /** The body or query that a program has used last. */
   lastUsed: { readonly path: FieldPath; readonly data: object } | undefined;
+  readonly libraries = new Set<MountedLibrary>();
+  /** Whether the programs get the request untouched, so that only its arrival is noted. */
+  isControl = false;
   isOver = false;
   /** Called for each machine that gets the request. */
   onArrival: ((machine: string) => void) | undefined;

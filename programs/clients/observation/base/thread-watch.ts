@@ -1,6 +1,7 @@
 /** Observes what one thread does with the requests of an exploration. The adapters of packages report to it. */
 import type * as channels from 'node:diagnostics_channel';
 import type { IncomingMessage } from 'node:http';
+import { Behaviour } from '../../../../sim/base/behaviour.ts';
 import { evaluatedTexts } from '../../../node/realm/assignments.ts';
 import { captureSites } from '../../../node/realm/stack-traces.ts';
 import type { FileHook, Thread } from '../../../node/runtime/thread.ts';
@@ -10,7 +11,7 @@ import { asFields } from '../../openapi/schema.ts';
 import { schemaOfCopy } from './copies.ts';
 import { watchProperty } from './hooks.ts';
 import { literalsNear } from './literals.ts';
-import type { FieldPath, Locator, Observation, Reader, ServedRoute } from './observation.ts';
+import type { FieldPath, Locator, Observation, Place, Reader, ServedRoute } from './observation.ts';
 import { WatchedData } from './watched-data.ts';
 
 /** Connects one framework or validator. It is called for each thread, and returns the hooks for the package's files. */
@@ -31,11 +32,13 @@ export class ThreadWatch {
   handler: unknown;
   /** Whether such a framework is loaded. It also adds its middleware as routes for all methods, without a `handler`. */
   hasControllers = false;
+  readonly behaviour: Behaviour;
   private readonly thread: Thread;
   private readonly sources: SourceFrames;
   private latest: { readonly observation: Observation; readonly request: object } | undefined;
 
-  constructor(thread: Thread) {
+  constructor(thread: Thread, behaviour: Behaviour) {
+    this.behaviour = behaviour;
     this.thread = thread;
     this.sources = new SourceFrames(thread);
   }
@@ -72,11 +75,14 @@ export class ThreadWatch {
     return this.current !== undefined && this.latest?.request === request;
   }
 
-  /** Watches `body` and `query` of a framework's object for the current request. */
-  watchFields(holder: object, prototype?: object): void {
+  /** Watches `body`, `query` and `params` of a framework's object for the current request. */
+  watchFields(holder: object, prototype?: object, places: readonly Place[] = ['body', 'query', 'path']): void {
     const observation = this.current as Observation;
-    for (const place of ['body', 'query'] as const)
-      watchProperty(holder, place, (value) => this.data.watch(value, { observation, path: [place] }), prototype);
+    for (const place of places) {
+      if (place === 'path' && this.behaviour <= Behaviour.v0_6) continue;
+      const watched = (value: unknown): unknown => this.data.watch(value, { observation, path: [place] });
+      watchProperty(holder, place === 'path' ? 'params' : place, watched, prototype);
+    }
   }
 
   /** Reports that a validator has got `input`. It counts if that is a part of the request, holds one, or is a copy. */
@@ -141,8 +147,9 @@ export class ThreadWatch {
   }
 
   private begin(observation: Observation, request: IncomingMessage, server: object): void {
-    this.latest = { observation, request };
     observation.onArrival?.(this.thread.machine.name);
+    if (observation.isControl) return;
+    this.latest = { observation, request };
     if (observation.isProbe) this.watchRouting(observation, request);
     else watchProperty(request, 'headers', (value) => this.data.watch(value, { observation, path: ['header'] }));
     for (const listener of this.onRequest) listener(server);

@@ -53,7 +53,9 @@ export class WatchedData {
   noteRead({ observation, path: outer }: Origin, name: string, isCopy = false): void {
     const path: FieldPath = [...outer, name];
     const known = observation.reads.get(path.join('.'));
-    if (observation.isOver || (known !== undefined && (isCopy || !known.isCopy))) return;
+    // A router reads the path's parameters before the project's code does.
+    const isFinal = path[0] === 'path' ? known?.reader?.locate() !== undefined : known?.isCopy === false;
+    if (observation.isOver || isFinal || (known !== undefined && isCopy)) return;
     const reader = path[0] === 'header' || isCopy ? undefined : this.readerOf(name);
     // A real read replaces that of a copy, also in the order.
     observation.reads.delete(path.join('.'));
@@ -109,7 +111,7 @@ export class WatchedData {
     /** The program's own values are no part of the request, and must keep their identity. */
     const assigned = new Set<PropertyKey>();
     const use = (data: object): void => {
-      if (path[0] !== 'header' && path.length === 1) observation.lastUsed = { path, data };
+      if ((path[0] === 'body' || path[0] === 'query') && path.length === 1) observation.lastUsed = { path, data };
     };
     // A handler may treat a nested object as the string, number or list that it has expected.
     const expected: readonly object[] = path.length === 1 ? [{}] : [String.prototype, Number.prototype, []];

@@ -16,6 +16,7 @@ const PARTS = [
   ['body', 'body'],
   ['query', 'querystring'],
   ['header', 'headers'],
+  ['path', 'params'],
 ] as const;
 
 /** Replaces references such as `user#/properties/name`. `root` is the schema that has the node. */

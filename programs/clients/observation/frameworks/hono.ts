@@ -1,4 +1,5 @@
 /** Hono. An application adds the routes of those that it mounts to its own router, with their whole paths. */
+import { Behaviour } from '../../../../sim/base/behaviour.ts';
 import { cached } from '../../../node/project/file-view.ts';
 import { at, watchMethod } from '../base/hooks.ts';
 import type { Locator, Place, ServedRoute } from '../base/observation.ts';
@@ -9,6 +10,7 @@ const READERS: Readonly<Record<string, Place>> = {
   query: 'query',
   queries: 'query',
   header: 'header',
+  param: 'path',
 };
 
 export const hono: Adapter = (watch) => {
@@ -29,6 +31,7 @@ export const hono: Adapter = (watch) => {
       watchMethod(at(exports, 'HonoRequest', 'prototype'), reader, (request, [name]) => (result) => {
         const observation = watch.current;
         if (observation === undefined || at(request, 'method') !== observation.method) return undefined;
+        if (place === 'path' && watch.behaviour <= Behaviour.v0_6) return undefined;
         const origin = { observation, path: [place] as const };
         if (typeof name === 'string')
           return watch.data.noteRead(origin, place === 'header' ? name.toLowerCase() : name);

@@ -2,7 +2,7 @@
 import { at, watchedFunction, watchMethod } from '../base/hooks.ts';
 import type { Locator, ServedRoute } from '../base/observation.ts';
 import type { Adapter } from '../base/thread-watch.ts';
-import { below } from './prefixes.ts';
+import { ANY_ROUTE, below } from './prefixes.ts';
 
 interface Layer {
   readonly path: unknown;
@@ -24,7 +24,9 @@ export const koa: Adapter = (watch) => {
     if (mount !== undefined) return below(mount.prefix, routesOf(mount.child));
     const list = at(middleware, 'middleware') ?? middleware;
     if (Array.isArray(list)) return list.flatMap(routesOf);
-    return at<Layer[]>(middleware, 'router', 'stack')?.flatMap(routesOfLayer) ?? [];
+    // The function of koa-static has this name.
+    if (at(middleware, 'name') === 'serve') return [];
+    return at<Layer[]>(middleware, 'router', 'stack')?.flatMap(routesOfLayer) ?? [ANY_ROUTE];
   };
   const watchApplication = (Application: unknown): void =>
     watchMethod(at(Application, 'prototype'), 'createContext', (app, [request]) => (context) => {

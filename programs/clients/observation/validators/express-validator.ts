@@ -34,7 +34,7 @@ export const expressValidator: Adapter = (watch) => {
       if (!watch.isObserved(request)) return;
       const { fields, locations, stack, optional } = at(runner, 'builderOrContext') as Chain;
       const places = at(request, 'method') === 'GET' ? (['query'] as const) : (['body', 'query'] as const);
-      const place = places.find((one) => locations.includes(one));
+      const place = locations.join() === 'params' ? 'path' : places.find((one) => locations.includes(one));
       if (place === undefined) return;
       const leaf = withRules(
         withRules({}, types.get(at(runner, 'builderOrContext')) ?? []),
