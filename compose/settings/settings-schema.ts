@@ -74,6 +74,7 @@ const load = v.strictObject({
     v.boolean(),
     'With true, steps or a recording add to the discovered routes and login. With false, users send random requests.',
   ),
+  prepareRows: field(v.boolean(), 'With false, a search never inserts or changes a row itself to reach a write.'),
   users: field(number, 'The number of concurrent users.'),
   think: field(duration, 'The pause between two requests of a user, such as 200ms.'),
   timeout: field(duration, 'How long a user waits for a response, such as 5s.'),

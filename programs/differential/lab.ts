@@ -58,6 +58,24 @@ const benchOn = (stage: Stage): Bench => ({
   isThrottled: false,
 });
 
+/** The request of a step that only prepares rows. */
+const NO_REQUEST = '';
+
+/**
+ * Returns the preparation of a script. The rows of the `tested` requests are part of it, so that they are not among the
+ * changes of an execution. Promotions come first, where scripts can share their logins.
+ */
+function withRowSteps(setup: readonly ScriptStep[], tested: readonly ScriptStep[]): ScriptStep[] {
+  const rowSteps = (steps: readonly ScriptStep[], isPromotion: boolean): ScriptStep[] => {
+    const all = steps.flatMap(({ rows: given = [], user, service }) => {
+      const rows = given.filter((row) => (row.login === true) === isPromotion);
+      return rows.length === 0 ? [] : { request: NO_REQUEST, rows, ...(user && { user }), ...(service && { service }) };
+    });
+    return [...new Map(all.map((step) => [JSON.stringify(step), step])).values()];
+  };
+  return [...rowSteps([...setup, ...tested], true), ...setup, ...rowSteps(tested, false)];
+}
+
 export class Lab {
   readonly services: readonly Service[];
   readonly world: World;
@@ -199,18 +217,24 @@ export class Lab {
   *prepare({ setup, a, b, read }: Script, pause = SECOND): Task<boolean> {
     const steps = [...setup, a, ...(typeof b === 'object' ? [b] : []), ...(read ? [read] : [])];
     const isOtherNamed = placeholdersIn(steps).some((name) => name.startsWith(`${OTHER_USER}.`));
-    const labels = [...new Set([undefined, ...steps.map(({ user }) => user), ...(isOtherNamed ? [OTHER_USER] : [])])];
+    const promoted = placeholdersIn(steps).flatMap((name) => /^promoted\d*(?=\.)/.exec(name)?.[0] ?? []);
+    const named = [...(isOtherNamed ? [OTHER_USER] : []), ...promoted];
+    const labels = [...new Set([undefined, ...steps.map(({ user }) => user), ...named])];
     const party = yield* this.stages.logIn(labels, () =>
       this.settle(Math.max(pause, ...Object.values(this.habits.quiet))),
     );
     if (this.services.some(({ shared }) => shared.hasLoggedIn) && !party.visitor().isLoggedIn) {
+      const last = this.services.flatMap(({ shared }) => shared.log.exchanges.at(-1) ?? []);
+      const limited = last.find(({ phase, status }) => phase === 'login' && status === 429)?.request.route;
+      const cause =
+        limited === undefined ? '' : `, because ${limited} gets status 429 even after a pause: raise its rate limit`;
       this.logOut();
       yield* this.sleep(THROTTLING.most);
-      throw new NoVerdict('login-failed', 'a new user could not log in');
+      throw new NoVerdict('login-failed', `a new user could not log in${cause}`);
     }
     const anonymous = labels.filter((label) => label !== undefined && !party.visitor(label).isLoggedIn);
     if (!anonymous.every((label) => this.isListedGuest(label as string, steps))) return false;
-    this.setup = setup;
+    this.setup = withRowSteps(setup, steps.slice(setup.length));
     this.bench = benchOn(yield* this.freshStage(SECOND));
     for (const step of steps.slice(setup.length)) yield* this.warmUp(step);
     return true;
@@ -248,6 +272,11 @@ export class Lab {
   }
 
   private *sendPreparing(player: Player, step: ScriptStep): Task<Micros> {
+    if (step.request === NO_REQUEST) {
+      yield* player.prepareRows(step);
+      yield* this.settle(QUIET);
+      return Infinity;
+    }
     const exchange = yield* player.send(step);
     if (exchange?.status === 429) yield* this.outlast(exchange);
     if (exchange !== undefined && (exchange.status ?? 429) === 429) yield* player.send(step);

@@ -3,6 +3,7 @@
  * explanation above a figure. The figure is the diagram and the node states, or the map and the charts for a service
  * under load. The other sections are in tabs.
  */
+import { preparedRowTexts } from '../../sim/base/prepared-row.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import { headline } from '../../explain/facts/headline.ts';
 import { isMaelstromRun } from '../../explain/facts/maelstrom-run.ts';
@@ -85,6 +86,7 @@ function experimentBody(result: RunResult, options: HtmlOptions, { trace, parts 
   return html`<main class="run is-experiment">
     ${verdictHeader(result, options)}
     ${evidence?.proof ? proofSection(evidence, evidence.proof) : [evidenceSection(evidence), codeSection(evidence)]}
+    ${preparedRowTexts(result).map((text) => html`<p class="quiet">Before the requests, Orrery <bdi>${text}</bdi></p>`)}
     ${replayBar(options.replayCommand, false, true)}
     <div class="work">
       <div class="account">${placeSection(parts, 'steps')}</div>

@@ -1,4 +1,5 @@
 /** The complete report of one run, with the code, the operations and the events around its failure. */
+import { preparedRowTexts } from '../../sim/base/prepared-row.ts';
 import { clipped } from '../../explain/base/printable.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import type { RunEntry } from './entry.ts';
@@ -79,6 +80,7 @@ const verdictSection = ({ result, replayCommand }: RunEntry): Section =>
   plainSection(
     'Verdict',
     textBlock(locatedSentence(result)),
+    listBlock('prepared', preparedRowTexts(result)),
     listBlock('title', result.title),
     listBlock('question', result.experiment === undefined ? result.question : []),
     listBlock('explanation', result.expectation.met ? result.explanation : []),

@@ -1,4 +1,5 @@
 /** The section of a search's report about one failure: its example, and its further triggers. */
+import { preparedRowTexts } from '../../sim/base/prepared-row.ts';
 import { withoutLabel } from '../../explain/facts/fault-role.ts';
 import { withTiming } from '../../explain/facts/fault-window.ts';
 import { brief, withSourceLine } from '../../explain/facts/headline.ts';
@@ -75,6 +76,7 @@ function findingSection(group: GroupEntry, isFull: boolean, summary: SearchSumma
         brief: [withSourceLine(brief(finding.message, source !== undefined), source)],
       },
       ...details({ style: 'steps', rows: steps }, { style: 'rows', rows: evidence }),
+      listBlock('prepared', preparedRowTexts(finding.repro)),
       joinedBlock('also in', finding.experiment?.otherRoutes ?? []),
       joinedBlock('new data', finding.experiment?.newData ?? []),
       ...details(listBlock('recovery', recoveryText(finding))),

@@ -1,7 +1,7 @@
 /** Boots the nodes of a run and handles its events. */
 import { CheckError, SimulationError } from '../base/errors.ts';
 import { guarded, isConfigOrInternalError, located } from '../base/guarded.ts';
-import type { Micros } from '../base/time.ts';
+import { s, type Micros } from '../base/time.ts';
 import type { Injector } from '../faults/inject/injector.ts';
 import { runUntil, type EngineStatistics } from '../kernel/engine.ts';
 import type { Limits } from '../kernel/limits.ts';
@@ -50,9 +50,35 @@ export function play(world: World, injector: Injector, { end, limits, directed, 
   }
   injector.arm();
   const loop = (): EngineStatistics =>
-    directed?.runUntil(end, limits, dispatch) ?? runUntil(world.queue, end, limits, dispatch);
+    directed?.runUntil(end, limits, dispatch) ?? runWithOvertime(world, end, limits, dispatch);
   const engine = guarded(where, () => withEventContext(world, loop), passes);
   return { engine, thrown };
+}
+
+/** Continues after `end` until the exploration of a search has finished. */
+function runWithOvertime(
+  { queue, exploration }: World,
+  end: Micros,
+  limits: Limits,
+  dispatch: () => void,
+): EngineStatistics {
+  let total = runUntil(queue, end, limits, dispatch);
+  while (exploration.isRunning?.() === true && !queue.isClosed && queue.now < limits.maxTime) {
+    const { events, reached, mostAtOneInstant } = runUntil(
+      queue,
+      Math.min(queue.now + s(1), limits.maxTime),
+      limits,
+      dispatch,
+    );
+    total = {
+      events: total.events + events,
+      reached,
+      mostAtOneInstant: Math.max(total.mostAtOneInstant, mostAtOneInstant),
+    };
+  }
+  // Checks take the time at which the queue was closed for the end of the run.
+  if (total.reached > end) queue.isClosed = true;
+  return total;
 }
 
 /** A program's own exceptions only end its process. One that leaves its machine is an error of the set-up. */

@@ -20,6 +20,14 @@ export interface ExploredSequence extends Pick<RequestSequence, 'load' | 'route'
   readonly rejection?: string;
 }
 
+/** Lets the exploration of a search outlast the scenario's duration, within the search's time limit. */
+export interface ExplorationClock {
+  /** The load sets it. The run continues while it returns true. */
+  isRunning?: () => boolean;
+  /** The search sets it. It returns whether this share of the time limit has passed. */
+  hasUsed?: (share: number) => boolean;
+}
+
 type Carrier = Pick<RequestSequence, 'discovered'>;
 
 /** Returns the sequences with the `discovered` of `source` on the first of them. */

@@ -45,7 +45,7 @@ import { recordCompletion, recordInvocation } from './client-operations.ts';
 import { Guards } from './guards.ts';
 import { OperationWithheld, Withholding } from './operation-limits.ts';
 import type { WorldOptions } from './world-options.ts';
-import type { ExploredSequence } from './request-sequence.ts';
+import type { ExplorationClock, ExploredSequence } from './request-sequence.ts';
 
 /** A callback or flow that runs after the current handler returns. */
 interface Deferred {
@@ -117,6 +117,8 @@ export class World {
   readonly experiment: WorldOptions['experiment'];
   /** @internal The sequences that loads have found. */
   readonly explored: ExploredSequence[] = [];
+  /** @internal */
+  readonly exploration: ExplorationClock = {};
   /** The functions that free host resources when the run ends. */
   readonly cleanUps: (() => void)[] = [];
   private started = false;

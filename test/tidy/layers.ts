@@ -58,6 +58,7 @@ export const HELPERS: readonly string[] = [
   'collections',
   'connection-errors',
   'objects',
+  'prepared-row',
   'sql-quoting',
   'text',
   'undecided',

@@ -76,8 +76,8 @@ export type SearchTask =
   /** Runs this schedule with tracing. Its faults are generated unless they are given. */
   | { readonly kind: 'record'; readonly index: number; readonly schedule?: ScheduleJson | undefined }
   | { readonly kind: 'experiment'; readonly request: ExperimentRequest }
-  /** Runs the scenario without faults. */
-  | { readonly kind: 'baseline' }
+  /** Runs the scenario without faults. `time` is the search's time limit, in milliseconds. */
+  | { readonly kind: 'baseline'; readonly time: number }
   /** Only builds the scenario's world. */
   | { readonly kind: 'build' }
   | ({ readonly kind: 'report' } & ReportRequest)
@@ -206,7 +206,12 @@ export interface WorkerError {
 }
 
 /** The outcome of a run without faults. `run` is absent if it ended with an error. */
-export type Baseline = Observed & { readonly run?: FirstRun; readonly inputs?: readonly Input[] };
+export type Baseline = Observed & {
+  readonly run?: FirstRun;
+  readonly inputs?: readonly Input[];
+  /** Whether the time limit has ended the exploration early. */
+  readonly isCutShort?: boolean;
+};
 
 export interface ReportTarget {
   readonly folder: string;

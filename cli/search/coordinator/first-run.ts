@@ -84,7 +84,7 @@ function explorationOf(run: FirstRun, plan: SearchPlan): Exploration {
 async function baselineOf(pool: SearchPool, limit: number, deadline = Infinity): Promise<Baseline> {
   const isLate = (): boolean => performance.now() >= deadline;
   try {
-    return await pool.baseline(() => (isLate() ? 0 : limit));
+    return await pool.baseline(() => (isLate() ? 0 : limit), deadline - performance.now());
   } catch (error) {
     if (error instanceof LostWorker && isLate())
       throw new Exit(
@@ -132,7 +132,9 @@ export async function runFirst(
   if (exploration === undefined) {
     const baseline = await baselineOf(pool, PATIENCE * limit, began + time);
     exploration = baseline.run && explorationOf(withoutFollowedAdvice(baseline.run, ownRoutes), plan);
-    if (exploration !== undefined) saveExploration(recordPath, { one, params, ownRoutes }, exploration, baseline);
+    if (baseline.isCutShort === true)
+      err('The exploration has used its share of the time limit. Raise --time to reach more writes');
+    else if (exploration !== undefined) saveExploration(recordPath, { one, params, ownRoutes }, exploration, baseline);
   }
   if (exploration !== undefined && !isUsers && (!isReused || text !== exploration.text))
     writeAtomically(path, exploration.text);

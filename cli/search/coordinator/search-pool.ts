@@ -86,8 +86,8 @@ export class SearchPool implements Workers {
    * Runs the scenario without faults, to learn what it uses.
    * @throws LostWorker if the worker dies or hangs.
    */
-  baseline(timeout: TimeoutSource): Promise<Baseline> {
-    return this.ask({ kind: 'baseline' }, timeout);
+  baseline(timeout: TimeoutSource, time: number = Infinity): Promise<Baseline> {
+    return this.ask({ kind: 'baseline', time }, timeout);
   }
 
   report(request: ReportRequest, timeout: TimeoutSource): Promise<FindingEntry> {

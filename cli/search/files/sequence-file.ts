@@ -6,6 +6,7 @@ import { dataOfYaml } from '../../../models/base/yaml-data.ts';
 import { checkSequenceSteps } from '../../../programs/clients/exploration/check-steps.ts';
 import { groupBy } from '../../../sim/base/collections.ts';
 import { isRecord } from '../../../sim/base/objects.ts';
+import { preparedRowTexts } from '../../../sim/base/prepared-row.ts';
 import { ConfigError } from '../../../sim/index.ts';
 import type { ExploredSequence } from '../../../sim/world/request-sequence.ts';
 
@@ -35,7 +36,10 @@ export function sequenceFileText(sequences: readonly ExploredSequence[]): string
     const ordered = own.toSorted((a, b) => Number(a.rejection !== undefined) - Number(b.rejection !== undefined));
     return `${new Document(load).toString().trim()}:\n${ordered.map(sequenceText).join('')}`;
   });
-  const body = loads.join('');
+  const ofLogin = preparedRowTexts({ sequences: sequences[0]?.discovered }).map(
+    (text) => `# For each login, Orrery ${printable(text).replaceAll(/\s+/g, ' ')}\n`,
+  );
+  const body = [...ofLogin, ...loads].join('');
   return `${HEADER}# checksum ${checksumOf(HEADER + body)}\n${body}`;
 }
 

@@ -136,18 +136,8 @@ function answer(loaded: Scenario, task: Exclude<SearchTask, { kind: 'report' | '
     case 'build':
       nemesisOf(loaded, setting.params);
       return {};
-    case 'baseline': {
-      const { result } = attempt(loaded, {
-        seed: setting.seed,
-        params: setting.params,
-        faults: [],
-        sequences: 'explore',
-      });
-      if (result === undefined) return observer.observed;
-      const { nodes, verdicts, sessions = [], diagnostics = [], routeWarnings, explored = [] } = result;
-      const run = { nodes, verdicts, sessions, diagnostics, explored, ...(routeWarnings && { routeWarnings }) };
-      return { ...observer.observed, run };
-    }
+    case 'baseline':
+      return runBaseline(loaded, task.time);
     case 'schedules':
       return { ...runSchedules(loaded, task), ...observer.observed };
     case 'investigate':
@@ -161,6 +151,28 @@ function answer(loaded: Scenario, task: Exclude<SearchTask, { kind: 'report' | '
     case 'orders':
       return runOrderSearch(loaded, setting, task, stopped);
   }
+}
+
+function runBaseline(loaded: Scenario, time: number): Baseline {
+  // Within a handler, `performance.now` may be the virtual clock.
+  const hostTime = performance.now.bind(performance);
+  const began = hostTime();
+  let isCutShort = false;
+  const hasUsed = (share: number): boolean => {
+    const isUsed = hostTime() - began > share * time;
+    isCutShort ||= isUsed;
+    return isUsed;
+  };
+  const build: Scenario['build'] = (context) => {
+    (context.world as World).exploration.hasUsed = hasUsed;
+    return loaded.build(context);
+  };
+  const { seed, params } = setting;
+  const { result } = attempt({ ...loaded, build }, { seed, params, faults: [], sequences: 'explore' });
+  if (result === undefined) return observer.observed;
+  const { nodes, verdicts, sessions = [], diagnostics = [], routeWarnings, explored = [] } = result;
+  const run = { nodes, verdicts, sessions, diagnostics, explored, ...(routeWarnings && { routeWarnings }) };
+  return { ...observer.observed, run, isCutShort };
 }
 
 const observed = (loaded: Scenario): Scenario =>

@@ -5,6 +5,7 @@
  */
 import { isRecord } from '../../../sim/base/objects.ts';
 import type { Micros } from '../../../sim/index.ts';
+import { statementLogs } from '../../os/base/logged-statement.ts';
 import type { ApiRequest } from '../openapi/api.ts';
 import { isAccount, normalise } from '../openapi/names.ts';
 import type { Entity, Preference } from '../openapi/pool.ts';
@@ -16,11 +17,23 @@ import { generated, SECOND, type Session } from '../sessions/session.ts';
 import type { Shared } from '../sessions/shared.ts';
 import type { Task } from '../sessions/task.ts';
 import { userRolesOf } from '../sessions/user-roles.ts';
+import { AccountWrites } from './account-writes.ts';
+import { saveCheckpoint } from './checkpoint.ts';
 import { adoptSignUp } from './implicit-sign-up.ts';
-import { isKind, listsFor, operationsOf, producersFor, type Operation, type Stage } from './operations.ts';
+import {
+  closestAttempt,
+  isKind,
+  listsFor,
+  operationsOf,
+  producersFor,
+  type Operation,
+  type Stage,
+} from './operations.ts';
 import { borrowing, claimListed, senderFor } from './owners.ts';
 import { STEP_PAUSE } from './player.ts';
-import { isWriting, samplesOf, Story, type Attempt } from './story.ts';
+import { preparationsFor } from './preparations.ts';
+import { isOpenEnded, prepareRows } from './sequence-session.ts';
+import { isDenied, isFurther, isWriting, samplesOf, Story, type Attempt } from './story.ts';
 import { OTHER_USER, Party, type Service, type Visitor } from './visitor.ts';
 
 /** The number of requests for one operation: at its first turn, at each later one, and in all. */
@@ -30,27 +43,34 @@ const MAX_PAUSE: Micros = 160_000;
 /** The time for messages between services to arrive, and for a service to restart. */
 const SETTLING: Micros = SECOND;
 
-const isDenied = ({ exchange: { status } }: Attempt): boolean => status === 401 || status === 403;
+/** Many services acknowledge an update of an id that does not exist. */
+function isVacuous({ request, statements }: Attempt): boolean {
+  const writes = statements.filter(({ changes }) => changes.length > 0);
+  return request.guessed && writes.length > 0 && writes.every(({ hasRows }) => !hasRows);
+}
 
 export class Explorer {
   readonly story = new Story();
-  readonly operations: readonly Operation[];
+  readonly operations: Operation[];
   readonly party: Party;
+  readonly accountWrites: AccountWrites;
+  readonly isLate: () => boolean;
+  /** Counts the changes of state after which a rejected request may succeed, such as the first success of a write. */
+  progress = 0;
   private readonly services: readonly Service[];
   private readonly shared: Shared;
-  private readonly deadline: Micros;
-  private writes = 0;
   /** The pause before each request. It grows while the application limits the rate. */
   private pause = STEP_PAUSE;
   /** The number of successful writes when each list was last read. */
   private readonly readAt = new Map<Operation, number>();
 
-  constructor(services: readonly Service[], deadline: Micros) {
+  constructor(services: readonly Service[], isLate: () => boolean) {
     this.services = services;
     this.shared = (services[0] as Service).shared;
-    this.deadline = deadline;
+    this.isLate = isLate;
     this.operations = operationsOf(services);
     this.party = new Party(services, { sendsOnce: true });
+    this.accountWrites = new AccountWrites(this.party, this.story, this.operations);
   }
 
   /** Returns the explorer that has finished. If a write turns out to be the sign-up, a new one starts with an account. */
@@ -65,41 +85,111 @@ export class Explorer {
     for (const one of of('creation')) if (one.service.shared.hasAddedRoutes && one.lacks.length > 0) one.triedAt = -1;
     yield* this.settle(of('creation', 'action'));
     if (adoptSignUp(of('creation'), this.story.attempts))
-      return yield* new Explorer(this.services, this.deadline).explore();
+      return yield* new Explorer(this.services, this.isLate).explore();
     if (of('creation', 'action').some(({ success }) => success === undefined)) {
       yield* this.shared.transport.sleep(SETTLING);
       // The pause counts as a change of state, so that every unreached write gets another turn.
-      this.writes++;
+      this.progress++;
       yield* this.settle(of('creation', 'action'), true);
     }
+    const { world } = this.shared;
+    if (isOpenEnded(world)) {
+      this.accountWrites.add(this.services);
+      yield* this.settle(of('creation', 'action'));
+    }
     yield* this.settle(of('read'));
+    // The writes that are still rejected need the resources that the endings use up.
+    const continues =
+      isOpenEnded(world) && of('ending').length > 0 && of('creation', 'action').some(({ success }) => !success);
+    const restore = continues ? saveCheckpoint(world, this.party) : undefined;
     for (const operation of of('ending')) yield* this.reach(operation, true);
+    restore?.();
     // A made-up id may hit a row that no response has shown.
     for (const operation of this.operations)
       if (operation.success === undefined && operation.attempts.every(({ visitor }) => visitor.label !== undefined))
         yield* this.attempt(operation, this.party.visitor(), 'newest', true);
+    if (isOpenEnded(world)) this.accountWrites.conclude();
     return this;
+  }
+
+  /** Tries an operation again if the state has changed. Denials and made-up ids do not count against its tries. */
+  *retry(operation: Operation): Task {
+    const { attempts, stage, service, route } = operation;
+    if (operation.triedAt === this.progress) return;
+    const closest = closestAttempt(operation);
+    const { pool } = this.party.visitor();
+    const isSupplied = closest?.missing.some((kind) => pool?.similar(kind).length) === true;
+    const isOpen = attempts.every(isDenied) || (closest?.request.guessed === true && isSupplied);
+    const earlier = isOpen ? attempts.splice(0) : [];
+    if (isOpen) service.shared.knowledge.of(route.operation).variant = 0;
+    yield* this.reach(operation, stage === 'ending');
+    if (attempts.length === 0) attempts.push(...earlier);
+  }
+
+  /**
+   * Sends a request about the resources of `model`, except those of the same kinds as `others`. It corrects the fields
+   * that are rejected. The attempt does not count as one of the operation's until `keepIfFurther` accepts it.
+   */
+  *repeat(
+    operation: Operation,
+    model: Attempt,
+    visitor: Visitor,
+    others: readonly Entity[] = [],
+  ): Task<Attempt | undefined> {
+    const { focus, attempts } = operation;
+    const before = attempts.length;
+    const kept = model.bindings
+      .map(({ entity }) => entity)
+      .filter(({ kind }) => !others.some((one) => one.kind === kind));
+    operation.focus = this.originalsOf([...kept, ...others]);
+    let attempt = yield* this.attempt(operation, visitor, 'newest', true);
+    for (let i = 0; i < TRIES.later && attempt?.rejectedFields.length && !isDenied(attempt); i++)
+      attempt = yield* this.attempt(operation, visitor, 'newest', true);
+    operation.focus = focus;
+    attempts.length = before;
+    return attempt;
+  }
+
+  /** Makes an attempt the one from which its operation continues, if it has got further than the others. */
+  keepIfFurther(operation: Operation, attempt: Attempt): boolean {
+    if (operation.success === undefined && !isFurther(attempt, closestAttempt(operation) as Attempt)) return false;
+    operation.attempts.splice(0, Infinity, attempt);
+    operation.focus = this.originalsOf(attempt.bindings.map(({ entity }) => entity));
+    this.progress++;
+    this.shareResources();
+    return true;
+  }
+
+  /** Returns the resources as their creators know them, which lets any user change them. */
+  private originalsOf(entities: readonly Entity[]): Entity[] {
+    const created = this.party.all
+      .flatMap(({ pool }) => pool?.everything() ?? [])
+      .filter(({ origin }) => origin === 'created');
+    return entities.map((entity) => created.find(({ fields }) => fields === entity.fields) ?? entity);
   }
 
   /** Tries the operations in turn, for as long as a success may have prepared another one. */
   private *settle(operations: readonly Operation[], renews = false): Task {
-    for (let before = -1; before < this.writes; renews = false) {
-      before = this.writes;
+    for (let before = -1; before < this.progress; renews = false) {
+      before = this.progress;
       for (const operation of operations) if (operation.success === undefined) yield* this.reach(operation, renews);
     }
   }
 
   /** With `renews`, the first request is about a new resource, because earlier writes may have used up the others. */
-  private *reach(operation: Operation, renews: boolean): Task {
+  *reach(operation: Operation, renews: boolean): Task {
     const { attempts, stage } = operation;
     const isStuck = attempts.length > 0 && attempts.every(isDenied);
     const isSilent = attempts.filter(({ exchange }) => exchange.status === undefined).length > 1;
-    if (operation.triedAt === this.writes || isStuck || isSilent) return;
-    const tries = stage === 'read' ? TRIES.read : attempts.length === 0 ? TRIES.first : TRIES.later;
+    if (operation.triedAt === this.progress || isStuck || isSilent) return;
+    const hasAdvanced = attempts.length === 1 && attempts[0]?.preparations.length !== 0;
+    const tries = stage === 'read' ? TRIES.read : attempts.length === 0 || hasAdvanced ? TRIES.first : TRIES.later;
     const limit = Math.min(attempts.length + tries, stage === 'read' ? TRIES.read : TRIES.total);
-    let visitor =
+    const sender =
       attempts.findLast((one) => !isDenied(one))?.visitor ??
       senderFor(operation, this.party.visitor(), this.operations);
+    // A restore may have removed that user.
+    let visitor = this.party.visitor(sender.label);
     if (renews && attempts.length < limit) yield* this.renewTarget(operation, visitor);
     for (let i = 0; attempts.length < limit && operation.success === undefined; i++) {
       const sending = this.attempt(operation, visitor, i % 2 === 0 ? 'newest' : 'busiest');
@@ -116,7 +206,7 @@ export class Explorer {
       else if (mayOmit) progress.variant++;
       else break;
     }
-    operation.triedAt = this.writes;
+    operation.triedAt = this.progress;
   }
 
   /** After "the car is not listed", creates a car with the other value of `listed`. */
@@ -151,7 +241,12 @@ export class Explorer {
   /** Returns a user with other rights who has not tried the operation: one of each role, or a new one beside `login`. */
   private *anotherUser({ service, attempts }: Operation): Task<Visitor | undefined> {
     const roles = this.services.flatMap(({ shared }) => userRolesOf(shared).map(({ name }) => name));
-    const labels = [...roles.slice(0, MAX_ROLES), ...(service.shared.settings.account ? [OTHER_USER] : [])];
+    const promoted = this.story.promoted.map(({ label }) => label);
+    const labels = [
+      ...promoted,
+      ...roles.slice(0, MAX_ROLES),
+      ...(service.shared.settings.account ? [OTHER_USER] : []),
+    ];
     for (const label of labels.filter((one) => !attempts.some(({ visitor }) => visitor.label === one))) {
       const visitor = yield* this.join(label, service);
       if (visitor.isLoggedIn) return visitor;
@@ -159,7 +254,7 @@ export class Explorer {
     return undefined;
   }
 
-  private *join(label: string, service: Service): Task<Visitor> {
+  *join(label: string | undefined, service: Service): Task<Visitor> {
     const visitor = this.party.visitor(label);
     yield* visitor.sessionOn(service);
     this.shareResources();
@@ -198,23 +293,44 @@ export class Explorer {
     }
   }
 
-  private build({ route, service }: Operation, session: Session, preference: Preference): ApiRequest | undefined {
+  private build(
+    { route, service, focus }: Operation,
+    session: Session,
+    preference: Preference,
+  ): ApiRequest | undefined {
     service.shared.knowledge.preference = preference;
-    const request = session.user?.requestTo(route.operation.route, session.random);
+    const user = session.user as ApiUser;
+    user.pool.focus = focus;
+    const request = user.requestTo(route.operation.route, session.random, true);
+    user.pool.focus = [];
     service.shared.knowledge.preference = undefined;
     return request;
   }
 
-  /** Provides what a request lacks, and sends it. Unless it `mustSend`, it waits for the producers of what it still lacks. */
-  private *attempt(
+  private attempt(
     operation: Operation,
     visitor: Visitor,
     preference: Preference,
     mustSend = false,
   ): Task<Attempt | undefined> {
+    const send = (sender: Visitor): Task<Attempt | undefined> => {
+      if (sender !== visitor) this.shareResources();
+      return this.provideAndSend(operation, sender, preference, mustSend);
+    };
+    const mayEndSession = operation.route.operation.auth && operation.success === undefined;
+    return mayEndSession ? this.accountWrites.guard(operation, visitor, send) : send(visitor);
+  }
+
+  /** Provides what a request lacks, and sends it. Unless it `mustSend`, it waits for the producers of what it still lacks. */
+  private *provideAndSend(
+    operation: Operation,
+    visitor: Visitor,
+    preference: Preference,
+    mustSend: boolean,
+  ): Task<Attempt | undefined> {
     const { service, route } = operation;
     const { shared } = service;
-    if (shared.world.now > this.deadline || shared.backoff(route.operation.route) > 2 * SECOND) return undefined;
+    if (this.isLate() || shared.backoff(route.operation.route) > 2 * SECOND) return undefined;
     const session = yield* visitor.sessionOn(service);
     const user = session.user as ApiUser;
     yield* shared.transport.sleep(this.pause + shared.backoff(route.operation.route));
@@ -233,7 +349,7 @@ export class Explorer {
     if (!mustSend && (unknown.length > 0 || (request.guessed && isAwaited))) return undefined;
     const attempt = yield* this.send(operation, visitor, session, request);
     if (attempt.exchange.isSuperseded === true) {
-      const next = yield* this.attempt(operation, visitor, preference, mustSend);
+      const next = yield* this.provideAndSend(operation, visitor, preference, mustSend);
       // A request from which the fields were learned does not count against the operation's tries.
       if (next === undefined) return undefined;
       operation.attempts.splice(operation.attempts.indexOf(attempt), 1);
@@ -266,24 +382,47 @@ export class Explorer {
   }
 
   private *send(operation: Operation, visitor: Visitor, session: Session, request: ApiRequest): Task<Attempt> {
-    const { service, route } = operation;
-    const { transport } = service.shared;
+    const { service, route, needs } = operation;
+    const { transport, world, knowledge } = service.shared;
     const user = session.user as ApiUser;
-    const { sent, bindings } = user.originOf(request);
+    const { sent, bindings, missing } = user.originOf(request);
     const bound = new Set(bindings.map(({ value }) => value));
     const samples = samplesOf(sent, user.twinOf(request), bound, transport.date);
-    service.shared.knowledge.of(route.operation).attempts++;
+    knowledge.of(route.operation).attempts++;
+    // An earlier request may have taken the user's rights away.
+    yield* prepareRows(
+      this.story.preparations.flatMap((one) => (one.user === visitor ? one.row : [])),
+      session,
+    );
+    const start = statementLogs.get(world)?.length ?? 0;
     const exchange = yield* sendAuthorised(session, generated(request), 'load');
     const rejectedFields = succeeded(exchange) ? [] : user.rejectedFields(request, exchange.body);
-    const attempt = { visitor, service, route, request, sent, bindings, samples, exchange, rejectedFields };
+    const statements = (statementLogs.get(world) ?? [])
+      .slice(start)
+      .filter(({ at }) => at >= exchange.start && at <= (exchange.end ?? at));
+    const use = { visitor, bindings, statements };
+    const preparations = preparationsFor(use, this.story.preparations, knowledge.keys?.tables ?? []);
+    const attempt = {
+      ...use,
+      service,
+      route,
+      request,
+      sent,
+      samples,
+      exchange,
+      rejectedFields,
+      missing,
+      preparations,
+      needs,
+    };
     this.story.attempts.push(attempt);
     operation.attempts.push(attempt);
     if (exchange.status === 429) this.pause = Math.min(2 * this.pause, MAX_PAUSE);
     if (exchange.status === undefined)
       yield* exchange.isSuperseded === true ? transport.awaitRestart(exchange.url) : transport.sleep(SETTLING);
-    if (!hadEffect(exchange)) return attempt;
+    if (!hadEffect(exchange) || (isOpenEnded(world) && isVacuous(attempt))) return attempt;
     if (!isWriting(attempt)) claimListed(attempt, this.story.writesBefore(attempt));
-    if (isWriting(attempt) && operation.success === undefined) this.writes++;
+    if (isWriting(attempt) && operation.success === undefined) this.progress++;
     if (operation.success === undefined || operation.success.exchange.isSuperseded === true)
       operation.success = attempt;
     this.shareResources();

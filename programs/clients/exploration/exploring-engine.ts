@@ -10,6 +10,7 @@ import { databasesIn } from '../load/databases.ts';
 import type { LoadSchedule } from '../load/options.ts';
 import { tablesOf } from '../openapi/catalogue.ts';
 import { Keys } from '../openapi/keys.ts';
+import { collectSources } from '../rows/source-words.ts';
 import { SessionEngine } from '../sessions/engine.ts';
 import { discoveredBy, recogniseAuth } from '../sessions/learning.ts';
 import { SECOND } from '../sessions/session.ts';
@@ -19,19 +20,40 @@ import { startTask, type Task } from '../sessions/task.ts';
 import { explainUnreached } from './blockers.ts';
 import { Explorer } from './explorer.ts';
 import { Player } from './player.ts';
+import { openLogin } from './promotion.ts';
 import { replay } from './replay.ts';
+import { isOpenEnded, SequenceSession } from './sequence-session.ts';
 import { nameOf, SequenceCutter } from './sequences.ts';
+import { Unblocker } from './unblocker.ts';
 import type { Service } from './visitor.ts';
 
 /** Once one service is ready, the others are left out after this time. */
 const PATIENCE: Micros = 15 * SECOND;
 /** The shares of the remaining time after which exploring and proving stop. */
 const SHARES = { exploring: 0.55, proving: 0.9 };
+/** The same for the time limit of a search, which must leave time for experiments. */
+const SEARCH_SHARES = { exploring: 0.4, proving: 0.6 };
+/** The virtual time for the exploration of a search. Only waits for rate limits come near it. */
+const OPEN_END: Micros = 24 * 3600 * SECOND;
 
 const applications = new WeakMap<World, ExploringEngine[]>();
 
+/** Returns an explorer whose first user has tried to log in, if necessary with prepared rows. */
+function* enter(services: readonly Service[], isLate: () => boolean): Task<Explorer> {
+  const explorer = new Explorer(services, isLate);
+  for (const service of services) yield* explorer.party.enter(service);
+  const visitor = explorer.party.visitor();
+  const closed = services.find(
+    ({ shared: { settings, auth } }) =>
+      settings.prepareRows && auth.has('signUp') && !(settings.account ?? settings.loginSteps),
+  );
+  if (visitor.isLoggedIn || closed === undefined || !isOpenEnded(closed.shared.world)) return explorer;
+  return (yield* openLogin(visitor, closed)) ? new Explorer(services, isLate) : explorer;
+}
+
 export class ExploringEngine extends SessionEngine implements Service {
   protected readonly members: ExploringEngine[];
+  protected override readonly sessionClass: typeof SequenceSession = SequenceSession;
   private isReady = false;
 
   constructor(settings: SessionSettings, load: LoadSchedule, world: World, machine: string, folder: string) {
@@ -47,6 +69,7 @@ export class ExploringEngine extends SessionEngine implements Service {
         `the same users, think, timeout, keepAlive and tls as in ${first.shared.log.machine}, whose users send the requests of all loads that explore`,
       );
     Object.assign(this.reports, { [EXPLORES]: true });
+    if (isOpenEnded(world)) collectSources(world);
   }
 
   protected get isFirst(): boolean {
@@ -72,6 +95,14 @@ export class ExploringEngine extends SessionEngine implements Service {
     startTask(this.run());
   }
 
+  protected override *prepare(): Task {
+    yield* super.prepare();
+    const { api, discovered } = this.shared;
+    if (discovered.ordinary === undefined) return;
+    for (const one of api?.operations ?? [])
+      if (discovered.ordinary.includes(one.route)) Object.assign(one, { auth: false });
+  }
+
   protected *run(): Task {
     const { world, log } = this.shared;
     const services = yield* this.readyServices();
@@ -84,7 +115,12 @@ export class ExploringEngine extends SessionEngine implements Service {
       const own = sequences.filter(({ load }) => load === log.machine);
       return yield* replay(services, secretsOf(world).unmask(own), this.load);
     }
+    if (isOpenEnded(world)) {
+      for (const { shared, load } of services) shared.until = Math.min(load.workload.until, OPEN_END);
+      world.exploration.isRunning = () => services.every(({ shared }) => !shared.isOver);
+    }
     const explored = yield* this.explore(services);
+    delete world.exploration.isRunning;
     if (sequences === 'explore') return void world.explored.push(...carrying(discoveredBy(services), explored));
     const window = { from: world.now, until: Infinity };
     const working = explored.filter(({ rejection }) => rejection === undefined);
@@ -111,17 +147,28 @@ export class ExploringEngine extends SessionEngine implements Service {
     const keys = new Keys(hasDocument ? databasesIn(world).flatMap(tablesOf) : []);
     for (const { shared } of all) shared.knowledge.keys = keys;
     const start = world.now;
-    const after = (share: number): Micros => start + share * (until - start);
+    const end = isOpenEnded(world) ? Math.min(this.shared.until, OPEN_END) : until;
+    let isUnblocking = false;
+    // A first pass within the scenario's duration is never cut short, because a search can test nothing without it.
+    const isLateFor = (phase: keyof typeof SHARES) => (): boolean =>
+      world.now > start + SHARES[phase] * (end - start) ||
+      ((isUnblocking || world.now > world.end) && world.exploration.hasUsed?.(SEARCH_SHARES[phase]) === true);
     const services = all.filter(({ isReady }) => isReady);
     const discoveries = services.flatMap(({ shared }) => (shared.settings.explore && shared.discovery) || []);
     for (const discovery of discoveries) discovery.isLearning = true;
-    const explorer = yield* new Explorer(services, after(SHARES.exploring)).explore();
+    const explorer = yield* (yield* enter(services, isLateFor('exploring'))).explore();
+    if (isOpenEnded(world)) {
+      isUnblocking = true;
+      yield* new Unblocker(explorer).run();
+      explorer.accountWrites.conclude();
+      isUnblocking = false;
+    }
     for (const discovery of discoveries) discovery.isLearning = false;
     for (const { shared } of services) recogniseAuth(shared);
     explainUnreached(explorer, this);
     const others: ExploredSequence[] = [];
     for (const service of services) others.push(...(yield* this.plainSequences(service, explorer)));
-    const found = yield* new SequenceCutter(explorer, all, after(SHARES.proving)).cut();
+    const found = yield* new SequenceCutter(explorer, all, isLateFor('proving')).cut();
     const isOwn = ({ route }: ExploredSequence): boolean => route.startsWith('steps');
     // A sign-up such as `POST /users` is also an operation, and a sequence file has each route once.
     const isFound = ({ route }: ExploredSequence): boolean =>

@@ -1,8 +1,9 @@
 /** The operations of all services, in the order in which an exploration tries them. */
 import { snakeCase } from '../openapi/names.ts';
+import type { Entity } from '../openapi/pool.ts';
 import { routesOf, type Route } from '../openapi/routes.ts';
 import { isExcluded } from '../openapi/exclude.ts';
-import type { Attempt } from './story.ts';
+import { isDenied, type Attempt } from './story.ts';
 import type { Service } from './visitor.ts';
 
 /** An `ending` may keep other writes from succeeding on its resource, so endings come last. */
@@ -16,9 +17,18 @@ export interface Operation {
   success?: Attempt;
   /** The kinds of resource that it refers to, and of which none was known. */
   lacks: readonly string[];
-  /** The number of successful writes of the exploration when it was last tried. */
+  /** The progress of the exploration when it was last tried. */
   triedAt?: number;
+  /** The resources and the earlier writes with which it has got furthest. */
+  focus: readonly Entity[];
+  needs: readonly Attempt[];
 }
+
+export const closestAttempt = ({ attempts }: Operation): Attempt | undefined =>
+  attempts.findLast((one) => !isDenied(one) && !one.request.guessed) ??
+  attempts.findLast((one) => !isDenied(one)) ??
+  attempts.findLast(({ visitor }) => visitor.label === undefined) ??
+  attempts.at(-1);
 
 const ENDING =
   /(^|_)(cancel|close|archive|disable|deactivate|suspend|block|ban|lock|freeze|reject|decline|leave|revoke|retract|void|refund|reset|trash|un(follow|like|favou?rite|subscribe|publish|assign|link|pin|share|vote|enrol+))(_|$)/;
@@ -42,20 +52,31 @@ function rankOf({ stage, route: { slots, needs, deletes } }: Operation): number 
   return stage === 'ending' ? Number(deletes) * 100 - slots.length : slots.length + needs.length;
 }
 
-/** Leaves out writes that match `SWITCH`, and records that reason for the summary. */
-export function operationsOf(services: readonly Service[]): Operation[] {
+/**
+ * Leaves out writes that match `SWITCH`, and records that reason for the summary. `auth` selects the operations that are
+ * named like those of accounts.
+ */
+export function operationsOf(services: readonly Service[], auth = false): Operation[] {
   return services
     .flatMap((service) => {
       const { api, settings } = service.shared;
       return (api === undefined ? [] : routesOf(api))
-        .filter(({ operation }) => !operation.auth && !operation.streams)
+        .filter(({ operation }) => operation.auth === auth && !operation.streams)
         .filter(({ operation }) => !isExcluded(operation, settings.exclude, api?.basePath ?? ''))
         .filter(({ operation: { method, path, route } }) => {
           const isSwitch = method !== 'GET' && SWITCH.test(path);
           if (isSwitch) service.shared.blocked.set(route, 'not sent: it could switch the application off');
           return !service.shared.blocked.has(route);
         })
-        .map((route): Operation => ({ service, route, stage: stageOf(route), attempts: [], lacks: [] }));
+        .map((route): Operation => ({
+          service,
+          route,
+          stage: stageOf(route),
+          attempts: [],
+          lacks: [],
+          focus: [],
+          needs: [],
+        }));
     })
     .sort((a, b) => rankOf(a) - rankOf(b));
 }

@@ -1,4 +1,5 @@
 /** Sends the steps of one sequence for a party of users. */
+import type { PreparedRow } from '../../../sim/base/prepared-row.ts';
 import type { Micros } from '../../../sim/index.ts';
 import { parseResponse } from '../openapi/responses.ts';
 import { uploadFor } from '../openapi/uploads.ts';
@@ -9,6 +10,7 @@ import { requestOf, runStep } from '../sessions/steps.ts';
 import type { Task } from '../sessions/task.ts';
 import { capture, fill, placeholdersIn, textOf } from '../sessions/template.ts';
 import { valueLike } from './fresh-values.ts';
+import { prepareRows } from './sequence-session.ts';
 import type { SequenceStep } from './to-steps.ts';
 import { hostOf, type Party, type Service } from './visitor.ts';
 
@@ -112,6 +114,7 @@ export class Player {
       return undefined;
     }
     yield* shared.transport.sleep(STEP_PAUSE);
+    yield* this.prepareRows(step);
     const request = this.requestOf(step, session);
     if (request === undefined || shared.backoff(request.route) > MAX_BACKOFF) return undefined;
     yield* shared.transport.sleep(shared.backoff(request.route));
@@ -123,6 +126,15 @@ export class Player {
     const exchange = yield* sendAuthorised(session, request, 'load');
     this.keepValues(step, exchange, session);
     return exchange;
+  }
+
+  /** Leaves out a row that lacks a value. */
+  *prepareRows(step: SequenceStep): Task {
+    if (step.rows === undefined) return;
+    const session = yield* this.sessionFor(step);
+    this.provideValues(step, session);
+    const complete = step.rows.filter((row) => placeholdersIn(row).every((name) => session.values.has(name)));
+    yield* prepareRows(fill(complete, session.values) as PreparedRow[], session);
   }
 
   /** Returns undefined if the step lacks a value. */

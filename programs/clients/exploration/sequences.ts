@@ -3,7 +3,6 @@
  * write may also need state that it does not name, as a checkout needs a cart, so new users try the sequence, and
  * earlier writes are added until it works.
  */
-import type { Micros } from '../../../sim/index.ts';
 import type { ExploredSequence } from '../../../sim/world/request-sequence.ts';
 import { hadEffect, isServerFailure, succeeded } from '../sessions/exchange.ts';
 import { messageIn } from '../sessions/summary.ts';
@@ -45,7 +44,7 @@ export class SequenceCutter {
   private readonly explorer: Explorer;
   private readonly services: readonly Service[];
   private readonly first: Service;
-  private readonly deadline: Micros;
+  private readonly isLate: () => boolean;
   /** The attempts that have succeeded again, with no other writes than those that provide values. */
   private readonly proven = new Set<Attempt>();
   /** The writes that other sequences have needed, such as a deposit. They are tried first. */
@@ -53,11 +52,11 @@ export class SequenceCutter {
   private party: Party | undefined;
   private requests = 0;
 
-  constructor(explorer: Explorer, services: readonly Service[], deadline: Micros) {
+  constructor(explorer: Explorer, services: readonly Service[], isLate: () => boolean) {
     this.explorer = explorer;
     this.services = services;
     this.first = services[0] as Service;
-    this.deadline = deadline;
+    this.isLate = isLate;
   }
 
   /** Returns the sequences with the most central writes first. */
@@ -88,7 +87,8 @@ export class SequenceCutter {
   }
 
   private stepsOf(attempts: readonly Attempt[]): SequenceStep[] {
-    return new StepWriter(this.explorer.story, attempts, this.explorer.party.all).steps(this.first);
+    const { story, party } = this.explorer;
+    return new StepWriter(story, attempts, [...party.all, ...party.former]).steps(this.first);
   }
 
   /** A write that has damaged a resource often shows only in the list of its collection. */
@@ -165,7 +165,7 @@ export class SequenceCutter {
   /** Returns undefined if there is no time left, or if a rate limit or an outage prevents the trial. */
   private *works(attempts: readonly Attempt[]): Task<boolean | undefined> {
     const { shared } = this.first;
-    if (shared.world.now > this.deadline || this.requests > 3 * PROOF_BUDGET) return undefined;
+    if (this.isLate() || this.requests > 3 * PROOF_BUDGET) return undefined;
     const { service } = attempts[0] as Attempt;
     const fresh = new Party(this.services, { sendsOnce: true });
     const isShared = shared.settings.account !== undefined || !this.explorer.party.visitor().isLoggedIn;

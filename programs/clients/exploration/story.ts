@@ -1,4 +1,5 @@
 /** The requests of an exploration, and the earlier responses from which each one took its values. */
+import type { LoggedStatement } from '../../os/base/logged-statement.ts';
 import type { ApiRequest, Fields, RequestData } from '../openapi/api.ts';
 import { normalise } from '../openapi/names.ts';
 import type { Entity } from '../openapi/pool.ts';
@@ -7,6 +8,7 @@ import { parseResponse } from '../openapi/responses.ts';
 import type { Route } from '../openapi/routes.ts';
 import { succeeded, type Exchange } from '../sessions/exchange.ts';
 import { samplesIn } from './fresh-values.ts';
+import { isPreparedBy, type Preparation } from './preparations.ts';
 import type { Service, Visitor } from './visitor.ts';
 
 /** A request and its outcome. */
@@ -22,6 +24,13 @@ export interface Attempt {
   readonly exchange: Exchange;
   /** The fields that the response complains about. */
   readonly rejectedFields: readonly string[];
+  /** The kinds of resource that it had to do without. */
+  readonly missing: readonly string[];
+  /** Those that the databases have run meanwhile. */
+  readonly statements: readonly LoggedStatement[];
+  /** The rows and the earlier writes that it depends on, apart from those that have provided its values. */
+  readonly preparations: readonly Preparation[];
+  readonly needs: readonly Attempt[];
 }
 
 /** The attempt that provided a value. Without `capture`, the client chose the value in that request. */
@@ -35,6 +44,25 @@ const MAX_DEPTH = 8;
 const LOCATION = String.raw`header:location /([\w-]+)\/?$/`;
 
 export const isWriting = ({ request }: Attempt): boolean => request.method !== 'GET';
+
+export const isDenied = ({ exchange: { status } }: Attempt): boolean => status === 401 || status === 403;
+
+/** Returns the resources that a request and its rows refer to. */
+export const bindingsOf = (attempt: Attempt): Binding[] =>
+  [attempt, ...attempt.preparations].flatMap((one) => one.bindings);
+
+/** Whether a rejected request has passed the check at which an earlier one failed. */
+export function isFurther(now: Attempt, before: Attempt): boolean {
+  const { status = 429 } = now.exchange;
+  const gain = now.statements.length - before.statements.length;
+  if (status === 429 || status === 401) return false;
+  // The rights may be checked with fewer statements for an admin, and a locked account may not be found at all.
+  if (isDenied(before) && !isDenied(now)) return gain > 0 || now.request.guessed || status !== 404;
+  const hits = ({ statements }: Attempt): number => statements.filter((one) => one.hasRows && !one.hasBadData).length;
+  if (before.request.guessed && !now.request.guessed && hits(now) > hits(before)) return true;
+  if (status === before.exchange.status) return gain > 0 && now.exchange.body.length !== before.exchange.body.length;
+  return gain > 0 || (gain === 0 && before.exchange.status === 404 && hits(now) > hits(before));
+}
 
 /** Returns the generated words of `data`, given other data for the same request. */
 export function samplesOf(data: unknown, twin: unknown, bound: ReadonlySet<unknown>, now: number): string[] {
@@ -71,8 +99,14 @@ function pathOf(body: unknown, { name, value, entity }: Binding): { path: string
 
 export class Story {
   readonly attempts: Attempt[] = [];
+  readonly preparations: Preparation[] = [];
   private readonly bodies = new Map<Attempt, unknown>();
   private readonly sources = new Map<Binding, Source | undefined>();
+
+  /** The users whose rights come from prepared rows. */
+  get promoted(): Visitor[] {
+    return [...new Set(this.preparations.flatMap(({ user }) => user ?? []))];
+  }
 
   /** Returns the successful writes before an attempt. */
   writesBefore(attempt: Attempt): Attempt[] {
@@ -83,8 +117,9 @@ export class Story {
     return this.attempts.find((one) => one.request === entity.source && isWriting(one));
   }
 
-  /** Returns undefined for the key of a seeded row, and for a value that only a login has returned. */
+  /** Returns undefined for the key of a seeded or prepared row, and for a value that only a login has returned. */
   sourceOf(binding: Binding, user: Attempt): Source | undefined {
+    if (user.preparations.some((one) => isPreparedBy(one, binding))) return undefined;
     if (!this.sources.has(binding)) this.sources.set(binding, this.findSource(binding, this.successesBefore(user)));
     return this.sources.get(binding);
   }
@@ -92,8 +127,9 @@ export class Story {
   /** Returns the attempts with all those that provided their values, transitively, in their original order. */
   slice(wanted: readonly Attempt[]): Attempt[] {
     const all = new Set(wanted);
-    for (const attempt of all)
-      for (const binding of attempt.bindings) {
+    for (const attempt of all) {
+      for (const needed of attempt.needs) all.add(needed);
+      for (const binding of bindingsOf(attempt)) {
         const source = this.sourceOf(binding, attempt)?.attempt;
         if (source === undefined) continue;
         all.add(source);
@@ -102,6 +138,7 @@ export class Story {
         const creator = this.writesBefore(source).find(({ samples }) => samples.some((one) => fields.has(one)));
         if (creator !== undefined && !isWriting(source)) all.add(creator);
       }
+    }
     return this.attempts.filter((one) => all.has(one));
   }
 

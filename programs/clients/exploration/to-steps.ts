@@ -1,4 +1,5 @@
 /** Turns the attempts of an exploration into steps that other users can send: values become placeholders. */
+import { isReference, type Cells, type PreparedRow } from '../../../sim/base/prepared-row.ts';
 import { normalise, snakeCase } from '../openapi/names.ts';
 import { idOf } from '../openapi/pool.ts';
 import type { Binding } from '../openapi/references.ts';
@@ -6,10 +7,13 @@ import { Upload } from '../openapi/uploads.ts';
 import type { HttpRequestStep } from '../sessions/options.ts';
 import { capture, percentDecoded } from '../sessions/template.ts';
 import { withPlaceholders } from './fresh-values.ts';
-import type { Attempt, Story } from './story.ts';
+import { bindingsOf, type Attempt, type Story } from './story.ts';
 import { hostOf, type Service, type Visitor } from './visitor.ts';
 
-export type SequenceStep = HttpRequestStep;
+export interface SequenceStep extends HttpRequestStep {
+  /** The rows that are prepared before the request. */
+  readonly rows?: readonly PreparedRow[];
+}
 
 const USER_VALUES = ['userId', 'email', 'username', 'password'];
 
@@ -26,7 +30,10 @@ export class StepWriter {
     this.story = story;
     this.attempts = attempts;
     this.visitors = visitors;
-    this.samples = new Set(attempts.flatMap(({ samples }) => samples));
+    // A row that is deleted gets a new key in each pass, or it would seem to have come back.
+    const deletes = attempts.some(({ route }) => route.deletes);
+    const rows = attempts.flatMap(({ preparations }) => preparations).filter(({ isShared }) => deletes || !isShared);
+    this.samples = new Set([...attempts, ...rows].flatMap(({ samples }) => samples));
   }
 
   /** Steps for the service `first` do not name it. */
@@ -40,7 +47,7 @@ export class StepWriter {
   }
 
   private stepOf(attempt: Attempt, first: Service): SequenceStep {
-    const { request, sent, service, visitor } = attempt;
+    const { request, sent, service, visitor, preparations } = attempt;
     const headers = Object.entries(request.headers)
       .filter(([name]) => name !== 'content-type')
       .map(([name, value]) => [name, this.textOf(attempt, name, value)] as const);
@@ -50,6 +57,21 @@ export class StepWriter {
       ...(visitor.label !== undefined && { user: visitor.label }),
       ...(headers.length > 0 && { headers: Object.fromEntries(headers) }),
       ...(sent.body !== undefined && { body: this.dataOf(attempt, '', sent.body) }),
+      ...(preparations.length > 0 && { rows: preparations.map(({ row }) => this.rowOf(attempt, row)) }),
+    };
+  }
+
+  private rowOf(attempt: Attempt, row: PreparedRow): PreparedRow {
+    const { where, set, insert } = row;
+    const valueOf = (name: string, value: unknown): unknown =>
+      isReference(value) ? this.rowOf(attempt, value) : this.dataOf(attempt, name, value);
+    const cellsOf = (cells: Cells): Cells =>
+      Object.fromEntries(Object.entries(cells).map(([name, value]) => [name, valueOf(name, value)]));
+    return {
+      ...row,
+      where: cellsOf(where),
+      ...(set && { set: cellsOf(set) }),
+      ...(insert && { insert: cellsOf(insert) }),
     };
   }
 
@@ -102,7 +124,7 @@ export class StepWriter {
     name: string,
     value: unknown,
   ): { name: string; original: unknown } | undefined {
-    const equal = attempt.bindings.filter((one) => String(one.value) === String(value));
+    const equal = bindingsOf(attempt).filter((one) => String(one.value) === String(value));
     // A binding is named `id` if its field is named after the resource.
     const binding =
       equal.find((one) => normalise(one.name) === normalise(name)) ??

@@ -3,10 +3,11 @@ import { idOf, type Pool } from '../openapi/pool.ts';
 import type { Account } from '../sessions/account.ts';
 import { open } from '../sessions/engine.ts';
 import { runListedSteps, shareValues } from '../sessions/listed-steps.ts';
-import { Session, type SessionOptions } from '../sessions/session.ts';
+import type { Session, SessionOptions } from '../sessions/session.ts';
 import type { Shared } from '../sessions/shared.ts';
 import { roleOf } from '../sessions/step-users.ts';
 import type { Task } from '../sessions/task.ts';
+import { SequenceSession } from './sequence-session.ts';
 
 /** The load on one service. */
 export interface Service {
@@ -70,7 +71,7 @@ export class Visitor {
     if (known !== undefined) return known;
     const { shared, sessions } = service;
     const lender = hasOwnLogin(service) ? undefined : yield* this.firstLogin();
-    const session = new Session(shared, sessions, { ...this.options, lender, pool: this.pool });
+    const session = new SequenceSession(shared, sessions, { ...this.options, lender, pool: this.pool });
     sessions.push(session);
     this.sessions.set(service, session);
     if (this.pool === undefined && session.user !== undefined) {
@@ -108,6 +109,8 @@ export class Visitor {
 
 /** The users of one sequence, by label. */
 export class Party {
+  /** The users whose accounts a restore has removed. */
+  readonly former: Visitor[] = [];
   private readonly services: readonly Service[];
   private readonly options: PartyOptions;
   private readonly visitors = new Map<string | undefined, Visitor>();
@@ -124,6 +127,25 @@ export class Party {
   visitor(label?: string): Visitor {
     if (!this.visitors.has(label)) this.visitors.set(label, new Visitor(this, this.services, label, this.options));
     return this.visitors.get(label) as Visitor;
+  }
+
+  /** Returns a function that brings back the present users, with their credentials and the resources that they know. */
+  save(): () => void {
+    const present = this.all;
+    const credentials = present.flatMap(({ openSessions }) => openSessions.map((one) => one.credentials));
+    const tokens = credentials.map(({ token }) => token);
+    const restores = [
+      ...credentials.map((one) => one.saveCookies()),
+      ...present.flatMap(({ pool }) => pool?.save() ?? []),
+    ];
+    return () => {
+      for (const visitor of this.all.filter((one) => !present.includes(one))) {
+        this.visitors.delete(visitor.label);
+        this.former.push(visitor);
+      }
+      for (const restore of restores) restore();
+      for (const [at, one] of credentials.entries()) one.token = tokens[at];
+    };
   }
 
   /** Returns false if the first user cannot log in although others have, as when sign-up is down or rate limited. */

@@ -1,4 +1,4 @@
-/** Lets a load generator read the committed data of the simulated SQL servers, outside the simulation. */
+/** Lets a load generator read and prepare the data of the simulated SQL servers, outside the simulation. */
 
 export type DatabaseRow = Readonly<Record<string, unknown>>;
 
@@ -11,6 +11,8 @@ export interface ReadableDatabase {
    * is down, a lock blocks the statement, or the server rejects it.
    */
   readonly query: (sql: string, values?: readonly unknown[]) => readonly DatabaseRow[] | undefined;
+  /** Like `query`, for a statement that may write, and whose rows are JSON objects. `seed`, from 0 to 1, decides its random values. */
+  readonly execute: (sql: string, seed: number) => DatabaseRow[] | undefined;
 }
 
 /** Returns the databases that a server has at present. */

@@ -80,13 +80,27 @@ export class Pool {
   source: ApiRequest | undefined;
   /** The names with which the user has logged in. They fill a path such as `/users/{username}`. */
   caller: Entity | undefined;
+  /** While a request is built, these resources hide the others of their kinds. */
+  focus: readonly Entity[] = [];
   private readonly kinds = new Map<string, Entity[]>();
   /** The e-mail addresses and the names by which the user's accounts are recognised. */
   readonly names: unknown[] = [];
 
   /** Returns the resources of a kind that are not known to be deleted. */
   all(kind: string): Entity[] {
-    return (this.kinds.get(kind) ?? []).filter(isAlive);
+    const focused = this.focus.filter((one) => one.kind === kind && isAlive(one));
+    return focused.length > 0 ? focused : (this.kinds.get(kind) ?? []).filter(isAlive);
+  }
+
+  /** Returns a function that forgets the resources that were added since, and brings back those that were deleted. */
+  save(): () => void {
+    const saved = [...this.kinds.keys()].map((kind) => [kind, this.all(kind)] as const);
+    return () => {
+      for (const entity of this.everything()) entity.gone = true;
+      this.kinds.clear();
+      for (const [kind, list] of saved) this.kinds.set(kind, list);
+      for (const entity of saved.flatMap(([, list]) => list)) entity.gone = false;
+    };
   }
 
   /** The id of the user's account, once a response has shown it. */

@@ -90,9 +90,9 @@ export class ApiUser {
     return this.build({ route, bound: bind(route, this.pool, this.routes, random) }, random, overrides);
   }
 
-  /** Builds a request of the load for a given route, such as `GET /items/{id}`. */
-  requestTo(name: string, random: RandomSource): ApiRequest | undefined {
-    const route = this.allowed.find((one) => one.operation.route === name);
+  /** Builds a request of the load for a given route, such as `GET /items/{id}`. Unless it `isGuarded`, that must not end the session. */
+  requestTo(name: string, random: RandomSource, isGuarded = false): ApiRequest | undefined {
+    const route = (isGuarded ? this.routes : this.allowed).find((one) => one.operation.route === name);
     return (
       route && this.build({ route, bound: bind(route, this.pool, this.routes, random, this.shared.preference) }, random)
     );

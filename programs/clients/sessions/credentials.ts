@@ -32,6 +32,8 @@ export class Credentials {
   token: string | undefined;
   refreshToken: string | undefined;
   apiKey: string | undefined;
+  /** Set once a prepared row has caused a login. A restore that undoes the row must then undo the token too. */
+  dependsOnRows = false;
   private csrf: string | undefined;
   private readonly cookies = new Map<string, Cookie>();
 
@@ -49,7 +51,9 @@ export class Credentials {
   /** Returns a function that restores exactly the present cookies. */
   saveCookies(): () => void {
     const set = this.cookieSetter();
+    const { token } = this;
     return () => {
+      if (this.dependsOnRows) this.token = token;
       this.cookies.clear();
       set();
     };

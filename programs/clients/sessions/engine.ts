@@ -43,6 +43,7 @@ export class SessionEngine implements LoadDriver {
   readonly shared: Shared;
   readonly sessions: Session[] = [];
   protected readonly load: LoadSchedule;
+  protected readonly sessionClass: typeof Session = Session;
 
   constructor(settings: SessionSettings, load: LoadSchedule, world: World, machine: string, folder: string) {
     const shared = new Shared(settings, world, machine);
@@ -142,7 +143,7 @@ export class SessionEngine implements LoadDriver {
   }
 
   private addSession(options?: SessionOptions): Session {
-    const session = new Session(this.shared, this.sessions, options);
+    const session = new this.sessionClass(this.shared, this.sessions, options);
     this.sessions.push(session);
     return session;
   }

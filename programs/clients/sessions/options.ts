@@ -112,4 +112,9 @@ export interface HttpSessionOptions {
    * @defaultValue `false`, but `true` for a Compose project.
    */
   readonly explore?: boolean;
+  /**
+   * Whether a search may insert and change rows in the simulated PostgreSQL, such as a user's role, to reach more writes.
+   * @defaultValue `true`
+   */
+  readonly prepareRows?: boolean;
 }

@@ -15,6 +15,7 @@ export const SESSION_OPTIONS: OptionFields<HttpSessionOptions> = {
   values: true,
   duplicates: true,
   explore: true,
+  prepareRows: true,
 };
 
 /** The options that sessions share with other HTTP load. */
@@ -91,8 +92,10 @@ export function sessionSettings(given: HttpSessionOptions, client: ClientSetting
     values = {},
     duplicates = 0.1,
     explore = false,
+    prepareRows = true,
   } = given;
-  if (typeof explore !== 'boolean') throw new ConfigError('httpLoad.explore', explore, 'true or false');
+  for (const [name, flag] of Object.entries({ explore, prepareRows }))
+    if (typeof flag !== 'boolean') throw new ConfigError(`httpLoad.${name}`, flag, 'true or false');
   const documentPaths: readonly string[] = Array.isArray(source) ? source : [];
   if (documentPaths.some((path) => typeof path !== 'string' || !path.startsWith('/')))
     throw new ConfigError('httpLoad.openapi', source, "a list of paths on the service, such as ['/docs-json']");
@@ -101,7 +104,7 @@ export function sessionSettings(given: HttpSessionOptions, client: ClientSetting
     throw new ConfigError('httpLoad.openapi', openapi, "a file, a path on the service such as '/docs-json', or true");
   if (openapi === false) reject(given, ['exclude'], 'no value without openapi');
   if (openapi === false && (login === undefined || login === false) && given.steps === undefined) {
-    reject(given, ['values', 'duplicates', 'explore'], 'no value without openapi, har, login or steps');
+    reject(given, ['values', 'duplicates', 'explore', 'prepareRows'], 'no value without openapi, har, login or steps');
     return undefined;
   }
   for (const [advice, names] of Object.entries(WITHOUT_SESSIONS))
@@ -143,6 +146,7 @@ export function sessionSettings(given: HttpSessionOptions, client: ClientSetting
     values,
     duplicates,
     explore,
+    prepareRows,
   };
 }
 

@@ -1,4 +1,5 @@
 /** The state that the sessions of one load generator share during a run. */
+import type { PreparedRow } from '../../../sim/base/prepared-row.ts';
 import type { Micros, World } from '../../../sim/index.ts';
 import type { DiscoveredApi } from '../discovery/discovered-api.ts';
 import type { Discovery } from '../discovery/discovery.ts';
@@ -8,6 +9,13 @@ import type { AuthRole } from './auth-routes.ts';
 import type { SessionLog } from './exchange.ts';
 import type { SessionSettings } from './settings.ts';
 import type { Transport } from './transport.ts';
+
+interface Explored extends DiscoveredApi {
+  /** The writes that are named like a login or a logout, but have not turned out to be one. */
+  ordinary?: string[];
+  /** The rows without which a new user cannot sign up or log in. */
+  loginRows?: PreparedRow[];
+}
 
 export class Shared {
   readonly settings: SessionSettings;
@@ -20,7 +28,7 @@ export class Shared {
   /** Only a run that observes the program has it. */
   discovery: Discovery | undefined;
   /** What this run or an earlier exploration has added to the document. */
-  discovered: DiscoveredApi = {};
+  discovered: Explored = {};
   hasAddedRoutes = false;
   /** The file or the path of the document. */
   document: string | undefined;

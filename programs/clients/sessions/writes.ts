@@ -1,4 +1,5 @@
 /** Decides which routes are the application's writes. A run in which none of them succeeded has tested little. */
+import { Behaviour } from '../../../sim/base/behaviour.ts';
 import { isExcluded } from '../openapi/exclude.ts';
 import { snakeCase } from '../openapi/names.ts';
 import { isWrite } from './exchange.ts';
@@ -17,11 +18,12 @@ const isIncidental = (route: string): boolean => [ACCOUNT, LOOK_UP].some((one) =
  * Returns the routes that change the application's data, without the excluded ones. Sign-up, login and searches count
  * only if there are no other writes.
  */
-export function writeRoutesOf({ api, settings, log, auth, world }: Shared): ReadonlySet<string> {
+export function writeRoutesOf({ api, settings, log, auth, world, discovered }: Shared): ReadonlySet<string> {
   const { loginSteps, steps, exclude } = settings;
   const operations = (api?.operations ?? []).filter((one) => isWrite(one) && !isExcluded(one, exclude, api!.basePath));
   const recognised = new Set([...auth.values()].flat());
   const ofAccounts = new Set(operations.filter((one) => one.auth || recognised.has(one)).map(({ route }) => route));
+  for (const route of discovered.ordinary ?? []) ofAccounts.delete(route);
   const routesIn = (list: typeof steps): string[] => list.filter(isWriteStep).map((step) => routeOf(step, world));
   const ofLogin = routesIn(loginSteps ?? []);
   const sent = log.exchanges.filter(({ phase, request }) => phase === 'load' && isWrite(request));
@@ -33,7 +35,14 @@ export function writeRoutesOf({ api, settings, log, auth, world }: Shared): Read
   ];
   // A sign-up among the steps may have any route, such as `POST /users`.
   const withPassword = routesIn(steps.filter((step) => placeholdersIn(step).includes('password')));
-  const own = [...new Set(others)].filter((route) => !isIncidental(route) && !withPassword.includes(route));
+  // A search sends each operation and sees its effect, so only listed steps and other runs depend on names.
+  const isSearch =
+    world.behaviour > Behaviour.v0_6 && settings.explore && (world.sequences ?? world.experiment) !== undefined;
+  const isObserved = (route: string): boolean =>
+    isSearch && !ofAccounts.has(route) && operations.some((one) => one.route === route);
+  const own = [...new Set(others)].filter(
+    (route) => (isObserved(route) || !isIncidental(route)) && !withPassword.includes(route),
+  );
   // The document's account operations are sent only if the login is inferred.
   return new Set(own.length > 0 ? own : [...others, ...(loginSteps === undefined ? ofAccounts : ofLogin)]);
 }
