@@ -114,6 +114,7 @@ export class SessionEngine implements LoadDriver {
       shared.api = { ...api, basePath: yield* basePathOf(api, probes.slice(0, 3), target, get) };
     }
     if (shared.discovery?.needsProbe === true) yield* get(USUAL_PATHS[0] as string);
+    if (settings.explore && shared.discovery !== undefined) yield* shared.discovery.probeMounts(get);
     addDiscovered(shared);
     recogniseAuth(shared);
   }

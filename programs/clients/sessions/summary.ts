@@ -10,6 +10,7 @@ import { isExcluded } from '../openapi/exclude.ts';
 import { hadEffect, succeeded, type Exchange } from './exchange.ts';
 import { needsLogin } from './exchange.ts';
 import { graphqlErrorsIn } from './graphql.ts';
+import { mountWarnings } from './learning.ts';
 import type { Session } from './session.ts';
 import type { Shared } from './shared.ts';
 import { apiRoutesOf, routeOf } from './step-resources.ts';
@@ -246,6 +247,7 @@ export function reportsOf(shared: Shared, sessions: readonly Session[]): Reports
       const warnings = [...notes, ...(isRejected ? loginNotes : [])].map((note) =>
         warning('recording', log.machine, note),
       );
+      warnings.push(...mountWarnings(shared));
       return { warnings, onlyErrors: whyUnserved(shared, () => summary().advice) ?? whyNoWrite(shared) };
     },
   };
