@@ -43,6 +43,7 @@ export class SessionEngine implements LoadDriver {
   readonly shared: Shared;
   readonly sessions: Session[] = [];
   protected readonly load: LoadSchedule;
+  protected readonly sessionClass: typeof Session = Session;
 
   constructor(settings: SessionSettings, load: LoadSchedule, world: World, machine: string, folder: string) {
     const shared = new Shared(settings, world, machine);
@@ -113,6 +114,7 @@ export class SessionEngine implements LoadDriver {
       shared.api = { ...api, basePath: yield* basePathOf(api, probes.slice(0, 3), target, get) };
     }
     if (shared.discovery?.needsProbe === true) yield* get(USUAL_PATHS[0] as string);
+    if (settings.explore && shared.discovery !== undefined) yield* shared.discovery.probeMounts(get);
     addDiscovered(shared);
     recogniseAuth(shared);
   }
@@ -142,7 +144,7 @@ export class SessionEngine implements LoadDriver {
   }
 
   private addSession(options?: SessionOptions): Session {
-    const session = new Session(this.shared, this.sessions, options);
+    const session = new this.sessionClass(this.shared, this.sessions, options);
     this.sessions.push(session);
     return session;
   }
