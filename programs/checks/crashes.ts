@@ -1,6 +1,7 @@
 /** Finds programs that died of an uncaught error or a panic, or that exited with an error before any fault. */
 import { groupBy } from '../../sim/base/collections.ts';
 import { CONNECTION_ERROR } from '../../sim/base/connection-errors.ts';
+import type { RouteWarning } from '../../sim/check/core/default-checks.ts';
 import type { ProgramExit } from '../os/machine/exit-log.ts';
 import { hasSessions, linkName, programsOf, type EndedRun, type Finding, type Problem } from './ended-run.ts';
 import type { CheckSettings } from './options.ts';
@@ -62,13 +63,17 @@ export function findCrash(run: EndedRun, settings: CheckSettings): Finding {
   return isObserved ? 'no process ended with an uncaught error' : undefined;
 }
 
-/** Attributes each crash to the route of the last request before it. */
-export function crashWarnings({ world }: EndedRun, crashes: readonly Problem[]): Problem[] {
-  return crashes.flatMap((crash) => {
+/**
+ * A search drops the verdicts of its exploration, and may never repeat the request. Each crash there becomes a warning
+ * about the route of the last request before it.
+ */
+export function explorationWarnings({ world }: EndedRun, crashes: readonly Problem[]): RouteWarning[] {
+  if (world.sequences !== 'explore') return [];
+  return crashes.flatMap((crash): RouteWarning[] => {
     const last = exchangesOf(world).findLast(({ start }) => start <= crash.at);
     if (last === undefined) return [];
     const { route } = last.request;
-    const sentence = `${endOf(last) < crash.at ? 'after' : 'during'} ${route}, ${crash.sentence}`;
-    return { ...crash, subject: route, sentence };
+    const message = `${endOf(last) < crash.at ? 'after' : 'during'} ${route}, ${crash.sentence}`;
+    return [{ code: 'server-error', subject: route, message, source: {} }];
   });
 }

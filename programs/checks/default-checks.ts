@@ -11,7 +11,7 @@ import type { Verdict, World } from '../../sim/index.ts';
 import { experimentRunOf } from '../differential/engine.ts';
 import type { ProgramWorld } from '../os/machine/incarnation.ts';
 import { followClients } from './clients.ts';
-import { crashWarnings, findCrash } from './crashes.ts';
+import { explorationWarnings, findCrash } from './crashes.ts';
 import { hasSessions, type EndedRun, type Finding, type Problem } from './ended-run.ts';
 import { experimentSettingsFrom, proofVerdicts } from './experiments.ts';
 import { findHang } from './hangs.ts';
@@ -103,9 +103,7 @@ export function defaultChecks(world: World, cluster: ProgramWorld, settings: Che
     if (typeof finding === 'string')
       return isCheck ? { check, id: check, kind, status: 'held', message: finding } : undefined;
     const problems = [finding ?? []].flat();
-    // A search drops the verdicts of its exploration, and no schedule may repeat the request.
-    if (option === 'crashes' && world.sequences === 'explore')
-      for (const problem of crashWarnings(run, problems)) warn({ ...one, code: 'server-error' }, problem);
+    if (option === 'crashes') routeWarnings.push(...explorationWarnings(run, problems));
     const failures = problems.filter(({ isWarning }) => isCheck && !isWarning);
     const hasFaults = run.view.firstFaultAt !== undefined;
     const failuresThatAre = (novelty: Novelty): Problem[] =>
