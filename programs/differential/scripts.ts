@@ -3,7 +3,6 @@ import { isRecord } from '../../sim/base/objects.ts';
 import { valueLike } from '../clients/exploration/fresh-values.ts';
 import type { SequenceStep } from '../clients/exploration/to-steps.ts';
 import { OTHER_USER } from '../clients/exploration/visitor.ts';
-import { isWriteStep } from '../clients/sessions/step-resources.ts';
 import { placeholdersIn } from '../clients/sessions/template.ts';
 import { KeyedRandom } from '../../sim/index.ts';
 import type { Operation, Script } from './plan.ts';
@@ -173,7 +172,7 @@ export const fills = (x: Operation, y: Operation): boolean =>
 
 /** Makes a read capture the second item of its list in place of the first. */
 function withNextItem(step: SequenceStep): SequenceStep {
-  if (isWriteStep(step) || step.capture === undefined) return step;
+  if (step.capture === undefined || !/^GET /i.test(step.request)) return step;
   const paths = Object.entries(step.capture).map(([name, path]) => [name, path.replace(/\b0\b/, '1')] as const);
   return { ...step, capture: Object.fromEntries(paths) };
 }
