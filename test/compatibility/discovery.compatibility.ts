@@ -31,5 +31,5 @@ test.each(['express4', 'express5', 'fastify', 'koa', 'hono', 'nest'])(
 test('zod, joi, yup, express-validator, multer, fastify: requests follow the schema of the validator', async () => {
   const routes = Object.entries(reached(await run('validators', 'explore')));
   expect(routes.filter(([, isReached]) => !isReached)).toEqual([]);
-  expect(routes).toHaveLength(25);
+  expect(routes).toHaveLength(26);
 }, 120_000);

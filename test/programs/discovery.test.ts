@@ -1,3 +1,6 @@
+import { cpSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { withTemplates } from '../../programs/clients/discovery/served-routes.ts';
 import { mailDomainIn } from '../../programs/clients/openapi/errors/mail-domain.ts';
@@ -45,6 +48,24 @@ test.each([
 ])('the mail domain in "%s" is %s', (response, domain) => {
   expect(mailDomainIn(response, 'ann@example.com')).toBe(domain);
 });
+
+test('a user logs in through a library behind a wildcard @slow', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'orrery-discovery-'));
+  try {
+    // The adapter recognises the library by the path of its file.
+    cpSync('test/programs/discovery/wildcard-login.cjs', join(folder, 'better-auth/dist/index.cjs'));
+    symlinkSync(resolve('node_modules'), join(folder, 'node_modules'));
+    writeFileSync(join(folder, 'package.json'), '{}');
+    writeFileSync(
+      join(folder, 'setups.ts'),
+      `export * from ${JSON.stringify(resolve('test/programs/discovery/setups.ts'))};`,
+    );
+    const result = await simulate(folder, 'setups.ts#wildcardLogin', { duration: '10s', sequences: 'explore' });
+    expect(reached(result)).toEqual(['POST /notes', 'POST /id/sign-up/email', 'POST /id/sign-in/email']);
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}, 60_000);
 
 test('a creation that starts a session is the sign-up, and its name fills paths @slow', async () => {
   const result = await run('diary');

@@ -9,7 +9,7 @@ import { referToRow, referToSeed } from './existing-rows.ts';
 import { addFields, undoHarmfulGuess } from './field-rules.ts';
 import { RouteState, type Decision, type Failure } from './route-state.ts';
 import { valueAt } from './schemas.ts';
-import { takeColumnType, tryAnotherType } from './type-rules.ts';
+import { preferValidatedLists, takeColumnType, tryAnotherType } from './type-rules.ts';
 import { flowsOf } from './value-flow.ts';
 import {
   tryComparedPathValue,
@@ -134,6 +134,7 @@ export class RouteLearner {
   }
 
   private learnFailure(evidence: Evidence): boolean {
+    if (this.behaviour > Behaviour.v0_6) preferValidatedLists(evidence);
     const failure = this.failureOf(evidence);
     for (const { decide, after = 0 } of RULES) {
       const decision = this.behaviour > after ? decide(this.state, failure) : undefined;

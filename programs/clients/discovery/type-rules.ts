@@ -1,9 +1,9 @@
 /** The rules that find the type of a field that no validator describes. */
 import { ITEM } from '../observation/base/observation.ts';
-import { referredKind } from '../openapi/names.ts';
-import { typeOf } from '../openapi/schema.ts';
+import { normalise, referredKind } from '../openapi/names.ts';
+import { flatten, propertiesOf, typeOf } from '../openapi/schema.ts';
 import { SMALL } from './candidates.ts';
-import { depthOf, mayBeAboutTypes, namesField, ownReadsOf } from './evidence.ts';
+import { depthOf, mayBeAboutTypes, namesField, ownReadsOf, type Evidence } from './evidence.ts';
 import type { Decision, Failure, RouteState } from './route-state.ts';
 import { nameOf } from './schemas.ts';
 import type { Guess, Rejection } from './trials.ts';
@@ -23,6 +23,17 @@ export function takeColumnType({ fields }: RouteState, { path, value, column }: 
   if (isText || (isNumber && !Number.isNaN(Number(value)))) return;
   guess.schema = isItem ? { ...guess.schema, items: column.schema } : column.schema;
   guess.untried = [...(isNumber ? [SMALL] : []), undefined];
+}
+
+/** A validator's list of objects replaces the type that was guessed from a message, which knows none of their fields. */
+export function preferValidatedLists({ observation, progress }: Evidence): void {
+  for (const { name, schema } of observation.schemas.flatMap(([, one]) => propertiesOf(flatten(one)))) {
+    const repair = progress.repairs.get(normalise(name));
+    if (repair === undefined || propertiesOf(flatten(schema.items)).length === 0) continue;
+    repair.schema = Object.fromEntries(
+      Object.entries(repair.schema).filter(([key]) => key !== 'type' && key !== 'items'),
+    );
+  }
 }
 
 /** A handler that has queried its database has accepted the types, unless it then fails. */

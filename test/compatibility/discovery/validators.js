@@ -59,6 +59,10 @@ route(
 route('multer', (req) => req.file && req.body.caption, multer().single('scan'));
 const ofPath = zod4.object({ side: zod4.enum(['port']) });
 route('zod-path/:side', (req) => ofPath.safeParse(req.params).success);
+// This message suggests a type that contradicts the schema.
+app.post('/joi-message', (req, res) =>
+  res.status(ofJoi.validate(req.body).error ? 400 : 201).json({ message: 'parts.0 must be a non-empty object' }),
+);
 app.listen(3000);
 
 const object = (properties) => ({ type: 'object', properties, required: Object.keys(properties) });

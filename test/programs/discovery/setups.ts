@@ -30,3 +30,4 @@ export const studio = () => ({
     users: load({ exclude: ['/excluded/*'] }),
   },
 });
+export const wildcardLogin = () => ({ programs: { api: { main: 'better-auth/dist/index.cjs' }, users: load() } });
