@@ -1,6 +1,7 @@
 /** Runs executions from the prepared state of a script, and observes their calls and changes. */
 import type { Micros, World } from '../../sim/index.ts';
 import type { BuiltRequest, Player } from '../clients/exploration/player.ts';
+import { hasMetLimit, isOpenEnded } from '../clients/exploration/sequence-session.ts';
 import type { SequenceStep } from '../clients/exploration/to-steps.ts';
 import { OTHER_USER, type Service } from '../clients/exploration/visitor.ts';
 import { routeTo } from '../clients/load/instances.ts';
@@ -60,6 +61,8 @@ const benchOn = (stage: Stage): Bench => ({
 
 /** The request of a step that only prepares rows. */
 const NO_REQUEST = '';
+/** The step that logs all users in again, because their tokens may expire during the wait for a rate limit. */
+const NEW_LOGINS: ScriptStep = { request: NO_REQUEST };
 
 /**
  * Returns the preparation of a script. The rows of the `tested` requests are part of it, so that they are not among the
@@ -235,8 +238,17 @@ export class Lab {
     const anonymous = labels.filter((label) => label !== undefined && !party.visitor(label).isLoggedIn);
     if (!anonymous.every((label) => this.isListedGuest(label as string, steps))) return false;
     this.setup = withRowSteps(setup, steps.slice(setup.length));
+    // A proof cannot repeat its execution.
+    if (this.world.experiment?.stage === 'proof') this.renewLogins();
     this.bench = benchOn(yield* this.freshStage(SECOND));
     for (const step of steps.slice(setup.length)) yield* this.warmUp(step);
+    return true;
+  }
+
+  /** Makes the preparation end with new logins, and returns whether that may help. */
+  private renewLogins(): boolean {
+    if (this.setup.includes(NEW_LOGINS) || !this.services.some(({ shared }) => hasMetLimit(shared))) return false;
+    this.setup = [...this.setup, NEW_LOGINS];
     return true;
   }
 
@@ -273,8 +285,11 @@ export class Lab {
 
   private *sendPreparing(player: Player, step: ScriptStep): Task<Micros> {
     if (step.request === NO_REQUEST) {
+      const sessions = step === NEW_LOGINS ? player.party.all.flatMap(({ openSessions }) => openSessions) : [];
+      for (const logIn of new Set(sessions.flatMap(({ logInAgain }) => logInAgain ?? []))) yield* logIn();
       yield* player.prepareRows(step);
-      yield* this.settle(QUIET);
+      // A login may start a job.
+      yield* this.settle(Math.max(QUIET, ...Object.values(this.habits.quiet)));
       return Infinity;
     }
     const exchange = yield* player.send(step);
@@ -299,7 +314,7 @@ export class Lab {
 
   /** Restores the prepared data, or prepares it again if it would expire, acts, and waits until all is quiet. */
   *execute<T extends Acted>(act: () => Task<T>, quiet: Micros, span = 3 * quiet + SECOND): Task<Execution & T> {
-    for (let isRepeated = false; ; isRepeated = true) {
+    for (let waits = 0; ;) {
       const stage = yield* this.freshStage(span);
       if (stage !== this.bench.stage) this.bench = benchOn(stage);
       const { bench } = this;
@@ -311,13 +326,16 @@ export class Lab {
       const acted = yield* act();
       yield* this.settle(quiet);
       const throttled = acted.exchanges.find((one) => one?.status === 429);
-      bench.isThrottled ||= isRepeated && throttled !== undefined;
+      const maxWaits = isOpenEnded(this.world) && throttled?.headers?.['retry-after'] === undefined ? 2 : 1;
+      bench.isThrottled ||= waits >= maxWaits && throttled !== undefined;
       // A proof restores nothing, so it takes what it gets.
       const isFinal = this.world.experiment?.stage === 'proof';
       if (throttled !== undefined && !bench.isThrottled && !isFinal) {
-        yield* this.outlast(throttled);
+        yield* this.outlast(throttled, waits++ > 0);
         continue;
       }
+      waits = 0;
+      if (!isFinal && acted.exchanges.some((one) => one && needsLogin(one)) && this.renewLogins()) continue;
       const [first] = acted.exchanges;
       const isExpired = first !== undefined && needsLogin(first) && acted.exchanges.every((one) => !isOk(one));
       if (isExpired && acted.caught === undefined && !isFinal) throw new LoggedOut();
@@ -346,9 +364,10 @@ export class Lab {
     return (this.services[0] as Service).shared.transport.date;
   }
 
-  /** A rate limiter in a program's memory is not restored, so only time resets it. */
-  private *outlast({ request }: Exchange): Task {
-    const stated = Math.max(...this.services.map(({ shared }) => shared.backoff(request.route)));
+  /** A rate limiter in a program's memory is not restored, so only time resets it. A second wait is the longest. */
+  private *outlast({ request }: Exchange, isRepeated = false): Task {
+    const backoff = Math.max(...this.services.map(({ shared }) => shared.backoff(request.route)));
+    const stated = isRepeated ? THROTTLING.most : backoff;
     yield* this.sleep(Math.min(Math.max(stated + SECOND, THROTTLING.least), THROTTLING.most));
     for (const { shared } of this.services) shared.limits.clear();
   }

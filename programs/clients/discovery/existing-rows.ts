@@ -40,7 +40,7 @@ export function referToRow(
  * Gives a made-up path parameter the key of a seeded row, or else 1, which seed data in another store usually has.
  * Returns whether it has changed one.
  */
-export function referToSeed({ unknown, route, status, hasLogin }: Evidence, flows: readonly Flow[]): boolean {
+export function referToSeed({ unknown, route, status, hasLogin, keys }: Evidence, flows: readonly Flow[]): boolean {
   const slot = unknown.find(({ field }) => field.schema['enum'] === undefined);
   if (slot === undefined || route.deletes || [401, 403, 429].includes(status)) return false;
   const { field, kinds } = slot;
@@ -48,6 +48,9 @@ export function referToSeed({ unknown, route, status, hasLogin }: Evidence, flow
   const key =
     flow === undefined ? 1 : flow.table.seeds.length > 0 ? flow.table.valuesOf(flow.column.name)[0] : undefined;
   if (key === undefined || (hasLogin && kinds.some(isAccount))) return false;
+  // A fixed key would keep the request from the rows that are created later.
+  if (keys.expectsRows && flow === undefined && kinds.some((kind) => keys.tableOf(kind)?.seeds.length === 0))
+    return false;
   Object.assign(slot, { field: { ...field, schema: { ...field.schema, enum: [key] } } });
   return true;
 }

@@ -145,6 +145,7 @@ export class ExploringEngine extends SessionEngine implements Service {
     const { world } = this.shared;
     const hasDocument = all.some(({ shared }) => shared.api !== undefined);
     const keys = new Keys(hasDocument ? databasesIn(world).flatMap(tablesOf) : []);
+    keys.expectsRows = isOpenEnded(world);
     for (const { shared } of all) shared.knowledge.keys = keys;
     const start = world.now;
     const end = isOpenEnded(world) ? Math.min(this.shared.until, OPEN_END) : until;

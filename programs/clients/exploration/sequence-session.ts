@@ -19,6 +19,9 @@ const TOKEN_AGE: Micros = 60 * SECOND;
 export const isOpenEnded = ({ behaviour, sequences, experiment }: World): boolean =>
   behaviour > Behaviour.v0_6 && (sequences === 'explore' || experiment !== undefined);
 
+export const hasMetLimit = ({ world, log }: Shared): boolean =>
+  isOpenEnded(world) && log.exchanges.some(({ status }) => status === 429);
+
 /** The routes whose 429 status has outlasted all waits, so that it is the application's answer. */
 const exhausted = new WeakMap<Shared, Set<string>>();
 
@@ -47,8 +50,7 @@ export class SequenceSession extends Session {
     const isLogin = sending.phase === 'login';
     if (isLogin) yield* prepareRows(fill(discovered.loginRows ?? [], this.values) as PreparedRow[], this);
     // An experiment repeats its whole execution instead.
-    if (!isOpenEnded(world) || (this.options.skipsSteps === true && !isLogin))
-      return yield* super.send(request, sending);
+    if (!isOpenEnded(world) || sending.isPaired === true) return yield* super.send(request, sending);
     const exchange = yield* this.sendPatiently(request, sending);
     const mayHaveExpired = !isLogin && needsLogin(exchange) && world.now > this.loggedInAt + TOKEN_AGE;
     if (isLogin || mayHaveExpired) this.loggedInAt = world.now;

@@ -41,6 +41,8 @@ function namesOf({ name, parent }: Column): string[] {
 
 export class Keys {
   readonly tables: readonly Table[];
+  /** Whether the exploration will look for ways to fill the empty tables. */
+  expectsRows = false;
   /** The columns in which handlers have looked for the values of fields, by kind of resource and field. */
   private readonly links = new Map<string, Parent>();
   private readonly assigned = new Map<string, Table>();

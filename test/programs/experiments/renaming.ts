@@ -5,7 +5,7 @@ import { NAMES, search, searchRenamed } from './applications.ts';
 
 /** Words from which a reader would guess a meaning. */
 const SUGGESTIVE = `log audit events history stats metrics attempts retries error worker status failed cancelled refund
-  at date id code version type stock limit`.split(/\s+/);
+  at date id code version type stock limit login logout sign_off register auth password`.split(/\s+/);
 
 const letters = (number) => String.fromCharCode(97 + Math.floor(number / 26), 97 + (number % 26));
 

@@ -34,3 +34,14 @@ export const trap = () => ({ programs: { api: { main: 'forum.mjs', env: { TRAP: 
 const vouchersWith = (options) => () => ({ programs: { api: { main: 'vouchers.mjs' }, users: load('api', options) } });
 export const vouchers = vouchersWith();
 export const vouchersWithSteps = vouchersWith({ steps: [{ request: 'POST /redemptions', body: { code: 'SPRING' } }] });
+const guildWith = (env, options) => ({
+  programs: {
+    db: postgres({ migrations: 'guild.sql' }),
+    api: { main: 'guild.cjs', env },
+    users: load('api', { openapi: true, ...options }),
+  },
+  settings: { defaultChecks: true },
+});
+export const guild = (action = 'sign-off') => guildWith({ ACTION: action });
+export const strictGuild = () => guildWith({ STRICT: '1' });
+export const untouchedGuild = () => guildWith({}, { prepareRows: false });
