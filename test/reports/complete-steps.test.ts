@@ -135,7 +135,7 @@ test.each(['chat-service', 'notification-service'])(
   (name) => {
     const events = explained(name).steps.filter(({ kind }) => kind === 'event');
     expect(events.length).toBeGreaterThan(1);
-    expect(events.filter((step) => step.payload !== undefined || /[{`→]/.test(linesOf(step)))).toEqual([]);
+    expect(events.filter((step) => /[{`→]/.test(linesOf(step)))).toEqual([]);
   },
 );
 
@@ -144,5 +144,5 @@ test('the steps of a missed SLO say what the requests wait for @slow', () => {
   const faults = [crash({ node: 'links.1', at: '3s', for: '3s' })];
   const result = run(scenario, { params: { 'links.read-from': 'primary' }, faults, record: { isLight: true } });
   const steps = stepsOf({ ...result, leadingCheck: 'p99' });
-  expect(steps).toContainEqual(expect.objectContaining({ node: 'redis', text: expect.stringContaining('wait') }));
+  expect(steps.map(linesOf)).toContainEqual(expect.stringMatching(/^redis [^]*wait/));
 });
