@@ -12,7 +12,7 @@ import { findBinaries, isSupported, OLDEST_VERSION, versionIn } from './cluster/
 import type { EngineConfig } from './engine/engine.ts';
 import { EngineFailure, StartFailure } from './engine/failures.ts';
 import { handleOf, type PostgresHandle } from './handle/handle.ts';
-import { readableDatabases } from './handle/readable.ts';
+import { readableDatabases } from './state/readable.ts';
 import { migrationFiles, migrationsOf, type MigrationFile } from './migration-files.ts';
 import { checkPostgresOptions, type PostgresOptions } from './options.ts';
 import { Database, definesListener } from './server/database.ts';

@@ -139,15 +139,21 @@ const resultOf = ({ bindings, samples, refersToUser }: RowBuilder): Omit<Prepara
   isShared: !refersToUser && bindings.length === 0,
 });
 
+/** A row must not get a made-up key, or the key of another resource, which its table's sequence may reach later. */
+function isForNamedRow({ table, conditions }: Lookup, { request, sent }: Attempt): boolean {
+  const has = (data: unknown, name: string): boolean =>
+    scalarsIn(data).some(([, one]) => String(one) === conditions[name]);
+  return table.columns.some(
+    ({ name, isPrimary, parent }) =>
+      (request.guessed && has(sent.path, name)) || (isPrimary && !parent && has(sent, name)),
+  );
+}
+
 /** Inserts a row that the request does not name, such as a membership or the settings. */
 export const missingRow: Remedy = (rejected) =>
   lastLookups(rejected)
     .filter(({ isEmpty }) => isEmpty)
-    .filter(
-      ({ conditions }) =>
-        !rejected.request.guessed ||
-        !Object.values(rejected.sent.path).some((one) => Object.values(conditions).includes(String(one))),
-    )
+    .filter((lookup) => !isForNamedRow(lookup, rejected))
     .map((lookup) => {
       const builder = new RowBuilder(rowContextOf(rejected.visitor, usedBy(rejected)));
       const row = builder.row(lookup.table, builder.conditionsOf(lookup));

@@ -4,12 +4,15 @@
  * earlier writes are added until it works.
  */
 import type { ExploredSequence } from '../../../sim/world/request-sequence.ts';
+import { isAccount, stem } from '../openapi/names.ts';
+import { insertsInto, tablesReadBy } from '../rows/lookups.ts';
 import { hadEffect, isServerFailure, succeeded } from '../sessions/exchange.ts';
 import { messageIn } from '../sessions/summary.ts';
 import type { Task } from '../sessions/task.ts';
 import type { Explorer } from './explorer.ts';
 import type { Operation } from './operations.ts';
 import { Player } from './player.ts';
+import { isOpenEnded } from './sequence-session.ts';
 import { isWriting, type Attempt } from './story.ts';
 import { StepWriter, type SequenceStep } from './to-steps.ts';
 import { hostOf, Party, type Service } from './visitor.ts';
@@ -19,6 +22,7 @@ const MAX_ADDED = { likely: 2, singly: 5, together: 20 };
 const FUNDING = /deposit|top-?up|recharge/i;
 /** After this many requests for trials, only the writes that were rejected at first are tried. */
 const PROOF_BUDGET = 120;
+const BUDGET_PER_WRITE = 5;
 /** These writes usually move money or stock, so they come first among equally deep ones. */
 const CENTRAL = /order|transfer|transaction|pay|book|checkout|reserv|purchase|withdraw/i;
 
@@ -50,6 +54,7 @@ export class SequenceCutter {
   /** The writes that other sequences have needed, such as a deposit. They are tried first. */
   private readonly needed = new Set<Attempt>();
   private party: Party | undefined;
+  private readonly budget: number;
   private requests = 0;
 
   constructor(explorer: Explorer, services: readonly Service[], isLate: () => boolean) {
@@ -57,6 +62,8 @@ export class SequenceCutter {
     this.services = services;
     this.first = services[0] as Service;
     this.isLate = isLate;
+    const writes = explorer.operations.filter(({ stage, success }) => stage !== 'read' && success).length;
+    this.budget = Math.max(PROOF_BUDGET, isOpenEnded(this.first.shared.world) ? BUDGET_PER_WRITE * writes : 0);
   }
 
   /** Returns the sequences with the most central writes first. */
@@ -109,9 +116,10 @@ export class SequenceCutter {
   /** A change of a resource that no other write has touched depends on nothing but that resource. */
   private needsProof({ success, stage, route, attempts }: Operation): boolean {
     if (success === undefined || stage === 'read' || this.proven.has(success)) return false;
+    if (this.suppliersOf(success).length > 0) return true;
     const earlier = attempts.slice(0, attempts.indexOf(success));
     const hasWaited = earlier.some(({ rejectedFields }) => rejectedFields.length === 0);
-    if (this.requests > PROOF_BUDGET && !hasWaited && success.bindings.length > 0) return false;
+    if (this.requests > this.budget && !hasWaited && success.bindings.length > 0) return false;
     return !route.isItem || this.relatedTo(success).length > 0;
   }
 
@@ -123,6 +131,22 @@ export class SequenceCutter {
     return this.otherWrites(attempt, slice).filter(({ bindings }) =>
       bindings.some(({ entity }) => sources.has(entity.source)),
     );
+  }
+
+  /** Returns the latest insertion into each table in which the attempt's slice has found rows that it has not inserted. */
+  private suppliersOf(attempt: Attempt): Attempt[] {
+    const { world, knowledge } = this.first.shared;
+    if (!isOpenEnded(world)) return [];
+    const slice = this.explorer.story.slice([attempt]);
+    const tables = knowledge.keys?.tables.filter(({ name }) => !isAccount(stem(name))) ?? [];
+    return slice.filter(isWriting).flatMap((step) => {
+      const read = step.statements.flatMap((one) => (one.hasRows ? tablesReadBy(one, tables) : []));
+      const earlier = this.otherWrites(step, slice).filter(({ visitor }) => visitor === step.visitor);
+      return [...new Set(read)].flatMap((table) => {
+        const inserts = ({ statements }: Attempt): boolean => statements.some((one) => insertsInto(one, table));
+        return slice.some(inserts) ? [] : (earlier.find(inserts) ?? []);
+      });
+    });
   }
 
   private otherWrites(attempt: Attempt, slice: readonly Attempt[]): Attempt[] {
@@ -138,6 +162,10 @@ export class SequenceCutter {
     const isProven = yield* this.works(slice);
     if (isProven === true) for (const one of slice) this.proven.add(one);
     if (isProven === true) return slice;
+    const suppliers = this.suppliersOf(attempt);
+    // Without time for a trial, the statements are the best evidence.
+    if (suppliers.length > 0 && (yield* this.works(story.slice([attempt, ...suppliers]))) !== false)
+      return this.withNeeded(attempt, suppliers);
     const related = this.relatedTo(attempt);
     const earlier = this.otherWrites(attempt, slice);
     const likely = earlier.filter((one) => this.needed.has(one) || FUNDING.test(one.route.operation.path));
@@ -165,7 +193,7 @@ export class SequenceCutter {
   /** Returns undefined if there is no time left, or if a rate limit or an outage prevents the trial. */
   private *works(attempts: readonly Attempt[]): Task<boolean | undefined> {
     const { shared } = this.first;
-    if (this.isLate() || this.requests > 3 * PROOF_BUDGET) return undefined;
+    if (this.isLate() || this.requests > 3 * this.budget) return undefined;
     const { service } = attempts[0] as Attempt;
     const fresh = new Party(this.services, { sendsOnce: true });
     const isShared = shared.settings.account !== undefined || !this.explorer.party.visitor().isLoggedIn;
@@ -177,6 +205,9 @@ export class SequenceCutter {
       const exchanges = yield* player.play(0, true);
       this.requests += attempts.length;
       const last = exchanges[attempts.length - 1];
+      // An incomplete sequence may have crashed the program.
+      const silent = exchanges.find((one) => one !== undefined && one.status === undefined);
+      if (silent !== undefined && isOpenEnded(shared.world)) yield* shared.transport.awaitRestart(silent.url);
       if (exchanges.some((one) => one !== undefined && (one.status ?? 429) === 429)) return undefined;
       if (last === undefined || !succeeded(last)) return false;
       if ((attempts.at(-1) as Attempt).route.operation.method !== 'POST') break;

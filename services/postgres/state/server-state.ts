@@ -10,7 +10,7 @@ import type { ServicePlace } from '../../../programs/hosting/service.ts';
 import { ADMIN } from '../cluster/configuration.ts';
 import { EngineFailure } from '../engine/failures.ts';
 import { errorIn, messagesOf, textRows } from '../engine/wire.ts';
-import { DATABASE_NAMES } from '../handle/readable.ts';
+import { DATABASE_NAMES } from './readable.ts';
 import type { Database } from '../server/database.ts';
 import type { Names } from '../sql/access.ts';
 import { catalogNames } from './catalog-names.ts';

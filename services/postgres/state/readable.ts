@@ -8,9 +8,9 @@ import { ADMIN } from '../cluster/configuration.ts';
 import { EngineFailure } from '../engine/failures.ts';
 import { errorIn, messagesOf, textRows } from '../engine/wire.ts';
 import type { Database } from '../server/database.ts';
-import { ADMIN_SETTINGS } from '../state/undo-log.ts';
+import { ADMIN_SETTINGS } from './undo-log.ts';
 import { seedSql } from '../virtual/install.ts';
-import { handleOf } from './handle.ts';
+import { handleOf } from '../handle/handle.ts';
 
 export const DATABASE_NAMES =
   'select datname from pg_catalog.pg_database where datallowconn and not datistemplate order by 1';
