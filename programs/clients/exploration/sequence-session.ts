@@ -62,6 +62,9 @@ export class SequenceSession extends Session {
     const { shared } = this;
     const hopeless = exhausted.get(shared) ?? new Set();
     let exchange = yield* super.send(request, sending);
+    // A server may close a kept-alive connection after an error response, just as the next user signs up on it.
+    const isReset = sending.phase === 'login' && exchange.error === 'ECONNRESET' && shared.working.has(request.route);
+    if (isReset) exchange = yield* super.send(request, sending);
     for (const window of hopeless.has(request.route) ? [] : WINDOWS) {
       const isStated = exchange.headers?.['retry-after'] !== undefined;
       const wait = isStated ? shared.backoff(request.route) + SECOND : window;
