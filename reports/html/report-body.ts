@@ -85,8 +85,8 @@ function experimentBody(result: RunResult, options: HtmlOptions, { trace, parts 
   const evidence = evidenceOf(result);
   return html`<main class="run is-experiment">
     ${verdictHeader(result, options)}
+    ${preparedRowTexts(result).map((text) => html`<p>Before the requests, Orrery <bdi>${text}</bdi></p>`)}
     ${evidence?.proof ? proofSection(evidence, evidence.proof) : [evidenceSection(evidence), codeSection(evidence)]}
-    ${preparedRowTexts(result).map((text) => html`<p class="quiet">Before the requests, Orrery <bdi>${text}</bdi></p>`)}
     ${replayBar(options.replayCommand, false, true)}
     <div class="work">
       <div class="account">${placeSection(parts, 'steps')}</div>

@@ -1,5 +1,4 @@
 /** The complete report of one run, with the code, the operations and the events around its failure. */
-import { preparedRowTexts } from '../../sim/base/prepared-row.ts';
 import { clipped } from '../../explain/base/printable.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import type { RunEntry } from './entry.ts';
@@ -80,7 +79,6 @@ const verdictSection = ({ result, replayCommand }: RunEntry): Section =>
   plainSection(
     'Verdict',
     textBlock(locatedSentence(result)),
-    listBlock('prepared', preparedRowTexts(result)),
     listBlock('title', result.title),
     listBlock('question', result.experiment === undefined ? result.question : []),
     listBlock('explanation', result.expectation.met ? result.explanation : []),

@@ -8,6 +8,7 @@ import { datedHeadline } from '../../explain/trace/dated-headline.ts';
 import { exitsOf, type ProgramExit } from '../../explain/facts/program-exits.ts';
 import { errorLinesIn, stderrExcerpt } from '../../explain/facts/stderr-excerpt.ts';
 import { stepsOf, type Step } from '../../explain/trace/steps.ts';
+import { preparedRowTexts } from '../../sim/base/prepared-row.ts';
 import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
 import type { PrintedLine } from '../../sim/world/output.ts';
 import { evidenceLines } from '../evidence/text.ts';
@@ -162,7 +163,11 @@ export function explanationSections(
 ): readonly Section[] {
   const { result } = entry;
   const { verdict } = headline(result);
-  const causes = [rowSection('Evidence', evidenceLines(result, verdict)), faultSection(entry)];
+  const causes = [
+    rowSection('Evidence', evidenceLines(result, verdict)),
+    plainSection('Prepared rows', listBlock('prepared', preparedRowTexts(result))),
+    faultSection(entry),
+  ];
   if (experimentOf(verdict) !== undefined) return causes;
   const hasOutput = result.evidence?.events.some(({ kind }) => kind === 'output' || kind === 'exit');
   return [

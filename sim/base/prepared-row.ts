@@ -46,15 +46,19 @@ function rowTexts({ table, where, set, insert }: PreparedRow): string[] {
 
 const isRow = (value: unknown): value is PreparedRow => isRecord(value) && isReference({ ...value, column: '' });
 
-function rowsIn(data: unknown): PreparedRow[] {
+function textsIn(data: unknown): string[] {
   if (typeof data !== 'object' || data === null) return [];
+  const user = 'user' in data && typeof data.user === 'string' ? `, for the user ${data.user}` : '';
   return Object.entries(data).flatMap(([name, value]: [string, unknown]) => {
-    if ((name === 'rows' || name === 'loginRows') && Array.isArray(value)) return value.filter(isRow);
-    return name === 'body' ? [] : rowsIn(value);
+    if ((name === 'rows' || name === 'loginRows') && Array.isArray(value))
+      return value
+        .filter(isRow)
+        .flatMap((row) => rowTexts(row).map((text) => (row.login === true ? text + user : text)));
+    return name === 'body' ? [] : textsIn(value);
   });
 }
 
 /** Describes the rows that the sequences or the experiment of a result or a repro prepare. */
 export function preparedRowTexts(run: { readonly sequences?: unknown; readonly experiment?: unknown } = {}): string[] {
-  return [...new Set(rowsIn([run.sequences, run.experiment]).flatMap(rowTexts))];
+  return [...new Set(textsIn([run.sequences, run.experiment]))];
 }

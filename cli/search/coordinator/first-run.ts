@@ -4,6 +4,7 @@
  */
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { preparedRowTexts } from '../../../sim/base/prepared-row.ts';
 import { printable } from '../../../explain/base/printable.ts';
 import { counted } from '../../../explain/base/quantity.ts';
 import { truncatedList } from '../../../reports/search/brief-lists.ts';
@@ -147,6 +148,9 @@ export async function runFirst(
   if (found.length === 0) return { timeSpent };
   const origin = isUsers ? 'your' : isReused ? 'the saved' : 'the';
   err(printable(`Replaying ${origin} ${counted(own.length || added.length, 'request sequence')} in ${path}`));
+  const withRows = found.filter((sequence) => preparedRowTexts({ sequences: sequence }).length > 0);
+  if (withRows.length > 0)
+    err(printable(`These need prepared rows: ${truncatedList(withRows.map(({ route }) => route))}`));
   if (isUsers && added.length > 0)
     err(
       printable(`Also testing the operations that the file lacks: ${truncatedList(added.map(({ route }) => route))}`),
