@@ -65,13 +65,17 @@ export function findCrash(run: EndedRun, settings: CheckSettings): Finding {
 
 /**
  * A search drops the verdicts of its exploration, and may never repeat the request. Each crash there becomes a warning
- * about the route of the last request before it.
+ * about the route of the last request before it, unless the program is a job or a worker, which gets no requests.
  */
-export function explorationWarnings({ world }: EndedRun, crashes: readonly Problem[]): RouteWarning[] {
+export function explorationWarnings(run: EndedRun, crashes: readonly Problem[]): RouteWarning[] {
+  const { world } = run;
   if (world.sequences !== 'explore') return [];
   return crashes.flatMap((crash): RouteWarning[] => {
     const last = exchangesOf(world).findLast(({ start }) => start <= crash.at);
     if (last === undefined) return [];
+    const program = programsOf(run).find(({ name }) => crash.nodes?.includes(name));
+    if (program && ![...program.exits.crashes, ...program.exits.failures].some(({ hasListened }) => hasListened))
+      return [{ code: 'server-error', subject: program.name, message: crash.sentence, source: {} }];
     const { route } = last.request;
     const message = `${endOf(last) < crash.at ? 'after' : 'during'} ${route}, ${crash.sentence}`;
     return [{ code: 'server-error', subject: route, message, source: {} }];

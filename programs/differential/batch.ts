@@ -111,7 +111,7 @@ export class Batch {
         if (!(error instanceof NoVerdict)) this.lab.logOut();
         if (error instanceof UnrestorableState) yield* this.lab.endTransactions();
         if (error instanceof LoggedOut && logins < MAX_LOGINS) continue;
-        if (error instanceof LoggedOut) this.skip('logged-out', subject, 'its user is not logged in');
+        if (error instanceof LoggedOut) this.skip('logged-out', subject, 'it is denied even after a new login');
         else this.skip(error instanceof NoVerdict ? error.code : 'unrestorable-state', subject, error.message);
         return undefined;
       }

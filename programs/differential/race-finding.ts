@@ -34,6 +34,10 @@ const REMEDIES = {
 const FAILED_INSERT =
   'Make the writes of the request one transaction, so that a failure undoes them all. If the row may exist already, use INSERT … ON CONFLICT.';
 
+/** The remedy if the other request has deleted what the inserting one had read. A unique constraint would not help. */
+const INSERT_AFTER_DELETE =
+  'Lock the row with SELECT … FOR UPDATE in a transaction before the check. If an ORM saves a deleted row again, use an UPDATE and test its row count.';
+
 /** An interleaving that no serial order explains. In each pair, the held request comes first. */
 export interface Race {
   readonly held: Case;
@@ -173,6 +177,11 @@ export function describeRace(lab: Lab, race: Race, cells: readonly DifferingCell
     diagnosis === 'check-then-insert race' &&
     !isOk(execution.exchanges[side]) &&
     ![...tables].some((table) => hasExtraRows(table, execution, serial));
+  const followsDelete =
+    diagnosis === 'check-then-insert race' &&
+    execution.exchanges[1 - side]?.request.method === 'DELETE' &&
+    execution.exchanges[side]?.request.method !== 'DELETE' &&
+    execution.allCalls.some((one) => one.name.startsWith('DELETE') && footprintOf([one]).writes.has(source));
   const route = script.routes[side] as string;
   const data = cells.length > 0 ? dataOf(cells) : [race.spent ? nameOfFact(race.spent) : source];
   const shown = cell === undefined ? cells : [cell, ...cells.filter((one) => one !== cell)];
@@ -196,7 +205,7 @@ export function describeRace(lab: Lab, race: Race, cells: readonly DifferingCell
       ...(read && { staleRead: callOf(read) }),
       cells: shown.slice(0, MAX_CELLS),
       diagnosis,
-      remedy: hasFailedInsert ? FAILED_INSERT : REMEDIES[diagnosis],
+      remedy: hasFailedInsert ? FAILED_INSERT : followsDelete ? INSERT_AFTER_DELETE : REMEDIES[diagnosis],
       ignore: [],
     },
   };

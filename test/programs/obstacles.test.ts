@@ -1,6 +1,7 @@
 /** The exploration of a search gets past roles, missing rows, rate limits and misleading names. */
 import { expect, test } from '@jest/globals';
 import { parseSequenceFile, sequenceFileText } from '../../cli/search/files/sequence-file.ts';
+import { mailDomainRequiredBy } from '../../programs/clients/openapi/errors/mail-domain.ts';
 import { wordsFor } from '../../programs/clients/rows/source-words.ts';
 import { preparedRowTexts } from '../../sim/base/prepared-row.ts';
 import { simulate } from './simulate.ts';
@@ -16,13 +17,13 @@ const working = ({ explored }) => explored.filter(({ rejection }) => rejection =
 const writesOf = ({ sessions }, isReached) =>
   sessions[0].routes.flatMap(({ route, isWrite, succeeded }) => (isWrite && succeeded > 0 === isReached ? route : []));
 
-/** Sends the same request twice at once, for each of the routes. */
-async function races(setup, routes) {
+/** By default, sends the same request twice at once, for each of the routes. */
+async function races(setup, routes, wanted = 'same') {
   const { explored } = await explore(setup);
   const sequences = explored.filter(({ route }) => routes.includes(route));
   const experiment = async (stage, plan) => (await run(setup, { experiment: { stage, plan } })).experimented;
   const { batches } = await experiment('survey', { sequences, discovered: explored[0].discovered });
-  const jobs = batches.flatMap(({ task }) => task.plan.jobs).filter(({ kind }) => kind === 'same');
+  const jobs = batches.flatMap(({ task }) => task.plan.jobs).filter(({ kind }) => kind === wanted);
   return (await experiment('batch', { ...batches[0].task.plan, jobs })).suspects.filter(
     ({ isHarmless }) => !isHarmless,
   );
@@ -77,6 +78,7 @@ test('a schedule prepares the rows of the sequence file, unless prepareRows is f
 
 test('rate limits, slow reads, expiring tokens and an approval of accounts cost no write @slow', async () => {
   expect(writesOf(await explore('strictGuild'), true)).toEqual(writesOf(await explore('guild'), true));
+  expect((await explore('strictGuild')).sessions[0].advice.join()).not.toContain('`think`');
   expect((await races('strictGuild', ['POST /tours/{id}/book']))[0].route).toBe('POST /tours/{id}/book');
 }, 240_000);
 
@@ -90,6 +92,31 @@ test.each(['approve', 'login'])(
   },
   120_000,
 );
+
+test('a constrained address, a role with a permission, and a rejected parameter cost no write @slow', async () => {
+  expect(writesOf(await explore('campus'), false)).toEqual(['POST /posters']);
+}, 120_000);
+
+test('a row that is saved after its deletion needs no unique constraint @slow', async () => {
+  const [{ proof }] = await races('campus', ['POST /memos/{id}/edit', 'DELETE /memos/{id}'], 'pair');
+  const { verdicts } = await run('campus', { experiment: proof });
+  expect(JSON.stringify(verdicts)).toContain('saves a deleted row');
+}, 120_000);
+
+test('no request is blamed for the crash of a job, and no field for a page about a missing route @slow', async () => {
+  const { routeWarnings, sessions } = await explore('campus');
+  expect(routeWarnings.map(({ subject }) => subject)).toEqual(['job']);
+  expect(sessions[0].advice.at(-1)).toMatch(/POST \/posters.*`exclude`/);
+}, 120_000);
+
+test.each([
+  [String.raw`email ~ '^.+@uni\.test$'::text`, 'uni.test'],
+  [`email ~~* '%.edu'::text`, 'example.edu'],
+  [`email !~~ '%@spam.test'::text`, undefined],
+  [String.raw`email ~* '^.+@.+\.[a-z]{2,}$'::text`, undefined],
+])('the mail domain for the constraint %s is %s', (check, domain) => {
+  expect(mailDomainRequiredBy(`CHECK ((${check}))`)).toBe(domain);
+});
 
 test.each([
   [`if (req.user.role !== 'staff') fail('no');`, ['staff']],

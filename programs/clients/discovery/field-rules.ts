@@ -108,7 +108,8 @@ function isHarmful({ path }: Guess, failure: Failure, baseline: Failure): boolea
 
 /**
  * Drops a new field with which the request fails earlier, such as an optional key that middleware checks if it is
- * present. Of several new fields, the one that was read last goes first.
+ * present. Of several new fields, the one that was read last goes first. If no read was seen, as in a hook that runs
+ * before the observation starts, all new parameters go.
  */
 export function undoHarmfulGuess(state: RouteState, failure: Failure): Decision {
   if (state.added === undefined || failure.isExplained) return undefined;
@@ -116,8 +117,12 @@ export function undoHarmfulGuess(state: RouteState, failure: Failure): Decision 
   const culprit = [...failure.observation.reads.keys()]
     .flatMap((key) => guesses.filter(({ path, schema }) => schema !== undefined && path.join('.') === key))
     .findLast((guess) => isHarmful(guess, failure, baseline));
-  if (culprit === undefined) return undefined;
-  culprit.schema = undefined;
-  culprit.untried = [];
-  return 'repeat';
+  const isEarlier = depthOf(failure) < depthOf(baseline) && !isDenied(failure);
+  const parameters = guesses.filter(({ path, schema }) => isEarlier && schema !== undefined && path[0] !== 'body');
+  const dropped = culprit === undefined ? parameters : [culprit];
+  for (const guess of dropped) {
+    guess.schema = undefined;
+    guess.untried = [];
+  }
+  return dropped.length > 0 ? 'repeat' : undefined;
 }

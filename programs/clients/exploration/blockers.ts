@@ -37,10 +37,13 @@ function isReachedBySteps({ service: { shared }, route }: Operation): boolean {
 const plainFirst = (a: Operation, b: Operation): number =>
   a.route.operation.path.length - b.route.operation.path.length;
 
-function remedyFor(status: number, rejectedFields: readonly string[]): string {
+function remedyFor({ status = 0, body }: Exchange, rejectedFields: readonly string[]): string {
   if (status === 401 || status === 403)
     return 'set `login` to an account with that right, or list `steps` with another `user` and set `explore`';
   if (status === 429) return "raise the service's rate limit";
+  // The tags of an error page, such as `title`, are not fields.
+  if (status === 404 && /^\s*<(!doctype|html)/i.test(body))
+    return 'check that the program has this route and its resource, or list it in `exclude`';
   if (rejectedFields.length > 0) return `set a valid ${rejectedFields.slice(0, 3).join(' or ')} in \`values\``;
   if (status >= 500) return "find the error in the program's output";
   return 'set valid fields in `values`, or list `steps` that prepare it and set `explore`';
@@ -91,7 +94,7 @@ export function explainUnreached({ operations, story }: Explorer, first: Service
     return;
   }
   const others = count === 0 ? '' : `, which blocks ${count} other ${count === 1 ? 'operation' : 'operations'}`;
-  const remedy = remedyFor(status, rejectedFields);
+  const remedy = remedyFor(exchange, rejectedFields);
   const response = `${status} ${messageIn(exchange.body)}`.trim();
   const route = name(operation);
   const place = handlerOf(operation.service.shared, operation.route.operation.route);

@@ -1,7 +1,7 @@
 /** Changes the account of a new user until the service lets that user in, or accepts a request that it denies to all others. */
 import type { PreparedRow } from '../../../sim/base/prepared-row.ts';
 import { lookupsIn, tablesReadBy } from '../rows/lookups.ts';
-import { changesOf, promotionsOf, type RowChange } from '../rows/rights.ts';
+import { changesOf, promotionsOf, widestRights, type RowChange } from '../rows/rights.ts';
 import { RowBuilder } from '../rows/row-builder.ts';
 import { PRIVILEGED } from '../rows/source-words.ts';
 import { messageIn } from '../sessions/summary.ts';
@@ -76,8 +76,12 @@ export function* promote(explorer: Explorer, denied: readonly Operation[]): Task
     ...denied.flatMap(({ attempts }) => attempts.at(-1)?.statements ?? []),
   ];
   const read = new Set(statements.flatMap((one) => tablesReadBy(one, context.keys.tables)));
-  const all = promotionsOf(context.account, [...read], context).slice(0, MAX_CHANGES);
+  const possible = promotionsOf(context.account, [...read], context);
+  const all = possible.slice(0, MAX_CHANGES);
   const queue: Candidate[] = all.map((change) => ({ changes: [change], operations: denied }));
+  const widest = widestRights(possible);
+  // The most likely single change stays first, so that a user gets no more rights than necessary.
+  if (widest.length > 0) queue.splice(1, 0, { changes: widest, operations: denied });
   for (const [at, candidate] of queue.entries()) {
     if (explorer.isLate() || story.promoted.length >= MAX_PROMOTED || at >= 2 * MAX_CHANGES) return;
     const operations = candidate.operations.filter(({ attempts }) => attempts.every(isDenied));

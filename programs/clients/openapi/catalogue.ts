@@ -14,6 +14,8 @@ export interface Column {
   readonly isRequired: boolean;
   readonly isPrimary: boolean;
   readonly isUnique: boolean;
+  /** Its CHECK constraint, as PostgreSQL prints it. */
+  readonly check?: string;
   /** The target of its foreign key. */
   readonly parent: { readonly table: string; readonly column: string } | undefined;
 }
@@ -85,6 +87,7 @@ function columnOf(row: Fields): Column {
     isRequired: row.required === true,
     isPrimary: row.primary === true,
     isUnique: typeof row.primary === 'boolean',
+    check: asText(row.check),
     parent: table === undefined || column === undefined ? undefined : { table, column },
   };
 }

@@ -1,4 +1,5 @@
 /** Lists the changes of rows that may give a user more rights. Only a trial shows whether one does. */
+import { groupBy } from '../../../sim/base/collections.ts';
 import type { Cells, PreparedRow } from '../../../sim/base/prepared-row.ts';
 import type { Column, Table } from '../openapi/catalogue.ts';
 import { snakeCase, stem } from '../openapi/names.ts';
@@ -23,6 +24,8 @@ type Rule = (column: Column, value: unknown, table: Table, context: RightsContex
 
 const MAX_WORDS = 5;
 const WORD = /^[A-Za-z][A-Za-z_ -]{0,29}$/;
+
+const isPrivileged = ({ row }: RowChange): boolean => PRIVILEGED.test(JSON.stringify(row.set ?? row.table));
 
 const privilegedFirst = <T>(list: readonly T[], textOf: (one: T) => string): T[] =>
   list.toSorted((a, b) => Number(PRIVILEGED.test(textOf(b))) - Number(PRIVILEGED.test(textOf(a))));
@@ -111,6 +114,23 @@ export function changesOf({ table, where, cells }: AccountRow, context: RightsCo
   return privilegedFirst(changes, ({ row }) => JSON.stringify(row.set));
 }
 
+/**
+ * Returns the changes that give an account a privileged role and every item of its other lists. A route may need both a
+ * role and a permission, and deny the lack of either in the same words.
+ */
+export function widestRights(changes: readonly RowChange[]): RowChange[] {
+  const role = changes.find(isPrivileged);
+  const additions = changes.filter(
+    ({ row, subject }) => subject !== role?.subject && Array.isArray(row.set?.[subject]),
+  );
+  const lists = [...groupBy(additions, ({ subject }) => subject)].map(([subject, group]) => {
+    const items = new Set(group.flatMap(({ row }) => asList(row.set?.[subject])));
+    const first = group[0] as RowChange;
+    return { ...first, row: { ...first.row, set: { [subject]: [...items] } } };
+  });
+  return role === undefined || lists.length === 0 ? lists : [role, ...lists];
+}
+
 /** Returns new rows of a table such as `user_roles`, which gives an account a role. */
 function grantsIn(table: Table, account: AccountRow, context: RightsContext): RowChange[] {
   const owner = table.columns.find((one) => targetOf(one, context.keys)?.table === account.table);
@@ -133,7 +153,7 @@ function grantsIn(table: Table, account: AccountRow, context: RightsContext): Ro
 /** `read` are the tables that the login and the denied requests have read. */
 export function promotionsOf(account: AccountRow, read: readonly Table[], context: RightsContext): RowChange[] {
   const all = [...changesOf(account, context), ...read.flatMap((table) => grantsIn(table, account, context))];
-  const best = all.find(({ row }) => PRIVILEGED.test(JSON.stringify(row.set ?? row.table)));
+  const best = all.find(isPrivileged);
   // The column or table that has a privileged value probably has the other roles too.
   return all.toSorted((a, b) => Number(b.subject === best?.subject) - Number(a.subject === best?.subject));
 }

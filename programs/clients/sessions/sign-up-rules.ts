@@ -1,6 +1,7 @@
 /** The rules that correct a sign-up from its response. They need no observation, so they apply to any program. */
 import { Behaviour } from '../../../sim/base/behaviour.ts';
-import { mailDomainIn } from '../openapi/errors/mail-domain.ts';
+import { statementLogs } from '../../os/base/logged-statement.ts';
+import { mailDomainIn, mailDomainRequiredBy } from '../openapi/errors/mail-domain.ts';
 import { succeeded, type Exchange } from './exchange.ts';
 import { recogniseAuth } from './learning.ts';
 import type { Session } from './session.ts';
@@ -20,11 +21,26 @@ export function useMailDomain({ shared, identity, values, user }: Session): bool
   return true;
 }
 
-/** All users get the first domain that a rejection names. */
+/** Returns the domain that a column requires, if the database has refused to store the user's address in it. */
+function constrainedDomain({ shared, identity }: Session, { start }: Exchange): string | undefined {
+  const { keys } = shared.knowledge;
+  if (keys === undefined) return undefined;
+  return (statementLogs.get(shared.world) ?? [])
+    .flatMap((statement) => (statement.at >= start && statement.hasBadData ? statement.columnValues() : []))
+    .filter(({ value }) => value === identity.email)
+    .flatMap(({ tables, column }) => {
+      const table = keys.tables.find(({ name }) => tables.includes(name));
+      return mailDomainRequiredBy(table?.columns.find(({ name }) => name === column)?.check ?? '') ?? [];
+    })[0];
+}
+
+/** All users get the first domain that a rejection or a constraint names. */
 function adoptMailDomain(session: Session, exchange: Exchange): boolean {
   const { discovered, proven } = session.shared;
   if (succeeded(exchange)) return false;
-  const domain = proven.has('signUp') ? undefined : mailDomainIn(exchange.body, session.identity.email);
+  const domain = proven.has('signUp')
+    ? undefined
+    : (mailDomainIn(exchange.body, session.identity.email) ?? constrainedDomain(session, exchange));
   if (domain !== undefined) discovered.mailDomain ??= domain;
   return useMailDomain(session);
 }

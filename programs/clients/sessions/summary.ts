@@ -188,7 +188,10 @@ function adviceOf(shared: Shared, routes: readonly RouteSummary[]): string[] {
   advice.push(...unusedSettings(shared));
   if (hasLoggedIn && api && count(401, 403) > routes.length / 5)
     advice.push('many operations were denied: set `login` to an account with more rights');
-  if (log.exchanges.filter(({ status }) => status === 429).length > log.exchanges.length / 20)
+  if (
+    log.exchanges.filter(({ status, isSuperseded }) => status === 429 && !isSuperseded).length >
+    log.exchanges.length / 20
+  )
     advice.push("many requests got status 429: raise the service's rate limit, or set `think` to a longer pause");
   if (shared.blocker !== undefined) advice.push(shared.blocker.advice);
   else if (api && count(400, 422) > routes.length / 5)

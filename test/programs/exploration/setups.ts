@@ -45,3 +45,12 @@ const guildWith = (env, options) => ({
 export const guild = (action = 'sign-off') => guildWith({ ACTION: action });
 export const strictGuild = () => guildWith({ STRICT: '1' });
 export const untouchedGuild = () => guildWith({}, { prepareRows: false });
+export const campus = () => ({
+  programs: {
+    db: postgres({ migrations: 'campus.sql' }),
+    api: { main: 'campus.cjs' },
+    job: { main: 'campus-job.cjs' },
+    users: load('api', { openapi: true }),
+  },
+  settings: { defaultChecks: true },
+});

@@ -18,3 +18,9 @@ export function mailDomainIn(response: string, sent: string): string | undefined
     .map((domain) => domain.toLowerCase().replace(/^\./, 'example.'))
     .find((domain) => !sent.includes(`@${domain}`));
 }
+
+/** Returns the domain with which the pattern of a CHECK constraint ends, be it a regular expression or that of LIKE. */
+export function mailDomainRequiredBy(check: string): string | undefined {
+  const suffix = / ~~?\*? '[^']*?([@.][a-z\d.-]*[a-z])\$?'/i.exec(check.replaceAll('\\.', '.'))?.[1];
+  return suffix?.replace(/^\./, 'example.').replace('@', '');
+}
