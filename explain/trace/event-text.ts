@@ -52,7 +52,9 @@ export class EventText {
     const hasWords = events.isOfDesign(event) || events.sentencesOf(event).length > 0;
     return {
       ...(hasWords ? this.inWords(choice) : this.withData(choice)),
-      ...(payload.length > VALUE_WIDTH && { payload: truncate(payload, LONGEST_PAYLOAD) }),
+      ...((hasWords ? !['', '{}', 'null'].includes(payload) : payload.length > VALUE_WIDTH) && {
+        payload: truncate(payload, LONGEST_PAYLOAD),
+      }),
     };
   }
 
@@ -78,7 +80,9 @@ export class EventText {
     const { event } = choice;
     const { events } = this.analysis;
     const sends = events.rowsOf(event).filter((row) => events.kind(row) === 'send');
-    const errors = sends.filter((row) => events.isError(row)).map((row) => `fails the ${this.failure(row)}`);
+    const errors = sends
+      .filter((row) => events.isError(row) && events.kind(event) !== 'drop')
+      .map((row) => `fails the ${this.failure(row)}`);
     const own = [...this.sentences(event), ...this.phases(event)];
     const [first, ...others] = own.length > 0 ? own : [...this.notes(event), ...errors.slice(0, 1)];
     const lost = events.lostSends(event);
