@@ -27,7 +27,8 @@ export function offerPastChanges(engine: StateSource, panes: Panes): void {
   };
   mount();
   // The section is replaced when another run is displayed.
-  panes.store.onChange(mount);
+  const place = document.getElementById('steps')?.parentElement;
+  if (place) new MutationObserver(mount).observe(place, { childList: true });
 }
 
 /** Adds one page of the events before a row. The first item of the list is a status, or the button for the next page. */
