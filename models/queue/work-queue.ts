@@ -409,8 +409,8 @@ function redeliver(state: QueueState, { clock }: Settings, ctx: QueueContext): v
     }
     delete state.inFlight[id];
     if (message.group === '') state.lapsed[id] = receipt;
-    enqueue(state.ready, message);
     ctx.narrator?.say(`requeues ${nameOf(message)}, which was not acknowledged within the visibility timeout`);
+    enqueue(state.ready, message);
   }
   ctx.gauge('waiting', state.ready.length);
   if (next < Infinity) checkVisibilityIn(next - now, clock, ctx);
