@@ -63,7 +63,7 @@ test('the steps of a token ring name the lost token and both timers @slow', () =
   const cwd = project({ 'tokens.ts': TOKEN_RING });
   const { steps } = JSON.parse(orrery(cwd, 'run', 'tokens.ts', '--json')).runs[0].result;
   expect(steps.slice(-4, -1).map(({ text, changes = [] }) => [text, ...changes].join())).toEqual([
-    expect.stringMatching(/`token`.* lost/),
+    expect.stringMatching(/`token`.*lost/),
     expect.stringMatching(/m1.*`missing`.*holds: false → true/),
     expect.stringMatching(/m2.*`missing`.*holds: false → true/),
   ]);
