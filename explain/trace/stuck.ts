@@ -28,7 +28,7 @@ const outcomeOf = (events: Events, event: number): string =>
     .join();
 
 /**
- * Returns the exchanges that repeat from `since` until the deadline. Those that did not occur before `faultAt` come first,
+ * Returns the exchanges that repeat between `since` and the deadline. Those that did not occur before `faultAt` come first,
  * and then those that change nothing or have watched nodes at both ends.
  */
 export function repeatedExchanges(
@@ -54,7 +54,7 @@ export function repeatedExchanges(
     .map((group) => ({
       event: group.at(-1) as number,
       repeats: group.slice(0, -1),
-      remark: 'this repeats until the deadline',
+      remark: 'this exchange repeats',
     }));
   const isIdle = (event: number): boolean => events.changesOf(event).length === 0;
   const rank = ({ event }: Choice): number =>
@@ -97,7 +97,7 @@ export function awaitedMessage(analysis: Analysis): Choice[] {
   }
   return [...lost.values()]
     .slice(-1)
-    .map((event) => ({ event, repeats: [], remark: 'no such message arrives afterwards' }));
+    .map((event) => ({ event, repeats: [], remark: 'no further such message arrives by the deadline' }));
 }
 
 const itemName = ({ isItem, path, before, after }: StateChange): string =>
