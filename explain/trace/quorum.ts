@@ -1,5 +1,4 @@
 /** Finds the messages that a node had gathered from its peers when it acted, and the one whose value it used. */
-import { countAtMost } from '../../sim/base/binary-search.ts';
 import { valueAt } from '../../sim/base/collections.ts';
 import { canonicalJson } from '../../sim/base/json.ts';
 import { memoize } from '../base/memoize.ts';
@@ -67,7 +66,7 @@ export function quorumAt(events: Events, event: number): Quorum | undefined {
   const requests = siblingsOf(events, events.requestOf(event));
   const asked = new Set(requests.map((row) => events.peer(row)));
   if (asked.size < 2) return undefined;
-  const between = events.all.slice(countAtMost(events.all, requests[0] as number), countAtMost(events.all, event));
+  const between = events.between(requests[0] as number, event + 1);
   const answers = between.filter((row) => events.kind(row) === 'deliver' && requests.includes(events.requestOf(row)));
   const replies = answers.filter((row) => events.label(row) === events.label(event));
   for (const row of answers) asked.delete(events.peer(row));
