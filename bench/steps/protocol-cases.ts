@@ -71,7 +71,7 @@ export const PROTOCOL_CASES: Cases = {
         run.last({ node, receives: 'decide', with: { tx }, writes: 'log' }),
       ],
       'the coordinator forgets the transaction': [run.last({ node: 'coordinator', changes: `active.${tx}` })],
-      'the participant is told to abort': bothEnds(run.last({ node, changes: `decided.${tx}`, to: 'aborted' })),
+      'the participant receives an abort': bothEnds(run.last({ node, changes: `decided.${tx}`, to: 'aborted' })),
     };
   },
   'high-watermark'(run) {

@@ -34,7 +34,7 @@ export interface Scope {
 
 /** Events with a lower score are not shown. */
 const LEAST_SCORE = 1.5;
-/** The factor on a score for each step that tells much the same. */
+/** The factor on a score for each similar step that is already chosen. */
 const SIMILAR = 0.7;
 
 /** These have steps of their own as faults, or show in the steps of their messages. */

@@ -265,7 +265,7 @@ class CacheServerBehaviour<S> {
     const token = this.tokens === 'shared' ? undefined : this.validToken(state, key, ctx.clock[this.expiry.clock]);
     if (token !== undefined) {
       ctx.count('waits');
-      ctx.narrator?.say(`tells the reader to wait for the fill of ${key} that is in progress`);
+      ctx.narrator?.say(`makes the reader wait for the fill of ${key} that is in progress`);
       if (this.hitRate !== undefined) state.tokens.set(key, { ...token, isAwaited: true });
       return { wait: true };
     }

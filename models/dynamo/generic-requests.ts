@@ -23,7 +23,7 @@ export function responseOf({ self, state: { plan, ring } }: DynamoContext): Comp
   return { by: self.id, ...(version > 0 && { cluster: { version, members: ring.split(' ') } }) };
 }
 
-/** Reads the context for a write of `own`, and tells checks which other values the write has seen. */
+/** Reads the context for a write of `own`, and reports to checks which other values the write has seen. */
 function* readContext(key: string, own: unknown, settings: DynamoSettings, ctx: DynamoContext): Flow<unknown> {
   const { values, context } = yield* get(key, settings, ctx);
   for (const one of values as readonly (Written | null)[])

@@ -21,7 +21,7 @@ export function useMailDomain({ shared, identity, values, user }: Session): bool
   return true;
 }
 
-/** Returns the domain that a column requires, if the database has refused to store the user's address in it. */
+/** Returns the domain that a column requires, if the database has rejected the user's address for it. */
 function constrainedDomain({ shared, identity }: Session, { start }: Exchange): string | undefined {
   const { keys } = shared.knowledge;
   if (keys === undefined) return undefined;
