@@ -1,11 +1,15 @@
 #!/usr/bin/env node
-/** The `orrery` executable. It handles `--version` before loading yargs, which takes about 100 ms. */
+/** The `orrery` executable. It is built on its own, and chooses V8's settings and the loader for all other modules. */
+import { fileURLToPath } from 'node:url';
 import { VERSION } from '../sim/run/version.ts';
-import { useCompileCache, optimiseLater } from './host/v8-settings.ts';
-import { restartForCompose, restartWhenNeeded } from './host/node-flags.ts';
-import { staleBuildWarning } from './host/stale-build.ts';
-import { keepThread, startDesignThread } from './host/run-thread.ts';
-import { endProcess } from './host/end-process.ts';
+import { ScriptLoader } from './boot/script-loader.ts';
+import { workloadOf } from './boot/workload.ts';
+import { hasNodeFlags, isDebugged } from './host/run-thread.ts';
+import { tuneFor, useCompileCache } from './host/v8-settings.ts';
+import type * as Entry from './run-command.ts';
+
+const BUILD = new URL('..', import.meta.url);
+const ENTRY = 'cli/run-command.js';
 
 // A closed pipe, as with `head`, or a closed terminal must not change the exit code or the files written.
 for (const stream of [process.stdout, process.stderr])
@@ -13,30 +17,16 @@ for (const stream of [process.stdout, process.stderr])
     if (error.code !== 'EPIPE' && error.code !== 'EIO') throw error;
   });
 
-/** The usual names of Compose files. Others are recognised by their content, when they are loaded. */
-const COMPOSE_NAME = /(?:^|[\\/])(?:docker-)?compose\b[^\\/]*$/i;
-
-async function runCommand(argv: readonly string[]): Promise<number> {
-  const [first, ...others] = argv;
-  const yamlFiles = others.filter((word) => /\.ya?ml(#.*)?$/i.test(word));
-  const runsCompose = ['run', 'search'].includes(first ?? '') && yamlFiles.some((word) => COMPOSE_NAME.test(word));
-  restartWhenNeeded();
-  if (runsCompose) await restartForCompose();
-  const runsOneDesign = first === 'run' && yamlFiles.length === 1 && !runsCompose;
-  if (runsOneDesign) keepThread(startDesignThread());
-  // Completion scripts would treat the warning as a candidate.
-  const warning = first === '--get-yargs-completions' ? undefined : staleBuildWarning();
-  if (warning !== undefined) process.stderr.write(`${warning}\n`);
-  const { main } = await import('./main.ts');
-  // This comes after the import, because changing a V8 flag invalidates the precompiled code of Node's own modules.
-  if (!runsOneDesign) optimiseLater();
-  return main(argv);
+async function loadEntry(argv: readonly string[]): Promise<unknown> {
+  const [command = ''] = argv;
+  // Programs replace the host's globals and functions while modules load. Debuggers and coverage need the real files.
+  const needsModules = hasNodeFlags() || isDebugged() || Boolean(process.env['NODE_V8_COVERAGE']);
+  tuneFor(command, workloadOf(argv));
+  if (!needsModules) return new ScriptLoader(fileURLToPath(BUILD), command).start(ENTRY);
+  useCompileCache();
+  return import(new URL(ENTRY, BUILD).href);
 }
 
 const argv = process.argv.slice(2);
-if (argv[0] === '--version' || argv[0] === '-V') {
-  process.stdout.write(`${VERSION}\n`);
-} else {
-  useCompileCache();
-  await endProcess(await runCommand(argv));
-}
+if (argv[0] === '--version' || argv[0] === '-V') process.stdout.write(`${VERSION}\n`);
+else await ((await loadEntry(argv)) as typeof Entry).runCommand(argv);

@@ -20,6 +20,9 @@ const HASHING = 'programs/os/passwords/hash-thread.ts';
 const LUA = 'node_modules/lua-redis-wasm/dist/redis_lua.wasm';
 /** Sessions load it on demand and synchronously, so it is built as CommonJS. */
 const LIBRARIES = 'programs/clients/openapi/libraries.mjs';
+/** These load the other modules, so they share no chunk with them. */
+const EXECUTABLE = 'cli/orrery.ts';
+const THREAD = 'cli/boot/thread.ts';
 const PUBLIC = [
   'sim/index.ts',
   'testing/index.ts',
@@ -32,7 +35,7 @@ const PRODUCT = [
   ...PUBLIC,
   'compose/settings/settings-schema.ts',
   'services/postgres/bridge/thread.ts',
-  'cli/orrery.ts',
+  'cli/run-command.ts',
   'cli/run/run-worker.ts',
   'cli/run/file-worker.ts',
   'cli/load/scenario-list.ts',
@@ -173,7 +176,7 @@ export async function buildBench(folder) {
 export async function buildEngine(folder) {
   const shared = { ...OPTIONS, outdir: folder, chunkNames: 'chunks/[name]-[hash]' };
   const commonJs = { ...shared, splitting: false, format: 'cjs', outExtension: { '.js': '.cjs' } };
-  const [product, hashing, libraries] = await Promise.all([
+  const [product, hashing, libraries, executable] = await Promise.all([
     build({
       ...shared,
       entryPoints: [...PRODUCT, MODELS],
@@ -182,6 +185,8 @@ export async function buildEngine(folder) {
     }),
     build({ ...shared, entryPoints: [HASHING], metafile: true }),
     build({ ...commonJs, entryPoints: [LIBRARIES], metafile: true }),
+    build({ ...shared, entryPoints: [EXECUTABLE], metafile: true }),
+    build({ ...commonJs, entryPoints: [THREAD] }),
     build({ ...shared, entryPoints: [ASSERT] }),
     build({ ...commonJs, entryPoints: [ASSERT] }),
     buildCommonJs({ ...shared, entryPoints: [...PUBLIC, MODELS], plugins: [native] }),
@@ -189,8 +194,6 @@ export async function buildEngine(folder) {
   ]);
   rejectSecondEngine(product.metafile, 'js');
   copyFileSync(join(ROOT, LUA), join(folder, 'services/redis_lua.wasm'));
-  return [
-    ...Object.keys({ ...product.metafile.inputs, ...hashing.metafile.inputs, ...libraries.metafile.inputs }),
-    LUA,
-  ];
+  const inputs = [product, hashing, libraries, executable].flatMap(({ metafile }) => Object.keys(metafile.inputs));
+  return [...new Set(inputs), LUA];
 }

@@ -4,6 +4,7 @@
  */
 import { Worker } from 'node:worker_threads';
 import { NODE_FLAGS } from '../../programs/node/realm/node-flags.ts';
+import { runningLoader } from '../boot/running-loader.ts';
 import { hasNodeFlags, inspector, isDebugged } from './run-thread.ts';
 
 let restarts = false;
@@ -67,6 +68,7 @@ async function restart(): Promise<never> {
     process.stderr.write(`orrery: restarting with the Node flags that programs need; ${advice}\n`);
     inspector()?.close();
   }
+  runningLoader()?.save(0);
   const child = spawn(process.execPath, [...process.execArgv, ...inspect, ...NODE_FLAGS, ...process.argv.slice(1)], {
     stdio: 'inherit',
     env: { ...process.env, [NOTICES]: notices.join('\n'), [PARENT]: String(process.pid) },

@@ -6,6 +6,7 @@ import { activityListeners, type ActivityListener, type RunningProgram } from '.
 import { s, World, type Scenario } from '../../sim/index.ts';
 import { instantText } from '../../sim/base/time.ts';
 import { EventKind } from '../../sim/world/event-kind.ts';
+import { runningLoader } from '../boot/running-loader.ts';
 import { SAMPLE, type Sample } from './thread-location.ts';
 import { Heartbeat } from './watchdog.ts';
 
@@ -88,6 +89,14 @@ function sample(): Sample {
 /** Sends an intermediate result of the current task. */
 export const postNote = (note: unknown): void => parentPort?.postMessage({ note });
 
+/** A worker is terminated without notice, so it saves its bytecode before it answers these tasks. */
+const SAVING_TASKS = [1, 4, 16];
+let completed = 0;
+
+function saveCode(): void {
+  if (SAVING_TASKS.includes(++completed)) pulse.paused(() => runningLoader()?.save(completed));
+}
+
 /** Answers each task with the result of `work`. The buffers that it adds to `transfer` are moved instead of copied. */
 export function serve<T>(work: (task: T, pulse: Heartbeat, transfer: TransferListItem[]) => Promise<unknown>): void {
   Object.defineProperty(globalThis, Symbol.for(SAMPLE), { value: sample });
@@ -97,6 +106,7 @@ export function serve<T>(work: (task: T, pulse: Heartbeat, transfer: TransferLis
     world = undefined;
     const transfer: TransferListItem[] = [];
     work(task, pulse, transfer)
+      .finally(saveCode)
       .then((result) => parentPort?.postMessage({ result }, transfer))
       .catch((error: unknown) => parentPort?.postMessage({ error: (error as Error | null)?.stack ?? String(error) }));
   });

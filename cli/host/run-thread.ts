@@ -6,17 +6,17 @@ import type * as Inspector from 'node:inspector';
 import { pathToFileURL } from 'node:url';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { Worker, type WorkerOptions } from 'node:worker_threads';
+import { runningLoader } from '../boot/running-loader.ts';
 import { inPackage } from './package-paths.ts';
-import { disableHelperThreads } from './worker-threads.ts';
 
 /** The `workerData` of a thread that will run a YAML design. */
 export const FOR_DESIGN = 'design';
 
 /**
- * The young generation of a thread that runs a design, in MB. V8 would otherwise keep enlarging it during a long run,
- * which makes the run no faster, because nearly all its objects live for only one request.
+ * The young generation of a thread that runs a design, in MB. At high rates, the requests in flight outlive a smaller
+ * one, and are copied twice and promoted. A larger one only takes more memory.
  */
-const YOUNG_GENERATION = 12;
+const YOUNG_GENERATION = 48;
 
 /** Gives a worker the stack of Node's main thread, 984 KB, so that recursion has one limit. Node reserves 192 KB more. */
 const STACK = { stackSizeMb: (984 + 192) / 1_024 };
@@ -31,8 +31,14 @@ export const isDebugged = (): boolean => inspector()?.url() !== undefined;
 /** Whether the process has been started with the flags that programs need. */
 export const hasNodeFlags = (): boolean => process.execArgv.includes('--expose-internals');
 
-export const startThread = (entry: string, options: WorkerOptions = {}): Worker =>
-  new Worker(pathToFileURL(inPackage(`dist/cli/${entry}.js`)), { resourceLimits: STACK, ...options });
+/** Starts a thread that loads its modules as this one does. */
+export function startThread(entry: string, given: WorkerOptions = {}): Worker {
+  const options = { resourceLimits: STACK, ...given };
+  const loader = runningLoader();
+  if (loader === undefined) return new Worker(pathToFileURL(inPackage(`dist/cli/${entry}.js`)), options);
+  const argv = [inPackage('dist'), loader.command, `cli/${entry}.js`];
+  return new Worker(inPackage('dist/cli/boot/thread.cjs'), { ...options, argv });
+}
 
 /** Starts the thread for a YAML design. */
 export const startDesignThread = (): Worker =>
@@ -61,8 +67,6 @@ export function keepThread(thread: Worker): void {
 
 /** Returns the thread that was started early, or else a new one. */
 export function runThread(): Worker {
-  // The early thread changes the flags itself. Changing them while it loads would invalidate its code caches.
-  if (early === undefined) disableHelperThreads();
   const worker = early ?? (hasNodeFlags() ? startProgramsThread : startThread)('run/run-worker');
   early = undefined;
   return worker;

@@ -1,6 +1,8 @@
 /** V8 and Node tuning for this process. Results do not depend on it. */
 import * as nodeModule from 'node:module';
 import { setFlagsFromString } from 'node:v8';
+import type { Workload } from '../boot/workload.ts';
+import { disableHelperThreads } from './worker-threads.ts';
 
 const [MAJOR = ''] = process.versions.v8.split('.');
 
@@ -45,10 +47,15 @@ export function useCompileCache(): void {
   enableCompileCache?.();
 }
 
-/** Optimises later and inlines less. A design runs many models, and compiling them can take longer than the run. */
-export function optimiseForDesign(): void {
-  if (LATER[MAJOR] === undefined) return;
-  setFlagsFromString(MAJOR === '11' ? '--interrupt-budget=500000' : LATER[MAJOR]);
-  optimiseLightly();
-  setFlagsFromString('--max-inlined-bytecode-size-cumulative=100');
+/** Sets the flags for a command. Call it before loading any code: V8 rejects bytecode that was saved with other flags. */
+export function tuneFor(command: string, workload: Workload): void {
+  optimiseLater();
+  if (workload === 'design') {
+    // A design runs many models, and compiling them can take longer than the run. Another core is free for that.
+    if (MAJOR === '11') setFlagsFromString('--interrupt-budget=500000');
+    setFlagsFromString('--no-parallel-scavenge');
+  } else disableHelperThreads();
+  // By default the old generation grows to four times its live size, so a long run would take much more memory than a
+  // short one that retains as much.
+  if (command === 'run') setFlagsFromString('--heap-growing-percent=100');
 }

@@ -3,11 +3,12 @@
  * copy of this package (as bundled scenarios use) all resolve to the running engine. A second copy of the engine would
  * have separate state.
  */
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve, sep } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { Plugin } from 'esbuild';
 import { nearest } from '../../sim/index.ts';
+import { LOADER, runningLoader } from '../boot/running-loader.ts';
 import { inPackage } from '../host/package-paths.ts';
 import { pathFrom, withSlashes } from '../../programs/os/base/host-paths.ts';
 
@@ -63,6 +64,26 @@ export const hasPrograms = (bundle: string): boolean => bundle.includes(PROGRAMS
 /** Makes a bundle loadable by replacing the placeholder with `folder`. */
 export const inFolder = (bundle: string, folder: string): string =>
   bundle.replaceAll(`"${FOLDER}`, JSON.stringify(folder + sep).slice(0, -1));
+
+/**
+ * Makes a bundle in `folder` import the engine of this thread's ScriptLoader, through small modules beside it. Node would
+ * load a second engine.
+ */
+export function withRunningEngine(bundle: string, folder: string): string {
+  const loader = runningLoader();
+  if (loader === undefined) return bundle;
+  let code = bundle;
+  for (const [i, { url }] of ENTRY_POINTS.entries()) {
+    const specifier = JSON.stringify(url);
+    if (!code.includes(specifier)) continue;
+    const file = fileURLToPath(url);
+    const names = Object.keys(loader.load(file)).join();
+    const exports = `globalThis[Symbol.for('${LOADER}')].load(${JSON.stringify(file)})`;
+    writeFileSync(join(folder, `${i}.mjs`), `export const {${names}} = ${exports};`);
+    code = code.replaceAll(specifier, `"./${i}.mjs"`);
+  }
+  return code;
+}
 
 /**
  * If the path looks like an entry point in the sources or the build of a copy of this package, returns that entry point

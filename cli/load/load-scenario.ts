@@ -23,7 +23,7 @@ import { DataFiles, dataFilesPlugin, IMPORT_META, OWN_FOLDER, withBuiltinAdvice 
 import { designBundle, designJsonIn, scenarioOfJson } from './design-bundle.ts';
 import { encodingPlugin } from './encoding-plugin.ts';
 import { inPackage, scenarioFile } from '../host/package-paths.ts';
-import { ENTRY_POINTS, hasPrograms, inFolder, entryPointPlugin } from './entry-points.ts';
+import { ENTRY_POINTS, hasPrograms, inFolder, entryPointPlugin, withRunningEngine } from './entry-points.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { withoutExit } from '../host/host-guard.ts';
 import { ensureNodeFlags } from '../host/node-flags.ts';
@@ -307,7 +307,7 @@ async function importCode(code: string, path: string, data: DataFiles): Promise<
   try {
     const load = async (served: string): Promise<unknown> => {
       const module = join(folder, 'scenario.mjs');
-      writeFileSync(module, inFolder(served, dirname(resolve(path))));
+      writeFileSync(module, inFolder(withRunningEngine(served, folder), dirname(resolve(path))));
       process.setSourceMapsEnabled(true);
       const loaded = (await withoutExit(() => import(pathToFileURL(module).href))) as { default?: unknown };
       return loaded.default;

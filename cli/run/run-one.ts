@@ -15,7 +15,6 @@ import { summariseRun } from '../../reports/summary/run-summary.ts';
 import { runWarnings } from '../../reports/summary/warnings.ts';
 import { abridged } from './abridge.ts';
 import { explainRun } from './explain-run.ts';
-import { limitHeapGrowth } from './heap-growth.ts';
 import type { KeptRepro } from './kept-repro.ts';
 import { runForList } from './listed-run.ts';
 import { noteVerdicts } from './partial-run.ts';
@@ -143,7 +142,6 @@ const commandOf = (one: LoadedScenario, plan: RunPlan): string =>
 export async function runForEntry(loaded: LoadedScenario, plan: RunPlan, context: JobContext): Promise<ReportEntry> {
   const one = sharingBaseline(loaded);
   const report = await ReportAttempt.begin(one, plan, context);
-  if (plan.lone) limitHeapGrowth();
   const began = performance.now();
   const entry = await simulate(() => runOne(one, plan, context.write, report)).catch((error: unknown) =>
     brokenEntry(one, plan, error),

@@ -3,14 +3,12 @@
  * thread instead of writing them. That keeps them in scenario order, and an interrupt leaves no partial file.
  */
 import { workerData } from 'node:worker_threads';
-import { optimiseForDesign } from '../host/v8-settings.ts';
 import { loadBundle, resolveScenarios, type LoadedScenario } from '../load/load-scenario.ts';
 import type { Write } from './run-one.ts';
 import { postNote, serve, watched } from '../host/run-activity.ts';
 import { SimulationError, ConfigError } from '../../sim/index.ts';
 import { messageOf } from '../host/error-location.ts';
 import { FOR_DESIGN } from '../host/run-thread.ts';
-import { disableHelperThreads } from '../host/worker-threads.ts';
 import { loadDesignBuilder } from '../load/design-bundle.ts';
 import { describable, forgetRun, partialLines } from './partial-run.ts';
 import { perform, type RunResponse, type RunTask, type RunNote } from './run-task.ts';
@@ -56,9 +54,7 @@ function postPartialRun(): void {
 if (workerData === FOR_DESIGN) loadDesignBuilder().catch(() => undefined);
 
 serve<RunTask>(async (task, pulse, transfer): Promise<RunResponse> => {
-  if (workerData === FOR_DESIGN) disableHelperThreads();
   const subject = task.design ?? (await load(task));
-  if (workerData === FOR_DESIGN) optimiseForDesign();
   // The main thread has already printed the file's load-time output.
   printed = [];
   const files: [path: string, parts: Uint8Array[]][] = [];

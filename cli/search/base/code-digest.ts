@@ -3,8 +3,8 @@
  * compare digests to ensure identical runs.
  */
 import { createHash } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { existsSync, readFileSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { installedVersion } from '../../host/installed-version.ts';
 import { inPackage } from '../../host/package-paths.ts';
 import type { LoadedScenario } from '../../load/load-scenario.ts';
@@ -68,19 +68,12 @@ export function differencesText(names: readonly string[]): string {
 const digestOf = (parts: readonly string[]): string =>
   createHash('sha256').update(parts.join('\n')).digest('hex').slice(0, 16);
 
-/** The build folders that contain a worker's modules. */
-const BUILD_FOLDERS = ['sim', 'models', 'scenarios', 'cli', 'chunks'];
+/** A worker's entry points. They import all other code from chunks, whose names have a hash of their content. */
+const ENTRIES = ['sim/index', 'models/index', 'scenarios/index', 'programs/index', 'cli/search/worker/search-worker'];
 
 /** Returns the digest of the build that is on disk now, which is what new threads load. */
-export function engineDigest(): string {
-  return digestOf(
-    BUILD_FOLDERS.flatMap((name) => {
-      const folder = inPackage(join('dist', name));
-      const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.js'));
-      return files.sort().map((file) => readFileSync(join(folder, file), 'utf8'));
-    }),
-  );
-}
+export const engineDigest = (): string =>
+  digestOf(ENTRIES.map((entry) => readFileSync(inPackage(`dist/${entry}.js`), 'utf8')));
 
 interface Manifest {
   readonly dependencies?: Readonly<Record<string, string>>;

@@ -3,6 +3,7 @@ import { createHash, randomUUID } from 'node:crypto';
 import * as fs from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { crc32 } from 'node:zlib';
 import { asHost } from './as-host.ts';
 import { ifReadable } from './host-paths.ts';
 
@@ -16,7 +17,8 @@ const HASH_LENGTH = 24;
 export const hashOf = (data: string | Uint8Array): string =>
   createHash('sha256').update(data).digest('hex').slice(0, HASH_LENGTH);
 
-const checksumOf = (name: string, body: Uint8Array): string => hashOf(name + hashOf(body));
+/** It only has to detect damage, and every command reads megabytes of cached code, so the body gets a fast checksum. */
+const checksumOf = (name: string, body: Uint8Array): string => hashOf(`${name} ${body.length} ${crc32(body)}`);
 
 function userCache(): string {
   const { XDG_CACHE_HOME, LOCALAPPDATA } = process.env;
