@@ -5,6 +5,7 @@ import { parseArgs } from 'node:util';
 import { isComposeFile } from '../cli/compose/files.ts';
 import { ConfigError } from '../sim/base/errors.ts';
 import { ENGINE_BUNDLE, type Row } from './base/row.ts';
+import { COMMANDS } from './workloads/commands.ts';
 import { races } from './workloads/races.ts';
 import { SCHEDULES } from './workloads/schedules.ts';
 
@@ -24,7 +25,8 @@ export const HELP = `npm run bench -- [options]: what the engine takes, each row
   --quick            fewer rounds, less work, a few of the searches; under 90 s on an idle machine. To see that it runs,
                      not to judge by
   --only <row>       one row by its name; again for another one; \`schedules\` selects the ten searched scenarios
-  --against <folder> runs those scenarios in turns with the built Orrery in that folder, and requires equal digests
+  --against <folder> runs those scenarios in turns with the built Orrery in that folder, and requires equal digests;
+                     with --only commands, compares whole commands instead, and marks a loss of more than a tenth
   --project <file>   measures the row \`races\` on that Compose file instead of examples/polls
   --json             measurements and facts about the machine as JSON, on stdout
   --help             this
@@ -50,9 +52,13 @@ export function readOptions(args: readonly string[], rows: readonly Row[]): Opti
   }
   if (against === undefined) return { help, quick, json, rows: rowsNamed(only, rows) };
   const chosen = rowsNamed(only ?? [SCHEDULES], rows);
-  const other = chosen.find(({ group }) => group !== SCHEDULES);
+  const other = chosen.find(({ group }) => group !== SCHEDULES && group !== COMMANDS);
   if (other !== undefined)
-    throw new ConfigError('--only', other.name, `${SCHEDULES} or one of its rows, because only those take --against`);
+    throw new ConfigError(
+      '--only',
+      other.name,
+      `${SCHEDULES}, ${COMMANDS} or one of their rows, because only those take --against`,
+    );
   if (!existsSync(resolve(against, ENGINE_BUNDLE)))
     throw new ConfigError('--against', against, `a folder that contains ${ENGINE_BUNDLE}; run npm ci there`);
   return { help, quick, json, rows: chosen, against: resolve(against) };

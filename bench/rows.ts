@@ -1,6 +1,7 @@
 /** The rows of the benchmark, in the order of the table. */
 import type { Row } from './base/row.ts';
 import { boots } from './workloads/boot.ts';
+import { commands } from './workloads/commands.ts';
 import { digest } from './workloads/digest.ts';
 import { flows } from './workloads/flows.ts';
 import { gossip } from './workloads/gossip.ts';
@@ -21,7 +22,6 @@ import { schedules } from './workloads/schedules.ts';
 import { searches } from './workloads/searches.ts';
 import { service } from './workloads/service.ts';
 import { setup } from './workloads/setup.ts';
-import { startUp } from './workloads/start-up.ts';
 import { tiers } from './workloads/tiers.ts';
 import { timers } from './workloads/timers.ts';
 
@@ -43,7 +43,7 @@ export const ROWS: readonly Row[] = [
   ...growths,
   ...schedules,
   searches,
-  startUp,
+  ...commands,
   programs,
   postgres,
   races,

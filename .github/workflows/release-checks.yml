@@ -23,9 +23,12 @@ jobs:
           - all-reports
           - node-26
           - go-1.24 node-22 node-24 site
-          - fast start timed
+          - fast start timed speed
     steps:
       - uses: actions/checkout@v4
+        with:
+          # The group `speed` builds the previous release.
+          fetch-depth: 0
       - uses: actions/setup-node@v4
         with:
           # The oldest supported version.

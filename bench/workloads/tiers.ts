@@ -2,9 +2,9 @@
  * Measures `orrery run` on a three-tier YAML design as a whole process, including start-up and the summary: its speed
  * against the same system in SimPy, and its peak memory at two lengths. It also measures an ordinary design.
  */
-import { execFileSync, spawnSync } from 'node:child_process';
-import { pathToFileURL } from 'node:url';
+import { execFileSync } from 'node:child_process';
 import { inPackage } from '../../cli/host/package-paths.ts';
+import { usageOf, type Usage } from '../base/command-usage.ts';
 import { findSimPy } from '../base/peers.ts';
 import type { Line, Row } from '../base/row.ts';
 import { perRound, spreadOf } from '../base/statistics.ts';
@@ -17,31 +17,17 @@ const IDLE_SECONDS = 2;
 /** A round takes as long as SimPy does, so there are fewer than in other rows. */
 const MAX_ROUNDS = 5;
 
-/** The elapsed and CPU time of a process, in seconds. */
-interface Usage {
-  readonly wall: number;
-  readonly cpu: number;
-}
+type Times = Omit<Usage, 'peak'>;
 
-/** Runs a process that reports its own usage as JSON, and adds the elapsed time. */
-function timed<T extends Usage>(run: () => string): T {
+/** Runs a process that reports its own CPU time as JSON, and adds the elapsed time. */
+function timed(run: () => string): Times {
   const began = performance.now();
   const report = run();
-  return { ...(JSON.parse(report) as T), wall: (performance.now() - began) / 1_000 };
+  return { ...(JSON.parse(report) as Times), wall: (performance.now() - began) / 1_000 };
 }
 
-/** Runs the design. `peak` is the resident memory in MiB. */
-const runOrrery = (seconds: number, design = 'tiers'): Usage & { readonly peak: number } =>
-  timed(() => {
-    const preload = ['--import', pathToFileURL(inPackage('dist/bench/workloads/report-usage.js')).href];
-    const command = ['run', inPackage(`bench/peers/${design}.yaml`), '-p', `duration=${seconds + IDLE_SECONDS}s`];
-    const { status, output } = spawnSync(process.execPath, [...preload, inPackage('dist/cli/orrery.js'), ...command], {
-      stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
-      encoding: 'utf8',
-    });
-    if (status !== 0) throw new Error(`orrery ${command.join(' ')} exited with ${status}:\n${output[1]}${output[2]}`);
-    return output[3] ?? '';
-  });
+const runOrrery = (seconds: number, design = 'tiers'): Usage =>
+  usageOf(['run', inPackage(`bench/peers/${design}.yaml`), '-p', `duration=${seconds + IDLE_SECONDS}s`]);
 
 const versusSimPy: Row = {
   name: 'simpy-tiers',
@@ -55,8 +41,8 @@ const versusSimPy: Row = {
       ours: runOrrery(seconds),
       theirs: timed(() => execFileSync(program, [...args, String(seconds)], { encoding: 'utf8' })),
     }));
-    const line = (time: keyof Usage, label: string): Line => {
-      const perRequest = (usage: Usage): number => (usage[time] * 1e9) / (seconds * RATE);
+    const line = (time: keyof Times, label: string): Line => {
+      const perRequest = (usage: Times): number => (usage[time] * 1e9) / (seconds * RATE);
       const ours = pairs.map((pair) => perRequest(pair.ours));
       const theirs = pairs.map((pair) => perRequest(pair.theirs));
       return {

@@ -1,0 +1,37 @@
+/** Measures one command of a built Orrery as a whole process. */
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { inPackage } from '../../cli/host/package-paths.ts';
+
+export interface Usage {
+  /** The elapsed time, and the CPU time of all threads, in seconds. */
+  readonly wall: number;
+  readonly cpu: number;
+  /** The resident memory in MiB. */
+  readonly peak: number;
+}
+
+/**
+ * Runs the command of the checkout `root` in an empty folder.
+ * @throws Error if the command ends without a verdict.
+ */
+export function usageOf(words: readonly string[], root: string = inPackage('.')): Usage {
+  const cwd = mkdtempSync(join(tmpdir(), 'orrery-bench-'));
+  const preload = ['--import', pathToFileURL(inPackage('dist/bench/workloads/report-usage.js')).href];
+  const began = performance.now();
+  const { status, output } = spawnSync(process.execPath, [...preload, join(root, 'dist/cli/orrery.js'), ...words], {
+    cwd,
+    // Node would parse these certificates at every start, which takes longer than its own start.
+    env: { ...process.env, NODE_EXTRA_CA_CERTS: undefined },
+    stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
+    encoding: 'utf8',
+  });
+  const wall = (performance.now() - began) / 1_000;
+  rmSync(cwd, { recursive: true, force: true });
+  if (status !== 0 && status !== 1)
+    throw new Error(`orrery ${words.join(' ')} of ${root} exited with ${status}:\n${output[1]}${output[2]}`);
+  return { ...(JSON.parse(output[3] ?? '') as Omit<Usage, 'wall'>), wall };
+}
