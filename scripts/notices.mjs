@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { ROOT } from './sources.mjs';
 
 /** Maps `node_modules/@a/b/lib/c.js` to `node_modules/@a/b`. It also handles nested packages. */
-const packageOf = (path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path)?.[0];
+export const packageOf = (path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path)?.[0];
 
 /** @param {string} folder */
 function noticeOf(folder) {

@@ -1,4 +1,4 @@
-# The groups that `./.ci/run release` adds to those of ci.yml.
+# The groups that `./.ci/run release` adds to those of ci.yml, and an audit of the packages that users receive.
 name: Release checks
 
 on:
@@ -40,3 +40,17 @@ jobs:
           name: ${{ matrix.groups }}
           path: .ci/reports
           include-hidden-files: true
+
+  audit:
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+          cache: npm
+      # This also builds dist/, which lists the bundled modules.
+      - run: npm ci
+      # npm fails for development tools too, so the script decides. It also fails if npm gives no report.
+      - run: (npm audit --json || true) | node scripts/audit.mjs
