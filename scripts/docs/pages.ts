@@ -4,6 +4,7 @@ import { cataloguePages } from './catalogue.ts';
 import { commandPages } from './commands.ts';
 import { compatibilityPages } from './compatibility.ts';
 import { composeRulePages } from './compose-rules.ts';
+import { importPages } from './import.ts';
 import { warningPages } from './warnings.ts';
 import { yamlPages } from './yaml.ts';
 
@@ -16,6 +17,7 @@ export async function generatedPages(): Promise<Record<string, string>> {
     ...cataloguePages(),
     ...(await commandPages()),
     ...yamlPages(),
+    ...importPages(),
     ...warningPages(),
     ...compatibilityPages(),
     ...(await composeRulePages()),
