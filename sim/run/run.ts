@@ -1,6 +1,6 @@
 /**
- * `run`, the only function that simulates. It is pure: the same scenario, seed, parameters and faults give the same
- * result on every machine.
+ * `run` simulates a scenario and evaluates its checks. It is pure: the same scenario, seed, parameters and faults give
+ * the same result on every machine.
  */
 import { legacyFlagsOf, type LegacyOptions } from '../base/behaviour.ts';
 import { runLength } from '../base/run-seed.ts';
