@@ -21,7 +21,7 @@ export function shardIndex(shards: number, rule: ShardingRule = 'modulo'): (key:
   return (key) => Number(ring.owner(key));
 }
 
-/** Returns a `shardIndex` for the filters of all shards, which ask for the same key in turn. It remembers its last result. */
+/** Returns a `shardIndex` that builds each rule once, for the calls to all shards. It remembers its last result. */
 export function sharedShardIndex(): typeof shardIndex {
   const known = new Map<string, (key: string) => number>();
   return (shards, rule) =>

@@ -11,6 +11,7 @@ import {
   type NodeRef,
   type Sampler,
 } from '../../sim/index.ts';
+import { valueAt } from '../../sim/base/collections.ts';
 import { merged } from '../base/merged.ts';
 import type { ServiceRequest } from '../base/service-protocol.ts';
 import { ASIDE_OPTIONS, Aside } from '../cache/cache-aside-core.ts';
@@ -19,6 +20,7 @@ import { sharedShardIndex } from '../hashing/shard-index.ts';
 import { bulkhead } from '../resilience/bulkhead.ts';
 import { PolicyChain } from '../resilience/chain.ts';
 import type { Policy } from '../resilience/policy.ts';
+import { callCandidates, type CallCandidates } from './call-candidates.ts';
 import { callFilter } from './call-filter.ts';
 import {
   CALL_OPTIONS,
@@ -72,6 +74,7 @@ export interface Call extends DownstreamCall {
 
 interface CompiledCalls {
   readonly calls: readonly Call[];
+  readonly candidates: CallCandidates;
   /** The calls that own policy states, in the order of those states. */
   readonly stateful: readonly Call[];
   readonly pools: readonly Pool[];
@@ -97,21 +100,26 @@ export function compileCalls(
   // Pools come first, because a call can hold a connection of a later one.
   for (const [i, call] of checked.entries()) compiler.poolOf(call, `${where}[${i}]`);
   const calls: Call[] = [];
+  const byTarget = new Map<string, Call[]>();
   let stage = 0;
   let callee = '';
   for (const [i, options] of checked.entries()) {
     const call = compiler.compile(options, `${where}[${i}]`);
     const times = wholeNumber(call.times ?? 1, `${where}[${i}].times`, { max: MAX_TIMES });
-    const earlier = calls.filter((other) => isSameTarget(other, call) && mayBothBeMade(other, call)).length;
+    const { id } = call.targets[0] as NodeRef;
+    const sameTarget = valueAt(byTarget, id, () => []);
+    const earlier = sameTarget.filter((other) => mayBothBeMade(other, call)).length;
     if (startsStage(options, checked[i - 1])) stage++;
     const isFurtherShard = times > 1 && isNextShard(options, checked[i - 1]);
     // The suffix names the callee, so that repeats at two levels of a chain never derive the same key.
-    if (!isFurtherShard) callee = (call.targets[0] as NodeRef).id;
+    if (!isFurtherShard) callee = id;
     const first = { ...call, ...(times > 1 && filtersOfRepeats(call, where, compiler)), stage, nth: earlier };
     for (let n = 0; n < times; n++)
       calls.push(merged(first, { isRepeat: n > 0 || isFurtherShard, suffix: n === 0 ? '' : `/${callee}:${n}` }));
+    sameTarget.push(...calls.slice(-times));
   }
-  return { calls, stateful: compiler.stateful, pools: [...compiler.pools.values()] };
+  const candidates = callCandidates(calls, compiler.shardIndex);
+  return { calls, candidates, stateful: compiler.stateful, pools: [...compiler.pools.values()] };
 }
 
 const isNextShard = ({ only, times, share }: DownstreamCall, previous: DownstreamCall | undefined): boolean =>
@@ -132,9 +140,6 @@ function filtersOfRepeats({ only = {} }: Call, where: string, { shardIndex }: Co
 const startsStage = ({ parallel, only }: DownstreamCall, previous: DownstreamCall | undefined): boolean =>
   (parallel !== true && (only?.shard?.nth ?? 0) === 0) || only?.endpoint !== previous?.only?.endpoint;
 
-const isSameTarget = (a: Pick<Call, 'targets'>, b: Pick<Call, 'targets'>): boolean =>
-  a.targets[0]?.id === b.targets[0]?.id;
-
 const mayBothBeMade = ({ only: a }: Call, { only: b }: Call): boolean =>
   a?.endpoint === undefined || b?.endpoint === undefined || a.endpoint === b.endpoint;
 
@@ -145,6 +150,10 @@ class Compiler {
   readonly stateful: Call[] = [];
   /** The pools, by the id of their first target. */
   readonly pools = new Map<string, Pool>();
+  /** The first call of each group, which owns the group's policy states. */
+  private readonly owners = new Map<Call['group'], Call>();
+  /** The number of stateful calls, by the id of their first target. */
+  private readonly counts = new Map<string, number>();
   private readonly firstPlace: number;
   private readonly firstPool: number;
   private readonly where: string;
@@ -179,9 +188,11 @@ class Compiler {
     const held = holding && this.pools.get(holding.id);
     if (holding !== undefined && (held === undefined || holding.id === targets[0]?.id))
       throw new ConfigError(`${where}.holding`, holding.id, 'the target of another call that has a pool');
-    const owner = group === undefined ? undefined : this.stateful.find((other) => other.group === group);
+    const owner = group === undefined ? undefined : this.owners.get(group);
+    const { id } = targets[0] as NodeRef;
+    const count = this.counts.get(id) ?? 0;
     // Signals are named after the label, so each group needs its own.
-    const sameName = group === undefined ? 0 : this.stateful.filter((other) => isSameTarget(other, { targets })).length;
+    const sameName = group === undefined ? 0 : count;
     const call: Call = {
       ...options,
       targets,
@@ -202,8 +213,11 @@ class Compiler {
       held,
       substitute,
     };
-    if (owner === undefined) this.stateful.push(call);
-    else if (stateShape(owner) !== stateShape(call))
+    if (owner === undefined) {
+      this.stateful.push(call);
+      this.owners.set(group, call);
+      this.counts.set(id, count + 1);
+    } else if (stateShape(owner) !== stateShape(call))
       throw new ConfigError(`${where}.group`, group, 'a group whose calls have the same policies and cache');
     return call;
   }

@@ -17,11 +17,12 @@ import {
   type ComponentResponse,
 } from '../base/component-request.ts';
 import { murmur3 } from '../hashing/murmur3.ts';
-import { innerContext } from '../base/inner-context.ts';
+import { innerContext, type Inner } from '../base/inner-context.ts';
 import type { PolicyChain, PolicyStates } from '../resilience/chain.ts';
 import type { Attempt, CallScope } from '../resilience/policy.ts';
 import { targetedCall, type TargetedCall } from '../resilience/targeted-call.ts';
 import type { KvFound } from '../storage/kv-protocol.ts';
+import type { CallCandidates } from './call-candidates.ts';
 import type { DownstreamCall } from './call-options.ts';
 import { compileCalls, type Call, type Pool } from './compiled-calls.ts';
 import { isTransaction, transactionOf, updateInTwoCalls } from './read-modify-write.ts';
@@ -42,9 +43,12 @@ export class Downstream<S extends Guarded> {
   /** Whether any call needs state, for policies or a cache. */
   readonly isGuarded: boolean;
   private readonly calls: readonly Call[];
+  private readonly candidates: CallCandidates;
   /** The calls that own policy states, in the order of those states. */
   private readonly stateful: readonly Call[];
   private readonly pools: readonly Pool[];
+  /** Each node's views of its cache states, by `place`. A view holds no state, and is costly to create. */
+  private readonly views = new WeakMap<Context<S>, Inner<AsideState>[]>();
   private readonly parallel: boolean;
   /** Whether some calls overlap although the node makes its calls in order. */
   private readonly hasStages: boolean;
@@ -65,6 +69,7 @@ export class Downstream<S extends Guarded> {
     this.parallel = parallel;
     ({
       calls: this.calls,
+      candidates: this.candidates,
       stateful: this.stateful,
       pools: this.pools,
     } = compileCalls(given, firstPlace, where, firstPool));
@@ -102,7 +107,9 @@ export class Downstream<S extends Guarded> {
     let only: Call | undefined;
     let several: Call[] | undefined;
     let isMade = false;
-    for (let i = 0; i < calls.length; i++) {
+    const candidates = this.candidates(served.payload);
+    for (let n = 0; n < candidates.length; n++) {
+      const i = candidates[n] as number;
       const call = calls[i] as Call;
       if (call.wants?.(served.payload) === false) continue;
       if (!call.isRepeat) isMade = call.chance === 1 || ctx.chanceFor(this.subjectOf(i, served.payload), call.chance);
@@ -297,7 +304,7 @@ export class Downstream<S extends Guarded> {
 
   /** Makes a call through the cache. Requests without a key bypass it. Stores treat a `do` as a write, and so does the cache. */
   private *cached(
-    { place, nth, chain, cachePrefix = '' }: Call,
+    { place, nth, cachePrefix = '' }: Call,
     aside: Aside,
     ask: () => Waitable<unknown>,
     { payload }: Served,
@@ -305,8 +312,9 @@ export class Downstream<S extends Guarded> {
   ): Flow<unknown> {
     const { key, op = 'read', operation, value = operation } = payload as Partial<ComponentRequest>;
     if (key === undefined) return yield* ask();
-    const at = chain?.policies.length ?? 0;
-    const inner = innerContext(ctx, (state: S) => (guardOf(state).states[place] as PolicyStates)[at] as AsideState);
+    let views = this.views.get(ctx);
+    if (views === undefined) this.views.set(ctx, (views = []));
+    const inner = (views[place] ??= innerContext(ctx, asideAt<S>(place)));
     if (op !== 'read')
       return yield* aside.writes.write(
         cachePrefix + key,
@@ -323,6 +331,12 @@ export class Downstream<S extends Guarded> {
     return { value: read.found ? read.value : null };
   }
 }
+
+/** Accesses the cache state of a call, which follows the states of its policies. */
+const asideAt =
+  <S extends Guarded>(place: number) =>
+  (state: S): AsideState =>
+    (guardOf(state).states[place] as PolicyStates).at(-1) as AsideState;
 
 /** Turns an expected rejection into a response before retries and circuit breakers see it. */
 function* expecting<S>(codes: readonly string[], attempt: Flow<unknown>, ctx: Context<S>): Flow<unknown> {
