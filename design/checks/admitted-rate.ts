@@ -97,11 +97,12 @@ function watchAdmissions(options: AdmittedRateOptions, view: RunView): readonly 
   const { limiters, targets, keyOf, changes = [] } = options;
   const first = periodOf(options.limit, 0);
   const periods = [first, ...changes.map(({ at, rate, per }) => periodOf({ rate, per, burst: rate }, at))];
+  const byId = new Map(limiters.map((limiter) => [limiter.id, limiter]));
   const takeDecision = watchDecisions(options, view);
   for (const target of targets)
     view.observe?.(target, (event, { callerNode, life, message, payload }, at) => {
       if (event !== 'sent' || message === 'health') return;
-      const limiter = limiters.find(({ id }) => id === callerNode?.id);
+      const limiter = byId.get(callerNode?.id ?? '');
       if (limiter === undefined) return;
       const key = keyOf?.(message, payload) ?? '';
       const { times } = changes.length === 0 ? first : periodAt(at, periods, view.state(limiter));

@@ -10,6 +10,7 @@ import {
   type ObservedCall,
   type OptionFields,
 } from '../../sim/index.ts';
+import { indexOf, waitingMessage } from '../../models/queue/queue-index.ts';
 import type { QueuedMessage, QueueState } from '../../models/queue/queue-state.ts';
 import { DELAY_OPTIONS, DelayObjective, Delays, type DelayOptions } from './delay-objective.ts';
 import { idempotencyKeyOf } from '../observation/received-calls.ts';
@@ -31,6 +32,7 @@ const keyOf = (payload: QueuedMessage): string => idempotencyKeyOf({ message: 'p
 
 /** Follows the state of a queue and records how long each message waits. */
 class DelayWatch {
+  private readonly queue: NodeRef;
   private readonly delays: Delays;
   private readonly counts: (message: QueuedMessage) => boolean;
   /** The enqueue times of the undelivered messages, by their sequence number. */
@@ -42,7 +44,8 @@ class DelayWatch {
   private arrivals = 0;
   private receipts = 0;
 
-  constructor(delays: Delays, counts: (message: QueuedMessage) => boolean) {
+  constructor(queue: NodeRef, delays: Delays, counts: (message: QueuedMessage) => boolean) {
+    this.queue = queue;
     this.delays = delays;
     this.counts = counts;
   }
@@ -61,13 +64,13 @@ class DelayWatch {
     }
     this.confirmed = Math.min(this.confirmed, arrivals);
     if (this.arrivals === arrivals && this.receipts === receipts) return;
-    const delivered = this.receipts === receipts ? [] : Object.values(inFlight).map(({ message }) => message);
+    const delivered = this.receipts === receipts ? [] : this.deliveredIn(inFlight, receipts);
     let repeated = receipts - this.receipts;
     this.receipts = receipts;
     while (this.arrivals < arrivals) {
       const sequence = ++this.arrivals;
       const isIt = (message: QueuedMessage): boolean => message.sequence === sequence;
-      const message = delivered.findLast(isIt) ?? ready.findLast(isIt);
+      const message = delivered.findLast(isIt) ?? waitingMessage(ready, sequence);
       if (message === undefined || !this.counts(message)) continue;
       this.waiting.set(sequence, now);
       this.unconfirmed.set(keyOf(message), sequence);
@@ -82,6 +85,13 @@ class DelayWatch {
       repeated--;
     }
     this.delays.recordRedeliveries(repeated, now);
+  }
+
+  /** Returns the messages in flight that may be new. Most events deliver only one. */
+  private deliveredIn(inFlight: QueueState['inFlight'], receipts: number): readonly QueuedMessage[] {
+    const latest = inFlight[indexOf(this.queue).latest];
+    if (receipts === this.receipts + 1 && latest?.receipt === receipts) return [latest.message];
+    return Object.values(inFlight).map(({ message }) => message);
   }
 
   finish(end: Micros): Delays {
@@ -109,6 +119,7 @@ export function queueDelay(options: QueueDelayOptions): Check {
     watches: () => [queue.id],
     begin(view) {
       const watch = new DelayWatch(
+        queue,
         new Delays(objective, view),
         (one) => ids?.includes(clientOfRequest(one.id)) ?? true,
       );

@@ -174,7 +174,7 @@ const checkOf = ({ name, groups, store }: ReplicaConvergenceOptions, within: Mic
     const shards = groups.map(
       (nodes) =>
         new Divergences(
-          nodes.map(({ id }) => new ReplicaCopy(id, kind, read)),
+          nodes.map((node) => new ReplicaCopy(node, kind, read)),
           within,
         ),
     );

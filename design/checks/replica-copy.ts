@@ -4,6 +4,8 @@ import type { RaftState } from '../../models/raft/raft-state.ts';
 import type { ReplicaState } from '../../models/replication/replica-state.ts';
 import { appliedIndex } from '../../models/replication/standby.ts';
 import { entryOf, OWN } from '../../models/storage/cell-tables.ts';
+import { keysWrittenAfter } from '../../models/storage/written-keys.ts';
+import type { NodeRef } from '../../sim/index.ts';
 import { rowText } from '../ledger/table-history.ts';
 import type { ReplicaContents, ReplicationKind } from '../observation/replica-readers.ts';
 
@@ -34,16 +36,17 @@ const raftCursor = ({ appliedIndex: applied }: RaftState): Cursor => ({
   },
 });
 
-function ringCursor({ ring, written, sorted }: DynamoState): Cursor {
+function ringCursor({ ring, written, sorted }: DynamoState, node: NodeRef): Cursor {
   const known = new Set(sorted.map(({ serial }) => serial));
   const isNew = (cell: { readonly record: number } | null | undefined): boolean => (cell?.record ?? 0) > written;
   return {
     changesIn(state: DynamoState) {
-      if (state.ring !== ring) return undefined;
+      const changed = keysWrittenAfter(written, node, state);
+      if (state.ring !== ring || changed === undefined) return undefined;
       const flushed = state.sorted
         .filter(({ serial }) => !known.has(serial))
         .flatMap(({ keys, values }) => keys.filter((_, i) => isNew(values[i])));
-      const recent = state.written === written ? [] : Object.keys(state.cells).filter((key) => isNew(state.cells[key]));
+      const recent = changed.filter((key) => isNew(state.cells[key]));
       const cells = [...flushed, ...recent].map((key) => [key, entryOf(state, OWN, key)]).filter(([, entry]) => entry);
       return { ...state, cells: Object.fromEntries(cells), sorted: [], deleted: {} };
     },
@@ -58,13 +61,15 @@ export class ReplicaCopy {
   readonly rows = new Map<string, string>();
   /** A node that is down owns no key. */
   owns: ReplicaContents['owns'] = () => false;
+  private readonly node: NodeRef;
   private readonly kind: ReplicationKind | 'ring';
   private readonly read: (state: unknown, node: string) => ReplicaContents;
   private cursor: Cursor | undefined;
   private life = 0;
 
-  constructor(id: string, kind: ReplicaCopy['kind'], read: ReplicaCopy['read']) {
-    this.id = id;
+  constructor(node: NodeRef, kind: ReplicaCopy['kind'], read: ReplicaCopy['read']) {
+    this.id = node.id;
+    this.node = node;
     this.kind = kind;
     this.read = read;
   }
@@ -83,7 +88,7 @@ export class ReplicaCopy {
     for (const [key, value] of values) this.rows.set(key, rowText(key, value));
     this.owns = owns;
     this.life = life;
-    this.cursor = CURSORS[this.kind](state as never);
+    this.cursor = CURSORS[this.kind](state as never, this.node);
     return changes === undefined ? undefined : values.keys();
   }
 }

@@ -17,13 +17,14 @@ import type { CassandraProtocol, KeyedVersion } from './cassandra-protocol.ts';
 import type { CassandraSettings } from './cassandra-settings.ts';
 import type { CassandraContext, CassandraState } from './cassandra-state.ts';
 import { textOf, type RowVersion } from './row-versions.ts';
-import { tombstoneOf } from './tombstones.ts';
+import { deletedKeys, tombstoneOf } from './tombstones.ts';
 
 type Request = Parameters<CassandraProtocol['holds']>[0];
 
 /** Repairs all ranges that this node replicates. */
 export function* repair(settings: CassandraSettings, ctx: CassandraContext): Flow {
-  const tombstones = [...ownEntries(ctx.state)].flatMap(([key, { cell }]): KeyedVersion[] => {
+  const entries = deletedKeys(ctx.self, ctx.state).size === 0 ? [] : [...ownEntries(ctx.state)];
+  const tombstones = entries.flatMap(([key, { cell }]): KeyedVersion[] => {
     const version = cell as RowVersion;
     return version.value === null ? [{ key, version: textOf(version) }] : [];
   });

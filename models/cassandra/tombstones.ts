@@ -7,6 +7,7 @@
  * be well above the clock skew, and above the longest message delay.
  */
 import { unlessDiskFull } from '../base/unless-disk-full.ts';
+import { cellIndex } from '../storage/cell-index.ts';
 import { entryOf, handedOver, OWN, ownEntries } from '../storage/cell-tables.ts';
 import type { CassandraSettings } from './cassandra-settings.ts';
 import type { CassandraContext, CassandraState } from './cassandra-state.ts';
@@ -26,10 +27,18 @@ export function tombstoneOf(state: CassandraState, key: string): RowVersion | un
   return cell?.value === null ? cell : undefined;
 }
 
+/** Returns the keys whose version on a node is a tombstone. */
+export const deletedKeys = cellIndex<Set<string>>(
+  () => new Set(),
+  (keys, key, entry) => void ((entry?.cell as RowCell | undefined)?.value === null ? keys.add(key) : keys.delete(key)),
+);
+
 const isOld = ({ takenAt }: RowVersion, { gcGrace }: CassandraSettings, ctx: CassandraContext): boolean =>
   ctx.clock.wall - takenAt > gcGrace;
 
 function purge(state: CassandraState, settings: CassandraSettings, ctx: CassandraContext): void {
+  const isDue = (key: string): boolean => isOld(tombstoneOf(state, key) as RowVersion, settings, ctx);
+  if (![...deletedKeys(ctx.self, state)].some(isDue)) return;
   for (const [key, { cell, record }] of ownEntries(state)) {
     const tombstone = cell as RowVersion;
     if (tombstone.value !== null || !isOld(tombstone, settings, ctx)) continue;

@@ -5,36 +5,19 @@
  */
 import { CallError, copyOf, type Actor, type Flow } from '../../sim/index.ts';
 import { ownEntries } from '../storage/cell-tables.ts';
-import type { DynamoProtocol, KeyedCell, RangeHash } from './dynamo-protocol.ts';
+import type { DynamoProtocol, KeyedCell } from './dynamo-protocol.ts';
 import type { DynamoSettings } from './dynamo-settings.ts';
 import { nodeNamed, requireServing, type DynamoContext, type DynamoState } from './dynamo-state.ts';
 import { keepAll } from './hinted-handoff.ts';
 import { differingLeaves, hashAt, leafOf, merkleTree, ROOT, type MerkleTree } from './merkle-tree.ts';
 import { rangeOf } from './preference-list.ts';
+import { rangesHeld } from './range-index.ts';
 import { callPeer } from './reachability.ts';
 import { formatCell } from './dynamo-wording.ts';
 
-/** Builds the Merkle trees of this node's own cells for the given ranges, in the same order. */
-function treesOf(
-  state: DynamoState,
-  wanted: readonly number[],
-  { ranges, treeDepth, versioning }: DynamoSettings,
-): readonly MerkleTree[] {
-  const texts = new Map(wanted.map((range): [number, [string, string][]] => [range, []]));
-  for (const [key, { cell }] of ownEntries(state))
-    texts.get(rangeOf(key, ranges))?.push([key, versioning.textOf(cell)]);
-  return wanted.map((range) => merkleTree(texts.get(range) ?? [], treeDepth));
-}
-
-const treeOf = (state: DynamoState, range: number, settings: DynamoSettings): MerkleTree =>
-  treesOf(state, [range], settings)[0] as MerkleTree;
-
-/** Returns the ranges whose root hashes differ from the peer's. */
-function differingRanges(state: DynamoState, roots: readonly RangeHash[], settings: DynamoSettings): readonly number[] {
-  const wanted = roots.map(({ range }) => range);
-  const trees = treesOf(state, wanted, settings);
-  return wanted.filter((_, i) => hashAt(trees[i] as MerkleTree, ROOT) !== roots[i]?.hash);
-}
+/** Returns the Merkle tree of this node's own cells in a range. */
+const treeOf = (state: DynamoState, range: number, settings: DynamoSettings, { self }: DynamoContext): MerkleTree =>
+  rangesHeld(self, state, settings).get(range)?.tree ?? merkleTree([], settings.treeDepth);
 
 /** Returns the cells in the given leaves of a range's tree. */
 const cellsUnder = (
@@ -53,13 +36,15 @@ type ComparingStep = 'roots' | 'hashes' | 'leaves';
 export const comparingSteps = (
   settings: DynamoSettings,
 ): Pick<Required<NonNullable<Actor<DynamoState, Pick<DynamoProtocol, ComparingStep>>['on']>>, ComparingStep> => ({
-  roots(state, { roots }) {
+  roots(state, { roots }, ctx) {
     requireServing(state);
-    return differingRanges(state, roots, settings);
+    return roots
+      .filter(({ range, hash }) => hashAt(treeOf(state, range, settings, ctx), ROOT) !== hash)
+      .map(({ range }) => range);
   },
-  hashes(state, { range, nodes }) {
+  hashes(state, { range, nodes }, ctx) {
     requireServing(state);
-    const tree = treeOf(state, range, settings);
+    const tree = treeOf(state, range, settings, ctx);
     return nodes.map((node) => hashAt(tree, node));
   },
   leaves(state, { range, leaves }) {
@@ -73,8 +58,7 @@ export function* compareWith(peer: string, settings: DynamoSettings, ctx: Dynamo
   const shared = sharedRanges(peer, settings, ctx);
   if (shared.length === 0) return true;
   try {
-    const trees = treesOf(ctx.state, shared, settings);
-    const roots = shared.map((range, i) => ({ range, hash: hashAt(trees[i] as MerkleTree, ROOT) }));
+    const roots = shared.map((range) => ({ range, hash: hashAt(treeOf(ctx.state, range, settings, ctx), ROOT) }));
     const ranges = yield* callPeer(peer, 'roots', { roots }, settings, ctx);
     for (const range of ranges) yield* exchange(peer, range, settings, ctx);
     return true;
@@ -95,7 +79,7 @@ function sharedRanges(peer: string, settings: DynamoSettings, ctx: DynamoContext
 
 /** Finds the differing leaves of a range level by level, then synchronises their keys in both directions. */
 function* exchange(peer: string, range: number, settings: DynamoSettings, ctx: DynamoContext): Flow {
-  const walk = differingLeaves(treeOf(ctx.state, range, settings));
+  const walk = differingLeaves(treeOf(ctx.state, range, settings, ctx));
   let step = walk.next();
   while (step.done !== true) {
     const nodes: readonly number[] = step.value;
@@ -119,8 +103,9 @@ function* send(
   ctx: DynamoContext,
 ): Flow {
   const { versioning } = settings;
+  const byKey = new Map(theirs.map(({ key, cell }) => [key, cell]));
   for (const { key, cell } of mine) {
-    const known = theirs.find((other) => other.key === key)?.cell ?? versioning.empty;
+    const known = byKey.get(key) ?? versioning.empty;
     if (versioning.compare(known, cell) === 'equal') continue;
     ctx.count('cells repaired');
     ctx.narrator?.say(`sends ${key} = ${formatCell(cell, settings)} to ${peer}, whose copy differs (anti-entropy)`);

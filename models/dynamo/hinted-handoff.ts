@@ -16,6 +16,7 @@ import { durable } from '../storage/commit-log.ts';
 import type { KeyedCell } from './dynamo-protocol.ts';
 import type { DynamoSettings } from './dynamo-settings.ts';
 import { ownersOf, type DynamoContext } from './dynamo-state.ts';
+import { rangesHeld } from './range-index.ts';
 import { callPeer } from './reachability.ts';
 import { pendingOwnersOf } from './ring-plan.ts';
 
@@ -58,8 +59,10 @@ export function* handOff(settings: DynamoSettings, ctx: DynamoContext): Flow {
       if (!(yield* handOver(owner, batch, settings, ctx)) && !left) break;
     }
   }
+  const { lists } = settings.placementOf(ctx.state.ring);
+  const isOwned = (range: number): boolean => (lists[range] ?? []).slice(0, settings.replicas).includes(ctx.self.id);
+  if ([...rangesHeld(ctx.self, ctx.state, settings).keys()].every(isOwned)) return;
   const own = [...ownEntries(ctx.state).keys()];
-  if (own.every((key) => ownersOf(key, ctx.state, settings).includes(ctx.self.id))) return;
   for (const batch of batchesOf(own, writersOf, settings.handOffBatch))
     if (!batch.to.includes(ctx.self.id)) yield* handOver(OWN, batch, settings, ctx);
 }

@@ -1,6 +1,7 @@
 /** The optional background work that Dynamo and Cassandra nodes share, and the handlers that it needs. */
 import type { Actor, Flow, Micros } from '../../sim/index.ts';
 import { attempt } from '../base/attempt.ts';
+import { resetIndexes } from '../storage/cell-index.ts';
 import { othersIn } from './background.ts';
 import type { MaintenanceProtocol } from './dynamo-protocol.ts';
 import type { DynamoSettings } from './dynamo-settings.ts';
@@ -27,6 +28,7 @@ export const maintenanceFlows = (
 
 export function startMaintenance(settings: DynamoSettings, ctx: DynamoContext): void {
   const { resizing, syncEvery, heartbeatEvery } = settings;
+  resetIndexes(ctx.self);
   if (resizing !== undefined) ctx.spawn(followPlan(settings, ctx));
   if (syncEvery !== undefined) ctx.spawn(syncPeriodically(syncEvery, settings, ctx));
   if (heartbeatEvery !== undefined) ctx.spawn(probeSuspects(heartbeatEvery, settings, ctx));

@@ -22,15 +22,49 @@ export const ROOT = 1;
 /** Returns the number of the leaf that contains a key. */
 export const leafOf = (key: string, depth: number): number => (1 << depth) + (murmur3(key) % (1 << depth));
 
+/** The leaves of a tree whose keys change. A leaf is the XOR of one hash for each key, so a change takes constant time. */
+export class MerkleLeaves {
+  private readonly depth: number;
+  private readonly byKey = new Map<string, number>();
+  private readonly leaves = new Map<number, number>();
+  private built: MerkleTree | undefined;
+
+  constructor(depth: number) {
+    this.depth = depth;
+  }
+
+  get isEmpty(): boolean {
+    return this.byKey.size === 0;
+  }
+
+  /** The current tree, which later changes leave as it is. */
+  get tree(): MerkleTree {
+    return (this.built ??= treeAbove(this.leaves, this.depth));
+  }
+
+  /** Sets the version of a key, or removes the key if the version is undefined. */
+  set(key: string, version: string | undefined): void {
+    const leaf = leafOf(key, this.depth);
+    const hash = version === undefined ? 0 : murmur3(`${key} ${version}`);
+    const combined = ((this.leaves.get(leaf) ?? 0) ^ (this.byKey.get(key) ?? 0) ^ hash) >>> 0;
+    if (version === undefined) this.byKey.delete(key);
+    else this.byKey.set(key, hash);
+    if (combined === 0) this.leaves.delete(leaf);
+    else this.leaves.set(leaf, combined);
+    this.built = undefined;
+  }
+}
+
 /** Builds a Merkle tree. `entries` lists each key once, with a string that identifies its version. */
 export function merkleTree(entries: readonly (readonly [key: string, version: string])[], depth: number): MerkleTree {
-  const hashes = new Map<number, number>();
-  let level = new Set<number>();
-  for (const [key, version] of entries.toSorted(([a], [b]) => (a < b ? -1 : 1))) {
-    const leaf = leafOf(key, depth);
-    hashes.set(leaf, murmur3(`${hashes.get(leaf) ?? 0} ${key} ${version}`));
-    level.add(leaf);
-  }
+  const leaves = new MerkleLeaves(depth);
+  for (const [key, version] of entries) leaves.set(key, version);
+  return leaves.tree;
+}
+
+function treeAbove(leaves: ReadonlyMap<number, number>, depth: number): MerkleTree {
+  const hashes = new Map(leaves);
+  let level = new Set(leaves.keys());
   for (let height = 0; height < depth; height++) {
     const parents = new Set([...level].map((node) => node >> 1));
     for (const node of parents)

@@ -13,6 +13,7 @@ import { appendTo } from '../../sim/base/collections.ts';
 import { dependenciesOf, atRiskFrom, noteCommit } from './dependencies.ts';
 import { checkedRules, type IsolationRules } from './levels.ts';
 import { blockersOf, cycleFrom, release, take, weightOf, writerOf } from './row-locks.ts';
+import { committedKeys, indexCommit, keysForPage } from './key-index.ts';
 import { checkStatement, dependsOnOld, newValueOf, pageOf, satisfies, typeErrorOf } from './statement.ts';
 import type { RowPredicate, RowRead, RowStatement } from './statement.ts';
 import { committedValue, isActive, ownOr } from './table-state.ts';
@@ -328,7 +329,7 @@ export class TransactionTable {
   }
 
   private read(state: IsolationState, txn: TransactionRecord, statement: RowRead): Performed {
-    const { key, where, lock } = statement;
+    const { key, where, lock, page } = statement;
     const { readLocks, reads } = this.rules;
     const mode = this.rules.writeLocks ? (lock ?? (readLocks === 'none' ? undefined : 'shared')) : undefined;
     if (mode === undefined && reads === 'snapshot') txn.snapshot ??= state.commits;
@@ -340,8 +341,13 @@ export class TransactionTable {
     };
     const keeps = lock !== undefined || readLocks === 'transaction';
     const rows: [string, unknown][] = [];
-    const prefix = mode === undefined ? where?.startsWith : undefined;
-    for (const name of key === undefined ? keysOf(state, txn, prefix) : [key]) {
+    // A locking read visits every row, because it may have to wait for any of them.
+    const prefix = mode === undefined ? (where?.startsWith ?? '') : '';
+    const paged =
+      page && where && mode === undefined
+        ? keysForPage(state, prefix, page, (name) => satisfies(name, seen(name), where))
+        : undefined;
+    for (const name of key === undefined ? keysOf(state, txn, prefix, paged) : [key]) {
       if (mode !== undefined) {
         const wish: LockRequest = { key: name, mode };
         const isMeant = where === undefined || satisfies(name, seen(name), where);
@@ -356,7 +362,7 @@ export class TransactionTable {
     }
     if (where !== undefined) this.noteRange(txn, where, mode !== undefined && keeps);
     else if (this.remembersReads) txn.read.set(key as string, true);
-    return { kind: 'done', rows: statement.page === undefined ? rows : pageOf(rows, statement.page) };
+    return { kind: 'done', rows: page === undefined ? rows : pageOf(rows, page) };
   }
 
   private noteRange(txn: TransactionRecord, where: RowPredicate, locks: boolean): void {
@@ -393,27 +399,27 @@ export class TransactionTable {
     txn.committed = at;
     if (this.rules.watchesDependencies) noteCommit(state, txn, at);
     else state.transactions.delete(txn.id);
-    forget(
-      state,
-      rows.map(([key]) => key),
-    );
+    const keys = rows.map(([key]) => key);
+    forget(state, keys);
+    indexCommit(state, keys);
     return rows.length === 0 ? NOTHING : { kind: 'done', rows };
   }
 }
 
 type Performed = { readonly kind: 'done'; readonly rows: Rows } | LockRequest | string;
 
-/** Returns the keys of all committed rows and uncommitted inserts that start with `prefix`, in a stable order. */
-function keysOf(state: IsolationState, txn: TransactionRecord, prefix = ''): string[] {
+/** Returns the `committed` keys, and those of the uncommitted inserts that start with `prefix`, in a stable order. */
+function keysOf(
+  state: IsolationState,
+  txn: TransactionRecord,
+  prefix = '',
+  committed = committedKeys(state, prefix),
+): string[] {
   const written = new Set(txn.writes.keys());
   for (const other of state.transactions.values())
     if (isActive(other)) for (const key of other.writes.keys()) written.add(key);
-  // The first character rules out most rows of a large table, and is much cheaper to compare.
-  const first = prefix.charCodeAt(0);
-  const fits = (key: string): boolean => prefix === '' || (key.charCodeAt(0) === first && key.startsWith(prefix));
-  const keys: string[] = [];
-  for (const key of state.rows.keys()) if (fits(key)) keys.push(key);
-  for (const key of written) if (!state.rows.has(key) && fits(key)) keys.push(key);
+  const keys = [...committed];
+  for (const key of written) if (!state.rows.has(key) && key.startsWith(prefix)) keys.push(key);
   return keys;
 }
 

@@ -201,7 +201,7 @@ export function logBroker(options: LogBrokerOptions): Actor<LogBrokerState, LogB
       },
     },
     phase: ({ broken, replicas }) =>
-      broken ? 'broken' : Object.values(replicas).some(({ role }) => role === 'leader') ? 'leader' : 'follower',
+      broken ? 'broken' : settings.partitions.some((name) => replicas[name]?.role === 'leader') ? 'leader' : 'follower',
   });
 }
 

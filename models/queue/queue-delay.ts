@@ -6,9 +6,23 @@
 import type { Micros, NodeRef } from '../../sim/index.ts';
 import type { QueueContext } from './queue-state.ts';
 
+/** The enqueue times of the messages that were never delivered, oldest first. */
+class EnqueueTimes extends Map<string, Micros> {
+  /** A new iterator would have to skip the holes that the delivered messages left. */
+  private readonly cursor = this.keys();
+  private oldest: string | undefined;
+
+  /** Returns the first time, or 0 if there is none. Call it after every change. */
+  first(): Micros {
+    if (this.size === 0) this.oldest = undefined;
+    else if (this.oldest === undefined || !this.has(this.oldest)) this.oldest = this.cursor.next().value;
+    return this.oldest === undefined ? 0 : (this.get(this.oldest) as Micros);
+  }
+}
+
 export class QueueDelay {
-  /** For each broker, the enqueue times of the messages that were never delivered, oldest first. A node belongs to one run. */
-  private readonly brokers = new WeakMap<NodeRef, Map<string, Micros>>();
+  /** A node belongs to one run. */
+  private readonly brokers = new WeakMap<NodeRef, EnqueueTimes>();
 
   enqueued(id: string, ctx: QueueContext): void {
     const times = this.timesOf(ctx);
@@ -34,16 +48,16 @@ export class QueueDelay {
     report(times, ctx);
   }
 
-  private timesOf(ctx: QueueContext): Map<string, Micros> {
+  private timesOf(ctx: QueueContext): EnqueueTimes {
     let times = this.brokers.get(ctx.self);
     if (times !== undefined) return times;
-    this.brokers.set(ctx.self, (times = new Map()));
+    this.brokers.set(ctx.self, (times = new EnqueueTimes()));
     ctx.includeOpenWaits('queue.delay', times);
     return times;
   }
 }
 
-function report(times: ReadonlyMap<string, Micros>, ctx: QueueContext): void {
+function report(times: EnqueueTimes, ctx: QueueContext): void {
   ctx.gauge('queue.undelivered', times.size);
-  ctx.gauge('queue.oldestAt', times.values().next().value ?? 0);
+  ctx.gauge('queue.oldestAt', times.first());
 }

@@ -4,8 +4,10 @@
  * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
  * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
+import { partitionPoint } from '../../sim/base/binary-search.ts';
 import { byName, type Context, type DiskView } from '../../sim/index.ts';
 import { recoverLog } from '../base/recover-log.ts';
+import { evictOldest } from '../base/evict-oldest.ts';
 
 /** A message as the broker stores it. */
 export interface QueuedMessage {
@@ -108,19 +110,24 @@ export const emptyQueue = (): QueueState => ({
   broken: false,
 });
 
-/** Inserts a message in order of priority, then arrival. */
+/** Returns the index at which a message is, or would be, in order of priority and then arrival. */
+export const placeOf = (ready: readonly QueuedMessage[], priority: number, sequence: number): number =>
+  partitionPoint(
+    ready,
+    (other) => other.priority > priority || (other.priority === priority && other.sequence < sequence),
+  );
+
 export function enqueue(ready: QueuedMessage[], message: QueuedMessage): void {
-  let at = ready.length;
-  while (at > 0) {
-    const before = ready[at - 1] as QueuedMessage;
-    if (
-      before.priority > message.priority ||
-      (before.priority === message.priority && before.sequence < message.sequence)
-    )
-      break;
-    at--;
-  }
-  ready.splice(at, 0, message);
+  const { priority, sequence } = message;
+  const last = ready.at(-1);
+  if (last?.priority === priority && last.sequence < sequence) ready.push(message);
+  else ready.splice(placeOf(ready, priority, sequence), 0, message);
+}
+
+/** Removes a waiting message. Unlike `splice`, `shift` usually moves no other item. */
+export function dequeue(ready: QueuedMessage[], at: number): void {
+  if (at === 0) ready.shift();
+  else ready.splice(at, 1);
 }
 
 /** Returns the index of the ungrouped message whose key comes first in `keys`, or undefined if there is none. */
@@ -136,10 +143,7 @@ export function mostPreferred(ready: readonly QueuedMessage[], keys: readonly st
 export function finishedWith(state: QueueState, id: string, window: number): void {
   state.known.delete(id);
   state.finished.add(id);
-  for (const oldest of state.finished) {
-    if (state.finished.size <= window) break;
-    state.finished.delete(oldest);
-  }
+  evictOldest(state.finished, window);
 }
 
 /**

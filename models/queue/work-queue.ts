@@ -33,6 +33,7 @@ import { newIdempotencyKey } from '../replication/component-requests.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import { signalBefore } from '../base/wait-for-signal.ts';
 import { deadLetter, forwardDeadLetters } from './dead-letters.ts';
+import { indexOf, resetIndex } from './queue-index.ts';
 import { settingsOf, type Settings, type WorkQueueOptions } from './queue-options.ts';
 import type {
   MessageBody,
@@ -42,6 +43,7 @@ import type {
   ReceiveRequest,
 } from './queue-protocol.ts';
 import {
+  dequeue,
   emptyQueue,
   enqueue,
   finishedWith,
@@ -89,8 +91,12 @@ export function workQueue(given: WorkQueueOptions = {}): Actor<QueueState, Queue
         extend: 'visibility extension[ of {id}]',
       },
     },
-    init: emptyQueue,
+    init(ctx) {
+      resetIndex(ctx.self);
+      return emptyQueue();
+    },
     recover(disk, ctx) {
+      resetIndex(ctx.self);
       const state = recoveredQueue(disk, settings.dedupeWindow, ctx);
       settings.delay.recovered(state.known, ctx);
       ctx.gauge('waiting', state.ready.length);
@@ -162,7 +168,7 @@ function* handled({ serviceTime }: Settings, ctx: QueueContext): Flow {
 
 function* depth(settings: Settings, ctx: QueueContext): Flow<number> {
   yield* handled(settings, ctx);
-  return ctx.state.ready.length + Object.keys(ctx.state.inFlight).length;
+  return lengthOf(ctx.state, ctx);
 }
 
 function* publish(given: PublishRequest, settings: Settings, ctx: QueueContext): Flow {
@@ -228,7 +234,7 @@ function accept(
     ctx.narrator?.say(`drops a duplicate of ${id}`);
     return true;
   }
-  if (lengthOf(state) >= capacity) return false;
+  if (lengthOf(state, ctx) >= capacity) return false;
   const message: QueuedMessage = {
     id,
     body,
@@ -252,10 +258,10 @@ function accept(
 const nameOf = ({ id, body }: Pick<PublishRequest, 'id' | 'body'>): string =>
   (body as Partial<MessageBody> | undefined)?.operation ?? id;
 
-const lengthOf = ({ ready, inFlight }: QueueState): number => ready.length + Object.keys(inFlight).length;
+const lengthOf = ({ ready }: QueueState, ctx: QueueContext): number => ready.length + indexOf(ctx.self).inFlight;
 
 function measureLength(state: QueueState, capacity: number, ctx: QueueContext): void {
-  if (capacity < Infinity) ctx.resource('queue limit', capacity).setBusy(lengthOf(state));
+  if (capacity < Infinity) ctx.resource('queue limit', capacity).setBusy(lengthOf(state, ctx));
 }
 
 function* receive(request: ReceiveRequest, settings: Settings, ctx: QueueContext): Flow<Delivered | undefined> {
@@ -296,22 +302,14 @@ function noted<A extends LastReceive['answer']>({ sessions }: QueueState, { asks
   return answer;
 }
 
-/** Returns the index of the first message whose group has no message in flight. */
-function firstFree({ ready, inFlight }: QueueState): number {
-  if (ready[0] === undefined || ready[0].group === '') return 0;
-  const busy = new Set(Object.values(inFlight).map(({ message }) => message.group));
-  const at = ready.findIndex(({ group }) => group === '' || !busy.has(group));
-  return at < 0 ? ready.length : at;
-}
-
 /** Returns the index of the next message to deliver, after dead-lettering messages that have used up their attempts. */
 function nextPlace(state: QueueState, maxAttempts: number, prefers: readonly string[], ctx: QueueContext): number {
   for (;;) {
-    const at = mostPreferred(state.ready, prefers) ?? firstFree(state);
+    const at = mostPreferred(state.ready, prefers) ?? indexOf(ctx.self).firstFree(state.ready);
     const next = state.ready[at];
     if (next === undefined || next.attempts < maxAttempts || !deadLetter(state, copyOf(next), ctx)) return at;
     ctx.narrator?.say(`dead-letters ${nameOf(next)} after attempt ${next.attempts}`);
-    state.ready.splice(at, 1);
+    dequeue(state.ready, at);
     ctx.gauge('waiting', state.ready.length);
     delete state.lapsed[next.id];
     ctx.signal(ROOM);
@@ -331,7 +329,7 @@ function deliver(
   if (delivery === 'at-most-once') {
     journal(state, { event: 'finished', id: next.id }, ctx);
     ctx.narrator?.say(`delivers ${nameOf(next)} to ${consumer} and deletes it at once`);
-    state.ready.splice(at, 1);
+    dequeue(state.ready, at);
     ctx.gauge('waiting', state.ready.length);
     delay.delivered(next.id, ctx);
     finishedWith(state, next.id, dedupeWindow);
@@ -340,7 +338,7 @@ function deliver(
   }
   // This record is not synced, because losing it in a crash only allows one extra delivery.
   journal(state, { event: 'delivered', id: next.id }, ctx);
-  state.ready.splice(at, 1);
+  dequeue(state.ready, at);
   ctx.gauge('waiting', state.ready.length);
   delay.delivered(next.id, ctx);
   const message: QueuedMessage = { ...copyOf(next), attempts: next.attempts + 1 };
@@ -350,6 +348,7 @@ function deliver(
   const receipt = ++state.receipts;
   delete state.lapsed[next.id];
   state.inFlight[message.id] = { message, consumer, receipt, visibleAt: ctx.clock[clock] + visibilityTimeout };
+  indexOf(ctx.self).delivered(message);
   if (!ctx.timerArmed('visibility')) checkVisibilityIn(visibilityTimeout, clock, ctx);
   return { id: message.id, body: copyOf(message.body), receipt, attempt: message.attempts };
 }
@@ -372,7 +371,7 @@ function finish(
   if (delivery === undefined) {
     state.ready = state.ready.filter((message) => message.id !== id);
     ctx.gauge('waiting', state.ready.length);
-  }
+  } else indexOf(ctx.self).ended(delivery.message);
   delete state.inFlight[id];
   delete state.lapsed[id];
   finishedWith(state, id, dedupeWindow);
@@ -408,6 +407,7 @@ function redeliver(state: QueueState, { clock }: Settings, ctx: QueueContext): v
       continue;
     }
     delete state.inFlight[id];
+    indexOf(ctx.self).requeued(message);
     if (message.group === '') state.lapsed[id] = receipt;
     ctx.narrator?.say(`requeues ${nameOf(message)}, which was not acknowledged within the visibility timeout`);
     enqueue(state.ready, message);

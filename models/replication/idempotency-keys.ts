@@ -3,6 +3,7 @@
  * concurrent operations. The keys are part of the replicated state, so every server evicts the oldest key at the same
  * log entry.
  */
+import { evictOldest } from '../base/evict-oldest.ts';
 
 /** Maps each idempotency key to whether its operation changed anything, oldest first. */
 export type IdempotencyKeys = Map<string, boolean>;
@@ -14,5 +15,5 @@ const MOST = 10_000;
 export function doOnce(operations: IdempotencyKeys, name: string, act: () => boolean): void {
   if (operations.has(name)) return;
   operations.set(name, act());
-  if (operations.size > MOST) operations.delete(operations.keys().next().value as string);
+  evictOldest(operations, MOST);
 }

@@ -10,7 +10,7 @@
 import { copyOf, type Flow, byName } from '../../sim/index.ts';
 import { lookUp, mergedRows } from './sorted-table.ts';
 import { cutHints, durable, log } from './commit-log.ts';
-import type { CellSettings, CellContext, CellState, Entry, Tables } from './cell-state.ts';
+import type { CellSettings, CellContext, CellState, Entries, Entry, Tables } from './cell-state.ts';
 
 /** The owner name for the node's own cells. */
 export const OWN = '';
@@ -148,6 +148,17 @@ export function handedOver(
   }
   const table = state.hints[owner] ?? {};
   delete table[key];
-  if (Object.keys(table).length === 0) delete state.hints[owner];
+  if (isEmpty(table)) delete state.hints[owner];
   cutHints(state, ctx);
+}
+
+/** The last key that each table of hints had when it was listed. Hints leave in order, so it is usually still there. */
+const lastHints = new WeakMap<Entries, string>();
+
+function isEmpty(hints: Entries): boolean {
+  const known = lastHints.get(hints);
+  if (known !== undefined && known in hints) return false;
+  const last = Object.keys(hints).at(-1);
+  if (last !== undefined) lastHints.set(hints, last);
+  return last === undefined;
 }

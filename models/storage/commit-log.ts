@@ -17,6 +17,7 @@ import type { Versioning } from '../versioning/versioning.ts';
 import { recoverLog } from '../base/recover-log.ts';
 import type { CellSettings, CellContext, CellState, Entries, Entry, Recovered, Unsynced } from './cell-state.ts';
 import { recoveredSorted } from './manifest.ts';
+import { noteWrite } from './written-keys.ts';
 
 export type LogRecord =
   | { readonly event: 'cell' | 'hint'; readonly owner: string; readonly key: string; readonly cell: unknown }
@@ -37,6 +38,7 @@ export function log(state: CellState, record: LogRecord, { memoryRecords }: Cell
   const isOwn = record.owner === '';
   ctx.disk.append(isOwn ? segmentFile(state.segments.last) : HINTS, record);
   if (isOwn && ++state.logged === memoryRecords) ctx.signal(MEMORY_FULL);
+  noteWrite(ctx.self, state, isOwn ? record.key : undefined);
   return ++state.written;
 }
 

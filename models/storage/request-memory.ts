@@ -1,6 +1,7 @@
 /** A store's memory of recent idempotency keys and of the highest fencing token for each key. */
 import { reject, type Context } from '../../sim/index.ts';
 import type { ComponentRequest } from '../base/component-request.ts';
+import { evictOldest } from '../base/evict-oldest.ts';
 
 export interface Memory {
   /** The idempotency keys of the applied writes, oldest first. */
@@ -37,7 +38,7 @@ export function rememberRequest(
 ): void {
   if (operation !== undefined) {
     memory.operations.add(operation);
-    if (memory.operations.size > MAX_KEYS) memory.operations.delete(memory.operations.values().next().value as string);
+    evictOldest(memory.operations, MAX_KEYS);
   }
   if (token === undefined) return;
   const highest = memory.tokens.get(key) ?? 0;

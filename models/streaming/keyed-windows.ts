@@ -89,9 +89,15 @@ export function addToWindows(rule: WindowRule, state: KeyedWindows, event: Timed
  * Advances the watermark, returns the results of the windows that fire, and discards windows that can no longer change.
  * A lower watermark is ignored.
  */
-export function advanceWatermark({ lateness }: WindowRule, state: KeyedWindows, watermark: Micros): WindowOutput[] {
+export function advanceWatermark(
+  { windowing, lateness }: WindowRule,
+  state: KeyedWindows,
+  watermark: Micros,
+): WindowOutput[] {
   if (watermark <= state.watermark) return [];
+  const before = state.watermark;
   state.watermark = watermark;
+  if (![0, lateness].some((delay) => mayEndBetween(windowing, before - delay, watermark - delay))) return [];
   const answers: WindowOutput[] = [];
   for (const [key, windows] of state.open) {
     for (const window of windows)
@@ -102,6 +108,10 @@ export function advanceWatermark({ lateness }: WindowRule, state: KeyedWindows, 
   }
   return answers;
 }
+
+/** Returns false if no window of any key ends after `from` and by `to`. A session can end at any time. */
+const mayEndBetween = ({ size, every, merges }: Windowing, from: Micros, to: Micros): boolean =>
+  merges || Math.floor((from - size) / every) !== Math.floor((to - size) / every);
 
 function answer(key: string, window: OpenWindow): WindowOutput {
   const { start, end, value, answered } = window;

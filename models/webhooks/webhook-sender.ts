@@ -36,6 +36,7 @@ import { newIdempotencyKey } from '../replication/component-requests.ts';
 import { signalWithin } from '../base/wait-for-signal.ts';
 import { Journal } from '../storage/journal.ts';
 import { unlessDiskFull } from '../base/unless-disk-full.ts';
+import { SendOrder } from './send-order.ts';
 import type { WebhookProtocol } from './webhook-protocol.ts';
 
 export interface WebhookSenderOptions {
@@ -144,9 +145,7 @@ export function webhookSender(given: WebhookSenderOptions): Actor<WebhookSenderS
     role: 'sender',
     init: JOURNAL.initial,
     recover: JOURNAL.recover,
-    start(_state, ctx) {
-      ctx.spawn(sender.works(ctx));
-    },
+    start: (state, ctx) => sender.start(state, ctx),
     flows: { ask: (asked, ctx) => sender.accept(asked, ctx) },
     phase: ({ failures }) => (sender.isOff(failures) ? 'endpoint off' : 'sending'),
   });
@@ -174,8 +173,9 @@ function note(state: WebhookSenderState, record: LogRecord): void {
 
 const JOURNAL = new Journal<WebhookSenderState, LogRecord>('events', nothingPending, note);
 
-/** The behaviour of a sender. It holds only options, no state. */
+/** The behaviour of a sender. It holds options and an index for each node, but no state. */
 class Sender {
+  private readonly orders = new WeakMap<NodeRef, SendOrder>();
   private readonly addresses: readonly NodeRef<WebhookProtocol>[];
   private readonly useAsk: boolean;
   private readonly retry: RetryPolicy;
@@ -203,51 +203,44 @@ class Sender {
     const { op, operation = newIdempotencyKey(ctx), value } = asked;
     const { key = operation } = asked;
     if (op === 'read') return { by: ctx.self.id };
-    yield* JOURNAL.perform(ctx, ({ accepted }) =>
-      accepted.has(operation) ? undefined : { kind: 'accepted', id: operation, key, body: value ?? operation },
-    );
+    yield* JOURNAL.perform(ctx, ({ accepted }) => {
+      if (accepted.has(operation)) return undefined;
+      this.orders.get(ctx.self)?.accept(operation);
+      return { kind: 'accepted', id: operation, key, body: value ?? operation };
+    });
     ctx.announceMessage('stored', operation);
     ctx.signal('accepted');
     return { by: ctx.self.id };
   }
 
-  *works(ctx: SenderContext): Flow {
-    const underWay = new Set<string>();
+  start({ pending }: WebhookSenderState, ctx: SenderContext): void {
+    const order = new SendOrder(pending, this.ordered);
+    this.orders.set(ctx.self, order);
+    ctx.spawn(this.works(order, ctx));
+  }
+
+  private *works(order: SendOrder, ctx: SenderContext): Flow {
     while (!ctx.state.broken) {
-      const [next] = this.ready(ctx.state, underWay, ctx.clock.monotonic);
-      if (next !== undefined && underWay.size < AT_ONCE) {
-        underWay.add(next.id);
-        ctx.resource('concurrency', AT_ONCE).setBusy(underWay.size);
-        ctx.announceMessage('taken', next.id);
-        ctx.spawn(this.call(next.id, underWay, ctx));
+      const id = this.next(ctx.state, order, ctx.clock.monotonic);
+      if (id !== undefined) {
+        ctx.resource('concurrency', AT_ONCE).setBusy(order.underWay.size);
+        ctx.announceMessage('taken', id);
+        ctx.spawn(this.call(id, order, ctx));
         continue;
       }
       yield* signalWithin('accepted', ms(50), ctx);
     }
   }
 
-  /**
-   * Returns the next event that can be sent, if any. With `ordered`, an event waits while an earlier one with its key
-   * is pending.
-   */
-  private ready({ pending, failures }: WebhookSenderState, underWay: ReadonlySet<string>, now: Micros): PendingEvent[] {
-    const found: PendingEvent[] = [];
+  /** Takes the next event that can be sent, if any. */
+  private next({ pending, failures }: WebhookSenderState, order: SendOrder, now: Micros): string | undefined {
     const isOff = this.isOff(failures);
-    if (isOff && underWay.size > 0) return found;
-    const held = new Set<string>();
-    for (const event of pending.values()) {
-      // Events accepted while the endpoint is disabled have no due time, and wait for a successful probe.
-      const isDue = event.due <= now && !(isOff && event.due === 0);
-      const isFree = !underWay.has(event.id) && isDue && !(this.ordered && held.has(event.key));
-      held.add(event.key);
-      if (!isFree) continue;
-      found.push(event);
-      break;
-    }
-    return found;
+    if (order.underWay.size >= (isOff ? 1 : AT_ONCE)) return undefined;
+    // Events accepted while the endpoint is disabled have no due time, and wait for a successful probe.
+    return order.take(pending, now, (due) => !isOff || due !== 0);
   }
 
-  private *call(id: string, underWay: Set<string>, ctx: SenderContext): Flow {
+  private *call(id: string, order: SendOrder, ctx: SenderContext): Flow {
     const { key, body } = ctx.state.pending.get(id) as PendingEvent;
     const address = ctx.state.address ?? 0;
     const endpoint = this.addresses[address] as NodeRef<WebhookProtocol>;
@@ -261,7 +254,10 @@ class Sender {
       ctx.update((state) => {
         if (state.broken) return;
         // The endpoint has recovered, so all waiting events are due.
-        if (this.isOff(state.failures)) for (const other of state.pending.values()) other.due = 0;
+        if (this.isOff(state.failures)) {
+          for (const other of state.pending.values()) other.due = 0;
+          order.reschedule(state.pending);
+        }
         state.failures = 0;
         JOURNAL.write(state, ctx, { kind: 'delivered', id });
       });
@@ -273,10 +269,11 @@ class Sender {
         if (this.addresses.length > 1 && (state.address ?? 0) === address)
           state.address = (address + 1) % this.addresses.length;
         if (!state.broken) this.failed(state, id, ctx);
+        if (this.isOff(state.failures)) order.reschedule(state.pending);
       });
     }
-    underWay.delete(id);
-    ctx.resource('concurrency', AT_ONCE).setBusy(underWay.size);
+    order.ended(id, ctx.state.pending);
+    ctx.resource('concurrency', AT_ONCE).setBusy(order.underWay.size);
     yield* JOURNAL.sync(ctx);
     ctx.signal('accepted');
   }
