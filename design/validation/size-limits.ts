@@ -12,6 +12,7 @@ import { groupSize, isReplicaGroup, REPLICAS } from '../framework/replication.ts
 import { CALLS, pathTo, pathToCall, type Inconsistency } from '../framework/validation.ts';
 import { faultTypeOf } from '../language/fault-types.ts';
 import { typedComponents } from '../language/topology.ts';
+import { shortRunOf } from './short-run.ts';
 
 type SizeOf = (name: unknown) => number;
 
@@ -128,6 +129,15 @@ function repeats(fault: FaultDesign, i: number, run: Micros, sizeOf: SizeOf): re
 
 const isRequests = ({ quantity }: Usage): boolean => quantity === REQUESTS;
 
+/** `longest` is the number of seconds that fit. Fewer instances under less load would queue differently. */
+function durationAdvice(design: Design, longest: number): string {
+  const short = Math.ceil((shortRunOf(design) ?? Infinity) / s(1));
+  const fits = `A run of up to ${longest}s fits`;
+  return short <= longest
+    ? `${fits}. The design is steady, so make a short run at full size: add \`-p duration=${short}s\``
+    : `${fits}: add \`-p duration=${longest}s\``;
+}
+
 /** Parameters can scale a design down, so this limit is separate. Its message has the longest duration that fits. */
 export function requestProblems(design: Design): readonly Inconsistency[] {
   const components = typedComponents(design);
@@ -139,10 +149,8 @@ export function requestProblems(design: Design): readonly Inconsistency[] {
   for (let step = 1 << 22; step >= 1; step /= 2) if (totalIn(s(seconds + step)) <= LIMITS.requests) seconds += step;
   const isUsable =
     totalIn(s(seconds)) > 1 && design.faults.every(({ values }) => !(Number(values['at']) >= s(seconds)));
-  const advice = isUsable
-    ? `. A run of up to ${seconds}s fits: add \`-p duration=${seconds}s\`, or less for a quicker answer`
-    : '. Lower the load';
+  const advice = isUsable ? durationAdvice(design, seconds) : 'Lower the load';
   const { path } = usagesIn(design.run).reduce((a, b) => (b.amount > a.amount ? b : a));
-  const message = `the design has ${formatLimit(totalIn(design.run))} ${REQUESTS}; the limit is ${formatLimit(LIMITS.requests)}${advice}`;
+  const message = `the design has ${formatLimit(totalIn(design.run))} ${REQUESTS}; the limit is ${formatLimit(LIMITS.requests)}. ${advice}`;
   return [{ path, message }];
 }
