@@ -1,6 +1,7 @@
 /** The rows of the benchmark, in the order of the table. */
 import type { Row } from './base/row.ts';
 import { boots } from './workloads/boot.ts';
+import { designGrowth } from './workloads/design-growth.ts';
 import { digest } from './workloads/digest.ts';
 import { flows } from './workloads/flows.ts';
 import { gossip } from './workloads/gossip.ts';
@@ -41,6 +42,7 @@ export const ROWS: readonly Row[] = [
   ...boots,
   linearizability,
   ...growths,
+  designGrowth,
   ...schedules,
   searches,
   startUp,
