@@ -26,12 +26,12 @@ function costOf(source: string): number {
   return ((user + system) * 1_000) / engine.events;
 }
 
-/** The small design runs before and after the large one. Its first run compiles the code, and is not measured. */
+/** The first run compiles the code, and is not measured. */
 function lineOf({ name, size, source }: GrowingDesign, scale: Scale): Line {
   const seconds = Math.ceil(
     scale.size * (size === 'keys' || size === 'backlog' ? SECONDS.accumulating : SECONDS.fixed),
   );
-  costOf(source(1, seconds));
+  costOf(source(1, 1));
   const large = costOf(source(FACTOR, seconds));
   const small = costOf(source(1, seconds));
   return {
@@ -40,7 +40,7 @@ function lineOf({ name, size, source }: GrowingDesign, scale: Scale): Line {
     reference: spreadOf([small]),
     figure: spreadOf([large / small]),
     unit: '×',
-    budget: { sense: 'at most', limit: 2 },
+    budget: { sense: 'at most', limit: 1.5 },
   };
 }
 

@@ -32,6 +32,8 @@ const STORE = 'c: { type: kv store }';
 const POOL = 'b: { type: server, instances: <instances 20> }';
 const SLOW = 'service time: 30ms';
 const TWO_KEYS = 'rate: 100/s, reads: 0%, keys: 2';
+/** With few requests for each instance, its start and its final metrics would outweigh them. */
+const BUSY = 'rate: 800/s';
 const DATA = 'writes: never lost, reads: never stale';
 const REPLICATED = `${DATA}, convergence: within 1s, primaries: at most one`;
 const MESSAGES = 'messages: never lost, queue delay: p99 <= 5s';
@@ -59,9 +61,14 @@ const TRAFFIC: readonly Subject[] = [
     'a: { type: server, calls: { b: { pool: 1 } } }',
     `b: { type: sql database, ${SLOW} }`,
   ),
-  { name: 'round robin', components: ['a: { type: load balancer, instances: <instances 1>, calls: b }', POOL] },
+  {
+    name: 'round robin',
+    load: BUSY,
+    components: ['a: { type: load balancer, instances: <instances 1>, calls: b }', POOL],
+  },
   {
     name: 'two choices',
+    load: BUSY,
     components: ['a: { type: load balancer, policy: power of two choices, outlier detection: yes, calls: b }', POOL],
   },
   keyed(
