@@ -22,7 +22,10 @@ export const ROOT = 1;
 /** Returns the number of the leaf that contains a key. */
 export const leafOf = (key: string, depth: number): number => (1 << depth) + (murmur3(key) % (1 << depth));
 
-/** The leaves of a tree whose keys change. A leaf is the XOR of one hash for each key, so a change takes constant time. */
+/**
+ * The leaves of a tree whose keys change. A leaf is the XOR of one hash for each key, so a change takes constant time.
+ * Its hashes are not comparable with those of `merkleTree`, unless both trees are empty.
+ */
 export class MerkleLeaves {
   private readonly depth: number;
   private readonly byKey = new Map<string, number>();
@@ -57,9 +60,12 @@ export class MerkleLeaves {
 
 /** Builds a Merkle tree. `entries` lists each key once, with a string that identifies its version. */
 export function merkleTree(entries: readonly (readonly [key: string, version: string])[], depth: number): MerkleTree {
-  const leaves = new MerkleLeaves(depth);
-  for (const [key, version] of entries) leaves.set(key, version);
-  return leaves.tree;
+  const leaves = new Map<number, number>();
+  for (const [key, version] of entries.toSorted(([a], [b]) => (a < b ? -1 : 1))) {
+    const leaf = leafOf(key, depth);
+    leaves.set(leaf, murmur3(`${leaves.get(leaf) ?? 0} ${key} ${version}`));
+  }
+  return treeAbove(leaves, depth);
 }
 
 function treeAbove(leaves: ReadonlyMap<number, number>, depth: number): MerkleTree {

@@ -4,7 +4,7 @@
  */
 import { countBelow, partitionPoint } from '../../sim/base/binary-search.ts';
 import { appendTo, valueAt } from '../../sim/base/collections.ts';
-import type { NodeRef } from '../../sim/index.ts';
+import type { Micros, NodeRef } from '../../sim/index.ts';
 import { placeOf, type QueuedMessage } from './queue-state.ts';
 
 class QueueIndex {
@@ -12,11 +12,21 @@ class QueueIndex {
   inFlight = 0;
   /** The id of the latest message that was delivered. */
   latest = '';
+  /** The time until which a duplicate or superseded receive may be waiting, on the broker's monotonic clock. */
+  overlapsUntil = -1;
+  /** The latest deadline of any receive. */
+  private lastDeadline = -1;
   /** The groups that have a message in flight. */
   private readonly busy = new Set<string>();
   /** The ascending sequence numbers of the waiting messages of priority 0 up to `skippedUpTo`, by group. */
   private readonly skipped = new Map<string, number[]>();
   private skippedUpTo = 0;
+
+  /** Notes a receive. It `overlaps` if an earlier one of its session is still waiting. */
+  received(deadline: Micros, overlaps: boolean): void {
+    this.lastDeadline = Math.max(this.lastDeadline, deadline);
+    if (overlaps) this.overlapsUntil = this.lastDeadline;
+  }
 
   delivered({ id, group }: QueuedMessage): void {
     this.inFlight++;

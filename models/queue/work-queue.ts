@@ -30,6 +30,7 @@ import { copyOf, defineModel, ms, reject, type Actor, type Flow, type Micros } f
 import type { ClockName } from '../base/clock-option.ts';
 import type { ComponentResponse, ComponentRequest } from '../base/component-request.ts';
 import { newIdempotencyKey } from '../replication/component-requests.ts';
+import { Behaviour } from '../../sim/base/behaviour.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import { signalBefore } from '../base/wait-for-signal.ts';
 import { deadLetter, forwardDeadLetters } from './dead-letters.ts';
@@ -178,7 +179,7 @@ function* publish(given: PublishRequest, settings: Settings, ctx: QueueContext):
   yield* accepted(request, settings, ctx);
   yield* durable(settings, ctx);
   if (settings.fsync === 'never') ctx.narrator?.say(`acknowledges ${nameOf(request)} without fsync`);
-  ctx.signal(ARRIVED);
+  wakeConsumers(ctx);
 }
 
 /**
@@ -264,8 +265,23 @@ function measureLength(state: QueueState, capacity: number, ctx: QueueContext): 
   if (capacity < Infinity) ctx.resource('queue limit', capacity).setBusy(lengthOf(state, ctx));
 }
 
+/**
+ * Wakes only as many waiting receives as there are messages to deliver. All wake if one of them may be a duplicate, which
+ * gets the response of its twin, and in the repros of 0.6.0.
+ */
+function wakeConsumers(ctx: QueueContext): void {
+  const index = indexOf(ctx.self);
+  if (ctx.behaviour <= Behaviour.v0_6 || ctx.clock.monotonic <= index.overlapsUntil) return ctx.signal(ARRIVED);
+  ctx.signalWhile(ARRIVED, () => {
+    const { ready, broken } = ctx.state;
+    return broken || index.firstFree(ready) < ready.length;
+  });
+}
+
 function* receive(request: ReceiveRequest, settings: Settings, ctx: QueueContext): Flow<Delivered | undefined> {
   const deadline = ctx.clock.monotonic + request.wait;
+  const last = request.asks && ctx.state.sessions[request.asks.session];
+  indexOf(ctx.self).received(deadline, last?.answer === 'waits');
   let otherwise: 'waits' | 'none' = 'waits';
   for (;;) {
     const answer = ctx.update((state) => answerNow(state, request, settings, ctx) ?? noted(state, request, otherwise));
@@ -378,7 +394,7 @@ function finish(
   measureLength(state, capacity, ctx);
   ctx.signal(ROOM);
   // The next message of the group can now be delivered.
-  if (group !== '' && state.ready.length > 0) ctx.signal(ARRIVED);
+  if (group !== '' && state.ready.length > 0) wakeConsumers(ctx);
 }
 
 function extend(
@@ -414,5 +430,5 @@ function redeliver(state: QueueState, { clock }: Settings, ctx: QueueContext): v
   }
   ctx.gauge('waiting', state.ready.length);
   if (next < Infinity) checkVisibilityIn(next - now, clock, ctx);
-  if (state.ready.length > 0) ctx.signal(ARRIVED);
+  if (state.ready.length > 0) wakeConsumers(ctx);
 }

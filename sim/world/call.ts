@@ -214,3 +214,24 @@ export class SignalOp extends Op<unknown> {
     this.leave();
   }
 }
+
+/** Wakes every flow that waits for a signal. */
+export function wakeAll(node: Node, signal: string, value: unknown): void {
+  // Avoid hashing a newly built string if nothing is waiting.
+  if (node.signals.size === 0) return;
+  const waiting = node.signals.get(signal);
+  if (waiting === undefined) return;
+  node.signals.delete(signal);
+  for (const op of waiting) node.world.later(node, () => op.signalled(value));
+}
+
+/** Wakes the flows that wait for a signal one at a time, in order and each at most once, while `isNeeded` holds. */
+export function wakeWhile(node: Node, signal: string, isNeeded: () => boolean): void {
+  const count = node.signals.get(signal)?.length ?? 0;
+  if (count === 0) return;
+  node.world.later(node, () => {
+    const { life } = node;
+    for (let i = 0; i < count && node.life === life && isNeeded(); i++)
+      node.signals.get(signal)?.shift()?.signalled(undefined);
+  });
+}

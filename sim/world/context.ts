@@ -7,7 +7,7 @@ import type { Operation } from '../history/operation.ts';
 import type { RandomStream } from '../random/stream.ts';
 import type { RequestRecording } from '../trace/service-requests.ts';
 import type { AnyNodeRef, Flow, MessageOf, NodeRef, Payload, Reply } from './actor.ts';
-import { DEFAULT_TIMEOUT, DEFAULT_SIZE_BYTES, SignalOp, SleepOp } from './call.ts';
+import { DEFAULT_TIMEOUT, DEFAULT_SIZE_BYTES, SignalOp, wakeAll, wakeWhile, SleepOp } from './call.ts';
 import { AllOp, AnyOp, QuorumOp, RaceOp, type Waitable } from './combine.ts';
 import { reject } from './call-error.ts';
 import type { CompiledActor } from './compiled-actor.ts';
@@ -263,16 +263,14 @@ export class Context<S = unknown> {
     return awaited(this.#node, 'ctx.wait', new SignalOp(signal, duration(timeout, 'timeout')));
   }
 
-  /**
-   * Wakes every flow on this node that is currently waiting for `signal`. The signal is not remembered for later waits.
-   */
+  /** Wakes every flow on this node that is currently waiting for `signal`. The signal is not remembered for later waits. */
   signal(signal: string, value?: unknown): void {
-    // Avoid hashing a newly built string if nothing is waiting.
-    if (this.#node.signals.size === 0) return;
-    const waiting = this.#node.signals.get(signal);
-    if (waiting === undefined) return;
-    this.#node.signals.delete(signal);
-    for (const op of waiting) this.#world.later(this.#node, () => op.signalled(value));
+    wakeAll(this.#node, signal, value);
+  }
+
+  /** @internal Like `signal`, but leaves the remaining flows waiting once `isNeeded` is false. */
+  signalWhile(signal: string, isNeeded: () => boolean): void {
+    wakeWhile(this.#node, signal, isNeeded);
   }
 
   /**

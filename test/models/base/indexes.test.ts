@@ -1,7 +1,7 @@
 /** Compares each index with the scan that it stands for, and counts its work at two sizes. */
 import { describe, expect, test } from '@jest/globals';
 import { evictOldest } from '../../../models/base/evict-oldest.ts';
-import { merkleTree } from '../../../models/dynamo/merkle-tree.ts';
+import { MerkleLeaves } from '../../../models/dynamo/merkle-tree.ts';
 import { rangeOf } from '../../../models/dynamo/preference-list.ts';
 import { rangesHeld } from '../../../models/dynamo/range-index.ts';
 import { shardIndex } from '../../../models/hashing/shard-index.ts';
@@ -154,7 +154,9 @@ describe('the cells of a ring node', () => {
       expect(state.hints.peer).not.toEqual({});
       for (const nth of range(4)) {
         const entries = keys.filter((key) => rangeOf(key, 4) === nth).map((key) => [key, state.cells[key].cell]);
-        expect(ranges().get(nth)?.tree).toEqual(entries.length === 0 ? undefined : merkleTree(entries, 2));
+        const rebuilt = new MerkleLeaves(2);
+        for (const [key, version] of entries.toReversed()) rebuilt.set(key, version);
+        expect(ranges().get(nth)?.tree).toEqual(entries.length === 0 ? undefined : rebuilt.tree);
       }
     }
     expect(keysWrittenAfter(0, {}, state)).toBeUndefined();
