@@ -3,7 +3,9 @@
  * worker dies, the task fails and reports which schedule was in progress, and with which faults.
  */
 import type { Activity } from '../../programs/os/base/activity.ts';
-import { durationText, type SearchOutcome } from '../../sim/index.ts';
+import { durationText } from '../../sim/base/time.ts';
+import { faultJson } from '../../sim/faults/core/fault-json.ts';
+import type { Fault, SearchOutcome } from '../../sim/index.ts';
 import { Exit, ExitCode } from './exit-codes.ts';
 import { isDebugged } from './run-thread.ts';
 
@@ -48,6 +50,9 @@ const SLOT_BYTES = 64 * 1_024;
 export class Heartbeat {
   readonly buffer: SharedArrayBuffer;
   readonly #counters: Int32Array;
+  readonly #bytes: Buffer;
+  /** In the worker, the faults that the current slot describes. */
+  #published: readonly Fault[] = [];
   #activities = 0;
   /** In the worker, this is called before it blocks in `halt`. */
   onHalt: (() => void) | undefined;
@@ -55,6 +60,7 @@ export class Heartbeat {
   constructor(buffer = new SharedArrayBuffer(4 * COUNTERS + 2 * SLOT_BYTES)) {
     this.buffer = buffer;
     this.#counters = new Int32Array(buffer, 0, COUNTERS);
+    this.#bytes = Buffer.from(buffer, 4 * COUNTERS);
   }
 
   get beats(): number {
@@ -70,7 +76,9 @@ export class Heartbeat {
   get schedule(): ScheduleJson | undefined {
     const slot = Atomics.load(this.#counters, Counter.slot);
     const length = Atomics.load(this.#counters, Counter.lengths + slot);
-    return length === 0 ? undefined : (JSON.parse(this.#slot(slot).toString('utf8', 0, length)) as ScheduleJson);
+    if (length === 0) return undefined;
+    const fields = this.#bytes.toString('utf8', slot * SLOT_BYTES, slot * SLOT_BYTES + length);
+    return Array.from(JSON.parse(`{${fields}}`) as ArrayLike<Fault>, faultJson);
   }
 
   reset(): void {
@@ -144,18 +152,37 @@ export class Heartbeat {
     this.beat();
   }
 
-  /** Writes to the unused slot and then switches to it, because the worker may be terminated at any moment. */
-  publish(schedule: ScheduleJson): void {
-    const slot = 1 - Atomics.load(this.#counters, Counter.slot);
-    const text = JSON.stringify(schedule);
-    const length = Buffer.byteLength(text) > SLOT_BYTES ? 0 : this.#slot(slot).write(text);
-    Atomics.store(this.#counters, Counter.lengths + slot, length);
-    Atomics.store(this.#counters, Counter.slot, slot);
+  /**
+   * A storm calls this for each of its faults, so only the changes are appended to the current slot. If that is full, all
+   * faults go to the other one. The counters change last, because the worker may be terminated at any moment.
+   * Undefined means that the faults are not known.
+   */
+  publish(faults: readonly Fault[] | undefined): void {
+    const slot = Atomics.load(this.#counters, Counter.slot);
+    if (faults === undefined) return void this.#write(slot, 0, '');
+    const used = Atomics.load(this.#counters, Counter.lengths + slot);
+    const earlier = this.#published;
+    this.#published = faults.slice();
+    if (used > 0 && this.#write(slot, used, `,${changedFields(earlier, faults)}`)) return;
+    if (!this.#write(1 - slot, 0, changedFields([], faults))) this.#write(1 - slot, 0, '');
+    Atomics.store(this.#counters, Counter.slot, 1 - slot);
   }
 
-  #slot(slot: number): Buffer {
-    return Buffer.from(this.buffer, 4 * COUNTERS + slot * SLOT_BYTES, SLOT_BYTES);
+  /** Returns false, and changes nothing, if the text does not fit. */
+  #write(slot: number, offset: number, text: string): boolean {
+    const length = offset + Buffer.byteLength(text);
+    if (length > SLOT_BYTES) return false;
+    this.#bytes.write(text, slot * SLOT_BYTES + offset);
+    Atomics.store(this.#counters, Counter.lengths + slot, length);
+    return true;
   }
+}
+
+/** Returns JSON fields such as `"length":3,"2":{…}`. They override earlier ones, because `JSON.parse` keeps the last of a name. */
+function changedFields(earlier: readonly Fault[], faults: readonly Fault[]): string {
+  let text = `"length":${faults.length}`;
+  for (let i = 0; i < faults.length; i++) if (faults[i] !== earlier[i]) text += `,"${i}":${JSON.stringify(faults[i])}`;
+  return text;
 }
 
 /** The reasons for which a worker is lost. */

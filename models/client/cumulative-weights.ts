@@ -10,6 +10,11 @@ const SINGLE = 16_384;
 const BLOCK = 64;
 /** A bound on the relative error of the series, for α up to 10. */
 const ERROR = 1e-14;
+/** A table takes up to 1.4 MB. */
+const MOST_TABLES = 8;
+
+/** The latest tables, because every run of a search needs the same ones. Each depends only on its key, and never changes. */
+const tables = new Map<string, Float64Array>();
 
 export class CumulativeWeights {
   /** The first sums, and then the last sum of each block. */
@@ -22,9 +27,14 @@ export class CumulativeWeights {
   constructor(count: number, alpha: number) {
     this.count = count;
     this.alpha = alpha;
-    this.stored = new Float64Array(Math.min(count, SINGLE) + Math.ceil(Math.max(0, count - SINGLE) / BLOCK));
+    const key = `${count} ${alpha}`;
+    const known = tables.get(key);
+    this.stored = known ?? new Float64Array(Math.min(count, SINGLE) + Math.ceil(Math.max(0, count - SINGLE) / BLOCK));
+    if (known !== undefined) return;
     for (let i = 0, sum = 0; i < this.stored.length; i++)
       this.stored[i] = i < SINGLE ? (sum += maths.pow(i + 1, -alpha)) : (this.blockAt(i - SINGLE)[BLOCK - 1] as number);
+    tables.set(key, this.stored);
+    for (const oldest of [...tables.keys()].slice(0, -MOST_TABLES)) tables.delete(oldest);
   }
 
   at(i: number): number {

@@ -19,11 +19,25 @@ import { EVENTUALLY_OPTIONS, watchedBy, type EventuallyOptions, type StateCheckO
 interface Lapse {
   readonly from: Micros;
   until: Micros;
-  readonly results: { readonly at: Micros; readonly result: PredicateResult }[];
+  results: { readonly at: Micros; readonly result: PredicateResult }[];
 }
 
-function addResult({ results }: Lapse, at: Micros, result: PredicateResult): void {
-  if (!isSameData(results.at(-1)?.result, result)) results.push({ at, result });
+const MOST_RESULTS = 1_000;
+
+/**
+ * Adds a result, and at times drops those that cannot explain a violation. That needs the times of the faults, so a pilot run
+ * may then have to be repeated.
+ */
+function addResult(
+  lapse: Lapse,
+  result: PredicateResult,
+  view: RunView,
+  dueAt: (lapse: Lapse, healedAt: Micros) => Micros,
+): void {
+  if (!isSameData(lapse.results.at(-1)?.result, result)) lapse.results.push({ at: view.now, result });
+  if (lapse.results.length <= MOST_RESULTS) return;
+  const healedAt = view.expectsFaults?.() === true ? undefined : view.healedAt;
+  lapse.results = [{ at: lapse.from, result: resultAt(lapse, dueAt(lapse, healedAt ?? Infinity)) }];
 }
 
 /** A violation is explained by the result at its own time, although the lapse can last longer. */
@@ -55,6 +69,7 @@ export function leadsTo(
   checkPredicate(response, `${name}: response`);
   const within = parseDuration(options.within, `${name}: within`);
   const check = { name, kind: 'eventually' } as const;
+  const dueAt = ({ from }: Lapse, healedAt: Micros): Micros => Math.max(from, healedAt) + within;
   return {
     ...check,
     recoveryTime: within,
@@ -69,7 +84,7 @@ export function leadsTo(
         open ??= { from: view.now, until: Infinity, results: [] };
         const result = response(view);
         if (!isSatisfied(result, name)) {
-          addResult(open, view.now, result);
+          addResult(open, result, view, dueAt);
           return;
         }
         open.until = view.now;
@@ -82,7 +97,7 @@ export function leadsTo(
         if (healedAt === undefined) return neverHealed(check);
         evaluate();
         for (const lapse of open === undefined ? slow : [...slow, open]) {
-          const deadline = Math.max(lapse.from, healedAt) + within;
+          const deadline = dueAt(lapse, healedAt);
           if (lapse.until <= deadline) continue;
           if (deadline <= end) {
             view.recordReads?.(name, response);
@@ -115,6 +130,7 @@ export function eventuallyAlways(
   checkPredicate(predicate, `${name}: predicate`);
   const within = parseDuration(options.within, `${name}: within`);
   const check = { name, kind: 'eventually' } as const;
+  const dueAt = ({ from }: Lapse, healedAt: Micros): Micros => Math.max(from, healedAt + within);
   return {
     ...check,
     recoveryTime: within,
@@ -130,7 +146,7 @@ export function eventuallyAlways(
           return;
         }
         if (last?.until !== Infinity) last = { from: view.now, until: Infinity, results: [] };
-        addResult(last, view.now, result);
+        addResult(last, result, view, dueAt);
       };
       const finish = (): Verdict => {
         if (view.healedAt === undefined) return neverHealed(check);
@@ -140,7 +156,7 @@ export function eventuallyAlways(
         if (last === undefined || last.until <= deadline)
           return { check: name, kind: 'eventually', status: 'held', message: `since ${instantText(last?.until ?? 0)}` };
         view.recordReads?.(name, predicate);
-        const at = Math.max(last.from, deadline);
+        const at = dueAt(last, view.healedAt);
         const summary = `“${name}” must hold from ${instantText(deadline)} on, but was false at ${instantText(at)}`;
         return violation(check, summary, at, resultAt(last, at));
       };

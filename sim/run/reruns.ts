@@ -62,7 +62,11 @@ export function verdictsWith(
   const params = { ...options.params, ...changed };
   const plain: RunOptions = { ...options, params, record: false, traffic: false, history: 'auto', reruns: false };
   const audits: Scenario['audits'] = (built) => scenario.audits?.(built).filter((one) => one.recordsMetrics) ?? [];
-  return unlessAborted({ ...scenario, audits }, plain, run)?.verdicts ?? [];
+  const build: Scenario['build'] = (context) => {
+    (context.world as World).isScreening = true;
+    return scenario.build(context);
+  };
+  return unlessAborted({ ...scenario, audits, build }, plain, run)?.verdicts ?? [];
 }
 
 function unlessAborted(scenario: Scenario, options: RunOptions, run: Run): RunResult | undefined {

@@ -311,7 +311,11 @@ export function evaluate(scenario: Scenario, world: World, options: RunOptions, 
   );
   const finished = [...recovery.judged(relevant, requests), ...asserted.verdicts];
   finished.push(...defaultVerdicts(world, board.view, declared, withoutFaults));
-  const rerun: Rerun = (changed) => verdictsWith(changed, scenario, options, runAsGiven);
+  const rerun: Rerun = (changed) => {
+    if (world.skippedReruns === undefined) return verdictsWith(changed, scenario, options, runAsGiven);
+    world.skippedReruns.wasNeeded = true;
+    return [];
+  };
   const mayRerun = !world.isScreening && options.reruns !== false;
   const tested = board.steadyState?.confirmed(finished, engine.events, mayRerun ? rerun : undefined) ?? finished;
   const verdicts = withoutVacuousPasses(
@@ -391,7 +395,7 @@ function conclude(scenario: Scenario, world: World, options: RunOptions, run: Fi
   if (!run.isAborted) measureFigures(world);
   const measured = world.metrics.toJSON();
   if (!run.isAborted) assertConserved(world, measured);
-  const rerun: Rerun = (changed) => verdictsWith(changed, scenario, options, runAsGiven);
+  const rerun: Rerun = (changed) => (world.skippedReruns ? [] : verdictsWith(changed, scenario, options, runAsGiven));
   const findings = guarded('audits', () => run.audits?.map((finish) => finish(verdicts, rerun)) ?? []);
   const ledger = findings.flatMap((one) => one.ledger ?? []);
   const staleness = findings.flatMap((one) => one.staleness ?? []);

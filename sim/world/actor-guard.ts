@@ -47,6 +47,8 @@ export class ActorGuard {
   private lastRead: Error | undefined = undefined;
   /** The classes whose instances were written to a disk, each with its warning if it has one. */
   private readonly storedClasses = new Map<unknown, ActorWarning[]>();
+  /** V8 would allocate a function literal in the old generation, where it keeps a finished world alive. */
+  private readonly flatten = this.publicFieldsOf.bind(this);
 
   constructor(world: World, role: string, copier: PayloadCopier) {
     this.world = world;
@@ -86,7 +88,7 @@ export class ActorGuard {
     return this.copier.copy(record, this.flatten);
   }
 
-  private readonly flatten = (instance: object): object => {
+  private publicFieldsOf(instance: object): object {
     const type = instance.constructor;
     if (!this.storedClasses.has(type)) {
       const text = `${this.role} writes a ${type.name} to its disk, which drops the private fields: write plain data`;
@@ -94,7 +96,7 @@ export class ActorGuard {
       this.storedClasses.set(type, hasPrivateFields(instance) ? [warning] : []);
     }
     return { ...instance };
-  };
+  }
 
   /** Called when a flow uses the state. A flow has left the stack when its reply is sent, so its last use is the source. */
   stateRead(): void {

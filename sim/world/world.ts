@@ -88,6 +88,8 @@ export class World {
   steps: StepWatcher | undefined = undefined;
   /** @internal Set if only verdicts and coverage are needed. The result then has no digest, recovery times or unsent requests. */
   isScreening = false;
+  /** @internal Set if only violations matter. The run is then not repeated with other parameters, and notes if a verdict needs that. */
+  skippedReruns: { wasNeeded: boolean } | undefined = undefined;
   /** @internal Hides secrets in data that leaves the run, such as its result or an error. Programs set it. */
   mask: (<T>(data: T) => T) | undefined = undefined;
   readonly observers: Observer[] = [];

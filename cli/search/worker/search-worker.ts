@@ -202,7 +202,7 @@ function searchOf(loaded: Scenario): Spaces {
   return (search ??= spacesOf(loaded, { seed, params, strategy, profiles }, repros, reviewRoutes));
 }
 
-const publish: PilotProgress = (faults) => pulse.publish(scheduleJson(faults));
+const publish: PilotProgress = (faults) => pulse.publish(faults);
 
 /** Returns the trial with this index. If its faults are known, no pilot runs. */
 function trialAt(space: SearchSpace, index: number, known: ScheduleJson | undefined): Trial {
@@ -244,7 +244,7 @@ function runSchedule(space: SearchSpace, index: number): TriagedOutcome {
   const evaluated = space.evaluate(index, {
     progress: publish,
     needsDigest: setting.needsDigests === true,
-    confirm: (trial) => runner.of(trial),
+    confirm: (trial) => runner.confirmed(trial),
     keep: (trial, failed) => runner.add(trial, failed),
     diverged: (isRepeated) => (isRepeated ? (isUnrepeatable = true) : warnOfDivergence(seed)),
   });

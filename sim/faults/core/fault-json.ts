@@ -50,7 +50,8 @@ const DURATIONS: ReadonlySet<string> = new Set([
 /** Converts one fault to plain JSON. */
 export function faultJson(fault: Fault): Record<string, unknown> {
   const json: Record<string, unknown> = {};
-  for (const [key, value] of Object.entries(fault) as [string, unknown][]) {
+  for (const key in fault) {
+    const value: unknown = fault[key as keyof Fault];
     if (value === undefined || (key === 'at' && fault.after !== undefined)) continue;
     if (DURATIONS.has(key)) json[key] = durationText(value as number);
     else if (key === 'after' || key === 'until') json[key] = stepJson(value as FaultStep);

@@ -115,9 +115,10 @@ export function parseFault(value: unknown, field: string): Fault {
   if (form === undefined) {
     throw new ConfigError(`${field}.kind`, kind, `one of ${FAULT_KINDS.join(', ')}${hint(kind, FAULT_KINDS)}`);
   }
-  const known = [...Object.keys(form.entries), 'after', ...('for' in form.entries ? ['until'] : [])];
-  const unknown = Object.keys(given).find((key) => !known.includes(key));
+  const steps = 'for' in form.entries ? ['after', 'until'] : ['after'];
+  const unknown = Object.keys(given).find((key) => !Object.hasOwn(form.entries, key) && !steps.includes(key));
   if (unknown !== undefined) {
+    const known = [...Object.keys(form.entries), ...steps];
     throw new ConfigError(
       `${field}.${unknown}`,
       given[unknown],

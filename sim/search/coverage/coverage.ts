@@ -12,7 +12,7 @@ import type { RunResult } from '../../run/result.ts';
 import { mergeCalls, type CallCoverage } from './call-coverage.ts';
 import { effectOf, familyOf } from '../trials/families.ts';
 import { faultTimesOf, mergeFaultTimes, type FaultTimes } from './fault-times.ts';
-import { mapMerged, type Counts } from './merge.ts';
+import { addCounts, sortedCounts, type Counts, type CountTree } from './merge.ts';
 import type { SessionSummary } from '../../run/session-summary.ts';
 import { mergeSessions } from './session-coverage.ts';
 import { mergeReasons, type UndecidedReason } from './undecided-reasons.ts';
@@ -93,35 +93,53 @@ export const NO_COVERAGE: Coverage = {
 
 /** Adds two coverages. The operation is associative and commutative, and NO_COVERAGE is its identity. */
 export function mergeCoverage(a: Coverage, b: Coverage): Coverage {
-  const { reasons: first = [], calls: callsOfA, sessions: ofA = [], routeWarnings: inA = [], ...restOfA } = a;
-  const { reasons: second = [], calls: callsOfB, sessions: ofB = [], routeWarnings: inB = [], ...restOfB } = b;
-  const {
-    actorWarnings: byA = [],
-    faultTimes: timesOfA,
-    workWarnings: workOfA = [],
-    vacuity: _a,
-    ...countsOfA
-  } = restOfA;
-  const {
-    actorWarnings: byB = [],
-    faultTimes: timesOfB,
-    workWarnings: workOfB = [],
-    vacuity: _b,
-    ...countsOfB
-  } = restOfB;
-  const faultTimes = mergeFaultTimes(timesOfA, timesOfB);
-  const vacuity = mergeVacuity((a.schedules > 0 ? a : b).vacuity, (b.schedules > 0 ? b : a).vacuity);
-  return {
-    ...mapMerged(countsOfA, countsOfB),
-    ...(vacuity && { vacuity }),
-    ...(faultTimes && { faultTimes }),
-    ...(workOfA.length + workOfB.length > 0 && { workWarnings: mergeWorkWarnings([...workOfA, ...workOfB]) }),
-    ...(byA.length + byB.length > 0 && { actorWarnings: mergeActorWarnings([...byA, ...byB]) }),
-    ...(first.length + second.length > 0 && { reasons: mergeReasons([...first, ...second]) }),
-    ...(ofA.length + ofB.length > 0 && { sessions: mergeSessions([...ofA, ...ofB]) }),
-    ...(inA.length + inB.length > 0 && { routeWarnings: mergeRouteWarnings([...inA, ...inB]) }),
-    ...((callsOfA ?? callsOfB) && { calls: mergeCalls([...(callsOfA ?? []), ...(callsOfB ?? [])]) }),
-  };
+  return new CoverageSum().add(a).add(b).total;
+}
+
+/** Adds coverages in place, because a search's tables are much larger than those of one schedule. */
+export class CoverageSum {
+  schedules = 0;
+  private readonly counts: CountTree = byName();
+  /** The fields that are not plain counts. */
+  private details: Partial<Coverage> = {};
+
+  add(coverage: Coverage): this {
+    const { vacuity, faultTimes, workWarnings, actorWarnings, reasons, sessions, routeWarnings, calls, ...counts } =
+      coverage;
+    const { details } = this;
+    const before = this.schedules > 0 ? details.vacuity : vacuity;
+    const common = counts.schedules > 0 ? mergeVacuity(before, vacuity) : before;
+    const times = mergeFaultTimes(details.faultTimes, faultTimes);
+    this.details = {
+      ...(common && { vacuity: common }),
+      ...(times && { faultTimes: times }),
+      ...mergeList('workWarnings', details, workWarnings, mergeWorkWarnings),
+      ...mergeList('actorWarnings', details, actorWarnings, mergeActorWarnings),
+      ...mergeList('reasons', details, reasons, mergeReasons),
+      ...mergeList('sessions', details, sessions, mergeSessions),
+      ...mergeList('routeWarnings', details, routeWarnings, mergeRouteWarnings),
+      ...((details.calls ?? calls) && { calls: mergeCalls([...(details.calls ?? []), ...(calls ?? [])]) }),
+    };
+    this.schedules += counts.schedules;
+    addCounts(this.counts, counts);
+    return this;
+  }
+
+  /** A copy, which later additions do not change. */
+  get total(): Coverage {
+    return { ...sortedCounts(this.counts), ...this.details } as Coverage;
+  }
+}
+
+/** Returns an object with the merged list as its only field, or undefined if the list is empty. */
+function mergeList<Field extends keyof Coverage, Item>(
+  field: Field,
+  earlier: { readonly [_ in NoInfer<Field>]?: readonly Item[] },
+  added: readonly Item[] | undefined,
+  merge: (items: Item[]) => readonly Item[],
+): Partial<Coverage> | undefined {
+  const items = [...(earlier[field] ?? []), ...(added ?? [])];
+  return items.length === 0 ? undefined : { [field]: merge(items) };
 }
 
 /** Returns the coverage of one run. `unjudged` names the checks that had nothing to evaluate. */

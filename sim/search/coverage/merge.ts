@@ -5,29 +5,25 @@ import { byName } from '../../base/by-name.ts';
 /** Named counts. */
 export type Counts<K extends string> = Readonly<Record<K, number>>;
 
-/**
- * Adds two nested records of numbers, leaf by leaf. Keys are sorted, so the result does not depend on the merge order.
- */
-export function mapMerged<T extends object>(a: T, b: T): T {
-  return merged(a as Tree, b as Tree) as T;
+export interface CountTree {
+  [key: string]: CountTree | number;
 }
 
-interface Tree {
-  readonly [key: string]: Tree | number;
-}
-
-function merged(a: Tree, b: Tree): Tree {
-  const sum = byName<Tree | number>();
-  for (const key of [...new Set([...Object.keys(a), ...Object.keys(b)])].sort()) {
-    const x = Object.hasOwn(a, key) ? a[key] : undefined;
-    const y = Object.hasOwn(b, key) ? b[key] : undefined;
-    sum[key] = both(x, y);
+/** Adds `part` to `total`, leaf by leaf. The cost depends only on `part`. `total` must have no prototype. */
+export function addCounts(total: CountTree, part: object): void {
+  for (const key of Object.keys(part)) {
+    const value = (part as CountTree)[key];
+    if (typeof value === 'number') total[key] = ((total[key] as number | undefined) ?? 0) + value;
+    else if (value !== undefined) addCounts((total[key] ??= byName()) as CountTree, value);
   }
-  return sum;
 }
 
-function both(x: Tree | number | undefined, y: Tree | number | undefined): Tree | number {
-  if (typeof x === 'number' || typeof y === 'number')
-    return ((x as number | undefined) ?? 0) + ((y as number | undefined) ?? 0);
-  return merged(x ?? {}, y ?? {});
+/** Returns a copy with sorted keys, which does not depend on the order of the additions. */
+export function sortedCounts(counts: CountTree): CountTree {
+  const copy: CountTree = byName();
+  for (const key of Object.keys(counts).sort()) {
+    const value = counts[key] as CountTree | number;
+    copy[key] = typeof value === 'number' ? value : sortedCounts(value);
+  }
+  return copy;
 }

@@ -116,7 +116,7 @@ const lastRuns = new WeakMap<SearchSpace, { readonly seed: string; readonly rece
  * analyses share results. `repeat` does the run that confirms a finding, so that the caller can record it for a report.
  */
 export function runnerFor(space: SearchSpace, seed: string, repeat?: Repeat): TrialRuns {
-  if (!hasPrograms(space.nemesis.topology)) return new TrialRuns(withSharedBaseline(space.scenario));
+  if (!hasPrograms(space.nemesis.topology)) return new TrialRuns(withSharedBaseline(space.scenario)).withoutReruns();
   const last = lastRuns.get(space);
   const recent: RecentRuns = last?.seed === seed ? last.recent : new Map();
   lastRuns.set(space, { seed, recent });

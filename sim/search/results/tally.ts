@@ -6,7 +6,7 @@ import { resolveLimits } from '../../faults/nemesis/limits.ts';
 import type { NemesisProfile } from '../../faults/nemesis/profile.ts';
 import type { Scenario } from '../../run/scenario.ts';
 import { VERSION } from '../../run/version.ts';
-import { mergeCoverage, NO_COVERAGE, type FaultReach } from '../coverage/coverage.ts';
+import { CoverageSum, NO_COVERAGE, type Coverage, type FaultReach } from '../coverage/coverage.ts';
 import { addOccurrences, type KnownSummary } from '../known/known-finding.ts';
 import type { TriagedOutcome } from '../known/triage.ts';
 import type { Findings } from './findings.ts';
@@ -17,11 +17,11 @@ import type { SearchStrategy } from '../strategies/strategy.ts';
 import { gapsOf, SEARCH_SCHEMA_VERSION, type SearchSummary } from './summary.ts';
 
 export class Tally {
-  coverage = NO_COVERAGE;
   virtualTime = 0;
   readonly counts = { held: 0, violated: 0, undecided: 0, unjudged: 0, broke: 0 };
   /** The simulations of schedules beyond one for each. */
   reruns = 0;
+  private sum = new CoverageSum().add(NO_COVERAGE);
   private events = 0;
   private known: KnownSummary | undefined;
 
@@ -31,7 +31,15 @@ export class Tally {
   }
 
   get schedules(): number {
-    return this.coverage.schedules;
+    return this.sum.schedules;
+  }
+
+  get coverage(): Coverage {
+    return this.sum.total;
+  }
+
+  set coverage(coverage: Coverage) {
+    this.sum = new CoverageSum().add(coverage);
   }
 
   add({
@@ -59,7 +67,7 @@ export class Tally {
     this.virtualTime += virtualTime;
     this.events += events;
     this.reruns += reruns;
-    this.coverage = mergeCoverage(this.coverage, coverage);
+    this.sum.add(coverage);
   }
 
   /** Continues from the totals of an earlier summary. */
@@ -75,6 +83,7 @@ export class Tally {
 
   /** Returns the summary so far. `empty` is the result of `emptySummary`. */
   summary(empty: SearchSummary, findings: Findings): SearchSummary {
+    const { coverage } = this;
     return {
       ...empty,
       schedules: this.schedules,
@@ -86,8 +95,8 @@ export class Tally {
       findings: findings.found,
       ...(this.known && { known: this.known }),
       notReproduced: findings.notReproduced,
-      coverage: this.coverage,
-      gaps: gapsOf(this.coverage, empty.reach),
+      coverage,
+      gaps: gapsOf(coverage, empty.reach),
     };
   }
 }

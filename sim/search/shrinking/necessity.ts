@@ -91,7 +91,7 @@ export function necessityOf(
   // last.
   const evaluation = ignoresHealing ? {} : livenessStart(runs.scenario, trial);
   const answerTo = (without: Trial): NecessityRow['without'] =>
-    WITHOUT[answerOf(runs.of({ ...without, ...evaluation }), property, safetyOnly, way)];
+    WITHOUT[answerOf(runs.confirmed({ ...without, ...evaluation }), property, safetyOnly, way)];
   const { limited, ...unlimited } = trial;
   const rows = trial.faults.map((fault) => {
     const faults = withoutFault(trial.faults, fault.id);

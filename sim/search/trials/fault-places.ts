@@ -57,10 +57,12 @@ export interface FaultTarget {
 /** Returns the distinct targets of some faults. */
 export function faultTargets(faults: readonly Fault[], nodes: Nodes): readonly FaultTarget[] {
   const targets = new Map<string, FaultTarget>();
+  // A storm has many faults, so the name of each group is derived only once.
+  const grouped = nodes.map((node) => Object.assign({}, node, { component: groupOf(node) }));
   for (const fault of faults) {
     // The nodes of a correlated fault need not be in one zone.
     const family = familyOf(fault.kind === 'correlated' ? { kind: fault.mode } : fault);
-    for (const component of componentsOf(fault, nodes)) targets.set(`${family} ${component}`, { component, family });
+    for (const component of componentsOf(fault, grouped)) targets.set(`${family} ${component}`, { component, family });
   }
   return [...targets.values()];
 }

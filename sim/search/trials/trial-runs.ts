@@ -6,6 +6,7 @@ import type { RunResult } from '../../run/result.ts';
 import { run } from '../../run/run.ts';
 import type { Scenario } from '../../run/scenario.ts';
 import { sharedBaseline } from '../../run/shared-baseline.ts';
+import type { World } from '../../world/world.ts';
 import { attempt, keyOf, optionsOf, type Attempt, type Trial } from './trial.ts';
 
 /** The bounds on the results that stay in memory. */
@@ -38,6 +39,8 @@ export class TrialRuns {
   readonly scenario: Scenario;
   /** The value of `count` at which shrinking ends. */
   limit = Infinity;
+  private readonly complete: Scenario;
+  private skippedReruns: World['skippedReruns'];
   private isLimitStrict = false;
   private simulated = 0;
   private requested = 0;
@@ -49,7 +52,14 @@ export class TrialRuns {
   /** `shared` has the results that the analyses of other failures have left. */
   constructor(scenario: Scenario, shared?: RecentRuns, repeat?: Repeat) {
     this.repeat = repeat;
-    this.scenario = countingRuns(scenario, () => this.simulated++);
+    this.complete = countingRuns(scenario, () => this.simulated++);
+    this.scenario = {
+      ...this.complete,
+      build: (context) => {
+        (context.world as World).skippedReruns = this.skippedReruns;
+        return this.complete.build(context);
+      },
+    };
     this.recent = shared ?? new Map();
     this.isShared = shared !== undefined;
   }
@@ -60,6 +70,12 @@ export class TrialRuns {
    */
   get count(): number {
     return this.isShared ? this.requested : this.simulated;
+  }
+
+  /** Leaves out the longer runs that test for a steady state, and those for warnings. They never add or remove a violation. */
+  withoutReruns(): this {
+    if (this.scenario.steadyState !== undefined) this.skippedReruns = { wasNeeded: false };
+    return this;
   }
 
   /** Notes runs of `scenario` that the caller makes itself. */
@@ -94,10 +110,22 @@ export class TrialRuns {
     return outcome;
   }
 
-  /** Returns whether a new run of the trial has the same digest, verdicts and error as an earlier one. */
+  /** Like `of`, for a caller that distinguishes checks that held from undecided ones. */
+  confirmed(trial: Trial): Attempt {
+    const { skippedReruns } = this;
+    const key = keyOf(trial);
+    if (skippedReruns === undefined || (!skippedReruns.wasNeeded && this.recent.has(key))) return this.of(trial);
+    if (!this.counted.has(key)) this.noteRuns(1);
+    this.counted.add(key);
+    const outcome = attempt(this.complete, trial);
+    this.keep(key, outcome);
+    return outcome;
+  }
+
+  /** Returns whether a new run of the trial has the same digest, violations and error as an earlier one. */
   repeats(trial: Trial, earlier: Attempt): boolean {
     const summaryOf = ({ result, error }: Attempt): string =>
-      JSON.stringify([error, result?.digest, result?.verdicts.map(({ status }) => status)]);
+      JSON.stringify([error, result?.digest, result?.verdicts.map(({ status }) => status === 'violated')]);
     this.requested++;
     const result = earlier.result && this.repeat?.(earlier.result);
     // A recorded run can differ merely because it is recorded, so only a plain run can refute the failure.
