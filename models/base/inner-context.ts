@@ -39,14 +39,33 @@ class InnerContext<S, T> {
     this.ctx.note(text);
   }
 
-  readonly send: Context['send'] = (to, message, payload, options) => this.ctx.send(to, message, payload, options);
-  readonly call: Context['call'] = (to, message, payload, options) => this.ctx.call(to, message, payload, options);
-  readonly forward: Context['forward'] = (to, message, payload, options) =>
-    this.ctx.forward(to, message, payload, options);
-  readonly sleep: Context['sleep'] = (duration) => this.ctx.sleep(duration);
-  readonly work: Context['work'] = (amount) => this.ctx.work(amount);
-  readonly all: Context['all'] = (parts) => this.ctx.all(parts);
-  readonly count: Context['count'] = (name, n) => this.ctx.count(name, n);
+  send(...args: Parameters<Context['send']>): void {
+    this.ctx.send(...args);
+  }
+
+  call(...args: Parameters<Context['call']>): unknown {
+    return this.ctx.call(...args);
+  }
+
+  forward(...args: Parameters<Context['forward']>): unknown {
+    return this.ctx.forward(...args);
+  }
+
+  sleep(...args: Parameters<Context['sleep']>): unknown {
+    return this.ctx.sleep(...args);
+  }
+
+  work(...args: Parameters<Context['work']>): unknown {
+    return this.ctx.work(...args);
+  }
+
+  all(...args: Parameters<Context['all']>): unknown {
+    return this.ctx.all(...args);
+  }
+
+  count(...args: Parameters<Context['count']>): void {
+    this.ctx.count(...args);
+  }
 }
 
 export type Inner<T> = Pick<Context<T>, keyof InnerContext<unknown, T>>;

@@ -22,24 +22,3 @@ export function groupBy<T, K>(items: Iterable<T>, keyOf: (item: T) => K): Map<K,
 }
 
 export const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
-
-/** At least this many of the latest keys of a `FirstValues` are remembered, and at most twice as many. */
-const GENERATION = 50_000;
-
-/** A map of bounded size that keeps the first value of each key. */
-export class FirstValues<T> {
-  private recent = new Map<string, T>();
-  private older = new Map<string, T>();
-
-  /** Returns the first value that was given for `key`. */
-  first(key: string, value: T): T {
-    const known = this.recent.get(key) ?? this.older.get(key);
-    if (known !== undefined) return known;
-    if (this.recent.size === GENERATION) {
-      this.older = this.recent;
-      this.recent = new Map();
-    }
-    this.recent.set(key, value);
-    return value;
-  }
-}

@@ -88,8 +88,10 @@ const MOST_INTERVALS = 4_096;
 const USUAL_INTERVALS = 256;
 const MOST_NODES = 1_024;
 
-/** The counts of one link: `WIDTH` values for each interval. */
-type Cells = number[];
+/** The counts of one interval: `WIDTH` values for each pair of nodes. It may end before a pair that has none. */
+type Cells = Uint32Array;
+
+const NO_CELLS: Cells = new Uint32Array(0);
 
 export class TrafficCounts {
   private readonly clock: Clock;
@@ -97,10 +99,12 @@ export class TrafficCounts {
   private readonly mostIntervals: number;
   private readonly latencies: CallLatencies | undefined;
   private every: Micros;
-  /** A sparse array indexed by both nodes, which is faster than a map. */
-  private readonly cells: Cells[][] = [];
+  /** The position of each pair in `Cells`. A sparse array indexed by both nodes is faster than a map. */
+  private readonly offsets: number[][] = [];
   private pairs = 0;
-  private offset = 0;
+  /** Grouping the counts by interval keeps those that change close together in memory. */
+  private intervals: Cells[] = [];
+  private interval = 0;
   private until = 0;
   private readonly phases: [at: Micros, phase: string][][] = [];
 
@@ -149,17 +153,19 @@ export class TrafficCounts {
   }
 
   private count(from: number, to: number, what: number): void {
-    const row = (this.cells[from] ??= []);
-    let cells = row[to];
-    if (cells === undefined) {
-      cells = [];
-      row[to] = cells;
-      this.pairs++;
+    const row = (this.offsets[from] ??= []);
+    let offset = row[to];
+    if (offset === undefined) {
+      offset = row[to] = WIDTH * this.pairs++;
       this.coarsen();
     }
-    const { offset } = this;
-    while (cells.length <= offset) for (let i = 0; i < WIDTH; i++) cells.push(0);
-    cells[offset + what] = (cells[offset + what] as number) + 1;
+    let cells = this.intervals[this.interval] ?? NO_CELLS;
+    if (offset >= cells.length) {
+      const larger = new Uint32Array(Math.max(WIDTH * this.pairs, 2 * cells.length));
+      larger.set(cells);
+      cells = this.intervals[this.interval] = larger;
+    }
+    (cells[offset + what] as number)++;
   }
 
   private moveOn(): void {
@@ -173,33 +179,32 @@ export class TrafficCounts {
   }
 
   private findInterval(): void {
-    const interval = Math.floor(this.clock.now / this.every);
-    this.offset = interval * WIDTH;
-    this.until = (interval + 1) * this.every;
+    this.interval = Math.floor(this.clock.now / this.every);
+    this.until = (this.interval + 1) * this.every;
   }
 
   /** Merges adjacent intervals until the size limits are met. */
   private coarsen(): void {
-    const intervals = (): number => this.offset / WIDTH + 1;
+    const intervals = (): number => this.interval + 1;
     while (intervals() > 1 && (intervals() > this.mostIntervals || intervals() * this.pairs > MOST_CELLS)) {
       this.every *= 2;
-      for (const row of this.cells) row?.forEach(halve);
+      this.intervals = halved(this.intervals);
       this.findInterval();
     }
   }
 
   toJSON(): Traffic {
     const links: LinkTraffic[] = [];
-    this.cells.forEach((row, from) => row.forEach((cells, to) => links.push(this.link(from, to, cells))));
+    this.offsets.forEach((row, from) => row.forEach((offset, to) => links.push(this.link(from, to, offset))));
     const phases = this.phases.map((changes, i) => ({ node: this.idOf(i), changes }));
     const latency = this.latencies === undefined ? {} : { latency: this.latencies.toJSON() };
     return { every: this.every, links, phases: phases.filter(({ changes }) => changes.length > 1), ...latency };
   }
 
-  private link(from: number, to: number, cells: Cells): LinkTraffic {
+  private link(from: number, to: number, offset: number): LinkTraffic {
     const counts: Partial<Record<Count, readonly number[]>> = {};
     for (const [name, i] of Object.entries(COUNT) as [Count, number][]) {
-      const values = columnOf(cells, i);
+      const values = columnOf(this.intervals, offset + i);
       if (values.length > 0) counts[name] = values;
     }
     return { from: this.idOf(from), to: this.idOf(to), ...counts };
@@ -211,21 +216,25 @@ export class TrafficCounts {
 }
 
 /** Returns one count's value in each interval, without trailing zeros. */
-function columnOf(cells: Cells, what: number): number[] {
-  let last = cells.length - WIDTH + what;
-  while (last >= 0 && cells[last] === 0) last -= WIDTH;
+function columnOf(intervals: readonly Cells[], cell: number): number[] {
+  let last = intervals.length - 1;
+  while (last >= 0 && !intervals[last]?.[cell]) last--;
   const values: number[] = [];
-  for (let cell = what; cell <= last; cell += WIDTH) values.push(cells[cell] as number);
+  for (let i = 0; i <= last; i++) values.push(intervals[i]?.[cell] ?? 0);
   return values;
 }
 
-function halve(cells: Cells): void {
-  const half = Math.ceil(cells.length / WIDTH / 2) * WIDTH;
-  for (let i = 0; i < half; i++) {
-    const first = 2 * i - (i % WIDTH);
-    cells[i] = (cells[first] as number) + (cells[first + WIDTH] ?? 0);
-  }
-  cells.length = half;
+/** Adds adjacent intervals, and reuses their memory. */
+function halved(intervals: readonly Cells[]): Cells[] {
+  const sums: Cells[] = [];
+  for (let i = 0; i < intervals.length; i += 2) sums.push(added(intervals[i], intervals[i + 1]));
+  return sums;
+}
+
+function added(a = NO_CELLS, b = NO_CELLS): Cells {
+  if (a.length < b.length) return added(b, a);
+  for (let i = 0; i < b.length; i++) (a[i] as number) += b[i] as number;
+  return a;
 }
 
 /** Creates the traffic counts, or returns undefined if they are disabled. */

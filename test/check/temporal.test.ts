@@ -80,3 +80,15 @@ test.each<[string, (ticks: number) => boolean, Fault[], string]>([
 ])('eventuallyAlways with %s', (_, is, faults, status) => {
   expect(verdict(eventuallyAlways('c', when(is), options), faults)?.status).toBe(status);
 });
+
+test.each([
+  ['eventuallyAlways', (predicate) => eventuallyAlways('c', predicate, options)],
+  ['leadsTo', (predicate) => leadsTo('c', () => true, predicate, options)],
+])('%s keeps the result at the deadline among thousands', (_name, check) => {
+  for (const healedAt of [0, 99_900, 100_000, 100_100, 300_000]) {
+    const view = { now: 0, end: 900_000, healedAt, nodes: [], expectsFaults: () => view.now < healedAt };
+    const checking = check(({ now }) => `at ${now}`).begin(view);
+    for (; view.now < view.end; view.now += 100) checking.handled();
+    expect(checking.finish().witness.sentence).toMatch(new RegExp(`at ${healedAt + 200_000}$`));
+  }
+});

@@ -169,6 +169,20 @@ test('a heartbeat holds the latest faults of the current schedule, or none if th
   expect(main.schedule).toBeUndefined();
 });
 
+test('a heartbeat follows a list of faults that changes in place, through full slots and resets', () => {
+  const main = new Heartbeat();
+  const worker = new Heartbeat(main.buffer);
+  const faults = [];
+  for (let i = 1; i < 200; i++) {
+    faults.push({ kind: 'crash', node: 'é'.repeat(500), at: i });
+    if (i % 3 === 0) faults[0] = { ...faults[0], at: i };
+    if (i % 7 === 0) faults.reverse().length = 4;
+    if (i === 100) main.reset();
+    worker.publish(i % 90 === 0 ? undefined : faults);
+    expect(main.schedule).toEqual(i % 90 === 0 ? undefined : faults.map((one) => ({ ...one, at: `${one.at}us` })));
+  }
+});
+
 test.each([
   [['--strategy', 'reactiv'], '--strategy: got "reactiv", expected one of alternate, random, reactive'],
   [['--strategy', 'random', '--order', 'pct'], '--strategy cannot be combined with --order'],

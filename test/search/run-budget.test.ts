@@ -3,8 +3,10 @@ import { expect, test } from '@jest/globals';
 import { parseDesign } from '../../design/parse.ts';
 import { scenarioOf } from '../../design/scenario.ts';
 import { bundledScenarios } from '../../scenarios/index.ts';
-import { investigate, profileNamed, SearchSpace } from '../../sim/index.ts';
+import { crash, investigate, profileNamed, schedule, SearchSpace } from '../../sim/index.ts';
 import { countingRuns } from '../../sim/run/counting-runs.ts';
+import { necessityOf } from '../../sim/search/shrinking/necessity.ts';
+import { TrialRuns } from '../../sim/search/trials/trial-runs.ts';
 
 test.each([0, 15])(
   'the analysis of a storm with a budget of %i takes about twice as many runs at most @slow',
@@ -24,6 +26,28 @@ test.each([0, 15])(
     expect(runs).toBeLessThanOrEqual(2 * budget + 20);
   },
 );
+
+test('an analysis makes the longer run only where it would report a pass', () => {
+  const text = `question: Does the cache protect the database?
+duration: 10s
+components:
+  users: { type: clients, rate: 10/s, reads: 100%, calls: cdn }
+  cdn: { type: cdn, ttl: 20s, calls: web }
+  web: { type: server }
+checks: [availability >= 90%]`;
+  const design = scenarioOf(parseDesign(text, 'blog').design);
+  const brief = { name: 'brief', kind: 'always' };
+  const begin = ({ end }) => ({
+    finish: () => ({ check: 'brief', kind: 'always', status: end > 10e6 ? 'violated' : 'held', message: '' }),
+  });
+  const runs = new TrialRuns({ ...design, checks: () => [{ ...brief, begin }] }).withoutReruns();
+  const trial = { seed: '1', params: {}, faults: [] };
+  runs.of(trial);
+  expect(runs.count).toBe(1);
+  const faults = schedule([crash({ node: 'web', at: '2s', for: '1s' })]);
+  const [row] = necessityOf(runs, { ...trial, faults }, { property: 'brief', ignoresHealing: true });
+  expect([row.without, runs.count]).toEqual(['undecided', 3]);
+});
 
 function outcomesOf(checks, count) {
   const text = `question: Does it recover?

@@ -43,7 +43,8 @@ function down(arena: TargetedArena, node: NemesisNode | undefined, family: 'cras
   const window = arena.window();
   if (!arena.claim([node], window)) return [];
   const fault = family === 'pause' ? pause : node.hasProcess === true && arena.random.chance(0.3) ? kill : crash;
-  return [fault({ ...window, node: node.id })];
+  // The spread comes last, because V8 is slow to add a field after one.
+  return [fault({ node: node.id, ...window })];
 }
 
 type Link = { readonly from: string[]; readonly to: string[] };
@@ -70,7 +71,7 @@ const onLink = (
 function apart(arena: TargetedArena, side: readonly NemesisNode[]): Fault[] {
   const others = arena.sameRole('partition').filter((node) => !side.includes(node));
   if (others.length === 0 || !side.every((node) => arena.mayHit(node, 'partition'))) return [];
-  return [partition({ ...arena.window(), groups: [idsOf(side), idsOf(others)] })];
+  return [partition({ groups: [idsOf(side), idsOf(others)], ...arena.window() })];
 }
 
 /** The random generator of a family, limited to the step's node and time. */
@@ -106,7 +107,7 @@ const MOVES = {
     family: 'partition',
     weight: 2,
     make: (arena) =>
-      arena.mayHit(arena.node, 'partition') ? [isolate({ ...arena.window(), node: arena.node.id })] : [],
+      arena.mayHit(arena.node, 'partition') ? [isolate({ node: arena.node.id, ...arena.window() })] : [],
   },
   leaveRole: { family: 'partition', weight: 2, make: (arena) => apart(arena, [arena.node]) },
   leaveWithPeer: {
@@ -114,9 +115,9 @@ const MOVES = {
     weight: 2,
     make: (arena) => (arena.peer?.role === arena.node.role ? apart(arena, [arena.node, arena.peer]) : []),
   },
-  cut: onLink('partition', 2, 'out', (link, arena) => partitionOneWay({ ...arena.window(), ...link })),
-  hold: onLink('clog', 2, 'out', (link, arena) => clog({ ...arena.window(), ...link })),
-  loseReply: onLink('loss', 1, 'back', (link, arena) => loss({ ...arena.window(), ...link, probability: 1 })),
+  cut: onLink('partition', 2, 'out', ({ from, to }, arena) => partitionOneWay({ from, to, ...arena.window() })),
+  hold: onLink('clog', 2, 'out', ({ from, to }, arena) => clog({ from, to, ...arena.window() })),
+  loseReply: onLink('loss', 1, 'back', (link, arena) => loss({ probability: 1, ...link, ...arena.window() })),
   // A reset is the only way in which a TCP connection loses a response, and it leaves the caller in doubt.
   reset: {
     ...reset,
@@ -133,7 +134,7 @@ const MOVES = {
       const from = arena.peer ?? arena.node;
       // TCP removes the duplicates of programs.
       if (from.hasProcess === true || !arena.mayHit(from, 'duplicate')) return [];
-      return [duplicate({ ...arena.window(), from: [from.id], to: arena.everyTarget('duplicate'), probability: 1 })];
+      return [duplicate({ from: [from.id], to: arena.everyTarget('duplicate'), probability: 1, ...arena.window() })];
     },
   },
   tear: {
@@ -148,7 +149,7 @@ const MOVES = {
       )
         return [];
       const window = arena.window();
-      const hit = { ...window, node: arena.node.id };
+      const hit = { node: arena.node.id, ...window };
       return arena.claim([arena.node], window) ? [tornWrite(hit), crash(hit)] : [];
     },
   },
@@ -159,7 +160,7 @@ const MOVES = {
     make(arena) {
       const { node, random } = arena;
       const by = random.pick(CLOCK_STEPS) * random.pick([1, -1]);
-      return arena.mayHit(node, 'clock') ? [clockStep({ ...arena.window(), node: node.id, by })] : [];
+      return arena.mayHit(node, 'clock') ? [clockStep({ node: node.id, by, ...arena.window() })] : [];
     },
   },
   clock: generated('clock', 0.5),

@@ -36,3 +36,11 @@ test.each([0, 0.5, 0.99, 1.3, 4])('the sums for α = %d are exactly those of a p
     expect(weights.firstAbove(value)).toBe(sums.findIndex((one) => one > value));
   }
 });
+
+test('a distribution does not depend on those that were created before it', () => {
+  const samplesOf = (alpha) => [0.1, 0.6, 0.99].map((u) => zipf(20_000, alpha).sample({ next: () => u }));
+  const alphas = Array.from({ length: 10 }, (_, i) => i / 8);
+  const first = alphas.map(samplesOf);
+  expect(new Set(first.map(String)).size).toBe(10);
+  expect(alphas.toReversed().map(samplesOf)).toEqual(first.toReversed());
+});
