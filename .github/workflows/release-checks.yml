@@ -1,4 +1,4 @@
-# The groups that `./.ci/run release` adds to those of ci.yml.
+# The groups that `./.ci/run release` adds to those of ci.yml, and an audit of the packages that users receive.
 name: Release checks
 
 on:
@@ -23,9 +23,12 @@ jobs:
           - all-reports
           - node-26
           - go-1.24 node-22 node-24 site
-          - fast start timed
+          - fast start timed speed
     steps:
       - uses: actions/checkout@v4
+        with:
+          # The group `speed` builds the previous release.
+          fetch-depth: 0
       - uses: actions/setup-node@v4
         with:
           # The oldest supported version.
@@ -40,3 +43,17 @@ jobs:
           name: ${{ matrix.groups }}
           path: .ci/reports
           include-hidden-files: true
+
+  audit:
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+          cache: npm
+      # This also builds dist/, which lists the bundled modules.
+      - run: npm ci
+      # npm fails for development tools too, so the script decides. It also fails if npm gives no report.
+      - run: (npm audit --json || true) | node scripts/audit.mjs
