@@ -1,5 +1,5 @@
 /** Finds a queue or a log whose deduplication drops the messages of a second publisher, as if they were retries. */
-import { FirstValues } from '../../sim/base/first-values.ts';
+import { FirstValues } from '../../sim/base/collections.ts';
 import { warning, type Warning } from '../../sim/base/warning.ts';
 import type { RunView } from '../../sim/index.ts';
 import { valueOf } from '../core/field.ts';

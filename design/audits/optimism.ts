@@ -2,8 +2,7 @@
  * Finds the checks that hold only because of an optimistic default. If such a default has taken effect in a run, the run
  * is repeated without it, so a warning is never a guess.
  */
-import { sum } from '../../sim/base/collections.ts';
-import { FirstValues } from '../../sim/base/first-values.ts';
+import { FirstValues, sum } from '../../sim/base/collections.ts';
 import { warning, warningFields, type Warning } from '../../sim/base/warning.ts';
 import type { Audit, CallEvent, NodeRef, Rerun, RunView, Verdict } from '../../sim/index.ts';
 import { INBOX } from '../components/workers.ts';

@@ -6,7 +6,7 @@
  */
 import { conditionsOf, type RunConditions } from '../base/run-seed.ts';
 import { behaviourOf, type Behaviour } from '../base/behaviour.ts';
-import { FirstValues } from '../base/first-values.ts';
+import { FirstValues } from '../base/collections.ts';
 import { ConfigError, SimulationError } from '../base/errors.ts';
 import { instantText, NEVER, type Micros } from '../base/time.ts';
 import { History, type Invocation } from '../history/history.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { FirstValues } from '../../sim/base/first-values.ts';
+import { FirstValues } from '../../sim/base/collections.ts';
 
 test('each key keeps its first value until two later generations have begun', () => {
   const values = new FirstValues<number>();
