@@ -47,13 +47,15 @@ const BENCH = [
   'bench/workloads/postgres-reset.ts',
   'bench/workloads/program-requests.ts',
   'bench/workloads/race-batches.ts',
-  'bench/workloads/report-usage.ts',
   'bench/search-pool.ts',
   'bench/mutants.ts',
   'bench/deep-bugs.ts',
   'bench/survival.ts',
   'bench/survival/endure.ts',
 ];
+
+/** As an ES module, it would make each thread of a measured command start Node's module loader. */
+const PRELOAD = 'bench/workloads/report-usage.ts';
 
 /** The packages that stay external. The commands that need them load them from the user's installation. */
 const INSTALLED = ['esbuild', 'tinypool', 'fast-check', 'expect', 'bullmq', 'ioredis', 'pg'];
@@ -157,6 +159,8 @@ const OPTIONS = {
   logLevel: 'warning',
 };
 
+const COMMON_JS = { splitting: false, format: 'cjs', outExtension: { '.js': '.cjs' } };
+
 /** @param {string} folder */
 export async function buildBench(folder) {
   await build({
@@ -166,6 +170,7 @@ export async function buildBench(folder) {
     chunkNames: 'bench/chunks/[name]-[hash]',
     plugins: [native],
   });
+  await build({ ...OPTIONS, ...COMMON_JS, outdir: folder, entryPoints: [PRELOAD] });
 }
 
 /**
@@ -175,7 +180,7 @@ export async function buildBench(folder) {
  */
 export async function buildEngine(folder) {
   const shared = { ...OPTIONS, outdir: folder, chunkNames: 'chunks/[name]-[hash]' };
-  const commonJs = { ...shared, splitting: false, format: 'cjs', outExtension: { '.js': '.cjs' } };
+  const commonJs = { ...shared, ...COMMON_JS };
   const [product, hashing, libraries, executable] = await Promise.all([
     build({
       ...shared,

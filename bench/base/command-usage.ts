@@ -3,7 +3,6 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { inPackage } from '../../cli/host/package-paths.ts';
 
 export interface Usage {
@@ -20,7 +19,7 @@ export interface Usage {
  */
 export function usageOf(words: readonly string[], root: string = inPackage('.')): Usage {
   const cwd = mkdtempSync(join(tmpdir(), 'orrery-bench-'));
-  const preload = ['--import', pathToFileURL(inPackage('dist/bench/workloads/report-usage.js')).href];
+  const preload = ['--require', inPackage('dist/bench/workloads/report-usage.cjs')];
   const began = performance.now();
   const { status, output } = spawnSync(process.execPath, [...preload, join(root, 'dist/cli/orrery.js'), ...words], {
     cwd,
