@@ -7,6 +7,7 @@ import { hasOnlyInvariants, measuresRecovery, usualQuietTime } from '../sim/run/
 import { pilotRun } from '../sim/run/pilot.ts';
 import type { Scenario } from '../sim/run/scenario.ts';
 import type { NemesisOf } from '../sim/run/topology-of.ts';
+import type { FanOuts } from '../sim/search/strategies/broadcasts.ts';
 import { SearchSpace } from '../sim/search/strategies/search.ts';
 import { Storm } from '../sim/search/strategies/storm.ts';
 
@@ -26,9 +27,16 @@ interface StormOptions {
 
 const SMALLER_STORMS = 100;
 
+/** Leaves out bare quorums. Their lists of messages suit only one seed, and the arbitraries do not shrink them. */
+class PropertySpace extends SearchSpace {
+  protected override broadcasts(): FanOuts {
+    return new Map();
+  }
+}
+
 /** Returns storm number `k`, or undefined if it leaves a check without a verdict, which would fail `toHold`. */
 export function stormSchedule(scenario: Scenario, options: StormOptions, k: number): StormSchedule | undefined {
-  const space = new SearchSpace(scenario, { ...options, strategy: 'storm', freeze: false });
+  const space = new PropertySpace(scenario, { ...options, strategy: 'storm', freeze: false });
   const plan = space.stormAt(k);
   if (plan === undefined) return undefined;
   const { seed, status, schedule: faults } = space.evaluate(k, { needsDigest: false });

@@ -22,6 +22,8 @@ export interface Pilot {
   readonly until: Micros;
   /** Set to end the run early. */
   readonly isDone?: boolean;
+  /** Set if its faults gain messages while they are active, so that they are known only when it is done. */
+  readonly hasOpenLists?: boolean;
   /** Called after boot, before the first step is reported. */
   begin?(live: LiveFaults, world: World): void;
   step(step: NodeStep, live: LiveFaults): void;

@@ -91,6 +91,8 @@ export class Network {
   readonly links: Link[] = [];
   /** Called for each message that a fault loses, duplicates or reorders, with the fault's id. */
   onAffected: ((id: string, message: readonly [string, string, number]) => void) | undefined = undefined;
+  /** @internal Called while steps are watched, before any fault affects message `index` of a link. */
+  onSend: ((from: number, to: number, kind: number, message: number, index: number) => void) | undefined = undefined;
   sent = 0;
   delivered = 0;
   dropped = 0;
@@ -193,7 +195,10 @@ export class Network {
     const before = queue.currentCause;
     if (world.trace !== undefined)
       queue.currentCause = world.trace.sent(world.nodes[from] as Node, world.nodes[to] as Node, kind, message, payload);
-    if (world.steps !== undefined) world.steps.sent(from, to, kind, message, payload);
+    if (world.steps !== undefined) {
+      world.steps.sent(from, to, kind, message, payload);
+      this.onSend?.(from, to, kind, message, index);
+    }
     const law = from === to ? undefined : this.directLaw(from, to, kind, index);
     if (law !== undefined || from === to) {
       const latency =

@@ -8,14 +8,22 @@
 import { assert } from '../../base/assert.ts';
 import type { Micros } from '../../base/time.ts';
 import type { Control } from '../../world/event-kind.ts';
+import { messageKey } from '../../world/link-fate.ts';
+import type { MessageShare } from '../../world/link.ts';
+import type { Node } from '../../world/node.ts';
 import type { World } from '../../world/world.ts';
 import type { Fault } from '../core/fault.ts';
+import { targetsOf } from '../core/targets.ts';
+import type { MessageNumber } from '../kinds/network.ts';
 import { Injector, type Ending } from './injector.ts';
 
 interface Due extends Control {
   readonly at: Micros;
   readonly sequence: number;
 }
+
+/** Adds a message that is being sent to a fault's list. Returns false if the fault is not active on its link. */
+export type OpenList = (from: Node, to: Node, index: number) => boolean;
 
 export class LiveFaults {
   /** The faults so far, in the order in which they were added. */
@@ -44,6 +52,22 @@ export class LiveFaults {
       if (ending !== undefined) this.endings.set(fault.id, ending);
     };
     this.wait({ at: fault.at, sequence: this.bootSequence, fire });
+  }
+
+  /** Adds a fault whose `messages` are chosen as they are sent. `changed` is not called for them. */
+  addOpenList(fault: Fault): OpenList {
+    // A list must not be empty. It starts with a message of a node to itself, which no fault affects.
+    const [member = (this.world.nodes[0] as Node).id] = targetsOf(fault);
+    const messages: MessageNumber[] = [[member, member, 0]];
+    let count = 0;
+    this.add({ ...fault, messages } as Fault);
+    return (from, to, index) => {
+      const condition = this.world.network.conditions.find(({ name }) => name === fault.id);
+      if (condition?.applies(from, to) !== true) return false;
+      messages[count++] = [from.id, to.id, index];
+      ((condition.disturbance as MessageShare).messages as Set<string>).add(messageKey(from.id, to.id, index));
+      return true;
+    };
   }
 
   /** Ends an active fault early, at a time later than now. */

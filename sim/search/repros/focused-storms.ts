@@ -42,6 +42,10 @@ function narrowed(mix: StormMix, families: readonly FaultFamily[]): StormMix {
     network: mix.network.filter(({ kind }) => families.includes(kind)),
     background: mix.background.filter((family) => families.includes(family)),
     hasFaultPoints: mix.hasFaultPoints && families.includes('load'),
+    quorums:
+      mix.quorums && families.includes('loss')
+        ? { ...mix.quorums, ...(!families.includes('reorder') && { delay: 0 }) }
+        : undefined,
   };
 }
 
@@ -71,7 +75,8 @@ export function focusedStorms(space: SearchSpace, faults: FaultSchedule, { findi
     if (plan === undefined) return undefined;
     const mix = narrowed(plan.mix, families);
     // Shrinking may have turned the storm's faults into those of another family.
-    if (mix.network.length === 0 && mix.parts.every((part) => part === 'network')) return undefined;
+    const hasQuorums = mix.quorums !== undefined && faults.some((fault) => 'messages' in fault);
+    if (!hasQuorums && mix.network.length === 0 && mix.parts.every((part) => part === 'network')) return undefined;
     const limits = { ...plan.setting.limits, spare: new Set(fresh.nemesis.limits.spare) };
     const seed = siblingSeed(first.seedAt(origin.k), n);
     return { ...plan, setting: { ...plan.setting, limits }, mix, seed };

@@ -8,7 +8,7 @@ import { optionsOf } from '../trials/trial.ts';
 import type { ShrinkState } from './shrink-state.ts';
 
 /** A message that the fault with this id has affected. */
-interface Affected {
+export interface Affected {
   readonly id: string;
   readonly at: Micros;
   readonly message: MessageNumber;
@@ -33,20 +33,31 @@ export function reduceToMessages(m: ShrinkState, until: Micros): void {
   const fails = (some: readonly Affected[]): boolean =>
     oracle.runs < lastRun && oracle.ask({ ...trial, faults: listing(trial.faults, ids, some) }) === 'same';
   const all = affectedBy(m, ids);
-  let kept = [all.filter(({ at }) => at <= until), all].find(fails);
-  if (kept === undefined) return;
-  // Later messages go first, because that renumbers no earlier one.
-  for (let size = Math.ceil(kept.length / 2); size >= 1;) {
-    const before: number = kept.length;
-    for (let end = before; end > 0; end -= size) {
-      const rest: Affected[] = [...kept.slice(0, Math.max(0, end - size)), ...kept.slice(end)];
+  const first = [all.filter(({ at }) => at <= until), all].find(fails);
+  if (first === undefined) return;
+  let kept = first;
+  removeChunks(
+    () => kept.length,
+    (start, end) => {
+      const rest = kept.toSpliced(start, end - start);
       if (fails(rest)) kept = rest;
-    }
-    if (size > 1 || kept.length === before) size = Math.floor(size / 2);
-  }
+    },
+  );
   if (kept.length > MOST_LISTED || !m.acceptFaults('severity', listing(trial.faults, ids, kept))) return;
-  const final = affectedBy(m, ids);
-  m.acceptFaults('time', schedule(m.trial.faults.map((fault) => narrowed(fault, final))));
+  narrowFaults(m, affectedBy(m, ids));
+}
+
+/** Offers ever smaller ranges of messages to `remove`. Later ones go first, because that renumbers no earlier one. */
+export function removeChunks(count: () => number, remove: (start: number, end: number) => void): void {
+  for (let size = Math.ceil(count() / 2); size >= 1;) {
+    const before = count();
+    for (let end = before; end > 0; end -= size) remove(Math.max(0, end - size), end);
+    if (size > 1 || count() === before) size = Math.floor(size / 2);
+  }
+}
+
+export function narrowFaults(m: ShrinkState, affected: readonly Affected[]): void {
+  m.acceptFaults('time', schedule(m.trial.faults.map((fault) => narrowed(fault, affected))));
 }
 
 function affectedBy({ oracle, scenario, trial }: ShrinkState, ids: readonly string[]): Affected[] {
@@ -66,7 +77,7 @@ function affectedBy({ oracle, scenario, trial }: ShrinkState, ids: readonly stri
 }
 
 /** Limits the faults with these ids to the given messages, and to their links. */
-function listing(faults: FaultSchedule, ids: readonly string[], affected: readonly Affected[]): FaultSchedule {
+export function listing(faults: FaultSchedule, ids: readonly string[], affected: readonly Affected[]): FaultSchedule {
   return faults.flatMap((fault) => {
     if (!ids.includes(fault.id)) return fault;
     const messages = affected.filter(({ id }) => id === fault.id).map(({ message }) => message);

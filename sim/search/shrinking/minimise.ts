@@ -26,7 +26,8 @@ import { tryOtherSeeds } from './other-seeds.ts';
 import { Reanchoring } from './reanchor.ts';
 import { FULL_BUDGET, hasPrograms } from '../trials/shrink-budget.ts';
 import { isolateTrigger, keepSuspects, trimFaults, violationTime } from './likely-faults.ts';
-import { reduceToMessages } from './messages.ts';
+import { listsMessages, reduceToMessages } from './messages.ts';
+import { shortenLists } from './shorten-lists.ts';
 import { TrialRuns } from '../trials/trial-runs.ts';
 import type { Attempt, Trial } from '../trials/trial.ts';
 import { untilViolated } from './until-violated.ts';
@@ -71,6 +72,8 @@ export interface Minimised {
 const MANY_EVENTS = 500_000;
 /** The maximum number of rounds over all shrinking steps. More than two rarely help. */
 const ROUNDS = 4;
+/** The share of the remaining runs that lists of messages may take before the other steps. */
+const LIST_SHARE = 0.85;
 
 /**
  * Shrinks a trial that violates `property` to a minimal reproduction. Returns undefined if the failure is not
@@ -130,14 +133,15 @@ export function shrink(runs: TrialRuns, trial: Trial, options: ShrinkOptions): M
     removeFaults(m);
     if (verdict?.kind === 'always' && verdict.witness?.isFinalState !== true)
       oracle.shortened = untilViolated(runs.scenario, verdict.check);
-    const listMessages = (): void => {
+    const listMessages = (share: number): void => {
+      if (trial.faults.some(listsMessages)) shortenLists(m, share * (budget - oracle.runs));
       if (conditionsOf(trial.seed).isStorm)
         reduceToMessages(m, best.result ? violationTime(best.result, property) : Infinity);
     };
-    listMessages();
+    listMessages(LIST_SHARE);
     polish(m, trial, shown, isSlo);
     // A network that affected too many messages may now be short enough.
-    listMessages();
+    listMessages(1);
     // The rest of a run can overturn its violation, for example by ending with an error.
     if (m.trial !== best.trial && !improve()) {
       oracle.distrustShortened();

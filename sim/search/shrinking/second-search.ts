@@ -7,6 +7,7 @@ import { schedule } from '../../faults/core/schedule.ts';
 import { RandomStream } from '../../random/stream.ts';
 import { evaluatedPilotRun } from '../../run/pilot-verdicts.ts';
 import { pilotRun } from '../../run/pilot.ts';
+import { quorumsOf } from '../strategies/bare-quorums.ts';
 import type { StormMix } from '../strategies/storm-mix.ts';
 import { Storm, type StormPlan } from '../strategies/storm.ts';
 import { answerOf, Oracle, type OracleOptions } from '../trials/oracle.ts';
@@ -17,6 +18,7 @@ import { keepLastFaults, keepSuspects, suspectsIn, violationTime } from './likel
 import { isByChance } from './messages.ts';
 import { removeFaults } from './minimise-faults.ts';
 import { Reanchoring } from './reanchor.ts';
+import { countListed, shortenLists } from './shorten-lists.ts';
 import { ShrinkState } from './shrink-state.ts';
 
 interface SecondSearchOptions extends OracleOptions {
@@ -37,6 +39,8 @@ interface Example {
 const SMALL = 6;
 const REMOVAL_SHARE = 0.1;
 const MESSAGES_PER_FAULT = 5;
+/** Enough runs to remove the listed messages after the violation, and to try a few groups of the rest. */
+const LIST_RUNS = 8;
 
 /** Returns the smallest trial found that has the same failure as `drawn`, the failing trial of the storm `plan`. */
 export function searchAgain(runs: TrialRuns, plan: StormPlan, drawn: Trial, options: SecondSearchOptions): Trial {
@@ -78,6 +82,11 @@ function varied({ mix, trial, size }: Example, { setting }: StormPlan, random: R
   const { begin } = setting.limits;
   const last = Math.max(begin, trial.faults.at(-1)?.at ?? begin);
   const late = Math.max(begin, last - random.between(0, SMALL * mix.gap));
+  const quorums = quorumsOf(mix);
+  if (quorums !== undefined) {
+    const from = random.pick([begin, mix.from, random.between(begin, last)]);
+    return { ...mix, from, quorums: { ...quorums, mostMessages: countListed(trial.faults) } };
+  }
   const network = mix.network.filter(() => random.chance(0.75));
   return {
     ...mix,
@@ -96,12 +105,13 @@ function trimmed(runs: TrialRuns, oracle: Oracle, failing: Trial, mix: StormMix)
   const shown = runs.of(failing).result;
   if (shown !== undefined) m.acceptFaults('faults', suspectsIn(m, shown));
   keepLastFaults(m, SMALL);
+  shortenLists(m, LIST_RUNS);
   const { trial } = m;
   const { result } = runs.of(trial);
   const at = result === undefined ? Infinity : violationTime(result, oracle.property);
   const messages = trial.faults.filter(isByChance).reduce((sum, fault) => {
     const effects = result?.faults.find(({ id }) => id === fault.id)?.effects ?? 0;
     return sum + effects * Math.min(1, Math.max(0, at - fault.at) / (fault.for ?? m.end));
-  }, 0);
+  }, countListed(trial.faults));
   return { trial, mix, size: trial.faults.length + messages / MESSAGES_PER_FAULT };
 }

@@ -26,7 +26,7 @@ import {
 } from '../../run/fault-window.ts';
 import { readParams } from '../../run/params.ts';
 import { evaluatedPilotRun } from '../../run/pilot-verdicts.ts';
-import { pilotRun } from '../../run/pilot.ts';
+import { pilotRun, type Pilot } from '../../run/pilot.ts';
 import type { Repro } from '../../run/repro.ts';
 import type { Scenario } from '../../run/scenario.ts';
 import { extendedNemesis, nemesisOf, type NemesisOf } from '../../run/topology-of.ts';
@@ -36,6 +36,7 @@ import { InputWatch } from '../coverage/input-watch.ts';
 import { withOwnFaults } from '../coverage/own-faults.ts';
 import { verdictCoverage, type Searched } from '../coverage/verdict-coverage.ts';
 import { workWarningsOf } from '../coverage/work-warnings.ts';
+import { surveyBroadcasts, type FanOuts } from './broadcasts.ts';
 import { ScheduleSources, type Piloting, type PilotProgress } from './sources.ts';
 import type { StormPlan } from './storm.ts';
 import { withoutExtensionEffects } from '../trials/extension-effects.ts';
@@ -143,6 +144,8 @@ const SAMPLE_PERIOD = 53;
 
 interface Evaluating {
   readonly progress?: PilotProgress | undefined;
+  /** Called if `progress` receives no faults until the pilot run has ended. */
+  readonly withhold?: () => void;
   /** If false, only the outcomes of the sample have a digest. */
   readonly needsDigest: boolean;
   /** Called if a pilot run and its rerun differ. `isRepeated` says that two plain runs differ too. The outcome is the rerun's. */
@@ -165,6 +168,10 @@ const screening = (scenario: Scenario): Scenario => ({
   },
 });
 
+/** An incomplete list of messages would not repeat its run, and reporting each message would cost more than the run. */
+const progressOf = ({ hasOpenLists }: Pilot, progress: PilotProgress | undefined): PilotProgress | undefined =>
+  hasOpenLists === true ? undefined : progress;
+
 function subjectOf({ topology }: NemesisOf, requirements: Requirements): Subject {
   if (topology.nodes.some((node) => node.hasSockets === true)) return 'programs';
   if (!hasStormChecks(requirements)) return 'objectives';
@@ -181,6 +188,7 @@ export class SearchSpace {
   /** @internal The names of the SLOs, which a storm does not evaluate. */
   readonly objectives: readonly string[];
   #plan: SystematicPlan | undefined;
+  #fanOuts: FanOuts | undefined;
   /** The extension of the runs whose faults may cover the whole workload. */
   private readonly extension: Extension;
   private readonly subject: Subject;
@@ -292,7 +300,8 @@ export class SearchSpace {
       return { ...run, faults };
     }
     const { pilot, complete } = this.pilotingAt(index);
-    return { ...run, faults: complete(pilot ? schedule(pilotRun(this.scenario, run, pilot, progress)) : []) };
+    const chosen = pilot ? pilotRun(this.scenario, run, pilot, progressOf(pilot, progress)) : [];
+    return { ...run, faults: complete(schedule(chosen)) };
   }
 
   /** Runs the schedule with this index. `progress` receives the faults of its pilot run, and then the final ones. */
@@ -310,7 +319,8 @@ export class SearchSpace {
     return withOwnFaults(outcome, screening(this.scenario), this.params);
   }
 
-  private runSchedule(index: number, { progress, needsDigest, diverged, confirm, keep }: Evaluating): SearchOutcome {
+  private runSchedule(index: number, evaluating: Evaluating): SearchOutcome {
+    const { progress, needsDigest, diverged, confirm, keep } = evaluating;
     const { source, k } = this.turnAt(index);
     // The first random and reactive schedules are an early sample already.
     const isSampled = (source === 'storm' ? k + 1 : k) % SAMPLE_PERIOD === 0;
@@ -319,7 +329,8 @@ export class SearchSpace {
     const scenario = this.#inputWatch.scenarioAt(index, hasDigest ? this.scenario : screening(this.scenario));
     const run = this.inputsAt(index);
     const { pilot, complete } = this.pilotingAt(index);
-    const piloted = pilot && evaluatedPilotRun(scenario, run, pilot, complete, progress);
+    if (pilot?.hasOpenLists === true) evaluating.withhold?.();
+    const piloted = pilot && evaluatedPilotRun(scenario, run, pilot, complete, progressOf(pilot, progress));
     const trial = piloted === undefined ? this.trial(index, progress) : { ...run, faults: piloted.faults };
     progress?.(trial.faults);
     const outcomeOf = (one: Attempt): SearchOutcome => this.outcomeOf(index, trial, one);
@@ -350,7 +361,14 @@ export class SearchSpace {
     const startsEarly = this.subject !== 'recovery' && this.coversWorkload(index);
     const from = startsEarly ? 0 : usualQuietBefore(this.nemesis.topology.end);
     const nemesis = extendedNemesis(this.nemesis, this.extensionAt(index), from);
-    return new ScheduleSources(nemesis, { seed, profile, freeze, recovery: this.scenario.recovery });
+    const survey = (peers: ReadonlySet<string>): FanOuts => this.broadcasts(peers);
+    return new ScheduleSources(nemesis, { seed, profile, freeze, recovery: this.scenario.recovery, survey });
+  }
+
+  /** @internal */
+  protected broadcasts(peers: ReadonlySet<string>): FanOuts {
+    const { scenario, params } = this;
+    return (this.#fanOuts ??= surveyBroadcasts(screening(scenario), { seed: scenario.seed, params }, peers));
   }
 
   /** @internal */

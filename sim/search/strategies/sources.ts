@@ -10,6 +10,7 @@ import type { Setting } from '../../faults/nemesis/targeted-arena.ts';
 import { RandomStream } from '../../random/stream.ts';
 import type { Pilot } from '../../run/pilot.ts';
 import type { NemesisOf } from '../../run/topology-of.ts';
+import { sampleQuorums, type BroadcastSurvey } from './bare-quorums.ts';
 import { DrillPilot } from './drill-pilot.ts';
 import { drillAt } from './drills.ts';
 import { withProgramFaults } from './program-faults.ts';
@@ -32,10 +33,14 @@ interface SourceOptions {
   /** Whether a fault may be permanent. */
   readonly freeze: boolean;
   readonly recovery: Micros | false;
+  /** Without it, no storm has bare quorums. */
+  readonly survey?: BroadcastSurvey | undefined;
 }
 
 /** The share of reactive schedules that may get permanent faults. It is small, because their bugs tend to need recoveries. */
 const REACTIVE_FREEZES = 0.25;
+/** The number of storms before the first with bare quorums. They find the shallow bugs, and are quicker to shrink. */
+const FIRST_BARE_QUORUMS = 16;
 
 export class ScheduleSources {
   private readonly nemesis: NemesisOf;
@@ -97,7 +102,10 @@ export class ScheduleSources {
     const random = this.stream('storm', k);
     const mix = sampleMix(this.setting, random);
     const permanent = (fault: Fault): Fault | undefined => this.frozen([fault], random, 0).find(({ stays }) => stays);
-    return mix && { setting: this.setting, mix, permanent };
+    if (mix === undefined) return undefined;
+    const { survey } = this.options;
+    const quorums = survey && k >= FIRST_BARE_QUORUMS ? sampleQuorums(this.setting, mix, survey) : undefined;
+    return { setting: this.setting, mix: { ...mix, quorums }, permanent };
   }
 
   /** A pilot can end without a fault: some families, such as zone outages, have no aimed moves, and some systems take no steps. */

@@ -23,6 +23,7 @@ import { RandomStream } from '../../random/stream.ts';
 import type { Pilot } from '../../run/pilot.ts';
 import type { NodeStep } from '../../world/steps.ts';
 import type { World } from '../../world/world.ts';
+import { BareQuorums, quorumsOf } from './bare-quorums.ts';
 import type { StormMix } from './storm-mix.ts';
 
 /** Everything that determines a storm, except for the seed of its run. */
@@ -51,6 +52,7 @@ const nameOf = ({ node, from, actions }: NodeStep, { hasUnsynced }: StepKind): s
 export class Storm implements Pilot {
   readonly until: Micros;
   readonly most: number;
+  readonly hasOpenLists: boolean;
   isDone = false;
   private readonly plan: StormPlan;
   private readonly random: RandomStream;
@@ -64,6 +66,7 @@ export class Storm implements Pilot {
   private permanentFrom: Micros;
   private readonly hasRules: boolean;
   private readonly isPersistent: boolean;
+  private readonly quorums: BareQuorums | undefined;
   private world!: World;
 
   constructor(plan: StormPlan, seed: string) {
@@ -75,6 +78,9 @@ export class Storm implements Pilot {
     this.isPersistent = plan.mix.parts.includes('persistent');
     this.most = plan.mix.most;
     this.permanentFrom = plan.mix.permanentFrom;
+    const quorums = quorumsOf(plan.mix);
+    this.quorums = quorums && new BareQuorums(plan.setting, { ...plan.mix, ...quorums }, this.random);
+    this.hasOpenLists = quorums !== undefined;
   }
 
   begin(live: LiveFaults, world: World): void {
@@ -82,6 +88,7 @@ export class Storm implements Pilot {
     const { setting, mix } = this.plan;
     this.world = world;
     if (mix.from > this.until) return;
+    if (this.quorums !== undefined) return this.quorums.begin(live, world);
     // The mix's seed chooses these, so that a second search has the same ones.
     const lasting = new RandomStream(mix.seed, 'lasting');
     if (mix.hasFaultPoints) for (const fault of faultPointFaults(setting, lasting)) this.add([fault], live);
@@ -110,6 +117,11 @@ export class Storm implements Pilot {
   }
 
   step(step: NodeStep, live: LiveFaults): void {
+    if (this.quorums !== undefined) {
+      this.quorums.step(step);
+      this.isDone = this.quorums.isDone;
+      return;
+    }
     if (!this.hasRules && !this.isPersistent) return;
     if (this.hasRules || step.node.actor.spec.process === undefined) return this.react(step, live);
     // A retry sends the same call in another kind of step, such as after a new handshake. So the rule waits for one action.
