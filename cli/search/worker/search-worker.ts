@@ -243,6 +243,7 @@ function runSchedule(space: SearchSpace, index: number): TriagedOutcome {
   let isUnrepeatable = false;
   const evaluated = space.evaluate(index, {
     progress: publish,
+    withhold: () => pulse.publish(undefined),
     needsDigest: setting.needsDigests === true,
     confirm: (trial) => runner.confirmed(trial),
     keep: (trial, failed) => runner.add(trial, failed),
