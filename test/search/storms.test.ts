@@ -22,9 +22,11 @@ import { missedSlo, notice, peers, searched } from './storm-scenarios.ts';
 const spaceOf = (scenario, options = {}) =>
   new SearchSpace(scenario, { seed: '1', profile: profileNamed('mixed'), strategy: 'storm', ...options });
 
+/** Returns the first 60 storms without bare quorums, which have their own tests. */
 function storms(limits, options) {
   const space = spaceOf(peers({ nemesis: { limits } }), options);
-  return Array.from({ length: 60 }, (_, k) => space.trial(k).faults);
+  const turns = Array.from({ length: 120 }, (_, k) => k).filter((k) => space.stormAt(k).mix.quorums === undefined);
+  return turns.slice(0, 60).map((k) => space.trial(k).faults);
 }
 
 const inOrder = () => [always('in order', (view) => (view.state('n1')?.overtaken ?? 0) < 2)];
