@@ -47,14 +47,22 @@ export function useCompileCache(): void {
   enableCompileCache?.();
 }
 
+/** A design runs many models, and compiling them can take longer than the run. Another core is free for that work. */
+function optimiseForDesign(): void {
+  if (LATER[MAJOR] === undefined) return;
+  if (MAJOR === '11') setFlagsFromString('--interrupt-budget=500000');
+  setFlagsFromString('--max-inlined-bytecode-size-cumulative=400');
+  setFlagsFromString('--no-turbo-loop-peeling');
+  setFlagsFromString('--no-parallel-scavenge');
+  // The thread starts with the young generation that it would soon grow to.
+  setFlagsFromString('--min-semi-space-size=16');
+}
+
 /** Sets the flags for a command. Call it before loading any code: V8 rejects bytecode that was saved with other flags. */
 export function tuneFor(command: string, workload: Workload): void {
   optimiseLater();
-  if (workload === 'design') {
-    // A design runs many models, and compiling them can take longer than the run. Another core is free for that.
-    if (MAJOR === '11') setFlagsFromString('--interrupt-budget=500000');
-    setFlagsFromString('--no-parallel-scavenge');
-  } else disableHelperThreads();
+  if (workload === 'design') optimiseForDesign();
+  else disableHelperThreads();
   // By default the old generation grows to four times its live size, so a long run would take much more memory than a
   // short one that retains as much.
   if (command === 'run') setFlagsFromString('--heap-growing-percent=100');
