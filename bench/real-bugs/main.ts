@@ -6,6 +6,8 @@
  * - `--seeds <a,b>`: the seeds, `1,2,3,4,5` by default. The fixed version uses the first.
  * - `--most <n>`: the budget of schedules per search, 150 by default. A miss counts as the whole budget.
  * - `--base <a,b>`: the folders of other built copies of Orrery to compare with.
+ * - `--profiles <a,b|all>`: also searches with each of these fault profiles alone, and compares the default with the
+ *   best. Name the likeliest first, because a profile stops once it cannot win.
  * - `--parts <a,b>`: some of `affected`, `fixed` and `base`. All by default.
  * - `--findings <symptom|all>`: `all` also lists the failures of the affected version that come before its bug, at
  *   the cost of a second search. The default is `symptom`. The fixed version is always searched for all failures.
@@ -19,10 +21,12 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { ConfigError } from '../../sim/base/errors.ts';
 import { oneOf } from '../../sim/base/one-of.ts';
+import { profileNamed, USUAL_PROFILES } from '../../sim/faults/nemesis/profiles.ts';
+import { bestProfile } from './best-profile.ts';
 import { CLASSES, HALVES, readCases, selectCases, type Case } from './cases.ts';
 import { measureOrReuse } from './results.ts';
 import { FINDINGS, measure, type Measurement, type Search } from './search.ts';
-import { groupTable, type Row } from './table.ts';
+import { contentsTable, groupTable, profileTable, type Row } from './table.ts';
 
 const PARTS = ['affected', 'fixed', 'base'] as const;
 type Part = (typeof PARTS)[number];
@@ -31,6 +35,7 @@ const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 interface Options {
   readonly cases: readonly Case[];
   readonly seeds: readonly string[];
+  readonly profiles: readonly string[];
   readonly parts: readonly string[];
   readonly findings: Search['findings'];
   readonly most: number;
@@ -40,7 +45,7 @@ interface Options {
 
 function readOptions(): Options {
   const text = { type: 'string' } as const;
-  const options = { seeds: text, most: text, base: text, parts: text, findings: text, results: text };
+  const options = { seeds: text, most: text, base: text, profiles: text, parts: text, findings: text, results: text };
   const { values, positionals: names } = parseArgs({ options, allowPositionals: true });
   const { seeds = '1,2,3,4,5', most = '150', base, results } = values;
   const cases = selectCases(readCases(), names);
@@ -52,11 +57,22 @@ function readOptions(): Options {
     if (folder === '' || !existsSync(join(folder, 'dist/cli/orrery.js')))
       throw new ConfigError('--base', folder, 'the folder of a built copy of Orrery');
   if (!/^[1-9]\d*$/.test(most)) throw new ConfigError('--most', most, 'a positive integer');
-  return { cases, seeds: seeds.split(','), parts, findings, most: Number(most), bases, results };
+  const profiles = values.profiles === 'all' ? [...USUAL_PROFILES, 'shutdowns'] : (values.profiles?.split(',') ?? []);
+  for (const name of profiles) profileNamed(name, '--profiles');
+  return { cases, seeds: seeds.split(','), profiles, parts, findings, most: Number(most), bases, results };
+}
+
+function measureAndLog(bug: Case, search: Search, label: string, { results }: Options): Measurement {
+  const result = results === undefined ? measure(bug, search) : measureOrReuse(bug, search, results);
+  const { schedules, seconds, found, others } = result;
+  process.stderr.write(`${bug.name}, ${label}, seed ${search.seed}: ${schedules} schedules, ${seconds.toFixed(1)} s\n`);
+  if (found !== undefined) process.stderr.write(`  found: ${found}\n`);
+  for (const other of others) process.stderr.write(`  other finding: ${other}\n`);
+  return result;
 }
 
 function measurePart(bug: Case, part: Part, build: string, options: Options): Measurement[] {
-  const { seeds, parts, findings, most, results } = options;
+  const { seeds, parts, findings, most } = options;
   if (!parts.includes(part)) return [];
   const isFixed = part === 'fixed';
   const subject = isFixed
@@ -65,12 +81,8 @@ function measurePart(bug: Case, part: Part, build: string, options: Options): Me
   const label = part === 'base' ? `base ${build}` : part;
   return (isFixed ? seeds.slice(0, 1) : seeds).map((seed) => {
     const search: Search = { build: resolve(build), ...subject, seed, most };
-    const result = results === undefined ? measure(bug, search) : measureOrReuse(bug, search, results);
-    const { schedules, seconds, found, others } = result;
-    process.stderr.write(`${bug.name}, ${label}, seed ${seed}: ${schedules} schedules, ${seconds.toFixed(1)} s\n`);
-    if (found !== undefined) process.stderr.write(`  found: ${found}\n`);
-    for (const other of others) process.stderr.write(`  other finding: ${other}\n`);
-    if (isFixed && others.length > 0) process.exitCode = 1;
+    const result = measureAndLog(bug, search, label, options);
+    if (isFixed && result.others.length > 0) process.exitCode = 1;
     return result;
   });
 }
@@ -80,16 +92,28 @@ const measureCase = (bug: Case, options: Options): Row => ({
   affected: measurePart(bug, 'affected', ROOT, options),
   fixed: measurePart(bug, 'fixed', ROOT, options),
   bases: options.bases.map((build) => measurePart(bug, 'base', build, options)),
+  best: bestProfile(options, (search) =>
+    measureAndLog(
+      bug,
+      { build: resolve(ROOT), version: 'affected', findings: 'symptom', ...search },
+      search.profile,
+      options,
+    ),
+  ),
 });
 
 try {
   const options = readOptions();
+  const all: Row[] = [];
   for (const depth of CLASSES)
     for (const half of HALVES) {
       const cases = options.cases.filter((bug) => bug.class === depth && bug.half === half);
       const rows = cases.map((bug) => measureCase(bug, options));
       if (rows.length > 0) process.stdout.write(`\n${groupTable(`${depth}, ${half}`, rows, options)}`);
+      all.push(...rows);
     }
+  if (options.profiles.length > 0) process.stdout.write(`\n${profileTable(all, options)}`);
+  process.stdout.write(`\n${contentsTable(all, options)}`);
 } catch (error) {
   const { code, message } = error as NodeJS.ErrnoException;
   if (!(error instanceof ConfigError) && !code?.startsWith('ERR_PARSE_ARGS')) throw error;

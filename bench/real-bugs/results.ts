@@ -6,9 +6,11 @@ import type { Case } from './cases.ts';
 import { measure, type Measurement, type Search } from './search.ts';
 
 /** Identifies the case and the build. The names of a build's chunks contain hashes of their content. */
-function digestOf({ folder }: Case, { build, findings, seed, most }: Search): string {
+function digestOf({ folder }: Case, { build, findings, seed, most, profile }: Search): string {
   const chunks = readdirSync(join(build, 'dist/chunks')).filter((name) => name.endsWith('.js'));
-  const hash = createHash('sha256').update(JSON.stringify([findings, seed, most, process.version, chunks.sort()]));
+  const hash = createHash('sha256').update(
+    JSON.stringify([findings, seed, most, profile, process.version, chunks.sort()]),
+  );
   const files = readdirSync(folder, { withFileTypes: true }).flatMap((entry) => (entry.isFile() ? [entry.name] : []));
   const inputs = files.filter((name) => name !== 'faults.json').sort();
   for (const name of [...inputs, '../../scenario.ts']) hash.update(readFileSync(join(folder, name)));

@@ -3,8 +3,10 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { ExitCode } from '../../cli/host/exit-codes.ts';
 import type { SearchSummary } from '../../sim/index.ts';
 import type { Case } from './cases.ts';
+import { contentsOf, type Contents } from './contents.ts';
 
 export const FINDINGS = ['symptom', 'all'] as const;
 
@@ -16,6 +18,8 @@ export interface Search {
   readonly findings: (typeof FINDINGS)[number];
   readonly seed: string;
   readonly most: number;
+  /** The only fault profile. By default, all take turns. */
+  readonly profile?: string;
 }
 
 export interface Measurement {
@@ -25,6 +29,7 @@ export interface Measurement {
   /** The finding that is the case's bug, in the affected version. */
   readonly found?: string | undefined;
   readonly others: readonly string[];
+  readonly contents?: Contents | undefined;
 }
 
 /** Node cannot read the processor time of a child process, but the shell can. */
@@ -33,11 +38,12 @@ const TIMED = '"$@"; code=$?; times >&3; exit $code';
 const secondsIn = (times: string): number =>
   [...times.matchAll(/(\d+)m([\d.]+)s/g)].reduce((sum, [, min, sec]) => sum + 60 * Number(min) + Number(sec), 0);
 
-function searchOnce(bug: Case, { build, version, findings: only, seed, most }: Search): Measurement {
+function searchOnce(bug: Case, { build, version, findings: only, seed, most, profile }: Search): Measurement {
   const out = mkdtempSync(join(tmpdir(), 'orrery-real-bugs-'));
   const command = [process.execPath, join(build, 'dist/cli/orrery.js'), 'search', 'scenario.mjs', '--json'];
   command.push(`--seed=${seed}`, `--schedules=${most}`, '--jobs=1', '--no-shrink', '--pages=quick', `--out=${out}`);
   command.push('-p', `version=${version}`, '-p', `findings=${only}`, ...(version === 'affected' ? ['--bail'] : []));
+  if (profile !== undefined) command.push(`--profile=${profile}`);
   const { status, stdout, stderr, output } = spawnSync('sh', ['-c', TIMED, 'sh', ...command], {
     cwd: bug.folder,
     encoding: 'utf8',
@@ -45,8 +51,10 @@ function searchOnce(bug: Case, { build, version, findings: only, seed, most }: S
     stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
   });
   rmSync(out, { recursive: true });
+  const seconds = secondsIn(output[3] ?? '');
+  if (profile !== undefined && status === ExitCode.nothingMatched) return { schedules: most, seconds, others: [] };
   const summary = stdout.startsWith('{') ? (JSON.parse(stdout) as Partial<SearchSummary>) : {};
-  const { schedules = 0, findings = [] } = summary;
+  const { schedules = 0, findings = [], coverage } = summary;
   if (schedules < most && (findings.length === 0 || version === 'fixed'))
     throw new Error(`${bug.name}: the search ended after ${schedules} schedules with code ${status}\n${stderr}`);
   const texts = findings.map(({ property, message, seed: run, drawn }) => ({
@@ -55,7 +63,7 @@ function searchOnce(bug: Case, { build, version, findings: only, seed, most }: S
   }));
   const found = texts.find(({ isBug }) => isBug)?.text;
   const others = found === undefined ? texts.map(({ text }) => text) : [];
-  return { schedules, seconds: secondsIn(output[3] ?? ''), found, others };
+  return { schedules, seconds, found, others, contents: coverage && contentsOf(coverage) };
 }
 
 /** If another failure of the affected version comes first, the search is repeated for the symptom alone. */

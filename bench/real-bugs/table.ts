@@ -1,6 +1,8 @@
 /** Formats the results of a group of cases: one half of one class. */
 import { geometricMean, median } from '../base/statistics.ts';
 import { columns } from '../columns.ts';
+import type { BestProfile } from './best-profile.ts';
+import { contentRows } from './contents.ts';
 import type { Measurement } from './search.ts';
 
 /** One search per seed. It is empty if the part was not measured. */
@@ -12,6 +14,7 @@ export interface Row {
   readonly fixed: Searches;
   /** The searches of each base build, in the order of `Setup.bases`. */
   readonly bases: readonly Searches[];
+  readonly best?: BestProfile | undefined;
 }
 
 interface Setup {
@@ -86,4 +89,25 @@ export function groupTable(group: string, rows: readonly Row[], setup: Setup): s
   ]);
   const head = [group, 'seeds', 'schedules', 'CPU s', 'findings if fixed', ...baseHeads];
   return columns([head, ...body], new Set([0])) + totalsOf(rows, setup).join('');
+}
+
+/** Compares the default search with the best single profile. If the default misses, its ratio is a lower bound. */
+export function profileTable(rows: readonly Row[], { most }: Setup): string {
+  const body = rows.map(({ name, affected, best }) => {
+    if (best === undefined) return [name, 'none', '', ''];
+    const ratio = (): string =>
+      `${isFound(affected) ? '' : '> '}${(medianCost(affected, most).schedules / best.schedules).toFixed(1)}`;
+    return [name, best.profile, String(best.schedules), affected.length > 0 ? ratio() : ''];
+  });
+  return columns([['case', 'best profile', 'schedules', 'default / best'], ...body], new Set([0, 1]));
+}
+
+/** Counts the contents of the default searches of the affected versions. */
+export function contentsTable(rows: readonly Row[], { bases }: Setup): string {
+  const builds = [
+    rows.flatMap((row) => row.affected),
+    ...bases.map((_, i) => rows.flatMap((row) => row.bases[i] ?? [])),
+  ];
+  const body = contentRows(builds.map((searches) => searches.flatMap(({ contents = [] }) => contents)));
+  return body.length === 0 ? '' : columns([['default searches', 'this build', ...bases], ...body], new Set([0]));
 }

@@ -29,6 +29,11 @@ export interface ServerHost {
   random(): number;
   /** Runs `act` after `delay` microseconds, and returns a function that cancels it. */
   after(delay: number, act: () => void): () => void;
+  /**
+   * Reports that something of a client, such as a lock or a session, expires in `delay` microseconds.
+   * @internal
+   */
+  noteExpiry?(delay: number): void;
   /** Returns the name of a client's session in reports, such as `api-1:33012`, for the peer of a socket. */
   sessionOf(peer: { readonly remoteAddress?: string | undefined; readonly remotePort?: number | undefined }): string;
   /** Reports the start of a request. */

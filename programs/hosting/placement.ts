@@ -9,6 +9,7 @@ import {
   type ReportsSetUp,
 } from '../../sim/index.ts';
 import { builtInProgram, withContext, type Placement } from '../clients/load/placement.ts';
+import { noteTimer } from '../os/base/timeout.ts';
 import type { ProgramState } from '../os/machine/state.ts';
 import type { Thread } from '../node/runtime/thread.ts';
 import { ErrorWatch } from './error-watch.ts';
@@ -76,6 +77,7 @@ const hostOf = (
     const task = thread.loop.after(Math.max(0, Math.ceil(delay)), act);
     return () => thread.loop.cancel(task);
   },
+  noteExpiry: (delay) => noteTimer(thread.machine, delay),
   sessionOf({ remoteAddress = '', remotePort }) {
     const address = remoteAddress.replace(/^::ffff:/, '');
     return `${nameOf(address) ?? address}:${remotePort}`;

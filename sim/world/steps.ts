@@ -2,6 +2,7 @@
  * Reports what each node does in each event, by name: what it receives, sends, writes and so on. Reactive search aims
  * faults at these steps. Watching never changes a run.
  */
+import { valueAt } from '../base/collections.ts';
 import type { Micros } from '../base/time.ts';
 import type { CallOp, Response } from './call.ts';
 import { EventKind } from './event-kind.ts';
@@ -85,12 +86,16 @@ const callOf = (kind: number, payload: unknown): CallOp | undefined =>
       ? (payload as CallOp)
       : undefined;
 
+/** Almost every fault outlasts a shorter timer. */
+const SHORTEST_TIMER: Micros = 100_000;
+
 /** Collects actions while an event is handled. Assign it to `world.steps` before the world starts. */
 export class StepWatcher {
   private readonly world: World;
   private readonly listener: (step: NodeStep) => void;
   private readonly phases: string[] = [];
   private readonly maskedNames = new Map<string, string>();
+  private readonly timers = new Map<Node, Micros[]>();
   private open: OpenStep | undefined = undefined;
   private last!: OpenStep;
 
@@ -112,6 +117,22 @@ export class StepWatcher {
     if (actions.length === 0) step.actions = [action];
     else if (actions.length === 1) step.actions = [actions[0] as Action, action];
     else actions.push(action);
+  }
+
+  /**
+   * Notes the length of a program's timer, or of an expiry in a service. Jitter makes many lengths of one timer, so a length
+   * counts only if none within a quarter of it is known.
+   * @internal
+   */
+  noteTimer(node: Node, length: Micros): void {
+    if (length < SHORTEST_TIMER || !Number.isFinite(length)) return;
+    const known = valueAt(this.timers, node, (): Micros[] => []);
+    if (!known.some((one) => Math.abs(one - length) < length / 4)) known.push(length);
+  }
+
+  /** @internal */
+  timersOf(node: Node): readonly Micros[] {
+    return this.timers.get(node) ?? [];
   }
 
   /** Makes a change of the node's phase in this event a step, even without another action. */

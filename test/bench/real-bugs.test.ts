@@ -1,7 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
+import { bestProfile } from '../../bench/real-bugs/best-profile.ts';
+import { contentRows, contentsOf } from '../../bench/real-bugs/contents.ts';
 import { readCases, selectCases } from '../../bench/real-bugs/cases.ts';
-import { groupTable } from '../../bench/real-bugs/table.ts';
+import { groupTable, profileTable } from '../../bench/real-bugs/table.ts';
 
 test('the lock file has both versions of every case', () => {
   const { packages } = JSON.parse(readFileSync('bench/real-bugs/package-lock.json', 'utf8'));
@@ -54,4 +56,26 @@ test('a search that another finding ends early costs the whole budget', () => {
   const stopped = [{ schedules: 10, seconds: 3, others: ['another failure'] }];
   const rows = [{ name: 'a', affected: [], bases: [stopped], fixed: [] }];
   expect(groupTable('deep', rows, { most: MISS, bases: ['one'] })).toMatch(/^a +0\/1 +100 +30\.0$/m);
+});
+
+test('the best profile has the lowest median, and a profile stops once it cannot win', () => {
+  const needed = { crashes: [9, 2, 500], clocks: [500, 500, 1], pauses: [4, 50, 5] };
+  const budgets = [];
+  const best = bestProfile({ profiles: Object.keys(needed), seeds: ['0', '1', '2'], most: MISS }, (search) => {
+    budgets.push(search.most);
+    const count = needed[search.profile][search.seed];
+    return searches(count > search.most ? MISS : count)[0];
+  });
+  expect(best).toEqual({ profile: 'pauses', schedules: 5 });
+  expect(budgets).toEqual([MISS, MISS, MISS, 9, 9, 9, 9, 9]);
+  const rows = [{ name: 'a', affected: searches(MISS), bases: [], fixed: [], best }];
+  expect(profileTable(rows, { most: MISS, bases: [] })).toMatch(/^a +pauses +5 +> 20\.0$/m);
+});
+
+test('the contents of searches add up for each build', () => {
+  const mixes = { pause: { runs: 1 }, 'crash+pause': { runs: 2 }, 'crash+loss': { runs: 3 } };
+  const one = contentsOf({ schedules: 6, mixes, faults: {} });
+  const rows = contentRows([[...one, ...one], one]);
+  expect(rows).toContainEqual([expect.stringContaining('several'), '10', '5']);
+  expect(rows).toContainEqual([expect.stringContaining('pause'), '2', '1']);
 });

@@ -3,12 +3,12 @@ import { parseSchedule, s } from '../../sim/index.ts';
 import { runSeedOf, turnOf } from '../../sim/search/strategies/strategy.ts';
 import { simulate } from '../programs/simulate.ts';
 
-const indexOfDrill = (k) =>
-  [...Array(100).keys()].filter((index) => turnOf('alternate', index, 'programs').source === 'drill')[k];
+const indexOfDrill = (k, source = 'drill') =>
+  [...Array(200).keys()].filter((index) => turnOf('alternate', index, 'programs').source === source)[k];
 
-async function drill(k, { limits = {}, profile = 'mixed', roles = ['echo', 'call'] } = {}) {
+async function drill(k, { limits = {}, profile = 'mixed', roles = ['echo', 'call'], source = 'drill' } = {}) {
   const [server, client] = roles.map((role) => ({ main: 'app.cjs', args: [role] }));
-  const generated = { strategy: 'alternate', profile, index: indexOfDrill(k), limits };
+  const generated = { strategy: 'alternate', profile, index: indexOfDrill(k, source), limits };
   const { outcome, digest, states } = await simulate(
     'test/search/drills',
     { server, client },
@@ -39,12 +39,35 @@ test('a search of programs starts without a fault, and a drill comes at most twi
   for (let k = 0; k < 12; k++) expect(indexOfDrill(k) + 1).toBeLessThanOrEqual(2 * (k + 1));
 });
 
-test('drills give way to storms, reactive and random schedules', () => {
+test('drills give way to timer drills, storms, reactive and random schedules', () => {
   const later = sourcesOf(41, 500);
   expect(shareOf('drill', sourcesOf(0, 30))).toBeGreaterThan(0.5);
   expect(shareOf('drill', later)).toBeLessThan(0.2);
-  expect(shareOf('reactive', later) + shareOf('random', later)).toBeGreaterThan(0.35);
-  expect(shareOf('storm', later)).toBeGreaterThan(0.35);
+  expect(shareOf('reactive', later) + shareOf('random', later)).toBeGreaterThan(0.25);
+  expect(shareOf('storm', later)).toBeGreaterThan(0.25);
+  expect(shareOf('timer', later)).toBeGreaterThan(0.25);
+});
+
+test.each([
+  ['clearedTimeout', s(2)],
+  ['redisExpiry', s(7)],
+  ['visibilityTimeout', s(9)],
+])('a timer drill has a single fault that outlasts the %s @slow', async (setup, timer) => {
+  const generated = { strategy: 'alternate', profile: 'mixed', index: indexOfDrill(0, 'timer') };
+  const { outcome, digest } = await simulate('test/search/drills', `setups.ts#${setup}`, {
+    duration: '100s',
+    generated,
+  });
+  const [fault, ...others] = parseSchedule(outcome.schedule);
+  expect(others).toEqual([]);
+  expect(fault.for).toBeGreaterThan(timer);
+  expect(fault.for).toBeLessThan(3 * timer);
+  expect(outcome.digest).toBe(digest);
+});
+
+test('a timer drill keeps a server down for the whole time for faults @slow', async () => {
+  const { faults } = await drill(2, { source: 'timer', limits: { quietBefore: '2s', quietAfter: '3s' } });
+  expect(faults).toMatchObject([{ kind: 'kill', node: 'server', for: s(5) - 1 }]);
 });
 
 test('the first drills break the handshake of a reconnection and outlast a retry budget @slow', async () => {
@@ -136,6 +159,10 @@ test.each([
   for (const index of [0, 1, 6, 14, 25]) {
     const { faults } = await drill(index, options);
     if (index < 2) expect(faults).not.toEqual([]);
+    expect(faults.filter(isAllowed)).toEqual(faults);
+  }
+  for (const index of [0, 1, 2]) {
+    const { faults } = await drill(index, { ...options, source: 'timer' });
     expect(faults.filter(isAllowed)).toEqual(faults);
   }
 });

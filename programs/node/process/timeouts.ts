@@ -1,5 +1,5 @@
 /** Finds the timers of a thread that may limit a wait. Timers are matched to a wait only by when they started. */
-import type { TimeoutState, Wait } from '../../os/base/timeout.ts';
+import { noteTimer, type TimeoutState, type Wait } from '../../os/base/timeout.ts';
 import type { Thread } from '../runtime/thread.ts';
 
 /** A timer in one of Node's circular lists, or the head of the list. Times in this file are milliseconds. */
@@ -13,7 +13,7 @@ interface TimerLink {
 
 interface Timers {
   readonly timerListMap: Readonly<Record<string, TimerLink>>;
-  readonly timerListQueue: { peek(): TimerLink | undefined };
+  readonly timerListQueue: { peek(): TimerLink | undefined; insert(list: { readonly msecs: number }): void };
 }
 
 /** How far the start of a timeout can be from its call, or from the connection that was opened for the call. */
@@ -47,6 +47,16 @@ export function recordExpiries(thread: Thread): void {
         expired.dropped = Math.max(expired.dropped, ...expired.starts.splice(0, MAX_EXPIRED / 2));
     }
     return list;
+  };
+}
+
+/** Reports the delays of timers, including those that are cleared. Node queues one list for each delay in use. */
+export function reportDelays(thread: Thread): void {
+  const queue = timersOf(thread).timerListQueue;
+  const insert = queue.insert.bind(queue);
+  queue.insert = (list) => {
+    noteTimer(thread.machine, list.msecs * 1_000);
+    insert(list);
   };
 }
 

@@ -3,7 +3,7 @@ import type { Task } from '../../os/base/event-loop.ts';
 import { bindingOf } from '../realm/internals.ts';
 import { attempt } from '../realm/turn.ts';
 import type { Thread } from '../runtime/thread.ts';
-import { recordExpiries } from './timeouts.ts';
+import { recordExpiries, reportDelays } from './timeouts.ts';
 
 export interface TimerCallbacks {
   processTimers(now: number): number;
@@ -86,6 +86,7 @@ export function timersBinding(thread: Thread): TimersBinding {
     start(own) {
       callbacks = own;
       recordExpiries(thread);
+      reportDelays(thread);
     },
   };
 }

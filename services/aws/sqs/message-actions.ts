@@ -205,6 +205,7 @@ async function receive(input: Input, request: SqsRequest): Promise<XmlFields> {
     optionalInteger(input, 'VisibilityTimeout', 0, MAX_VISIBILITY) ?? queue.number('VisibilityTimeout');
   const wait = optionalInteger(input, 'WaitTimeSeconds', 0, 20) ?? queue.number('ReceiveMessageWaitTimeSeconds');
   const attemptId = queue.isFifo ? tokenIn(input, 'ReceiveRequestAttemptId') : undefined;
+  env.host.noteExpiry?.(visibility * SECOND);
   const end = env.now() + wait * SECOND;
   const endsEarly = earlyEnd(request, most, wait === 0 && !queue.isFifo);
   const disorder = isExperiment(env.host) ? { duplicates: 0, reorder: 0 } : broker.disorder;

@@ -63,6 +63,7 @@ export class Journal<T> {
 
   /** Sets a timer that ends with the leader epoch. */
   after(delay: number, act: () => void): Cancel {
+    this.scheduler.host.noteExpiry?.(delay);
     return this.scheduler.after(delay, () => this.isActive && act());
   }
 }

@@ -97,6 +97,7 @@ export class Timers {
   }
 
   after(name: Timeout | 'sleep', delay: number, expire: () => void): void {
+    this.#host.noteExpiry?.(delay);
     this.#running.set(name, this.#host.after(delay, expire));
   }
 

@@ -56,6 +56,7 @@ export class Database {
   expireAt(key: string, time: number): void {
     this.expiries.set(key, time);
     this.server.expiry.schedule(time);
+    this.server.host.noteExpiry?.((time - this.server.now) * 1_000);
   }
 
   /** Deletes a key on the server's own initiative. */

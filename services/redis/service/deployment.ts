@@ -209,7 +209,15 @@ export class RedisDeployment implements Deployment<RedisHandle>, Replicated {
   private recovered({ host, server: stopped }: Start, now: number): RedisServer {
     if (this.recovery?.at === now) return this.recovery.server;
     const text = readDataFile(host, recoveryFile(stopped));
-    const inert = { ...host, wall: () => now, random: () => 0, after: () => () => {}, log() {}, gap() {} };
+    const inert = {
+      ...host,
+      wall: () => now,
+      random: () => 0,
+      after: () => () => {},
+      noteExpiry() {},
+      log() {},
+      gap() {},
+    };
     const { version, config } = this.settings;
     const options = {
       version,

@@ -11,7 +11,7 @@ const WRITES = 2;
  * a systematic search share one run without faults, which must therefore have every sequence.
  */
 export function sequencesFor(all: readonly RequestSequence[], seed: string): readonly RequestSequence[] {
-  const k = Number(/\/t?(?:[rdn]|storm)?(\d+)$/.exec(seed)?.[1]);
+  const k = Number(/\/t?(?:[rden]|storm)?(\d+)$/.exec(seed)?.[1]);
   if (Number.isNaN(k)) return all;
   const reads = all.filter(({ route }) => route.startsWith('GET '));
   const writes = all.filter(({ route }) => !route.startsWith('GET '));

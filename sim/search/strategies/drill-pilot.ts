@@ -18,6 +18,7 @@ import { CALL_MOVES, type CallMove } from './call-moves.ts';
 import { CallPoints, HANDSHAKE_TIME, type Point } from './call-points.ts';
 import type { Sequence, Stage } from './drills.ts';
 import { FILL_TIME, LoadSurge } from './load-surge.ts';
+import { outlastingLength } from './outlasting.ts';
 import { WriteGaps } from './write-gaps.ts';
 
 /** The move of a stage, and the point for which it has been waiting since `at`. */
@@ -35,6 +36,9 @@ const MAX_PATIENCE: Micros = 2_000_000;
 const RECOVERY_TIME: Micros = 300_000;
 
 const isPendingWrite = ({ isInTransaction, isRead }: Point): boolean => isInTransaction && !isRead;
+
+const timersAt = ({ client, server }: Point): Micros[] =>
+  [client, server].flatMap((node) => node.world.steps?.timersOf(node) ?? []);
 
 export class DrillPilot implements Pilot {
   readonly until: Micros;
@@ -90,7 +94,7 @@ export class DrillPilot implements Pilot {
     this.patience = Math.min(MAX_PATIENCE, Math.floor((idle * (limits.heal - limits.begin)) / stages.length));
     this.readyAt = limits.begin + this.gap() + Math.floor(lateness * idle * (limits.heal - limits.begin));
     this.silence = Math.ceil((limits.heal - limits.begin) / 12);
-    this.deadline = this.readyAt + this.silence;
+    this.deadline = stages[0]?.isImmediate ? limits.begin + 1 : this.readyAt + this.silence;
   }
 
   /** Split writes do not hinder a correct program, so they can accompany the stages. */
@@ -133,7 +137,8 @@ export class DrillPilot implements Pilot {
     if (next < deadline || deadline > this.until || count >= this.most) return false;
     this.deadline = next + this.silence;
     const choice = (this.choice ??= this.chooseNext(deadline));
-    if (choice?.wanted.isRoutine === false) this.inject(choice.move, choice.wanted, deadline, live);
+    if (choice !== undefined && (!choice.wanted.isRoutine || this.stages[0]?.isImmediate))
+      this.inject(choice.move, choice.wanted, deadline, live);
     return live.faults.length > count;
   }
 
@@ -178,7 +183,8 @@ export class DrillPilot implements Pilot {
   private chooseNext(now: Micros): Choice | undefined {
     const { begin, heal } = this.setting.limits;
     if (this.stages[0]?.isBetweenWrites) return undefined;
-    if (this.points.all.size === 0 || (!this.isWarm && now < begin + (heal - begin) / 5)) return undefined;
+    const isTooEarly = !this.isWarm && !this.stages[0]?.isImmediate && now < begin + (heal - begin) / 5;
+    if (this.points.all.size === 0 || isTooEarly) return undefined;
     for (; this.stages.length > 0; this.stages.shift()) {
       const choice = this.choose(now);
       if (choice !== undefined) return choice;
@@ -226,14 +232,16 @@ export class DrillPilot implements Pilot {
   private inject(move: CallMove, point: Point, from: Micros, live: LiveFaults): void {
     const { begin, heal, minDuration, maxDuration } = this.setting.limits;
     const { client, server } = point;
-    const { move: name, share: given = 0, follows, fillsPool } = this.stages[0] as Stage;
+    const { move: name, share: given = 0, follows, fillsPool, outlasts } = this.stages[0] as Stage;
     const share = 'overlaps' in CALL_MOVES[name] && !move.overlaps ? 0 : given;
     const spike = fillsPool && live.faults.length + 2 < this.most ? this.surge.spike(from) : undefined;
     const delay = move.isDelayed && follows === undefined ? this.random.between(...DELAY) : 0;
     const at = from + (spike?.for === undefined ? delay : spike.for - FILL_TIME);
     const left = heal - at - (this.stages.length > 1 ? 2 * this.silence : 0);
+    const timed =
+      outlasts && outlastingLength(timersAt(point), outlasts, Math.min(maxDuration, heal - at), this.random);
     const length = Math.min(
-      Math.max(minDuration, Math.min(fillsPool ? FILL_TIME : Math.floor(share * (heal - begin)), left)),
+      Math.max(minDuration, timed ?? Math.min(fillsPool ? FILL_TIME : Math.floor(share * (heal - begin)), left)),
       maxDuration,
       heal - at,
     );

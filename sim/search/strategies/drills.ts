@@ -14,6 +14,10 @@ export interface Stage {
   readonly move: keyof typeof CALL_MOVES;
   /** The fault's length, as a share of the time for faults. The default is the shortest length. */
   readonly share?: number;
+  /** Takes the length from one of the timers of the call's ends instead, if the fault can outlast any. */
+  readonly outlasts?: 'longest' | 'any';
+  /** Whether a first stage starts as soon as faults may and a link is known, without waiting for a call. */
+  readonly isImmediate?: true;
   /**
    * Keeps the link of the previous fault. `reconnect` aims at one of the first calls after it,
    * `during` starts shortly before it ends, and `end` starts as it ends.
@@ -141,14 +145,16 @@ function pairedStages(families: NemesisProfile['families'], random: RandomStream
   return times(4, stage(), { ...stage(), follows: random.pick(['reconnect', 'reconnect', 'end'] as const) });
 }
 
-/** Returns a drill without the stages that the setting excludes. After the first round, starts, lengths and endings vary. */
-export function drillAt(
-  turn: number,
-  { topology, limits, profile }: Setting,
-  random: RandomStream,
-): Sequence | Failover {
+function offeredFamilies({ topology, limits, profile }: Setting): NemesisProfile['families'] {
   const arena = new Arena(topology, limits, profile.unrestricted);
-  const families = profile.families.filter((family) => arena.offers(family));
+  return profile.families.filter((family) => arena.offers(family));
+}
+
+/** Returns a drill without the stages that the setting excludes. After the first round, starts, lengths and endings vary. */
+export function drillAt(turn: number, setting: Setting, random: RandomStream): Sequence | Failover {
+  const { topology, limits, profile } = setting;
+  const arena = new Arena(topology, limits, profile.unrestricted);
+  const families = offeredFamilies(setting);
   const seeksGaps = families.includes('loss') && topology.nodes.some(({ hasSessions }) => hasSessions === true);
   if (seeksGaps && turn % GAP_PERIOD === 0)
     return { stages: times(8, { move: 'loseRequest', isBetweenWrites: true }), lateness: 0, splits: false };
@@ -170,4 +176,36 @@ export function drillAt(
     .slice(0, count)
     .map((stage) => ({ ...stage, share: (stage.share ?? 0) * random.pick([0.1, 0.3, 1, 1, 2]) }));
   return { stages, lateness: 0.8 * random.next(), splits: random.chance(0.3), focus: k };
+}
+
+/** The moves that keep one end of a call waiting. Partitions have only one move, so it has two turns. */
+const TIMER_MOVES: readonly Stage['move'][] = [
+  'cut',
+  'pauseClient',
+  'killServer',
+  'holdResponse',
+  'pauseWork',
+  'pauseServer',
+  'killClient',
+  'cut',
+  'stopServer',
+  'holdRequest',
+  'crashServer',
+];
+
+/** Returns a drill with one move, so that no other kind of fault hides the effect of an expired timer. */
+export function timerDrillAt(k: number, setting: Setting, random: RandomStream): Sequence {
+  const families = offeredFamilies(setting);
+  const moves = TIMER_MOVES.filter((move) => families.includes(CALL_MOVES[move].family));
+  if (moves.length === 0) return { stages: [], lateness: 0, splits: false };
+  const move = moves[k] ?? random.pick(moves);
+  const forms: readonly Stage[][] = [
+    [{ move, share: 0.6, outlasts: 'longest' }],
+    // A short timer leaves time to try several calls.
+    times(4, { move, share: 0.15, outlasts: 'any' }),
+    // A retry budget is a sum of timers that start only during the fault, so it may need all the time there is.
+    [{ move, share: 1, isImmediate: true }],
+  ];
+  const stages = k < moves.length ? (forms[k % forms.length] as Stage[]) : random.pick(forms);
+  return { stages, lateness: random.next() ** 2, splits: false };
 }

@@ -26,7 +26,7 @@ export class MixedSearch {
     const { profiles } = this.options;
     const drill = drillTurns(profiles);
     const reactive = reactiveTurns(profiles);
-    this.turns = { random: profiles, reactive, storm: reactive, drill, faultless: drill };
+    this.turns = { random: profiles, reactive, storm: reactive, drill, timer: drill, faultless: drill };
   }
 
   /** Returns the space of the profile whose turn it is at this index. */

@@ -11,7 +11,7 @@ import { RandomStream } from '../../random/stream.ts';
 import type { Pilot } from '../../run/pilot.ts';
 import type { NemesisOf } from '../../run/topology-of.ts';
 import { DrillPilot } from './drill-pilot.ts';
-import { drillAt } from './drills.ts';
+import { drillAt, timerDrillAt, type Sequence } from './drills.ts';
 import { withProgramFaults } from './program-faults.ts';
 import { freezeOutsideCore } from './quorum-core.ts';
 import { sampleMix } from './storm-mix.ts';
@@ -63,15 +63,19 @@ export class ScheduleSources {
     const random = this.stream('drill', k);
     const drill = drillAt(k, setting, random);
     const complete = this.orRandom('d', k);
-    if (typeof drill !== 'string') {
-      const hasStages = drill.stages.length > 0;
-      return {
-        pilot: hasStages ? new DrillPilot(setting, drill, random, nemesis.loadGenerators) : undefined,
-        complete,
-      };
-    }
+    if (typeof drill !== 'string') return { pilot: this.drillPilot(drill, random), complete };
     const profile = { ...options.profile, families: [drill] };
     return { complete: () => complete(withProgramFaults([], { ...nemesis, ...options, profile }, () => random)) };
+  }
+
+  timer(k: number): Piloting {
+    const random = this.stream('timer', k);
+    return { pilot: this.drillPilot(timerDrillAt(k, this.setting, random), random), complete: this.orRandom('e', k) };
+  }
+
+  private drillPilot(drill: Sequence, random: RandomStream): DrillPilot | undefined {
+    if (drill.stages.length === 0) return undefined;
+    return new DrillPilot(this.setting, drill, random, this.nemesis.loadGenerators);
   }
 
   reactive(k: number): Piloting {

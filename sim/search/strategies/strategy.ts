@@ -6,7 +6,7 @@ import { mix } from '../../random/mix.ts';
  * - `reactive` watches a pilot run and injects faults just after rare steps.
  * - `storm` injects faults for the whole run: a bad network, many short faults, and faults after certain kinds of step.
  * - `alternate` uses these three in turn. For programs, it inserts schedules without faults, and drills, which are
- *   sequences of faults on their calls.
+ *   sequences of faults on their calls. The faults of a timer drill outlast a timer that the run has shown.
  * - `systematic` fails each distinct call of a run once in each way, and then ends.
  */
 export const SEARCH_STRATEGIES = ['alternate', 'random', 'reactive', 'systematic', 'storm'] as const;
@@ -16,7 +16,7 @@ export type SearchStrategy = (typeof SEARCH_STRATEGIES)[number];
 
 /** How a schedule is generated, and its number among those that are generated that way. */
 export interface Turn {
-  readonly source: 'random' | 'reactive' | 'storm' | 'drill' | 'faultless';
+  readonly source: 'random' | 'reactive' | 'storm' | 'drill' | 'timer' | 'faultless';
   readonly k: number;
 }
 
@@ -42,17 +42,30 @@ const ACTOR_PHASES: readonly Phase[] = [
   { sources: ['storm', 'storm', 'random', 'storm', 'storm', 'reactive'], rounds: Infinity },
 ];
 
-const LATE_ROUND: readonly Source[] = ['storm', 'reactive', 'storm', 'random', 'storm', 'reactive', 'drill'];
+const LATE_ROUND: readonly Source[] = [
+  'storm',
+  'reactive',
+  'timer',
+  'storm',
+  'random',
+  'timer',
+  'storm',
+  'reactive',
+  'timer',
+  'drill',
+];
 
 /**
  * Schedules without faults come first. They alternate with the first drills, which find most shallow bugs. The drills
  * then give way, after 22 turns. That is one for each, except with sessions, whose own drills take some of the turns.
+ * Timer drills precede most random schedules, whose turns are spread over all profiles.
  */
 const PROGRAM_PHASES: readonly Phase[] = [
   { sources: ['faultless', 'drill'], rounds: 2 },
   { sources: ['drill'], rounds: 6 },
   { sources: ['random', 'reactive', 'faultless'], rounds: 1 },
-  { sources: ['drill', 'reactive', 'drill', 'random'], rounds: 7 },
+  { sources: ['drill', 'reactive', 'drill', 'timer'], rounds: 7 },
+  { sources: ['timer', 'random', 'reactive'], rounds: 7 },
   { sources: ['faultless', ...LATE_ROUND, ...LATE_ROUND], rounds: Infinity },
 ];
 
@@ -86,6 +99,7 @@ const UNEXTENDED: Readonly<Record<Source, number>> = {
   random: 4,
   reactive: 4,
   drill: 22,
+  timer: 4,
   faultless: Infinity,
 };
 
@@ -104,6 +118,7 @@ const PREFIXES: Readonly<Record<Source, string>> = {
   reactive: 'r',
   storm: 'storm',
   drill: 'd',
+  timer: 'e',
   faultless: 'n',
 };
 

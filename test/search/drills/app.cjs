@@ -88,7 +88,25 @@ async function deliver() {
   }
 }
 
+/** Sends a command twice a second, with a timeout that the response clears. */
+function poll(port, command) {
+  const socket = net.connect(port, 'server').on('error', ignore).setMaxListeners(0);
+  setInterval(() => {
+    const timeout = setTimeout(ignore, 2_000);
+    socket.once('data', () => clearTimeout(timeout)).write(`${command}\r\n`);
+  }, 500);
+}
+
+function receive() {
+  const headers = { 'x-amz-target': 'AmazonSQS.ReceiveMessage', 'content-type': 'application/x-amz-json-1.0' };
+  const body = JSON.stringify({ QueueUrl: 'http://server/000000000000/jobs', VisibilityTimeout: 9 });
+  http.request('http://server/', { method: 'POST', headers, agent: false }).on('error', ignore).end(body);
+}
+
 const roles = {
+  ping: () => poll(7, 'ping'),
+  renew: () => poll(6379, 'SET lock owner EX 7'),
+  receive: () => setInterval(receive, 2_000),
   deliver,
   locking,
   compact,

@@ -1,4 +1,4 @@
-import { httpLoad } from '../../../programs/index.ts';
+import { httpLoad, redis, sqs } from '../../../programs/index.ts';
 
 export const pool = () => ({
   programs: {
@@ -14,3 +14,9 @@ export const lock = () => ({
     users: httpLoad({ url: 'http://api', rate: '12/s', timeout: '5s' }),
   },
 });
+
+const withClient = (server, role) => ({ programs: { server, client: { main: 'app.cjs', args: [role] } } });
+
+export const clearedTimeout = () => withClient({ main: 'app.cjs', args: ['echo'] }, 'ping');
+export const redisExpiry = () => withClient(redis(), 'renew');
+export const visibilityTimeout = () => withClient(sqs({ queues: { jobs: {} } }), 'receive');
