@@ -94,7 +94,7 @@ export class DrillPilot implements Pilot {
     this.patience = Math.min(MAX_PATIENCE, Math.floor((idle * (limits.heal - limits.begin)) / stages.length));
     this.readyAt = limits.begin + this.gap() + Math.floor(lateness * idle * (limits.heal - limits.begin));
     this.silence = Math.ceil((limits.heal - limits.begin) / 12);
-    this.deadline = stages[0]?.isImmediate ? limits.begin + 1 : this.readyAt + this.silence;
+    this.deadline = stages[0]?.isEarly ? limits.begin + 3 * this.silence : this.readyAt + this.silence;
   }
 
   /** Split writes do not hinder a correct program, so they can accompany the stages. */
@@ -118,6 +118,11 @@ export class DrillPilot implements Pilot {
     for (const action of actions) {
       const point = this.observe(at, node, action);
       const [stage] = this.stages;
+      if (stage?.isEarly) {
+        if (point !== undefined && at >= this.setting.limits.begin)
+          this.deadline = Math.min(this.deadline, at + this.random.between(...DELAY));
+        continue;
+      }
       const writes = stage?.isBetweenWrites && this.writeGaps.observe(node, action);
       if (point === undefined || at < this.readyAt || at > this.until || live.faults.length >= this.most) continue;
       if (stage && writes && !this.usedGaps.has(writes) && this.allows(CALL_MOVES[stage.move], point)) {
@@ -137,7 +142,7 @@ export class DrillPilot implements Pilot {
     if (next < deadline || deadline > this.until || count >= this.most) return false;
     this.deadline = next + this.silence;
     const choice = (this.choice ??= this.chooseNext(deadline));
-    if (choice !== undefined && (!choice.wanted.isRoutine || this.stages[0]?.isImmediate))
+    if (choice !== undefined && (!choice.wanted.isRoutine || this.stages[0]?.isEarly))
       this.inject(choice.move, choice.wanted, deadline, live);
     return live.faults.length > count;
   }
@@ -183,7 +188,7 @@ export class DrillPilot implements Pilot {
   private chooseNext(now: Micros): Choice | undefined {
     const { begin, heal } = this.setting.limits;
     if (this.stages[0]?.isBetweenWrites) return undefined;
-    const isTooEarly = !this.isWarm && !this.stages[0]?.isImmediate && now < begin + (heal - begin) / 5;
+    const isTooEarly = !this.isWarm && !this.stages[0]?.isEarly && now < begin + (heal - begin) / 5;
     if (this.points.all.size === 0 || isTooEarly) return undefined;
     for (; this.stages.length > 0; this.stages.shift()) {
       const choice = this.choose(now);
@@ -240,6 +245,12 @@ export class DrillPilot implements Pilot {
     const left = heal - at - (this.stages.length > 1 ? 2 * this.silence : 0);
     const timed =
       outlasts && outlastingLength(timersAt(point), outlasts, Math.min(maxDuration, heal - at), this.random);
+    // A repetition that is too short for every timer could only release a stuck client.
+    if (outlasts && timed === undefined && this.previous !== undefined) {
+      this.stages.length = 0;
+      this.choice = undefined;
+      return;
+    }
     const length = Math.min(
       Math.max(minDuration, timed ?? Math.min(fillsPool ? FILL_TIME : Math.floor(share * (heal - begin)), left)),
       maxDuration,

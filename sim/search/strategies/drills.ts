@@ -16,8 +16,8 @@ export interface Stage {
   readonly share?: number;
   /** Takes the length from one of the timers of the call's ends instead, if the fault can outlast any. */
   readonly outlasts?: 'longest' | 'any';
-  /** Whether a first stage starts as soon as faults may and a link is known, without waiting for a call. */
-  readonly isImmediate?: true;
+  /** Whether a first stage starts shortly after the first call of any kind, instead of waiting for a chosen one. */
+  readonly isEarly?: true;
   /**
    * Keeps the link of the previous fault. `reconnect` aims at one of the first calls after it,
    * `during` starts shortly before it ends, and `end` starts as it ends.
@@ -204,7 +204,7 @@ export function timerDrillAt(k: number, setting: Setting, random: RandomStream):
     // A short timer leaves time to try several calls.
     times(4, { move, share: 0.15, outlasts: 'any' }),
     // A retry budget is a sum of timers that start only during the fault, so it may need all the time there is.
-    [{ move, share: 1, isImmediate: true }],
+    [{ move, share: 1, isEarly: true }],
   ];
   const stages = k < moves.length ? (forms[k % forms.length] as Stage[]) : random.pick(forms);
   return { stages, lateness: random.next() ** 2, splits: false };
