@@ -3,7 +3,6 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ExitCode } from '../../cli/host/exit-codes.ts';
 import type { SearchSummary } from '../../sim/index.ts';
 import type { Case } from './cases.ts';
 import { contentsOf, type Contents } from './contents.ts';
@@ -32,6 +31,9 @@ export interface Measurement {
   readonly contents?: Contents | undefined;
 }
 
+/** The exit code of a search if no fault of its profile applies. */
+const NOTHING_MATCHED = 4;
+
 /** Node cannot read the processor time of a child process, but the shell can. */
 const TIMED = '"$@"; code=$?; times >&3; exit $code';
 
@@ -52,7 +54,7 @@ function searchOnce(bug: Case, { build, version, findings: only, seed, most, pro
   });
   rmSync(out, { recursive: true });
   const seconds = secondsIn(output[3] ?? '');
-  if (profile !== undefined && status === ExitCode.nothingMatched) return { schedules: most, seconds, others: [] };
+  if (profile !== undefined && status === NOTHING_MATCHED) return { schedules: most, seconds, others: [] };
   const summary = stdout.startsWith('{') ? (JSON.parse(stdout) as Partial<SearchSummary>) : {};
   const { schedules = 0, findings = [], coverage } = summary;
   if (schedules < most && (findings.length === 0 || version === 'fixed'))

@@ -207,5 +207,7 @@ export function timerDrillAt(k: number, setting: Setting, random: RandomStream):
     [{ move, share: 1, isEarly: true }],
   ];
   const stages = k < moves.length ? (forms[k % forms.length] as Stage[]) : random.pick(forms);
-  return { stages, lateness: random.next() ** 2, splits: false };
+  // Squaring favours early starts, which leave time for long timers.
+  const start = random.next();
+  return { stages, lateness: start * start, splits: false };
 }
