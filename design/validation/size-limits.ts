@@ -132,7 +132,7 @@ const isRequests = ({ quantity }: Usage): boolean => quantity === REQUESTS;
 /** `longest` is the number of seconds that fit. Fewer instances under less load would queue differently. */
 function durationAdvice(design: Design, longest: number): string {
   const short = Math.ceil((shortRunOf(design) ?? Infinity) / s(1));
-  const fits = `A run of up to ${longest}s fits`;
+  const fits = `A run of up to ${longest}s is within this limit`;
   return short <= longest
     ? `${fits}. The design is steady, so make a short run at full size: add \`-p duration=${short}s\``
     : `${fits}: add \`-p duration=${longest}s\``;
