@@ -11,25 +11,14 @@ import { oneOf } from '../base/one-of.ts';
 import type { Micros } from '../base/time.ts';
 import { diagnosticsOf, warningFields } from '../base/warning.ts';
 import { assertionsIn } from '../check/core/assertions.ts';
-import { defaultVerdicts, routeWarningsIn } from '../check/core/default-checks.ts';
-import { undecidedAfterGaps } from '../check/core/gaps.ts';
-import { setUpVerdicts, undecidedIfUnreachable } from '../check/core/set-up-problems.ts';
-import { startUpVerdicts } from '../check/core/start-up.ts';
+import { routeWarningsIn } from '../check/core/default-checks.ts';
 import { CheckRunner, type RunSpan } from '../check/core/check-runner.ts';
-import {
-  applicableChecks,
-  checksUnder,
-  skippedChecks,
-  withoutIdleComponents,
-  withoutUnmeasurableRecovery,
-  withoutUnmetCoverage,
-  withoutVacuousPasses,
-} from '../check/core/applicability.ts';
+import { applicableChecks, checksUnder, skippedChecks } from '../check/core/applicability.ts';
 import type { Check, FaultlessRun } from '../check/core/check.ts';
-import { notEvaluated, undecidedIfFaultsMissed, withDefaultFields } from '../check/core/not-evaluated.ts';
+import { notEvaluated, withDefaultFields } from '../check/core/not-evaluated.ts';
 import type { Rerun, Verdict } from '../check/core/verdict.ts';
 import { validateChecks } from '../check/core/validation.ts';
-import { withClearMessage } from './clear-messages.ts';
+import { applyVerdictRules } from './verdict-rules.ts';
 import { withOrigin } from './origins.ts';
 import { faultOutcome, nodeOutcome, printedBy } from './outcomes.ts';
 import { steadyStateRules } from '../check/steady-state/steady-state.ts';
@@ -41,7 +30,7 @@ import { Injector } from '../faults/inject/injector.ts';
 import { healedAt, recoveryFrom, schedule, scheduleJson, type FaultSchedule } from '../faults/core/schedule.ts';
 import type { EngineStatistics } from '../kernel/engine.ts';
 import { limitsFrom, type Limits } from '../kernel/limits.ts';
-import { injectable, isStatedByStep, resolveSteps, undecidedIfStepsMissed, type Resolved } from './resolve-steps.ts';
+import { injectable, isStatedByStep, resolveSteps, type Resolved } from './resolve-steps.ts';
 import { RequiredRecovery } from './required-recovery.ts';
 import { HistoryReaders } from './history-readers.ts';
 import { readParams } from './params.ts';
@@ -299,44 +288,32 @@ export function evaluate(scenario: Scenario, world: World, options: RunOptions, 
   world.history.close();
   const requests = readers.totals();
   const faults = planned.map((fault) => faultOutcome(fault, injector, world, known?.timings.get(fault.id)));
-  const late = planned.filter(({ at, after }) => at >= engine.reached && after === undefined).map(({ id }) => id);
   const withoutFaults = (): FaultlessRun | undefined => baselineRun(scenario, options, planned.length > 0, runAsGiven);
   const evaluated = board.finish(faults, withoutFaults);
   const asserted = assertionsIn(world);
-  const relevant = withoutUnmeasurableRecovery(
-    withoutIdleComponents(evaluated, checks),
-    checks,
-    world.conditions,
-    board.view,
-  );
-  const finished = [...recovery.judged(relevant, requests), ...asserted.verdicts];
-  finished.push(...defaultVerdicts(world, board.view, declared, withoutFaults));
   const rerun: Rerun = (changed) => {
     if (world.skippedReruns === undefined) return verdictsWith(changed, scenario, options, runAsGiven);
     world.skippedReruns.wasNeeded = true;
     return [];
   };
-  const mayRerun = !world.isScreening && options.reruns !== false;
-  const tested = board.steadyState?.confirmed(finished, engine.events, mayRerun ? rerun : undefined) ?? finished;
-  const verdicts = withoutVacuousPasses(
-    undecidedIfFaultsMissed(isBaseline ? withoutUnmetCoverage(tested) : tested, late),
+  const { verdicts, applicable } = applyVerdictRules(evaluated, {
     world,
+    board,
+    declared,
+    checks,
+    recovery,
     requests,
-    planned[0]?.at,
-  );
-  const result = conclude(scenario, world, options, {
-    ...ended,
-    faults,
-    notApplicable: [...skippedChecks(declared, verdicts), ...asserted.unmet],
-    verdicts: undecidedAfterGaps(
-      [
-        ...undecidedIfUnreachable(undecidedIfStepsMissed(verdicts, known?.missed), world, planned[0]?.at),
-        ...startUpVerdicts(world, planned[0]?.at),
-        ...setUpVerdicts(world, planned[0]?.at),
-      ],
-      world,
-    ).map((verdict) => withDefaultFields(withClearMessage(verdict, world))),
+    events: engine.events,
+    isBaseline,
+    firstFaultAt: planned[0]?.at,
+    lateFaults: planned.filter(({ at, after }) => at >= engine.reached && after === undefined).map(({ id }) => id),
+    missedSteps: known?.missed,
+    assertions: asserted.verdicts,
+    withoutFaults,
+    rerun: world.isScreening || options.reruns === false ? undefined : rerun,
   });
+  const notApplicable = [...skippedChecks(declared, applicable), ...asserted.unmet];
+  const result = conclude(scenario, world, options, { ...ended, faults, notApplicable, verdicts });
   const warned = withActorWarnings(result, world);
   return world.mask?.(warned) ?? warned;
 }
@@ -388,8 +365,7 @@ interface Finished {
 }
 
 function conclude(scenario: Scenario, world: World, options: RunOptions, run: Finished): RunResult {
-  const { seed, noise, operations, owedFrom, streams } = options;
-  const { params, planned, faults, injector, healed, verdicts, engine, order, trace } = run;
+  const { params, planned, faults, injector, healed, verdicts, engine, trace } = run;
   const { sent, duplicated, delivered, dropped, inFlight } = world.network;
   injector.sightings.lookAround();
   if (!run.isAborted) measureFigures(world);
@@ -414,15 +390,8 @@ function conclude(scenario: Scenario, world: World, options: RunOptions, run: Fi
     ...(scenario.needs && { needs: scenario.needs }),
     params,
     durations: Object.keys(scenario.params).filter((name) => scenario.params[name]?.kind === 'duration'),
-    seed,
-    ...(streams === 1 ? { streams } : {}),
-    ...legacyFlagsOf(options),
-    ...(typeof world.sequences === 'object' && { sequences: world.sequences }),
-    ...(world.sequences === 'explore' && { explored: world.explored }),
-    ...(noise === 'nominal' ? { noise } : {}),
-    ...(operations === undefined ? {} : { limited: operations }),
-    ...(owedFrom === undefined || owedFrom === healed ? {} : { owedFrom }),
-    ...(order === undefined ? {} : { order }),
+    seed: options.seed,
+    ...replayFields(world, options, run),
     schedule: scheduleJson(planned),
     faults,
     ...(healed === undefined ? {} : { healedAt: healed }),
@@ -455,6 +424,21 @@ function conclude(scenario: Scenario, world: World, options: RunOptions, run: Fi
           },
         }),
     digest: world.isScreening ? '' : run.isAborted ? world.digest.hex() : digestOf(world),
+  };
+}
+
+/** Returns the options that a replay needs, where they differ from the defaults. */
+function replayFields(world: World, options: RunOptions, { healed, order }: Finished): Partial<RunResult> {
+  const { noise, operations, owedFrom, streams } = options;
+  return {
+    ...(streams === 1 ? { streams } : {}),
+    ...legacyFlagsOf(options),
+    ...(typeof world.sequences === 'object' && { sequences: world.sequences }),
+    ...(world.sequences === 'explore' && { explored: world.explored }),
+    ...(noise === 'nominal' ? { noise } : {}),
+    ...(operations === undefined ? {} : { limited: operations }),
+    ...(owedFrom === undefined || owedFrom === healed ? {} : { owedFrom }),
+    ...(order === undefined ? {} : { order }),
   };
 }
 
