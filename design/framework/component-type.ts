@@ -24,7 +24,20 @@ export interface Component extends ComponentDesign {
 }
 
 /** Everything that the YAML language knows about one type of component. */
-export interface ComponentType extends Term {
+export interface ComponentType
+  extends
+    Term,
+    LanguageTraits,
+    NodeTraits,
+    WorkloadTraits,
+    RoutingTraits,
+    LedgerTraits,
+    CheckTraits,
+    TimelineTraits,
+    MonitoringTraits {}
+
+/** How a design writes the component, and which designs are valid. */
+interface LanguageTraits {
   /** One to three full sentences for the reference manual. */
   readonly description: string;
   /** The fields of this type. Every type also has the fields in `PLACEMENT`. */
@@ -43,10 +56,18 @@ export interface ComponentType extends Term {
   validate?(component: Component, design: Validation): readonly Inconsistency[];
   /** Returns the component's contribution to totals that have a limit, such as the number of requests in a run. */
   usage?(component: Component, design: Design): readonly Usage[];
-
   /** Returns its values together with those that follow from other fields or components, such as the number of spare nodes. */
   derive?(component: Component, all: readonly Component[]): Values;
+  /** The clocks that its model reads although they decide nothing within hours. A fault on them causes a warning. */
+  readonly ignoresClocks?: readonly ('wall' | 'monotonic')[];
+  /** Returns how it uses the priority of requests, if it does. */
+  priorityUse?(component: Component): PriorityUse | undefined;
+  /** Says how to consume it, if a component of another type tries to. */
+  readonly consumers?: string;
+}
 
+/** The nodes that the component becomes, and how callers reach them. */
+interface NodeTraits {
   /** Whether the instances in one location have the same options, so that `build` is called once for all of them. */
   isUniform?(component: Component, site: Site): boolean;
   /** Returns the options of one node. `index` counts the instances from 0. */
@@ -61,10 +82,14 @@ export interface ComponentType extends Term {
   readonly isLeaderless?: true;
   /** Callers send each key to one of its instances. */
   readonly spreadsKeys?: true;
+  /** Present if it passes no requests on. Returns the means by which a client finds the nodes to call instead. */
+  locator?<P>(component: Component, site: Site): TargetLocator<P>;
+}
 
+/** The requests that the component sends or serves. */
+interface WorkloadTraits {
   /** Returns the names of its endpoints. A request selects one with its `endpoint` field. */
   endpoints?(component: Component): readonly string[];
-
   /** Present if the component is a client group, which generates user requests. */
   readonly clients?: {
     readShare(component: Component): number;
@@ -77,14 +102,6 @@ export interface ComponentType extends Term {
     /** Returns the endpoints that its requests name. `''` stands for requests that name none. */
     endpoints(component: Component): readonly string[];
   };
-  /** Returns the periods in which it disturbs the system by design, such as traffic spikes. The `recovery` check treats them like faults. */
-  disturbances?(component: Component): readonly { readonly at: Micros; readonly until: Micros }[];
-  /** Returns the events that its fields schedule, so that late ones can be reported. */
-  schedule?(component: Component): readonly ScheduledEvent[];
-  /** The clocks that its model reads although they decide nothing within hours. A fault on them causes a warning. */
-  readonly ignoresClocks?: readonly ('wall' | 'monotonic')[];
-  /** Returns how it uses the priority of requests, if it does. */
-  priorityUse?(component: Component): PriorityUse | undefined;
   /** It runs jobs from the component that it `consumes`, or creates its own jobs if that field is not set. */
   readonly runsJobs?: true;
   /** The field that names the queue, log or stream that it consumes. */
@@ -97,8 +114,12 @@ export interface ComponentType extends Term {
   readonly hasEffects?: true;
   /** It responds as soon as it has stored a request, which other components process later. This implies `hasEffects`. */
   readonly buffers?: true;
-  /** Says how to consume it, if a component of another type tries to. */
-  readonly consumers?: string;
+  /** It can be the `cache` of a call. */
+  readonly isCache?: true;
+}
+
+/** Where a request goes after the component. */
+interface RoutingTraits {
   /** Returns the names of the partitions that it spreads keys over. */
   partitions?(component: Component): readonly string[];
   /** It publishes a new event for each request, so consumers store the request under its id instead of its key. */
@@ -113,11 +134,20 @@ export interface ComponentType extends Term {
   readonly dropsEndpoint?: true;
   /** Returns where a write goes next, if not to `usual`, which are its callees and consumers. */
   forward?(component: Component, routes: Routes, usual: readonly Hop[]): readonly Hop[];
+}
+
+/** How the ledger follows acknowledged work through the component. */
+interface LedgerTraits {
   /** Present if a request can be acknowledged before this component has passed it on. `target` is the component that is checked. */
   handover?(component: Component, context: CheckContext, target: string): Handover | undefined;
-
   /** Present if requests can owe it writes, messages or effects. Returns how the ledger reads them. */
   holding?(subject: Located): Holding | undefined;
+  /** Returns where the component holds accepted work that is still pending at the end of a run. */
+  backlog?(component: Component, context: CheckContext): BacklogSource;
+}
+
+/** The checks that apply to the component. */
+interface CheckTraits {
   /** The checks that can be evaluated for it, by name. */
   readonly checks?: Readonly<Record<string, ComponentCheck>>;
   /** Returns its default that can hide a failure from a check. `all` are the components as the design lists them. */
@@ -126,26 +156,30 @@ export interface ComponentType extends Term {
   readonly isScopeOf?: readonly string[];
   /** The checks that are valid only in a design that has a component of this type. */
   readonly isRequiredBy?: readonly string[];
-  /** Returns where the component holds accepted work that is still pending at the end of a run. */
-  backlog?(component: Component, context: CheckContext): BacklogSource;
   /** Present if it consumes a log, a stream or an outbox. Returns where its messages come from, so that its lag is measured. */
   lag?(component: Component, topology: Topology): LagSource;
+}
 
-  /** Present if it passes no requests on. Returns the means by which a client finds the nodes to call instead. */
-  locator?<P>(component: Component, site: Site): TargetLocator<P>;
+/** How the component changes during a run, by itself or through an operator. */
+interface TimelineTraits {
+  /** Returns the periods in which it disturbs the system by design, such as traffic spikes. The `recovery` check treats them like faults. */
+  disturbances?(component: Component): readonly { readonly at: Micros; readonly until: Micros }[];
+  /** Returns the events that its fields schedule, so that late ones can be reported. */
+  schedule?(component: Component): readonly ScheduledEvent[];
   /** The operator actions that can name it. */
   readonly actions?: readonly ActionHandler[];
   /** Returns the actions that its own fields stand for, such as the steps of a rate limit. */
   impliedActions?(component: Component): readonly ActionDesign[];
-
-  /** Present if it waits for its calls before it responds to a read, so that a monitor's probe passes through it. */
-  readonly probes?: ProbeRules;
-  /** It can be the `cache` of a call. */
-  readonly isCache?: true;
   /** Returns the length of the windows in which it collects work. */
   window?(component: Component): Micros;
   /** Returns whether it starts with a supply that a constant load can use up, such as stock or the tokens of a quota. */
   hasReserve?(component: Component): boolean;
+}
+
+/** How failures at or behind the component are detected and repaired. */
+interface MonitoringTraits {
+  /** Present if it waits for its calls before it responds to a read, so that a monitor's probe passes through it. */
+  readonly probes?: ProbeRules;
   /** Returns how long it serves a cached response, during which a monitor cannot see a failure behind it. */
   cacheTtl?(component: Component): Micros;
   /** Returns the time within which the failures that it detects are repaired. Undefined if it triggers no repairs. */
