@@ -116,22 +116,26 @@ function loss(account: Account, balance: Balance, view: RunView): Witness | unde
   const [first] = lost;
   if (first === undefined) return undefined;
   const count = balance.count('lost');
-  const { accepted, failedAt, status, held, entry } = first;
-  const { request } = entry;
+  const { accepted, failedAt, status, held } = first;
   const causes = losses.map((one) => (losses.length === 1 ? one.cause : `${one.count} ${one.cause}`)).join(', ');
   const operations = [...new Set(lost.flatMap((one) => one.entry.request?.id ?? []))].slice(0, SHOWN);
-  // Reports date a silent loss by the crash or the failover that followed its acknowledgement.
-  const wasStored = held?.missing === undefined || held.missing.missingAt > held.missing.acknowledgedAt;
-  const isSilent = wasStored && failedAt === undefined && accepted !== undefined && request?.outcome === 'ok';
-  const stored = accepted && { node: accepted.node, at: accepted.at };
+  const silent = silentLoss(first, count, acknowledged);
   return {
     sentence: `${count} of ${acknowledged} acknowledged ${account.unit} are lost: ${held?.missing === undefined || losses.length > 1 ? `${causes}. ` : ''}${exampleOf(first)}`,
-    at: isSilent ? accepted.at : (failedAt ?? held?.missing?.missingAt ?? view.end),
+    at: silent ? acceptedAt(first) : (failedAt ?? held?.missing?.missingAt ?? view.end),
     operations: status?.failedJob === undefined ? operations : [...operations.slice(0, 1), status.failedJob.id],
     ...(accepted && { nodes: [accepted.node] }),
     facts: { kind: allowsRepeats(account) ? 'lost' : 'missing', acknowledged, lost: count },
-    ...(isSilent && stored && { lost: { operation: request.id, count, acknowledged, stored } }),
+    ...(silent && { lost: silent }),
   };
+}
+
+/** A loss is silent if the work was stored and nothing failed. Reports date it by the crash or the failover that followed. */
+function silentLoss({ accepted, failedAt, held, entry }: Item, count: number, acknowledged: number): Witness['lost'] {
+  const { request } = entry;
+  const wasStored = held?.missing === undefined || held.missing.missingAt > held.missing.acknowledgedAt;
+  if (!wasStored || failedAt !== undefined || accepted === undefined || request?.outcome !== 'ok') return undefined;
+  return { operation: request.id, count, acknowledged, stored: { node: accepted.node, at: accepted.at } };
 }
 
 function exampleOf(item: Item): string {

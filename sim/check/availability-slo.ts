@@ -15,7 +15,14 @@ import type { Check, RunView } from './core/check.ts';
 import { notEvaluated } from './core/not-evaluated.ts';
 import { firstErrorOf, percentText, reaches, WITNESS_SIZE } from './core/ratio.ts';
 import { foldRequests, type Folded } from './core/request-fold.ts';
-import { SloWindows, windowOf, windowProblem, windowText, type WindowOption } from './core/slo-windows.ts';
+import {
+  SloWindows,
+  windowOf,
+  windowProblem,
+  windowText,
+  type SloCounts,
+  type WindowOption,
+} from './core/slo-windows.ts';
 import type { Measurement, Verdict } from './core/verdict.ts';
 import { inSteadyState } from './steady-state/in-steady-state.ts';
 import { SloCourse } from './core/slo-course.ts';
@@ -165,10 +172,8 @@ class Outcomes {
   }
 }
 
-function evaluate(objective: Objective, { sink, requests = [] }: Folded<Outcomes>, view: RunView): Verdict {
-  const { name, metric, comparison, threshold, exclusive, goal, window } = objective;
-  const problem = windowProblem(window, view.end);
-  if (problem !== undefined) return notEvaluated({ name, kind: 'slo' }, problem);
+/** Counts the requests that failed, hung or were never sent: in the worst window, or else in the whole run. */
+function countErrors({ sink, requests = [] }: Folded<Outcomes>, view: RunView): SloCounts {
   const limit = Math.max(MIN_HANG, 2 * sink.slowest);
   let unanswered = 0;
   const addWait = (from: Micros, waited: Micros): void => {
@@ -179,8 +184,17 @@ function evaluate(objective: Objective, { sink, requests = [] }: Folded<Outcomes
   for (const { from, waited } of sink.waits) addWait(from, waited);
   for (const { first, every, count, until } of view.neverBegun(limit, requests))
     for (let i = 0; i < count; i++) addWait(first + i * every, until - (first + i * every));
-  const worst = sink.windows?.worst();
-  const { bad: errors = sink.failed + unanswered, total = sink.ok + errors, examples = sink.firstFailed } = worst ?? {};
+  const text = unanswered === 0 ? '' : ` (${unanswered} got no response or were never sent)`;
+  const bad = sink.failed + unanswered;
+  const whole = { total: sink.ok + bad, bad, failed: sink.failed, examples: sink.firstFailed, from: view.end, text };
+  return sink.windows?.worst() ?? whole;
+}
+
+function evaluate(objective: Objective, folded: Folded<Outcomes>, view: RunView): Verdict {
+  const { name, metric, comparison, threshold, exclusive, goal, window } = objective;
+  const problem = windowProblem(window, view.end);
+  if (problem !== undefined) return notEvaluated({ name, kind: 'slo' }, problem);
+  const { bad: errors, total, examples, from, text } = countErrors(folded, view);
   if (total === 0) return { ...notEvaluated({ name, kind: 'slo' }, 'no request had an outcome'), irrelevant: true };
   const isAvailability = comparison === '>=';
   const value = (isAvailability ? total - errors : errors) / total;
@@ -193,18 +207,17 @@ function evaluate(objective: Objective, { sink, requests = [] }: Folded<Outcomes
     unit: 'ratio',
     ...(window === undefined ? {} : { window }),
   } as const;
-  const hung = unanswered === 0 ? '' : ` (${unanswered} got no response or were never sent)`;
-  const message = `${percentText(value)} of ${total} ${view.measures ?? 'requests'} ${isAvailability ? 'succeeded' : 'failed'}${worst?.text ?? hung}`;
+  const message = `${percentText(value)} of ${total} ${view.measures ?? 'requests'} ${isAvailability ? 'succeeded' : 'failed'}${text}`;
   const base = { check: name, kind: 'slo', measured } as const;
   if (isAvailability ? reaches(value, threshold, exclusive) : reaches(threshold, value, exclusive))
-    return inSteadyState(view, { ...base, status: 'held', message }, sink.course, {
+    return inSteadyState(view, { ...base, status: 'held', message }, folded.sink.course, {
       budget: isAvailability ? 1 - threshold : threshold,
     });
   const sentence = `${message}; the SLO is ${goal}${windowText(window)}`;
   view.cite?.(examples);
   const witness = {
     sentence,
-    at: examples[0]?.invokedAt ?? worst?.from ?? view.end,
+    at: examples[0]?.invokedAt ?? from,
     operations: examples.map(({ id }) => id),
     facts: { errors, requests: total, ...firstErrorOf(examples) },
   };

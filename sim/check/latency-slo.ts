@@ -16,7 +16,14 @@ import type { Check, RunView } from './core/check.ts';
 import { notEvaluated } from './core/not-evaluated.ts';
 import { firstErrorOf, percentText, reaches, WITNESS_SIZE } from './core/ratio.ts';
 import { foldRequests, type Folded } from './core/request-fold.ts';
-import { SloWindows, windowOf, windowProblem, windowText, type WindowOption } from './core/slo-windows.ts';
+import {
+  SloWindows,
+  windowOf,
+  windowProblem,
+  windowText,
+  type SloCounts,
+  type WindowOption,
+} from './core/slo-windows.ts';
 import type { Verdict } from './core/verdict.ts';
 import { inSteadyState } from './steady-state/in-steady-state.ts';
 import { SloCourse } from './core/slo-course.ts';
@@ -124,14 +131,8 @@ class LateRequests {
   }
 }
 
-function evaluate(
-  { name, within, share, window }: Target,
-  { sink, requests: kept = [] }: Folded<LateRequests>,
-  view: RunView,
-): Verdict {
-  const base = { check: name, kind: 'slo' } as const;
-  const problem = windowProblem(window, view.end);
-  if (problem !== undefined) return notEvaluated({ name, kind: 'slo' }, problem);
+/** Counts the requests that were late or never sent: in the worst window, or else in the whole run. */
+function countLate({ sink, requests: kept = [] }: Folded<LateRequests>, within: Micros, view: RunView): SloCounts {
   let missing = 0;
   for (const { first, every, count } of view.neverBegun(within, kept))
     for (let i = 0; i < count; i++) {
@@ -139,18 +140,20 @@ function evaluate(
       missing++;
       sink.windows?.add(first + i * every, true);
     }
-  const worst = sink.windows?.worst();
-  const {
-    total: requests = sink.due + missing,
-    bad: late = sink.late + missing,
-    failed = sink.failed,
-    examples = sink.firstLate,
-  } = worst ?? {};
+  const text = missing === 0 ? '' : ` (${missing} of them were due but never sent)`;
+  const { due, late, failed, firstLate: examples } = sink;
+  return sink.windows?.worst() ?? { total: due + missing, bad: late + missing, failed, examples, from: view.end, text };
+}
+
+function evaluate({ name, within, share, window }: Target, folded: Folded<LateRequests>, view: RunView): Verdict {
+  const base = { check: name, kind: 'slo' } as const;
+  const problem = windowProblem(window, view.end);
+  if (problem !== undefined) return notEvaluated({ name, kind: 'slo' }, problem);
+  const { total: requests, bad: late, failed, examples, from, text } = countLate(folded, within, view);
   if (requests === 0)
     return { ...notEvaluated({ name, kind: 'slo' }, 'no request was due before the end'), irrelevant: true };
   const reached = (requests - late) / requests;
-  const unsentNote = missing === 0 ? '' : ` (${missing} of them were due but never sent)`;
-  const message = `${percentText(reached)} of ${requests} ${view.measures ?? 'requests'} succeeded within ${durationText(within)}${worst?.text ?? unsentNote}`;
+  const message = `${percentText(reached)} of ${requests} ${view.measures ?? 'requests'} succeeded within ${durationText(within)}${text}`;
   const metric = `requests within ${durationText(within)}`;
   const measured = {
     metric,
@@ -162,7 +165,7 @@ function evaluate(
     ...(window === undefined ? {} : { window }),
   } as const;
   if (reaches(reached, share))
-    return inSteadyState(view, { ...base, status: 'held', message, measured }, sink.course, {
+    return inSteadyState(view, { ...base, status: 'held', message, measured }, folded.sink.course, {
       budget: 1 - share,
       within,
     });
@@ -172,7 +175,7 @@ function evaluate(
   view.cite?.(examples);
   const witness = {
     sentence,
-    at: examples[0]?.invokedAt ?? worst?.from ?? view.end,
+    at: examples[0]?.invokedAt ?? from,
     operations: examples.map(({ id }) => id),
     facts: { late, requests, share: reached, ...firstErrorOf(examples) },
   };

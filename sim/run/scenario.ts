@@ -239,14 +239,10 @@ const SCENARIO_FIELDS = [
   'nemesis',
 ];
 
-/**
- * Defines a scenario: a simulated system with its faults, its checks and the expected outcome.
- * @throws ConfigError if a field is missing, unknown or invalid.
- */
-export function defineScenario<D extends ParamSpecs, T>(spec: ScenarioSpec<D, T>): Scenario {
+function validateSpec<D extends ParamSpecs, T>(spec: ScenarioSpec<D, T>): void {
   if (typeof spec !== 'object' || spec === null)
     throw new ConfigError('scenario', spec, 'an object with name, question, build, checks, expect');
-  const { name, question, duration = s(30), expect } = spec;
+  const { name, question, expect } = spec;
   if (typeof name !== 'string' || !SCENARIO_NAME.test(name)) {
     throw new ConfigError('scenario.name', name, 'a short kebab-case name such as split-brain');
   }
@@ -270,6 +266,16 @@ export function defineScenario<D extends ParamSpecs, T>(spec: ScenarioSpec<D, T>
       'holds(), violates(check), or a function of the parameters that returns one',
     );
   }
+}
+
+/**
+ * Defines a scenario: a simulated system with its faults, its checks and the expected outcome.
+ * @throws ConfigError if a field is missing, unknown or invalid.
+ */
+export function defineScenario<D extends ParamSpecs, T>(spec: ScenarioSpec<D, T>): Scenario {
+  validateSpec(spec);
+  const { name, question, duration = s(30), expect } = spec;
+  const where = `scenario ${name}`;
   const typed = spec as ScenarioSpec<D, unknown>;
   return {
     name,

@@ -117,14 +117,26 @@ function finalOutcome({ states, elements }: ConvergesOptions, within: Micros, vi
   }
   const misnamed = elements && misnamedChanges(elements, view.operations, result);
   if (misnamed !== undefined) return unevaluated(misnamed);
-  if (faults.hasPermanent && elements === undefined && running.length < 2 && group.replicas.length > 1)
-    return excusedPermanently('fewer than two replicas can be compared');
-  if (result.status === 'held') return { ...result, message: withUnobserved(result.message, group.replicas, view) };
-  // The missing add or remove may be on a replica that is down.
-  const isMissing = ['lost', 'resurrected'].includes(String(result.witness?.facts?.['wrong']));
-  return isMissing && faults.hasPermanent && group.replicas.some((id) => down.has(id))
-    ? excusedPermanently(result.message)
+  const excuse = faults.hasPermanent
+    ? excuseFor(result, group, down, elements !== undefined || running.length > 1)
+    : undefined;
+  if (excuse !== undefined) return excusedPermanently(excuse);
+  return result.status === 'held'
+    ? { ...result, message: withUnobserved(result.message, group.replicas, view) }
     : result;
+}
+
+/** Returns why a result says nothing after a permanent fault. A state `isCompared` with another or with the history. */
+function excuseFor(
+  { message, witness }: ConsistencyResult,
+  { replicas }: ReplicaGroup,
+  down: ReadonlySet<string>,
+  isCompared: boolean,
+): string | undefined {
+  if (!isCompared && replicas.length > 1) return 'fewer than two replicas can be compared';
+  // The missing add or remove may be on a replica that is down.
+  const isMissing = ['lost', 'resurrected'].includes(String(witness?.facts?.['wrong']));
+  return isMissing && replicas.some((id) => down.has(id)) ? message : undefined;
 }
 
 function differingPairs(states: readonly ReplicaState[]): readonly (readonly [ReplicaState, ReplicaState])[] {

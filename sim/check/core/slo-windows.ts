@@ -30,13 +30,15 @@ interface WindowStep {
   firstBad: Operation | undefined;
 }
 
-export interface WorstWindow {
+/** The requests of one window, or of a whole run. */
+export interface SloCounts {
   readonly total: number;
   readonly bad: number;
   /** The bad requests that ended with an error. */
   readonly failed: number;
+  /** The time of a violation without examples: the start of the window, or the end of the run. */
   readonly from: Micros;
-  /** The period in words, with a leading space. */
+  /** The period in words, or another note for the message, with a leading space. */
   readonly text: string;
   /** Some of its bad requests, in the order of their start. */
   readonly examples: readonly Operation[];
@@ -66,7 +68,7 @@ export class SloWindows {
   }
 
   /** Returns the first window with the highest fraction of bad requests. Windows do not extend beyond the load, unless it is shorter. */
-  worst(): WorstWindow {
+  worst(): SloCounts {
     const numbers = [...this.steps.keys()].sort((a, b) => a - b);
     const [first = 0] = numbers;
     const lastStart = Math.max(first, (numbers.at(-1) ?? 0) - STEPS + 1);
@@ -82,7 +84,7 @@ export class SloWindows {
     return { ...worst, text: ` from ${durationText(worst.from)} to ${durationText(worst.from + this.length)}` };
   }
 
-  private windowAt(start: number): Omit<WorstWindow, 'text'> {
+  private windowAt(start: number): Omit<SloCounts, 'text'> {
     const steps = Array.from({ length: STEPS }, (_, i) => this.steps.get(start + i) ?? []).flat();
     return {
       total: steps.reduce((sum, { total }) => sum + total, 0),

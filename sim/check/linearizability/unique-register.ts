@@ -169,6 +169,12 @@ function conflictOfBlocks(steps: readonly RegisterStep[], clusters: Clusters): U
   return pair === undefined ? undefined : between(...pair);
 }
 
+const lastInvoked = (known: RegisterStep | undefined, step: RegisterStep): RegisterStep =>
+  known === undefined || step.call > known.call ? step : known;
+
+const firstCompleted = (known: RegisterStep | undefined, step: RegisterStep): RegisterStep =>
+  known === undefined || step.ret < known.ret ? step : known;
+
 /**
  * Walks the block that starts with write `head`, or with the initial value if `head` is undefined, in the required
  * order of its steps.
@@ -189,8 +195,8 @@ function walk(
       const write = steps[at] as RegisterStep;
       walked[at] = 1;
       if (latest !== undefined && write.ret < latest.call) return { kind: 'order', steps: [latest, write] };
-      if (latest === undefined || write.call > latest.call) latest = write;
-      if (first === undefined || write.ret < first.ret) first = write;
+      latest = lastInvoked(latest, write);
+      first = firstCompleted(first, write);
       // A second write of an unobserved value forms a block by itself.
       if (write.to === INITIAL || writer[write.to] !== at) break;
       value = write.to;
@@ -199,8 +205,8 @@ function walk(
     for (let i = firstReader[value] as number; i < (firstReader[value + 1] as number); i++) {
       const read = steps[readers[i] as number] as RegisterStep;
       if (before !== undefined && read.ret < before.call) return { kind: 'order', steps: [before, read] };
-      if (latest === undefined || read.call > latest.call) latest = read;
-      if (first === undefined || read.ret < first.ret) first = read;
+      latest = lastInvoked(latest, read);
+      first = firstCompleted(first, read);
     }
     at = replacedBy[value] as number;
     if (at === NOTHING) break;

@@ -47,9 +47,7 @@ export function dependenciesOf(observations: Observations): Dependencies {
 function addOrdered(graph: TypedGraph, key: KeyHistory, topic: number, { committed }: Observations): void {
   const { order } = key;
   const isCommitted = (writer: number | undefined): writer is number => writer !== undefined && committed[writer] === 1;
-  /** next[i] is the position of the first committed version at or after position i. */
-  const next = new Int32Array(order.length + 1).fill(-1);
-  for (let i = order.length - 1; i >= 0; i--) next[i] = isCommitted(order[i]?.writer) ? i : (next[i + 1] as number);
+  const next = nextCommitted(key, isCommitted);
   let last = -1;
   for (let i = next[0] as number; i >= 0; i = next[i + 1] as number) {
     const writer = order[i]?.writer as number;
@@ -69,6 +67,13 @@ function addOrdered(graph: TypedGraph, key: KeyHistory, topic: number, { committ
       graph.add(transaction, order[following]?.writer as number, isAbsence ? 'prw' : 'rw', topic, at);
   }
   addLatecomers(graph, topic, latecomers, tail);
+}
+
+/** Returns, for each position, that of the first committed version at or after it, or -1. */
+function nextCommitted({ order }: KeyHistory, isCommitted: (writer: number | undefined) => boolean): Int32Array {
+  const next = new Int32Array(order.length + 1).fill(-1);
+  for (let i = order.length - 1; i >= 0; i--) next[i] = isCommitted(order[i]?.writer) ? i : (next[i + 1] as number);
+  return next;
 }
 
 /** Returns the committed writers whose last version appears in no read. */

@@ -148,12 +148,17 @@ class Chooser {
       if (this.reads === undefined) readers.get(writer)?.push(reader);
       if (writer === reader || !order.add(this.commit(writer), this.start(reader))) return false;
     }
+    return this.orderWriters(key, readers, order);
+  }
+
+  /** Puts the writers with a known order before the others, and records each undecided pair as a choice. */
+  private orderWriters(key: KeyHistory, readers: Readers, order: Precedence): boolean {
     const ordered = [...new Set(key.order.map(({ writer }) => writer as number))].filter((writer) =>
       readers.has(writer),
     );
     for (const [i, writer] of ordered.entries())
       if (i > 0 && !this.put(order, { key: readers, a: ordered[i - 1] as number, b: writer })) return false;
-    const open = writers.filter((writer) => !ordered.includes(writer));
+    const open = [...readers.keys()].filter((writer) => !ordered.includes(writer));
     const last = ordered.at(-1);
     for (const [i, b] of open.entries()) {
       if (last !== undefined && !this.put(order, { key: readers, a: last, b })) return false;
