@@ -51,6 +51,7 @@ test('a value that is not an object is rejected', () => {
   );
 });
 
+// `npm run types` checks this test, because tsconfig.json includes this file.
 test('a field table that differs from its type does not compile', () => {
   // @ts-expect-error: milk is missing
   const short: OptionFields<TeaOptions> = { leaves: 'a list of leaves', pour: 'a function that pours', pot: 'a pot' };
