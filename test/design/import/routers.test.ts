@@ -6,7 +6,7 @@ import { runDesign } from '../verdicts/run-design.ts';
 import { compose, imported } from './imported.ts';
 
 /** `targets` lists what each service calls. Those named `proxy…` are nginx, and `proxy0` is public. */
-function servedBy(targets: Record<string, string[]>, others = {}) {
+function importGraph(targets: Record<string, string[]>, others = {}) {
   const files = {};
   const services = Object.entries(targets).map(([name, hosts]) => {
     if (!name.startsWith('proxy'))
@@ -15,7 +15,11 @@ function servedBy(targets: Record<string, string[]>, others = {}) {
     const ports = name === 'proxy0' ? ['80:80'] : [];
     return [name, { image: 'nginx', ports, volumes: [`./${name}.conf:/etc/nginx/nginx.conf`] }];
   });
-  const { text } = imported(compose({ ...Object.fromEntries(services), ...others }), files);
+  return imported(compose({ ...Object.fromEntries(services), ...others }), files);
+}
+
+function servedBy(targets, others = {}) {
+  const { text } = importGraph(targets, others);
   const result = runDesign(text.replace('duration: 40s', 'duration: 5s'));
   return (name) => counterOf(result, name, 'served');
 }
@@ -63,4 +67,11 @@ test('the call of a worker takes a route', () => {
   );
   expect(served('proxy1')).toBeGreaterThan(0);
   expect(served('a') + served('b')).toBe(served('proxy1'));
+});
+
+test('a worker names an endpoint only in the calls that lead to a router', () => {
+  const targets = { proxy0: ['shop'], shop: ['jobs'], worker: ['jobs', 'proxy1', 'c'], proxy1: ['a', 'b'] };
+  const { components } = importGraph({ ...targets, a: [], b: [], c: [] }, { jobs: { image: 'rabbitmq' } });
+  expect(components.worker.calls.proxy1).toHaveProperty('endpoint');
+  expect(components.worker.calls.c).not.toHaveProperty('endpoint');
 });

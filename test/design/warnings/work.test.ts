@@ -274,3 +274,19 @@ test('a provider that has never answered is skipped if its fallback takes every 
   const lateReplies = '{ link delay: first -> api, by: 500ms, at: 500ms }, { crash: first, at: 5s, permanent: yes }';
   expect(statusWith(lateReplies)).not.toBe('held');
 });
+
+test.each([
+  [1, 'violated', []],
+  [200, 'held', ['repeated-work']],
+])('a repeated write is a warning unless a check of reads reports it: %i keys', (keys, status, codes) => {
+  const result = runDesign(`question: q
+duration: 4s
+components:
+  users: { type: clients, rate: 50/s, reads: 50%, keys: ${keys}, calls: api }
+  api: { type: server, calls: { db: { timeout: 100ms, retries: 5 } } }
+  db: { type: kv store, deduplication: no }
+faults: [{ link delay: api -> db, by: 500ms, at: 2s, for: 200ms }]
+checks: { reads: linearizable }`);
+  expect(result.ledger[0].repeated).toBeGreaterThan(0);
+  expect([result.status, result.diagnostics.map(({ code }) => code)]).toEqual([status, codes]);
+});

@@ -363,6 +363,22 @@ describe('near caches', () => {
     expect([count('hits', 'n1'), count('hits', 'shared')]).toEqual([2, 0]);
   });
 
+  test.each([
+    ['100ms', 0],
+    ['1s', 1],
+  ])('a read that finds the shared entry expired invalidates the near copies: TTL %s', (ttl, copies) => {
+    const { held } = nearWorld(
+      function* (near, ctx) {
+        for (const one of near) {
+          yield* ctx.sleep(ms(200));
+          yield* read(one, ctx);
+        }
+      },
+      { shared: { ttl }, until: ms(500) },
+    );
+    expect(held('n1')).toHaveLength(copies);
+  });
+
   test('a synced cache recovers lost invalidations by polling, and one that relies on messages does not', () => {
     const seen = (coherence: 'messages' | 'synced'): string[] =>
       nearWorld(
