@@ -123,6 +123,18 @@ test('each level holds exactly if it holds under some version order, and the sol
   }
 });
 
+test('writers that overwrite each other do not make the checker try every order of the other writers', () => {
+  const circle = [0, 1].map((value) => [
+    ['r', 'x', 1 - value],
+    ['w', 'x', value],
+  ]);
+  const history = concurrent([...range(20).map((value) => [['w', 'x', 2 + value]]), ...circle]);
+  expect(checkTransactions(history, 'read uncommitted')).toMatchObject({
+    status: 'undecided',
+    weakest: ['read committed'],
+  });
+});
+
 test('a verdict is the same with numeric keys, objects as values, and an initial value instead of null', () => {
   const initial = { value: null };
   const respell = (micros) => micros?.map(([f, key, value]) => [f, key === 'x' ? 0 : 1, { value }]);

@@ -41,7 +41,20 @@ export interface PossibleOrders {
 export function possibleOrders(observations: Observations, unordered: readonly string[]): PossibleOrders {
   const keys = unordered.map((name) => versionsOf(observations.keys.get(name) as KeyHistory, observations));
   const trials = Math.max(2, Math.floor(MOST_WORK / Math.max(1, observations.transactions.length)));
-  return { orders: combined(keys, 0), trials };
+  return { orders: keys.some(isCircular) ? [] : combined(keys, 0), trials };
+}
+
+/**
+ * Returns whether some writers overwrote each other's versions. Then no order exists, which the enumeration would take
+ * factorial time to find out.
+ */
+function isCircular({ writers, after }: Versions): boolean {
+  const reachedFrom = new Map<number, number>();
+  return writers.some((start) => {
+    let writer: number | undefined = start;
+    for (; writer !== undefined && !reachedFrom.has(writer); writer = after.get(writer)) reachedFrom.set(writer, start);
+    return writer !== undefined && reachedFrom.get(writer) === start;
+  });
 }
 
 function versionsOf(key: KeyHistory, { transactions, committed }: Observations): Versions {
