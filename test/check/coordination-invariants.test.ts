@@ -133,6 +133,17 @@ describe('SWIM', () => {
     expect(late.violated()).toEqual(['every crash is noticed']);
   });
 
+  test.each([0, 1])('members that resume at different times have their own deadlines: %i µs before it', (early) => {
+    const alive = member(0, { n2: ['alive', 0] });
+    const run = crashed();
+    for (const id of ['n1', 'n3']) run.node(id).status = 'paused';
+    run.now = s(2);
+    expect(run.violated()).toEqual([]);
+    run.set('n1', alive, s(3)).set('n3', alive, s(3.5));
+    run.set('n1', member(0, { n2: ['suspect', 0] }), s(3.9)).set('n3', alive, s(4));
+    expect(run.set('n3', alive, s(4.5) - early).violated()).toHaveLength(1 - early);
+  });
+
   test('a bound in protocol periods does not depend on how long the periods take', () => {
     const begun = (period: number): SwimView => ({ ...member(0, { n2: ['alive', 0] }), period });
     const run = stage({ noticedWithin: { periods: 3 } })
@@ -241,6 +252,10 @@ describe('atomic commitment', () => {
     expect(committed.verdict('all nodes reach the same decision').message).toBe('1 transaction decided');
     const aborted = stage().set('c', coordinator()).set('p1', part('prepared')).set('p2', part('aborted'));
     expect(aborted.set('c', coordinator('abort')).set('p1', part('aborted')).violated()).toEqual([]);
+  });
+
+  test('a participant that is still prepared after a restart has kept its vote', () => {
+    expect(prepared().crash('p1').set('p1', part('prepared')).violated()).toEqual([]);
   });
 
   test('all nodes reach the same decision', () => {

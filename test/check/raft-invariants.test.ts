@@ -117,6 +117,24 @@ describe('each invariant in isolation', () => {
     expect(before.verdict('leaders only append').witness?.at).toBeLessThan(before.now);
   });
 
+  const log = entries(1, 1);
+  const committed = (run = stage()) =>
+    run.set('n2', server({ term: 1, log })).set('n1', leader(1, { log, commit: 2, applied: 2 }));
+
+  test('only a restart may lower the applied index', () => {
+    const after = (run, applied) =>
+      run.set('n1', server({ term: 1, votedFor: 'n1', log, commit: 2, applied })).violated();
+    expect(after(committed(), 2)).toEqual([]);
+    expect(after(committed(), 1)).toHaveLength(1);
+    expect(after(committed().crash('n1'), 1)).toEqual([]);
+  });
+
+  test.each([0, 1])('the log starts right after the snapshot: a gap of %i', (gap) => {
+    const view = (one) => ({ ...toyView(one), snapshotIndex: Math.max(0, one.snapshot - gap) });
+    const run = committed(new Stage(raftInvariants({ view, voters: () => [NODES] })));
+    expect(run.set('n1', leader(1, { log, commit: 2, applied: 2, snapshot: 2 })).violated()).toHaveLength(gap);
+  });
+
   test('log matching compares the whole prefix of an entry', () => {
     const run = stage()
       .set('n1', server({ term: 3, log: entries(1, 1, 3) }))

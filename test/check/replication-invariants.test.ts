@@ -58,6 +58,22 @@ describe('Paxos', () => {
     expect(forgot(1).violated()).toEqual([]);
   });
 
+  test.each([1, 2, 3])('a restart keeps an accepted ballot 2 or a later one: ballot %i', (ballot) => {
+    const run = stage()
+      .set('n1', acceptor(2, [[1, 2, 'a']]))
+      .crash('n1');
+    run.set('n1', acceptor(3, [[1, ballot, 'a']]));
+    expect(run.violated().includes('promises never go back')).toBe(ballot < 2);
+  });
+
+  test.each([1, 2])('objects are compared by content when they are accepted again or learned: %i', (id) => {
+    const vote = (promised, id) => acceptor(promised, [[1, 1, { id }]]);
+    const chosen = () => stage().set('n1', vote(1, 1)).set('n2', vote(2, 1));
+    const again = chosen().set('n2', vote(2, id));
+    const learned = chosen().set('n3', acceptor(1, [], { learned: [[1, { id }]] }));
+    expect([again, learned].map((run) => run.violated().length > 0)).toEqual([id !== 1, id !== 1]);
+  });
+
   test('nothing is accepted below a promise', () => {
     const run = stage()
       .set('n1', acceptor(3))
@@ -203,6 +219,16 @@ describe('primary-backup', () => {
     const run = new Stage(primaryBackupInvariants<PrimaryBackupView | 'away'>({ view }), { nodes: NODES });
     run.set('n1', member(2, none)).crash('n1').set('n1', 'away').set('n1', member(2, none));
     expect(run.violated()).toEqual([]);
+  });
+
+  test('the entries that a primary acknowledges again after a restart are checked again', () => {
+    const again = (inSync) =>
+      acknowledged()
+        .set('n3', member(1, one))
+        .crash('n1')
+        .set('n1', member(2, two, { isPrimary: true, acknowledged: 2, inSync }));
+    expect(again(['n1', 'n2']).violated()).toEqual([]);
+    expect(again(['n1', 'n3']).violated()).toHaveLength(1);
   });
 
   test('one primary per epoch', () => {
