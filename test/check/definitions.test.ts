@@ -192,7 +192,7 @@ test('appendStore: reads may branch in many ways, but may not end inside an appe
     let value = '';
     const all = randomOperations(random, 2, (id) => {
       if (id % 2 === 1) return { f: 'read', output: random.below(5) === 0 ? value.slice(0, -1) : value };
-      const f = random.pick('write', 'append');
+      const f = random.pick('write', 'write', 'append');
       value = `${f === 'append' ? value : ''}${id};`;
       return { f, input: `${id};` };
     });
