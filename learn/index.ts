@@ -4,7 +4,7 @@ import type { Span } from './base/span.ts';
 import { learnModel } from './model/learn-model.ts';
 import { designText } from './output/design-text.ts';
 import { timeText } from './output/values.ts';
-import { counted } from './base/collections.ts';
+import { plural } from './base/collections.ts';
 import { recordingOf } from './traces/recording.ts';
 
 export interface LearnOptions {
@@ -41,7 +41,7 @@ export function learnDesign(
     { cores: new Map(Object.entries(cores)), threads: new Map(Object.entries(threads)) },
     onStep,
   );
-  const size = `${counted(spans.length, 'span')} in ${counted(recording.traces, 'trace')}`;
+  const size = `${plural(spans.length, 'span')} in ${plural(recording.traces, 'trace')}`;
   const period = design.recordedLength > 0 ? ` over ${timeText(design.recordedLength)}` : '';
   return { text: designText(design, `${source}: ${size}${period}`), warnings: design.notes };
 }

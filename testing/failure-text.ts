@@ -8,10 +8,6 @@ import type { RunResult } from '../sim/run/result.ts';
 import type { Verdict } from '../sim/check/core/verdict.ts';
 import { durationText, instantText } from '../sim/base/time.ts';
 
-/** Quotes a word for a POSIX shell. */
-const quoted = (word: string): string =>
-  /^[A-Za-z0-9_./:=@%+,-][A-Za-z0-9_./:=@%+,#-]*$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
-
 /** Returns the command that reproduces a run. `file` is the scenario's file, and is absent for a bundled scenario. */
 export function commandOf(result: RunResult, file?: string): string {
   const { scenario, durations = [] } = result;

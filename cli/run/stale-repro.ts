@@ -2,27 +2,15 @@
 import { printable } from '../../explain/base/printable.ts';
 import { unmetPrecondition } from '../../sim/check/core/not-evaluated.ts';
 import type { Repro, RunResult } from '../../sim/index.ts';
-import type { RouteSummary } from '../../sim/run/session-summary.ts';
+import { matchesRoute, type RouteSummary } from '../../sim/run/session-summary.ts';
 import { changedUses } from '../load/uses.ts';
 
 const NO_SUCH_ROUTE = [404, 405, 410, 501];
 
-/** A route that has left the document is named after its request, with a base path and other names for its parameters. */
-function isRouteOf(sent: string, sequence: string): boolean {
-  const partsOf = (route: string): string[] =>
-    route
-      .replace(/ at \S+$/, '')
-      .replaceAll(/\{.*?\}/g, '{}')
-      .split(/ (.*)/);
-  const [method, path = ''] = partsOf(sent);
-  const [wantedMethod, wantedPath = ''] = partsOf(sequence);
-  return method === wantedMethod && path.endsWith(wantedPath);
-}
-
 function missedRoutes({ sessions = [] }: RunResult, { exercised, sequences = [] }: Repro): string[] {
   const routes = sessions.flatMap((load) => load.routes);
   const isNeeded = ({ route, status = 0, isWrite }: RouteSummary): boolean => {
-    const isReplayed = sequences.some((one) => (one.steps.length === 0 ? isWrite : isRouteOf(route, one.route)));
+    const isReplayed = sequences.some((one) => (one.steps.length === 0 ? isWrite : matchesRoute(route, one.route)));
     if (exercised === undefined) return isReplayed;
     // A fix may reject the request that crashed the program, but its route must still exist.
     return exercised.routes.includes(route) || (isReplayed && NO_SUCH_ROUTE.includes(status));

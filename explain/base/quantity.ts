@@ -1,11 +1,8 @@
 /** Formats numbers and times. The output does not depend on the locale, so it is the same on every machine. */
+import { counted, grouped } from '../../sim/base/text.ts';
 import { NEVER, type Micros } from '../../sim/base/time.ts';
 
-/** Adds thousands separators: `21,150`. */
-export const grouped = (n: number): string => String(n).replace(/\B(?=(\d{3})+(?!\d))/g, ',');
-
-/** Formats a count with its noun: `1 message`, `21,150 messages`. */
-export const counted = (n: number, one: string, many = `${one}s`): string => `${grouped(n)} ${n === 1 ? one : many}`;
+export { counted, grouped };
 
 /** Formats a point in time as seconds with four decimals: `6.4224 s`. */
 export const instant = (at: Micros): string => (at >= NEVER ? 'never' : `${(at / 1_000_000).toFixed(4)} s`);

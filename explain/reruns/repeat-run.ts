@@ -72,9 +72,6 @@ export function repeatRecorded(
 /** Returns the result as it would be without tracing. */
 export const unrecorded = ({ trace: _trace, traffic: _traffic, ...result }: RunResult): RunResult => result;
 
-export const hasPrograms = ({ nodes }: RunResult): boolean =>
-  nodes.some(({ role, service }) => role === 'program' || service !== undefined);
-
 /** The runs with fewer faults that explain a result, by its list of operations, which all its annotated copies share. */
 const explaining = new WeakMap<object, TrialRuns>();
 

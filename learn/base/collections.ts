@@ -21,8 +21,6 @@ export function quantilesOf(values: readonly number[]): (fraction: number) => nu
 
 export const medianOf = (values: readonly number[]): number => quantilesOf(values)(0.5);
 
-export const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
-
 const MAX_NAMES = 5;
 
 /** Lists the first few names, and counts the rest. */

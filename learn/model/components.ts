@@ -1,5 +1,5 @@
 /** Assigns requests to components and endpoints, so that the calls between components form no cycle. */
-import { counted, groupBy, largestGroups, valueAt } from '../base/collections.ts';
+import { plural, groupBy, largestGroups, valueAt } from '../base/collections.ts';
 import {
   allRequests,
   calleeOf,
@@ -52,7 +52,7 @@ export function topologyOf(entries: readonly Entry[]): Topology {
   const requests = allRequests(entries);
   const services = largestGroups(requests, serviceKey);
   if (services.length > MAX_SERVICES)
-    notes.push(`${counted(services.length - MAX_SERVICES, 'rarely used service')} merged into "other".`);
+    notes.push(`${plural(services.length - MAX_SERVICES, 'rarely used service')} merged into "other".`);
   for (const [i, [, group]] of services.entries()) {
     for (const request of group) {
       if (i >= MAX_SERVICES) Object.assign(request, { service: 'other', role: 'service', destination: undefined });
@@ -104,7 +104,7 @@ function groupsByLap(entries: readonly Entry[], positionOf: (request: Request) =
       return group !== undefined;
     });
   }
-  if (dropped > 0) notes.push(`${counted(dropped, 'call')} deep in a cycle: counted as the caller's own time.`);
+  if (dropped > 0) notes.push(`${plural(dropped, 'call')} deep in a cycle: counted as the caller's own time.`);
   return [...groups.values()].sort((a, b) => a.cycle - b.cycle || a.lap - b.lap || a.rank - b.rank);
 }
 

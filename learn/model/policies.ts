@@ -1,6 +1,6 @@
 /** Infers the timeouts and retries of calls from their failed attempts. */
 import type { Micros } from '../../sim/index.ts';
-import { counted, countOf, groupBy, largestGroups, medianOf, quantilesOf, sumOf } from '../base/collections.ts';
+import { plural, countOf, groupBy, largestGroups, medianOf, quantilesOf, sumOf } from '../base/collections.ts';
 import { durationOf, lastAttempt, type Attempt, type Call } from '../traces/request.ts';
 import type { Operation, Topology } from './components.ts';
 
@@ -113,6 +113,6 @@ export function retryNotes(caller: string, policies: ReadonlyMap<Operation, Poli
   return [...policies].flatMap(([{ component, name }, { retries, recordedRetries }]) =>
     recordedRetries === undefined
       ? []
-      : `Calls from ${caller} to "${component.service}" (${name}) always succeeded within ${counted(recordedRetries + 1, 'attempt')}. Simulated attempts fail independently, so the design has ${retries} retries. Set the real limit before you predict overload.`,
+      : `Calls from ${caller} to "${component.service}" (${name}) always succeeded within ${plural(recordedRetries + 1, 'attempt')}. Simulated attempts fail independently, so the design has ${retries} retries. Set the real limit before you predict overload.`,
   );
 }

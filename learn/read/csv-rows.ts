@@ -1,6 +1,6 @@
 /** Splits the lines of a CSV file into cells according to RFC 4180. */
 import { ConfigError } from '../../sim/index.ts';
-import { MAX_VALUE_LENGTH, formatCount } from './limits.ts';
+import { MAX_VALUE_LENGTH, grouped } from './limits.ts';
 
 const CELL = { ',': cellPattern(','), ';': cellPattern(';'), '\t': cellPattern('\t'), '|': cellPattern('|') };
 
@@ -58,5 +58,5 @@ export class CsvRow {
 
 export function checkRowLength(text: string, field: string): void {
   if (text.length <= MAX_VALUE_LENGTH) return;
-  throw new ConfigError(field, text.slice(0, 60), `a row of at most ${formatCount(MAX_VALUE_LENGTH)} characters`);
+  throw new ConfigError(field, text.slice(0, 60), `a row of at most ${grouped(MAX_VALUE_LENGTH)} characters`);
 }

@@ -5,7 +5,7 @@ import { JsonReader } from './json-reader.ts';
 import { type Recording, mergeSpans } from './merge.ts';
 
 export { isUnknownFormat, unknownFormat } from './collector.ts';
-export { checkSpanCount, counted } from './limits.ts';
+export { checkSpanCount } from './limits.ts';
 export { type Recording, mergeSpans } from './merge.ts';
 
 /** Reads one file of OTLP JSON, Jaeger JSON, Zipkin JSON or CSV. Both methods throw a ConfigError for invalid input. */

@@ -3,7 +3,7 @@
  * objects and arrays to enter. Every other value is collected as text and parsed whole.
  */
 import { ConfigError } from '../../sim/index.ts';
-import { MAX_VALUE_LENGTH, formatCount } from './limits.ts';
+import { MAX_VALUE_LENGTH, grouped } from './limits.ts';
 
 const MAX_DEPTH = 100;
 const NESTING = `at most ${MAX_DEPTH} levels of nesting`;
@@ -113,7 +113,7 @@ export class JsonStream {
     const end = this.findEnd(text, from);
     const partial = `${this.partial}${text.slice(from, end)}`;
     if (partial.length > MAX_VALUE_LENGTH) {
-      const expected = `a span or other value of at most ${formatCount(MAX_VALUE_LENGTH)} characters`;
+      const expected = `a span or other value of at most ${grouped(MAX_VALUE_LENGTH)} characters`;
       throw new ConfigError(`${this.name}:${this.valueLine}`, partial.slice(0, 60), expected);
     }
     this.partial = end === undefined ? partial : undefined;

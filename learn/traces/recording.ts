@@ -5,7 +5,7 @@ import { findLostCallees, impliedRequest } from './callees.ts';
 import { withCallersServices } from './client-names.ts';
 import { correctSkew, measureDelays, measureGaps, placeRoundedCalls, resolutionOf, type Hop } from './clocks.ts';
 import { exportMistakes } from './export-mistakes.ts';
-import { counted, groupBy } from '../base/collections.ts';
+import { plural, groupBy } from '../base/collections.ts';
 import { allRequests, calleeOf, durationOf, endOf, lastAttempt, newRequest, startOf } from './request.ts';
 import type { Attempt, Call, Entry, Recording, Request } from './request.ts';
 import { isOutgoing, type SpanNode } from './span-node.ts';
@@ -59,7 +59,7 @@ export function recordingOf(spans: readonly Span[], sampling: number | undefined
     traces: forest.traces,
     notes: [
       ...exportMistakes(spans, forest.traces),
-      ...notes.filter(([count]) => count > 0).map(([count, noun, text]) => `${counted(count, noun)} ${text}.`),
+      ...notes.filter(([count]) => count > 0).map(([count, noun, text]) => `${plural(count, noun)} ${text}.`),
       ...spellingNotes(spans),
     ],
   };

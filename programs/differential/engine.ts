@@ -1,4 +1,5 @@
 /** Runs the task of `world.experiment` in place of a session load's usual requests, and then ends the run. */
+import { matchesRoute } from '../../sim/run/session-summary.ts';
 import type { Context, Micros } from '../../sim/index.ts';
 import type { ExperimentReport, ExperimentTask, Oracle } from '../../sim/world/experiment.ts';
 import type { RequestSequence } from '../../sim/world/request-sequence.ts';
@@ -19,7 +20,7 @@ import { Batch } from './batch.ts';
 import { searchCaches } from './cache-search.ts';
 import { searchFaults } from './fault-search.ts';
 import { Lab } from './lab.ts';
-import { hasUnknownWrites, incidentalRoutesOf, isRequestFor, operationsOf } from './operations.ts';
+import { hasUnknownWrites, incidentalRoutesOf, operationsOf } from './operations.ts';
 import type { Case, Habits, Job } from './plan.ts';
 import { prove, referenceFor, type Proof, type ProofPlan, type Reference } from './proof.ts';
 import { RaceSearch } from './race-search.ts';
@@ -130,7 +131,7 @@ export class ExperimentEngine extends ExploringEngine {
       .map((step) => routeOf(step));
     const unreached = services
       .flatMap((service) => [...writeRoutesOf(service.shared)].map((one) => nameOf(one, service, this)))
-      .filter((route) => !logins.includes(route) && !operations.some((one) => isRequestFor(one, route)));
+      .filter((route) => !logins.includes(route) && !operations.some((one) => matchesRoute(one.route, route)));
     for (const route of unreached)
       batch.skip('no-successful-request', route, 'the exploration found no request that succeeds');
     const survey = new Survey(batch);

@@ -1,4 +1,5 @@
 /** Lists the operations that experiments use: those of an exploration, the load's own steps, and the sign-up. */
+import { matchesRoute } from '../../sim/run/session-summary.ts';
 import { isRecord } from '../../sim/base/objects.ts';
 import type { RequestSequence } from '../../sim/world/request-sequence.ts';
 import type { SequenceStep } from '../clients/exploration/to-steps.ts';
@@ -46,23 +47,6 @@ export function operationsOf(
   });
   const all = [...own, ...explored];
   return all.filter((one, at) => all.findIndex((other) => kindOf(other) === kindOf(one)) === at);
-}
-
-/** A listed step has its own names for the parameters of a route, and may have a base path or no service. */
-export function isRequestFor({ route }: Operation, name: string): boolean {
-  const [own, wanted] = [route, name].map((one) =>
-    one
-      .replace(/ at .*/, '')
-      .replace(/\{.*?\}/g, '{}')
-      .split(' '),
-  );
-  return (
-    own?.[0] === wanted?.[0] &&
-    own
-      ?.slice(1)
-      .join()
-      .endsWith(wanted?.slice(1).join() ?? '') === true
-  );
 }
 
 /** One route may have several kinds of requests, as in `type: DEPOSIT` and `type: WITHDRAWAL`. */
@@ -140,6 +124,6 @@ function businessRoutesOf(service: Service): string[] {
 /** Returns the routes among `writes` that are not the application's business, such as the sign-up and the login. */
 export function incidentalRoutesOf(services: readonly Service[], writes: readonly Operation[]): string[] {
   const own = services.flatMap(businessRoutesOf);
-  const others = writes.filter((one) => isWriteStep(one.step) && !own.some((route) => isRequestFor(one, route)));
+  const others = writes.filter((one) => isWriteStep(one.step) && !own.some((route) => matchesRoute(one.route, route)));
   return [...new Set(others.map(({ route }) => route))];
 }

@@ -4,6 +4,7 @@
  * Maelstrom runs in real time, so a loop of messages only makes a test slow. In virtual time it makes the run endless. A
  * storm does not prove a bug, because Maelstrom passes some solutions that have one, so it leaves the run undecided.
  */
+import { grouped } from '../../sim/base/text.ts';
 import { durationText, instantText, ms, type Micros } from '../../sim/index.ts';
 import type { Packet } from './packet.ts';
 
@@ -27,7 +28,6 @@ const CAUSES = {
 
 type Cause = keyof typeof CAUSES;
 
-const grouped = (count: number): string => String(count).replaceAll(/\B(?=(\d{3})+$)/g, ',');
 const largest = (counts: Iterable<readonly [string, number]>, count: number): (readonly [string, number])[] =>
   [...counts].sort((a, b) => b[1] - a[1]).slice(0, count);
 

@@ -3,9 +3,6 @@ import type { RunResult } from '../../sim/run/result.ts';
 import { readerOf } from '../../explain/facts/trace-reader.ts';
 import { LogReader, type LogEntry } from './log-entries.ts';
 
-export const hasPrograms = ({ nodes, uses }: RunResult): boolean =>
-  uses !== undefined && nodes.some(({ role, service }) => role === 'program' || service !== undefined);
-
 export function recordedLog({ trace, nodes }: RunResult): readonly LogEntry[] {
   if (trace === undefined) return [];
   const services = new Set(nodes.filter(({ service }) => service !== undefined).map(({ id }) => id));

@@ -29,3 +29,12 @@ export function matchesWildcards(name: string, pattern: string): boolean {
 export const UNCAUGHT_PREFIX = 'Uncaught ';
 
 export const oneLine = (text: string): string => text.replaceAll(/[\s\p{C}]+/gu, ' ').trim();
+
+/** Formats a count with its noun: `1 epoch`, `2 epochs`. */
+export const plural = (count: number, one: string, many = `${one}s`): string => `${count} ${count === 1 ? one : many}`;
+
+/** Adds thousands separators: `21,150`. */
+export const grouped = (n: number): string => String(n).replace(/\B(?=(\d{3})+(?!\d))/g, ',');
+
+/** Like `plural`, with thousands separators: `1 message`, `21,150 messages`. */
+export const counted = (n: number, one: string, many = `${one}s`): string => `${grouped(n)} ${n === 1 ? one : many}`;

@@ -47,3 +47,15 @@ export function sessionsIn({ nodes }: World): { readonly sessions?: readonly Ses
   const sessions = nodes.flatMap(({ actor }) => (actor.spec as Partial<ReportsSessions>)[SESSION_SUMMARY]?.() ?? []);
   return sessions.length === 0 ? {} : { sessions };
 }
+
+/** Returns whether `sent` names the route `wanted`. It may add a base path, rename the parameters or omit the service. */
+export function matchesRoute(sent: string, wanted: string): boolean {
+  const partsOf = (route: string): string[] =>
+    route
+      .replace(/ at .*/, '')
+      .replaceAll(/\{.*?\}/g, '{}')
+      .split(/ (.*)/);
+  const [method, path = ''] = partsOf(sent);
+  const [wantedMethod, wantedPath = ''] = partsOf(wanted);
+  return method === wantedMethod && path.endsWith(wantedPath);
+}

@@ -141,6 +141,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'compat/findings/',
     'sim/index.ts',
     'sim/base/',
+    'sim/run/session-summary.ts',
     'sim/world/experiment.ts',
     'sim/world/request-sequence.ts',
     ...['os', 'node', 'secrets', 'calls', 'clients'].map((name) => `programs/${name}/`),

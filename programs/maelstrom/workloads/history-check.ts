@@ -47,7 +47,5 @@ export const describe = ({ client, f, node, invokedAt }: Operation): string =>
 /** Shows a value from the history. */
 export const show = (value: unknown): string => excerptOf(value as Json);
 
-export const plural = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
-
 export const succeeded = (operations: readonly Operation[], ...names: readonly string[]): Operation[] =>
   operations.filter(({ f, outcome }) => outcome === 'ok' && names.includes(f));

@@ -100,5 +100,3 @@ export class Unsupported extends AwsError {
 export const md5 = (data: Buffer | string): string => createHash('md5').update(data).digest('hex');
 
 export const uuidOf = (seed: string): string => md5(seed).replace(/(.{8})(.{4}).(.{3}).(.{3})/, '$1-$2-4$3-a$4-');
-
-export const plural = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
