@@ -28,8 +28,8 @@ const PUBLIC = [
   'testing/index.ts',
   'scenarios/index.ts',
   'reports/index.ts',
-  'programs/index.ts',
-  'programs/test-entry.ts',
+  { in: 'entries/programs.ts', out: 'programs/index' },
+  { in: 'entries/test.ts', out: 'programs/test-entry' },
 ];
 const PRODUCT = [
   ...PUBLIC,
@@ -73,9 +73,10 @@ function subpaths() {
       target.default.slice('./dist/'.length, -'.js'.length),
       target['orrery-source'].slice('./'.length),
     ]);
+  const bundled = [MODELS, ASSERT, ...PRODUCT].map((entry) => entry.in ?? entry);
   return [...new Map([...topics, ...listed])]
     .map(([out, source]) => ({ in: source, out }))
-    .filter((entry) => existsSync(join(ROOT, entry.in)) && ![MODELS.in, ASSERT, ...PRODUCT].includes(entry.in));
+    .filter((entry) => existsSync(join(ROOT, entry.in)) && !bundled.includes(entry.in));
 }
 
 /** Only the exported names of a subpath are needed, so only the files of its own folder are read. */

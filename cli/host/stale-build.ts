@@ -5,7 +5,7 @@ import { inPackage } from './package-paths.ts';
 
 /** The sources that affect commands. Benchmarks and build scripts do not. */
 const RUNS =
-  /^(sim|models|project|design|compat|scenarios|explain|reports|programs|services|compose|learn|cli)\/.*\.(ts|css)$/;
+  /^(sim|models|project|design|compat|scenarios|explain|reports|programs|services|compose|entries|learn|cli)\/.*\.(ts|css)$/;
 
 /**
  * Returns the sources that differ from the build, relative to the root. A new file is only noticed through the existing

@@ -49,7 +49,7 @@ export const ENTRY_POINTS: readonly EntryPoint[] = [
     ),
   entry('orrery/design', 'design/index'),
   entry('orrery/scenarios', 'scenarios/index'),
-  entry('orrery/programs', 'programs/index'),
+  entry('orrery/programs', 'programs/index', 'entries/programs.ts'),
   entry('orrery/assert', 'programs/assert/index', 'dist/programs/assert/index.js'),
 ];
 
@@ -90,7 +90,9 @@ export function withRunningEngine(bundle: string, folder: string): string {
  * and the copy's root.
  */
 function entryPointAt(file: string): { readonly entry: EntryPoint; readonly root: string } | undefined {
-  const path = withSlashes(file).replace(/(\/index)?(\.[cm]?[jt]s)?$/, '/index');
+  const path = withSlashes(file)
+    .replace(/\/entries\/programs\.ts$/, '/programs')
+    .replace(/(\/index)?(\.[cm]?[jt]s)?$/, '/index');
   const entry = ENTRY_POINTS.find(({ module }) => path.endsWith(`/${module}`));
   return entry && { entry, root: path.slice(0, -entry.module.length).replace(/\/dist\/$/, '/') };
 }

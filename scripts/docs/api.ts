@@ -121,7 +121,7 @@ const OTHER_ENTRY_POINTS = [
   ['search', 'Search API', 'sim/search/index.ts'],
   ['experiment', 'Measurement API', 'sim/experiment/index.ts'],
   ['testing', 'Testing API', 'testing/index.ts'],
-  ['programs', 'Programs API', 'programs/index.ts'],
+  ['programs', 'Programs API', 'entries/programs.ts'],
   ['design', 'Design API', 'design/index.ts'],
   ['reports', 'Reports API', 'reports/index.ts'],
 ] as const;

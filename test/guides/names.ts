@@ -9,8 +9,8 @@ const ENTRY_POINTS = {
   'orrery/design': 'design/index.ts',
   'orrery/testing': 'testing/index.ts',
   'orrery/models': 'models/index.ts',
-  'orrery/programs': 'programs/index.ts',
-  'orrery/test': 'programs/test-entry.ts',
+  'orrery/programs': 'entries/programs.ts',
+  'orrery/test': 'entries/test.ts',
   orrery: 'sim/index.ts',
 };
 

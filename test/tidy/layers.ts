@@ -15,6 +15,7 @@ export const FOLDERS = [
   'programs',
   'services',
   'compose',
+  'entries',
   'cli',
   'bench',
 ] as const;
@@ -46,8 +47,8 @@ export const ENTRY_POINTS: readonly string[] = [
   'design/index.ts',
   'scenarios/index.ts',
   'reports/index.ts',
-  'programs/index.ts',
-  'programs/test-entry.ts',
+  'entries/programs.ts',
+  'entries/test.ts',
 ];
 
 /** Pure helpers, which give no access to the engine. Every folder that may import anything may import these. */
@@ -73,7 +74,6 @@ const RESULT_READERS = [
   'sim/history/client-groups.ts',
   'sim/history/request-classes.ts',
   'sim/run/components.ts',
-  'compat/findings/latency-limit.ts',
 ];
 
 /** The parts of explain/ that read a result. Only explain/reruns/ repeats a run, and reports cannot import it. */
@@ -81,7 +81,7 @@ const ANALYSES = ['base', 'facts', 'trace', 'calls', 'proof', 'evidence'].map((n
 
 /** The path prefixes that each folder may import besides itself. SIM_LAYERS covers sim/. */
 export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
-  sim: ['compat/findings/'],
+  sim: [],
   models: ['sim/index.ts', 'sim/history/request-ids.ts'],
   project: ['sim/index.ts', 'models/base/yaml-data.ts'],
   design: [
@@ -105,7 +105,6 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   ],
   learn: ['sim/index.ts', 'sim/base/', 'sim/experiment/estimate.ts', 'project/', 'design/'],
   compat: ['models/', 'design/'],
-  'compat/findings': ['sim/base/'],
   scenarios: ['sim/index.ts', 'models/', 'design/index.ts', 'compat/check-ids.ts', 'compat/scenario-names.ts'],
   explain: ['sim/', 'explain/', 'programs/os/base/explained.ts'],
   ...Object.fromEntries(ANALYSES.map((folder) => [folder.slice(0, -1), [...ANALYSES, ...RESULT_READERS]])),
@@ -114,7 +113,6 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   'reports/workbench': ['reports/', ...ANALYSES, 'sim/base/', 'sim/metrics/', 'sim/index.ts', 'sim/search/', 'design/'],
   testing: ['sim/', 'explain/reruns/', 'reports/model/', 'reports/print/'],
   programs: ['sim/index.ts', 'programs/'],
-  'programs/index.ts': ['sim/check/final-state.ts', 'programs/', 'services/'],
   'programs/os': ['sim/index.ts', 'sim/check/core/assertions.ts'],
   'programs/assert': [],
   'programs/secrets': ['sim/index.ts', 'programs/os/', 'project/compose/env-file.ts'],
@@ -138,7 +136,6 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   'programs/calls': ['sim/index.ts', 'sim/world/experiment.ts', 'sim/world/process.ts', 'programs/os/'],
   'programs/call-log': ['sim/index.ts', 'programs/os/', 'programs/node/', 'programs/calls/'],
   'programs/differential': [
-    'compat/findings/',
     'sim/index.ts',
     'sim/base/',
     'sim/run/session-summary.ts',
@@ -186,12 +183,12 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'programs/hosting/',
     'services/base/',
   ],
+  entries: ['sim/index.ts', 'sim/check/final-state.ts', 'programs/', 'services/'],
   cli: [
     'sim/',
     'models/',
     'design/',
     'learn/',
-    'compat/findings/',
     'compat/scenario-names.ts',
     'scenarios/',
     'project/',
@@ -215,6 +212,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'programs/',
     'services/',
     'compose/',
+    'entries/',
     'cli/compose/',
     'cli/load/load-scenario.ts',
     'cli/search/',
@@ -230,7 +228,7 @@ export const MAY_IMPORT_TYPES: Readonly<Record<string, readonly string[]>> = {
   'programs/os': ['sim/trace/call-log.ts'],
   'programs/node': ['sim/trace/call-log.ts'],
   'programs/call-log': ['sim/trace/call-log.ts'],
-  programs: ['reports/model/report.ts'],
+  entries: ['reports/model/report.ts'],
   'reports/page': ['sim/'],
   'reports/workbench': ['sim/'],
 };
@@ -278,7 +276,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** The folders that may import Node's built-in modules. */
-export const NODE_FOLDERS: readonly string[] = ['programs', 'services', 'compose', 'cli', 'bench'];
+export const NODE_FOLDERS: readonly string[] = ['programs', 'services', 'compose', 'entries', 'cli', 'bench'];
 
 /** The paths in which doc-comments.ts requires doc comments. */
 export const DOCUMENTED: readonly string[] = [

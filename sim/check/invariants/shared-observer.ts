@@ -38,7 +38,7 @@ export const INVARIANT_OPTIONS: OptionFields<InvariantOptions> = { roles: true, 
 /** The details of a violation of an invariant. */
 export interface Violation {
   readonly sentence: string;
-  /** The values besides the code that identify it (compat/findings/violation-names.ts). */
+  /** The values besides the code that identify it (sim/base/violation-names.ts). */
   readonly values?: Omit<ViolationIdentity, 'code'>;
   /** The first two are also the values `node` and `peer`. */
   readonly nodes: readonly string[];

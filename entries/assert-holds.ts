@@ -9,7 +9,7 @@ import { join, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Outline, ReportStatus } from '../reports/model/report.ts';
 import { checkOptions, ConfigError, type OptionFields, type SearchStrategy } from '../sim/index.ts';
-import { inBuild } from './os/base/in-build.ts';
+import { inBuild } from '../programs/os/base/in-build.ts';
 
 /** The options of `assertHolds`. Except for `scenario` and `params`, each is the flag of `orrery search` with that name. */
 export interface AssertHoldsOptions {

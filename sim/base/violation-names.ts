@@ -4,7 +4,7 @@
  *
  * `#` stands for a number. `<key>` is the value `key`, and `< of |key>` has a prefix unless it is empty.
  */
-import type { ViolationIdentity } from '../../sim/base/violation-identity.ts';
+import type { ViolationIdentity } from './violation-identity.ts';
 
 const NAMES: Readonly<Record<string, string>> = {
   // Invariants
