@@ -33,6 +33,7 @@ const PUBLIC = [
 ];
 const PRODUCT = [
   ...PUBLIC,
+  'sim/internal.ts',
   'compose/settings/settings-schema.ts',
   'services/postgres/bridge/thread.ts',
   'cli/run-command.ts',

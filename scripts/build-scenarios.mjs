@@ -7,12 +7,13 @@ import { basename, join } from 'node:path';
 import { build } from 'esbuild';
 import { ROOT, SHORT } from './sources.mjs';
 
-/** The path of the engine's entry point from the output folder. */
-const ENGINE = '../../sim/index.js';
+/** The path of the engine's internal entry point from the output folder. It has the public names too. */
+const ENGINE = '../../sim/internal.js';
 
 const externalEngine = {
   name: 'external-engine',
-  setup: ({ onResolve }) => onResolve({ filter: /\/sim\/index\.ts$/ }, () => ({ path: ENGINE, external: true })),
+  setup: ({ onResolve }) =>
+    onResolve({ filter: /\/sim\/(index|internal)\.ts$/ }, () => ({ path: ENGINE, external: true })),
 };
 
 /**

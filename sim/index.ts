@@ -60,8 +60,6 @@ export {
   type ProtocolOf,
   type Reply,
 } from './world/actor.ts';
-/** @internal */
-export { defineModel } from './world/actor.ts';
 export { defineJournal, type ActorJournal, type JournalOptions } from './world/journal.ts';
 export type { ActorWarning } from './world/actor-warning.ts';
 export type { Attempted } from './world/attempt.ts';
@@ -91,44 +89,35 @@ export type { NtpOptions } from './world/ntp.ts';
 export type { Lifecycle, NodeOptions } from './world/node.ts';
 export type { LinkOptions, NetworkOptions } from './world/topology.ts';
 export type { PrintedLine, PrintedLines } from './world/output.ts';
-export { World } from './world/world.ts';
 
 // History, trace, metrics
 export type { Operation, Outcome } from './history/operation.ts';
 export { latencyStart } from './metrics/latency-start.ts';
-export { clientGroups, clientNodeOf, userRequests } from './history/client-groups.ts';
+export { clientNodeOf } from './history/client-groups.ts';
 export type { ClientRecovery } from './check/client-recovery.ts';
 export type { Invocation } from './history/history.ts';
 export { runWithSpans } from './spans/run-with-spans.ts';
-export { TRACE_KINDS, type StatePatch, type TraceData, type TraceKind, type TraceOptions } from './trace/trace.ts';
-export { REPLICA_GROUP } from './faults/nemesis/topology.ts';
-export { REPLICATED, type Replicated } from './faults/core/replicated.ts';
-export { SERVICE_NAME, type RecordedRequest, type RequestLog, type RequestWait } from './trace/service-requests.ts';
-export { Digest, textDigest } from './trace/digest.ts';
+export type { StatePatch, TraceData, TraceKind, TraceOptions } from './trace/trace.ts';
+export type { Replicated } from './faults/core/replicated.ts';
+export type { RecordedRequest, RequestLog, RequestWait } from './trace/service-requests.ts';
 export { Histogram, type Summary } from './metrics/histogram.ts';
 export { Metrics, type MetricsJson } from './metrics/metrics.ts';
 
 // Option validation
-export { nearest } from './base/nearest.ts';
 export { numberWithin, checkFraction, wholeNumber, type NumberRange } from './base/numbers.ts';
 export { oneOf } from './base/one-of.ts';
-export { checkOptions, renamedTo, type OptionFields, type RenamedOption } from './base/options.ts';
+export { checkOptions, type OptionFields } from './base/options.ts';
 export { checkMethods } from './base/check-methods.ts';
 
 // Scenarios and runs
 export {
   choice,
   count,
-  findParam,
   flag,
-  hasOpenParams,
   number,
   readParams,
   span,
-  withOpenParams,
   type Bounds,
-  type NamedParam,
-  type OpenParams,
   type Param,
   type ParamScale,
   type ParamSpecs,
@@ -156,10 +145,10 @@ export type { LinkTraffic, Traffic, TrafficOptions } from './world/traffic.ts';
 export type { OperationLimits } from './world/operation-limits.ts';
 
 export { DEFAULT_LIMITS, type Limits } from './kernel/limits.ts';
-export { runUntil, type EngineStatistics } from './kernel/engine.ts';
-export { SIMULATION_GAP, type ReportsGaps, type SimulationGap } from './check/core/gaps.ts';
-export { SET_UP_PROBLEMS, type ReportsSetUp, type SetUpProblems } from './check/core/set-up-problems.ts';
-export { START_UP_FAILURE, type ReportsStartUp, type StartUpFailure } from './check/core/start-up.ts';
+export type { EngineStatistics } from './kernel/engine.ts';
+export type { SimulationGap } from './check/core/gaps.ts';
+export type { SetUpProblems } from './check/core/set-up-problems.ts';
+export type { StartUpFailure } from './check/core/start-up.ts';
 export { VERSION } from './run/version.ts';
 export { defineConfig, type ProjectConfig } from './run/project-config.ts';
 

@@ -90,7 +90,7 @@ let engine: Promise<string> | undefined;
 async function engineAsOneModule(): Promise<string> {
   const { outputFiles } = await bundler().build({
     ...FOR_BROWSERS,
-    entryPoints: ['sim/index.ts'],
+    entryPoints: ['sim/internal.ts'],
     // The bundle of each scenario resolves this, because an installed package does not include it.
     external: ['valibot'],
     format: 'esm',
@@ -106,7 +106,7 @@ async function engineAsOneModule(): Promise<string> {
 const builtEngine: Plugin = {
   name: 'built-engine',
   setup(build) {
-    build.onResolve({ filter: /^\.\.\/\.\.\/sim\/index\.js$/ }, () => ({ path: 'sim', namespace: 'engine' }));
+    build.onResolve({ filter: /^\.\.\/\.\.\/sim\/internal\.js$/ }, () => ({ path: 'sim', namespace: 'engine' }));
     build.onLoad({ filter: /.*/, namespace: 'engine' }, async () => ({
       contents: await (engine ??= engineAsOneModule()),
     }));

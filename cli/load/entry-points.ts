@@ -51,6 +51,8 @@ export const ENTRY_POINTS: readonly EntryPoint[] = [
   entry('orrery/scenarios', 'scenarios/index'),
   entry('orrery/programs', 'programs/index', 'entries/programs.ts'),
   entry('orrery/assert', 'programs/assert/index', 'dist/programs/assert/index.js'),
+  // Only a relative path reaches this one, as in the source of a model. The name resolves to the first entry.
+  entry('orrery', 'sim/internal'),
 ];
 
 const PROGRAMS = ENTRY_POINTS.find(({ name }) => name === 'orrery/programs') as EntryPoint;
@@ -92,7 +94,8 @@ export function withRunningEngine(bundle: string, folder: string): string {
 function entryPointAt(file: string): { readonly entry: EntryPoint; readonly root: string } | undefined {
   const path = withSlashes(file)
     .replace(/\/entries\/programs\.ts$/, '/programs')
-    .replace(/(\/index)?(\.[cm]?[jt]s)?$/, '/index');
+    .replace(/(\/index)?(\.[cm]?[jt]s)?$/, '/index')
+    .replace(/\/sim\/internal\/index$/, '/sim/internal');
   const entry = ENTRY_POINTS.find(({ module }) => path.endsWith(`/${module}`));
   return entry && { entry, root: path.slice(0, -entry.module.length).replace(/\/dist\/$/, '/') };
 }
@@ -114,7 +117,7 @@ function isOrrery(root: string): boolean {
  */
 function unknownSubpathMessage(path: string): string {
   const prefix = path.startsWith('orrery/models/') ? 'orrery/models/' : 'orrery';
-  const names = ENTRY_POINTS.map(({ name }) => name).filter(
+  const names = [...new Set(ENTRY_POINTS.map(({ name }) => name))].filter(
     (name) => name.startsWith('orrery/models/') === (prefix !== 'orrery'),
   );
   const meant = nearest(
@@ -157,7 +160,7 @@ export const entryPointPlugin: Plugin = {
       if (isOrrery(found.root)) return { path: found.entry.url, external: true };
       // This happens in a copied bundled scenario. A project may also have its own folders with these names, which
       // resolve normally.
-      const isLost = !existsSync(join(found.root, dirname(found.entry.module))) && path.endsWith('/index.ts');
+      const isLost = !existsSync(join(found.root, dirname(found.entry.module))) && /\/(index|internal)\.ts$/.test(path);
       return isLost
         ? {
             errors: [

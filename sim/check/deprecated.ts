@@ -55,3 +55,11 @@ export type {
   /** @deprecated Use `ProtocolPeriods`. */
   ProtocolPeriods as OwnPeriods,
 } from './invariants/swim-completeness.ts';
+
+// Internal names that a release has exported. Other folders import them from sim/internal.ts.
+export type { SideCall } from '../world/call-observer.ts';
+export { backlogGrowth, type BacklogSample } from './steady-state/backlog-growth.ts';
+export { isBacklogGauge, meanBetween } from './steady-state/backlog-trend.ts';
+export { HORIZON } from './steady-state/forecast.ts';
+export { checkIdOf, isCheckNamed } from './core/check-id.ts';
+export { RECOVERY_SHARE } from './recovery-time.ts';

@@ -15,14 +15,6 @@ export { finalState } from './final-state.ts';
 export { eventuallyAlways, leadsTo, type LeadsToOptions } from './temporal.ts';
 export { forCalls, observeCalls, type CallScope } from './call-scope.ts';
 export type { CallEvent, CallObserver, ObservedCall } from '../world/call-observer.ts';
-/** @internal */
-export type { SideCall } from '../world/call-observer.ts';
-/** @internal */
-export { backlogGrowth, type BacklogSample } from './steady-state/backlog-growth.ts';
-/** @internal */
-export { isBacklogGauge, meanBetween } from './steady-state/backlog-trend.ts';
-/** @internal */
-export { HORIZON } from './steady-state/forecast.ts';
 export type { PredicateResult, Check, CheckRun, NodeView, RunView } from './core/check.ts';
 export { checkStaleness, checkVersionsBehind } from './consistency/bounded-staleness.ts';
 export type { CausalModel } from './consistency/causal.ts';
@@ -173,8 +165,7 @@ export type { TransactionOptions } from './transactions/observations.ts';
 export type { MicroOperation } from './transactions/transaction.ts';
 export type { Edge, Measurement, Status, Verdict, Witness } from './core/verdict.ts';
 export { viewMatchesLog, type ViewMatchesLogOptions } from './view-is-fold.ts';
-export { checkIdOf, isCheckNamed, withId } from './core/check-id.ts';
+export { withId } from './core/check-id.ts';
 export { filterClients, forClients, forEachClient, forEachScope, withOperations } from './client-scope.ts';
-export { RECOVERY_SHARE } from './recovery-time.ts';
 export { withPending, type PendingWork } from './core/pending.ts';
 export * from './deprecated.ts';

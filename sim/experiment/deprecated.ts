@@ -83,3 +83,6 @@ export type {
   /** @deprecated Use `StatusCounts`. */
   StatusCounts as Answers,
 } from './replications.ts';
+
+// Internal names that a release has exported. Other folders import them from sim/internal.ts.
+export { bySeverity } from './weak-points.ts';

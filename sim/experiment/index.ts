@@ -18,7 +18,6 @@ export { runMetrics, type RunMetricsOptions, type RunMetrics } from './run-metri
 export { objectiveText, parseObjective, type Objective } from './objective.ts';
 export type { StatusCounts, Replicated, ReplicationOptions } from './replications.ts';
 export {
-  bySeverity,
   faultImpact,
   pairFaults,
   singleFaults,

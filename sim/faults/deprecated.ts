@@ -15,3 +15,7 @@ export {
   /** @deprecated Use `generateSchedule`. */
   generateSchedule as drawSchedule,
 } from './nemesis/generate-schedule.ts';
+
+// Internal names that a release has exported. Other folders import them from sim/internal.ts.
+export { STEP_VERBS } from './core/fault-step.ts';
+export { Injector } from './inject/injector.ts';

@@ -5,7 +5,6 @@
  */
 export * from './constructors/index.ts';
 export { FAULT_KINDS, parseFault, type Fault, type FaultKind, type FaultOf } from './core/fault.ts';
-export { STEP_VERBS } from './core/fault-step.ts';
 export type * from './kinds/node.ts';
 export type * from './kinds/network.ts';
 export type * from './kinds/clock.ts';
@@ -26,7 +25,6 @@ export {
   withoutFault,
   type FaultSchedule,
 } from './core/schedule.ts';
-export { Injector } from './inject/injector.ts';
 export type { ObservedPhase } from './inject/phase-coverage.ts';
 export type { KnownTargets, NodeLocation } from './core/targets.ts';
 export { generateSchedule, scheduleStream } from './nemesis/generate-schedule.ts';

@@ -6,13 +6,15 @@
  */
 import type { Finding, Rule } from './finding.ts';
 import type { Export, SourceModule } from './module.ts';
-import { ENTRY_POINTS, ENTRIES, isProduct } from './layers.ts';
+import { ENTRY_POINTS, ENTRIES, INTERNAL_ENTRY, isProduct } from './layers.ts';
 
 export const deadExports: Rule = (modules) => {
   const used = usedNames(modules);
   const paths = new Set(modules.map((module) => module.path));
   const isEvaluated = (module: SourceModule): boolean => {
     if (!isProduct(module.path) || ENTRY_POINTS.includes(module.path) || ENTRIES.includes(module.path)) return false;
+    // It also lists the released internal names that no other folder needs.
+    if (module.path === INTERNAL_ENTRY) return false;
     const entryPoint = ENTRY_POINTS.find((path) => path.split('/')[0] === module.path.split('/')[0]);
     return entryPoint === undefined || paths.has(entryPoint);
   };

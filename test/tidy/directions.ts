@@ -5,6 +5,7 @@ import type { Finding, Rule } from './finding.ts';
 import type { Import, SourceModule } from './module.ts';
 import {
   HELPERS,
+  INTERNAL_ENTRY,
   isInside,
   isProduct,
   MAY_IMPORT,
@@ -19,6 +20,20 @@ export const directions: Rule = (modules) =>
   modules
     .filter((module) => isProduct(module.path))
     .flatMap((module) => [...placeOf(module), ...module.imports.flatMap((item) => check(module, item))]);
+
+/** Rule: an internal name comes from sim/internal.ts, even if a public entry point has it for compatibility. */
+export const internalNames: Rule = (modules) => {
+  const internal = new Set(modules.find(({ path }) => path === INTERNAL_ENTRY)?.exports.map(({ name }) => name));
+  return modules
+    .filter(({ path }) => isProduct(path))
+    .flatMap(({ path, imports }) =>
+      imports.flatMap(({ target = '', names, line }) => {
+        const found = /^sim\/(\w+\/)?index\.ts$/.test(target) ? names.filter((name) => internal.has(name)) : [];
+        const advice = `import ${found.join(', ')} from ${INTERNAL_ENTRY}, which has the public names too`;
+        return found.length === 0 ? [] : [{ path, line, rule: 'internal name', advice }];
+      }),
+    );
+};
 
 function placeOf(module: SourceModule): Finding[] {
   if (folderOf(module.path) !== 'sim' || layerOf(module.path) >= 0) return [];
@@ -38,13 +53,17 @@ const layerOf = (path: string): number => SIM_LAYERS.findIndex((layer) => layer.
 function targetAdvice(from: string, target: string, item: Import): string | undefined {
   const [fromFolder, targetFolder] = [folderOf(from), folderOf(target)];
   if (fromFolder === 'sim' && targetFolder === 'sim') return insideSim(from, target);
+  if (target === INTERNAL_ENTRY) {
+    if (fromFolder === 'scenarios') return `imports ${target}: users copy scenarios, so use only public names`;
+    return targetAdvice(from, 'sim/index.ts', item);
+  }
   const isOtherService = fromFolder === 'services' && from.split('/')[1] !== target.split('/')[1];
   if (fromFolder === targetFolder && !isOtherService) return undefined;
   if (isInside(target, MAY_IMPORT[fromFolder] ?? [])) return undefined;
   if (HELPERS.includes(target) && MAY_IMPORT[fromFolder]?.length !== 0) return undefined;
   if (item.typeOnly && isInside(target, MAY_IMPORT_TYPES[fromFolder] ?? [])) return undefined;
   if (target.startsWith('sim/') && (MAY_IMPORT[fromFolder] ?? []).includes('sim/index.ts')) {
-    return `imports ${target}: ${fromFolder}/ sees sim/ only through its entry point; import from sim/index.ts`;
+    return `imports ${target}: ${fromFolder}/ sees sim/ only through its entry point; import from sim/internal.ts`;
   }
   if (fromFolder === 'reports' && target.startsWith('sim/')) {
     return `imports values of ${target}: reports/ may use types of sim/ (import type), and values of sim/base/ and sim/metrics/ only`;

@@ -36,6 +36,7 @@ export const SIM_LAYERS: readonly (readonly string[])[] = [
   ['search', 'experiment', 'spans'],
   ['deprecated.ts'],
   ['index.ts'],
+  ['internal.ts'],
 ];
 
 /** The public entry points, whose exports are the package's API. */
@@ -50,6 +51,8 @@ export const ENTRY_POINTS: readonly string[] = [
   'entries/programs.ts',
   'entries/test.ts',
 ];
+
+export const INTERNAL_ENTRY = 'sim/internal.ts';
 
 /** Pure helpers, which give no access to the engine. Every folder that may import anything may import these. */
 export const HELPERS: readonly string[] = [
@@ -79,7 +82,10 @@ const RESULT_READERS = [
 /** The parts of explain/ that read a result. Only explain/reruns/ repeats a run, and reports cannot import it. */
 const ANALYSES = ['base', 'facts', 'trace', 'calls', 'proof', 'evidence'].map((name) => `explain/${name}/`);
 
-/** The path prefixes that each folder may import besides itself. SIM_LAYERS covers sim/. */
+/**
+ * The path prefixes that each folder may import besides itself. SIM_LAYERS covers sim/. `sim/index.ts` also allows
+ * `sim/internal.ts`, except in scenarios, which users copy.
+ */
 export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   sim: [],
   models: ['sim/index.ts', 'sim/history/request-ids.ts'],

@@ -4,7 +4,7 @@ import { afterAll, beforeEach, describe, expect, test } from '@jest/globals';
 import { banned } from './banned.ts';
 import { cycles } from './cycles.ts';
 import { deadExports } from './dead-exports.ts';
-import { directions } from './directions.ts';
+import { directions, internalNames } from './directions.ts';
 import { docComments } from './doc-comments.ts';
 import { embeddedImports } from './embedded-imports.ts';
 import { findingText, type Rule } from './finding.ts';
@@ -41,6 +41,17 @@ test.each([
   [`verdict.reason === 'worsening' || message.includes('\\n')`, 0],
 ])('%s matches %i messages', (code, count) => {
   expect(placesOf(messageMatching, { 'sim/run/a.ts': code })).toHaveLength(count);
+});
+
+test.each([
+  ['models/a.ts', `import { us, World } from '../sim/internal.ts';`, 0],
+  ['models/a.ts', `import { us } from '../sim/index.ts';`, 0],
+  ['models/a.ts', `import type { World } from '../sim/index.ts';`, 1],
+  ['scenarios/a.ts', `import { World } from '../sim/internal.ts';`, 1],
+  ['reports/a.ts', `import { World } from '../sim/internal.ts';`, 1],
+])('in %s, %s breaks %i rules for internal names', (path, text, count) => {
+  const files = { 'sim/internal.ts': `export { World } from './world/world.ts';`, [path]: text };
+  expect([directions, internalNames].flatMap((rule) => placesOf(rule, files))).toHaveLength(count);
 });
 
 test('a cycle of types counts only in the strict folders', () => {
@@ -133,7 +144,7 @@ describe('directions', () => {
 
   test('the message says where, which rule, and what to do', () => {
     expect(findingsOf(directions, { 'models/a.ts': `\nimport { us } from '../sim/base/time.ts';` })).toEqual([
-      'models/a.ts:2: direction: imports sim/base/time.ts: models/ sees sim/ only through its entry point; import from sim/index.ts',
+      'models/a.ts:2: direction: imports sim/base/time.ts: models/ sees sim/ only through its entry point; import from sim/internal.ts',
     ]);
   });
 });

@@ -1,0 +1,30 @@
+/**
+ * The engine for Orrery's other folders: the public API and the internal names below. The package does not export this
+ * module, so a name that is added here does not become public.
+ */
+export * from './index.ts';
+
+export { nearest } from './base/nearest.ts';
+export { renamedTo, type RenamedOption } from './base/options.ts';
+export { checkIdOf, isCheckNamed } from './check/core/check-id.ts';
+export { SIMULATION_GAP, type ReportsGaps } from './check/core/gaps.ts';
+export { SET_UP_PROBLEMS, type ReportsSetUp } from './check/core/set-up-problems.ts';
+export { START_UP_FAILURE, type ReportsStartUp } from './check/core/start-up.ts';
+export { RECOVERY_SHARE } from './check/recovery-time.ts';
+export { backlogGrowth, type BacklogSample } from './check/steady-state/backlog-growth.ts';
+export { isBacklogGauge, meanBetween } from './check/steady-state/backlog-trend.ts';
+export { HORIZON } from './check/steady-state/forecast.ts';
+export { bySeverity } from './experiment/weak-points.ts';
+export { STEP_VERBS } from './faults/core/fault-step.ts';
+export { REPLICATED } from './faults/core/replicated.ts';
+export { Injector } from './faults/inject/injector.ts';
+export { REPLICA_GROUP } from './faults/nemesis/topology.ts';
+export { clientGroups, userRequests } from './history/client-groups.ts';
+export { runUntil } from './kernel/engine.ts';
+export { findParam, hasOpenParams, withOpenParams, type NamedParam, type OpenParams } from './run/params.ts';
+export { Digest, textDigest } from './trace/digest.ts';
+export { SERVICE_NAME } from './trace/service-requests.ts';
+export { TRACE_KINDS } from './trace/trace.ts';
+export { defineModel } from './world/actor.ts';
+export type { SideCall } from './world/call-observer.ts';
+export { World } from './world/world.ts';
