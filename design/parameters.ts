@@ -1,5 +1,5 @@
 /** The parameters of a design. Fields with variants are declared, so that they are listed; every other field is an open parameter. */
-import { choice, ConfigError, durationText, withOpenParams, type Param, type ParamSpecs } from '../sim/index.ts';
+import { choice, ConfigError, durationText, withOpenParams, type Param, type ParamSpecs } from '../sim/internal.ts';
 import { formatLocation } from './build/located-error.ts';
 import type { Design, FieldAddress, Values } from './core/design.ts';
 import { valuesWithin } from './core/record-types.ts';

@@ -4,7 +4,7 @@ import type { Span } from './base/span.ts';
 import { learnModel } from './model/learn-model.ts';
 import { designText } from './output/design-text.ts';
 import { timeText } from './output/values.ts';
-import { plural } from './base/collections.ts';
+import { plural } from '../sim/base/text.ts';
 import { recordingOf } from './traces/recording.ts';
 
 export interface LearnOptions {

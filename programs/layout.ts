@@ -1,5 +1,5 @@
 /** Expands the entries of a `machines()` call into machines: a service or a program with instances can have several. */
-import { ConfigError, type NodeRef, type World } from '../sim/index.ts';
+import { ConfigError, type NodeRef, type World } from '../sim/internal.ts';
 import { addServiceState } from './clients/load/service-state.ts';
 import { addDatabaseServer } from './clients/load/databases.ts';
 import type { ProgramState } from './os/machine/state.ts';

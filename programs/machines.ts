@@ -10,7 +10,7 @@ import {
   type OptionFields,
   type World,
   type WorldBuilder,
-} from '../sim/index.ts';
+} from '../sim/internal.ts';
 import type { Recording } from './os/base/recorder.ts';
 import { defaultChecks } from './checks/default-checks.ts';
 import { trackingCalls } from './checks/open-calls.ts';

@@ -5,7 +5,7 @@
 import { statSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { deserialize } from 'node:v8';
-import { ConfigError, VERSION, type World } from '../sim/index.ts';
+import { ConfigError, VERSION, type World } from '../sim/internal.ts';
 import { isService, type SqlResult } from './hosting/service.ts';
 import type { Placement } from './clients/load/placement.ts';
 import { layoutOf, type Layout, type Origin } from './layout.ts';

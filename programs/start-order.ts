@@ -6,7 +6,7 @@ import {
   type Context,
   type ReportsStartUp,
   type World,
-} from '../sim/index.ts';
+} from '../sim/internal.ts';
 import type { Containers } from './containers/containers.ts';
 import type { Layout } from './layout.ts';
 import type { ProgramProtocol, ProgramState } from './os/machine/state.ts';

@@ -9,7 +9,7 @@ import {
   type NemesisLimits,
   type Scenario,
   type World,
-} from '../sim/index.ts';
+} from '../sim/internal.ts';
 import { inlineSourceMap } from './node/modules/inline-source-map.ts';
 import { isService } from './hosting/service.ts';
 import { machinesIn, type ProgramOptions } from './machines.ts';

@@ -1,7 +1,7 @@
 /** Builds the scenario of a case. It needs only the API of 0.3.0, so that the benchmark can compare builds. */
-import * as programs from '../../programs/index.ts';
+import * as programs from '../../entries/programs.ts';
 import { always, choice, clientNodeOf, defineScenario, holds, s } from '../../sim/index.ts';
-import type { Check, Duration, Fault, Scenario, World } from '../../sim/index.ts';
+import type { Check, Duration, Fault, Scenario, World } from '../../sim/internal.ts';
 import type { BugReport } from './cases.ts';
 
 interface BuildContext {

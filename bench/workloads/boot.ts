@@ -1,5 +1,5 @@
 /** Building and starting a world of many nodes, each with a state and a timer. */
-import { defineActor, World } from '../../sim/index.ts';
+import { defineActor, World } from '../../sim/internal.ts';
 import { contest } from '../base/contest.ts';
 import { peakMemory } from '../base/memory.ts';
 import type { Row } from '../base/row.ts';

@@ -1,5 +1,5 @@
 /** Measures the cost of the digest, by running the ring with and without it. */
-import { Digest, type World } from '../../sim/index.ts';
+import { Digest, type World } from '../../sim/internal.ts';
 import { contest } from '../base/contest.ts';
 import type { Row } from '../base/row.ts';
 import { perRound, spreadOf } from '../base/statistics.ts';

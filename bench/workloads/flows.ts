@@ -3,7 +3,7 @@
  * a server that responds immediately, and exponential latency. The bare loop handles the two messages of each call. The
  * unit is a call.
  */
-import { defineActor, exponential, World, type Context, type Flow, type NodeRef } from '../../sim/index.ts';
+import { defineActor, exponential, World, type Context, type Flow, type NodeRef } from '../../sim/internal.ts';
 import type { Contestant } from '../base/contest.ts';
 import { TypedHeap } from '../reference/typed-heap.ts';
 import { Draws } from './draws.ts';

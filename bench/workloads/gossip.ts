@@ -3,7 +3,7 @@
  * second each node exchanges its state with a random node. With 10,000 nodes almost every message of the 60 virtual
  * seconds uses a new link; 100 nodes soon reuse theirs.
  */
-import { defineActor, World, type NodeRef } from '../../sim/index.ts';
+import { defineActor, World, type NodeRef } from '../../sim/internal.ts';
 import { contest, type Contestant } from '../base/contest.ts';
 import { peakMemory } from '../base/memory.ts';
 import type { Row } from '../base/row.ts';

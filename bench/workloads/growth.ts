@@ -6,7 +6,15 @@
  * (anti-entropy), so almost every message of a large world needs a new link. Quadratic growth would show as a hundred
  * times the links or memory for ten times the actors.
  */
-import { CallError, defineActor, exponential, World, type Context, type Flow, type NodeRef } from '../../sim/index.ts';
+import {
+  CallError,
+  defineActor,
+  exponential,
+  World,
+  type Context,
+  type Flow,
+  type NodeRef,
+} from '../../sim/internal.ts';
 import { contest } from '../base/contest.ts';
 import { memoryInUse } from '../base/memory.ts';
 import type { GrowthLine, Row, Scale } from '../base/row.ts';

@@ -2,7 +2,7 @@
  * Measures failure detection. Each of 1,000 or 10,000 nodes sends a heartbeat to five others every second. Each
  * heartbeat resets a timeout, so no timeout ever fires. The units are timers and deliveries.
  */
-import { defineActor, exponential, World, type NodeRef } from '../../sim/index.ts';
+import { defineActor, exponential, World, type NodeRef } from '../../sim/internal.ts';
 import type { Contestant } from '../base/contest.ts';
 import { TypedHeap } from '../reference/typed-heap.ts';
 import { Draws } from './draws.ts';

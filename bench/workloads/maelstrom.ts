@@ -18,7 +18,7 @@ const CHALLENGES = {
 /** Returns the virtual seconds per processor second of each round. The first run, which builds the node, is left out. */
 async function speedsOf(options: MaelstromOptions, rounds: number): Promise<number[]> {
   // Loaded here, so that it adds nothing to the memory of other rows.
-  const { inOwnTurn, maelstromIn } = await import('../../programs/index.ts');
+  const { inOwnTurn, maelstromIn } = await import('../../entries/programs.ts');
   const scenario = maelstromIn(inPackage('examples/broadcast'))(options);
   const speeds: number[] = [];
   for (let round = 0; round <= rounds; round++) {

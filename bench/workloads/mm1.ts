@@ -3,7 +3,7 @@
  * links, the CPU queue and all metrics. The bare loop has one arrival and one departure per job, and sums the times.
  * The unit is a job.
  */
-import { constant, exponential, World } from '../../sim/index.ts';
+import { constant, exponential, World } from '../../sim/internal.ts';
 import { client } from '../../models/client/client.ts';
 import { openLoop } from '../../models/client/workload.ts';
 import { serverNode, type ServiceProtocol } from '../../models/server/server.ts';

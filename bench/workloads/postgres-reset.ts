@@ -4,7 +4,7 @@
  * nanoseconds of each round.
  */
 import { inPackage } from '../../cli/host/package-paths.ts';
-import { httpCalls, inOwnTurn, machinesIn, postgres } from '../../programs/index.ts';
+import { httpCalls, inOwnTurn, machinesIn, postgres } from '../../entries/programs.ts';
 import { defineScenario, holds, run, s, type Scenario } from '../../sim/index.ts';
 import { cpuTimeOfTree } from '../base/process-tree.ts';
 

@@ -13,7 +13,7 @@ import { inPackage } from '../../cli/host/package-paths.ts';
 import { loadFile, type LoadedScenario } from '../../cli/load/load-scenario.ts';
 import { migrationsOf } from '../../compose/servers/postgres-init.ts';
 import { scenarioText } from '../../compose/scenario-text.ts';
-import type * as Programs from '../../programs/index.ts';
+import type * as Programs from '../../entries/programs.ts';
 import type * as Engine from '../../sim/index.ts';
 import type { ExperimentReport, ExperimentTask } from '../../sim/world/experiment.ts';
 import { cpuTimeOfTree } from '../base/process-tree.ts';

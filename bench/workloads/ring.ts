@@ -2,7 +2,7 @@
  * Measures a ring of actors that forward each message, with one message per actor in flight and exponential latency.
  * The bare loop has the same messages and latencies, but no nodes, links, causality or digest.
  */
-import { defineActor, exponential, World, type NodeRef } from '../../sim/index.ts';
+import { defineActor, exponential, World, type NodeRef } from '../../sim/internal.ts';
 import type { Contestant } from '../base/contest.ts';
 import { TypedHeap } from '../reference/typed-heap.ts';
 import { Draws } from './draws.ts';

@@ -4,7 +4,7 @@
  * through a cache that holds a fifth of them, with a hit rate of two thirds. The unit is an event, and a request has
  * about nine.
  */
-import { exponential, us, World } from '../../sim/index.ts';
+import { exponential, us, World } from '../../sim/internal.ts';
 import { cache, type CacheProtocol } from '../../models/cache/cache.ts';
 import { lru } from '../../models/cache/lru.ts';
 import { client } from '../../models/client/client.ts';

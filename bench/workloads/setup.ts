@@ -1,5 +1,5 @@
 /** Measures the fixed cost of a run, before its first event and after its last. */
-import { World } from '../../sim/index.ts';
+import { World } from '../../sim/internal.ts';
 import { run } from '../../sim/run/run.ts';
 import { bundledScenarios } from '../../scenarios/index.ts';
 import type { Scenario } from '../../sim/index.ts';

@@ -1,5 +1,5 @@
 /** Compares the engine's named timers with the bare loop, for 10,000 nodes with different periods. */
-import { defineActor, World } from '../../sim/index.ts';
+import { defineActor, World } from '../../sim/internal.ts';
 import { TypedHeap } from '../reference/typed-heap.ts';
 import { driven, looped } from './drive.ts';
 import { versus } from './versus.ts';

@@ -1,6 +1,6 @@
 /** Parses `--grid name=v1,v2` and `--grid name=from..to:step`. */
 import { isAccepted } from '../../sim/base/errors.ts';
-import { byName, ConfigError, findParam, type Param, type ParamSpecs } from '../../sim/index.ts';
+import { byName, ConfigError, findParam, type Param, type ParamSpecs } from '../../sim/internal.ts';
 import { expandRange } from './parse-range.ts';
 
 /**

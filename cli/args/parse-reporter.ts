@@ -1,4 +1,4 @@
-import { ConfigError, nearest } from '../../sim/index.ts';
+import { ConfigError, nearest } from '../../sim/internal.ts';
 
 /**
  * Parses `--reporter name[=path]`.

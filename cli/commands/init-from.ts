@@ -9,7 +9,7 @@ import { planMask, planText, readPlan, type ComposeFlags } from '../compose/read
 import { ExitCode } from '../host/exit-codes.ts';
 import { checkWritable, writeAtomically } from '../host/files.ts';
 import type { Terminal } from '../host/terminal.ts';
-import { quoted } from '../host/shell-quote.ts';
+import { quoted } from '../../sim/base/shell-quote.ts';
 import { installPlan } from '../project/init-plan.ts';
 import { inputFiles } from './import.ts';
 

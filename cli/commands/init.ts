@@ -8,7 +8,7 @@ import type { ArgumentsOf } from '../args/shared-options.ts';
 import { ConfigError } from '../../sim/index.ts';
 import { composeFileIn } from '../compose/files.ts';
 import { composeStarter, type ComposeStarter } from '../project/compose-starter.ts';
-import { quoted } from '../host/shell-quote.ts';
+import { quoted } from '../../sim/base/shell-quote.ts';
 import { ExitCode } from '../host/exit-codes.ts';
 import { checkWritable, writeAtomically } from '../host/files.ts';
 import { designPlan, nextCommands, scenarioPlan, type CodePlan, type Plan } from '../project/init-plan.ts';

@@ -6,7 +6,7 @@ import { paramsOf } from '../../design/parameters.ts';
 import { warningsOf } from '../../design/scenario.ts';
 import { counted } from '../../explain/base/quantity.ts';
 import { journeyCsv, journeyPage, journeyText } from '../../reports/index.ts';
-import { ConfigError, findParam, readParams, type ParamSpecs } from '../../sim/index.ts';
+import { ConfigError, findParam, readParams, type ParamSpecs } from '../../sim/internal.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { deliver, outputTargetsOf } from '../experiment/output.ts';
 import { commandText } from '../experiment/plan.ts';

@@ -21,7 +21,7 @@ import { pageStyle } from '../html/write-reports.ts';
 import { parseLimits, parseSampling } from '../learn/arguments.ts';
 import { withProgress } from '../learn/progress.ts';
 import { readRecordings } from '../learn/recordings.ts';
-import { quoted } from '../host/shell-quote.ts';
+import { quoted } from '../../sim/base/shell-quote.ts';
 import { designName } from '../load/yaml-designs.ts';
 import { pathFrom } from '../../programs/os/base/host-paths.ts';
 import { parseWallTime } from '../args/parse-values.ts';

@@ -4,7 +4,7 @@ import { Parser } from 'yargs/helpers';
 import { REPORTERS } from '../args/run-options.ts';
 import { statusFor } from '../host/exit-codes.ts';
 import { exitOf, printError } from '../host/print-error.ts';
-import { quoted } from '../host/shell-quote.ts';
+import { quoted } from '../../sim/base/shell-quote.ts';
 import type { Terminal } from '../host/terminal.ts';
 import type { Call, Command } from './registry.ts';
 

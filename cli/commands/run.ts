@@ -10,7 +10,7 @@ import type { Call } from './registry.ts';
 import { Exit, ExitCode, exitCodeFor } from '../host/exit-codes.ts';
 import { plannedReports } from '../html/related-reports.ts';
 import { nameOnCommandLine } from '../load/command-text.ts';
-import { quoted } from '../host/shell-quote.ts';
+import { quoted } from '../../sim/base/shell-quote.ts';
 import { resolveScenarios, type LoadedScenario } from '../load/load-scenario.ts';
 import { parseParamArguments } from '../args/parse-params.ts';
 import { projectAt, type Project } from '../project/project.ts';

@@ -8,7 +8,7 @@ import { durationText, ms } from '../../sim/base/time.ts';
 import { asValidated } from '../../programs/os/base/validated.ts';
 import { counted } from '../../explain/base/quantity.ts';
 import { changedParams } from '../load/command-text.ts';
-import { quoted } from '../host/shell-quote.ts';
+import { quoted } from '../../sim/base/shell-quote.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { checkWritable } from '../host/files.ts';
 import type { Fleet } from '../fleet/open-fleet.ts';

@@ -11,7 +11,7 @@ import {
   type InjectedFault,
   type FaultImpact,
   type WeakPointsOptions,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { weakPointsCsv, weakPointsPage, weakPointsText } from '../../reports/index.ts';
 import type { ExitCode } from '../host/exit-codes.ts';
 import { deliver, outputTargetsOf } from '../experiment/output.ts';

@@ -10,7 +10,7 @@ import { findGo, OLDEST_MINOR } from '../../programs/wasi/go/toolchain.ts';
 import { findOptional } from '../../services/base/packages.ts';
 import { findBinaries } from '../../services/postgres/cluster/binaries.ts';
 import { findUp } from '../host/find-up.ts';
-import { quoted } from '../host/shell-quote.ts';
+import { quoted } from '../../sim/base/shell-quote.ts';
 import { toolOf } from '../host/install-commands.ts';
 
 export const uses = ({ entries }: ScenarioPlan, factory: string): boolean =>

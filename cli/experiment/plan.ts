@@ -2,7 +2,7 @@
 import type { ReplicationOptions } from '../../sim/index.ts';
 import type { ExperimentArguments } from '../args/experiment-options.ts';
 import { seedFrom } from '../args/parse-values.ts';
-import { quoted } from '../host/shell-quote.ts';
+import { quoted } from '../../sim/base/shell-quote.ts';
 import { readFaults } from '../args/parse-faults.ts';
 
 /** @throws ConfigError if the seed or the faults are invalid. */

@@ -3,7 +3,7 @@ import { promiseHooks } from 'node:v8';
 import { parentPort, type TransferListItem } from 'node:worker_threads';
 import { exemptWith } from '../../programs/os/base/untimed.ts';
 import { activityListeners, type ActivityListener, type RunningProgram } from '../../programs/os/base/activity.ts';
-import { s, World, type Scenario } from '../../sim/index.ts';
+import { s, World, type Scenario } from '../../sim/internal.ts';
 import { instantText } from '../../sim/base/time.ts';
 import { EventKind } from '../../sim/world/event-kind.ts';
 import { runningLoader } from '../boot/running-loader.ts';

@@ -7,7 +7,7 @@ import {
   type FaultSchedule,
   type OrderRules,
   type RunResult,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import type { StrategyChoice } from '../args/order-options.ts';
 
 /** Makes a seed safe to use in a file name. */

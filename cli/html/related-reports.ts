@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Scenario } from '../../sim/index.ts';
 import type { HtmlOptions } from '../../reports/index.ts';
-import { quoted } from '../host/shell-quote.ts';
+import { quoted } from '../../sim/base/shell-quote.ts';
 import { nameOnCommandLine } from '../load/command-text.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
 import { plainName } from './file-names.ts';

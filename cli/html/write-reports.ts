@@ -45,8 +45,8 @@ import type { PageKind } from '../args/shared-options.ts';
 import { writeAtomically } from '../host/files.ts';
 import { inPackage } from '../host/package-paths.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
+import { hasPrograms } from '../../explain/base/programs.ts';
 import {
-  hasPrograms,
   recordingOf,
   repeatRecorded,
   TIMED,

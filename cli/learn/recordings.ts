@@ -1,7 +1,8 @@
 /** Reads the spans of files, folders and stdin, compressed with gzip or not. */
 import { readdirSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { type Recording, SpanReader, checkSpanCount, counted } from '../../learn/read/index.ts';
+import { counted } from '../../sim/base/text.ts';
+import { type Recording, SpanReader, checkSpanCount } from '../../learn/read/index.ts';
 import { isUnknownFormat, mergeSpans, unknownFormat } from '../../learn/read/index.ts';
 import { ConfigError } from '../../sim/index.ts';
 import { TextDecoding } from '../host/decode.ts';

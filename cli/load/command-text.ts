@@ -1,6 +1,6 @@
 /** Formats commands that repeat a run, ready to paste into a shell. */
 import { byName, durationText, type Scenario } from '../../sim/index.ts';
-import { quoted } from '../host/shell-quote.ts';
+import { quoted } from '../../sim/base/shell-quote.ts';
 import type { LoadedScenario } from './load-scenario.ts';
 import { pathFrom } from '../../programs/os/base/host-paths.ts';
 

@@ -8,7 +8,7 @@ import { isBuiltin } from 'node:module';
 import { dirname, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { Plugin } from 'esbuild';
-import type { Scenario, World } from '../../sim/index.ts';
+import type { Scenario, World } from '../../sim/internal.ts';
 import { pathFrom } from '../../programs/os/base/host-paths.ts';
 
 /** Placeholders keep a bundle the same in any folder and process. */

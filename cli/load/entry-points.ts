@@ -7,7 +7,7 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve, sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { Plugin } from 'esbuild';
-import { nearest } from '../../sim/index.ts';
+import { nearest } from '../../sim/internal.ts';
 import { LOADER, runningLoader } from '../boot/running-loader.ts';
 import { inPackage } from '../host/package-paths.ts';
 import { pathFrom, withSlashes } from '../../programs/os/base/host-paths.ts';

@@ -13,7 +13,7 @@ import { pathToFileURL } from 'node:url';
 import { inspect } from 'node:util';
 import { currentName, SCENARIO_FILES, underOldName } from '../../compat/scenario-names.ts';
 import { matchesWildcards } from '../../sim/base/text.ts';
-import { ConfigError, textDigest, type Scenario } from '../../sim/index.ts';
+import { ConfigError, textDigest, type Scenario } from '../../sim/internal.ts';
 import { interceptHost } from '../../sim/world/host-calls.ts';
 import type { ScenarioPlan } from '../../compose/base/model.ts';
 import { isComposeFile } from '../compose/files.ts';

@@ -1,7 +1,7 @@
 /** Describes scenarios as plain data, for `orrery list` and shell completion. */
 import { oldName } from '../../compat/scenario-names.ts';
 import { scenarioGroups } from '../../scenarios/index.ts';
-import { durationText, hasOpenParams, type Param, type Scenario } from '../../sim/index.ts';
+import { durationText, hasOpenParams, type Param, type Scenario } from '../../sim/internal.ts';
 
 export interface ListedParam {
   readonly name: string;

@@ -6,7 +6,7 @@
  */
 import { SourceMap, type SourceMapping } from 'node:module';
 import { posix } from 'node:path';
-import type { Scenario, World } from '../../sim/index.ts';
+import type { Scenario, World } from '../../sim/internal.ts';
 import { actorWarning, type ActorWarning } from '../../sim/world/actor-warning.ts';
 
 const GENERATOR = /^(?:function\* ([\w$]+)\(|var ([\w$]+) = function\*)/gm;

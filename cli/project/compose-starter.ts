@@ -7,7 +7,7 @@ import { unsupportedText } from '../../compose/scenario-text.ts';
 import { pathFrom } from '../../programs/os/base/host-paths.ts';
 import { ConfigError } from '../../sim/index.ts';
 import { toolOf } from '../host/install-commands.ts';
-import { quoted } from '../host/shell-quote.ts';
+import { quoted } from '../../sim/base/shell-quote.ts';
 import { installPlan, type Plan } from './init-plan.ts';
 import type { Steps } from './templates/ci-workflows.ts';
 import { withOverrides } from '../compose/files.ts';

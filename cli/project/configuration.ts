@@ -1,7 +1,14 @@
 /** Reads and validates `orrery.config.*`, which is found in the current folder or a parent. */
 import { existsSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
-import { checkOptions, ConfigError, oneOf, renamedTo, type OptionFields, type ProjectConfig } from '../../sim/index.ts';
+import {
+  checkOptions,
+  ConfigError,
+  oneOf,
+  renamedTo,
+  type OptionFields,
+  type ProjectConfig,
+} from '../../sim/internal.ts';
 import { REPORTERS } from '../args/run-options.ts';
 import { PAGES } from '../args/shared-options.ts';
 import { parseWallTime, requireInteger } from '../args/parse-values.ts';

@@ -4,7 +4,7 @@
  */
 import { existsSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
-import { quoted } from '../host/shell-quote.ts';
+import { quoted } from '../../sim/base/shell-quote.ts';
 import { readJson } from '../host/files.ts';
 import { inPackage } from '../host/package-paths.ts';
 import { findUp } from '../host/find-up.ts';

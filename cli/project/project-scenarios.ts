@@ -1,6 +1,6 @@
 /** Makes the project's scenarios available by name to a command. They are loaded on the first lookup. */
 import { Exit, ExitCode } from '../host/exit-codes.ts';
-import { quoted } from '../host/shell-quote.ts';
+import { quoted } from '../../sim/base/shell-quote.ts';
 import type { Terminal } from '../host/terminal.ts';
 import { nameOnCommandLine } from '../load/command-text.ts';
 import { withProjectScenarios } from '../load/load-scenario.ts';

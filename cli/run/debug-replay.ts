@@ -2,7 +2,7 @@
 import { compileFunction } from 'node:vm';
 import { printable } from '../../explain/base/printable.ts';
 import { ConfigError, instantText, replay } from '../../sim/index.ts';
-import type { Micros, Repro, RunResult, Scenario, World } from '../../sim/index.ts';
+import type { Micros, Repro, RunResult, Scenario, World } from '../../sim/internal.ts';
 import { currentEventText, currentNode, isEngineEvent } from '../../sim/world/event-text.ts';
 import { inOwnTurn } from '../../programs/node/realm/own-turn.ts';
 import { headline } from '../../explain/facts/headline.ts';

@@ -5,7 +5,7 @@ import { CheckRunner } from '../../sim/check/core/check-runner.ts';
 import { undecidedAfterGaps } from '../../sim/check/core/gaps.ts';
 import { setUpVerdicts, setUpWarnings } from '../../sim/check/core/set-up-problems.ts';
 import { startUpVerdicts } from '../../sim/check/core/start-up.ts';
-import type { Operation, Scenario, Verdict, World } from '../../sim/index.ts';
+import type { Operation, Scenario, Verdict, World } from '../../sim/internal.ts';
 import { nodeOutcome } from '../../sim/run/outcomes.ts';
 import { sessionsIn } from '../../sim/run/session-summary.ts';
 import { exitsOf } from '../../explain/facts/program-exits.ts';

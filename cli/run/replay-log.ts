@@ -8,7 +8,7 @@ import {
   type Scenario,
   type TraceOptions,
   type World,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { oneOf } from '../../sim/base/one-of.ts';
 import { inOwnTurn } from '../../programs/node/realm/own-turn.ts';
 import { withCallLog } from '../../programs/os/base/explained.ts';

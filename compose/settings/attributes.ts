@@ -5,7 +5,7 @@
 import { at, fieldsOf, formatList, listOf, textOf, type Fields } from '../../project/base/data.ts';
 import { isRemote } from '../../project/compose/canonical.ts';
 import { isRecord } from '../../sim/base/objects.ts';
-import { nearest } from '../../sim/index.ts';
+import { nearest } from '../../sim/internal.ts';
 
 export type Treatment =
   /** Its nested attributes have their own entries. With `except`, some values get a note. */

@@ -18,7 +18,7 @@ import type { ConfigFile } from '../../project/base/system.ts';
 import { keyed } from '../../project/compose/merge.ts';
 import { interpolateAll, type Variables } from '../../project/compose/variables.ts';
 import { isRecord } from '../../sim/base/objects.ts';
-import { ConfigError, nearest } from '../../sim/index.ts';
+import { ConfigError, nearest } from '../../sim/internal.ts';
 import { pathFrom } from '../../programs/os/base/host-paths.ts';
 import { SETTINGS, type Alternative, type SettingsData } from './settings-schema.ts';
 

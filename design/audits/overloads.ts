@@ -4,7 +4,7 @@ import { appliedIndex } from '../../models/replication/standby.ts';
 import { warning, type Warning } from '../../sim/base/warning.ts';
 import { overloadText, perSecondText } from '../../sim/check/steady-state/backlog-growth.ts';
 import { samplesOf } from '../../sim/check/steady-state/backlog-trend.ts';
-import { backlogGrowth, meanBetween, s, type Micros, type NodeRef, type RunView } from '../../sim/index.ts';
+import { backlogGrowth, meanBetween, s, type Micros, type NodeRef, type RunView } from '../../sim/internal.ts';
 import { isSet } from '../core/field.ts';
 import { REPLICAS } from '../framework/replication.ts';
 import { refsOf, WARM_UP, type Topology } from '../framework/site.ts';

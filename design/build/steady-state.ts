@@ -1,5 +1,5 @@
 /** Describes the load and the releases of a design, so that a run can tell whether it has reached a steady state. */
-import { HORIZON, s, type ExpectedRollout, type Micros, type SteadyStateOptions } from '../../sim/index.ts';
+import { HORIZON, s, type ExpectedRollout, type Micros, type SteadyStateOptions } from '../../sim/internal.ts';
 import { loadSteps, UNTIL } from '../components/clients.ts';
 import { isBoundedQueue } from '../components/queue.ts';
 import { RELEASE, releaseOf, releaseStartupTime } from '../components/release.ts';

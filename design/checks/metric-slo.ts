@@ -8,7 +8,7 @@ import {
   type RunResult,
   type RunView,
   type Verdict,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { isDuration, isRatio, isWithin, objectiveText, type Objective } from '../../sim/slo/metric-limit.ts';
 
 /** Checks that a metric of the whole run is within a limit. It is undecided if the run does not produce the metric. */

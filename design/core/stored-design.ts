@@ -1,5 +1,5 @@
 /** The keys `parts` and `promises`, under which releases up to 0.3.0 hold a design's `components` and `checks`. */
-import { textDigest } from '../../sim/index.ts';
+import { textDigest } from '../../sim/internal.ts';
 import type { Design } from './design.ts';
 
 export interface DesignAliases {

@@ -1,5 +1,5 @@
 /** The endings of error messages about unknown names. */
-import { nearest } from '../../sim/index.ts';
+import { nearest } from '../../sim/internal.ts';
 import { namesOf, nearestTerm, type Term } from './terms.ts';
 
 /** Returns `; did you mean api?` for the closest known name, or an empty string if none is close. */

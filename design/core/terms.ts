@@ -1,5 +1,5 @@
 /** The alias mechanism of the YAML language. Every key, component type, fault type and enum value is a `Term`, and is looked up here. */
-import { nearest } from '../../sim/index.ts';
+import { nearest } from '../../sim/internal.ts';
 
 /** A word of the language, with all its accepted spellings. Spellings are in the form that `plainName` returns. */
 export interface Term<K extends string = string> {

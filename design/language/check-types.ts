@@ -8,7 +8,7 @@ import {
   RECOVERY_SHARE,
   type Check,
   type PlannedDisturbance,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { SLOS } from '../../sim/slo/sentence.ts';
 import type { SessionRule } from '../checks/session-reads.ts';
 import type { ComponentDesign, Design } from '../core/design.ts';

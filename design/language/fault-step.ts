@@ -1,5 +1,5 @@
 /** The step of a node at which a fault of a YAML design starts (`after`) or ends (`until`). */
-import { STEP_VERBS } from '../../sim/index.ts';
+import { STEP_VERBS } from '../../sim/internal.ts';
 import { field } from '../core/field.ts';
 import { either, record } from '../core/record-types.ts';
 import { anyText, count, duration, nameList, period, type ValueType } from '../core/value-types.ts';

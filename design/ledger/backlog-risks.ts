@@ -12,7 +12,7 @@ import {
   type Micros,
   type Operation,
   type RunView,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { partiesOf, waitingIn, type BacklogSource, type QueueBacklog } from './backlog.ts';
 import { jobsFrom, type Entry } from './entry.ts';
 import { Contacts } from '../../sim/check/consistency/replica-faults.ts';

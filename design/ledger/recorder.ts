@@ -11,7 +11,7 @@ import {
   type Operation,
   type RunView,
   type SideCall,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { idempotencyKeyOf, noteEvent, recordOf, requestOf, type ReceivedCall } from '../observation/received-calls.ts';
 import type { StoreWrite } from '../observation/store-writes.ts';
 import { shardNodesOf, type Account } from './account.ts';

@@ -1,5 +1,5 @@
 /** Dates a violation. The witness of an SLO has the start of the first bad request, which can precede the fault. */
-import { latencyLimitOf } from '../../compat/findings/latency-limit.ts';
+import { latencyLimitOf } from '../base/latency-limit.ts';
 import { NEVER, type Micros } from '../../sim/base/time.ts';
 import type { Verdict } from '../../sim/check/core/verdict.ts';
 import { latencyStart } from '../../sim/metrics/latency-start.ts';

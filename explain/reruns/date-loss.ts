@@ -2,7 +2,7 @@
  * Finds the event that lost an acknowledged write. A check only knows that the write is missing at the end, so the run is
  * repeated, and the store is read between its events. Each repetition narrows the range after the write was last seen.
  */
-import type { Operation, RunResult, Scenario, World } from '../../sim/index.ts';
+import type { Operation, RunResult, Scenario, World } from '../../sim/internal.ts';
 import type { LossCause, LossProbe } from '../../sim/check/core/loss.ts';
 import { EventKind } from '../../sim/world/event-kind.ts';
 import { leadingVerdict } from '../facts/headline.ts';

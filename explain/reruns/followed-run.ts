@@ -1,5 +1,5 @@
 /** Lets a caller act between the events of a run, without changing them. */
-import type { Check, CheckRun, Scenario, World } from '../../sim/index.ts';
+import type { Check, CheckRun, Scenario, World } from '../../sim/internal.ts';
 import { withOwnBaseline } from '../../sim/run/shared-baseline.ts';
 
 export interface Follower {

@@ -5,7 +5,8 @@ import { accountOf, stepsOf } from '../trace/steps.ts';
 import { withHandlerLines } from './handler-lines.ts';
 import type { EvidenceOptions } from './passing-run.ts';
 import { pointOfNoReturn } from './point-of-no-return.ts';
-import { hasPrograms, recordingOf } from './repeat-run.ts';
+import { hasPrograms } from '../base/programs.ts';
+import { recordingOf } from './repeat-run.ts';
 import { rerun } from './rerun.ts';
 
 /** A longer run is repeated only for an HTML report. */

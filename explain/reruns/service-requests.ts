@@ -1,7 +1,8 @@
 /** Gets the decoded requests and the call log of a run with programs, which only a recorded run has. */
 import { run, type RunOptions, type RunResult, type Scenario } from '../../sim/index.ts';
 import { withCallLog, type StackFocus } from '../../programs/os/base/explained.ts';
-import { hasPrograms, repeatRecorded } from './repeat-run.ts';
+import { hasPrograms } from '../base/programs.ts';
+import { repeatRecorded } from './repeat-run.ts';
 import { locatedWarnings } from '../calls/sources.ts';
 
 /** Runs a scenario and records `serviceRequests` and `callLog`. By default, it keeps no trace rows. */

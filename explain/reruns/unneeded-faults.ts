@@ -7,7 +7,7 @@ import { withoutFault, type FaultSchedule } from '../../sim/faults/core/schedule
 import { isProgress } from '../../sim/search/trials/trial.ts';
 import { leadingVerdict } from '../facts/headline.ts';
 import { violationTime } from '../facts/violation-time.ts';
-import { hasPrograms } from './repeat-run.ts';
+import { hasPrograms } from '../base/programs.ts';
 import { rerun, sharedRerun } from './rerun.ts';
 
 /** The budget of all repetitions together. */

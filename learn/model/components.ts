@@ -1,5 +1,6 @@
 /** Assigns requests to components and endpoints, so that the calls between components form no cycle. */
-import { plural, groupBy, largestGroups, valueAt } from '../base/collections.ts';
+import { plural } from '../../sim/base/text.ts';
+import { groupBy, largestGroups, valueAt } from '../base/collections.ts';
 import {
   allRequests,
   calleeOf,

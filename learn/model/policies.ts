@@ -1,6 +1,7 @@
 /** Infers the timeouts and retries of calls from their failed attempts. */
 import type { Micros } from '../../sim/index.ts';
-import { plural, countOf, groupBy, largestGroups, medianOf, quantilesOf, sumOf } from '../base/collections.ts';
+import { plural } from '../../sim/base/text.ts';
+import { countOf, groupBy, largestGroups, medianOf, quantilesOf, sumOf } from '../base/collections.ts';
 import { durationOf, lastAttempt, type Attempt, type Call } from '../traces/request.ts';
 import type { Operation, Topology } from './components.ts';
 

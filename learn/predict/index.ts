@@ -2,7 +2,7 @@
  * Answers "what if" for a design. Each figure is an estimate with a range that covers three sources of error: chance,
  * the ends of the design's uncertain values, and the difference between the recording and its replay.
  */
-import { compile, ConfigError, readParams, findParam } from '../../sim/index.ts';
+import { compile, ConfigError, readParams, findParam } from '../../sim/internal.ts';
 import type { Design, UncertainField } from '../../design/core/design.ts';
 import { uncertainFields } from '../../design/index.ts';
 import { distribution } from '../../design/core/value-types.ts';

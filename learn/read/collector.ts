@@ -3,7 +3,8 @@ import { ConfigError, type Micros } from '../../sim/index.ts';
 import type { Span, SpanKind } from '../base/span.ts';
 import { type Attributes, destinationOf, instanceOf, operationOf } from './conventions.ts';
 import { peerOf, samplingOf, statusOf, systemOf } from './conventions.ts';
-import { checkSpanCount, counted } from './limits.ts';
+import { counted } from '../../sim/base/text.ts';
+import { checkSpanCount } from './limits.ts';
 
 export type Draft = { -readonly [Key in keyof Span]: Span[Key] };
 

@@ -1,6 +1,7 @@
 /** Splits the lines of a CSV file into cells according to RFC 4180. */
 import { ConfigError } from '../../sim/index.ts';
-import { MAX_VALUE_LENGTH, grouped } from './limits.ts';
+import { grouped } from '../../sim/base/text.ts';
+import { MAX_VALUE_LENGTH } from './limits.ts';
 
 const CELL = { ',': cellPattern(','), ';': cellPattern(';'), '\t': cellPattern('\t'), '|': cellPattern('|') };
 

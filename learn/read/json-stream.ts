@@ -3,7 +3,8 @@
  * objects and arrays to enter. Every other value is collected as text and parsed whole.
  */
 import { ConfigError } from '../../sim/index.ts';
-import { MAX_VALUE_LENGTH, grouped } from './limits.ts';
+import { grouped } from '../../sim/base/text.ts';
+import { MAX_VALUE_LENGTH } from './limits.ts';
 
 const MAX_DEPTH = 100;
 const NESTING = `at most ${MAX_DEPTH} levels of nesting`;

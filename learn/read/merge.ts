@@ -1,6 +1,6 @@
 /** Makes span ids unique within each trace, in one file or across several. */
 import type { Span } from '../base/span.ts';
-import { counted } from './limits.ts';
+import { counted } from '../../sim/base/text.ts';
 
 export interface Recording {
   readonly spans: Span[];

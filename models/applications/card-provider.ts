@@ -28,7 +28,7 @@ import {
   type NodeRef,
   type OptionFields,
   type Sampler,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { inShare } from '../hashing/hash-sampling.ts';
 import { Journal } from '../storage/journal.ts';
 import type { ServiceTimeOptions } from '../base/service-time.ts';

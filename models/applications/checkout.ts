@@ -12,7 +12,7 @@
  * The outcome of each order can be published to an event store, for shipping and email services, before the customer
  * gets a response.
  */
-import { CallError, checkOptions, defineModel, oneOf, parsePeriod, reject, renamedTo } from '../../sim/index.ts';
+import { CallError, checkOptions, defineModel, oneOf, parsePeriod, reject, renamedTo } from '../../sim/internal.ts';
 import type { Actor, Context, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
 import type { EventStoreProtocol } from '../event-sourcing/stored-event.ts';
 import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';

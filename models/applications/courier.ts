@@ -3,7 +3,7 @@
  * acknowledged shipment survives any crash. A generic `ask` request sends a shipment whose id is the request's
  * idempotency key.
  */
-import { checkOptions, compile, constant, defineModel, ms, renamedTo } from '../../sim/index.ts';
+import { checkOptions, compile, constant, defineModel, ms, renamedTo } from '../../sim/internal.ts';
 import type { Actor, Context, Distribution, Flow, OptionFields } from '../../sim/index.ts';
 import type { ComponentProtocol } from '../base/component-request.ts';
 import { newIdempotencyKey } from '../replication/component-requests.ts';

@@ -34,7 +34,7 @@ import {
   type Flow,
   type Micros,
   type Sampler,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 

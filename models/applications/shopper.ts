@@ -26,7 +26,7 @@ import {
   type Flow,
   type NodeRef,
   type OptionFields,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { sequentialLoop } from '../base/sequential-loop.ts';
 import { nextIncarnation } from '../base/next-incarnation.ts';
 import type { DynamoProtocol } from '../dynamo/dynamo-protocol.ts';

@@ -7,7 +7,7 @@
  *
  * Responses depend only on durable sales. Stock is never returned or replenished, so a row that is sold out stays so.
  */
-import { checkOptions, ConfigError, defineModel, ms, parseDuration, reject, wholeNumber } from '../../sim/index.ts';
+import { checkOptions, ConfigError, defineModel, ms, parseDuration, reject, wholeNumber } from '../../sim/internal.ts';
 import type { Actor, Duration, OptionFields } from '../../sim/index.ts';
 import { Journal } from '../storage/journal.ts';
 

@@ -20,7 +20,7 @@ import {
   type Flow,
   type Micros,
   type NodeRef,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import type { WebProtocol } from './web-server.ts';
 
 export interface VisitorOptions {

@@ -8,7 +8,7 @@
  * Requests are idempotent by order id, and acknowledged requests survive crashes. A generic `ask` read returns the
  * number of free items. Any other `ask` request buys one item if one is available.
  */
-import { checkOptions, defineModel, parsePeriod, reject, s, wholeNumber } from '../../sim/index.ts';
+import { checkOptions, defineModel, parsePeriod, reject, s, wholeNumber } from '../../sim/internal.ts';
 import type { Actor, Context, Duration, Flow, Micros, OptionFields } from '../../sim/index.ts';
 import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
 import { newIdempotencyKey } from '../replication/component-requests.ts';

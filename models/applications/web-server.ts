@@ -20,7 +20,7 @@ import {
   type Duration,
   type Flow,
   type NodeRef,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import type { KvProtocol } from '../storage/kv-protocol.ts';
 
 export interface WebServerOptions {

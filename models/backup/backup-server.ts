@@ -28,7 +28,7 @@ import {
   type Micros,
   type NodeRef,
   type OptionFields,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { LogFile } from '../storage/log-file.ts';
 import type { KvValue } from '../storage/kv-protocol.ts';
 import { copyToWriteFirst, readTwin, writeTwin, type Copies } from '../storage/twin-record.ts';

@@ -37,7 +37,7 @@ import {
   type Payload,
   type Reply,
   type Sampler,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { logSynced } from '../storage/log-file.ts';
 import { attempt } from '../base/attempt.ts';
 import { effectOf, applyChanges } from './kv-change.ts';

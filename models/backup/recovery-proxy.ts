@@ -28,7 +28,7 @@ import {
   type Micros,
   type NodeRef,
   type OptionFields,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import type { KvProtocol } from '../storage/kv-protocol.ts';
 import { LogFile } from '../storage/log-file.ts';
 import { checkDistinctNodes } from '../base/distinct-nodes.ts';

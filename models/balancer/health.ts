@@ -23,7 +23,7 @@ import {
   type OptionFields,
   type Duration,
   type Micros,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import type { BackendIdentity } from './policy.ts';
 
 export interface PassiveHealth {

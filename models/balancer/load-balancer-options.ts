@@ -1,5 +1,5 @@
 /** The options of a load balancer. */
-import { renamedTo, type OptionFields, type Duration, type NodeRef } from '../../sim/index.ts';
+import { renamedTo, type OptionFields, type Duration, type NodeRef } from '../../sim/internal.ts';
 import type { RetryOn } from '../base/retry-on.ts';
 import type { AffinityOptions } from './affinity.ts';
 import type { ActiveHealth, PassiveHealth } from './health.ts';

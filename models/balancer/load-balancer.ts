@@ -35,7 +35,7 @@ import {
   type Flow,
   type Micros,
   type NodeRef,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { resultOf } from '../base/result-of.ts';
 import { isRetriedOn, RETRY_ON, type RetryOn } from '../base/retry-on.ts';
 import { succeeds } from '../base/attempt.ts';

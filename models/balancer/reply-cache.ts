@@ -3,7 +3,7 @@
  * plus those that arrive before its response. Responses can be stale by up to the TTL, even for the client that made
  * the change, so use it only where that is acceptable. A crash empties the cache.
  */
-import { checkOptions, copyOf, parsePeriod, renamedTo, wholeNumber } from '../../sim/index.ts';
+import { checkOptions, copyOf, parsePeriod, renamedTo, wholeNumber } from '../../sim/internal.ts';
 import type { Context, Duration, Micros, OptionFields } from '../../sim/index.ts';
 import { clockOf, type ClockName } from '../base/clock-option.ts';
 

@@ -6,7 +6,7 @@
  * It does no health checks: traffic to a dead owner is lost until the next claim. If two nodes claim the address, the
  * most recent claim wins.
  */
-import { checkOptions, defineModel, parsePeriod, reject, renamedTo, type OptionFields } from '../../sim/index.ts';
+import { checkOptions, defineModel, parsePeriod, reject, renamedTo, type OptionFields } from '../../sim/internal.ts';
 import type { Actor, Duration, NodeRef } from '../../sim/index.ts';
 
 export interface VirtualAddressOptions {

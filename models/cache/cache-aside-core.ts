@@ -2,7 +2,7 @@
  * The cache-aside logic that is shared by the `cacheAside` actor and by a server's cached downstream calls. See
  * cache-aside.ts for its race conditions and how `strict` and lease tokens prevent them.
  */
-import { oneOf, parseDuration, renamedTo, wholeNumber, type OptionFields } from '../../sim/index.ts';
+import { oneOf, parseDuration, renamedTo, wholeNumber, type OptionFields } from '../../sim/internal.ts';
 import type { Duration, Micros } from '../../sim/index.ts';
 import { AsideReads } from './cache-aside-reads.ts';
 import { AsideWrites } from './cache-aside-writes.ts';

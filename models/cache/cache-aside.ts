@@ -17,7 +17,7 @@
  * keys. In strict mode no server is marked as down, because applications that disagreed about that would see different
  * values.
  */
-import { checkOptions, compile, defineModel, parseDuration, renamedTo, type OptionFields } from '../../sim/index.ts';
+import { checkOptions, compile, defineModel, parseDuration, renamedTo, type OptionFields } from '../../sim/internal.ts';
 import type { Actor, Context, Duration, Flow, NodeRef, Op, Payload, Sampler } from '../../sim/index.ts';
 import type { KvFound, KvProtocol, KvValue } from '../storage/kv-protocol.ts';
 import {

@@ -34,7 +34,7 @@ import {
   type Flow,
   type Micros,
   type Sampler,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { UNKNOWN_VALUE, type ComponentProtocol, type ComponentRequest } from '../base/component-request.ts';
 import type { KvFound } from '../storage/kv-protocol.ts';
 import { CacheShape, type CacheTable } from './cache-table.ts';

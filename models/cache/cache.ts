@@ -29,7 +29,7 @@ import {
   type Actor,
   type Duration,
   type NodeRef,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import type { KvFound, KvProtocol } from '../storage/kv-protocol.ts';
 import type { ComponentProtocol, ComponentRequest, RequestCalls } from '../base/component-request.ts';
 import type { ServiceTimeOptions } from '../base/service-time.ts';

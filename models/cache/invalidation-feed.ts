@@ -5,7 +5,7 @@
  * A crash loses the feed and starts a new epoch. A subscriber from an old epoch must flush its whole cache, as a Redis
  * client does after losing its connection.
  */
-import { checkOptions, copyOf, renamedTo, wholeNumber, type OptionFields } from '../../sim/index.ts';
+import { checkOptions, copyOf, renamedTo, wholeNumber, type OptionFields } from '../../sim/internal.ts';
 import type { Context, NodeRef, RandomStream } from '../../sim/index.ts';
 
 /** The position up to which a subscriber has received the feed. */

@@ -27,7 +27,7 @@ import {
   type Flow,
   type Micros,
   type NodeRef,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import type { KvFound, KvProtocol } from '../storage/kv-protocol.ts';
 import { attempt } from '../base/attempt.ts';
 import type { ComponentProtocol, ComponentRequest } from '../base/component-request.ts';

@@ -38,7 +38,7 @@ import {
   type Micros,
   type NodeRef,
   type Sampler,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import type { KvFound, KvProtocol, KvValue } from '../storage/kv-protocol.ts';
 import { attempt } from '../base/attempt.ts';

@@ -16,7 +16,7 @@
  * Simplifications: each node detects failures from its own calls, not by gossip. Reads
  * fetch whole rows, not digests. There are no lightweight transactions.
  */
-import { checkOptions, defineModel, type Actor, type Flow, byName } from '../../sim/index.ts';
+import { checkOptions, defineModel, type Actor, type Flow, byName } from '../../sim/internal.ts';
 import type { ComponentProtocol, ComponentRequest, ComponentResponse } from '../base/component-request.ts';
 import { comparingSteps } from '../dynamo/anti-entropy.ts';
 import { rounds } from '../dynamo/background.ts';

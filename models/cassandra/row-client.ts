@@ -27,7 +27,7 @@ import {
   renamedTo,
   type OptionFields,
   byName,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { sequentialLoop } from '../base/sequential-loop.ts';
 import { nextIncarnation } from '../base/next-incarnation.ts';
 import type { CassandraProtocol } from './cassandra-protocol.ts';

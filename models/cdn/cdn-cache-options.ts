@@ -1,5 +1,5 @@
 /** The options of a CDN cache. */
-import { checkOptions, renamedTo, type OptionFields } from '../../sim/index.ts';
+import { checkOptions, renamedTo, type OptionFields } from '../../sim/internal.ts';
 import type { ServiceTimeOptions } from '../base/service-time.ts';
 import type { EvictionPolicy } from '../cache/policy.ts';
 import { HTTP_RULES_OPTIONS, type HttpRulesOptions } from './http-rules.ts';

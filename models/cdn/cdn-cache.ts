@@ -10,7 +10,7 @@
  * and fresh. Otherwise the URL is marked as uncacheable for a while, so that later requests do not queue in vain
  * (Varnish's hit-for-miss). A crash empties the cache.
  */
-import { compile, defineModel, oneOf, reject, s } from '../../sim/index.ts';
+import { compile, defineModel, oneOf, reject, s } from '../../sim/internal.ts';
 import type { Actor, Context, Flow, Micros, Sampler } from '../../sim/index.ts';
 import { clockOf, type ClockName } from '../base/clock-option.ts';
 import type { ComponentResponse, ComponentRequest } from '../base/component-request.ts';

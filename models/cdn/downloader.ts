@@ -23,7 +23,7 @@ import {
   type NodeRef,
   type OptionFields,
   type Sampler,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { strongTag } from './byte-ranges.ts';
 import { lowerCased, type HttpHeaders, type HttpProtocol, type HttpResponse } from './http-message.ts';
 

@@ -15,7 +15,7 @@ import {
   type Duration,
   type Micros,
   type OptionFields,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { directivesOf, LONGEST, secondsOf, targetedDirectives, type Directives } from './cache-control.ts';
 import { parseHttpDate } from './http-date.ts';
 import { lowerCased, type HttpRequest, type HttpResponse } from './http-message.ts';

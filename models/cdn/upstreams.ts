@@ -1,5 +1,5 @@
 /** The upstream calls of a CDN cache: to a shield or the origin, with failover to a secondary origin. */
-import { CallError, ConfigError, oneOf, parsePeriod, renamedTo, wholeNumber } from '../../sim/index.ts';
+import { CallError, ConfigError, oneOf, parsePeriod, renamedTo, wholeNumber } from '../../sim/internal.ts';
 import type { Context, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
 import { isRetriedOn, RETRY_ON, type RetryOn } from '../base/retry-on.ts';
 import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';

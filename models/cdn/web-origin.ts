@@ -8,7 +8,15 @@
  *
  * `versioned` needs no purges. `/k1` is then an uncacheable redirect to an immutable URL that contains the version.
  */
-import { CallError, checkOptions, compile, defineModel, parsePeriod, renamedTo, textDigest } from '../../sim/index.ts';
+import {
+  CallError,
+  checkOptions,
+  compile,
+  defineModel,
+  parsePeriod,
+  renamedTo,
+  textDigest,
+} from '../../sim/internal.ts';
 import type { Actor, Context, Duration, Flow, Micros, NodeRef, OptionFields, Sampler } from '../../sim/index.ts';
 import { retryUntilResponse } from '../base/retry-until-response.ts';
 import { canonicalJson } from '../../sim/index.ts';

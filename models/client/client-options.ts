@@ -1,5 +1,5 @@
 /** The options of a client, and the types of the requests that it sends. */
-import { renamedTo, type CallError, type OptionFields } from '../../sim/index.ts';
+import { renamedTo, type CallError, type OptionFields } from '../../sim/internal.ts';
 import type { Context, Duration, MessageOf, NodeRef, Payload, RandomSource, RetryPolicy } from '../../sim/index.ts';
 import type { ClientState, ScheduledOperation } from './client-state.ts';
 import type { Routing } from './routing.ts';

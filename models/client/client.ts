@@ -29,7 +29,7 @@ import {
   type Micros,
   type NodeRef,
   type Waitable,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { isOp, resultOf } from '../base/result-of.ts';
 import type { ClientState, ScheduledOperation } from './client-state.ts';
 import { ROUTINGS, chooseTarget, learnTarget, PREFERRED, preferringCall } from './routing.ts';

@@ -3,7 +3,7 @@
  * is unique in the run, so a check can tell which write a read has seen. Each operation has an idempotency key that all
  * its attempts share.
  */
-import { checkOptions, ConfigError, renamedTo, checkFraction, wholeNumber } from '../../sim/index.ts';
+import { checkOptions, ConfigError, renamedTo, checkFraction, wholeNumber } from '../../sim/internal.ts';
 import type { OptionFields, RandomSource } from '../../sim/index.ts';
 import {
   DECLINED,

@@ -32,7 +32,7 @@ import {
   type Flow,
   type Micros,
   type NodeRef,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { triggersAction, type AlertNotification } from '../monitoring/monitor.ts';
 import { desiredReplicas } from './desired-replicas.ts';
 

@@ -2,7 +2,7 @@
  * A table for online schema changes: columns can be added, dropped and backfilled while applications use it. As in SQL,
  * using a missing column is an error. Acknowledged changes survive crashes.
  */
-import { checkOptions, ConfigError, defineModel, reject, wholeNumber } from '../../sim/index.ts';
+import { checkOptions, ConfigError, defineModel, reject, wholeNumber } from '../../sim/internal.ts';
 import type { Actor, Context, OptionFields } from '../../sim/index.ts';
 import { Journal } from '../storage/journal.ts';
 

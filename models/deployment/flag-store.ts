@@ -1,7 +1,7 @@
 /**
  * A feature flag store with scheduled changes. Servers poll it, so each keeps using the old value until its next poll.
  */
-import { checkOptions, ConfigError, defineModel, oneOf, parseDuration } from '../../sim/index.ts';
+import { checkOptions, ConfigError, defineModel, oneOf, parseDuration } from '../../sim/internal.ts';
 import type { Actor, Duration, OptionFields } from '../../sim/index.ts';
 
 export interface FlagSwitch {

@@ -7,7 +7,7 @@ import {
   type Duration,
   type Flow,
   type OptionFields,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { reconcile, type ReplicaPlan, type ProgressLimits } from './reconcile.ts';
 import type { Release, ReleaseEnd } from './strategy.ts';
 

@@ -8,7 +8,15 @@
  *
  * With any method, an alert from a monitor triggers a rollback (see alert-rollback.ts).
  */
-import { checkOptions, ConfigError, defineModel, parseDuration, renamedTo, s, wholeNumber } from '../../sim/index.ts';
+import {
+  checkOptions,
+  ConfigError,
+  defineModel,
+  parseDuration,
+  renamedTo,
+  s,
+  wholeNumber,
+} from '../../sim/internal.ts';
 import type { Actor, Context, Duration, Flow, NodeRef, OptionFields } from '../../sim/index.ts';
 import type { AlertProtocol } from '../monitoring/monitor.ts';
 import { AlertRollback, type AlertRollbackOptions } from './alert-rollback.ts';

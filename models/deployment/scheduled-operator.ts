@@ -20,7 +20,7 @@ import {
   type Micros,
   type NodeRef,
   type OptionFields,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { groupBy } from '../../sim/base/collections.ts';
 import { readDurable, writeDurableWithRetry } from './durable-value.ts';
 

@@ -7,7 +7,7 @@
  * both, backfill, release one that reads the new column, release one that writes only the new column, and drop the old
  * column.
  */
-import { CallError, checkOptions, ConfigError, defineModel, parseDuration } from '../../sim/index.ts';
+import { CallError, checkOptions, ConfigError, defineModel, parseDuration } from '../../sim/internal.ts';
 import type { Actor, Context, Duration, Flow, NodeRef, OptionFields } from '../../sim/index.ts';
 import { retryUntilResponse } from '../base/retry-until-response.ts';
 import type { ColumnTableProtocol } from './column-table.ts';

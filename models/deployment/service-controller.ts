@@ -8,7 +8,7 @@
  * cut off, and acts only on processes that hang. The kubelet runs on the instance's machine, so it can tell those from a
  * network failure, and kill them.
  */
-import { CallError, defineModel, ms, reject, s } from '../../sim/index.ts';
+import { CallError, defineModel, ms, reject, s } from '../../sim/internal.ts';
 import type { Actor, Context, Flow, Measured, Micros, NodeRef, Op } from '../../sim/index.ts';
 import { succeeds } from '../base/attempt.ts';
 import { readDurable, writeDurable, writeDurableWithRetry } from './durable-value.ts';

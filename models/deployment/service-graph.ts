@@ -30,7 +30,7 @@ import {
   type OptionFields,
   type NodeRef,
   type WorldBuilder,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { PROPAGATIONS } from '../server/call-options.ts';
 import { SERVER_OPTIONS, type DownstreamCall, type ServerOptions } from '../server/server-options.ts';
 import { serverNode } from '../server/server.ts';

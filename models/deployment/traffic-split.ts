@@ -28,7 +28,7 @@ import {
   type Micros,
   type NodeRef,
   type OptionFields,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { murmur3 } from '../hashing/index.ts';
 import type { ComponentProtocol } from '../base/component-request.ts';
 import { attempt } from '../base/attempt.ts';

@@ -15,7 +15,7 @@ import {
   type Micros,
   type NodeRef,
   type OptionFields,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import type { DownstreamCall, ServerOptions } from '../server/server-options.ts';
 import type { ColumnTableProtocol } from './column-table.ts';
 import type { FlagOptions } from './flag-reader.ts';

@@ -23,7 +23,7 @@ import {
   type Micros,
   type NodeOptions,
   type NodeRef,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
 import { Downstream } from '../server/downstream.ts';
 import { RequestHandler } from '../server/request-handler.ts';

@@ -20,7 +20,7 @@ import {
   type Micros,
   type NodeRef,
   type OptionFields,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { CatchUp, type CatchUpOptions } from './catch-up.ts';
 import type { CheckedProtocol, NameServerProtocol } from './dns-protocol.ts';
 

@@ -28,7 +28,7 @@ import {
   type Micros,
   type OptionFields,
   type RandomStream,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { groupBy } from '../../sim/base/collections.ts';
 import type { HealthReport, NameAnswer, NameQuestion, NameServerProtocol, TrafficOverride } from './dns-protocol.ts';
 import { checkRecord, type AddressRecord, type RoutingPolicy } from './routing-policies.ts';

@@ -6,7 +6,7 @@
  * After a failure, the stub resolves the name again and prefers an address other than the one that failed. It never
  * retries a request that may have taken effect.
  */
-import { CallError, checkOptions, defineModel, parsePeriod, reject, renamedTo, s } from '../../sim/index.ts';
+import { CallError, checkOptions, defineModel, parsePeriod, reject, renamedTo, s } from '../../sim/internal.ts';
 import type { Actor, Context, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
 import type { ResolverProtocol } from './dns-protocol.ts';
 

@@ -25,7 +25,7 @@ import {
   type Micros,
   type NodeRef,
   type OptionFields,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { clockOf } from '../base/clock-option.ts';
 import type { NameAnswer, NameQuestion, ResolverProtocol } from './dns-protocol.ts';
 

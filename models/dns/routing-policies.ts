@@ -2,7 +2,7 @@
  * DNS routing policies, which select the records for an answer. A policy chooses among the healthy records as if the
  * others did not exist. This matches Route 53, which chooses again if the chosen record is unhealthy.
  */
-import { checkOptions, ConfigError, numberWithin, renamedTo, wholeNumber } from '../../sim/index.ts';
+import { checkOptions, ConfigError, numberWithin, renamedTo, wholeNumber } from '../../sim/internal.ts';
 import type { NodeRef, OptionFields, RandomStream } from '../../sim/index.ts';
 
 export interface AddressRecord {

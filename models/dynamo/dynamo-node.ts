@@ -26,7 +26,7 @@ import {
   type Actor,
   type DiskView,
   type Flow,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import type { ComponentProtocol } from '../base/component-request.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import { comparingSteps, compareWith } from './anti-entropy.ts';

@@ -16,7 +16,7 @@ import {
   type NodeRef,
   type OptionFields,
   type Sampler,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { checkDistinctNodes } from '../base/distinct-nodes.ts';
 import { dottedVersionVectors } from '../versioning/dotted-version-vectors.ts';
 import type { Versioning } from '../versioning/versioning.ts';

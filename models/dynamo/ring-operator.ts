@@ -15,7 +15,7 @@ import {
   type Flow,
   type NodeRef,
   type OptionFields,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { succeeds } from '../base/attempt.ts';
 import type { DynamoProtocol } from './dynamo-protocol.ts';
 import type { MemberStatus } from './membership.ts';

@@ -31,7 +31,7 @@ import {
   type Micros,
   type OptionFields,
   type Sampler,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
 import type { ScanProtocol } from './scan-protocol.ts';
 import { deadlineOf, workBefore, type DeadlineOptions } from '../storage/deadline-work.ts';

@@ -19,7 +19,7 @@ import {
   wholeNumber,
   type Duration,
   type OptionFields,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { nextMerge, type Compaction } from './compaction.ts';
 import {
   scanned,

@@ -19,7 +19,7 @@ import {
   type Duration,
   type OptionFields,
   renamedTo,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { NO_COMMITS } from './engine-commit.ts';
 import { costsOf } from './engine-costs.ts';
 import type { EngineChange, EngineDisk } from './engine.ts';

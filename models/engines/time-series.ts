@@ -28,7 +28,7 @@ import {
   wholeNumber,
   type Duration,
   type OptionFields,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import {
   removeEach,
   scanned,

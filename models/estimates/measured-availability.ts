@@ -14,7 +14,7 @@ import {
   type Fault,
   type Micros,
   type NodeRef,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import type { Part, PartsAndCauses } from './parts.ts';
 import { countText, timeText, YEAR } from './quantities.ts';
 import { Uptime } from './uptime.ts';

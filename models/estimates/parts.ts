@@ -1,5 +1,5 @@
 /** Parses the components and the common causes of failure in an availability estimate. */
-import { checkOptions, ConfigError, nearest, wholeNumber, type OptionFields } from '../../sim/index.ts';
+import { checkOptions, ConfigError, nearest, wholeNumber, type OptionFields } from '../../sim/internal.ts';
 import { repaired } from './availability.ts';
 import { readName, readShare, readTime, timeText, type Quantity } from './quantities.ts';
 

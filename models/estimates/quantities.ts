@@ -2,7 +2,7 @@
  * Parses and formats human-readable quantities such as `300M`, `2.5 million`, `140 B`, `1.5 GB`, `500/min`, `90 %` and
  * `5 years`.
  */
-import { ConfigError, nearest, numberWithin } from '../../sim/index.ts';
+import { ConfigError, nearest, numberWithin } from '../../sim/internal.ts';
 
 /** Prefixes are powers of 1,000. Only KiB, MiB and so on are powers of 1,024. */
 const COUNTS: Readonly<Record<string, number>> = {

@@ -33,7 +33,7 @@ import {
   type OptionFields,
   type Payload,
   type Sampler,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
 import type { Fold } from './fold.ts';
 import type { KeyStoreProtocol } from './key-store.ts';

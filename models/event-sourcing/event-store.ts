@@ -11,7 +11,7 @@
  *
  * Simplifications: streams are never truncated or deleted, and an append is one message.
  */
-import { checkOptions, compile, copyOf, defineModel, exponential, ms, oneOf, reject } from '../../sim/index.ts';
+import { checkOptions, compile, copyOf, defineModel, exponential, ms, oneOf, reject } from '../../sim/internal.ts';
 import type { Actor, CallError, Context, Distribution, Flow, OptionFields, Payload, Sampler } from '../../sim/index.ts';
 import type { ComponentResponse, ComponentRequest } from '../base/component-request.ts';
 import { signalWithin } from '../base/wait-for-signal.ts';

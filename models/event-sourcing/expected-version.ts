@@ -6,7 +6,7 @@
  * append that expects the current version is always stored, even if its event ids already exist, because that writer
  * has seen those events.
  */
-import { nearest } from '../../sim/index.ts';
+import { nearest } from '../../sim/internal.ts';
 
 /**
  * The state of the stream that an append requires: the version of its last event (counting from 0), `no-stream`,

@@ -6,7 +6,7 @@
  * one. A forgotten person never gets a new key, so later writes of their data are rejected. Projections keep the data
  * that they have already decrypted until they are rebuilt.
  */
-import { checkOptions, defineModel, reject } from '../../sim/index.ts';
+import { checkOptions, defineModel, reject } from '../../sim/internal.ts';
 import type { Actor, Context, Flow, OptionFields } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 

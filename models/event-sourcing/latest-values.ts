@@ -1,5 +1,5 @@
 /** The simplest projection of an event store: the last value that `ask` wrote to each key. */
-import { checkOptions, type Actor, type OptionFields, renamedTo } from '../../sim/index.ts';
+import { checkOptions, type Actor, type OptionFields, renamedTo } from '../../sim/internal.ts';
 import { projection, type ProjectionOptions, type ProjectionProtocol, type ProjectionState } from './projection.ts';
 import { ASKED } from './stored-event.ts';
 

@@ -39,7 +39,7 @@ import {
   type OptionFields,
   type Payload,
   type Sampler,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import type { ComponentResponse, ComponentProtocol } from '../base/component-request.ts';
 import { untilSignalled } from '../base/wait-for-signal.ts';
 import { succeeds } from '../base/attempt.ts';

@@ -10,7 +10,7 @@ import {
   type Flow,
   type OptionFields,
   renamedTo,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import type { ComponentRequest } from '../base/component-request.ts';
 import { Downstream } from '../server/downstream.ts';
 import type { DownstreamCall } from '../server/server-options.ts';

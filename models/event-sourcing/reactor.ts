@@ -23,7 +23,7 @@ import {
   type Micros,
   type NodeRef,
   type OptionFields,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { groupBy } from '../../sim/base/collections.ts';
 import { succeeds } from '../base/attempt.ts';
 import { advancePosition, hasFollowed, type SubscriptionPosition } from './subscription-position.ts';

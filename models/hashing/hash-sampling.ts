@@ -1,4 +1,4 @@
-import { textDigest } from '../../sim/index.ts';
+import { textDigest } from '../../sim/internal.ts';
 
 /**
  * Returns whether an id falls within a given fraction (0…1) of all ids. The result depends only on the id and the

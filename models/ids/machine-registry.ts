@@ -24,7 +24,7 @@ import {
   type Context,
   type Duration,
   type OptionFields,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import { recoverLog } from '../base/recover-log.ts';
 import { MACHINES } from './snowflake.ts';

@@ -20,7 +20,7 @@ import {
   type Context,
   type Flow,
   type OptionFields,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import { recoverLog } from '../base/recover-log.ts';
 import { INCREMENT_OPTIONS, checkedIncrement, nextInSequence, type IncrementOptions } from './auto-increment.ts';

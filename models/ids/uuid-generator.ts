@@ -1,5 +1,12 @@
 /** A node that generates UUIDs (uuid.ts). It needs no disk, machine number or coordination. */
-import { ConfigError, checkOptions, defineModel, wholeNumber, type Actor, type OptionFields } from '../../sim/index.ts';
+import {
+  ConfigError,
+  checkOptions,
+  defineModel,
+  wholeNumber,
+  type Actor,
+  type OptionFields,
+} from '../../sim/internal.ts';
 import { STARTS_AT, type IdProtocol } from './id-protocol.ts';
 import { uuidV4, uuidV7, type UuidV7State } from './uuid.ts';
 

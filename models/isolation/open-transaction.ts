@@ -1,5 +1,5 @@
 /** The client side of a transaction: a sequence of statements followed by a commit. */
-import { CallError, checkOptions, copyOf, reject, renamedTo } from '../../sim/index.ts';
+import { CallError, checkOptions, copyOf, reject, renamedTo } from '../../sim/internal.ts';
 import type { Context, Flow, Micros, NodeRef, Op, OptionFields } from '../../sim/index.ts';
 import type { RowLock, RowPredicate, RowStatement } from './statement.ts';
 import type { RowsResponse, TransactionalStoreProtocol } from './store-protocol.ts';

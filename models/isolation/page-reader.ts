@@ -26,7 +26,7 @@ import {
   type NodeRef,
   type OptionFields,
   type Sampler,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { DatabaseClient, type DatabaseClientState, type DatabaseNodes } from './database-client.ts';
 import type { OpenTransaction } from './open-transaction.ts';
 import type { RowPage } from './statement.ts';

@@ -6,7 +6,7 @@
  * A replica rejects transactions with `not-primary`. It forwards `ask` to the primary, except for the reads that `readFrom` lets it serve
  * (replication/standby.ts).
  */
-import { checkOptions, ConfigError, copyOf, defineModel, reject } from '../../sim/index.ts';
+import { checkOptions, ConfigError, copyOf, defineModel, reject } from '../../sim/internal.ts';
 import type { Actor, Context, Flow, NodeRef, OptionFields } from '../../sim/index.ts';
 import { ownEntriesDurable } from '../replication/election.ts';
 import { shipNew } from '../replication/log-shipping.ts';

@@ -1,5 +1,12 @@
 /** Checks that pagination (page-reader.ts) shows each row that exists throughout exactly once. */
-import { checkOptions, renamedTo, type Check, type NodeRef, type OptionFields, type RunView } from '../../sim/index.ts';
+import {
+  checkOptions,
+  renamedTo,
+  type Check,
+  type NodeRef,
+  type OptionFields,
+  type RunView,
+} from '../../sim/internal.ts';
 import { endCheck, held, violated, type CheckOutcome } from '../base/end-check.ts';
 
 export interface RowsShownOnceOptions {

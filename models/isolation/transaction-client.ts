@@ -28,7 +28,7 @@ import {
   type OptionFields,
   type RandomStream,
   type RetryPolicy,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { sequentialLoop } from '../base/sequential-loop.ts';
 import { transact, type OpenTransaction } from './open-transaction.ts';
 import type { TransactionalStoreProtocol } from './store-protocol.ts';

@@ -14,7 +14,7 @@ import {
   type Micros,
   type OptionFields,
   type Sampler,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import type { ComponentResponse, ComponentRequest } from '../base/component-request.ts';
 import { signalWithin } from '../base/wait-for-signal.ts';
 import { deadlineOf, workBefore, type DeadlineOptions } from '../storage/deadline-work.ts';

@@ -8,7 +8,7 @@ import {
   wholeNumber,
   type Flow,
   type OptionFields,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import type { OpenTransaction } from './open-transaction.ts';
 import type { NextTransaction } from './transaction-client.ts';
 

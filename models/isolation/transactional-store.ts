@@ -9,7 +9,7 @@
  *
  * Simplifications: the log is never truncated, and idempotency keys never expire.
  */
-import { checkOptions, copyOf, defineModel, oneOf, reject } from '../../sim/index.ts';
+import { checkOptions, copyOf, defineModel, oneOf, reject } from '../../sim/internal.ts';
 import type { Actor, Flow, OptionFields } from '../../sim/index.ts';
 import { signalWithin } from '../base/wait-for-signal.ts';
 import { logSynced } from '../storage/log-file.ts';

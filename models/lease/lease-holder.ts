@@ -25,7 +25,7 @@ import {
   type NodeRef,
   type OptionFields,
   type Sampler,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { clockOf, type ClockName } from '../base/clock-option.ts';
 import { sequentialLoop, type Pace } from '../base/sequential-loop.ts';
 import { attempt } from '../base/attempt.ts';

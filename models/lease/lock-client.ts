@@ -14,7 +14,7 @@ import {
   type NodeRef,
   type Op,
   type OptionFields,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { attempt } from '../base/attempt.ts';
 import type { LeaseGrant } from './lease-service.ts';
 import type { LockProtocol } from './lock-server.ts';

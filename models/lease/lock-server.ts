@@ -9,7 +9,7 @@
  * its clock and writing may write too late. Only the protected resource can reject it, using the fencing token, which
  * increases with each grant (Burrows, OSDI 2006, §2.4).
  */
-import { checkOptions, defineModel, parsePeriod, reject, byName } from '../../sim/index.ts';
+import { checkOptions, defineModel, parsePeriod, reject, byName } from '../../sim/internal.ts';
 import type { Actor, Context, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
 import { clockOf } from '../base/clock-option.ts';
 import { raftServer } from '../raft/raft.ts';

@@ -4,7 +4,7 @@
  * A new rate is acknowledged once it is on disk, so it survives a restart. The bucket keeps its tokens up to the new
  * capacity. Raising the limit therefore releases no burst, which matters when the limit protects a cold cache.
  */
-import { checkOptions, defineModel, parsePeriod, s } from '../../sim/index.ts';
+import { checkOptions, defineModel, parsePeriod, s } from '../../sim/internal.ts';
 import type { Actor, Context, Duration, Micros, OptionFields } from '../../sim/index.ts';
 import { readDurable, writeDurable } from '../deployment/durable-value.ts';
 import { GATE_OPTIONS, Gate, openGate, type GateOptions, type GateState } from './gate.ts';

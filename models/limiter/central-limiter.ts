@@ -25,7 +25,7 @@ import {
   type Duration,
   type Flow,
   type NodeRef,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import type { Counting } from './counting.ts';
 import { GATE_OPTIONS, Gate, openGate, type Arrival, type Decision, type GateOptions, type GateState } from './gate.ts';
 import { admitIn, type LimitStoreProtocol } from './limit-store.ts';

@@ -22,7 +22,7 @@ import {
   type Flow,
   type Micros,
   type NodeRef,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { preferringCall, rotationStart } from '../client/routing.ts';
 import type { Admission } from './policy.ts';
 

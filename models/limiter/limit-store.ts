@@ -18,7 +18,7 @@ import {
   type Actor,
   type Micros,
   type NodeRef,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { clockOf, type ClockName } from '../base/clock-option.ts';
 import type { CountedRequest } from './counting.ts';
 import type { Decision } from './gate.ts';

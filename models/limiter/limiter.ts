@@ -24,7 +24,7 @@ import {
   type Actor,
   type Context,
   type Micros,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { clockOf, type ClockName } from '../base/clock-option.ts';
 import { fixedWindow } from './fixed-window.ts';
 import { GATE_OPTIONS, Gate, openGate, type Arrival, type Decision, type GateOptions, type GateState } from './gate.ts';

@@ -17,7 +17,7 @@ import {
   type Micros,
   type OptionFields,
   byName,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { criteriaOf, type Criteria } from './message-filter.ts';
 import {
   askForLeaders,

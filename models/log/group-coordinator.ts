@@ -27,7 +27,7 @@ import {
   type NodeRef,
   type OptionFields,
   byName,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import { signalWithin } from '../base/wait-for-signal.ts';
 import type { Assignor } from './assignor.ts';

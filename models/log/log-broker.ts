@@ -31,7 +31,7 @@ import {
   type Duration,
   type Flow,
   type OptionFields,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { merged } from '../base/merged.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import { attempt } from '../base/attempt.ts';

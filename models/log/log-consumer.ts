@@ -23,7 +23,7 @@ import {
   type Flow,
   type NodeRef,
   type OptionFields,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { nextIncarnation } from '../base/next-incarnation.ts';
 import type { EffectStoreProtocol } from '../queue/effect-store.ts';
 import { runMember, committed, noteCommittedAhead, owns, type MemberSettings } from './group-member.ts';

@@ -26,7 +26,7 @@ import {
   type Micros,
   type NodeRef,
   type OptionFields,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import { unlessDiskFull } from '../base/unless-disk-full.ts';
 import { attempt } from '../base/attempt.ts';

@@ -28,7 +28,7 @@ import {
   type Flow,
   type NodeRef,
   type OptionFields,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import type { ComponentProtocol, RequestCalls } from '../base/component-request.ts';
 import { nextIncarnation } from '../base/next-incarnation.ts';
 import { sentKeyOf } from '../storage/without-deduplication.ts';

@@ -31,7 +31,7 @@ import {
   type Micros,
   type OptionFields,
   type Sampler,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { nextIncarnation } from '../base/next-incarnation.ts';
 import { murmur3 } from '../hashing/murmur3.ts';
 import { signalWithin } from '../base/wait-for-signal.ts';

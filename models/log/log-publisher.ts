@@ -5,7 +5,7 @@
  * The request's idempotency key serves as the producer id. The leader therefore detects a retry, even through another
  * publisher or after this one has crashed.
  */
-import { checkOptions, ConfigError, defineModel, oneOf, parsePeriod, reject, wholeNumber } from '../../sim/index.ts';
+import { checkOptions, ConfigError, defineModel, oneOf, parsePeriod, reject, wholeNumber } from '../../sim/internal.ts';
 import type { Actor, Context, Duration, Flow, OptionFields } from '../../sim/index.ts';
 import { murmur3 } from '../hashing/murmur3.ts';
 import type { ComponentProtocol } from '../base/component-request.ts';

@@ -26,7 +26,7 @@ import {
   type Flow,
   type NodeRef,
   type OptionFields,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { signalWithin } from '../base/wait-for-signal.ts';
 import { unlessDiskFull } from '../base/unless-disk-full.ts';
 import { nameOf, type TransactionName, type TransactionOutcome } from './partition-transactions.ts';

@@ -25,7 +25,7 @@ import {
   type Micros,
   type OptionFields,
   type Sampler,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { nextIncarnation } from '../base/next-incarnation.ts';
 import { LogTransaction, newInstance, type TransactionParties } from './log-transaction.ts';
 import { emptyLeaderCache, type LeaderCache } from './partition-leaders.ts';

@@ -20,7 +20,7 @@ import {
   type Duration,
   type NodeRef,
   type OptionFields,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { checkDirection, type Direction } from './direction.ts';
 import { RumourMongering, type HotRumours, type RumourOptions } from './rumour-mongering.ts';
 

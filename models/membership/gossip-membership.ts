@@ -31,7 +31,7 @@ import {
   type Context,
   type Duration,
   type OptionFields,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { checkDirection, type Direction } from './direction.ts';
 import { suspects, type FailureDetector } from './failure-detector.ts';
 import { checkFacts, adoptFacts, type FactKind } from './gossip-facts.ts';

@@ -18,7 +18,7 @@
  * from its peers, so it needs no disk. Suspicions are timed in the observer's own periods, so a pause of the observer
  * causes no false positives.
  */
-import { checkOptions, defineModel, type Actor, type Context } from '../../sim/index.ts';
+import { checkOptions, defineModel, type Actor, type Context } from '../../sim/internal.ts';
 import { isPresent } from './opinion.ts';
 import { nextProbed } from './probe-order.ts';
 import { everything, learn, piggybacked, setOpinion, spread } from './swim-dissemination.ts';

@@ -25,7 +25,7 @@ import {
   type NodeRef,
   type OptionFields,
   wholeNumber,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 
 export interface LogCollectorOptions {
   /** The nodes to collect logs from. Any node can be used. */

@@ -20,7 +20,7 @@ import {
   type Micros,
   type NodeRef,
   type OptionFields,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import type { ComponentProtocol } from '../base/component-request.ts';
 import { succeeds } from '../base/attempt.ts';
 import { nextAlertState, type AlertRule, type AlertState } from './alert.ts';

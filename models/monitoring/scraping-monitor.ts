@@ -28,7 +28,7 @@ import {
   type Micros,
   type NodeRef,
   type OptionFields,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { attempt } from '../base/attempt.ts';
 import { scrapedSamples } from './exposition.ts';
 import { dropOld, hasOld, keepSample, markGone, placeOf, seriesIn, type Head, type SeriesPlace } from './head.ts';

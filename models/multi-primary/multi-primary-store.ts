@@ -15,7 +15,7 @@ import {
   renamedTo,
   type OptionFields,
   type Waitable,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { applyChange } from '../replication/apply-change.ts';
 import type { Change } from '../replication/command.ts';
 import { updateId, type KvResult, type KvClientContext, type KvStore } from '../replication/kv-client.ts';

@@ -26,7 +26,7 @@ import {
   type Actor,
   type Flow,
   type NodeRef,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import type { ComponentResponse, ComponentRequest } from '../base/component-request.ts';
 import { newIdempotencyKey } from '../replication/component-requests.ts';
 import { nextIncarnation } from '../base/next-incarnation.ts';

@@ -12,7 +12,7 @@ import {
   renamedTo,
   type OptionFields,
   type Sampler,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import type { ComponentProtocol } from '../base/component-request.ts';
 import { checkDistinctNodes } from '../base/distinct-nodes.ts';
 import type { Change, ReadRequest, UpdateReply } from '../replication/command.ts';

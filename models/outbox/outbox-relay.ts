@@ -24,7 +24,7 @@ import {
   type Micros,
   type NodeRef,
   type OptionFields,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { groupBy } from '../../sim/base/collections.ts';
 import { DatabaseClient, type DatabaseClientState, type DatabaseNodes } from '../isolation/database-client.ts';
 import type { OpenTransaction } from '../isolation/open-transaction.ts';

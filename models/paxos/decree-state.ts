@@ -13,7 +13,7 @@ import {
   type OptionFields,
   type AcceptedValue,
   type PaxosView,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { checkDistinctNodes } from '../base/distinct-nodes.ts';
 import { NO_BALLOT } from './ballots.ts';
 import { QUORUM_OPTIONS, quorumSizes, type QuorumOptions, type QuorumSizes } from './quorum-sizes.ts';

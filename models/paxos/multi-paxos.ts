@@ -20,7 +20,7 @@
  * Simplifications: membership is fixed, a snapshot is taken in one step and sent in one message, and the leader has no
  * lease.
  */
-import { checkOptions, defineModel, type Actor } from '../../sim/index.ts';
+import { checkOptions, defineModel, type Actor } from '../../sim/internal.ts';
 import { unlessDiskFull } from '../base/unless-disk-full.ts';
 import { leaderForwarder } from '../replication/forwarding.ts';
 import { awaitLeader } from '../replication/election-timing.ts';

@@ -15,7 +15,7 @@
  * Simplifications: proposer, acceptor and learner are one process, and an acceptor rewrites its whole state on each
  * change.
  */
-import { checkOptions, defineModel, type Actor } from '../../sim/index.ts';
+import { checkOptions, defineModel, type Actor } from '../../sim/internal.ts';
 import { accept, freshState, prepare, recoveredState } from './decree-acceptor.ts';
 import { propose } from './decree-proposer.ts';
 import {

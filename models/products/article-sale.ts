@@ -14,7 +14,7 @@
  * No item is sold twice, a retry does not buy again, and an article is reported as sold out only if it is. Payment and
  * reservations are not modelled here: see flash-sale-shop.ts.
  */
-import { checkOptions, ConfigError, defineModel, ms, oneOf, reject, s, wholeNumber } from '../../sim/index.ts';
+import { checkOptions, ConfigError, defineModel, ms, oneOf, reject, s, wholeNumber } from '../../sim/internal.ts';
 import type { Context, Duration, Flow, NodeRef, OptionFields, WorldBuilder } from '../../sim/index.ts';
 import { stockTable, type StockSale, type StockTableProtocol } from '../applications/stock-table.ts';
 import type { ComponentProtocol } from '../base/component-request.ts';

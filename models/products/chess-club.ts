@@ -7,7 +7,7 @@
  *
  * The players only send moves. The server is the authority on whose turn it is and how much time remains.
  */
-import { checkOptions, renamedTo, wholeNumber } from '../../sim/index.ts';
+import { checkOptions, renamedTo, wholeNumber } from '../../sim/internal.ts';
 import type { NodeRef, OptionFields, WorldBuilder } from '../../sim/index.ts';
 import { chessPlayer, type ChessPlayerOptions } from './chess-player.ts';
 import { chessServer, type ChessServerOptions } from './chess-server.ts';

@@ -1,5 +1,5 @@
 /** A chess player who waits for the opponent's move, thinks, and retries its own move until the server responds. */
-import { CallError, checkOptions, compile, defineModel, exponential, ms, oneOf } from '../../sim/index.ts';
+import { CallError, checkOptions, compile, defineModel, exponential, ms, oneOf } from '../../sim/internal.ts';
 import type { Actor, Context, Distribution, Flow, NodeRef, OptionFields } from '../../sim/index.ts';
 import type { ChessProtocol } from './chess-server.ts';
 import { retryUntilResponse } from '../base/retry-until-response.ts';

@@ -28,7 +28,7 @@ import {
   type Flow,
   type Micros,
   type OptionFields,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { signalWithin } from '../base/wait-for-signal.ts';
 import { Journal } from '../storage/journal.ts';
 import { unlessDiskFull } from '../base/unless-disk-full.ts';

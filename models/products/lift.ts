@@ -25,7 +25,7 @@ import {
   type Micros,
   type NodeRef,
   type OptionFields,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import type { Delivered } from '../queue/queue-state.ts';
 import type { MessageBody, QueueProtocol } from '../queue/work-queue.ts';
 import { nextIncarnation } from '../base/next-incarnation.ts';

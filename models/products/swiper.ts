@@ -27,7 +27,7 @@ import {
   type NodeRef,
   type OptionFields,
   type Sampler,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import type { CommandProtocol } from '../event-sourcing/command-server.ts';
 import type { ProjectionProtocol } from '../event-sourcing/projection.ts';
 import type { EventStoreProtocol } from '../event-sourcing/stored-event.ts';

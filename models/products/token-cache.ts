@@ -6,7 +6,7 @@
  * buyers have lost. Either load can include a token whose sale is still in flight, so the table must reject the second
  * use of a token.
  */
-import { defineModel, ms, type Actor, type Context, type Flow, type Micros, type NodeRef } from '../../sim/index.ts';
+import { defineModel, ms, type Actor, type Context, type Flow, type Micros, type NodeRef } from '../../sim/internal.ts';
 import type { StockTableProtocol } from '../applications/stock-table.ts';
 
 /** `wait` means that all tokens are out, but not all of them are sold yet. `bought` means that the order has its item. */

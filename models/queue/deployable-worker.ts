@@ -2,7 +2,7 @@
  * Lets a `rollout` replace the version of a worker in place. The worker takes no more jobs, waits until those in progress
  * have finished or are cut off (`grace`), and then starts the new version.
  */
-import { checkOptions, defineModel, parseDuration } from '../../sim/index.ts';
+import { checkOptions, defineModel, parseDuration } from '../../sim/internal.ts';
 import type { Actor, Context, Duration, Flow, Micros, OptionFields } from '../../sim/index.ts';
 import { readDurable, writeDurable } from '../deployment/durable-value.ts';
 import type { DeployProtocol } from '../deployment/versioned-server.ts';

@@ -9,7 +9,7 @@
  * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
  * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
-import { defineModel, reject, type Actor, type Context, type Flow, byName } from '../../sim/index.ts';
+import { defineModel, reject, type Actor, type Context, type Flow, byName } from '../../sim/internal.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import { recoverLog } from '../base/recover-log.ts';
 

@@ -5,7 +5,7 @@
  * It is not on the path of messages. While it is down or the queue does not respond, the number of workers stays as it
  * is. KEDA's separate polling interval and cooldown period for the step between zero and one are not modelled.
  */
-import { CallError, checkOptions, ConfigError, defineModel, reject, s, wholeNumber } from '../../sim/index.ts';
+import { CallError, checkOptions, ConfigError, defineModel, reject, s, wholeNumber } from '../../sim/internal.ts';
 import type { Actor, Context, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
 import { signalWithin } from '../base/wait-for-signal.ts';
 import { readDurable, writeDurable } from '../deployment/durable-value.ts';

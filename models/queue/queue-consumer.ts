@@ -30,7 +30,7 @@ import {
   type NodeRef,
   type OptionFields,
   type Sampler,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { inShare } from '../hashing/hash-sampling.ts';
 import { nextIncarnation } from '../base/next-incarnation.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';

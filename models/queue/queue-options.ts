@@ -14,7 +14,7 @@ import {
   type NodeRef,
   type OptionFields,
   type Sampler,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { clockOf, type ClockName } from '../base/clock-option.ts';
 import { QueueDelay } from './queue-delay.ts';
 import type { QueueProtocol } from './queue-protocol.ts';

@@ -21,7 +21,7 @@ import {
   type NodeRef,
   type OptionFields,
   renamedTo,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { sequentialLoop } from '../base/sequential-loop.ts';
 import { nextIncarnation } from '../base/next-incarnation.ts';
 import type { QueueProtocol } from './work-queue.ts';

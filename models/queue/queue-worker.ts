@@ -27,7 +27,7 @@ import {
   type Micros,
   type NodeRef,
   type OptionFields,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { merged } from '../base/merged.ts';
 import { LockClient, type HeldLock, type LockUse, type LockUser } from '../lease/lock-client.ts';
 import { asRead, type ComponentRequest } from '../base/component-request.ts';

@@ -3,7 +3,7 @@
  * stopped finishes its jobs, as after SIGTERM, unless its option `grace` cuts them off. A receive request that is already
  * waiting can still bring it one more.
  */
-import { checkOptions, defineModel, parseDuration } from '../../sim/index.ts';
+import { checkOptions, defineModel, parseDuration } from '../../sim/internal.ts';
 import type { Actor, Context, Duration, Flow, Micros, OptionFields } from '../../sim/index.ts';
 import { readDurable, writeDurable } from '../deployment/durable-value.ts';
 import { SWITCHED } from './worker-lifecycle.ts';

@@ -26,7 +26,7 @@
  * Simplifications: there is one broker with one queue, the journal is never compacted, and a broker crash ends all
  * deliveries in flight.
  */
-import { copyOf, defineModel, ms, reject, type Actor, type Flow, type Micros } from '../../sim/index.ts';
+import { copyOf, defineModel, ms, reject, type Actor, type Flow, type Micros } from '../../sim/internal.ts';
 import type { ClockName } from '../base/clock-option.ts';
 import type { ComponentResponse, ComponentRequest } from '../base/component-request.ts';
 import { newIdempotencyKey } from '../replication/component-requests.ts';

@@ -12,7 +12,7 @@ import {
   type Duration,
   type Flow,
   type OptionFields,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import {
   LEADER_CALL_OPTIONS,
   callLeader,

@@ -19,7 +19,7 @@
  * Simplifications: each server compacts its log independently, a snapshot is one string taken in one step, and all
  * servers know the initial configuration.
  */
-import { checkOptions, defineModel, type Actor, type Flow } from '../../sim/index.ts';
+import { checkOptions, defineModel, type Actor, type Flow } from '../../sim/internal.ts';
 import { merged } from '../base/merged.ts';
 import type { ComponentResponse, ComponentRequest } from '../base/component-request.ts';
 import { serveComponentRequest, type StoreOperations } from '../replication/component-requests.ts';

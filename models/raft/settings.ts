@@ -12,7 +12,7 @@ import {
   type NodeRef,
   type OptionFields,
   type Sampler,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { checkDistinctNodes } from '../base/distinct-nodes.ts';
 import {
   ELECTION_TIMING_OPTIONS,

@@ -35,7 +35,7 @@ import {
   type NodeRef,
   type OptionFields,
   type Sampler,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { signalWithin } from '../base/wait-for-signal.ts';
 import { numberedFile } from '../storage/numbered-log.ts';
 import type { Channels } from './live-messages.ts';

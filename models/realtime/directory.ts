@@ -6,7 +6,7 @@
  * notices. The newest connection wins, and closing an older one does not affect it. A restarted directory is complete
  * again once every gateway has reported.
  */
-import { checkOptions, copyOf, defineModel, parsePeriod, reject, s, renamedTo } from '../../sim/index.ts';
+import { checkOptions, copyOf, defineModel, parsePeriod, reject, s, renamedTo } from '../../sim/internal.ts';
 import type { Actor, Duration, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
 import { clockOf } from '../base/clock-option.ts';
 import type { ComponentProtocol } from '../base/component-request.ts';

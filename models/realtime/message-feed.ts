@@ -3,7 +3,7 @@
  * acknowledged. Gateways and other clients poll for messages after their last position. Posts are deduplicated by
  * idempotency key.
  */
-import { checkOptions, defineModel, reject, wholeNumber, renamedTo } from '../../sim/index.ts';
+import { checkOptions, defineModel, reject, wholeNumber, renamedTo } from '../../sim/internal.ts';
 import type { Actor, Context, Flow, OptionFields } from '../../sim/index.ts';
 import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
 import { newIdempotencyKey } from '../replication/component-requests.ts';

@@ -42,7 +42,7 @@ import {
   type NodeRef,
   type OptionFields,
   type Waitable,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { triggersAction, type AlertProtocol } from '../monitoring/monitor.ts';
 import { checkDistinctNodes } from '../base/distinct-nodes.ts';
 import { attempt } from '../base/attempt.ts';

@@ -26,7 +26,7 @@ import {
   type NodeRef,
   type OptionFields,
   type QuorumUsed,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { sequentialLoop } from '../base/sequential-loop.ts';
 import { nextIncarnation } from '../base/next-incarnation.ts';
 import type { Change, StoredValue } from './command.ts';

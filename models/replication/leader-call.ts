@@ -20,7 +20,7 @@ import {
   type Op,
   renamedTo,
   type OptionFields,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { checkDistinctNodes } from '../base/distinct-nodes.ts';
 import type { Forwardable } from './forwarding.ts';
 

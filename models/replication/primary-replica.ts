@@ -35,7 +35,7 @@ import {
   type Flow,
   type Micros,
   type Sampler,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import type { ComponentResponse, ComponentRequest } from '../base/component-request.ts';
 import { deadlineOf, workBefore } from '../storage/deadline-work.ts';
 import { requireExpected, serveComponentRequest, type StoreOperations } from './component-requests.ts';

@@ -17,7 +17,7 @@ import {
   type Actor,
   type OptionFields,
   byName,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import { recoverLog } from '../base/recover-log.ts';
 import type { StoredValue } from './command.ts';

@@ -33,7 +33,7 @@ import {
   renamedTo,
   type OptionFields,
   type Waitable,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { checkDistinctNodes } from '../base/distinct-nodes.ts';
 import type { Change } from './command.ts';
 import type { KvResult, KvClientContext, KvStore } from './kv-client.ts';

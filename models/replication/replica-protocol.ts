@@ -13,7 +13,7 @@ import {
   renamedTo,
   type OptionFields,
   type Sampler,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import type { ComponentProtocol } from '../base/component-request.ts';
 import type { DeadlineOptions } from '../storage/deadline-work.ts';
 import type { Command, ReplicatedKvProtocol } from './command.ts';

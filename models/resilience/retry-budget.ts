@@ -8,7 +8,7 @@
  *
  * The balance is counted in thousandths of a token, so rounding errors do not accumulate.
  */
-import { ConfigError, checkOptions, renamedTo, wholeNumber, type OptionFields } from '../../sim/index.ts';
+import { ConfigError, checkOptions, renamedTo, wholeNumber, type OptionFields } from '../../sim/internal.ts';
 
 export interface RetryBudgetOptions {
   /**

@@ -4,7 +4,14 @@
  * Every request ends exactly once, with a response or an error. A request that carries `within` (its caller's remaining
  * time) is abandoned when that has elapsed. A crash loses the state of all policies.
  */
-import { ConfigError, checkOptions, defineModel, parsePeriod, renamedTo, type OptionFields } from '../../sim/index.ts';
+import {
+  ConfigError,
+  checkOptions,
+  defineModel,
+  parsePeriod,
+  renamedTo,
+  type OptionFields,
+} from '../../sim/internal.ts';
 import type { Actor, Context, Duration, Flow, Micros, NodeRef } from '../../sim/index.ts';
 import { PolicyChain, type PolicyStates } from './chain.ts';
 import type { CallScope, Policy } from './policy.ts';

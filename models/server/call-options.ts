@@ -6,7 +6,7 @@ import {
   type NodeRef,
   type OptionFields,
   type RetryPolicy,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import type { AsideOptions } from '../cache/cache-aside-core.ts';
 import type { Routing } from '../client/routing.ts';
 import type { Policy } from '../resilience/policy.ts';

@@ -14,7 +14,7 @@ import {
   type Duration,
   type Micros,
   type Sampler,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import type { Policy } from '../resilience/policy.ts';
 import type { DownstreamCall } from './call-options.ts';
 import type { QueueDiscipline } from './discipline.ts';

@@ -12,7 +12,7 @@
  *
  * Rejections are definite and cost no work. A crash loses the queue and the work in progress.
  */
-import { checkOptions, defineModel, type Actor, type NodeOptions } from '../../sim/index.ts';
+import { checkOptions, defineModel, type Actor, type NodeOptions } from '../../sim/internal.ts';
 import type { ComponentProtocol } from '../base/component-request.ts';
 import type { ServiceProtocol } from '../base/service-protocol.ts';
 import { RequestHandler } from './request-handler.ts';

@@ -34,7 +34,7 @@ import {
   renamedTo,
   type OptionFields,
   type Waitable,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { sequentialLoop, type Pace } from '../base/sequential-loop.ts';
 import { joined, type VersionVector } from '../versioning/version-vector.ts';
 import type { SessionServerProtocol } from './session-protocol.ts';

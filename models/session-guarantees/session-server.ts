@@ -29,7 +29,7 @@ import {
   type NodeRef,
   type OptionFields,
   byName,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import { unlessDiskFull } from '../base/unless-disk-full.ts';
 import { checkDistinctNodes } from '../base/distinct-nodes.ts';

@@ -28,7 +28,7 @@ import {
   type Flow,
   type Micros,
   type NodeRef,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import { succeeds } from '../base/attempt.ts';
 import type { MapProtocol, ShardProtocol } from './shard-protocol.ts';

@@ -23,7 +23,7 @@ import {
   type Micros,
   type NodeRef,
   type Op,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { merged } from '../base/merged.ts';
 import type { StoredValue } from '../replication/command.ts';
 import type { Addressed, MapProtocol, RouterProtocol, ShardProtocol } from './shard-protocol.ts';

@@ -29,7 +29,7 @@ import {
   type Duration,
   type Flow,
   type Micros,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import { applyChange } from '../replication/apply-change.ts';
 import type { Command, StoredValue } from '../replication/command.ts';

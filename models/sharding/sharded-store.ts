@@ -9,7 +9,7 @@ import {
   type NodeRef,
   renamedTo,
   type OptionFields,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { merged } from '../base/merged.ts';
 import type { Change, StoredValue } from '../replication/command.ts';
 import { updateId, type KvClientContext, type KvResult, type KvStore } from '../replication/kv-client.ts';

@@ -13,7 +13,7 @@
  * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
  * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
-import { checkOptions, defineModel, parsePeriod, reject } from '../../sim/index.ts';
+import { checkOptions, defineModel, parsePeriod, reject } from '../../sim/internal.ts';
 import type { Actor, Context, Duration, Flow, Micros, OptionFields } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 

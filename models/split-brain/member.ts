@@ -20,7 +20,7 @@ import {
   type Actor,
   type Flow,
   byName,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import type { Command, ReadReply, UpdateReply } from '../replication/command.ts';
 import { unlessDiskFull } from '../base/unless-disk-full.ts';
 import { addElement, cutDamagedTail, readMember, synced, writeMeta, written } from './member-disk.ts';

@@ -38,7 +38,7 @@ import {
   type Distribution,
   type Flow,
   type Sampler,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
 import { deadlineOf, workBefore, type DeadlineOptions } from './deadline-work.ts';
 import { conflictOn, isConflict, withKeyLock } from './key-locks.ts';

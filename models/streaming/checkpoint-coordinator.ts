@@ -4,7 +4,7 @@
  *
  * It has no durable state. After a crash, it continues from the highest barrier in the sources.
  */
-import { CallError, checkOptions, ConfigError, defineModel, ms, parsePeriod } from '../../sim/index.ts';
+import { CallError, checkOptions, ConfigError, defineModel, ms, parsePeriod } from '../../sim/internal.ts';
 import type { Actor, Context, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
 import type { EventSourceProtocol } from './stream-protocol.ts';
 

@@ -20,7 +20,7 @@ import {
   type Flow,
   type Micros,
   type OptionFields,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import type { ComponentResponse, ComponentRequest } from '../base/component-request.ts';
 import { newIdempotencyKey } from '../replication/component-requests.ts';
 import { Journal, type JournalledState } from '../storage/journal.ts';

@@ -5,7 +5,7 @@
  * The sink adds each result and subtracts the one that it retracts, like a ledger. A duplicate result therefore counts
  * twice, unless the sink recognises its batch number.
  */
-import { checkOptions, copyOf, defineModel, wholeNumber, type Actor, type OptionFields } from '../../sim/index.ts';
+import { checkOptions, copyOf, defineModel, wholeNumber, type Actor, type OptionFields } from '../../sim/internal.ts';
 import { Journal, type JournalledState } from '../storage/journal.ts';
 import type { WindowOutput } from './keyed-windows.ts';
 import type { WindowDelivery, MissedEvent, ResultSinkProtocol } from './stream-protocol.ts';

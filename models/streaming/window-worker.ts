@@ -37,7 +37,7 @@ import {
   type NodeRef,
   type OptionFields,
   type Sampler,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { fnv1a } from '../hashing/fnv1a.ts';
 import { nextIncarnation } from '../base/next-incarnation.ts';
 import { attempt, succeeds } from '../base/attempt.ts';

@@ -18,7 +18,7 @@ import {
   type Context,
   type Flow,
   type OptionFields,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import { recoverLog } from '../base/recover-log.ts';
 

@@ -27,7 +27,7 @@ import {
   type NodeRef,
   type OptionFields,
   renamedTo,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import { attempt } from '../base/attempt.ts';
 import type { CommitOutcome, Standing, StandingProtocol, ThreePhaseProtocol } from './commit-protocol.ts';

@@ -24,7 +24,7 @@ import {
   type NodeRef,
   type OptionFields,
   renamedTo,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { attempt } from '../base/attempt.ts';
 import type { InquiryProtocol, CommitOutcome, ParticipantProtocol } from './commit-protocol.ts';
 import {

@@ -9,7 +9,7 @@ import {
   type Actor,
   type Context,
   type OptionFields,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { messageName, type MessageProtocol, type NumberedMessage } from './message-protocol.ts';
 import { StreamHost, type HasStreams } from './stream-host.ts';
 import { readStreamOptions, type StreamOptions } from './stream-state.ts';

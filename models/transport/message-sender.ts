@@ -17,7 +17,7 @@ import {
   type Context,
   type Duration,
   type OptionFields,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { messageName, type MessageProtocol, type MessageRef } from './message-protocol.ts';
 import { StreamHost, type HasStreams, type StreamEvent } from './stream-host.ts';
 import type { StreamOptions } from './stream-state.ts';

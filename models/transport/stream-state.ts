@@ -10,7 +10,7 @@ import {
   type Micros,
   type NodeRef,
   type OptionFields,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 
 /** One datagram of a stream. */
 export interface Segment {

@@ -12,7 +12,7 @@
  * as in HTTP/2. With `multiplex: false`, each call has its own connection and handshake, and a loss affects only that
  * call.
  */
-import { checkOptions, ConfigError, renamedTo, type OptionFields, type Context } from '../../sim/index.ts';
+import { checkOptions, ConfigError, renamedTo, type OptionFields, type Context } from '../../sim/internal.ts';
 import { StreamHost, type HasStreams } from './stream-host.ts';
 import { readStreamOptions, STREAM_OPTIONS, type Segment, type StreamOptions, type StreamRef } from './stream-state.ts';
 

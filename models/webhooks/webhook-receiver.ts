@@ -24,7 +24,7 @@ import {
   type Micros,
   type OptionFields,
   type Sampler,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { newIdempotencyKey } from '../replication/component-requests.ts';
 import { Journal } from '../storage/journal.ts';
 import type { WebhookCall, WebhookProtocol } from './webhook-protocol.ts';

@@ -30,7 +30,7 @@ import {
   type NodeRef,
   type OptionFields,
   type RetryPolicy,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
 import { newIdempotencyKey } from '../replication/component-requests.ts';
 import { signalWithin } from '../base/wait-for-signal.ts';

@@ -2,7 +2,7 @@
  * Adds the caller's view of each call to the trace, and so to the log. It covers what the network does not show:
  * encrypted requests, those that never arrived, and source lines.
  */
-import { SERVICE_NAME, type World } from '../../sim/index.ts';
+import { SERVICE_NAME, type World } from '../../sim/internal.ts';
 import type { ProgramCall, SourceFrame } from '../../sim/trace/call-log.ts';
 
 type Node = ReturnType<World['named']>;

@@ -1,5 +1,5 @@
 /** Observes one machine, from its boot to its crash. */
-import { SERVICE_NAME, type World } from '../../sim/index.ts';
+import { SERVICE_NAME, type World } from '../../sim/internal.ts';
 import type { ProgramCall } from '../../sim/trace/call-log.ts';
 import { currentMachine } from '../node/realm/turn.ts';
 import type { Thread } from '../node/runtime/thread.ts';

@@ -1,5 +1,5 @@
 /** Records the call log of a run, if `withCallLog` has asked for it. */
-import type { RunResult, World } from '../../sim/index.ts';
+import type { RunResult, World } from '../../sim/internal.ts';
 import type { CallLog } from '../../sim/trace/call-log.ts';
 import { callLogRequests } from '../os/base/explained.ts';
 import type { Addresses } from '../os/machine/host.ts';

@@ -3,7 +3,7 @@
  * reported for the writer at once, and for the other end when its program has read that far.
  */
 import { Behaviour } from '../../sim/base/behaviour.ts';
-import type { World } from '../../sim/index.ts';
+import type { World } from '../../sim/internal.ts';
 import { PREFACE } from '../os/protocols/http2/frames.ts';
 import type { Tap } from '../os/network/network.ts';
 import {

@@ -2,7 +2,7 @@
  * The callee's end of one connection at the gate. It decodes each read before the callee gets it, and each write before
  * it leaves. An action affects the whole read that completes a call, as a delay or a loss of that packet would.
  */
-import type { Micros, World } from '../../sim/index.ts';
+import type { Micros, World } from '../../sim/internal.ts';
 import { asSimulator } from '../os/base/as-host.ts';
 import type { Input, TappedEnd, Valve } from '../os/network/network.ts';
 import {

@@ -1,5 +1,5 @@
 /** Reports the traffic between machines as steps, while `world.steps` is set. Watching never changes a run. */
-import type { World } from '../../sim/index.ts';
+import type { World } from '../../sim/internal.ts';
 import type { Addresses } from '../os/machine/host.ts';
 import type { ProgramWorld } from '../os/machine/incarnation.ts';
 import { Conversation, type Action } from './conversation.ts';

@@ -1,5 +1,5 @@
 /** Summarises the recorded operations of each client. */
-import { clientNodeOf, type Micros, type Operation, type World } from '../../sim/index.ts';
+import { clientNodeOf, type Micros, type Operation, type World } from '../../sim/internal.ts';
 
 export interface Client {
   firstOk: Micros;

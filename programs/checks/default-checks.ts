@@ -7,7 +7,7 @@ import {
   type Novelty,
   type RouteWarning,
 } from '../../sim/check/core/default-checks.ts';
-import type { Verdict, World } from '../../sim/index.ts';
+import type { Verdict, World } from '../../sim/internal.ts';
 import { experimentRunOf } from '../differential/engine.ts';
 import type { ProgramWorld } from '../os/machine/incarnation.ts';
 import { followClients } from './clients.ts';

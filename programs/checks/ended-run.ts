@@ -1,5 +1,5 @@
 /** The machines at the end of a run, as the default checks read them. */
-import type { Micros, Operation, RunView, Witness, World } from '../../sim/index.ts';
+import type { Micros, Operation, RunView, Witness, World } from '../../sim/internal.ts';
 import type { Incarnation, ProgramWorld } from '../os/machine/incarnation.ts';
 import type { Connection } from '../os/network/connection.ts';
 import type { Client } from './clients.ts';

@@ -1,5 +1,5 @@
 /** Finds the calls on a program's connection that have no complete response. It reads the cleartext, also under TLS. */
-import type { Micros, World } from '../../sim/index.ts';
+import type { Micros, World } from '../../sim/internal.ts';
 import { decoderFor } from '../calls/conversation.ts';
 import { asHost } from '../os/base/as-host.ts';
 import type { ProgramWorld } from '../os/machine/incarnation.ts';

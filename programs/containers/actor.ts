@@ -6,7 +6,7 @@ import {
   type Micros,
   type ReportsSetUp,
   type Signal,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import type { ProgramWorld } from '../os/machine/incarnation.ts';
 import type { ProgramProtocol, ProgramState } from '../os/machine/state.ts';
 import type { Containers } from './containers.ts';

@@ -1,5 +1,5 @@
 /** Runs jobs, and collects their suspects and the reasons why some gave no verdict. */
-import { stableName } from '../../compat/findings/violation-names.ts';
+import { stableName } from '../../sim/base/violation-names.ts';
 import { canonicalJson } from '../../sim/base/json.ts';
 import type { ViolationIdentity } from '../../sim/base/violation-identity.ts';
 import type { Suspect, UntestedSubject } from '../../sim/world/experiment.ts';

@@ -1,5 +1,5 @@
 /** Runs executions from the prepared state of a script, and observes their calls and changes. */
-import type { Micros, World } from '../../sim/index.ts';
+import type { Micros, World } from '../../sim/internal.ts';
 import type { BuiltRequest, Player } from '../clients/exploration/player.ts';
 import { hasMetLimit, isOpenEnded } from '../clients/exploration/sequence-session.ts';
 import type { SequenceStep } from '../clients/exploration/to-steps.ts';

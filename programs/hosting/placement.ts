@@ -7,7 +7,7 @@ import {
   type SimulationGap,
   SET_UP_PROBLEMS,
   type ReportsSetUp,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { builtInProgram, withContext, type Placement } from '../clients/load/placement.ts';
 import { noteTimer } from '../os/base/timeout.ts';
 import type { ProgramState } from '../os/machine/state.ts';

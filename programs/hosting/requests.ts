@@ -9,7 +9,7 @@ import {
   type RecordedRequest,
   type RequestLog,
   type RequestWait,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import type { ProgramState } from '../os/machine/state.ts';
 import type { ErrorWatch } from './error-watch.ts';
 import type { Description, ServiceRequest } from './host.ts';

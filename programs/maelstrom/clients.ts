@@ -13,7 +13,7 @@ import {
   type Micros,
   type Operation,
   type World,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import type { ProgramState } from '../os/machine/state.ts';
 import { CLIENTS, type MaelstromNetwork, type Protocol } from './network.ts';
 import { stderrText } from './node.ts';

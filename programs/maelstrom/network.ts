@@ -14,7 +14,7 @@ import {
   type NodeRef,
   type Sampler,
   type World,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { Cascade } from './cascade.ts';
 import { Packet } from './packet.ts';
 import type { Plan } from './plan.ts';

@@ -8,7 +8,7 @@ import {
   type Flow,
   type Micros,
   type ReportsStartUp,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { programActor } from '../os/machine/actor.ts';
 import type { ProgramWorld } from '../os/machine/incarnation.ts';
 import type { ProgramProtocol, ProgramState } from '../os/machine/state.ts';

@@ -7,7 +7,7 @@ import {
   type NodeRef,
   type Scenario,
   type World,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import type { ProgramWorld } from '../os/machine/incarnation.ts';
 import type { ProgramProtocol, ProgramState } from '../os/machine/state.ts';
 import { startOf } from '../node/project/program.ts';

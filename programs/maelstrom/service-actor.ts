@@ -1,5 +1,5 @@
 /** The actor of a service, such as `lin-kv`. */
-import { defineModel, type Actor, type RandomStream } from '../../sim/index.ts';
+import { defineModel, type Actor, type RandomStream } from '../../sim/internal.ts';
 import { Inbox } from './inbox.ts';
 import type { MaelstromNetwork, Protocol } from './network.ts';
 import { Packet } from './packet.ts';

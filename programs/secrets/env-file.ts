@@ -1,7 +1,7 @@
 /** Lets a scenario use the values of an env file without containing them. */
 import { createHash } from 'node:crypto';
 import { basename, resolve } from 'node:path';
-import { ConfigError, type World, type WorldBuilder } from '../../sim/index.ts';
+import { ConfigError, type World, type WorldBuilder } from '../../sim/internal.ts';
 import { pathFrom } from '../os/base/host-paths.ts';
 import { variablesIn, withChanges } from './env-text.ts';
 import { secretsOf, textOfFile } from './run-secrets.ts';

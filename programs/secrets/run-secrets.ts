@@ -4,7 +4,7 @@
  */
 import { readFileSync, statSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
-import type { World } from '../../sim/index.ts';
+import type { World } from '../../sim/internal.ts';
 import { asHost } from '../os/base/as-host.ts';
 import { ifReadable, isInPackages } from '../os/base/host-paths.ts';
 import type { Program } from '../os/base/program.ts';

@@ -10,7 +10,7 @@ import {
   s,
   type Micros,
   type World,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import type { Placement } from '../clients/load/placement.ts';
 import type { ProgramState } from '../os/machine/state.ts';
 import { dataDigests, InputLog, type Input } from './inputs.ts';

@@ -1,5 +1,5 @@
 /** Finds the thresholds of a run's SLO checks that can be drawn as horizontal lines. */
-import { latencyLimitOf } from '../../compat/findings/latency-limit.ts';
+import { latencyLimitOf } from '../../explain/base/latency-limit.ts';
 import { typeAndScope } from '../../sim/base/check-type.ts';
 import type { Measurement, Verdict } from '../../sim/check/core/verdict.ts';
 import { length } from '../../explain/base/quantity.ts';

@@ -16,7 +16,7 @@ import { recordedWindowOf } from '../../explain/facts/recording.ts';
 import { type Step, stepsOf } from '../../explain/trace/steps.ts';
 import { witnessOperations } from '../../explain/facts/witness-operations.ts';
 import { readerOf } from '../../explain/facts/trace-reader.ts';
-import { hasPrograms } from '../log/recorded-log.ts';
+import { hasPrograms } from '../../explain/base/programs.ts';
 import { openingWindow } from './opening-window.ts';
 
 export interface PageFault extends Pick<FaultOutcome, 'id' | 'text' | 'whole' | 'timing' | 'at' | 'effects'> {

@@ -18,7 +18,7 @@ import { inevitabilitySection } from './inevitability-section.ts';
 import { lessonSection } from './lesson-section.ts';
 import { maelstromSection, stderrSection } from './maelstrom-sections.ts';
 import { mapSection } from './map-section.ts';
-import { hasPrograms } from '../log/recorded-log.ts';
+import { hasPrograms } from '../../explain/base/programs.ts';
 import { programsSection } from './programs-section.ts';
 import { proofSection } from './proof-section.ts';
 import { replayBar } from './replay-bar.ts';

@@ -13,7 +13,7 @@ import type { TraceOptions } from '../../sim/trace/trace.ts';
 import { runStatus } from '../model/run-outline.ts';
 import { chartsOf } from '../views/charts.ts';
 import { documentOf } from './document.ts';
-import { hasPrograms } from '../log/recorded-log.ts';
+import { hasPrograms } from '../../explain/base/programs.ts';
 import { bytesBlock, type Compress, jsonBlock, scriptBlock, textBlock, utf8 } from './packed-block.ts';
 import { bodyOf } from './report-body.ts';
 import { hasServices, requestsData, withServices } from './services-section.ts';

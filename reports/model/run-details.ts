@@ -15,7 +15,8 @@ import { rowText } from '../../explain/facts/row-text.ts';
 import { versionsText } from '../views/versions.ts';
 import { excerptsOf } from '../evidence/excerpts.ts';
 import { logLine } from '../log/log-entries.ts';
-import { hasPrograms, recordedLog } from '../log/recorded-log.ts';
+import { hasPrograms } from '../../explain/base/programs.ts';
+import { recordedLog } from '../log/recorded-log.ts';
 import { checkTexts } from '../summary/check-texts.ts';
 import { readerOf } from '../../explain/facts/trace-reader.ts';
 import {

@@ -12,7 +12,7 @@ import { preparedRowTexts } from '../../sim/base/prepared-row.ts';
 import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
 import type { PrintedLine } from '../../sim/world/output.ts';
 import { evidenceLines } from '../evidence/text.ts';
-import { hasPrograms } from '../log/recorded-log.ts';
+import { hasPrograms } from '../../explain/base/programs.ts';
 import { checkTexts } from '../summary/check-texts.ts';
 import { maelstromMetrics } from '../views/maelstrom-metrics.ts';
 import { nodeMetricRows, UNKNOWN } from '../views/node-metrics-table.ts';

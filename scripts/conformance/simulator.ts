@@ -1,6 +1,6 @@
 /** The child process that runs tests on a simulated machine. It receives file names, and answers each with an `Outcome`. */
 import { dirname } from 'node:path';
-import { inOwnTurn, machinesIn, type ProgramState } from '../../programs/index.ts';
+import { inOwnTurn, machinesIn, type ProgramState } from '../../entries/programs.ts';
 import { always, defineScenario, holds, run, s } from '../../sim/index.ts';
 import { SKIPPED } from './select.ts';
 

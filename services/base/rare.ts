@@ -1,6 +1,6 @@
 /** Behaviour that a real service allows but seldom shows. It is sampled from the seed, so searches find it and repros repeat it. */
 import { Behaviour } from '../../sim/base/behaviour.ts';
-import { ConfigError, type World } from '../../sim/index.ts';
+import { ConfigError, type World } from '../../sim/internal.ts';
 import type { ServerHost, ServiceHost } from '../../programs/hosting/host.ts';
 
 /** @throws ConfigError unless the option `rareBehaviour` is absent or a probability. */

@@ -1,5 +1,5 @@
 /** The options of `kafka()`. */
-import { checkOptions, ConfigError, nearest, parseDuration, parsePeriod, wholeNumber } from '../../sim/index.ts';
+import { checkOptions, ConfigError, nearest, parseDuration, parsePeriod, wholeNumber } from '../../sim/internal.ts';
 import type { Duration, OptionFields } from '../../sim/index.ts';
 import { rareBehaviourFrom } from '../base/rare.ts';
 import type { ServiceNodeOptions } from '../../programs/hosting/service.ts';

@@ -16,7 +16,7 @@ import type { Check, CheckRun, NodeView, RunView } from './core/check.ts';
 import { nodesOfRoles } from './core/roles.ts';
 import { notEvaluated } from './core/not-evaluated.ts';
 import type { Verdict } from './core/verdict.ts';
-import { plural } from './core/plural.ts';
+import { plural } from '../base/text.ts';
 
 /** The default title of the `noRequestLost` check. Pass it to `violates` to expect a violation. */
 export const NO_REQUEST_LOST = 'no request is lost while a replica is available';

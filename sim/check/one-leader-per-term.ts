@@ -8,7 +8,7 @@ import type { Check, NodeView } from './core/check.ts';
 import { nodesOfRoles } from './core/roles.ts';
 import { notEvaluated } from './core/not-evaluated.ts';
 import type { Verdict, Witness } from './core/verdict.ts';
-import { plural } from './core/plural.ts';
+import { plural } from '../base/text.ts';
 
 export interface OneLeaderOptions<S> {
   /** Returns the term in which a node with this state is the leader, or undefined if it is not a leader. */

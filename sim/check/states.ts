@@ -14,7 +14,7 @@ import { nodesOfRoles } from './core/roles.ts';
 import type { Verdict, Witness } from './core/verdict.ts';
 import { endedEarly, isSatisfied, neverHealed, violation } from './core/predicates.ts';
 import { watchInputs } from './core/constant-inputs.ts';
-import { plural } from './core/plural.ts';
+import { plural } from '../base/text.ts';
 
 export interface StateCheckOptions {
   /**

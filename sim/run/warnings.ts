@@ -14,7 +14,7 @@ import type { Scenario } from './scenario.ts';
 import { mergeActorWarnings } from '../world/actor-warning.ts';
 import { callVacuity, keepVacuity } from './vacuity.ts';
 import { vacuityWarnings } from '../base/vacuity-warnings.ts';
-import { plural } from '../check/core/plural.ts';
+import { plural } from '../base/text.ts';
 
 const VARIED_TIMING = warning(
   'varied-timing',

@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
 import { buildSync } from 'esbuild';
 import { unusedFlows } from '../../cli/load/unused-flows.ts';
-import { assertHolds } from '../../programs/test-entry.ts';
+import { assertHolds } from '../../entries/test.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'orrery-warnings-'));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -9,7 +9,7 @@ import { initFromCompose } from '../../cli/commands/init-from.ts';
 import { prismaCommands } from '../../compose/commands/prisma.ts';
 import { scenarioText } from '../../compose/scenario-text.ts';
 import { EnvFiles } from '../../compose/env/secrets.ts';
-import * as programs from '../../programs/index.ts';
+import * as programs from '../../entries/programs.ts';
 import { ConfigError } from '../../sim/index.ts';
 
 const scratch = realpathSync(mkdtempSync(join(tmpdir(), 'orrery-init-from-')));

@@ -4,7 +4,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, describe, expect, test } from '@jest/globals';
-import { assertHolds } from '../../programs/assert-holds.ts';
+import { assertHolds } from '../../entries/assert-holds.ts';
 import { attempt } from '../support/attempt-command.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'orrery-from-'));

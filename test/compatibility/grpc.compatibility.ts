@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { testAuthority } from '../../programs/index.ts';
+import { testAuthority } from '../../entries/programs.ts';
 import { throughCrash } from './through-crash.ts';
 
 const CALLS = [

@@ -28,7 +28,7 @@ withGo(
     const folder = project({
       'go.mod': 'module client\n\ngo 1.24\n',
       'main.go': CLIENT,
-      'all.mjs': `import { postgres } from ${JSON.stringify(resolve('programs/index.ts'))};
+      'all.mjs': `import { postgres } from ${JSON.stringify(resolve('entries/programs.ts'))};
       const client = (mode) => ({ main: 'main.go', args: [mode] });
       export const all = () => ({ programs: { db: postgres(), a: client('prefer'), b: client('require') }, checks: [] });`,
     });

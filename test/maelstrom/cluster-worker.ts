@@ -1,6 +1,6 @@
 /** Runs Maelstrom tests in a worker thread that has Node's internals. */
 import { parentPort } from 'node:worker_threads';
-import { inOwnTurn, maelstromIn } from '../../programs/index.ts';
+import { inOwnTurn, maelstromIn } from '../../entries/programs.ts';
 import { exploreOrders, minimise, pct, profileNamed, run, SearchSpace } from '../../sim/index.ts';
 
 const scenarioOf = ({ mode, ...options }) =>

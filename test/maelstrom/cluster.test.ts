@@ -1,7 +1,7 @@
 /** The cluster around a Maelstrom node: protocol failures, clients, the network, storms, faults and search. */
 import { Worker } from 'node:worker_threads';
 import { afterAll, describe, expect, test } from '@jest/globals';
-import { maelstromIn, NODE_FLAGS } from '../../programs/index.ts';
+import { maelstromIn, NODE_FLAGS } from '../../entries/programs.ts';
 import { maelstromMetrics } from '../../reports/views/maelstrom-metrics.ts';
 import { idleOptionalNodes, isMaelstromRun } from '../../explain/facts/maelstrom-run.ts';
 import { summariseRun } from '../../reports/index.ts';

@@ -5,7 +5,7 @@ import { describe, expect, test } from '@jest/globals';
 import yargs from 'yargs';
 import { maelstromOptions, withPlainDashes, WORKLOAD_NAMES } from '../../cli/args/maelstrom-options.ts';
 import { testOptionsOf } from '../../cli/maelstrom/test-options.ts';
-import { maelstrom } from '../../programs/index.ts';
+import { maelstrom } from '../../entries/programs.ts';
 import { WORKLOADS } from '../../programs/maelstrom/workloads/index.ts';
 import { attempt } from '../support/attempt-command.ts';
 import { temporaryCommandLine } from './orrery-command.ts';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { runFile } from '../../programs/index.ts';
+import { runFile } from '../../entries/programs.ts';
 import { temporaryProjects } from './project.ts';
 
 const folder = temporaryProjects()({

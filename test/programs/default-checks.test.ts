@@ -1,7 +1,7 @@
 /** The default checks find crashes, hangs, leaks and lost progress, and accept correct programs that look similar. */
 import { join, resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { runFile } from '../../programs/index.ts';
+import { runFile } from '../../entries/programs.ts';
 import { temporaryProjects } from './project.ts';
 import { simulate } from './simulate.ts';
 
@@ -14,7 +14,7 @@ function run(code, { others = '', server = '', restart, checks = '', defaultChec
     'app.cjs': `const net = require('net'), http = require('http'); ${code}`,
     'server.cjs': server,
     'slow.cjs': `require('http').createServer((_, r) => setTimeout(() => r.end(), 12_000)).listen(80);`,
-    'set-up.mjs': `import { httpLoad, kafka, postgres, redis, testAuthority } from ${from('programs/index.ts')};
+    'set-up.mjs': `import { httpLoad, kafka, postgres, redis, testAuthority } from ${from('entries/programs.ts')};
       import { always } from ${from('sim/index.ts')};
       export const all = () => ({ programs: { ${others} app: ${JSON.stringify(app)} }, checks: [${checks}] });`,
   });

@@ -1,6 +1,6 @@
 /** Each example gives one digest for a seed, however often it runs in one process. */
 import { expect, test } from '@jest/globals';
-import { runFile } from '../../programs/index.ts';
+import { runFile } from '../../entries/programs.ts';
 
 test.each([
   ['redis-counter/counter', 100],

@@ -1,7 +1,7 @@
 /** A program that dies of a feature that Orrery lacks is a gap, and any other death is left to the checks. */
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { runFile } from '../../programs/index.ts';
+import { runFile } from '../../entries/programs.ts';
 import { temporaryProjects } from './project.ts';
 
 const project = temporaryProjects();

@@ -1,4 +1,4 @@
-import { runFile } from '../../programs/index.ts';
+import { runFile } from '../../entries/programs.ts';
 
 /** The operations of a scenario in clients/clients.ts, a line each. */
 export async function historyOf(scenario: string, params: Readonly<Record<string, string>> = {}): Promise<string[]> {

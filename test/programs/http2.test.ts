@@ -5,7 +5,7 @@ import { expect, test } from '@jest/globals';
 import { Decoder, Encoder } from '../../programs/os/protocols/http2/hpack.ts';
 import { encodeFrame, PREFACE, TYPE } from '../../programs/os/protocols/http2/frames.ts';
 import { decodeHuffman, encodeHuffman } from '../../programs/os/protocols/http2/huffman.ts';
-import { testAuthority } from '../../programs/index.ts';
+import { testAuthority } from '../../entries/programs.ts';
 import { NODE_MAJOR } from '../../programs/node/realm/versions.ts';
 import { inPlainNode, simulate } from './simulate.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { runFile } from '../../programs/index.ts';
+import { runFile } from '../../entries/programs.ts';
 
 test('what a program syncs after a crash has torn a write survives the next crash', async () => {
   const { output } = await runFile('test/programs/journal/journal.ts');

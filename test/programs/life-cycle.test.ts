@@ -10,7 +10,7 @@ import {
   terminate,
 } from '../../sim/index.ts';
 
-import { runFile } from '../../programs/index.ts';
+import { runFile } from '../../entries/programs.ts';
 import { simulate } from './simulate.ts';
 
 const programsFor = (MODE) => ({

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { grpcLoad, httpLoad } from '../../programs/index.ts';
+import { grpcLoad, httpLoad } from '../../entries/programs.ts';
 import { methodNamed } from '../../programs/clients/load/proto.ts';
 import { dashboardOf } from '../../reports/dashboard/dashboard-data.ts';
 import { summariseRun } from '../../reports/index.ts';

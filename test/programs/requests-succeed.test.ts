@@ -1,7 +1,7 @@
 /** `requestsSucceed`, with a real server and a load generator. */
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { requestsSucceed, runFile } from '../../programs/index.ts';
+import { requestsSucceed, runFile } from '../../entries/programs.ts';
 import { RouteNames } from '../../programs/clients/load/route-names.ts';
 import { ConfigError, crash } from '../../sim/index.ts';
 import { temporaryProjects } from './project.ts';

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { expect, test } from '@jest/globals';
-import { runFile } from '../../programs/index.ts';
+import { runFile } from '../../entries/programs.ts';
 
 test("the first and the second run of a thread do not see the host's connection pool", async () => {
   for (const seed of ['1', '2']) {

@@ -5,7 +5,7 @@ import { secretIn } from '../../programs/clients/sessions/mail.ts';
 import { effectOf } from '../../programs/clients/sessions/step-resources.ts';
 import { capture, fill } from '../../programs/clients/sessions/template.ts';
 import { urlOn } from '../../programs/clients/sessions/transport.ts';
-import { httpLoad } from '../../programs/index.ts';
+import { httpLoad } from '../../entries/programs.ts';
 import { mergeSessions } from '../../sim/search/coverage/session-coverage.ts';
 
 const url = new URL('http://api:3000/auth/login');

@@ -11,7 +11,7 @@ const project = temporaryProjects();
 function run(code, others, options = {}) {
   const folder = project({
     'app.cjs': code,
-    'set-up.mjs': `import { httpLoad, redis, s3 } from ${JSON.stringify(resolve('programs/index.ts'))};
+    'set-up.mjs': `import { httpLoad, redis, s3 } from ${JSON.stringify(resolve('entries/programs.ts'))};
       export const all = () => ({ programs: { app: { main: 'app.cjs' }, ${others} } });`,
   });
   return simulate(folder, 'set-up.mjs#all', options);

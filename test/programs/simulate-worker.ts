@@ -4,7 +4,7 @@ import { pathToFileURL } from 'node:url';
 import { parentPort } from 'node:worker_threads';
 import { withEvidence } from '../../explain/reruns/passing-run.ts';
 import { runExplained } from '../../explain/reruns/service-requests.ts';
-import { inOwnTurn, machinesIn } from '../../programs/index.ts';
+import { inOwnTurn, machinesIn } from '../../entries/programs.ts';
 import {
   defineScenario,
   exploreOrders,

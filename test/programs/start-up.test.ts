@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
-import { runFile } from '../../programs/index.ts';
+import { runFile } from '../../entries/programs.ts';
 import { crash, ms, type Fault, type RunResult } from '../../sim/index.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'orrery-start-up-'));

@@ -3,7 +3,7 @@ import { beforeAll, describe, expect, test } from '@jest/globals';
 import { Conversation } from '../../programs/calls/conversation.ts';
 import { maskedKey, maskedRoute } from '../../programs/os/protocols/masks.ts';
 // Each service registers the names of its steps when it is loaded.
-import '../../programs/index.ts';
+import '../../entries/programs.ts';
 import { sqlName } from '../../services/postgres/sql/statement-names.ts';
 import { int32, message } from '../../services/postgres/engine/wire.ts';
 import { clog, kill } from '../../sim/index.ts';

@@ -1,7 +1,7 @@
 /** TLS and HTTPS between simulated machines, and the test certificate authority. */
 import { createPrivateKey, generateKeyPairSync, getCipherInfo, sign, X509Certificate } from 'node:crypto';
 import { describe, expect, test } from '@jest/globals';
-import { testAuthority } from '../../programs/index.ts';
+import { testAuthority } from '../../entries/programs.ts';
 import { OID } from '../../programs/os/tls/certificate.ts';
 import { encode, encodeTime, TAG, toPem } from '../../programs/os/tls/der.ts';
 import { ConfigError, crash, loss } from '../../sim/index.ts';

@@ -1,6 +1,6 @@
 /** How the users of a load sign up, take roles and share steps. */
 import { expect, test } from '@jest/globals';
-import { httpLoad } from '../../programs/index.ts';
+import { httpLoad } from '../../entries/programs.ts';
 import { simulate } from './simulate.ts';
 
 const run = (setup, options?) => simulate('test/programs/users', `setups.ts#${setup}`, { duration: '8s', ...options });

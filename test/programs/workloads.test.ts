@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { join, resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { redis, runFile, workload } from '../../programs/index.ts';
+import { redis, runFile, workload } from '../../entries/programs.ts';
 import { amountOf, counterChecks } from '../../programs/workloads/counter.ts';
 import { crash, nemesisOf, pause, s } from '../../sim/index.ts';
 import { temporaryProjects } from './project.ts';

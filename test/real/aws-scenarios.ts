@@ -1,4 +1,4 @@
-import { aws } from '../../programs/index.ts';
+import { aws } from '../../entries/programs.ts';
 
 /** Neither MinIO nor moto has the random behaviour of AWS. */
 const cloud = aws({ rareBehaviour: 0, duplicates: 0, reorder: 0 });

@@ -1,5 +1,5 @@
 /** The simulated machines for probes/postgres.mjs. */
-import { postgres } from '../../programs/index.ts';
+import { postgres } from '../../entries/programs.ts';
 
 export const SETTINGS = { tcp_keepalives_idle: '1s', tcp_keepalives_interval: 1, tcp_keepalives_count: 2 };
 export const ACCOUNT = { PGUSER: 'postgres', PGDATABASE: 'postgres' };

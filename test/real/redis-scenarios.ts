@@ -1,5 +1,5 @@
 /** The scenario of redis.test.ts: a server for each case, and the probe. */
-import { redis } from '../../programs/index.ts';
+import { redis } from '../../entries/programs.ts';
 import { CASES } from './probes/redis-cases.mjs';
 
 /** The supervisor restarts a server that has exited, which a fault does not. */

@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
-import { stableName } from '../../compat/findings/violation-names.ts';
+import { stableName } from '../../sim/base/violation-names.ts';
 import { always, atMostOneActingHolder, oneLeaderPerTerm, parseSchedule } from '../../sim/index.ts';
 import { matches, parseFaultPattern, patternsOf } from '../../sim/search/known/fault-pattern.ts';
 import { isAbout } from '../../sim/search/known/known-finding.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { aws, s3, sqs } from '../../programs/index.ts';
+import { aws, s3, sqs } from '../../entries/programs.ts';
 import { evidenceOf } from '../../explain/evidence/select.ts';
 import { simulate } from '../programs/simulate.ts';
 import { parseObservations } from '../real/recording.ts';

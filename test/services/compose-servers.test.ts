@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { readPlan } from '../../cli/compose/read-plan.ts';
-import { kafka, postgres, redis } from '../../programs/index.ts';
+import { kafka, postgres, redis } from '../../entries/programs.ts';
 import { API, projects } from '../cli/compose/project.ts';
 
 const project = projects();

@@ -18,7 +18,7 @@ test.each([
 ])('a long poll with "%s" @slow', async (setting, finding, warning) => {
   const folder = project({
     'app.cjs': POP + setting,
-    'all.mjs': `import { redis } from ${JSON.stringify(resolve('programs/index.ts'))};
+    'all.mjs': `import { redis } from ${JSON.stringify(resolve('entries/programs.ts'))};
       export const all = () => ({ programs: { cache: redis(), app: { main: 'app.cjs' } } });`,
   });
   const faults = [{ kind: 'crash', node: 'cache', at: '2s', for: '1s' }];
@@ -38,7 +38,7 @@ withServer(
     const folder = project({
       'app.cjs': `const { Pool } = require(${JSON.stringify(resolve('node_modules/pg'))});
         new Pool({ host: 'db', user: 'postgres', statement_timeout: 9000 }).query('select pg_sleep(5)');`,
-      'all.mjs': `import { postgres } from ${JSON.stringify(resolve('programs/index.ts'))};
+      'all.mjs': `import { postgres } from ${JSON.stringify(resolve('entries/programs.ts'))};
         export const all = () => ({ programs: { db: postgres(), app: { main: 'app.cjs' } } });`,
     });
     const faults = [{ kind: 'crash', node: 'db', at: '2s', for: '1s' }];

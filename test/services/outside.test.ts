@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { httpStub, smtp } from '../../programs/index.ts';
+import { httpStub, smtp } from '../../entries/programs.ts';
 import { parseForm } from '../../services/http-stub/call.ts';
 import { routesFrom } from '../../services/http-stub/routes.ts';
 import { Stub } from '../../services/http-stub/stub.ts';

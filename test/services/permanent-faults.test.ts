@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { machinesIn, redis } from '../../programs/index.ts';
+import { machinesIn, redis } from '../../entries/programs.ts';
 import { defineScenario, holds, profileNamed, SearchSpace } from '../../sim/index.ts';
 
 function spaceOf({ cache = { replicas: 1 }, limits = {}, profile = 'crashes', freeze = true } = {}) {

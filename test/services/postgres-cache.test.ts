@@ -13,7 +13,7 @@ client.connect()
   .then(() => client.query("insert into items (name) values ('new')"))
   .then(() => client.query('select *, xmin, ctid, tableoid from items'))
   .then(({ rows }) => console.log(JSON.stringify(rows)));`;
-const SCENARIO = `import { postgres } from ${JSON.stringify(resolve('programs/index.ts'))};
+const SCENARIO = `import { postgres } from ${JSON.stringify(resolve('entries/programs.ts'))};
 export const all = () => ({ programs: { db: postgres({ migrations: 'schema.sql' }), app: { main: 'app.cjs' } } });`;
 const TABLE = 'create table items (id serial, token uuid default gen_random_uuid(), name text);';
 

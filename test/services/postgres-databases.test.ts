@@ -1,7 +1,7 @@
 /** Several databases on one server, and a standby that is only a read replica. */
 import { resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { postgres } from '../../programs/index.ts';
+import { postgres } from '../../entries/programs.ts';
 import { temporaryProjects } from '../programs/project.ts';
 import { simulate } from '../programs/simulate.ts';
 import { withServer } from '../support/postgres-server.ts';
@@ -23,7 +23,7 @@ setTimeout(async () => {
 }, 3000);
 setTimeout(() => ask('copy', 'billing', 'select count(*), pg_is_in_recovery() as standby from items'), 8000);`;
 
-const SCENARIO = `import { postgres } from ${JSON.stringify(resolve('programs/index.ts'))};
+const SCENARIO = `import { postgres } from ${JSON.stringify(resolve('entries/programs.ts'))};
 const migrations = [
   'init.sql',
   { database: 'billing', path: 'billing.sql' },

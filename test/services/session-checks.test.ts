@@ -16,7 +16,7 @@ const project = temporaryProjects();
 
 function run(flags, { duplicates = 0.01, defaultChecks = {}, node, ...options } = {}) {
   const folder = project({
-    'set-up.mjs': `import { httpLoad, postgres } from ${JSON.stringify(resolve('programs/index.ts'))};
+    'set-up.mjs': `import { httpLoad, postgres } from ${JSON.stringify(resolve('entries/programs.ts'))};
       export const all = () => ({ programs: {
         db: postgres(),
         app: ${JSON.stringify({ main: 'app.cjs', args: flags.split(' '), node })},

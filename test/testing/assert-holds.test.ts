@@ -4,7 +4,7 @@ import { join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, describe, expect, test } from '@jest/globals';
 import { main } from '../../cli/main.ts';
-import { assertHolds } from '../../programs/index.ts';
+import { assertHolds } from '../../entries/programs.ts';
 import { ConfigError } from '../../sim/index.ts';
 import { toyScenario } from '../support/toy-scenario.ts';
 

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
-import { assertHolds } from '../../programs/index.ts';
+import { assertHolds } from '../../entries/programs.ts';
 
 const file = resolve('test/fixtures/protocols/vr.ts');
 

@@ -1,5 +1,5 @@
 /** Prints the result of giving text to a program that `hasInput`. The arguments are its `main` and its own arguments. */
-import { inOwnTurn } from '../../programs/index.ts';
+import { inOwnTurn } from '../../entries/programs.ts';
 import { programActor } from '../../programs/os/machine/actor.ts';
 import { settingsFrom } from '../../programs/machines-options.ts';
 import { startOf } from '../../programs/node/project/program.ts';

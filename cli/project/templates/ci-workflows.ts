@@ -1,5 +1,5 @@
 /** CI workflow templates. They install dependencies, run the scenarios and any test, and upload the reports. */
-import { quoted as shellQuoted } from '../../host/shell-quote.ts';
+import { quoted as shellQuoted } from '../../../sim/base/shell-quote.ts';
 
 export interface Steps {
   /** The commands, in order. */

@@ -2,7 +2,7 @@
  * Builds unshrunk findings for schedules that cannot be rerun without losing another worker. This runs on the main
  * thread, which has no watchdog, so it must never start a pilot run.
  */
-import { stableName } from '../../../compat/findings/violation-names.ts';
+import { stableName } from '../../../sim/base/violation-names.ts';
 import {
   parseSchedule,
   scheduleJson,

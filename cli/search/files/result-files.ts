@@ -15,7 +15,7 @@ import {
   replayCommandFor,
   retestCommandFor,
 } from '../../load/command-text.ts';
-import { quoted } from '../../host/shell-quote.ts';
+import { quoted } from '../../../sim/base/shell-quote.ts';
 import { writeAtomically } from '../../host/files.ts';
 import type { LoadedScenario } from '../../load/load-scenario.ts';
 import { nameIn, type SearchFile } from './search-file.ts';

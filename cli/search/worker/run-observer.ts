@@ -1,7 +1,7 @@
 /** Collects what the runs of one task use and warn about, including pilot runs and runs that end with an error. */
 import type { Warning } from '../../../sim/base/warning.ts';
 import { setUpWarnings } from '../../../sim/check/core/set-up-problems.ts';
-import type { World } from '../../../sim/index.ts';
+import type { World } from '../../../sim/internal.ts';
 import type { Observed } from '../base/search-task.ts';
 
 export const MAX_WARNINGS = 10;

@@ -15,7 +15,7 @@ import {
   type SearchSpace,
   type Trial,
   type World,
-} from '../../../sim/index.ts';
+} from '../../../sim/internal.ts';
 import { inOwnTurn } from '../../../programs/node/realm/own-turn.ts';
 import { reachingTheHost } from '../../../programs/node/realm/host-resources.ts';
 import { countingRuns } from '../../../sim/run/counting-runs.ts';

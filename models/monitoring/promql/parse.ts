@@ -2,7 +2,7 @@
  * Parses the subset of PromQL that alerting and recording rules commonly use. Other PromQL features are rejected by
  * name, so that no rule silently changes its meaning.
  */
-import { ConfigError, nearest } from '../../../sim/index.ts';
+import { ConfigError, nearest } from '../../../sim/internal.ts';
 import { DURATION, prometheusDuration } from './duration.ts';
 import {
   AGGREGATORS,

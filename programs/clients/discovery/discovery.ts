@@ -1,6 +1,6 @@
 /** Finds the routes and fields of one service by watching its program, as EvoMaster's white-box mode does for the JVM. */
 import { Behaviour } from '../../../sim/base/behaviour.ts';
-import type { World } from '../../../sim/index.ts';
+import type { World } from '../../../sim/internal.ts';
 import { statementLogs } from '../../os/base/logged-statement.ts';
 import type { Locator, Observation, ServedRoute } from '../observation/base/observation.ts';
 import { below } from '../observation/frameworks/prefixes.ts';

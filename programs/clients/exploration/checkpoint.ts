@@ -1,5 +1,5 @@
 /** Saves the data of the services together with what the exploring users know, so that a trial can be undone. */
-import type { World } from '../../../sim/index.ts';
+import type { World } from '../../../sim/internal.ts';
 import { serviceStatesIn, UnrestorableState } from '../load/service-state.ts';
 import type { Party } from './visitor.ts';
 

@@ -2,7 +2,7 @@
  * Runs a load with `explore`. The loads of one run that have it form one application: the first of them sends the
  * requests of all, so that a user's ids and login work across services.
  */
-import { ConfigError, KeyedRandom, type Context, type Micros, type World } from '../../../sim/index.ts';
+import { ConfigError, KeyedRandom, type Context, type Micros, type World } from '../../../sim/internal.ts';
 import { carrying, EXPLORES, type ExploredSequence } from '../../../sim/world/request-sequence.ts';
 import type { Thread } from '../../node/runtime/thread.ts';
 import { secretsOf } from '../../secrets/run-secrets.ts';

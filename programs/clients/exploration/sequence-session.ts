@@ -1,7 +1,7 @@
 /** The session of a user who explores or sends sequences. It prepares rows, and in a search it waits out rate limits. */
 import { Behaviour } from '../../../sim/base/behaviour.ts';
 import type { PreparedRow } from '../../../sim/base/prepared-row.ts';
-import type { Micros, World } from '../../../sim/index.ts';
+import type { Micros, World } from '../../../sim/internal.ts';
 import { RowStore } from '../rows/row-store.ts';
 import { needsLogin, type Exchange, type SessionRequest } from '../sessions/exchange.ts';
 import { SECOND, Session, type Sending } from '../sessions/session.ts';

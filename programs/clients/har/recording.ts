@@ -2,7 +2,7 @@
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { isRecord } from '../../../sim/base/objects.ts';
-import { checkOptions, ConfigError, type OptionFields, type World } from '../../../sim/index.ts';
+import { checkOptions, ConfigError, type OptionFields, type World } from '../../../sim/internal.ts';
 import { ifReadable, pathFrom } from '../../os/base/host-paths.ts';
 import { secretsOf } from '../../secrets/run-secrets.ts';
 import type { HttpRecording, HttpSessionOptions } from '../sessions/options.ts';

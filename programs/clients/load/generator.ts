@@ -3,7 +3,7 @@
  * `client` of `orrery/models`: an operation keeps its intended start time even if it starts late, so there is no
  * coordinated omission, and random values are keyed by the number of the request.
  */
-import { KeyedRandom, NEVER, SimulationError, type Context, type Micros, type World } from '../../../sim/index.ts';
+import { KeyedRandom, NEVER, SimulationError, type Context, type Micros, type World } from '../../../sim/internal.ts';
 import type { Ending } from '../../os/base/recorder.ts';
 import { isWithheld } from '../../os/machine/sessions.ts';
 import type { Thread } from '../../node/runtime/thread.ts';

@@ -1,6 +1,6 @@
 /** The options that the HTTP and the gRPC load generator share, and the interface between a protocol and the generator. */
 import { closedLoop, openLoop, type OpenLoopOptions, type Workload } from '../../../models/client/workload.ts';
-import { checkOptions, ConfigError, parsePeriod, type Context, type World } from '../../../sim/index.ts';
+import { checkOptions, ConfigError, parsePeriod, type Context, type World } from '../../../sim/internal.ts';
 import type { Distribution, Duration, Invocation, Micros, NodeOptions, OptionFields } from '../../../sim/index.ts';
 import type { Ending } from '../../os/base/recorder.ts';
 import type { ProgramProtocol, ProgramState } from '../../os/machine/state.ts';

@@ -1,5 +1,5 @@
 /** Puts the load generators of a `machines()` call on their machines, and measures the servers that they drive. */
-import type { Actor, Context, World } from '../../../sim/index.ts';
+import type { Actor, Context, World } from '../../../sim/internal.ts';
 import type { ProgramProtocol, ProgramState } from '../../os/machine/state.ts';
 import type { Program } from '../../os/base/program.ts';
 import type { Thread } from '../../node/runtime/thread.ts';

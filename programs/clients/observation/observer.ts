@@ -1,5 +1,5 @@
 /** Watches the Node programs of a run in which a load looks for their routes and fields. Other runs have no hooks. */
-import type { World } from '../../../sim/index.ts';
+import type { World } from '../../../sim/internal.ts';
 import { addedFeatures } from '../../node/runtime/added-features.ts';
 import type { Feature, FileHook, Thread } from '../../node/runtime/thread.ts';
 import { ifPossible } from './base/hooks.ts';

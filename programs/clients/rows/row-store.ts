@@ -1,7 +1,7 @@
 /** Reads and prepares rows in the simulation's own databases. Their constraints and triggers apply. */
 import { isReference, type Cells, type PreparedRow } from '../../../sim/base/prepared-row.ts';
 import { quoteIdentifier, quoteLiteral } from '../../../sim/base/sql-quoting.ts';
-import { KeyedRandom, type World } from '../../../sim/index.ts';
+import { KeyedRandom, type World } from '../../../sim/internal.ts';
 import { databasesIn, type ReadableDatabase } from '../load/databases.ts';
 
 interface Relation {

@@ -1,6 +1,6 @@
 /** The state that the sessions of one load generator share during a run. */
 import type { PreparedRow } from '../../../sim/base/prepared-row.ts';
-import type { Micros, World } from '../../../sim/index.ts';
+import type { Micros, World } from '../../../sim/internal.ts';
 import type { DiscoveredApi } from '../discovery/discovered-api.ts';
 import type { Discovery } from '../discovery/discovery.ts';
 import type { Api, ApiOperation, ApiSecurity } from '../openapi/api.ts';

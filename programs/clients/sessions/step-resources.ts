@@ -1,6 +1,6 @@
 /** Recognises a resource in steps: `POST /notes` captures `id`, and a later step is `GET /notes/{{id}}`. */
 import { Behaviour } from '../../../sim/base/behaviour.ts';
-import type { World } from '../../../sim/index.ts';
+import type { World } from '../../../sim/internal.ts';
 import type { Api, ApiResource } from '../openapi/api.ts';
 import { matchRoute, routesOf } from '../openapi/routes.ts';
 import { isWrite } from './exchange.ts';

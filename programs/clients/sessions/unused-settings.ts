@@ -1,5 +1,5 @@
 /** Finds the settings that have no effect, which is only known once the document has been read. */
-import { nearest } from '../../../sim/index.ts';
+import { nearest } from '../../../sim/internal.ts';
 import type { ApiOperation } from '../openapi/api.ts';
 import { isExcluded } from '../openapi/exclude.ts';
 import { normalise } from '../openapi/names.ts';

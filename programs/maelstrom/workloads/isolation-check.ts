@@ -7,7 +7,8 @@
  */
 import { unevaluated } from '../../../sim/base/undecided.ts';
 import { checkTransactions, isolation, type Check, type Level, type Operation } from '../../../sim/index.ts';
-import { describe, held, historyCheck, plural, show, succeeded, violated } from './history-check.ts';
+import { plural } from '../../../sim/base/text.ts';
+import { describe, held, historyCheck, show, succeeded, violated } from './history-check.ts';
 import type { Finding } from './history-check.ts';
 
 type MicroOperation = readonly [f: string, key: number, value: unknown];

@@ -6,7 +6,8 @@
  */
 import { unevaluated } from '../../../sim/base/undecided.ts';
 import { canonicalJson, type Check, type Micros, type Operation } from '../../../sim/index.ts';
-import { describe, held, historyCheck, plural, show, succeeded, violated } from './history-check.ts';
+import { plural } from '../../../sim/base/text.ts';
+import { describe, held, historyCheck, show, succeeded, violated } from './history-check.ts';
 import type { Finding } from './history-check.ts';
 import { logsOf, offsetOf, type Assignment, type Entry, type Log, type Logs } from './kafka-logs.ts';
 import { FINAL_PHASE_LIMIT } from './workload.ts';

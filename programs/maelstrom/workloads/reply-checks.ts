@@ -1,7 +1,8 @@
 /** The checks that every workload has. */
 import { unevaluated } from '../../../sim/base/undecided.ts';
 import type { Check, Operation } from '../../../sim/index.ts';
-import { describe, held, historyCheck, plural, violated, type Finding } from './history-check.ts';
+import { plural } from '../../../sim/base/text.ts';
+import { describe, held, historyCheck, violated, type Finding } from './history-check.ts';
 import { FINAL_READ, MALFORMED } from './rpc.ts';
 
 function checkReplies(operations: readonly Operation[]): Finding {

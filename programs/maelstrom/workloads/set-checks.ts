@@ -8,7 +8,8 @@
  */
 import { unevaluated } from '../../../sim/base/undecided.ts';
 import { instantText, type Check, type Micros, type Operation } from '../../../sim/index.ts';
-import { describe, held, historyCheck, plural, show, succeeded, violated } from './history-check.ts';
+import { plural } from '../../../sim/base/text.ts';
+import { describe, held, historyCheck, show, succeeded, violated } from './history-check.ts';
 import type { Finding } from './history-check.ts';
 import { FINAL_READ } from './rpc.ts';
 

@@ -1,6 +1,6 @@
 /** The outcomes of the assertions of all programs in one run. It is outside node state, so it survives crashes. */
 import type { AssertionResults } from '../../../sim/check/core/assertions.ts';
-import { instantText, type Micros, type Verdict, type World } from '../../../sim/index.ts';
+import { instantText, type Micros, type Verdict, type World } from '../../../sim/internal.ts';
 
 /** The maximum number of different assertions in a run. It bounds memory if messages contain data. */
 export const MAX_ASSERTIONS = 1000;

@@ -1,5 +1,5 @@
 /** Asks the programs of a run to record their calls. The command line loads this module for every scenario. */
-import type { Micros, RunResult, Scenario, World } from '../../../sim/index.ts';
+import type { Micros, RunResult, Scenario, World } from '../../../sim/internal.ts';
 import type { CallLog } from '../../../sim/trace/call-log.ts';
 
 /** Limits the code that gets source lines, because capturing stacks takes most of the time. */

@@ -5,7 +5,7 @@
  * chains of calls advance in step. With frequent stalls, one chain overtakes another. Stalls take a limited share of
  * the time, so they reorder a program's work but do not overload it.
  */
-import { RandomStream, type World } from '../../../sim/index.ts';
+import { RandomStream, type World } from '../../../sim/internal.ts';
 
 /** A log-uniform range from `least` microseconds to `least * 2 ** doublings`. */
 interface Range {

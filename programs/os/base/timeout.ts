@@ -1,5 +1,5 @@
 /** How the default checks ask a process whether one of its timers limits a wait, and how a search learns of timers. */
-import type { Micros, World } from '../../../sim/index.ts';
+import type { Micros, World } from '../../../sim/internal.ts';
 import type { MachineServices } from './machine-services.ts';
 
 export interface Wait {

@@ -9,7 +9,7 @@ import {
   type ReportsStartUp,
   SET_UP_PROBLEMS,
   type ReportsSetUp,
-} from '../../../sim/index.ts';
+} from '../../../sim/internal.ts';
 import { ASSERTIONS, type ReportsAssertions } from '../../../sim/check/core/assertions.ts';
 import { assertionLogOf } from '../base/assertion-log.ts';
 import { SEGMENT_KINDS, type Segment } from '../network/segment.ts';

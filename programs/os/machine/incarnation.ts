@@ -4,7 +4,7 @@
  */
 import { Behaviour } from '../../../sim/base/behaviour.ts';
 import { warning } from '../../../sim/base/warning.ts';
-import type { Context, NodeRef, Op, Signal, SimulationGap, World, SetUpProblems } from '../../../sim/index.ts';
+import type { Context, NodeRef, Op, Signal, SimulationGap, World, SetUpProblems } from '../../../sim/internal.ts';
 import type { Storage } from '../files/storage.ts';
 import { programOperation, type Recorder } from '../base/recorder.ts';
 import type { TrafficWatcher } from '../network/network.ts';

@@ -6,7 +6,7 @@
  * of the next wake-up.
  */
 import { Behaviour } from '../../../sim/base/behaviour.ts';
-import type { World } from '../../../sim/index.ts';
+import type { World } from '../../../sim/internal.ts';
 import { Files } from '../files/disk.ts';
 import type { Segment } from '../network/segment.ts';
 import { NetworkStack, type NetworkCard } from '../network/stack.ts';

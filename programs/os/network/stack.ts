@@ -1,6 +1,6 @@
 /** A machine's network stack. It is part of the kernel, so it keeps working when the process has ended. */
 import type { Behaviour } from '../../../sim/base/behaviour.ts';
-import type { World } from '../../../sim/index.ts';
+import type { World } from '../../../sim/internal.ts';
 import { uv } from '../base/linux.ts';
 import type { EventLoop } from '../base/event-loop.ts';
 import type { Program } from '../base/program.ts';

@@ -8,7 +8,7 @@ import { clientTable, stalenessNote } from '../../summary/tables.ts';
 import { summariseLoad } from '../../summary/run-summary.ts';
 import { violationTime } from '../../../explain/facts/violation-time.ts';
 import { totalsPerBin } from '../../base/time-bins.ts';
-import { clientGroups, run, type RunResult, type Scenario } from '../../../sim/index.ts';
+import { clientGroups, run, type RunResult, type Scenario } from '../../../sim/internal.ts';
 import type { Traffic } from '../../../sim/world/traffic.ts';
 import { dashboardOf, type DashboardData } from '../../dashboard/dashboard-data.ts';
 import { counterSeries } from '../../dashboard/resource-series.ts';

@@ -1,5 +1,5 @@
 /** Validation that the options of buckets and queues share. */
-import { ConfigError, nearest } from '../../../sim/index.ts';
+import { ConfigError, nearest } from '../../../sim/internal.ts';
 
 /** Reads a list of names, or an object with options for each name. */
 export function namedEntries<T extends object>(

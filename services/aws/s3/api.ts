@@ -1,6 +1,6 @@
 /** Routes the requests of S3's REST API to its operations. */
+import { plural } from '../../../sim/base/text.ts';
 import {
-  plural,
   Unsupported,
   type Api,
   type ApiRequest,

@@ -1,7 +1,8 @@
 /** Lists the objects, versions and uploads of a bucket, by prefix and delimiter, a page at a time. */
 import { partitionPoint } from '../../../sim/base/binary-search.ts';
 import { appendTo } from '../../../sim/base/collections.ts';
-import { plural, type ApiResponse } from '../http/api.ts';
+import { plural } from '../../../sim/base/text.ts';
+import type { ApiResponse } from '../http/api.ts';
 import type { XmlFields } from '../http/xml.ts';
 import { s3Error } from './errors.ts';
 import { integerIn, isoTime, OWNER, percentEncoded, xmlResponse, type S3Request } from './operation.ts';

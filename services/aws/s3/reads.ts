@@ -1,5 +1,6 @@
 /** The operations that read an object. */
-import { AwsError, plural, type ApiResponse } from '../http/api.ts';
+import { plural } from '../../../sim/base/text.ts';
+import { AwsError, type ApiResponse } from '../http/api.ts';
 import { checksumFields, checksumHeaders } from './checksums.ts';
 import { isModified, unquoted } from './conditions.ts';
 import { s3Error } from './errors.ts';

@@ -1,6 +1,7 @@
 /** The operations that write, copy, tag and delete objects. */
 import { Behaviour } from '../../../sim/base/behaviour.ts';
-import { AwsError, plural, type ApiResponse, type HeaderValues } from '../http/api.ts';
+import { plural } from '../../../sim/base/text.ts';
+import { AwsError, type ApiResponse, type HeaderValues } from '../http/api.ts';
 import { elementsAt, textAt, type XmlFields } from '../http/xml.ts';
 import { ALGORITHMS, checksumFields, checksumHeaders, checksumOf, type Checksum } from './checksums.ts';
 import { checkIfMatch, conditionally, isModified } from './conditions.ts';

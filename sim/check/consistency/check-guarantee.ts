@@ -11,7 +11,7 @@ import { brokenGuarantee } from './session-guarantees.ts';
 import type { BrokenGuarantee, SessionGuarantee } from './session-guarantees.ts';
 import { SESSION_READ_OPTIONS, VERSION_OPTIONS, versionedHistory } from './session-versions.ts';
 import type { SessionReadOptions, VersionedStep, VersionOptions } from './session-versions.ts';
-import { plural } from '../core/plural.ts';
+import { plural } from '../../base/text.ts';
 
 /**
  * Checks one session guarantee against a history of reads, writes and compare-and-sets. The result is undecided if a

@@ -12,7 +12,7 @@ import { decideSequential, type SequentialDecision } from './sequential-decision
 import { SESSION_OPTIONS, sessionsOf } from './session-steps.ts';
 import type { Sessions, SessionOptions } from './session-steps.ts';
 import { withoutOrphanedReads, shrinkHistory } from './shrink-history.ts';
-import { plural } from '../core/plural.ts';
+import { plural } from '../../base/text.ts';
 
 export interface SequentialOptions extends SessionOptions {
   /**

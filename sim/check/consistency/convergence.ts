@@ -12,7 +12,7 @@
 import { groupBy } from '../../base/collections.ts';
 import { ConfigError } from '../../base/errors.ts';
 import { canonicalJson, valueText } from '../../base/json.ts';
-import { truncate } from '../../base/text.ts';
+import { plural, truncate } from '../../base/text.ts';
 import { instantText, type Micros } from '../../base/time.ts';
 import { undecided } from '../../base/undecided.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -20,7 +20,6 @@ import { firstValueDifference } from '../core/value-difference.ts';
 import type { Witness } from '../core/verdict.ts';
 import type { ConsistencyResult } from './consistency-witness.ts';
 import { operationWithInterval } from './format-operation.ts';
-import { plural } from '../core/plural.ts';
 
 /** The final state of one replica. */
 export interface ReplicaState {

@@ -24,7 +24,7 @@ import {
   type InvariantOptions,
   type Violations,
 } from './shared-observer.ts';
-import { plural } from '../core/plural.ts';
+import { plural } from '../../base/text.ts';
 
 /**
  * A participant's state in a transaction. `prepared` means that it voted yes. `precommitted` (three-phase commit only)

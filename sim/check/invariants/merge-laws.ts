@@ -16,7 +16,7 @@ import {
   sharedChecks,
   type InvariantOptions,
 } from './shared-observer.ts';
-import { plural } from '../core/plural.ts';
+import { plural } from '../../base/text.ts';
 
 /** The merge function of a state-based CRDT, with its notion of equality. */
 export interface MergeLaws<T> {

@@ -7,7 +7,7 @@
 import { unevaluated } from '../../base/undecided.ts';
 import { instantText } from '../../base/time.ts';
 import type { Operation } from '../../history/operation.ts';
-import { plural } from '../core/plural.ts';
+import { plural } from '../../base/text.ts';
 import type { Verdict } from '../core/verdict.ts';
 
 /** One attempt to publish a message. Its two times need only be comparable with those of other attempts. */

@@ -19,7 +19,7 @@ import {
   sharedChecks,
   type InvariantOptions,
 } from './shared-observer.ts';
-import { plural } from '../core/plural.ts';
+import { plural } from '../../base/text.ts';
 
 /** The shard assignment that a node is acting on. */
 export interface ShardView {

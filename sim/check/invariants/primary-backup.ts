@@ -18,7 +18,7 @@ import {
   sharedChecks,
   type InvariantOptions,
 } from './shared-observer.ts';
-import { plural } from '../core/plural.ts';
+import { plural } from '../../base/text.ts';
 
 /** The state of a replica that the checks read. */
 export interface PrimaryBackupView {

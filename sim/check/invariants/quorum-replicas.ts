@@ -22,7 +22,7 @@ import {
   type InvariantOptions,
   type Violations,
 } from './shared-observer.ts';
-import { plural } from '../core/plural.ts';
+import { plural } from '../../base/text.ts';
 
 export interface QuorumReplicasOptions<S, T> extends InvariantOptions {
   /** Returns a replica's durable timestamp for each key, or for each key that may have changed. */

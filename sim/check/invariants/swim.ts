@@ -24,7 +24,7 @@ import {
   type Violations,
 } from './shared-observer.ts';
 import { Completeness, parseDetectionBound, type DetectionBound, type ProtocolPeriods } from './swim-completeness.ts';
-import { plural } from '../core/plural.ts';
+import { plural } from '../../base/text.ts';
 
 /** One member's view of another member. */
 export interface MemberOpinion {

@@ -26,7 +26,7 @@ import { transactionsOf } from './transaction.ts';
 import { pairAnomalies } from './update-anomalies.ts';
 import type { PairAnomaly } from './update-anomalies.ts';
 import { versionOrder } from './version-choices.ts';
-import { plural } from '../core/plural.ts';
+import { plural } from '../../base/text.ts';
 
 /** An isolation anomaly that was found in a history. */
 export interface Anomaly {

@@ -2,7 +2,7 @@
  * Classifies the way in which a check is violated. Different bugs can violate one check: an operation may take effect
  * twice, or not at all. Shrinking must not turn one into the other, and a search reports them separately.
  */
-import { stableName } from '../../../compat/findings/violation-names.ts';
+import { stableName } from '../../base/violation-names.ts';
 import type { ViolationIdentity } from '../../base/violation-identity.ts';
 import { isCheckNamed } from '../../check/core/check-id.ts';
 import type { Verdict, Witness } from '../../check/core/verdict.ts';

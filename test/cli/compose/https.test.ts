@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { testAuthority } from '../../../programs/index.ts';
+import { testAuthority } from '../../../entries/programs.ts';
 import { projects } from './project.ts';
 
 const project = projects();

@@ -1,4 +1,4 @@
-import { aws, finalState, s3, sqs } from '../../../programs/index.ts';
+import { aws, finalState, s3, sqs } from '../../../entries/programs.ts';
 
 const env = { AWS_REGION: 'eu-west-1', AWS_ACCESS_KEY_ID: 'test', AWS_SECRET_ACCESS_KEY: 'test' };
 

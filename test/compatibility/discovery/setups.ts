@@ -1,5 +1,5 @@
 /** The machines of discovery.compatibility.ts. */
-import { httpLoad } from '../../../programs/index.ts';
+import { httpLoad } from '../../../entries/programs.ts';
 
 const load = (port) => httpLoad({ url: `http://api:${port}`, openapi: true, explore: true });
 const setup =

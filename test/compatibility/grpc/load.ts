@@ -1,5 +1,5 @@
 /** The machines of grpc-load.compatibility.ts. */
-import { grpcLoad } from '../../../programs/index.ts';
+import { grpcLoad } from '../../../entries/programs.ts';
 
 const server = { main: 'server.cjs' };
 const stock = { target: 'server:50051', proto: 'stock.proto' };

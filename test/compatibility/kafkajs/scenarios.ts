@@ -1,5 +1,5 @@
 /** Scenarios with kafkajs. The check `state` is always violated, and its message is the final state as JSON. */
-import { finalState, kafka } from '../../../programs/index.ts';
+import { finalState, kafka } from '../../../entries/programs.ts';
 
 const FAST = { brokerSessionTimeout: '2s', replicaLagTime: '3s', initialRebalanceDelay: '0s' };
 const REPLICATED = { ...FAST, brokers: 3, minInSyncReplicas: 2 };

@@ -1,5 +1,5 @@
 /** Programs that make deposits through different clients. */
-import { finalState, httpLoad, postgres, redis } from '../../../programs/index.ts';
+import { finalState, httpLoad, postgres, redis } from '../../../entries/programs.ts';
 
 const balanced = (db) =>
   finalState('the balance counts every deposit', () => {

@@ -1,5 +1,5 @@
 /** The scenarios of redis.compatibility.ts. */
-import { finalState, redis } from '../../../programs/index.ts';
+import { finalState, redis } from '../../../entries/programs.ts';
 
 const counter = (library, mode) => () => ({
   programs: { cache: redis({ replicas: 1, password: 'secret' }), app: { main: 'counter.js', args: [library, mode] } },

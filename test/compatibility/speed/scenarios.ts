@@ -1,5 +1,5 @@
 /** One client of each service. */
-import * as programs from '../../../programs/index.ts';
+import * as programs from '../../../entries/programs.ts';
 
 const withClient = (name, options) => () => ({
   programs: {

@@ -1,4 +1,4 @@
-import { httpLoad, redis } from '../../../programs/index.ts';
+import { httpLoad, redis } from '../../../entries/programs.ts';
 
 export const withRedis = () => ({ programs: { app: { main: '.', args: ['redis'] }, cache: redis() } });
 

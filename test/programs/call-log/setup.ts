@@ -1,4 +1,4 @@
-import { postgres, redis } from '../../../programs/index.ts';
+import { postgres, redis } from '../../../entries/programs.ts';
 
 export const drivers = () => ({
   programs: {

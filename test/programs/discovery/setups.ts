@@ -1,5 +1,5 @@
 /** The machines of discovery.test.ts. */
-import { httpLoad, postgres } from '../../../programs/index.ts';
+import { httpLoad, postgres } from '../../../entries/programs.ts';
 
 const load = (options) => httpLoad({ url: 'http://api:3000', openapi: true, explore: true, ...options });
 const plain = (kind, options) => () => ({

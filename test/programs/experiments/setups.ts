@@ -1,5 +1,5 @@
 /** The machines of experiments.test.ts. */
-import { httpLoad, httpStub, postgres, redis } from '../../../programs/index.ts';
+import { httpLoad, httpStub, postgres, redis } from '../../../entries/programs.ts';
 
 const login = [{ request: 'POST /members', body: { name: 'Ada' }, capture: { token: 'id' } }];
 const steps = [

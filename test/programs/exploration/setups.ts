@@ -1,5 +1,5 @@
 /** The machines of exploration.test.ts. */
-import { httpLoad, postgres } from '../../../programs/index.ts';
+import { httpLoad, postgres } from '../../../entries/programs.ts';
 
 const load = (host, options) =>
   httpLoad({ url: `http://${host}:3000`, openapi: '/openapi.json', explore: true, ...options });

@@ -1,5 +1,5 @@
 /** The machines of har.test.ts. */
-import { httpLoad, smtp } from '../../../programs/index.ts';
+import { httpLoad, smtp } from '../../../entries/programs.ts';
 import { entry, harText, withFile } from './builder.ts';
 
 const LOAD = { url: 'http://api:3000', users: 2, think: '20ms', duplicates: 0 };

@@ -1,6 +1,6 @@
 /** The machines and checks of load.test.ts. */
 import { closedLoop, openLoop } from '../../../models/client/workload.ts';
-import { grpcLoad, httpLoad, testAuthority } from '../../../programs/index.ts';
+import { grpcLoad, httpLoad, testAuthority } from '../../../entries/programs.ts';
 import { availabilitySlo, latencySlo, linearizable, register } from '../../../sim/index.ts';
 
 const api = { main: 'server.mjs' };

@@ -1,5 +1,5 @@
 /** The machines of sessions.test.ts. */
-import { httpLoad, requestsSucceed, smtp } from '../../../programs/index.ts';
+import { httpLoad, requestsSucceed, smtp } from '../../../entries/programs.ts';
 
 const setup = (style, options) => () => ({
   programs: {

@@ -1,5 +1,5 @@
 /** The machines of spans.test.ts. */
-import { httpLoad } from '../../../programs/index.ts';
+import { httpLoad } from '../../../entries/programs.ts';
 
 const services = { api: { main: 'load/server.mjs' }, front: { main: 'spans/front.mjs' } };
 const url = 'http://front:3000/';

@@ -1,4 +1,4 @@
-import { aws, testAuthority } from '../../../programs/index.ts';
+import { aws, testAuthority } from '../../../entries/programs.ts';
 
 export function protocols() {
   const { cert, key } = testAuthority().issue('server');

@@ -1,5 +1,5 @@
 /** The machines of users.test.ts. */
-import { httpLoad, redis } from '../../../programs/index.ts';
+import { httpLoad, redis } from '../../../entries/programs.ts';
 
 const load = (options) => httpLoad({ url: 'http://api:3000', users: 1, think: '200ms', explore: true, ...options });
 const libraryWith = (options, env?) => () => ({

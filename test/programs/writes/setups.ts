@@ -1,5 +1,5 @@
 /** The machines of writes.test.ts. */
-import { httpLoad } from '../../../programs/index.ts';
+import { httpLoad } from '../../../entries/programs.ts';
 
 const load = (options) => httpLoad({ url: 'http://api:3000/home', users: 1, think: '200ms', ...options });
 const setup =

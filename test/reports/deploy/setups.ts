@@ -1,4 +1,4 @@
-import { httpLoad } from '../../../programs/index.ts';
+import { httpLoad } from '../../../entries/programs.ts';
 import { availabilitySlo, latencySlo, rollingRestart } from '../../../sim/index.ts';
 
 const deploy = (check) => () => ({

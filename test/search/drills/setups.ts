@@ -1,4 +1,4 @@
-import { httpLoad, redis, sqs } from '../../../programs/index.ts';
+import { httpLoad, redis, sqs } from '../../../entries/programs.ts';
 
 export const pool = () => ({
   programs: {

@@ -1,4 +1,4 @@
-import { aws, finalState } from '../../../programs/index.ts';
+import { aws, finalState } from '../../../entries/programs.ts';
 
 // One service value serves all runs.
 const cloud = aws({ buckets: ['files'], queues: ['jobs'] });

@@ -1,5 +1,5 @@
 /** A service that counts the bytes that it receives, and the scenarios that use it. */
-import { finalState } from '../../../programs/index.ts';
+import { finalState } from '../../../entries/programs.ts';
 import { reportRead, StateUnavailable } from '../../../sim/check/final-state.ts';
 
 const counter = () => ({

@@ -1,7 +1,7 @@
 /** One script of experiments for every kind of callee. It runs in a load generator, and prints what it has observed. */
 import { serviceStatesIn } from '../../../programs/clients/load/service-state.ts';
 import { gateOf } from '../../../programs/calls/gate.ts';
-import { aws, httpLoad, httpStub, kafka, postgres, redis, smtp } from '../../../programs/index.ts';
+import { aws, httpLoad, httpStub, kafka, postgres, redis, smtp } from '../../../entries/programs.ts';
 import { APIS } from '../../../services/kafka/protocol/apis.ts';
 import { buildBatch } from '../../../services/kafka/protocol/batch.ts';
 import { Writer } from '../../../services/kafka/protocol/bytes.ts';

@@ -1,5 +1,5 @@
 /** Programs in which two parties conflict, and variants in which they do not. */
-import { finalState, postgres, redis } from '../../../programs/index.ts';
+import { finalState, postgres, redis } from '../../../entries/programs.ts';
 import { always } from '../../../sim/index.ts';
 
 const app = (...args) => ({ main: 'conflicts.cjs', args });

@@ -1,5 +1,5 @@
 /** Programs and checks whose violations need evidence. */
-import { finalState, postgres, redis } from '../../../programs/index.ts';
+import { finalState, postgres, redis } from '../../../entries/programs.ts';
 import { noAcknowledgedWriteLost } from '../../../sim/index.ts';
 
 const app = (...args) => ({ main: 'app.cjs', args });

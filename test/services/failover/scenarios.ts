@@ -1,5 +1,5 @@
 /** The scenarios of postgres-failover.test.ts. */
-import { httpLoad, postgres } from '../../../programs/index.ts';
+import { httpLoad, postgres } from '../../../entries/programs.ts';
 import { availabilitySlo } from '../../../sim/index.ts';
 
 const observing = (options) => () => ({

@@ -1,5 +1,5 @@
 /** Clusters with a scripted client. The message of the check is the content of the topic `t`. */
-import { finalState, kafka } from '../../../programs/index.ts';
+import { finalState, kafka } from '../../../entries/programs.ts';
 import { APIS } from '../../../services/kafka/protocol/apis.ts';
 import { buildBatch } from '../../../services/kafka/protocol/batch.ts';
 import { Writer } from '../../../services/kafka/protocol/bytes.ts';

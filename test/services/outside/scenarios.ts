@@ -1,4 +1,4 @@
-import { finalState, httpStub, smtp } from '../../../programs/index.ts';
+import { finalState, httpStub, smtp } from '../../../entries/programs.ts';
 
 const mail = smtp({ hosts: ['smtp.mail.test'] });
 const stub = (once = 'body.meta.order') =>

@@ -1,7 +1,7 @@
 /** The scenarios of postgres.test.ts. */
 import { fileURLToPath } from 'node:url';
 import { databasesIn } from '../../../programs/clients/load/databases.ts';
-import { finalState, machinesIn, postgres } from '../../../programs/index.ts';
+import { finalState, machinesIn, postgres } from '../../../entries/programs.ts';
 import { constant, defineScenario, holds, ms, run } from '../../../sim/index.ts';
 
 const TWICE = 'select order_id, count(*) from charges group by 1 having count(*) > 1';

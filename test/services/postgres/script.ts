@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { databasesIn } from '../../../programs/clients/load/databases.ts';
 import { serviceStatesIn, UnrestorableState } from '../../../programs/clients/load/service-state.ts';
 import { gateOf } from '../../../programs/calls/gate.ts';
-import { postgres } from '../../../programs/index.ts';
+import { postgres } from '../../../entries/programs.ts';
 import { ms } from '../../../sim/index.ts';
 
 const TABLES =

@@ -1,5 +1,5 @@
 /** Scenarios for redis-service.test.ts. */
-import { finalState, redis } from '../../../programs/index.ts';
+import { finalState, redis } from '../../../entries/programs.ts';
 
 /** The check reports what the handle reads as its violation. */
 const scenario =

@@ -1,5 +1,5 @@
 /** A service with one lock and a list of charges, and the scenarios that use it. Each line is a request. */
-import { finalState } from '../../../programs/index.ts';
+import { finalState } from '../../../entries/programs.ts';
 
 function serve(host, charges) {
   host.thread.machine.uses('Ledger', '1.2');

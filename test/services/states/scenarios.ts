@@ -1,6 +1,6 @@
 /** Scenarios for states.test.ts. */
 import { serviceStatesIn } from '../../../programs/clients/load/service-state.ts';
-import { httpStub, kafka, redis, s3, smtp, sqs } from '../../../programs/index.ts';
+import { httpStub, kafka, redis, s3, smtp, sqs } from '../../../entries/programs.ts';
 import { mailTo } from '../../../programs/os/base/mailbox.ts';
 import { about, send, write } from '../kafka/scenarios.ts';
 

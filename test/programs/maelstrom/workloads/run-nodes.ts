@@ -1,6 +1,6 @@
 /** Runs node.cjs with each `[store, workload]` in the argument, and prints the checks that did not hold. It needs Node's internals. */
 import { fileURLToPath } from 'node:url';
-import { inOwnTurn, maelstrom } from '../../../../programs/index.ts';
+import { inOwnTurn, maelstrom } from '../../../../entries/programs.ts';
 import { run } from '../../../../sim/index.ts';
 
 const bin = fileURLToPath(new URL('node.cjs', import.meta.url));
