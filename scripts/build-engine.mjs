@@ -117,6 +117,16 @@ const COMMANDS_TOGETHER = {
 };
 const TOGETHER = /cli[\\/](main|load[\\/]history-models|commands[\\/](?!completion\.)[\w-]+)\.ts$/;
 
+/** Makes the engine's two entry points reach the same modules, so that the internal one adds no chunk. */
+const ENGINE_TOGETHER = {
+  name: 'engine-together',
+  setup: ({ onLoad }) =>
+    onLoad({ filter: /[\\/]sim[\\/]index\.ts$/, namespace: 'file' }, ({ path }) => ({
+      contents: `${readFileSync(path, 'utf8')}export {} from './internal.ts';`,
+      loader: 'ts',
+    })),
+};
+
 /** @param {string} folder */
 async function writeSubpaths(folder) {
   const { metafile } = await build({
@@ -188,7 +198,7 @@ export async function buildEngine(folder) {
       ...shared,
       entryPoints: [...PRODUCT, MODELS],
       metafile: true,
-      plugins: [native, COMMANDS_TOGETHER],
+      plugins: [native, COMMANDS_TOGETHER, ENGINE_TOGETHER],
     }),
     build({ ...shared, entryPoints: [HASHING], metafile: true }),
     build({ ...commonJs, entryPoints: [LIBRARIES], metafile: true }),

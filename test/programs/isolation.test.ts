@@ -49,7 +49,7 @@ const LOCAL = {
 };
 
 const ON_ANOTHER_HOST = `
-  import { inOwnTurn, machines } from './programs/index.ts';
+  import { inOwnTurn, machines } from './entries/programs.ts';
   import { defineScenario, holds, run } from './sim/index.ts';
   const local = Object.entries(${JSON.stringify(LOCAL)}).map(([name, env]) => [name, { main: '${FOLDER}/local.cjs', env }]);
   const patcher = { main: '${FOLDER}/patcher.cjs', env: { PATCH: '1' } };

@@ -457,6 +457,7 @@ describe('the tree @slow', () => {
   test.each(
     Object.entries({
       directions,
+      internalNames,
       cycles,
       folderCycles,
       banned,

@@ -1,0 +1,28 @@
+/** A released name can never be removed, so each new export must be listed here. A release moves them to its folder. */
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { pathToFileURL } from 'node:url';
+import { expect, test } from '@jest/globals';
+import { exportedNames, missing, releasedEntries } from './surface.ts';
+
+const DESIGN = ['concurrentWrites', 'ConcurrentWritesOptions', 'forFaultsOn', 'LostUpdatesOptions', 'noLostUpdates'];
+
+const UNRELEASED = {
+  'orrery/design': DESIGN,
+  'orrery/models': DESIGN,
+  'orrery/models/documents': DESIGN,
+  'orrery/testing': ['expectRun'],
+};
+
+const { exports } = JSON.parse(readFileSync('package.json', 'utf8'));
+const sources = new Map([
+  ...readdirSync('models').map((topic) => [`orrery/models/${topic}`, `models/${topic}/index.ts`]),
+  ...Object.entries(exports).map(([path, target]) => [`orrery${path.slice(1)}`, target['orrery-source'] ?? '']),
+]);
+const released = releasedEntries('exports.json');
+
+test.each([...sources].filter(([, file]) => existsSync(file)))('%s adds only the listed names', (subpath, file) => {
+  const known = released.flatMap(([name, { values, types }]) =>
+    name === subpath ? `${values} ${types}`.split(' ') : [],
+  );
+  expect(new Set(missing(exportedNames(pathToFileURL(file)), known))).toEqual(new Set(UNRELEASED[subpath]));
+});
