@@ -1,4 +1,5 @@
 /** The message of a failed matcher: the failing checks, the steps, the fault schedule and the command to reproduce the run. */
+import { quoted } from '../sim/base/shell-quote.ts';
 import { withSteps } from '../explain/reruns/recorded-steps.ts';
 import { runOutline } from '../reports/model/run-outline.ts';
 import { stepRows } from '../reports/model/run-sections.ts';
