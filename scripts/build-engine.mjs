@@ -28,11 +28,12 @@ const PUBLIC = [
   'testing/index.ts',
   'scenarios/index.ts',
   'reports/index.ts',
-  'programs/index.ts',
-  'programs/test-entry.ts',
+  { in: 'entries/programs.ts', out: 'programs/index' },
+  { in: 'entries/test.ts', out: 'programs/test-entry' },
 ];
 const PRODUCT = [
   ...PUBLIC,
+  'sim/internal.ts',
   'compose/settings/settings-schema.ts',
   'services/postgres/bridge/thread.ts',
   'cli/run-command.ts',
@@ -73,9 +74,10 @@ function subpaths() {
       target.default.slice('./dist/'.length, -'.js'.length),
       target['orrery-source'].slice('./'.length),
     ]);
+  const bundled = [MODELS, ASSERT, ...PRODUCT].map((entry) => entry.in ?? entry);
   return [...new Map([...topics, ...listed])]
     .map(([out, source]) => ({ in: source, out }))
-    .filter((entry) => existsSync(join(ROOT, entry.in)) && ![MODELS.in, ASSERT, ...PRODUCT].includes(entry.in));
+    .filter((entry) => existsSync(join(ROOT, entry.in)) && !bundled.includes(entry.in));
 }
 
 /** Only the exported names of a subpath are needed, so only the files of its own folder are read. */
@@ -114,6 +116,16 @@ const COMMANDS_TOGETHER = {
   },
 };
 const TOGETHER = /cli[\\/](main|load[\\/]history-models|commands[\\/](?!completion\.)[\w-]+)\.ts$/;
+
+/** Makes the engine's two entry points reach the same modules, so that the internal one adds no chunk. */
+const ENGINE_TOGETHER = {
+  name: 'engine-together',
+  setup: ({ onLoad }) =>
+    onLoad({ filter: /[\\/]sim[\\/]index\.ts$/, namespace: 'file' }, ({ path }) => ({
+      contents: `${readFileSync(path, 'utf8')}export {} from './internal.ts';`,
+      loader: 'ts',
+    })),
+};
 
 /** @param {string} folder */
 async function writeSubpaths(folder) {
@@ -186,7 +198,7 @@ export async function buildEngine(folder) {
       ...shared,
       entryPoints: [...PRODUCT, MODELS],
       metafile: true,
-      plugins: [native, COMMANDS_TOGETHER],
+      plugins: [native, COMMANDS_TOGETHER, ENGINE_TOGETHER],
     }),
     build({ ...shared, entryPoints: [HASHING], metafile: true }),
     build({ ...commonJs, entryPoints: [LIBRARIES], metafile: true }),

@@ -1,4 +1,5 @@
 /** The message of a failed matcher: the failing checks, the steps, the fault schedule and the command to reproduce the run. */
+import { quoted } from '../sim/base/shell-quote.ts';
 import { withSteps } from '../explain/reruns/recorded-steps.ts';
 import { runOutline } from '../reports/model/run-outline.ts';
 import { stepRows } from '../reports/model/run-sections.ts';
@@ -7,10 +8,6 @@ import { originOf } from '../sim/run/origins.ts';
 import type { RunResult } from '../sim/run/result.ts';
 import type { Verdict } from '../sim/check/core/verdict.ts';
 import { durationText, instantText } from '../sim/base/time.ts';
-
-/** Quotes a word for a POSIX shell. */
-const quoted = (word: string): string =>
-  /^[A-Za-z0-9_./:=@%+,-][A-Za-z0-9_./:=@%+,#-]*$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
 
 /** Returns the command that reproduces a run. `file` is the scenario's file, and is absent for a bundled scenario. */
 export function commandOf(result: RunResult, file?: string): string {
