@@ -5,10 +5,11 @@
  * `<!-- edit: path -->` applies a diff to an example's file, for the rest of its page.
  */
 import { spawnSync } from 'node:child_process';
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, existsSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { beforeAll, expect, test } from '@jest/globals';
+import { ORRERY } from './support/command.ts';
+import { temporaryFolder } from './support/folders.ts';
 import { withGo } from './support/go.ts';
 import { PAGES } from './support/manual-pages.ts';
 import { withServer } from './support/postgres-server.ts';
@@ -24,8 +25,7 @@ const PROGRESS = /^ +[\d,]+ schedules? .* \d+:\d\d$|^│ (✗ found|✗ also|shr
 const foldersOf = (page: string): string[] =>
   [...readFileSync(page, 'utf8').matchAll(CONSOLE)].map(([, , example = '']) => example);
 
-const folder = mkdtempSync(join(tmpdir(), 'orrery-manual-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = temporaryFolder('manual');
 beforeAll(() => {
   // This stands in for npm install.
   symlinkSync(resolve('node_modules'), join(folder, 'node_modules'));
@@ -45,7 +45,7 @@ const excerpted = new Map<string, string>();
 /** Returns stdout and stderr, interleaved as in a terminal. */
 function shownBy(command: string, cwd: string): string {
   const { GITHUB_ACTIONS: _, ...env } = process.env;
-  const orrery = `"${process.execPath}" "${resolve('dist/cli/orrery.js')}"`;
+  const orrery = `"${process.execPath}" "${ORRERY}"`;
   const line = command.replace(COMMAND, `${orrery} `);
   const { stdout } = spawnSync('sh', ['-c', `${line} 2>&1`], { cwd, encoding: 'utf8', env });
   return stdout

@@ -1,11 +1,10 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { brokenLinks } from '../scripts/site/links.ts';
+import { temporaryFolder } from './support/folders.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'orrery-site-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder('site');
 
 const readJson = (path) => JSON.parse(readFileSync(path, 'utf8'));
 

@@ -1,15 +1,14 @@
 /** Tests the built `npm run bench`, which starts a process for each row. */
 import { spawnSync } from 'node:child_process';
-import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { beforeAll, describe, expect, test } from '@jest/globals';
+import { temporaryFolder } from '../support/folders.ts';
 
 const BIN = resolve('dist/bench/main.js');
-let folder = '';
+const folder = temporaryFolder('bench-test');
 
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'orrery-bench-test-'));
   // A fake Python that reports SimPy as installed, and prints a timing.
   const python = join(folder, 'python3');
   writeFileSync(
@@ -18,7 +17,6 @@ beforeAll(() => {
   );
   chmodSync(python, 0o755);
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 /** Runs the benchmark. Other simulators are searched only in `path`. */
 function bench(args: readonly string[], path = '') {

@@ -1,13 +1,13 @@
 /** A search does thousands of runs in one process, so a run must leave nothing behind. */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { build } from 'esbuild';
 import { bundledScenarios } from '../../scenarios/index.ts';
 import { s, type Scenario } from '../../sim/index.ts';
 import { run } from '../../sim/run/run.ts';
+import { makeFolder } from '../support/folders.ts';
 
 /**
  * Alternates one long run with fifty short ones, up to a thousand short runs. It uses a separate process, because
@@ -39,7 +39,7 @@ const PROGRAM = `
 `;
 
 async function measured(environment: Readonly<Record<string, string>>): Promise<unknown> {
-  const folder = mkdtempSync(join(tmpdir(), 'orrery-runs-'));
+  const folder = makeFolder('runs');
   try {
     const outfile = join(folder, 'program.cjs');
     const stdin = { contents: PROGRAM, resolveDir: process.cwd(), loader: 'ts' } as const;

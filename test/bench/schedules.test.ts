@@ -1,12 +1,12 @@
 /** The comparison of two builds, with fake builds and a fake clock. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { readOptions } from '../../bench/options.ts';
 import { scheduleTable } from '../../bench/schedule-table.ts';
 import { scheduleLine, schedules, type Searcher } from '../../bench/workloads/schedules.ts';
 import { crash } from '../../sim/index.ts';
+import { makeFolder } from '../support/folders.ts';
 
 /** Compares two builds whose runs take the given seconds. Each generates a fault on a node with its own name. */
 function compare(ours: number, theirs: number, differsAt = -1) {
@@ -53,7 +53,7 @@ test('the table has each ratio and the geometric mean', () => {
 
 test('--against selects the ten scenarios, and rejects other rows and a folder without a build', () => {
   const rows = [{ name: 'timers', measure: () => [] }, ...schedules];
-  const folder = mkdtempSync(join(tmpdir(), 'orrery-against-'));
+  const folder = makeFolder('against');
   try {
     expect(() => readOptions(['--against', folder], rows)).toThrow(/^--against: .*dist\/sim\/index\.js/);
     mkdirSync(join(folder, 'dist/sim'), { recursive: true });

@@ -1,5 +1,4 @@
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { codeOf, soundDesigns } from '../../bench/survival/designs.ts';
@@ -13,6 +12,7 @@ import {
   type SurvivalResult,
   type Task,
 } from '../../bench/survival/ledger.ts';
+import { makeFolder } from '../support/folders.ts';
 
 const task: Task = { scenario: 'lease-drift-fenced', profile: 'clocks', code: 'c1', schedules: 2_000, events: 5 };
 const entry: SurvivalResult = {
@@ -52,7 +52,7 @@ describe('the survival ledger', () => {
   });
 
   test('keeps names in order, other entries as they were, and is read back whole', () => {
-    const folder = mkdtempSync(join(tmpdir(), 'orrery-ledger-'));
+    const folder = makeFolder('ledger');
     const path = join(folder, 'survival.json');
     const first = withEntry({}, task, entry);
     const ledger = withEntry(withEntry(first, { ...task, profile: 'a' }, entry), { ...task, scenario: 'b' }, entry);

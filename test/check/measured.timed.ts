@@ -4,6 +4,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { ORRERY } from '../support/command.ts';
 import { labelledHistories, LINEARIZABLE_ETCD, withHistories } from './labelled-histories.ts';
 import { LARGE } from './large-histories.ts';
 import { pace } from '../support/pace.ts';
@@ -62,9 +63,8 @@ withHistories('one command checks the folder of labelled histories, and its CPU 
   const where = labelledHistories('.');
   const atExit = `process.on('exit', () => process.stderr.write('CPU ' + JSON.stringify(process.cpuUsage())))`;
   const preload = `data:text/javascript,${encodeURIComponent(atExit)}`;
-  const orrery = join(ROOT, 'dist', 'cli', 'orrery.js');
   const check = () => {
-    const run = spawnSync(process.execPath, ['--import', preload, orrery, 'check-history', where], {
+    const run = spawnSync(process.execPath, ['--import', preload, ORRERY, 'check-history', where], {
       encoding: 'utf8',
       maxBuffer: 1 << 26,
     });

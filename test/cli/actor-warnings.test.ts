@@ -1,14 +1,13 @@
-import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { afterAll, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { buildSync } from 'esbuild';
 import { unusedFlows } from '../../cli/load/unused-flows.ts';
 import { assertHolds } from '../../programs/test-entry.ts';
+import { runOrrery } from '../support/command.ts';
+import { temporaryFolder } from '../support/folders.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'orrery-warnings-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder('warnings');
 const file = join(folder, 'careless.js');
 writeFileSync(
   file,
@@ -34,10 +33,7 @@ const sourcesIn = (text: string) => text.match(/careless\.js:\d+/g);
 test.each([[['run']], [['search', '--seed=1', '--schedules=4', '--jobs=1']]])(
   '%j passes and shows each mistake once @slow',
   (args) => {
-    const { status, stdout, stderr } = spawnSync(process.execPath, [resolve('dist/cli/orrery.js'), ...args, file], {
-      cwd: folder,
-      encoding: 'utf8',
-    });
+    const { status, stdout, stderr } = runOrrery([...args, file], { cwd: folder });
     expect(sourcesIn(stdout + stderr)).toEqual(SOURCES);
     expect(status).toBe(0);
   },
@@ -77,8 +73,8 @@ test.each([
 });
 
 test('a library gets Node’s modules, the node’s time and the seed, and its output appears once @slow', () => {
-  const command = [resolve('dist/cli/orrery.js'), 'run', resolve('test/fixtures/protocols/library.ts')];
-  const orrery = (...args) => spawnSync(process.execPath, [...command, ...args], { cwd: folder, encoding: 'utf8' });
+  const command = ['run', resolve('test/fixtures/protocols/library.ts')];
+  const orrery = (...args) => runOrrery([...command, ...args], { cwd: folder });
   const { status, stdout, stderr } = orrery('-r', 'list', '-r', 'html');
   expect(status).toBe(1);
   expect((stdout + stderr).match(/printed \d+/g)).toEqual([`printed ${Date.UTC(2030, 0) + 1_000}`]);

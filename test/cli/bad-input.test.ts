@@ -1,16 +1,15 @@
 /** Malformed files and extreme option values exit with code 2 immediately, never with an internal error or a hang. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { parse } from 'yaml';
 import { configurationIn } from '../../cli/project/configuration.ts';
 import { dataOfYaml } from '../../models/base/yaml-data.ts';
 import { ConfigError } from '../../sim/index.ts';
 import { attempt } from '../support/attempt-command.ts';
+import { temporaryFolder } from '../support/folders.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'orrery-bad-input-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder('bad-input');
 
 function write(name: string, content: unknown, into = folder): string {
   writeFileSync(join(into, name), typeof content === 'string' ? content : JSON.stringify(content));

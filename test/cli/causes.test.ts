@@ -1,22 +1,17 @@
 /** An explanation blames only the faults that matter, and dates a loss when it happens. */
-import { spawnSync } from 'node:child_process';
-import { resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { headline } from '../../explain/facts/headline.ts';
 import { stepsOf } from '../../explain/trace/steps.ts';
 import { temporaryProjects } from '../programs/project.ts';
+import { runOrrery } from '../support/command.ts';
 
 const project = temporaryProjects();
 
 /** Runs all scenarios and designs among `files`, and returns their results. */
 function resultsOf(files) {
   const scenarios = Object.keys(files).filter((name) => /\.(ts|yaml)$/.test(name));
-  const args = [resolve('dist/cli/orrery.js'), 'run', ...scenarios, '-r', 'json', '--jobs', '1'];
-  const { stdout, stderr } = spawnSync(process.execPath, args, {
-    cwd: project(files),
-    encoding: 'utf8',
-    maxBuffer: 1e8,
-  });
+  const args = ['run', ...scenarios, '-r', 'json', '--jobs', '1'];
+  const { stdout, stderr } = runOrrery(args, { cwd: project(files), maxBuffer: 1e8 });
   if (stdout === '') throw new Error(stderr);
   return JSON.parse(stdout).runs.map((run) => run.result ?? run);
 }

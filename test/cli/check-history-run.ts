@@ -1,8 +1,8 @@
 /** Runs `orrery check-history` on files that a test writes. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { main } from '../../cli/main.ts';
+import { makeFolder } from '../support/folders.ts';
 
 export interface Answer {
   readonly code: number;
@@ -13,7 +13,7 @@ export interface Answer {
 
 /** A temporary folder for one test file's histories. */
 export class HistoryFolder {
-  readonly path = mkdtempSync(join(tmpdir(), 'orrery-history-'));
+  readonly path = makeFolder('history');
 
   /** Writes a file and returns its path. */
   file(name: string, text: string): string {

@@ -1,29 +1,13 @@
-import { spawnSync } from 'node:child_process';
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeAll, describe, expect, test } from '@jest/globals';
 import { bundledScenarios } from '../../scenarios/index.ts';
 import { VERSION } from '../../sim/index.ts';
 import { attempt } from '../support/attempt-command.ts';
+import { runOrrery } from '../support/command.ts';
+import { temporaryFolder } from '../support/folders.ts';
 
-const BIN = resolve('dist/cli/orrery.js');
-let folder = '';
-
-beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'orrery-test-'));
-});
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = temporaryFolder('test');
 
 interface Ended {
   readonly code: number | null;
@@ -37,11 +21,7 @@ const orrery = (...args: string[]): Ended => orreryIn('.', ...args);
 /** Runs the built command line in a subfolder. */
 function orreryIn(inner: string, ...args: string[]): Ended {
   const { GITHUB_ACTIONS: _, ...env } = process.env;
-  const { status, stdout, stderr } = spawnSync(process.execPath, [BIN, ...args], {
-    cwd: join(folder, inner),
-    encoding: 'utf8',
-    env,
-  });
+  const { status, stdout, stderr } = runOrrery(args, { cwd: join(folder, inner), env });
   return { code: status, out: stdout, err: stderr };
 }
 

@@ -1,26 +1,17 @@
 import { spawnSync } from 'node:child_process';
-import {
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  utimesSync,
-  writeFileSync,
-} from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { runInThisContext, Script } from 'node:vm';
 import { parse } from '@babel/parser';
-import { afterAll, describe, expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { transformSync } from 'esbuild';
 import fc from 'fast-check';
 import { scriptOf } from '../../cli/boot/module-script.ts';
+import { ORRERY } from '../support/command.ts';
+import { temporaryFolder } from '../support/folders.ts';
 
-const root = mkdtempSync(join(tmpdir(), 'orrery-test-'));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = temporaryFolder('test');
 
 function node(args, cache) {
   const env = { ...process.env, NODE_V8_COVERAGE: '', XDG_CACHE_HOME: join(root, cache) };
@@ -92,7 +83,7 @@ describe('a module as a script', () => {
 });
 
 describe('the code cache @slow', () => {
-  const command = [resolve('dist/cli/orrery.js'), 'run', resolve('bench/commands/start-up.yaml')];
+  const command = [ORRERY, 'run', resolve('bench/commands/start-up.yaml')];
 
   test('does not change the output if it is empty, filled, damaged or impossible to write', () => {
     const cold = node(command, 'cache');

@@ -1,11 +1,12 @@
 import { spawnSync } from 'node:child_process';
-import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { delimiter, join, resolve } from 'node:path';
+import { chmodSync, rmSync, writeFileSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { bundledScenarios } from '../../scenarios/index.ts';
 import { attempt } from '../support/attempt-command.ts';
 import { describeIfPresent } from '../support/shared.ts';
+import { ORRERY } from '../support/command.ts';
+import { makeFolder } from '../support/folders.ts';
 
 const NAMES = bundledScenarios.map(({ name }) => name);
 
@@ -107,9 +108,9 @@ const BASH = '/bin/bash';
 describeIfPresent(BASH, 'in Bash', () => {
   let folder = '';
   beforeAll(() => {
-    folder = mkdtempSync(join(tmpdir(), 'orrery-completion-'));
+    folder = makeFolder('completion');
     const orrery = join(folder, 'orrery');
-    writeFileSync(orrery, `#!/bin/sh\nexec "${process.execPath}" "${resolve('dist/cli/orrery.js')}" "$@"\n`);
+    writeFileSync(orrery, `#!/bin/sh\nexec "${process.execPath}" "${ORRERY}" "$@"\n`);
     chmodSync(orrery, 0o755);
     writeFileSync(join(folder, 'split-mine.ts'), '');
   });

@@ -1,13 +1,13 @@
 /** Gives every outcome to every command, and requires the same status in JSON, in JUnit and in the exit code. */
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { optionsOf } from '../../cli/args/known-options.ts';
 import { COMMANDS } from '../../cli/commands/registry.ts';
 import { temporaryProjects } from '../programs/project.ts';
 import { attempt } from '../support/attempt-command.ts';
+import { startOrrery } from '../support/command.ts';
 
 const project = temporaryProjects();
 const EXIT_CODES = { passed: 0, failed: 1, error: 2, undecided: 3, 'not deterministic': 5, interrupted: 130 };
@@ -39,7 +39,7 @@ checks: [availability: 10%]`,
 
 async function orrery(cwd, line) {
   const env = { ...process.env, GITHUB_ACTIONS: '' };
-  const child = spawn(process.execPath, [resolve('dist/cli/orrery.js'), ...line.split(' ')], { cwd, env });
+  const child = startOrrery(line.split(' '), { cwd, env });
   const output = { out: '', err: '' };
   child.stdout.on('data', (text) => (output.out += text));
   child.stderr.on('data', (text) => (output.err += text));

@@ -1,17 +1,17 @@
 /** A debugger client attaches to the executable, and finds the user's files through source maps, as an editor does. */
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { SourceMap } from 'node:module';
 import { createServer } from 'node:net';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { afterAll, expect, test } from '@jest/globals';
 import { transformSync } from 'esbuild';
 import { temporaryProjects } from '../programs/project.ts';
+import { ORRERY, runOrrery } from '../support/command.ts';
 import { attach } from './debugger-client.ts';
 
-const ORRERY = resolve('dist/cli/orrery.js');
 const DOUBLE = 'type N = number;\n\nexports.double = (n: N): N => {\n  return 2 * n;\n};';
 const built = transformSync(DOUBLE, {
   loader: 'ts',
@@ -73,7 +73,7 @@ function start(...args) {
 
 let recorded;
 function replay(...args) {
-  recorded ??= spawnSync(process.execPath, [ORRERY, 'run', 'fails.ts'], { cwd });
+  recorded ??= runOrrery(['run', 'fails.ts'], { cwd });
   return start(ORRERY, 'replay', 'last', ...args);
 }
 

@@ -1,12 +1,11 @@
 /** Commands in their shortest form. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { attempt } from '../support/attempt-command.ts';
+import { temporaryFolder } from '../support/folders.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'orrery-defaults-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder('defaults');
 
 const USERS = 'users: { type: clients, rate: 20/s, calls: api }';
 

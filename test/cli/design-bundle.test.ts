@@ -1,14 +1,13 @@
 /** A YAML design without custom components is loaded as data. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { loadBundle, loadFile } from '../../cli/load/load-scenario.ts';
 import { parseDesign, scenarioOf } from '../../design/index.ts';
 import { run } from '../../sim/index.ts';
+import { temporaryFolder } from '../support/folders.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'orrery-design-bundle-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = temporaryFolder('design-bundle');
 
 const text = (rate: number) => `question: 'Does ", {}); \`\${x}\` stay text?'
 duration: 3s

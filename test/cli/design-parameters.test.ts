@@ -1,12 +1,12 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { beforeAll, describe, expect, test } from '@jest/globals';
 import { changedParams } from '../../cli/load/command-text.ts';
 import { parseGridArguments } from '../../cli/args/parse-grid.ts';
 import { ConfigError, readParams } from '../../sim/index.ts';
 import { scenarioIn } from '../design/small-designs.ts';
 import { attempt } from '../support/attempt-command.ts';
+import { temporaryFolder } from '../support/folders.ts';
 
 const DESIGN = `question: x
 run: 4s
@@ -18,13 +18,12 @@ faults: [{ crash: api, at: never | 2s, for: 1s }]
 `;
 const scenario = scenarioIn(DESIGN);
 
-let [folder, file] = ['', ''];
+const folder = temporaryFolder('design-parameters');
+let file = '';
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'orrery-design-parameters-'));
   file = join(folder, 'shop.yaml');
   writeFileSync(file, DESIGN);
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 async function json(...args: string[]) {
   const { code, out, err } = await attempt([...args, '--seed', '1', '--json']);

@@ -1,13 +1,12 @@
 /** Input files may be in any encoding that common editors write. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { readFaults } from '../../cli/args/parse-faults.ts';
 import { readRepro } from '../../cli/load/read-repro.ts';
+import { temporaryFolder } from '../support/folders.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'orrery-encodings-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = temporaryFolder('encodings');
 
 const save = (bytes: Uint8Array): string => {
   const path = join(folder, 'file.json');

@@ -1,10 +1,11 @@
 /** `run`, `replay` and `search` execute a run in the same way: one watchdog and one stack size. */
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { NODE_FLAGS } from '../../programs/node/realm/internals.ts';
 import { temporaryProjects } from '../programs/project.ts';
+import { ORRERY } from '../support/command.ts';
 
 const project = temporaryProjects();
 
@@ -31,7 +32,7 @@ channel.unref();`;
 
 function orrery(cwd: string, line: string): { status: number | null; text: string } {
   writeFileSync(join(cwd, 'fast.cjs'), FAST_WATCHDOG);
-  const args = [...NODE_FLAGS, '--require', './fast.cjs', resolve('dist/cli/orrery.js'), ...line.split(' ')];
+  const args = [...NODE_FLAGS, '--require', './fast.cjs', ORRERY, ...line.split(' ')];
   const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd, encoding: 'utf8', timeout: 100_000 });
   return { status, text: stdout + stderr };
 }

@@ -1,16 +1,12 @@
 /** Scenario files that import from subpaths such as `orrery/models/raft` and `orrery/check`. */
-import { spawnSync } from 'node:child_process';
-import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { attempt } from '../support/attempt-command.ts';
+import { runOrrery } from '../support/command.ts';
+import { temporaryFolder } from '../support/folders.ts';
 
-let folder = '';
-beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'orrery-doors-'));
-});
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = temporaryFolder('doors');
 
 const FLAT = `import { crash, defineScenario, holds, linearizable, register, s } from 'orrery';
 import { client, closedLoop, kvOperations, kvStore } from 'orrery/models';`;
@@ -50,8 +46,8 @@ function file(name: string, imports: string): string {
 
 /** Runs the built command line. Only there do the entry points resolve to the running engine. */
 function orrery(...args: string[]): string {
-  const command = ['dist/cli/orrery.js', ...args, '--out', folder];
-  const { status, stdout, stderr } = spawnSync(process.execPath, command, { encoding: 'utf8' });
+  const command = [...args, '--out', folder];
+  const { status, stdout, stderr } = runOrrery(command);
   expect(status === 0 ? '' : stderr).toBe('');
   return stdout;
 }

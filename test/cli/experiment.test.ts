@@ -1,15 +1,11 @@
-import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, writeFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from '@jest/globals';
 import { attempt } from '../support/attempt-command.ts';
+import { runOrrery } from '../support/command.ts';
+import { temporaryFolder } from '../support/folders.ts';
 
-let folder = '';
-beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'orrery-experiment-'));
-});
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = temporaryFolder('experiment');
 
 async function orrery(...args: string[]): Promise<{ code: number; out: string; err: string }> {
   const { code, out, err } = await attempt(args);
@@ -50,8 +46,8 @@ describe('orrery sweep', () => {
     const words = ['sweep', 'lease-drift', ...SMALL, '-g', 'term=500ms,1s', '-f', 'goodput'];
     const reporters = ['-r', 'json=sweep.json', '-r', 'html=sweep.html', '-r', 'csv'];
     // Use the built command line, because HTML reports need the built style sheet.
-    const built = [resolve('dist/cli/orrery.js'), ...words, ...reporters];
-    const { status, stdout } = spawnSync(process.execPath, built, { cwd: folder, encoding: 'utf8' });
+    const built = [...words, ...reporters];
+    const { status, stdout } = runOrrery(built, { cwd: folder });
     expect(status).toBe(0);
     const document = JSON.parse(readFileSync(join(folder, 'sweep.json'), 'utf8')) as {
       places: { at: object; figures: { goodput: { n: number } } }[];

@@ -1,14 +1,13 @@
 /** File discovery in a project: globs and .gitignore. */
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { afterAll, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { findFiles } from '../../cli/project/find-files.ts';
+import { temporaryFolder } from '../support/folders.ts';
 
-const scratch = realpathSync(mkdtempSync(join(tmpdir(), 'orrery-files-')));
-afterAll(() => rmSync(scratch, { recursive: true, force: true }));
+const scratch = temporaryFolder('files');
 
 function treeOf(files: Readonly<Record<string, string>>): string {
   const root = mkdtempSync(join(scratch, 'tree-'));

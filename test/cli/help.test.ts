@@ -1,5 +1,4 @@
 /** The help text, the generated command reference, and deprecated flag names. */
-import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { DEPRECATED_FLAGS, withCurrentFlags } from '../../cli/args/deprecated-flags.ts';
@@ -8,10 +7,11 @@ import { EXAMPLES } from '../../cli/commands/examples.ts';
 import { COMMANDS } from '../../cli/commands/registry.ts';
 import { commandPages } from '../../scripts/docs/commands.ts';
 import { attempt } from '../support/attempt-command.ts';
+import { runOrrery } from '../support/command.ts';
 
 // After changing the wording, run this file with UPDATE_HELP=1 and review the diff.
 test.each(['help', 'run', 'search', 'sweep'])('the text of orrery help %s matches its golden file @slow', (command) => {
-  const { stdout } = spawnSync(process.execPath, ['dist/cli/orrery.js', 'help', command], { encoding: 'utf8' });
+  const { stdout } = runOrrery(['help', command]);
   const golden = `test/cli/golden/${command}.txt`;
   if (process.env['UPDATE_HELP'] === '1') writeFileSync(golden, stdout);
   expect(stdout).toBe(readFileSync(golden, 'utf8'));

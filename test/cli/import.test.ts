@@ -1,15 +1,14 @@
 /** `orrery import` reads files, folders and the files that they refer to. */
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
-import { afterAll, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { parse } from 'yaml';
 import { compose, deployment, env, manifests, service } from '../design/import/imported.ts';
 import { attempt } from '../support/attempt-command.ts';
+import { temporaryFolder } from '../support/folders.ts';
 
-const root = mkdtempSync(join(tmpdir(), 'orrery-import-'));
-afterAll(() => rmSync(root, { recursive: true }));
+const root = temporaryFolder('import');
 
 function project(files: Record<string, string>): string {
   const folder = mkdtempSync(join(root, 'project-'));

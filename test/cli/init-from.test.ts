@@ -1,8 +1,7 @@
 /** `orrery init --from`: the scenario that a Compose project becomes. */
-import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { afterAll, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { transformSync } from 'esbuild';
 import fc from 'fast-check';
 import { initFromCompose } from '../../cli/commands/init-from.ts';
@@ -11,9 +10,9 @@ import { scenarioText } from '../../compose/scenario-text.ts';
 import { EnvFiles } from '../../compose/env/secrets.ts';
 import * as programs from '../../programs/index.ts';
 import { ConfigError } from '../../sim/index.ts';
+import { temporaryFolder } from '../support/folders.ts';
 
-const scratch = realpathSync(mkdtempSync(join(tmpdir(), 'orrery-init-from-')));
-afterAll(() => rmSync(scratch, { recursive: true, force: true }));
+const scratch = temporaryFolder('init-from');
 
 /** Evaluates a scenario, and returns the arguments of its `machines` call. The real factories validate theirs. */
 function argumentsIn(text, folder = '.') {

@@ -1,23 +1,14 @@
 /** `orrery init`: the generated files run unchanged, and existing files are kept. */
 import { spawnSync } from 'node:child_process';
-import {
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  realpathSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { afterAll, describe, expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { parse } from 'yaml';
 import { scenarioPlan } from '../../cli/project/init-plan.ts';
+import { ORRERY } from '../support/command.ts';
+import { temporaryFolder } from '../support/folders.ts';
 
-const scratch = realpathSync(mkdtempSync(join(tmpdir(), 'orrery-init-')));
-afterAll(() => rmSync(scratch, { recursive: true, force: true }));
+const scratch = temporaryFolder('init');
 
 /** Creates a folder with these packages linked from this checkout. */
 function folderWith(packages: readonly string[], files: Readonly<Record<string, string>> = {}): string {
@@ -35,7 +26,6 @@ function node(folder: string, ...args: string[]): { code: number | null; out: st
   return { code: status, out: stdout, err: stderr };
 }
 
-const ORRERY = resolve('dist/cli/orrery.js');
 const nextIn = (out: string): string[] =>
   (out.split('Next:\n')[1] ?? '')
     .trimEnd()

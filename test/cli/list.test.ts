@@ -1,16 +1,15 @@
 /** `orrery list`: topics, titles and search. */
-import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
-import { afterAll, expect, test } from '@jest/globals';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from '@jest/globals';
 import { bundledScenarios } from '../../scenarios/index.ts';
+import { runOrrery } from '../support/command.ts';
+import { temporaryFolder } from '../support/folders.ts';
 
-const project = mkdtempSync(join(tmpdir(), 'orrery-list-'));
-afterAll(() => rmSync(project, { recursive: true, force: true }));
+const project = temporaryFolder('list');
 
 const listIn = (cwd: string, ...args: string[]): { status: number | null; stdout: string; stderr: string } =>
-  spawnSync(process.execPath, [resolve('dist/cli/orrery.js'), 'list', ...args], { cwd, encoding: 'utf8' });
+  runOrrery(['list', ...args], { cwd });
 const list = (...args: string[]): ReturnType<typeof listIn> => listIn('.', '--bundled', ...args);
 
 test('shows an exact name first, with its question, explanation, fix and parameters', () => {

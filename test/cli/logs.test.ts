@@ -1,10 +1,8 @@
-import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-
-const BIN = resolve('dist/cli/orrery.js');
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeAll, describe, expect, test } from '@jest/globals';
+import { runOrrery } from '../support/command.ts';
+import { temporaryFolder } from '../support/folders.ts';
 
 const FILES = {
   'shop.ts': `
@@ -36,20 +34,18 @@ export default defineScenario({
 };
 
 describe('orrery logs @slow', () => {
-  let folder;
-  const orrery = (...args) => spawnSync(process.execPath, [BIN, ...args], { cwd: folder, encoding: 'utf8' });
+  const folder = temporaryFolder('logs');
+  const orrery = (...args) => runOrrery(args, { cwd: folder });
   const entries = (...args) =>
     orrery('logs', '--json', ...args)
       .stdout.trimEnd()
       .split('\n')
       .map((line) => JSON.parse(line));
   beforeAll(() => {
-    folder = mkdtempSync(join(tmpdir(), 'orrery-logs-'));
     for (const [name, text] of Object.entries(FILES)) writeFileSync(join(folder, name), text);
     expect(orrery('run', 'shop.ts', '--faults', '[{"kind":"restart","node":"api-2","at":"2s"}]').status).toBe(1);
     expect(orrery('run', 'ticks.ts', '-o', 'ticks', '-r', 'html').status).toBe(1);
   }, 60_000);
-  afterAll(() => rmSync(folder, { recursive: true }));
 
   test('merges all output, requests, exits and faults in time order, and escapes control characters', () => {
     const { stdout, stderr, status } = orrery('logs', 'last');

@@ -1,12 +1,11 @@
 /** Nothing that a command offers for pasting weakens a gate. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { attempt } from '../support/attempt-command.ts';
+import { temporaryFolder } from '../support/folders.ts';
 
-const root = mkdtempSync(join(tmpdir(), 'orrery-pasted-'));
-afterAll(() => rmSync(root, { recursive: true }));
+const root = temporaryFolder('pasted');
 
 function invoke(command, { design, known = '' }, ...flags) {
   const folder = mkdtempSync(join(root, 'project-'));

@@ -1,14 +1,13 @@
 /** `orrery learn` and `orrery predict`: their outputs, and the files that they must not overwrite. */
-import { spawnSync } from 'node:child_process';
-import { closeSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { parseDesign } from '../../design/index.ts';
 import { attempt } from '../support/attempt-command.ts';
+import { runOrrery } from '../support/command.ts';
+import { temporaryFolder } from '../support/folders.ts';
 
-const root = mkdtempSync(join(tmpdir(), 'orrery-predict-'));
-afterAll(() => rmSync(root, { recursive: true }));
+const root = temporaryFolder('predict');
 
 function file(name: string, text: string): string {
   writeFileSync(join(root, name), text);
@@ -115,8 +114,8 @@ test('a custom component keeps its code, also if the filled design is saved in a
 test('learn does not write to a stdout that is one of its inputs @slow', () => {
   const own = file('redirected.yaml', DESIGN);
   const stdout = openSync(own, 'a');
-  const args = ['dist/cli/orrery.js', 'learn', traces, '--into', own];
-  const { status, stderr } = spawnSync(process.execPath, args, { stdio: ['ignore', stdout, 'pipe'], encoding: 'utf8' });
+  const args = ['learn', traces, '--into', own];
+  const { status, stderr } = runOrrery(args, { stdio: ['ignore', stdout, 'pipe'] });
   closeSync(stdout);
   expect([status, readFileSync(own, 'utf8')]).toEqual([2, DESIGN]);
   expect(stderr).toContain('--output');

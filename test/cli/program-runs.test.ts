@@ -1,12 +1,11 @@
 /** Runs of programs are expensive, so commands make few of them, and an interrupted one is not lost. */
-import { spawn, spawnSync } from 'node:child_process';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { temporaryProjects } from '../programs/project.ts';
+import { runOrrery, startOrrery } from '../support/command.ts';
 
 const project = temporaryProjects();
-const BIN = resolve('dist/cli/orrery.js');
 
 const scenario = (fields, build) => `
 const { appendFileSync, writeSync } = process.getBuiltinModule('node:fs');
@@ -28,7 +27,7 @@ test('one recording confirms a finding and provides its reports, and a replay wi
   });
   const orrery = (...words) => {
     rmSync(join(cwd, 'runs'), { force: true });
-    const { status, stdout } = spawnSync(process.execPath, [BIN, ...words], { cwd, encoding: 'utf8' });
+    const { status, stdout } = runOrrery(words, { cwd });
     return { status, stdout, runs: readFileSync(join(cwd, 'runs'), 'utf8') };
   };
   const found = orrery('search', 'app.ts', '--seed=1', '--bail', '--jobs=1', '--json');
@@ -53,7 +52,7 @@ test('two checks that fail without faults share an example, whose report is abou
     ),
   });
   const words = ['search', 'app.ts', '--seed=1', '--schedules=1', '--jobs=1'];
-  const { stdout } = spawnSync(process.execPath, [BIN, ...words], { cwd, encoding: 'utf8' });
+  const { stdout } = runOrrery(words, { cwd });
   const findings = [...stdout.matchAll(/^✗ (\w+)[^]*?^ +report +(\S+)\.html[^]*?^ +accept /gm)];
   expect(findings.map(([, check]) => check).sort()).toEqual(['early']);
   expect(stdout).toMatch(/^ +also .*late/m);
@@ -80,7 +79,7 @@ const ENDLESS = {
 test.each(['SIGINT', 'SIGTERM'] as const)(
   'a run that gets %s prints what it has observed, and no check as held @slow',
   async (signal) => {
-    const child = spawn(process.execPath, [BIN, 'run', 'app.ts'], { cwd: project(ENDLESS) });
+    const child = startOrrery(['run', 'app.ts'], { cwd: project(ENDLESS) });
     let text = '';
     for (const stream of [child.stdout, child.stderr])
       stream.on('data', (part) => {

@@ -1,14 +1,13 @@
 /** A user's project: how it is found, which scenarios run, and how its configuration is read. */
-import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join, resolve } from 'node:path';
-import { afterAll, describe, expect, test } from '@jest/globals';
+import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { describe, expect, test } from '@jest/globals';
 import { configurationIn } from '../../cli/project/configuration.ts';
 import { bundledScenarios } from '../../scenarios/index.ts';
+import { runOrrery } from '../support/command.ts';
+import { temporaryFolder } from '../support/folders.ts';
 
-const scratch = realpathSync(mkdtempSync(join(tmpdir(), 'orrery-project-')));
-afterAll(() => rmSync(scratch, { recursive: true, force: true }));
+const scratch = temporaryFolder('project');
 
 /** A scenario that ends immediately. */
 const scenario = (name: string, also = ''): string => `${also}
@@ -36,8 +35,7 @@ function folderWith(files: Readonly<Record<string, string>>): string {
 
 function orrery(folder: string, ...args: string[]): { code: number | null; out: string; err: string } {
   const { GITHUB_ACTIONS: _, ...env } = process.env;
-  const command = [resolve('dist/cli/orrery.js'), ...args];
-  const { status, stdout, stderr } = spawnSync(process.execPath, command, { cwd: folder, encoding: 'utf8', env });
+  const { status, stdout, stderr } = runOrrery(args, { cwd: folder, env });
   return { code: status, out: stdout, err: stderr };
 }
 

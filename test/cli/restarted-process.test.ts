@@ -1,9 +1,9 @@
 /** The command restarts itself with Node's flags for programs. The two processes must behave as one. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { temporaryProjects } from '../programs/project.ts';
+import { ORRERY } from '../support/command.ts';
 
 const project = temporaryProjects();
 
@@ -12,7 +12,7 @@ const block = (ms: number): string => `Atomics.wait(new Int32Array(new SharedArr
 /** Runs a scenario file, which only the restarted process loads. `closed` waits for all processes that share its output. */
 function start(code: string, flags: readonly string[] = []) {
   const cwd = project({ 'one.ts': `export { machines } from 'orrery/programs';\n${code}` });
-  const args = [...flags, resolve('dist/cli/orrery.js'), 'run', 'one.ts', '--timeout', '1ms'];
+  const args = [...flags, ORRERY, 'run', 'one.ts', '--timeout', '1ms'];
   const parent = spawn(process.execPath, args, { cwd });
   let text = '';
   for (const stream of [parent.stdout, parent.stderr]) stream.on('data', (chunk) => (text += chunk));

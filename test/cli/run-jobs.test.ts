@@ -1,18 +1,15 @@
-import { spawn, spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeAll, describe, expect, test } from '@jest/globals';
 import { attempt } from '../support/attempt-command.ts';
+import { runOrrery, startOrrery } from '../support/command.ts';
+import { temporaryFolder } from '../support/folders.ts';
 
-const BIN = resolve('dist/cli/orrery.js');
-let folder = '';
+const folder = temporaryFolder('test');
 
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'orrery-test-'));
   writeFileSync(join(folder, 'many.ts'), MANY);
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 /** Short scenarios. `tick` is the handler of each timer tick. */
 const MANY = `
@@ -85,9 +82,8 @@ interface Ended {
 function orrery(...args: readonly string[]): Ended {
   const cwd = mkdtempSync(join(folder, 'run-'));
   const { GITHUB_ACTIONS: _, ...env } = process.env;
-  const { status, stdout, stderr } = spawnSync(process.execPath, [BIN, ...args], {
+  const { status, stdout, stderr } = runOrrery(args, {
     cwd,
-    encoding: 'utf8',
     // A small heap makes an out-of-memory scenario fail quickly.
     env: { ...env, NODE_OPTIONS: '--max-old-space-size=400' },
     timeout: 60_000,
@@ -188,13 +184,9 @@ describe('several scenarios', () => {
   test('exit with code 130 on Ctrl-C, and leave no partial files @slow', async () => {
     const cwd = join(folder, 'interrupted');
     mkdirSync(cwd);
-    const child = spawn(
-      process.execPath,
-      [BIN, 'run', 'canary', 'rebalance*', '-r', 'list', '-r', 'html', '--jobs', '2'],
-      {
-        cwd,
-      },
-    );
+    const child = startOrrery(['run', 'canary', 'rebalance*', '-r', 'list', '-r', 'html', '--jobs', '2'], {
+      cwd,
+    });
     child.stdout.once('data', () => child.kill('SIGINT'));
     const code = await new Promise((done) => child.on('exit', done));
     expect(code).toBe(130);
@@ -205,7 +197,7 @@ describe('several scenarios', () => {
   });
 
   test('keep the exit code of the verdict when stdout is closed @slow', async () => {
-    const child = spawn(process.execPath, [BIN, 'run', 'many.ts#caught', 'many.ts#unmet', '--jobs', '1'], {
+    const child = startOrrery(['run', 'many.ts#caught', 'many.ts#unmet', '--jobs', '1'], {
       cwd: folder,
     });
     child.stdout.once('data', () => child.stdout.destroy());
@@ -214,8 +206,8 @@ describe('several scenarios', () => {
 
   test('keep stdout machine-readable under GitHub Actions @slow', () => {
     const env = { ...process.env, GITHUB_ACTIONS: 'true' };
-    const options = { cwd: folder, encoding: 'utf8', env } as const;
-    const { stdout, stderr } = spawnSync(process.execPath, [BIN, 'run', 'many.ts#unmet', '--json'], options);
+    const options = { cwd: folder, env } as const;
+    const { stdout, stderr } = runOrrery(['run', 'many.ts#unmet', '--json'], options);
     expect(stdout.slice(stdout.indexOf('{'))).toBe(
       `${JSON.stringify(JSON.parse(stdout.slice(stdout.indexOf('{'))), null, 2)}\n`,
     );

@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
-import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { bundledList } from '../../cli/load/scenario-list.ts';
 import textWidth from '../../scripts/text-width.mjs';
+import { runOrrery } from '../support/command.ts';
 
 test('the list that the build writes matches the scenarios', () => {
   const written = JSON.parse(readFileSync('dist/scenarios/list.json', 'utf8'));
@@ -16,11 +16,7 @@ test('colour codes have no width', () => {
 
 test('orrery list does not load the engine', () => {
   const env = { ...process.env, NODE_DEBUG: 'esm' };
-  const { stderr } = spawnSync(process.execPath, ['dist/cli/orrery.js', 'list', '--bundled'], {
-    env,
-    encoding: 'utf8',
-    maxBuffer: Infinity,
-  });
+  const { stderr } = runOrrery(['list', '--bundled'], { env, maxBuffer: Infinity });
   const loaded = [...new Set(stderr.match(/file:\S+\.js\b/g))].map((url) => readFileSync(new URL(url), 'utf8'));
   const isLoaded = (name) => loaded.some((code) => code.includes(name));
   expect(['function listScenarios', 'FsyncOp'].map(isLoaded)).toEqual([true, false]);

@@ -1,11 +1,12 @@
 /** `orrery search` without a budget: its groups, its early stop, its count of runs, and Ctrl-C. */
-import { spawn } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
-import { checksOf, searchFolders, searchIn, searchResults } from '../support/search-command.ts';
+import { checksOf, searchIn, searchResults } from '../support/search-command.ts';
+import { startOrrery } from '../support/command.ts';
+import { temporaryFolders } from '../support/folders.ts';
 
-const folder = searchFolders();
+const folder = temporaryFolders('search');
 const FRAGILE = { 'fragile.orrery.ts': readFileSync('test/fixtures/protocols/fragile.ts', 'utf8') };
 const fragile = (line, files = {}) => searchIn(folder({ ...FRAGILE, ...files }), line, { RUN_LOG: 'runs' });
 const accepting = (...entries) => ({
@@ -84,8 +85,8 @@ test.each([
   'Ctrl-C to the process group during %s keeps the findings and their reports @slow',
   async (_, flags, moment) => {
     const cwd = folder(FRAGILE);
-    const args = [resolve('dist/cli/orrery.js'), ...`search double-charge --seed 1 ${flags}`.split(' ')];
-    const child = spawn(process.execPath, args, { cwd, detached: true });
+    const args = `search double-charge --seed 1 ${flags}`.split(' ');
+    const child = startOrrery(args, { cwd, detached: true });
     let stdout = '';
     let stderr = '';
     child.stdout.on('data', (text) => void (stdout += text));

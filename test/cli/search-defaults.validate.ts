@@ -1,9 +1,10 @@
 /** Searches of larger systems without a flag give a short answer. */
 import { resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { checksOf, searchFolders, searchIn } from '../support/search-command.ts';
+import { checksOf, searchIn } from '../support/search-command.ts';
+import { temporaryFolders } from '../support/folders.ts';
 
-const folder = searchFolders();
+const folder = temporaryFolders('search');
 
 function search(line) {
   const searched = searchIn(folder(), line);

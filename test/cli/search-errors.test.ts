@@ -1,14 +1,13 @@
 /** Error handling in searches. */
-import { spawn, spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeAll, describe, expect, test } from '@jest/globals';
 import type { SearchFile } from '../../cli/search/files/search-file.ts';
 import { attempt } from '../support/attempt-command.ts';
+import { runOrrery, startOrrery } from '../support/command.ts';
+import { temporaryFolder } from '../support/folders.ts';
 
-const BIN = resolve('dist/cli/orrery.js');
-let folder = '';
+const folder = temporaryFolder('trouble');
 
 /**
  * Five nodes tick 40 times each, and n1 must stay up. The code in TROUBLE can read the number of ticks in this process
@@ -66,12 +65,10 @@ const TROUBLES = {
 };
 
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'orrery-trouble-'));
   for (const [name, trouble] of Object.entries(TROUBLES))
     writeFileSync(join(folder, `${name}.ts`), BEATS.replace('TROUBLE', trouble));
   writeFileSync(join(folder, 'unbuilt.ts'), BEATS.replace('build({ world }) {', '$& for (;;);'));
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const { GITHUB_ACTIONS: _, ...env } = process.env;
 /** The troubles count ticks, which pilot runs would add to. search-strategy.test.ts covers reactive schedules. */
@@ -81,8 +78,8 @@ const common = ['--seed', 'x', '--jobs', '1', '--profile', 'crashes', ...RANDOM,
 function search(...args: string[]): { code: number | null; out: string; err: string } {
   // A small heap runs out sooner.
   const small = { ...env, NODE_OPTIONS: '--max-old-space-size=200' };
-  const options = { cwd: folder, encoding: 'utf8', env: small, timeout: 100_000 } as const;
-  const { status, stdout, stderr } = spawnSync(process.execPath, [BIN, 'search', ...args], options);
+  const options = { cwd: folder, env: small, timeout: 100_000 } as const;
+  const { status, stdout, stderr } = runOrrery(['search', ...args], options);
   return { code: status, out: stdout, err: stderr };
 }
 
@@ -90,7 +87,7 @@ function search(...args: string[]): { code: number | null; out: string; err: str
  * Sends the signal twice after the search reports a finding. Returns the exit code, or null if the process was killed.
  */
 async function ended(args: readonly string[], signal: NodeJS.Signals): Promise<number | null> {
-  const child = spawn(process.execPath, [BIN, 'search', ...args, '--jobs', '1'], { cwd: folder, env });
+  const child = startOrrery(['search', ...args, '--jobs', '1'], { cwd: folder, env });
   const announced = (text: Buffer): void => {
     if (!/[1-9]\d* findings?/.test(text.toString())) return;
     child.stderr.off('data', announced);
@@ -164,8 +161,8 @@ describe('a search', () => {
     await attempt(['run', join(folder, 'sound.ts'), '--faults', CRASH, '--out', join(folder, 'replayed')]);
     const replayed = join(folder, 'replayed', 'last.repro.json');
     // Only a main thread can inspect its workers, and tests run in threads.
-    const args = [BIN, 'replay', replayed, '--scenario', 'unbuilt.ts', '--timeout', '1s'];
-    const { status: code, stderr: err } = spawnSync(process.execPath, args, { cwd: folder, encoding: 'utf8', env });
+    const args = ['replay', replayed, '--scenario', 'unbuilt.ts', '--timeout', '1s'];
+    const { status: code, stderr: err } = runOrrery(args, { cwd: folder, env });
     expect(code).toBe(2);
     expect(err).toMatch(/beats: the run did not end within 1s: .*unbuilt\.ts:\d+/);
   });
@@ -210,8 +207,8 @@ describe('a search', () => {
 
   test('does not report a slow run as a failure when it stops @slow', async () => {
     const stopped = (out: string, args: string[], signal?: NodeJS.Signals): Promise<number | null> => {
-      const all = [BIN, 'search', 'sleeps.ts', '--seed', 'x', '--jobs', '1', '--out', out, ...args];
-      const child = spawn(process.execPath, all, { cwd: folder, env });
+      const all = ['search', 'sleeps.ts', '--seed', 'x', '--jobs', '1', '--out', out, ...args];
+      const child = startOrrery(all, { cwd: folder, env });
       // The first progress line comes after 10 s.
       child.stderr.on('data', (text: Buffer) => {
         if (signal !== undefined && !child.killed && text.includes('0 findings')) child.kill(signal);
@@ -245,10 +242,8 @@ describe('a search', () => {
   });
 
   test('stops on Ctrl-C during the determinism check @slow', async () => {
-    const child = spawn(
-      process.execPath,
+    const child = startOrrery(
       [
-        BIN,
         'search',
         'hangs.ts',
         '--seed',

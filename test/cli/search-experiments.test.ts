@@ -1,15 +1,14 @@
-import { spawn } from 'node:child_process';
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
-import { afterAll, expect, test } from '@jest/globals';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from '@jest/globals';
 import { parseSearchFile, type SearchFile } from '../../cli/search/files/search-file.ts';
 import { searchMarkdown, searchPage, searchText } from '../../reports/index.ts';
 import { searchJunit } from '../../reports/search/formats.ts';
 import { SCRIPTED_EXPERIMENTS } from '../support/scripted-experiments.ts';
+import { startOrrery } from '../support/command.ts';
+import { temporaryFolder } from '../support/folders.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'orrery-experiments-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = temporaryFolder('experiments');
 const read = (name: string): string => readFileSync(join(folder, name), 'utf8');
 writeFileSync(join(folder, 'lab.ts'), SCRIPTED_EXPERIMENTS);
 writeFileSync(join(folder, 'app.cjs'), 'setInterval(() => {}, 60_000);');
@@ -17,7 +16,7 @@ writeFileSync(join(folder, 'app.cjs'), 'setInterval(() => {}, 60_000);');
 /** `runs` lists the tasks that were run. SIGINT is sent once stderr contains `interruptAt`. */
 async function orrery(line: string, { env = {}, interruptAt = '' } = {}) {
   const options = { cwd: folder, env: { ...process.env, ...env } };
-  const child = spawn(process.execPath, [resolve('dist/cli/orrery.js'), ...line.split(' ')], options);
+  const child = startOrrery(line.split(' '), options);
   let out = '';
   let err = '';
   child.stdout.setEncoding('utf8').on('data', (text: string) => void (out += text));

@@ -1,14 +1,13 @@
 /** `orrery search --from` fails until a bug is fixed, and a search has the reporters of a run. */
-import { spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
-import { afterAll, describe, expect, test } from '@jest/globals';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from '@jest/globals';
 import { assertHolds } from '../../programs/assert-holds.ts';
 import { attempt } from '../support/attempt-command.ts';
+import { runOrrery } from '../support/command.ts';
+import { temporaryFolder } from '../support/folders.ts';
 
-const root = mkdtempSync(join(tmpdir(), 'orrery-from-'));
-afterAll(() => rmSync(root, { recursive: true }));
+const root = temporaryFolder('from');
 
 const LATE_END = 'test/fixtures/protocols/late-end.ts';
 const REPRO = 'test/fixtures/protocols/late-end.repro.json';
@@ -87,8 +86,8 @@ checks: { messages: never lost }`,
     const folder = join(root, name);
     cpSync(`${STORED}/jars`, folder, { recursive: true });
     cpSync(edited(`${folder}/api.cjs`, edit), `${folder}/api.cjs`);
-    const args = [resolve('dist/cli/orrery.js'), 'search', 'compose.yaml', '--from=.', '--seed=1', '--jobs=1'];
-    expect(spawnSync(process.execPath, args, { cwd: folder }).status).toBe(expected);
+    const args = ['search', 'compose.yaml', '--from=.', '--seed=1', '--jobs=1'];
+    expect(runOrrery(args, { cwd: folder }).status).toBe(expected);
   });
 
   test.each([

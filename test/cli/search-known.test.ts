@@ -1,14 +1,13 @@
-import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
-import { afterAll, expect, test } from '@jest/globals';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from '@jest/globals';
 import type { SearchFile } from '../../cli/search/files/search-file.ts';
 import { acceptanceOf } from '../../reports/search/known-texts.ts';
 import { SCRIPTED_EXPERIMENTS } from '../support/scripted-experiments.ts';
+import { runOrrery } from '../support/command.ts';
+import { temporaryFolder } from '../support/folders.ts';
 
-const root = mkdtempSync(join(tmpdir(), 'orrery-known-'));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = temporaryFolder('known');
 
 /** Creates a project whose scenario files are in a folder below its known findings. */
 function project(name: string, files: Record<string, string>) {
@@ -18,8 +17,8 @@ function project(name: string, files: Record<string, string>) {
   const accepted = new Set<string>();
   return {
     orrery(line: string) {
-      const args = [resolve('dist/cli/orrery.js'), ...line.split(' '), '--json', '--pages', 'quick'];
-      const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd, encoding: 'utf8' });
+      const args = [...line.split(' '), '--json', '--pages', 'quick'];
+      const { status, stdout, stderr } = runOrrery(args, { cwd });
       return { status, stderr, file: JSON.parse(stdout || '{}') as SearchFile };
     },
     accept(file: SearchFile, reason = 'T-1') {

@@ -1,14 +1,13 @@
-import { spawn } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { afterAll, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import type { SearchFile } from '../../cli/search/files/search-file.ts';
 import { endedText } from '../../reports/search/finding-text.ts';
 import { attempt } from '../support/attempt-command.ts';
+import { startOrrery } from '../support/command.ts';
+import { temporaryFolder } from '../support/folders.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'orrery-resume-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = temporaryFolder('resume');
 const write = (name: string, text: string): void => writeFileSync(join(folder, name), text);
 
 // DELAY makes each run take that many milliseconds of host time, so that a signal arrives during shrinking.
@@ -48,7 +47,7 @@ function hasShrunk(err) {
 async function search(line: string, signal?: NodeJS.Signals) {
   const args = `search ${line} --seed x --profile crashes --strategy random --json --pages quick`.split(' ');
   const env = { ...process.env, DELAY: signal === undefined ? '0' : '200' };
-  const child = spawn(process.execPath, [resolve('dist/cli/orrery.js'), ...args], { cwd: folder, env });
+  const child = startOrrery(args, { cwd: folder, env });
   let [out, err] = ['', ''];
   child.stdout.setEncoding('utf8').on('data', (text: string) => void (out += text));
   child.stderr.setEncoding('utf8').on('data', (text: string) => void (err += text));

@@ -1,9 +1,7 @@
 /** `orrery search --strategy`. No test depends on which faults a reactive schedule has. */
-import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeAll, expect, test } from '@jest/globals';
 import { lostSchedule } from '../../cli/search/coordinator/lost-schedule.ts';
 import { runCommand } from '../../cli/search/files/result-files.ts';
 import { mergeSearchFiles, parseSearchFile, type SearchFile } from '../../cli/search/files/search-file.ts';
@@ -12,9 +10,10 @@ import { canonicalJson, defineScenario, holds, profileNamed, SearchSpace, textDi
 import { MixedSearch } from '../../sim/search/strategies/mixed-search.ts';
 import { emptySummary } from '../../sim/search/results/tally.ts';
 import { attempt } from '../support/attempt-command.ts';
+import { runOrrery } from '../support/command.ts';
+import { temporaryFolder } from '../support/folders.ts';
 
-const BIN = resolve('dist/cli/orrery.js');
-let folder = '';
+const folder = temporaryFolder('strategy');
 
 /** Only a restart reaches the code in TROUBLE. */
 const TICKS = `
@@ -46,11 +45,9 @@ export default defineScenario({
 `;
 
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'orrery-strategy-'));
   writeFileSync(join(folder, 'hangs.ts'), TICKS.replace('TROUBLE', 'sleep(Infinity)'));
   writeFileSync(join(folder, 'throws.ts'), TICKS.replace('TROUBLE', "throw new Error('boom')"));
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 function search(name: string, ...more: string[]) {
   const args = [
@@ -64,7 +61,7 @@ function search(name: string, ...more: string[]) {
     join(folder, name),
     ...more,
   ];
-  const { status, stdout, stderr } = spawnSync(process.execPath, [BIN, ...args], { encoding: 'utf8', timeout: 60_000 });
+  const { status, stdout, stderr } = runOrrery(args, { timeout: 60_000 });
   const [, path = ''] = /search file: (.*)/.exec(stderr) ?? [];
   const [, command = ''] = /replay {3}orrery (run .*)/.exec(stdout) ?? [];
   const file = JSON.parse(readFileSync(path, 'utf8')) as SearchFile;

@@ -1,12 +1,11 @@
 /** `orrery search --strategy systematic` on programs. */
-import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { beforeAll, expect, test } from '@jest/globals';
+import { runOrrery } from '../support/command.ts';
+import { temporaryFolder } from '../support/folders.ts';
 
-const BIN = resolve('dist/cli/orrery.js');
-let folder = '';
+const folder = temporaryFolder('systematic');
 
 const FILES = {
   'bank.mjs': `
@@ -83,16 +82,11 @@ const FILES = {
 };
 
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'orrery-systematic-'));
   for (const [name, text] of Object.entries(FILES)) writeFileSync(join(folder, name), text);
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 function orrery(...args) {
-  const { status, stderr } = spawnSync(process.execPath, [BIN, ...args, '--pages', 'quick'], {
-    cwd: folder,
-    encoding: 'utf8',
-  });
+  const { status, stderr } = runOrrery([...args, '--pages', 'quick'], { cwd: folder });
   const path = resolve(folder, /search file: (.*)/.exec(stderr)?.[1] ?? stderr);
   return { status, path, file: JSON.parse(readFileSync(path, 'utf8')) };
 }

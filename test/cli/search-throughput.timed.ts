@@ -7,13 +7,13 @@
  * both searches got the cores that they requested.
  */
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect } from '@jest/globals';
 import { reportTiming } from '../support/report-timing.ts';
 import { testIfPresent } from '../support/shared.ts';
+import { makeFolder } from '../support/folders.ts';
 
 const POOL = resolve('dist/bench/search-pool.js');
 
@@ -67,7 +67,7 @@ console.log(JSON.stringify(turns));
 `;
 
 function turnsOf(scenario: string, profile: string): readonly (readonly [Turn, Turn])[] {
-  const folder = mkdtempSync(join(tmpdir(), 'orrery-rate-'));
+  const folder = makeFolder('rate');
   writeFileSync(join(folder, 'measure.mjs'), MEASURE);
   const args = [join(folder, 'measure.mjs'), pathToFileURL(POOL).href, scenario, profile];
   const { stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });

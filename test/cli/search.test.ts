@@ -1,15 +1,14 @@
-import { spawn, spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeAll, describe, expect, test } from '@jest/globals';
 import { main } from '../../cli/main.ts';
 import { attempt } from '../support/attempt-command.ts';
 import { parseSearchFile, type SearchFile } from '../../cli/search/files/search-file.ts';
 import { PROFILES, type SearchSummary } from '../../sim/index.ts';
+import { runOrrery, startOrrery } from '../support/command.ts';
+import { temporaryFolder } from '../support/folders.ts';
 
-const BIN = resolve('dist/cli/orrery.js');
-let folder = '';
+const folder = temporaryFolder('search');
 
 /** Fails when two of its nodes are down at the same time, and in a different way when another node is paused. */
 const PAIR = `
@@ -106,18 +105,16 @@ export default defineScenario({
 `;
 
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'orrery-search-'));
   writeFileSync(join(folder, 'pair.ts'), PAIR.replace('LEAK', '0'));
   writeFileSync(join(folder, 'tally.ts'), TALLY);
   writeFileSync(join(folder, 'leak.ts'), PAIR.replace('LEAK', 'earlier++'));
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const { GITHUB_ACTIONS: _, ...env } = process.env;
 
 function orrery(...args: string[]): { code: number | null; out: string; err: string } {
-  const options = { cwd: folder, encoding: 'utf8', env } as const;
-  const { status, stdout, stderr } = spawnSync(process.execPath, [BIN, ...args], options);
+  const options = { cwd: folder, env } as const;
+  const { status, stdout, stderr } = runOrrery(args, options);
   return { code: status, out: stdout, err: stderr };
 }
 
@@ -292,9 +289,8 @@ describe('orrery search', () => {
   });
 
   test('Ctrl-C stops an unlimited search and keeps its findings @slow', async () => {
-    const child = spawn(
-      process.execPath,
-      [BIN, ...['search', 'pair.ts', '--seed', 'x', '--time', '1h', '--jobs', '2', '--out', 'cut'], ...RANDOM],
+    const child = startOrrery(
+      [...['search', 'pair.ts', '--seed', 'x', '--time', '1h', '--jobs', '2', '--out', 'cut'], ...RANDOM],
       { cwd: folder, env },
     );
     let out = '';

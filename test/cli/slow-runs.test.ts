@@ -1,10 +1,9 @@
 /** A run that exceeds its wall-clock limit is undecided, unless its code never yields. */
-import { spawnSync } from 'node:child_process';
-import { resolve } from 'node:path';
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { Heartbeat, watch } from '../../cli/host/watchdog.ts';
 import { RESTARTS } from '../fleet/designs.ts';
 import { temporaryProjects } from '../programs/project.ts';
+import { runOrrery } from '../support/command.ts';
 
 const project = temporaryProjects();
 afterEach(() => void jest.useRealTimers());
@@ -60,17 +59,8 @@ test.each([
 
 test('a search leaves a slow program undecided @slow', () => {
   const cwd = project({ ...RESTARTS, 'app.cjs': 'setInterval(() => { for (let i = 0; i < 1e7; i++); }, 1);' });
-  const command = [
-    resolve('dist/cli/orrery.js'),
-    'search',
-    '--schedules=1',
-    'restarts.ts',
-    '--seed',
-    'x',
-    '--timeout',
-    '1s',
-  ];
-  const { status, stdout, stderr } = spawnSync(process.execPath, command, { cwd, encoding: 'utf8' });
+  const command = ['search', '--schedules=1', 'restarts.ts', '--seed', 'x', '--timeout', '1s'];
+  const { status, stdout, stderr } = runOrrery(command, { cwd });
   expect([status, stdout + stderr]).toEqual([3, expect.stringContaining('--timeout')]);
 });
 
@@ -85,7 +75,7 @@ test.each([
       export default defineScenario({ name: 'day', question: 'Is it slow?', duration: s(86_400), checks: () => [], expect: holds(),
         build: ({ world }) => machines(world, { app: { main: 'app.cjs' }, users: httpLoad({ url: 'http://app/', rate: '50/s' }) }) });`,
   });
-  const command = [resolve('dist/cli/orrery.js'), 'run', 'day.ts', '--timeout', '750ms'];
-  const { status, stdout, stderr } = spawnSync(process.execPath, command, { cwd, encoding: 'utf8' });
+  const command = ['run', 'day.ts', '--timeout', '750ms'];
+  const { status, stdout, stderr } = runOrrery(command, { cwd });
   expect([status, stdout + stderr]).toEqual([3, expect.stringContaining('--timeout')]);
 });

@@ -1,9 +1,9 @@
-import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { changedSources } from '../../cli/host/stale-build.ts';
 import { createHash } from 'node:crypto';
+import { makeFolder } from '../support/folders.ts';
 
 const digestOf = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 16);
 const LATER = new Date(Date.now() + 60_000);
@@ -15,7 +15,7 @@ const write = (file: string, text: string): void => {
 };
 
 beforeEach(() => {
-  root = mkdtempSync(join(tmpdir(), 'orrery-checkout-'));
+  root = makeFolder('checkout');
   for (const folder of ['sim', 'bench', 'scripts', 'dist']) mkdirSync(join(root, folder));
   writeFileSync(join(root, 'scripts/build.mjs'), '');
   const built = Object.fromEntries(['bench/a.ts', 'sim/a.ts', 'sim/world.ts'].map((file) => [file, digestOf(file)]));

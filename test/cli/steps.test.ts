@@ -1,15 +1,13 @@
 /** The terminal, Markdown and HTML show the same steps. */
-import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { temporaryProjects } from '../programs/project.ts';
+import { runOrrery } from '../support/command.ts';
 
 const project = temporaryProjects();
 
-const orrery = (cwd: string, ...args: string[]): string =>
-  spawnSync(process.execPath, [resolve('dist/cli/orrery.js'), ...args, '--jobs', '1'], { cwd, encoding: 'utf8' })
-    .stdout;
+const orrery = (cwd: string, ...args: string[]): string => runOrrery([...args, '--jobs', '1'], { cwd }).stdout;
 
 const printedSteps = (output: string): string[] =>
   [...output.replaceAll(/\n {18,19}(?=\S)/g, ' ').matchAll(/^ +\d+\. +[\d.]+ s {2}(.*)$/gm)].map(([, text]) => text);

@@ -1,15 +1,14 @@
 /** A stored file can select code to run. Every command names that code before it loads it. */
-import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
-import { afterAll, beforeEach, expect, test } from '@jest/globals';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeEach, expect, test } from '@jest/globals';
 import { main } from '../../cli/main.ts';
 import { bundledScenarios } from '../../scenarios/index.ts';
 import { reproOf, run, type Scenario } from '../../sim/index.ts';
+import { runOrrery } from '../support/command.ts';
+import { temporaryFolder } from '../support/folders.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'orrery-stored-code-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder('stored-code');
 
 function write(name: string, content: unknown): string {
   writeFileSync(join(folder, name), typeof content === 'string' ? content : JSON.stringify(content));
@@ -44,7 +43,7 @@ test.each([
 test('merge names the script before it runs @slow', async () => {
   const stored = join(folder, 'a.search.json');
   const args = ['search', 'two-tabs', '--schedules', '1', '--jobs', '1', '--no-minimise', '--pages', 'quick', '--json'];
-  const { stdout } = spawnSync(process.execPath, [resolve('dist/cli/orrery.js'), ...args], { cwd: folder });
+  const { stdout } = runOrrery(args, { cwd: folder });
   writeFileSync(stored, JSON.stringify({ ...JSON.parse(String(stdout)), file: 'script.mjs' }));
   await orrery('merge', stored, '--out', join(folder, 'merged.search.json'));
   expect(linesBeforeScript()).toEqual([expect.stringContaining('script.mjs')]);

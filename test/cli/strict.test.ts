@@ -1,12 +1,11 @@
 /** Every command reports the same lost work, fails for it with `--strict`, and passes if it is accepted. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { attempt } from '../support/attempt-command.ts';
+import { temporaryFolder } from '../support/folders.ts';
 
-const root = mkdtempSync(join(tmpdir(), 'orrery-strict-'));
-afterAll(() => rmSync(root, { recursive: true }));
+const root = temporaryFolder('strict');
 
 const LAGGING = `question: Does the store fail over?
 duration: 10s

@@ -1,11 +1,10 @@
-import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeAll, expect, test } from '@jest/globals';
 import type { RunEntry } from '../../reports/index.ts';
+import { runOrrery } from '../support/command.ts';
+import { temporaryFolder } from '../support/folders.ts';
 
-const BIN = resolve('dist/cli/orrery.js');
 const DESIGN = `question: What is measured?
 run: 4s
 parts:
@@ -18,15 +17,12 @@ promises:
   latency: 99% within 500ms
 `;
 
-let folder = '';
+const folder = temporaryFolder('summary');
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'orrery-summary-'));
   for (const name of ['one', 'two']) writeFileSync(join(folder, `${name}.yaml`), DESIGN);
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-const run = (...args: string[]) =>
-  spawnSync(process.execPath, [BIN, 'run', ...args], { cwd: folder, encoding: 'utf8' });
+const run = (...args: string[]) => runOrrery(['run', ...args], { cwd: folder });
 
 test.each([
   [['one.yaml'], 1],

@@ -1,9 +1,10 @@
 /** `orrery run --watch` in a child process, while its files change. */
-import { spawn, type ChildProcess } from 'node:child_process';
-import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { type ChildProcess } from 'node:child_process';
+import { rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterEach, expect, test } from '@jest/globals';
+import { startOrrery } from '../support/command.ts';
+import { makeFolder } from '../support/folders.ts';
 
 let folder = '';
 let child: ChildProcess | undefined;
@@ -36,9 +37,9 @@ interface Watch {
 }
 
 function watching(files: Readonly<Record<string, string>>, ...args: string[]): Watch {
-  folder = realpathSync(mkdtempSync(join(tmpdir(), 'orrery-watch-')));
+  folder = makeFolder('watch');
   for (const [name, text] of Object.entries(files)) write(name, text);
-  const watcher = spawn(process.execPath, [resolve('dist/cli/orrery.js'), 'run', '--watch', ...args], { cwd: folder });
+  const watcher = startOrrery(['run', '--watch', ...args], { cwd: folder });
   child = watcher;
   let text = '';
   let notify = (): void => undefined;

@@ -1,11 +1,10 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { attempt } from '../support/attempt-command.ts';
+import { temporaryFolder } from '../support/folders.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'orrery-weak-points-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder('weak-points');
 
 const TOO_SLOW = `question: Is a server that works for 5 ms quick enough?
 run: 6s

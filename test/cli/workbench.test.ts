@@ -1,13 +1,12 @@
 /** `orrery open` and `orrery playground`: the files that they write, and the input that they reject. */
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { main } from '../../cli/main.ts';
 import { ExitCode } from '../../cli/host/exit-codes.ts';
+import { temporaryFolder } from '../support/folders.ts';
 
-const scratch = mkdtempSync(join(tmpdir(), 'orrery-open-'));
-afterAll(() => rmSync(scratch, { recursive: true }));
+const scratch = temporaryFolder('open');
 
 async function orrery(...argv: string[]): Promise<{ code: ExitCode; out: string[]; err: string[] }> {
   const [out, err]: [string[], string[]] = [[], []];

@@ -1,5 +1,4 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, test } from '@jest/globals';
@@ -11,6 +10,7 @@ import { COMPONENT_TYPES, fieldsOfType } from '../../design/language/component-t
 import { FAULT_TYPES } from '../../design/language/fault-types.ts';
 import { NETWORK_FIELDS } from '../../design/language/top-level.ts';
 import { yamlPages } from '../../scripts/docs/yaml.ts';
+import { makeFolder } from '../support/folders.ts';
 import { scenarioIn, STORM } from './language-samples.ts';
 
 describe('conversion and documentation', () => {
@@ -163,7 +163,7 @@ services:
 
 /** Imports generated code, with the package's entry points resolved to the sources. */
 async function imported(code) {
-  const folder = mkdtempSync(join(tmpdir(), 'orrery-explained-'));
+  const folder = makeFolder('explained');
   try {
     const entries = { orrery: 'sim/index.ts', 'orrery/design': 'design/index.ts', 'orrery/models': 'models/index.ts' };
     const text = code.replaceAll(

@@ -1,8 +1,6 @@
 /** How a coordinator reads the outcome of a task from each broker, and which Redis database a fleet uses. */
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { rmSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { UnrecoverableError } from 'bullmq';
 import { Redis as Client } from 'ioredis';
@@ -15,6 +13,7 @@ import { HANDED_BACK, signatureContext, queueOf } from '../../cli/fleet/messages
 import { Signer } from '../../cli/fleet/signature.ts';
 import { PoisonTask, TaskQueue } from '../../cli/fleet/task-queue.ts';
 import { describeIfPresent } from '../support/shared.ts';
+import { makeFolder } from '../support/folders.ts';
 import { INITDB, startPostgres, type BrokerServer } from './postgres.ts';
 
 const ANSWER = { worker: 'w', threads: 1, result: { kind: 'repeat', done: { digest: 'abc', runs: 1 } } };
@@ -81,7 +80,7 @@ describe('Redis', () => describeOutcomes(() => Redis.begin()));
 describeIfPresent(INITDB, 'PostgreSQL', () => describeOutcomes(startPostgres));
 
 describe('a Redis database that does not exist', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'orrery-database-'));
+  const folder = makeFolder('database');
   let redis: Redis;
   beforeAll(async () => {
     redis = await Redis.begin();

@@ -1,6 +1,5 @@
 /** Distributed searches through a real Redis server, with separate processes that are killed during the search. */
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { fleetAddress } from '../../cli/fleet/address.ts';
@@ -8,12 +7,13 @@ import { openBroker } from '../../cli/fleet/broker.ts';
 import { signatureContext, queueOf } from '../../cli/fleet/messages.ts';
 import { Signer } from '../../cli/fleet/signature.ts';
 import { TaskQueue } from '../../cli/fleet/task-queue.ts';
+import { makeFolder } from '../support/folders.ts';
 import { BEATS, HASTY_STORE } from './designs.ts';
 import { Member } from '../../bench/fleet/member.ts';
 import { Redis } from '../../bench/fleet/redis.ts';
 
 let redis: Redis;
-const folder = mkdtempSync(join(tmpdir(), 'orrery-fleet-'));
+const folder = makeFolder('fleet');
 const members: Member[] = [];
 
 beforeAll(async () => {

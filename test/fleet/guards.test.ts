@@ -1,8 +1,7 @@
 /** The fleet's validation: signatures, results, the journal, and error messages without secrets. */
-import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { fleetAddress } from '../../cli/fleet/address.ts';
 import { codeOf, differences } from '../../cli/search/base/code-digest.ts';
@@ -12,9 +11,9 @@ import { Signer } from '../../cli/fleet/signature.ts';
 import { classifyBrokerError } from '../../cli/fleet/broker-errors.ts';
 import { profileNamed, searchSchedules } from '../../sim/index.ts';
 import { bundledScenarios } from '../../scenarios/index.ts';
+import { temporaryFolder } from '../support/folders.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'orrery-guards-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = temporaryFolder('guards');
 
 describe('a signed message', () => {
   test('is accepted only with the same secret and context', () => {

@@ -1,10 +1,10 @@
 /** A temporary PostgreSQL server on loopback, for the tests that run against both brokers. */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { chmodSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, existsSync, rmSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { freePort } from '../../bench/fleet/redis.ts';
+import { makeFolder } from '../support/folders.ts';
 
 export interface BrokerServer {
   readonly env: Readonly<Record<string, string>>;
@@ -22,7 +22,7 @@ export const INITDB: string =
 const USER = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : {};
 
 export async function startPostgres(): Promise<BrokerServer> {
-  const folder = mkdtempSync(join(tmpdir(), 'orrery-postgres-'));
+  const folder = makeFolder('postgres');
   chmodSync(folder, 0o777);
   const options = { ...USER, cwd: folder };
   execFileSync(

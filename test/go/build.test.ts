@@ -8,9 +8,10 @@ import { cachePath, pruneCache, withLock } from '../../programs/wasi/go/cache.ts
 import { exemptWith, untimed } from '../../programs/os/base/untimed.ts';
 import { ConfigError } from '../../sim/index.ts';
 import { attempt } from '../support/attempt-command.ts';
-import { goEnv, temporaryProjects, withEnv, withGo } from '../support/go.ts';
+import { goEnv, withEnv, withGo } from '../support/go.ts';
+import { temporaryFolders } from '../support/folders.ts';
 
-const project = temporaryProjects();
+const project = temporaryFolders('go');
 const SLOW = 300_000;
 const MODULE = 'module example.com/app\n\ngo 1.24\n';
 const main = (body, imports = '') => `package main\n${imports}\nfunc main() { ${body} }\n`;

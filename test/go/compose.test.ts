@@ -5,9 +5,10 @@ import { readPlan } from '../../cli/compose/read-plan.ts';
 import { recipeOf } from '../../compose/go/go-make.ts';
 import { startOf } from '../../programs/node/project/program.ts';
 import { simulate } from '../programs/simulate.ts';
-import { temporaryProjects, withGo } from '../support/go.ts';
+import { withGo } from '../support/go.ts';
+import { temporaryFolders } from '../support/folders.ts';
 
-const project = temporaryProjects();
+const project = temporaryFolders('go');
 const MAIN = 'package main\n\nfunc main() {}\n';
 const SERVER = 'package main\n\nimport "net/http"\n\nfunc main() { http.ListenAndServe(":7070", nil) }\n';
 const MODULE = {

@@ -1,9 +1,10 @@
 /** Orrery's changes to popular packages. The packages here only have the declarations that the changes rely on. */
 import { expect } from '@jest/globals';
 import { simulate } from '../programs/simulate.ts';
-import { temporaryProjects, withGo } from '../support/go.ts';
+import { withGo } from '../support/go.ts';
+import { temporaryFolders } from '../support/folders.ts';
 
-const project = temporaryProjects();
+const project = temporaryFolders('go');
 
 withGo(
   "the host computes Go's password hashes, and leaves unusual input to the package",

@@ -2,9 +2,10 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect } from '@jest/globals';
 import { goBinaryFor } from '../../programs/wasi/go/build.ts';
-import { temporaryProjects, withGo } from '../support/go.ts';
+import { withGo } from '../support/go.ts';
+import { temporaryFolders } from '../support/folders.ts';
 
-const project = temporaryProjects();
+const project = temporaryFolders('go');
 const urlOf = (path) => JSON.stringify(new URL(path, import.meta.url).href);
 
 // The program runs as a handler, for which the watchdog waits 2 seconds instead of 30.

@@ -1,8 +1,7 @@
-import { spawnSync } from 'node:child_process';
-import { resolve } from 'node:path';
 import { expect } from '@jest/globals';
 import { inExample } from '../programs/run-example.ts';
 import { withGo } from '../support/go.ts';
+import { runOrrery } from '../support/command.ts';
 
 const SEARCH = ['search', 'store.scenario.ts', '--seed=1', '--profile=partitions', '--strategy=random', '--jobs=1'];
 
@@ -10,8 +9,7 @@ withGo(
   'a search finds and shrinks the stale read of examples/go-store, and read repair fixes it @long',
   () => {
     inExample('go-store', [], (cwd) => {
-      const orrery = (...args) =>
-        spawnSync(process.execPath, [resolve('dist/cli/orrery.js'), ...args], { cwd, encoding: 'utf8' });
+      const orrery = (...args) => runOrrery(args, { cwd });
       const found = orrery(...SEARCH, '--schedules=200', '--budget=20', '--bail', '--json');
       expect(found).toMatchObject({ status: 1 });
       const [{ signature, drawn, schedule, regression }] = JSON.parse(found.stdout).findings;

@@ -1,18 +1,18 @@
-import { spawnSync } from 'node:child_process';
 import { cpSync, readFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { expect } from '@jest/globals';
-import { temporaryProjects, withGo } from '../support/go.ts';
+import { withGo } from '../support/go.ts';
+import { runOrrery } from '../support/command.ts';
+import { temporaryFolders } from '../support/folders.ts';
 
-const project = temporaryProjects();
+const project = temporaryFolders('go');
 
 withGo(
   'a search proves a lost update with source lines, and its repro replays',
   () => {
     const cwd = project({});
     cpSync('test/go/likes', cwd, { recursive: true });
-    const orrery = (line) =>
-      spawnSync(process.execPath, [resolve('dist/cli/orrery.js'), ...line.split(' ')], { cwd, encoding: 'utf8' });
+    const orrery = (line) => runOrrery(line.split(' '), { cwd });
     const source = readFileSync(join(cwd, 'main.go'), 'utf8').split('\n');
     const lineOf = (command) => source.findIndex((line) => line.includes(`redis("${command}"`)) + 1;
     const search = orrery('search compose.yaml --seed 1 --bail --jobs 1');

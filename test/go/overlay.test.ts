@@ -2,9 +2,10 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { overlayFiles } from '../../programs/wasi/go/overlay.ts';
-import { goEnv, temporaryProjects, withGo } from '../support/go.ts';
+import { goEnv, withGo } from '../support/go.ts';
+import { temporaryFolders } from '../support/folders.ts';
 
-const project = temporaryProjects();
+const project = temporaryFolders('go');
 
 test('a missing file of the standard library is reported with the version', () => {
   expect(() => overlayFiles({ goroot: project({}), version: 'go1.99' })).toThrow(/go1\.99.*net_fake\.go/);

@@ -1,9 +1,10 @@
 import { resolve } from 'node:path';
 import { expect } from '@jest/globals';
 import { simulate } from '../programs/simulate.ts';
-import { temporaryProjects, withGo } from '../support/go.ts';
+import { withGo } from '../support/go.ts';
+import { temporaryFolders } from '../support/folders.ts';
 
-const project = temporaryProjects();
+const project = temporaryFolders('go');
 
 const CLIENT = String.raw`package main
 

@@ -1,8 +1,9 @@
 import { expect } from '@jest/globals';
 import { simulate } from '../programs/simulate.ts';
-import { temporaryProjects, withGo } from '../support/go.ts';
+import { withGo } from '../support/go.ts';
+import { temporaryFolders } from '../support/folders.ts';
 
-const project = temporaryProjects();
+const project = temporaryFolders('go');
 
 const FILES = {
   'go.mod': 'module example.com/shop\n\ngo 1.24\n',

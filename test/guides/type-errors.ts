@@ -5,12 +5,12 @@
  * of exports and the members of `ctx`, `world` and `view` are checked. Their arguments may be placeholders.
  */
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { parse } from '@babel/parser';
 import { globalUses } from '../tidy/scopes.ts';
 import { childrenOf } from '../tidy/syntax.ts';
+import { makeFolder } from '../support/folders.ts';
 import { problemAt, type Code } from './markdown.ts';
 import { EXPORTS } from './names.ts';
 
@@ -101,7 +101,7 @@ function isTolerated({ language }: Code, message: string): boolean {
 }
 
 function compile(files: ReadonlyMap<string, string>): string {
-  const folder = mkdtempSync(join(tmpdir(), 'orrery-guides-'));
+  const folder = makeFolder('guides');
   try {
     mkdirSync(join(folder, 'node_modules'));
     for (const name of readdirSync('node_modules').filter((one) => one !== 'orrery'))

@@ -2,17 +2,16 @@
  * Installs the package from a git URL and from a folder, and tests its command, reports, entry points and types.
  * runners.package.ts installs the tarball.
  */
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { beforeAll, describe, expect, test } from '@jest/globals';
 import { PAGES } from '../support/manual-pages.ts';
+import { temporaryFolder } from '../support/folders.ts';
 import { command, pack } from './commands.ts';
 
 const ROOT = resolve('.');
-const scratch = mkdtempSync(join(tmpdir(), 'orrery-package-'));
-afterAll(() => rmSync(scratch, { recursive: true, force: true }));
+const scratch = temporaryFolder('package');
 
 const SCENARIO = `
 import { always, defineScenario, holds, s } from 'orrery';

@@ -1,13 +1,12 @@
 /** Uses the package with each test runner and with Yarn. The projects are folders that share one installation. */
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { beforeAll, expect, test } from '@jest/globals';
+import { temporaryFolder } from '../support/folders.ts';
 import { attempt, command, pack } from './commands.ts';
 import { COUNTER, counterTest } from './runner-files.ts';
 
-const scratch = realpathSync(mkdtempSync(join(tmpdir(), 'orrery-runners-')));
-afterAll(() => rmSync(scratch, { recursive: true, force: true }));
+const scratch = temporaryFolder('runners');
 
 const PACKAGES = [
   '@babel/plugin-transform-modules-commonjs@7',

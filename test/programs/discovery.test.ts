@@ -1,11 +1,11 @@
-import { cpSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { withTemplates } from '../../programs/clients/discovery/served-routes.ts';
 import { mailDomainIn } from '../../programs/clients/openapi/errors/mail-domain.ts';
 import { columnValuesIn } from '../../services/postgres/sql/column-values.ts';
 import { sequencesFor } from '../../sim/search/strategies/choose-sequences.ts';
+import { makeFolder } from '../support/folders.ts';
 import { simulate } from './simulate.ts';
 
 const run = (setup, options) =>
@@ -50,7 +50,7 @@ test.each([
 });
 
 test('a user logs in through a library behind a wildcard @slow', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'orrery-discovery-'));
+  const folder = makeFolder('discovery');
   try {
     // The adapter recognises the library by the path of its file.
     cpSync('test/programs/discovery/wildcard-login.cjs', join(folder, 'better-auth/dist/index.cjs'));

@@ -1,8 +1,8 @@
 /** The tests of the example projects that take longer. */
-import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
+import { runOrrery } from '../support/command.ts';
 import { inExample, testsOf } from './run-example.ts';
 
 test.each([
@@ -16,8 +16,7 @@ test.each([
 
 test('the scenario that init --from writes for examples/orders holds once it places orders', () => {
   inExample('orders', ['bullmq', 'express', 'ioredis', 'pg'], (cwd) => {
-    const orrery = (...args) =>
-      spawnSync(process.execPath, [resolve('dist/cli/orrery.js'), ...args], { cwd, encoding: 'utf8' });
+    const orrery = (...args) => runOrrery(args, { cwd });
     // The project has no OpenAPI document, so no write is sent without steps.
     expect(orrery('run', 'compose.yaml')).toMatchObject({ status: 3 });
     const step = "{ request: POST /orders, body: { id: '{{uuid}}', product: tea } }";

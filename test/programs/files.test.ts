@@ -1,10 +1,10 @@
 /** The file system of simulated machines. */
-import { existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { describeIfPresent } from '../support/shared.ts';
+import { makeFolder } from '../support/folders.ts';
 import { crashStatesAreExplained } from './files/crash-states.ts';
 import { behavesLikeTheRealDisk } from './files/sequences.ts';
 import { inPlainNode, simulate } from './simulate.ts';
@@ -106,7 +106,7 @@ describe('the image of a project', () => {
     Object.assign(texts, { 'repo/app/main.js': main, 'repo/lib/data': '', 'other/data': '', private: '' });
     const box = { main: 'main.js', files: { '/etc/app/key': '' } };
     const runIn = async (folder) => {
-      const temporary = realpathSync(mkdtempSync(join(tmpdir(), 'orrery-image-')));
+      const temporary = makeFolder('image');
       const top = join(temporary, folder);
       for (const [path, text] of Object.entries(texts)) {
         mkdirSync(dirname(join(top, path)), { recursive: true });

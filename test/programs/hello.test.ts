@@ -3,11 +3,12 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { expect, test } from '@jest/globals';
 import type { RunResult } from '../../sim/index.ts';
+import { ORRERY } from '../support/command.ts';
 
 const HELLO = 'test/programs/hello/hello.ts';
 
 async function resultOf(...args: string[]): Promise<RunResult> {
-  const command = ['dist/cli/orrery.js', 'run', HELLO, '--reporter', 'json', ...args];
+  const command = [ORRERY, 'run', HELLO, '--reporter', 'json', ...args];
   const { stdout } = await promisify(execFile)(process.execPath, command);
   return (JSON.parse(stdout) as { runs: { result: RunResult }[] }).runs[0]?.result as RunResult;
 }

@@ -9,6 +9,7 @@ import { describe, expect, test } from '@jest/globals';
 import { NODE_FLAGS } from '../../programs/node/realm/internals.ts';
 import { NODE_MAJOR } from '../../programs/node/realm/versions.ts';
 import { wordList } from '../../sim/base/word-list.ts';
+import { ORRERY } from '../support/command.ts';
 import { KNOWN } from './node-versions/known-members.ts';
 import { temporaryProjects } from './project.ts';
 import { inPlainNode, simulate } from './simulate.ts';
@@ -105,7 +106,7 @@ describe('on an untested major version', () => {
       'any.scenario.ts': scenario(build),
     });
     const env = { ...process.env, ORRERY_ALLOW_UNTESTED_NODE: '', NODE_OPTIONS: '-r ./version.cjs', ...variables };
-    const args = [...NODE_FLAGS, pathOf('../../dist/cli/orrery.js'), 'run', 'any.scenario.ts', '--jobs', '1'];
+    const args = [...NODE_FLAGS, ORRERY, 'run', 'any.scenario.ts', '--jobs', '1'];
     const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd, env, encoding: 'utf8' });
     return { status, output: stdout + stderr };
   }

@@ -1,8 +1,8 @@
 /** Creates projects in temporary folders, so that they can have their own package.json, tsconfig.json and packages. */
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll } from '@jest/globals';
+import { makeFolder } from '../support/folders.ts';
 
 /**
  * Returns a function that creates a project and returns its folder. A file is given as text, as `{ link }` for a symbolic
@@ -12,7 +12,7 @@ export function temporaryProjects() {
   const folders = [];
   afterAll(() => folders.forEach((folder) => rmSync(folder, { recursive: true })));
   return (files) => {
-    const folder = realpathSync(mkdtempSync(join(tmpdir(), 'orrery-project-')));
+    const folder = makeFolder('project');
     folders.push(folder);
     for (const [name, content] of Object.entries({ 'package.json': {}, ...files })) {
       const path = join(folder, name);

@@ -1,17 +1,15 @@
 /** Replay names the changed files of a program, and the determinism check names the host resources that it uses. */
-import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { beforeAll, expect, test } from '@jest/globals';
+import { runOrrery } from '../support/command.ts';
+import { temporaryFolder } from '../support/folders.ts';
 
-let folder = '';
+const folder = temporaryFolder('programs');
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'orrery-programs-'));
   writeFileSync(join(folder, 'lone.ts'), SCENARIO);
   writeFileSync(join(folder, 'program.js'), PROGRAM);
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const SCENARIO = `
 import { always, defineScenario, holds, s } from 'orrery';
@@ -37,8 +35,7 @@ setTimeout(() => { throw new Error('out of tea'); }, 500);
 `;
 
 function orrery(...args: string[]): string {
-  const command = [join(process.cwd(), 'dist/cli/orrery.js'), ...args];
-  const { stdout, stderr } = spawnSync(process.execPath, command, { cwd: folder, encoding: 'utf8' });
+  const { stdout, stderr } = runOrrery(args, { cwd: folder });
   return stdout + stderr;
 }
 

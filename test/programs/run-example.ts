@@ -1,8 +1,8 @@
 /** Runs an example project's own tests in a separate folder, where `orrery` resolves by its package name. */
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, mkdirSync, rmSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { makeFolder } from '../support/folders.ts';
 
 /** Returns the output of `node --test`. */
 export const testsOf = (name: string, packages: readonly string[]): string =>
@@ -14,7 +14,7 @@ export const testsOf = (name: string, packages: readonly string[]): string =>
 
 /** Calls `act` with a copy of the example. `packages` are linked from this checkout instead of installed. */
 export function inExample<T>(name: string, packages: readonly string[], act: (folder: string) => T): T {
-  const project = realpathSync(mkdtempSync(join(tmpdir(), `orrery-${name}-`)));
+  const project = makeFolder(name);
   try {
     const isOwn = (path: string): boolean => !path.includes('node_modules');
     cpSync(resolve('examples', name), project, { recursive: true, filter: isOwn });

@@ -1,6 +1,6 @@
-import { spawnSync } from 'node:child_process';
 import { expect, test } from '@jest/globals';
 import { runFile } from '../../programs/index.ts';
+import { runOrrery } from '../support/command.ts';
 
 test("the first and the second run of a thread do not see the host's connection pool", async () => {
   for (const seed of ['1', '2']) {
@@ -10,8 +10,8 @@ test("the first and the second run of a thread do not see the host's connection 
 });
 
 test("the host's timers work again after each of several scenarios @slow", () => {
-  const args = ['dist/cli/orrery.js', 'run', 'test/programs/sealed/several.ts', '--jobs', '1'];
-  const { status, stdout } = spawnSync(process.execPath, args, { encoding: 'utf8' });
+  const args = ['run', 'test/programs/sealed/several.ts', '--jobs', '1'];
+  const { status, stdout } = runOrrery(args);
   expect(stdout).toContain('4 as expected');
   expect(status).toBe(0);
 });

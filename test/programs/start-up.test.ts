@@ -1,13 +1,12 @@
 /** A program that dies during start-up must not pass, whatever the checks of its scenario say. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { runFile } from '../../programs/index.ts';
 import { crash, ms, type Fault, type RunResult } from '../../sim/index.ts';
+import { temporaryFolder } from '../support/folders.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'orrery-start-up-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = temporaryFolder('start-up');
 
 const exitAfter = (delay: number): string => `setTimeout(() => process.exit(1), ${delay});`;
 const CONNECT = `require('node:net').connect(80, 'db')`;

@@ -1,10 +1,10 @@
 /** Each workload holds for a correct adapter, and finds the bug of a broken one. */
-import { spawnSync } from 'node:child_process';
 import { join, resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { redis, runFile, workload } from '../../programs/index.ts';
 import { amountOf, counterChecks } from '../../programs/workloads/counter.ts';
 import { crash, nemesisOf, pause, s } from '../../sim/index.ts';
+import { runOrrery } from '../support/command.ts';
 import { temporaryProjects } from './project.ts';
 
 const ADAPTER = `const { BUG = '' } = process.env;
@@ -223,8 +223,8 @@ test.each([
 );
 
 test('the evidence shows frames of the adapter, and none of the generated entry file @slow', () => {
-  const args = [resolve('dist/cli/orrery.js'), 'run', 'idle.ts'];
-  const { stdout } = spawnSync(process.execPath, args, { cwd: folder, encoding: 'utf8' });
+  const args = ['run', 'idle.ts'];
+  const { stdout } = runOrrery(args, { cwd: folder });
   expect(stdout).toContain('idle.mjs:3');
   expect(stdout).not.toContain('.workload.cjs');
 }, 60_000);
@@ -235,19 +235,8 @@ test.each([
 ])(
   'a search of the links of a counter with the bug %s exits with %i @slow',
   (bug, expected) => {
-    const args = [
-      resolve('dist/cli/orrery.js'),
-      'search',
-      `links.ts#${bug}`,
-      '--seed',
-      '1',
-      '--schedules',
-      '12',
-      '--jobs',
-      '1',
-      '--no-shrink',
-    ];
-    const { status, stdout } = spawnSync(process.execPath, args, { cwd: folder, encoding: 'utf8' });
+    const args = ['search', `links.ts#${bug}`, '--seed', '1', '--schedules', '12', '--jobs', '1', '--no-shrink'];
+    const { status, stdout } = runOrrery(args, { cwd: folder });
     expect([status, stdout.includes('applied twice')]).toEqual([expected, expected === 1]);
   },
   120_000,

@@ -1,11 +1,10 @@
 /** Runs the probes against MinIO and moto, which conda-forge has as `minio-server` and `moto`. */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { makeFolder } from '../support/folders.ts';
 import { expectRecorded, parseObservations, realTest, succeeds } from './recording.ts';
 
 /** Starts a server on a free loopback port, in an empty folder, and returns the observations of a probe. */
@@ -14,7 +13,7 @@ async function observe(probe, command, argsFor, healthPath, env = {}) {
   await once(placeholder, 'listening');
   const { port } = placeholder.address();
   await once(placeholder.close(), 'close');
-  const [cwd, endpoint] = [mkdtempSync(join(tmpdir(), 'orrery-aws-')), `http://127.0.0.1:${port}`];
+  const [cwd, endpoint] = [makeFolder('aws'), `http://127.0.0.1:${port}`];
   const server = spawn(command, argsFor(port), {
     cwd,
     stdio: 'ignore',

@@ -3,10 +3,9 @@
  * `ORRERY_COMPOSE_CASES` sets the number of generated projects, and `ORRERY_PROPERTY_SEED` their seed.
  */
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join, resolve } from 'node:path';
-import { afterAll, expect } from '@jest/globals';
+import { expect } from '@jest/globals';
 import fc from 'fast-check';
 import { composeFileIn, withOverrides } from '../../cli/compose/files.ts';
 import { PROJECT_FILES } from '../../cli/host/project-files.ts';
@@ -18,6 +17,7 @@ import { loadProject } from '../../project/compose/project.ts';
 import { environmentOf, readCompose } from '../../project/compose/read-compose.ts';
 import { isAccepted } from '../../sim/base/errors.ts';
 import { ConfigError } from '../../sim/index.ts';
+import { temporaryFolder } from '../support/folders.ts';
 import { composeCase } from './compose-cases.ts';
 import { realTest } from './recording.ts';
 
@@ -29,8 +29,7 @@ const binary = (process.env.PATH ?? '')
   .map((folder) => join(folder, 'docker-compose'))
   .find((path) => existsSync(path));
 const needs = { 'docker-compose': binary !== undefined };
-const scratch = realpathSync(mkdtempSync(join(tmpdir(), 'orrery-compose-')));
-afterAll(() => rmSync(scratch, { recursive: true, force: true }));
+const scratch = temporaryFolder('compose');
 
 const mapValues = (map, change) =>
   Object.fromEntries(Object.entries(map ?? {}).map(([key, value]) => [key, change(value, key)]));

@@ -2,13 +2,13 @@
 import { expect } from '@jest/globals';
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { RAFT_STORE } from '../../design/components/raft-store.ts';
 import { ms } from '../../sim/index.ts';
+import { makeFolder } from '../support/folders.ts';
 import { failoverOf, median } from './etcd-failover.ts';
 import { realTest, succeeds } from './recording.ts';
 
@@ -76,7 +76,7 @@ realTest('the preset has the defaults of etcd', NEEDS, () => {
 });
 
 realTest('a killed leader is replaced as fast as in etcd, which keeps writes and needs a majority', NEEDS, async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'orrery-etcd-'));
+  const folder = makeFolder('etcd');
   const members = await clusterIn(folder);
   const key = btoa('key');
   const times = [];

@@ -1,12 +1,12 @@
 import { execFileSync } from 'node:child_process';
 import { release } from 'node:os';
 import { join, resolve } from 'node:path';
-import { temporaryProjects } from '../support/go.ts';
+import { temporaryFolders } from '../support/folders.ts';
 import { expectRecorded, parseObservations, realTest, succeeds } from './recording.ts';
 import { onSmallDisk, SMALL_DISK } from './small-disk.ts';
 
 const SYSTEM = `tmpfs on Linux ${release().split('-')[0]}`;
-const project = temporaryProjects();
+const project = temporaryFolders('go');
 
 realTest('Node on a full disk of Linux', SMALL_DISK, () => {
   const output = onSmallDisk(process.execPath, resolve('test/real/probes/full-disk.mjs'), '.', 'fill');

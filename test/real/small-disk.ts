@@ -1,8 +1,8 @@
 /** Runs a command in private namespaces, without a network and with a small file system that it can fill. */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmdirSync } from 'node:fs';
+import { rmdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { makeFolder } from '../support/folders.ts';
 import { succeeds } from './recording.ts';
 
 /** All processes in the namespaces end with the command. */
@@ -16,7 +16,7 @@ export const SMALL_DISK = {
 
 /** Returns the output of a command whose working directory is an empty tmpfs of 1 MiB. */
 export function onSmallDisk(...command: string[]): string {
-  const folder = mkdtempSync(join(tmpdir(), 'orrery-disk-'));
+  const folder = makeFolder('disk');
   try {
     const options = { encoding: 'utf8', timeout: 120_000, killSignal: 'SIGKILL' } as const;
     return execFileSync('unshare', [...UNSHARE, 'sh', '-c', MOUNT, folder, ...command], options);

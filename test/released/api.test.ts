@@ -1,10 +1,8 @@
 /** Exports, command-line flags and JSON output of the releases since 0.2.0. Names may be added, but none may be removed. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { spawnSync } from 'node:child_process';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterAll, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { attempt } from '../support/attempt-command.ts';
+import { runOrrery } from '../support/command.ts';
+import { temporaryFolder } from '../support/folders.ts';
 import { exportedNames, fieldPaths, missing, releasedEntries } from './surface.ts';
 
 const words = (text: string): string[] => text.split(' ').filter((word) => word !== '');
@@ -42,11 +40,9 @@ test.each(releasedEntries<string>('flags.json'))('orrery %s accepts every releas
   expect(unknown.err).not.toContain('--zz-last');
 });
 
-const folder = mkdtempSync(join(tmpdir(), 'orrery-released-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder('released');
 
-const orrery = (args: readonly string[]) =>
-  spawnSync(process.execPath, ['dist/cli/orrery.js', ...args], { encoding: 'utf8', maxBuffer: 1 << 26 });
+const orrery = (args: readonly string[]) => runOrrery(args, { maxBuffer: 1 << 26 });
 
 test.each(INFORMATIONAL)('orrery run %s succeeds @slow', (flag) => {
   expect(orrery(['run', flag])).toMatchObject({ status: 0, stdout: expect.stringMatching(/\S/) });

@@ -1,7 +1,7 @@
 /** What programs and command lines written against version 0.1.0 rely on. api.test.ts compares the names of types, which 0.2.0 all kept. */
-import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
+import { runOrrery } from '../support/command.ts';
 import * as models from './models.ts';
 import * as orrery from './orrery.ts';
 import * as reports from './reports.ts';
@@ -25,7 +25,7 @@ test.each(doors)('%s offers every value that it offered in 0.1.0', (_door, names
 const flags = JSON.parse(readFileSync(new URL('flags.json', import.meta.url), 'utf8')) as Record<string, string[]>;
 
 test.each(Object.entries(flags))('orrery %s takes every flag that it took in 0.1.0 @slow', (command, known) => {
-  const { stdout } = spawnSync(process.execPath, ['dist/cli/orrery.js', command, '--help'], { encoding: 'utf8' });
+  const { stdout } = runOrrery([command, '--help']);
   const words = stdout.split(/[\s,]+/);
   expect(known.filter((flag) => !words.includes(flag))).toEqual([]);
   expect(known).toContain('--help');

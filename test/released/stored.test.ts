@@ -1,15 +1,14 @@
 /** Files that releases wrote are read, and keep their results. */
-import { spawnSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
-import { afterAll, describe, expect, test } from '@jest/globals';
+import { cpSync, mkdtempSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from '@jest/globals';
 import { decodeShareLink } from '../../reports/workbench/share.ts';
 import { attempt } from '../support/attempt-command.ts';
+import { runOrrery } from '../support/command.ts';
+import { temporaryFolder } from '../support/folders.ts';
 import { checkNames, missing } from './surface.ts';
 
-const out = mkdtempSync(join(tmpdir(), 'orrery-stored-'));
-afterAll(() => rmSync(out, { recursive: true }));
+const out = temporaryFolder('stored');
 
 const pathOf = (name) => `test/released/${name}`;
 const read = (name) => JSON.parse(readFileSync(pathOf(name), 'utf8'));
@@ -40,7 +39,7 @@ test.each(REPROS)('%s replays with its digest @slow', async (name) => {
 
 test('a repro of a partial write keeps its verdict, although it has no experiment @slow', () => {
   const repro = 'test/services/session-checks/partial-write.repro.json';
-  const { stdout } = spawnSync(process.execPath, ['dist/cli/orrery.js', 'replay', repro, '--json', '--out', out]);
+  const { stdout } = runOrrery(['replay', repro, '--json', '--out', out]);
   const [{ result }] = JSON.parse(String(stdout)).runs;
   // The digest depends on the versions of Node and PostgreSQL.
   expect(result.verdicts.filter(({ status }) => status === 'violated')).toMatchObject([
@@ -50,7 +49,7 @@ test('a repro of a partial write keeps its verdict, although it has no experimen
 
 test.each(SEARCHES)('%s is merged with its findings @slow', async (name) => {
   const merged = join(out, 'merged.search.json');
-  spawnSync(process.execPath, ['dist/cli/orrery.js', 'merge', pathOf(name), '--pages', 'quick', '--out', merged]);
+  runOrrery(['merge', pathOf(name), '--pages', 'quick', '--out', merged]);
   const repros = ({ findings }) => findings.map(({ repro }) => [repro.seed, repro.violated, repro.digest]);
   const stored = repros(read(name));
   expect(stored).not.toEqual([]);
@@ -61,8 +60,8 @@ test.each(SEARCHES)('%s is merged with its findings @slow', async (name) => {
 function inCopyOf(folder, command) {
   const cwd = mkdtempSync(join(out, 'copy-'));
   cpSync(pathOf(folder), cwd, { recursive: true });
-  const args = [resolve('dist/cli/orrery.js'), ...command.split(' '), '--json'];
-  return JSON.parse(spawnSync(process.execPath, args, { cwd, encoding: 'utf8' }).stdout);
+  const args = [...command.split(' '), '--json'];
+  return JSON.parse(runOrrery(args, { cwd }).stdout);
 }
 
 const inLikes = (command) => inCopyOf('0.5.0/stored/likes', command);

@@ -1,7 +1,5 @@
 /** The steps of small runs are complete, and those of stuck systems show the loop or the awaited message. */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { readFileSync, rmSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { explainFailure, scenarioNamed } from '../../bench/steps/runs.ts';
 import { requirementsOf, scoreSteps, TUNING_CASES } from '../../bench/steps/score.ts';
@@ -11,13 +9,14 @@ import { pastChanges } from '../../reports/page/engine/states-at.ts';
 import { StateHistory } from '../../reports/views/state-history.ts';
 import { always, crash, defineActor, defineScenario, eventually, holds, isolate, run } from '../../sim/index.ts';
 import { attempt } from '../support/attempt-command.ts';
+import { makeFolder } from '../support/folders.ts';
 
 const linesOf = ({ text, changes = [] }) => [text, ...changes].join('\n');
 
 /** Searches a fixture, and returns the steps of its first finding with the code that each one names. */
 async function foundSteps(name) {
   const file = `test/fixtures/protocols/${name}.ts`;
-  const folder = mkdtempSync(join(tmpdir(), 'orrery-steps-'));
+  const folder = makeFolder('steps');
   await attempt(['search', file, '--seed', '1', '--schedules', '60', '--bail', '--jobs', '1', '--out', folder]);
   const { out } = await attempt(['replay', 'last', '--out', folder, '--json']);
   rmSync(folder, { recursive: true });

@@ -1,13 +1,11 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { describeInBrowser } from '../support/browser.ts';
+import { runOrrery } from '../support/command.ts';
+import { makeFolder } from '../support/folders.ts';
 import { saidAgain, visit } from './recorded-page.ts';
-
-const BIN = resolve('dist/cli/orrery.js');
 
 /** A scenario in which two nodes pass a ball until one does not return it. */
 const OWN = `
@@ -45,13 +43,13 @@ export default defineScenario({
 describeInBrowser('the report of a custom scenario', (browser) => {
   let folder = '';
   beforeAll(() => {
-    folder = mkdtempSync(join(tmpdir(), 'orrery-own-'));
+    folder = makeFolder('own');
     writeFileSync(join(folder, 'own.ts'), OWN);
   });
   afterAll(() => rmSync(folder, { recursive: true }));
 
   const orrery = (...args: string[]): string => {
-    const { stdout, stderr } = spawnSync(process.execPath, [BIN, ...args], { cwd: folder, encoding: 'utf8' });
+    const { stdout, stderr } = runOrrery(args, { cwd: folder });
     return stdout + stderr;
   };
   const pageOf = (out: string): string => join(folder, out, 'own-game-own-game.html');

@@ -1,6 +1,5 @@
 /** The steps show the wrong decision: the replies behind it, the point of no return, and the handler's line. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { HELD_OUT_BUGS } from '../../bench/deep-bugs/index.ts';
@@ -19,6 +18,7 @@ import {
   schedule,
 } from '../../sim/index.ts';
 import { attempt } from '../support/attempt-command.ts';
+import { makeFolder } from '../support/folders.ts';
 
 const scenarioOf = (spec) =>
   defineScenario({ name: 'sample', question: 'Why?', duration: '1s', expect: holds(), ...spec });
@@ -219,7 +219,7 @@ describe('the reference model of Zab @slow', () => {
 
 describe('the reference model with one ballot @slow', () => {
   test('shows both replies, and the promise that raised the rank of the winner', async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'orrery-ballot-'));
+    const folder = makeFolder('ballot');
     const faults = join(folder, 'faults.json');
     writeFileSync(faults, JSON.stringify([{ id: 'F14', kind: 'isolate', node: 'r1', at: '133.645ms', for: '1s' }]));
     const flags = ['--seed', '2/storm18/+375ms', '--faults', faults, '--out', folder, '--json'];

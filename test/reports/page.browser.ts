@@ -1,6 +1,5 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
@@ -11,6 +10,7 @@ import type { TraceData } from '../../sim/trace/trace.ts';
 import { describeInBrowser } from '../support/browser.ts';
 import { pageAssets } from '../support/page-assets.ts';
 import { heldRun, staleRead } from '../support/register-result.ts';
+import { makeFolder } from '../support/folders.ts';
 import { accessibilityViolations } from './accessibility.ts';
 
 const compress = (bytes: Uint8Array): Uint8Array => gzipSync(bytes);
@@ -27,7 +27,7 @@ describeInBrowser('the HTML report of a run', (browser) => {
   let folder = '';
   let assets: PageAssets;
   beforeAll(() => {
-    folder = mkdtempSync(join(tmpdir(), 'orrery-reports-'));
+    folder = makeFolder('reports');
     assets = pageAssets();
   });
   afterAll(() => rmSync(folder, { recursive: true }));

@@ -1,6 +1,5 @@
 /** Writes HTML reports of real runs with the simulator embedded, and opens them in a real browser. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
@@ -13,6 +12,7 @@ import { bundledScenarios } from '../../scenarios/index.ts';
 import { designOf } from '../support/design.ts';
 import { pageAssets } from '../support/page-assets.ts';
 import { reproOf, run, type NecessityRow, type RunOptions, type Scenario, type TraceOptions } from '../../sim/index.ts';
+import { makeFolder } from '../support/folders.ts';
 
 const REPORTS = { recorded: htmlReport, seed: seedReport, quick: quickReport };
 
@@ -48,7 +48,7 @@ export interface PageOptions extends Pick<RunOptions, 'params' | 'faults'> {
 
 /** A temporary folder of reports. */
 export class PageFolder {
-  readonly path = mkdtempSync(join(tmpdir(), 'orrery-pages-'));
+  readonly path = makeFolder('pages');
   private readonly engines: ReadonlyMap<string, string | undefined>;
 
   private constructor(engines: ReadonlyMap<string, string | undefined>) {

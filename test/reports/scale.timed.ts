@@ -1,6 +1,5 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
@@ -11,6 +10,7 @@ import { pace } from '../support/pace.ts';
 import { reportTiming } from '../support/report-timing.ts';
 import { pageAssets } from '../support/page-assets.ts';
 import { staleRead } from '../support/register-result.ts';
+import { makeFolder } from '../support/folders.ts';
 import { busyTrace, RUN } from './busy-trace.ts';
 import { visit } from './recorded-page.ts';
 
@@ -21,7 +21,7 @@ describeInBrowser('large reports', (browser) => {
   let folder = '';
   let assets: PageAssets;
   beforeAll(() => {
-    folder = mkdtempSync(join(tmpdir(), 'orrery-scale-'));
+    folder = makeFolder('scale');
     assets = pageAssets();
   });
   afterAll(() => rmSync(folder, { recursive: true }));

@@ -3,9 +3,10 @@ import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, test } from '@jest/globals';
 import { describeInBrowser } from '../support/browser.ts';
-import { searchFolders, searchIn } from '../support/search-command.ts';
+import { searchIn } from '../support/search-command.ts';
+import { temporaryFolders } from '../support/folders.ts';
 
-const folder = searchFolders();
+const folder = temporaryFolders('search');
 
 describeInBrowser('the page of a search', (browser) => {
   async function open(line) {

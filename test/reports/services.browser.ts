@@ -1,5 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
@@ -8,6 +7,7 @@ import { htmlReport } from '../../reports/index.ts';
 import { simulate } from '../programs/simulate.ts';
 import { describeInBrowser } from '../support/browser.ts';
 import { pageAssets } from '../support/page-assets.ts';
+import { makeFolder } from '../support/folders.ts';
 import { accessibilityViolations } from './accessibility.ts';
 import { visit } from './recorded-page.ts';
 
@@ -15,7 +15,7 @@ describeInBrowser('the report of a run with a service', (browser) => {
   let folder;
   const url = () => pathToFileURL(join(folder, 'report.html')).href;
   beforeAll(async () => {
-    folder = mkdtempSync(join(tmpdir(), 'orrery-services-'));
+    folder = makeFolder('services');
     const result = await simulate('test/services/reports', 'ledger.ts#twice', { record: true });
     const options = { assets: pageAssets(), replayCommand: 'replay', compress: gzipSync };
     writeFileSync(join(folder, 'report.html'), htmlReport(result, options));

@@ -1,6 +1,5 @@
 /** The HTML index of a suite in a browser: search, outcome filter and accessibility. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
@@ -12,6 +11,7 @@ import { bundledScenarios } from '../../scenarios/index.ts';
 import { readParams, type Scenario } from '../../sim/index.ts';
 import { describeInBrowser } from '../support/browser.ts';
 import { heldRun, staleRead } from '../support/register-result.ts';
+import { makeFolder } from '../support/folders.ts';
 import { accessibilityViolations } from './accessibility.ts';
 
 const listed = bundledScenarios.filter(({ tags }) => /^(rate limiting|overload|storage)/.test(tags?.[0] ?? ''));
@@ -33,7 +33,7 @@ const shownNames = async (page: Page): Promise<string[]> =>
 describeInBrowser('the index of a suite', (browser) => {
   let folder = '';
   beforeAll(() => {
-    folder = mkdtempSync(join(tmpdir(), 'orrery-suite-'));
+    folder = makeFolder('suite');
     const assets = { style: readFileSync('dist/page/tables.css', 'utf8') };
     writeFileSync(join(folder, 'index.html'), suiteIndex([...listed.map(entryOf), ERROR], { assets }));
   });

@@ -2,10 +2,8 @@
  * The library, the command line, the output of `explain` and the workbench must run a generated design identically.
  * `ORRERY_DESIGNS=2000 npm run test:browser -- surfaces` runs the full proof.
  */
-import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
 import { expect, test } from '@jest/globals';
@@ -15,6 +13,8 @@ import { parseDesign, scenarioOf } from '../../design/index.ts';
 import { run, type RunResult } from '../../sim/index.ts';
 import { attempt } from '../support/attempt-command.ts';
 import { describeInBrowser } from '../support/browser.ts';
+import { runOrrery } from '../support/command.ts';
+import { makeFolder } from '../support/folders.ts';
 import { faultyDesigns } from './faulty-designs.ts';
 import { visit } from './recorded-page.ts';
 
@@ -23,7 +23,6 @@ const DESIGNS = Number(process.env['ORRERY_DESIGNS'] ?? 25);
 const BATCH = 250;
 /** Layout takes longer than a run, so the page is hidden after this many designs. */
 const DRAWN = 25;
-const ORRERY = resolve('dist/cli/orrery.js');
 
 const answerOf = ({ digest, verdicts, components }: RunResult) => ({
   digest,
@@ -44,8 +43,8 @@ function inLibrary(name: string, text: string, reruns = true) {
 
 function onCommandLine(files: readonly string[]) {
   const path = `${files[0]}.json`;
-  const args = [ORRERY, 'run', ...files, '--jobs', '1', '--reporter', `json=${path}`, '--out', `${path}.out`];
-  const { stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
+  const args = ['run', ...files, '--jobs', '1', '--reporter', `json=${path}`, '--out', `${path}.out`];
+  const { stderr } = runOrrery(args);
   if (!existsSync(path)) throw new Error(stderr);
   const { runs } = JSON.parse(readFileSync(path, 'utf8'));
   return new Map(
@@ -109,7 +108,7 @@ describeInBrowser('all surfaces agree @long', (browser) => {
   test.each(Array.from({ length: Math.ceil(DESIGNS / BATCH) }, (_, i) => i * BATCH))(
     'on the digest and verdicts of the batch from design %i',
     async (first) => {
-      const folder = mkdtempSync(join(tmpdir(), 'orrery-surfaces-'));
+      const folder = makeFolder('surfaces');
       try {
         expect(await disagreementsIn(folder, first, Math.min(BATCH, DESIGNS - first))).toEqual([]);
       } finally {

@@ -1,14 +1,14 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { beforeAll, expect, test } from '@jest/globals';
 import type { Page } from 'playwright-core';
 import { readNamed, renderWorkbench } from '../../cli/html/workbench.ts';
 import { parseDesign, scenarioOf } from '../../design/index.ts';
 import { encodeShareLink } from '../../reports/workbench/share.ts';
 import { run } from '../../sim/index.ts';
 import { describeInBrowser } from '../support/browser.ts';
+import { temporaryFolder } from '../support/folders.ts';
 import { visit } from './recorded-page.ts';
 import { accessibilityViolations } from './accessibility.ts';
 import { largeDesign } from './large-design.ts';
@@ -47,7 +47,7 @@ async function write(page: Page, text: string): Promise<void> {
 }
 
 describeInBrowser('the workbench', (browser) => {
-  const folder = mkdtempSync(join(tmpdir(), 'orrery-workbench-'));
+  const folder = temporaryFolder('workbench');
   const pageOf = (...names: readonly string[]): string => {
     const path = join(folder, `${names[0]}.html`);
     writeFileSync(path, renderWorkbench(names.map((name) => readNamed(join(EXAMPLES, name)))));
@@ -61,7 +61,6 @@ describeInBrowser('the workbench', (browser) => {
   beforeAll(() => {
     url = pathToFileURL(pageOf('retries.yaml', ...files.filter((file) => file !== 'retries.yaml'))).href;
   });
-  afterAll(() => rmSync(folder, { recursive: true }));
 
   test('is under 920 kB, and each design has the same digest as on the command line', async () => {
     expect(statSync(join(folder, 'retries.yaml.html')).size).toBeLessThan(920_000);

@@ -1,18 +1,17 @@
 /** Tests how the command line loads the files of the bundled scenarios. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { afterAll, describe, expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { scenarioFile } from '../../cli/host/package-paths.ts';
 import { reproOf, run } from '../../sim/index.ts';
 import deadBackendDesigns from '../../scenarios/dead-backend.ts';
 import { scenarioGroups } from '../../scenarios/index.ts';
 import { designOf } from '../support/design.ts';
+import { temporaryFolder } from '../support/folders.ts';
 import { digestsIn, orrery } from './run-files.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'orrery-files-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = temporaryFolder('files');
 
 test('each file holds the variants of one design, whose names start with the file name', () => {
   const files = scenarioGroups.map((designs) => [...new Set(designs.map(({ name }) => basename(scenarioFile(name))))]);

@@ -1,19 +1,18 @@
 /** A bundled scenario that has been renamed still runs, replays and reports under its old name. */
-import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runInNewContext } from 'node:vm';
-import { afterAll, describe, expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { sharedEngine, withPageEngine } from '../../cli/html/engine.ts';
 import { resolveScenarios } from '../../cli/load/load-scenario.ts';
 import { scenarioFrom } from '../../cli/load/scenario-source.ts';
 import { SCENARIO_FILES, SCENARIO_NAMES } from '../../compat/scenario-names.ts';
 import { bundledScenarios, questions, scenarios } from '../../scenarios/index.ts';
 import { reproOf, run, type Scenario } from '../../sim/index.ts';
+import { temporaryFolder } from '../support/folders.ts';
 import { orrery } from './run-files.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'orrery-old-names-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = temporaryFolder('old-names');
 
 const names = bundledScenarios.map(({ name }) => name);
 const resolved = async (...words: string[]) => (await resolveScenarios(words)).map(({ scenario }) => scenario.name);

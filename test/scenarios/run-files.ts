@@ -1,11 +1,9 @@
-import { spawnSync } from 'node:child_process';
-import { resolve } from 'node:path';
+import { runOrrery } from '../support/command.ts';
 
 /** Runs the built command line. */
 export function orrery(...args: readonly string[]): { status: number | null; stdout: string; stderr: string } {
   const { GITHUB_ACTIONS: _, ...env } = process.env;
-  const bin = resolve('dist/cli/orrery.js');
-  return spawnSync(process.execPath, [bin, ...args], { encoding: 'utf8', env, maxBuffer: 2 ** 30 });
+  return runOrrery(args, { env, maxBuffer: 2 ** 30 });
 }
 
 /** Runs all scenarios in the files in one process, and returns their digests by name. */

@@ -1,14 +1,14 @@
 /** The default search on protocols with one known bug each. */
-import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
+import { runOrrery } from '../support/command.ts';
+import { makeFolder } from '../support/folders.ts';
 
 const folder = 'test/fixtures/protocols';
 
 function search(file, ...flags) {
-  const out = mkdtempSync(join(tmpdir(), 'orrery-core-'));
+  const out = makeFolder('core');
   const args = [
     'search',
     join(folder, file),
@@ -19,9 +19,7 @@ function search(file, ...flags) {
     '--pages=quick',
     `--out=${out}`,
   ];
-  const { status, stdout } = spawnSync(process.execPath, ['dist/cli/orrery.js', ...args, ...flags], {
-    encoding: 'utf8',
-  });
+  const { status, stdout } = runOrrery([...args, ...flags]);
   rmSync(out, { recursive: true });
   return { status, ...JSON.parse(stdout) };
 }

@@ -1,5 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
@@ -10,6 +9,7 @@ import { checkPostgresOptions } from '../../services/postgres/options.ts';
 import { Pipeline } from '../../services/postgres/server/pipeline.ts';
 import { rewrite } from '../../services/postgres/sql/rewrite.ts';
 import { statementsOf } from '../../services/postgres/sql/statements.ts';
+import { makeFolder } from '../support/folders.ts';
 
 const SEEDED = { seed: 38, numRuns: 200 };
 const messagesOfTypes = (types) =>
@@ -70,7 +70,7 @@ test('semicolons in a rule or an atomic body do not end a statement', () => {
 });
 
 test('migrations are found in the order of their tools', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'migrations-'));
+  const folder = makeFolder('migrations');
   const journal = JSON.stringify({
     entries: [
       { tag: 'b', when: 1 },

@@ -1,8 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from '@jest/globals';
@@ -13,6 +12,7 @@ import { ReplyParser } from '../../services/redis/protocol/parse.ts';
 import { RedisProcess } from '../../services/redis/service/process.ts';
 import { realHost } from '../../scripts/services/real-host.ts';
 import { withRedis } from '../support/redis-server.ts';
+import { makeFolder } from '../support/folders.ts';
 
 const start = () => new RedisProcess(realHost(), { version: '7.0', isFresh: true, exit() {} }).server;
 
@@ -91,7 +91,7 @@ const COMMANDS = [
 ];
 
 withRedis('scripts and functions give the replies of a real Redis 7.0 @slow', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'orrery-lua-'));
+  const folder = makeFolder('lua');
   const path = join(folder, 'socket');
   const real = spawn('redis-server', ['--port', '0', '--unixsocket', path, '--save', '', '--dir', folder], {
     stdio: 'ignore',

@@ -1,15 +1,14 @@
-import { existsSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { afterAll, describe, expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { main } from '../../cli/main.ts';
 import { assertHolds } from '../../programs/index.ts';
 import { ConfigError } from '../../sim/index.ts';
 import { toyScenario } from '../support/toy-scenario.ts';
+import { temporaryFolder } from '../support/folders.ts';
 
-const folder = realpathSync(mkdtempSync(join(tmpdir(), 'orrery-assert-holds-')));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = temporaryFolder('assert-holds');
 
 const STORES = 'examples/own-suite/store.ts';
 const quick = { seed: '1', jobs: 1, out: join(folder, 'out') };

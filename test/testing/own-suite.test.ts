@@ -4,27 +4,19 @@
  * fast-check, as with any linked package.
  */
 import { spawnSync } from 'node:child_process';
-import {
-  cpSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  realpathSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import { parseSchedule } from '../../sim/index.ts';
+import { ORRERY } from '../support/command.ts';
+import { temporaryFolder } from '../support/folders.ts';
 
 const ROOT = resolve('.');
-let project = '';
+const project = temporaryFolder('own-suite');
 let told = '';
 
 beforeAll(() => {
-  project = realpathSync(mkdtempSync(join(tmpdir(), 'orrery-own-suite-')));
   cpSync(join(ROOT, 'examples/own-suite'), project, { recursive: true });
   writeFileSync(join(project, 'hasty.test.ts'), FAILING);
   mkdirSync(join(project, 'node_modules/@jest'), { recursive: true });
@@ -34,7 +26,6 @@ beforeAll(() => {
   }
   copyFastCheck(join(project, 'node_modules/fast-check'));
 });
-afterAll(() => rmSync(project, { recursive: true, force: true }));
 
 /** Copies fast-check under another version number, because the compiler deduplicates copies of the same version. */
 function copyFastCheck(to: string): void {
@@ -107,14 +98,10 @@ describe('a user’s project @slow', () => {
       ?.slice(0, 2)
       .join(' ');
     const [, words = ''] = /Replay: orrery (.*)/.exec(told) ?? [];
-    const { stdout, status } = spawnSync(
-      'sh',
-      ['-c', `"${process.execPath}" "${join(ROOT, 'dist/cli/orrery.js')}" ${words} ${flags}`],
-      {
-        cwd: project,
-        encoding: 'utf8',
-      },
-    );
+    const { stdout, status } = spawnSync('sh', ['-c', `"${process.execPath}" "${ORRERY}" ${words} ${flags}`], {
+      cwd: project,
+      encoding: 'utf8',
+    });
     expect(stdout).toContain('✓ hasty-store  EXPECTED FAILURE  violated: linearizable register');
     expect(stdout).toMatch(/^ +1\. .* s /m);
     expect(readFileSync(join(project, 'orrery-report/index.html'), 'utf8')).toMatch(/href="hasty-store.*\.html"/);

@@ -1,6 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { rmSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import {
@@ -38,6 +36,7 @@ import {
 import { client, kvStore, openLoop, replayTrace, type KvProtocol } from '../../models/index.ts';
 import { main } from '../../cli/main.ts';
 import { toyScenario } from '../support/toy-scenario.ts';
+import { makeFolder } from '../support/folders.ts';
 
 expect.extend(orreryMatchers);
 
@@ -323,7 +322,7 @@ describe('matchers for runs', () => {
         (_all, plain: string | undefined, quote: string | undefined) => plain ?? quote ?? '',
       ),
     );
-    const folder = mkdtempSync(join(tmpdir(), 'orrery-replay-'));
+    const folder = makeFolder('replay');
     const out: string[] = [];
     await main([...words, '--json', '--out', folder], {
       out: (line) => void out.push(line),

@@ -1,9 +1,9 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { build } from 'esbuild';
+import { makeFolder } from '../support/folders.ts';
 
 /**
  * Delivers a million messages between 1,000 nodes in a separate process, and prints the count and its peak memory in
@@ -28,7 +28,7 @@ const PROGRAM = `
 `;
 
 test('a million deliveries without a trace stay below 500 MiB', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'orrery-memory-'));
+  const folder = makeFolder('memory');
   try {
     const outfile = join(folder, 'program.mjs');
     const stdin = { contents: PROGRAM, resolveDir: process.cwd(), loader: 'ts' } as const;

@@ -1,13 +1,12 @@
 /** The commands that take a Compose file as their scenario, in projects without Orrery installed. */
-import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
+import { runOrrery } from '../../support/command.ts';
 import { API, projects } from './project.ts';
 
 const project = projects();
-const orrery = (cwd, line) =>
-  spawnSync(process.execPath, [resolve('dist/cli/orrery.js'), ...line.split(' ')], { cwd, encoding: 'utf8' });
+const orrery = (cwd, line) => runOrrery(line.split(' '), { cwd });
 const digestOf = ({ stdout }) => /\b[\da-f]{16}\b/.exec(stdout)[0];
 
 test('a Compose file has the digest of the scenario that init --from writes in another checkout @slow', () => {

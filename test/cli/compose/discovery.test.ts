@@ -1,7 +1,7 @@
-import { spawnSync } from 'node:child_process';
 import { cpSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
+import { runOrrery } from '../../support/command.ts';
 import { projects } from './project.ts';
 
 const project = projects();
@@ -11,8 +11,7 @@ test('examples/polls gives its race without its document, and the repro needs no
   cpSync('examples/polls', cwd, { recursive: true });
   for (const file of ['openapi.yaml', 'server.js']) rmSync(join(cwd, file));
   symlinkSync(resolve('node_modules'), join(cwd, 'node_modules'));
-  const orrery = (line) =>
-    spawnSync(process.execPath, [resolve('dist/cli/orrery.js'), ...line.split(' ')], { cwd, encoding: 'utf8' });
+  const orrery = (line) => runOrrery(line.split(' '), { cwd });
   const { stdout } = orrery('search compose.yaml --seed 1 --schedules 0 --jobs 1 --bail --json --out out');
   expect(JSON.parse(stdout).findings).toMatchObject([
     { experiment: { oracle: 'race', route: 'POST /polls/{id}/votes' } },

@@ -1,8 +1,7 @@
 /** A Compose service that terminates TLS itself, and calls a webhook whose URL is a secret. */
-import { spawnSync } from 'node:child_process';
-import { resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { testAuthority } from '../../../programs/index.ts';
+import { runOrrery } from '../../support/command.ts';
 import { projects } from './project.ts';
 
 const project = projects();
@@ -25,8 +24,8 @@ test.each(['{}', '{ url: https://api:8443 }'])(
       'compose.orrery.yaml': `x-orrery: { load: ${load} }`,
       'tls.json': JSON.stringify(testAuthority().issue('localhost')),
     });
-    const args = [resolve('dist/cli/orrery.js'), 'run', 'compose.yaml', '--seed', '1'];
-    const { status, stdout } = spawnSync(process.execPath, args, { cwd, encoding: 'utf8' });
+    const args = ['run', 'compose.yaml', '--seed', '1'];
+    const { status, stdout } = runOrrery(args, { cwd });
     expect([status, stdout]).toEqual([0, expect.stringContaining('1 of 1 operation')]);
   },
   120_000,

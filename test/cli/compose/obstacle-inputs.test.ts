@@ -1,8 +1,8 @@
 /** Searches the reference projects whose race is behind an obstacle, such as a sign-up or a wrong document. */
-import { spawnSync } from 'node:child_process';
 import { symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
+import { runOrrery } from '../../support/command.ts';
 import { backends } from './project.ts';
 
 const SEARCH = 'search compose.yaml --seed 1 --schedules 1 --jobs 1 --bail --json';
@@ -19,8 +19,8 @@ describe('the search of a reference project @slow', () => {
     (name, route) => {
       const cwd = backend(`express/${name}`);
       symlinkSync(resolve('node_modules'), join(cwd, 'node_modules'));
-      const args = [resolve('dist/cli/orrery.js'), ...SEARCH.split(' ')];
-      const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd, encoding: 'utf8' });
+      const args = SEARCH.split(' ');
+      const { status, stdout, stderr } = runOrrery(args, { cwd });
       expect({ status, stderr }).toEqual({ status: 1, stderr });
       expect(JSON.parse(stdout).findings).toMatchObject([{ experiment: { oracle: 'race', route } }]);
     },

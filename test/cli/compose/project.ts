@@ -1,8 +1,7 @@
 /** Small Compose projects in temporary folders. */
-import { cpSync, mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { afterAll } from '@jest/globals';
+import { temporaryFolders } from '../../support/folders.ts';
 
 export const API = "services:\n  api: { build: ., ports: ['3000:3000'] }\n";
 
@@ -13,15 +12,9 @@ const FILES = {
   Dockerfile: 'FROM node:22\nWORKDIR /app\nCOPY . .\nCMD node server.js',
 };
 
-function temporaryFolders() {
-  const scratch = realpathSync(mkdtempSync(join(tmpdir(), 'orrery-compose-')));
-  afterAll(() => rmSync(scratch, { recursive: true, force: true }));
-  return () => mkdtempSync(join(scratch, 'project-'));
-}
-
 /** Returns a function that copies a fixture, such as `http/event-store`, over its `base`, and returns the folder. */
 export function backends() {
-  const newFolder = temporaryFolders();
+  const newFolder = temporaryFolders('compose');
   return (name) => {
     const folder = newFolder();
     for (const layer of [join(dirname(name), 'base'), name])
@@ -32,13 +25,6 @@ export function backends() {
 
 /** Returns a function that writes a project with further or other files, and returns its folder. */
 export function projects() {
-  const newFolder = temporaryFolders();
-  return (files = {}) => {
-    const folder = newFolder();
-    for (const [name, text] of Object.entries({ ...FILES, ...files })) {
-      mkdirSync(dirname(join(folder, name)), { recursive: true });
-      writeFileSync(join(folder, name), text);
-    }
-    return folder;
-  };
+  const newFolder = temporaryFolders('compose');
+  return (files = {}) => newFolder({ ...FILES, ...files });
 }

@@ -1,8 +1,8 @@
 /** Searches small backends from the command line, and checks their findings. */
-import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
+import { runOrrery } from '../../support/command.ts';
 import { API, backends, projects } from './project.ts';
 
 const project = projects();
@@ -11,7 +11,7 @@ const SEARCH = 'search compose.yaml --seed 1 --jobs 1 --pages quick --schedules 
 
 function search(cwd) {
   symlinkSync(resolve('node_modules'), join(cwd, 'node_modules'));
-  const { status } = spawnSync(process.execPath, [resolve('dist/cli/orrery.js'), ...SEARCH.split(' ')], { cwd });
+  const { status } = runOrrery(SEARCH.split(' '), { cwd });
   const folder = join(cwd, 'orrery-report');
   const file = readdirSync(folder).find((name) => name.endsWith('.search.json'));
   return { ...JSON.parse(readFileSync(join(folder, file), 'utf8')), status };

@@ -1,8 +1,9 @@
 /** Runs the reference projects with recordings and lenient YAML. */
 import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
+import { ORRERY } from '../../support/command.ts';
 import { backends, projects } from './project.ts';
 
 const project = projects();
@@ -14,7 +15,7 @@ const filesIn = (folder) =>
       .map(({ name }) => [name, readFileSync(join(folder, name), 'utf8')]),
   );
 const node = (cwd, ...args) => spawnSync(process.execPath, args, { cwd, encoding: 'utf8' });
-const orrery = (cwd, line) => node(cwd, resolve('dist/cli/orrery.js'), ...line.split(' '));
+const orrery = (cwd, line) => node(cwd, ORRERY, ...line.split(' '));
 
 describe('a reference project @slow', () => {
   test('with a continued string that YAML would indent further passes', () => {

@@ -1,12 +1,12 @@
 /** Planted secrets reach the program unchanged, and appear in no output of any command. */
-import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { expect, test } from '@jest/globals';
 import { septetBytes } from '../../../reports/packing/septets.ts';
 import { unpackTrace } from '../../../reports/packing/trace-columns.ts';
+import { runOrrery } from '../../support/command.ts';
 import { projects } from './project.ts';
 
 const project = projects();
@@ -90,10 +90,7 @@ function contentOf(path) {
 function commandsIn(cwd) {
   const printed = [];
   const orrery = (...args) => {
-    const { status, stdout, stderr } = spawnSync(process.execPath, [resolve('dist/cli/orrery.js'), ...args], {
-      cwd,
-      encoding: 'utf8',
-    });
+    const { status, stdout, stderr } = runOrrery(args, { cwd });
     printed.push(stdout, stderr);
     return { status, stdout };
   };

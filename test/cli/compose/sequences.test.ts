@@ -1,8 +1,8 @@
 /** A search keeps its request sequences until their inputs change, and respects the user's corrections. */
-import { spawnSync } from 'node:child_process';
 import { appendFileSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
+import { runOrrery } from '../../support/command.ts';
 import { API, projects } from './project.ts';
 
 const project = projects();
@@ -32,8 +32,7 @@ test('sequences are reused, explored again after a change, and never overwrite a
     'server.js': SERVER,
     'openapi.json': JSON.stringify({ openapi: '3.0.3', paths }),
   });
-  const orrery = (args) =>
-    spawnSync(process.execPath, [resolve('dist/cli/orrery.js'), ...args.split(' ')], { cwd, encoding: 'utf8' });
+  const orrery = (args) => runOrrery(args.split(' '), { cwd });
   const search = () => orrery('search compose.yaml --seed 1 --schedules 1 --jobs 1 --no-shrink --out out --json');
   const file = join(cwd, 'out/shop.sequences.yaml');
   const writtenAt = () => statSync(file).mtimeMs;

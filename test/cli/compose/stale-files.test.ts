@@ -1,16 +1,15 @@
 /** A saved exploration, a sequence file or a repro never lets changed code pass untested. */
-import { spawnSync } from 'node:child_process';
 import { cpSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { undecidedIfStale } from '../../../cli/run/stale-repro.ts';
+import { runOrrery } from '../../support/command.ts';
 import { API, backends, projects } from './project.ts';
 
 const project = projects();
 const backend = backends();
 const SEARCH = 'search compose.yaml --seed 1 --jobs 1 --no-shrink --pages quick --schedules';
-const orrery = (cwd, args) =>
-  spawnSync(process.execPath, [resolve('dist/cli/orrery.js'), ...args.split(' ')], { cwd, encoding: 'utf8' });
+const orrery = (cwd, args) => runOrrery(args.split(' '), { cwd });
 
 /** Each file in routes/ is a route. It has the status, or says that the server dies after its response. */
 const FILES = {

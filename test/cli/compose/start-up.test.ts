@@ -1,20 +1,20 @@
 /** What Orrery finds out about a project's start-up, and the settings that it then suggests. */
-import { execSync, spawnSync } from 'node:child_process';
+import { execSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { parse } from 'yaml';
 import { withOverrides } from '../../../cli/compose/files.ts';
 import { nextStepLine } from '../../../cli/compose/next-step.ts';
 import { readPlan } from '../../../cli/compose/read-plan.ts';
+import { runOrrery } from '../../support/command.ts';
 import { API, projects } from './project.ts';
 
 const project = projects();
 const planIn = (folder) => readPlan(withOverrides(join(folder, 'compose.yaml')), folder);
 const optionsOf = (plan, name) => plan.entries.find((one) => one.name === name).options;
 const programsOf = (plan) => plan.entries.filter(({ factory }) => factory === undefined).map(({ name }) => name);
-const run = (cwd) =>
-  spawnSync(process.execPath, [resolve('dist/cli/orrery.js'), 'run', 'compose.yaml'], { cwd, encoding: 'utf8' });
+const run = (cwd) => runOrrery(['run', 'compose.yaml'], { cwd });
 
 const DOCUMENT = "{ openapi: '3.0.0', paths: { '/tea': { get: { responses: { 200: { description: 'ok' } } } } } }";
 

@@ -1,7 +1,6 @@
 /** A search finds a double charge from the settings of a Compose file alone. */
-import { spawnSync } from 'node:child_process';
-import { resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
+import { runOrrery } from '../../support/command.ts';
 import { API, projects } from './project.ts';
 
 const project = projects();
@@ -27,10 +26,7 @@ test.each([
   (header, code, text) => {
     const cwd = project({ 'compose.yaml': COMPOSE, 'server.js': server(header) });
     const args = 'search compose.yaml --seed 1 --schedules 4 --bail --no-shrink --jobs 1 --futures 0'.split(' ');
-    const { status, stdout } = spawnSync(process.execPath, [resolve('dist/cli/orrery.js'), ...args], {
-      cwd,
-      encoding: 'utf8',
-    });
+    const { status, stdout } = runOrrery(args, { cwd });
     expect([status, stdout]).toEqual([code, expect.stringMatching(text)]);
   },
   180_000,

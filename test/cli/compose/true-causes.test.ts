@@ -1,19 +1,15 @@
 /** The plans and the advice for projects with a misleading error or setting. */
-import { spawnSync } from 'node:child_process';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { withOverrides } from '../../../cli/compose/files.ts';
 import { readPlan } from '../../../cli/compose/read-plan.ts';
 import { scenarioText } from '../../../compose/scenario-text.ts';
+import { runOrrery } from '../../support/command.ts';
 import { API, projects } from './project.ts';
 
 const project = projects();
 const planIn = (folder) => readPlan(withOverrides(join(folder, 'compose.yaml')), folder);
-const run = (files) =>
-  spawnSync(process.execPath, [resolve('dist/cli/orrery.js'), 'run', 'compose.yaml'], {
-    cwd: project(files),
-    encoding: 'utf8',
-  });
+const run = (files) => runOrrery(['run', 'compose.yaml'], { cwd: project(files) });
 const DATABASE = "  db: { image: 'postgres:16', environment: { POSTGRES_PASSWORD: test }, ports: ['5432:5432'] }\n";
 
 test('a missing variable comes before a caught addon, and a package may ask for uname @slow', () => {

@@ -1,13 +1,12 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { afterAll, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { readRecordings } from '../../../cli/learn/recordings.ts';
+import { temporaryFolder } from '../../support/folders.ts';
 import { FORMATS, SAMPLE, span } from './writers.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'orrery-recordings-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = temporaryFolder('recordings');
 
 const save = (name, bytes) => {
   const path = join(folder, name);

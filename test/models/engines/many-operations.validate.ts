@@ -6,6 +6,7 @@ import { spawnSync } from 'node:child_process';
 import { expect, test } from '@jest/globals';
 import { reportTiming } from '../../support/report-timing.ts';
 import { buildSync } from 'esbuild';
+import { ORRERY } from '../../support/command.ts';
 
 const OPERATIONS = Number(process.env['ORRERY_OPERATIONS'] ?? 50_000);
 /** Makes each process print its CPU time in µs and its peak memory in MiB when it exits. */
@@ -42,7 +43,7 @@ function taken(engine: string, keys: number): Taken {
   const { stdout, stderr } = spawnSync(
     process.execPath,
     [
-      ...['--import', METER_URL, 'dist/cli/orrery.js', 'run', 'test/models/engines/many-operations.ts', '--json'],
+      ...['--import', METER_URL, ORRERY, 'run', 'test/models/engines/many-operations.ts', '--json'],
       ...Object.entries(params).flatMap(([name, value]) => ['--param', `${name}=${value}`]),
     ],
     { encoding: 'utf8', maxBuffer: 2 ** 28 },

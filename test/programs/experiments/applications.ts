@@ -1,8 +1,8 @@
 /** The requests of the test applications, and searches of them under their own names or under others. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { simulate } from '../simulate.ts';
+import { makeFolder } from '../../support/folders.ts';
 
 export const FOLDER = 'test/programs/experiments';
 
@@ -73,7 +73,7 @@ export function search(setup) {
 }
 
 export async function searchRenamed(setup, rename) {
-  const folder = mkdtempSync(join(tmpdir(), 'orrery-renamed-'));
+  const folder = makeFolder('renamed');
   try {
     symlinkSync(resolve('node_modules'), join(folder, 'node_modules'));
     writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');

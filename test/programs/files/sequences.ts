@@ -1,10 +1,10 @@
 /** The property that random sequences of calls give the same results in a simulated machine and on the real disk. */
-import { constants, mkdtempSync, realpathSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { constants, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from '@jest/globals';
 import fc from 'fast-check';
 import { simulate } from '../simulate.ts';
+import { makeFolder } from '../../support/folders.ts';
 import { perform } from './perform.mjs';
 
 const name = fc.constantFrom('a', 'b', 'é');
@@ -54,7 +54,7 @@ const CALL = fc.oneof(
 export const behavesLikeTheRealDisk = fc.asyncProperty(
   fc.array(CALL, { maxLength: 80, size: 'max' }),
   async (calls) => {
-    const folder = realpathSync(mkdtempSync(join(tmpdir(), 'orrery-files-')));
+    const folder = makeFolder('files');
     try {
       const box = { main: 'sequence.mjs', args: [JSON.stringify(calls), String(process.umask())] };
       const { states } = await simulate('test/programs/files', { box });
