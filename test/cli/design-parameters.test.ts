@@ -9,11 +9,11 @@ import { attempt } from '../support/attempt-command.ts';
 import { temporaryFolder } from '../support/folders.ts';
 
 const DESIGN = `question: x
-run: 4s
-parts:
-  users: { is: clients, rate: 20/s, calls: api }
-  api: { is: server, cores: 1 | 2, work: 10ms, calls: db }
-  db: { is: store }
+duration: 4s
+components:
+  users: { type: clients, rate: 20/s, calls: api }
+  api: { type: server, cores: 1 | 2, service time: 10ms, calls: db }
+  db: { type: kv store }
 faults: [{ crash: api, at: never | 2s, for: 1s }]
 `;
 const scenario = scenarioIn(DESIGN);
@@ -37,23 +37,26 @@ describe('--grid', () => {
     ['users.rate=50/s..90/s:20/s', ['50/s', '70/s', '90/s']],
     ['users.rate=1..2/s:0.5', ['1/s', '1.5/s', '2/s']],
     ['api.db.timeout=none,500ms..1.5s:500ms', ['none', '500ms', '1000ms', '1500ms']],
-    ['api.work=exponential 5ms..10ms:5ms', ['exponential 5ms', 'exponential 10ms']],
+    ['api.service-time=exponential 5ms..10ms:5ms', ['exponential 5ms', 'exponential 10ms']],
     ['users.reads=0%..100%:50%', ['0%', '50%', '100%']],
     ['db.replicas=none,1, async,2,sync', ['none', '1, async', '2,sync']],
     ['db.replicas=none | 1, async', ['none', '1, async']],
     ['users.rate=5/s,[5/s, 9/s from 2s]', ['5/s', '[5/s, 9/s from 2s]']],
     ['api.zones=east,west', ['east', 'west']],
-    ['api.work=1,5ms', ['1', '5ms']],
+    ['api.service-time=1,5ms', ['1', '5ms']],
   ])('reads %s', (word, values) => {
     expect(Object.values(parseGridArguments([word], scenario.params))).toEqual([values]);
   });
 
-  test.each(['users.rate=5/s..9ms:1/s', 'users.rate=5/s..9/s', 'api.work=2s..1s:1ms', 'api.work=1us..1h:1us', 'a=1'])(
-    'rejects %s',
-    (word) => {
-      expect(() => parseGridArguments([word], scenario.params)).toThrow(ConfigError);
-    },
-  );
+  test.each([
+    'users.rate=5/s..9ms:1/s',
+    'users.rate=5/s..9/s',
+    'api.service-time=2s..1s:1ms',
+    'api.service-time=1us..1h:1us',
+    'a=1',
+  ])('rejects %s', (word) => {
+    expect(() => parseGridArguments([word], scenario.params)).toThrow(ConfigError);
+  });
 });
 
 test('a rerun command includes undeclared parameters', () => {
@@ -84,7 +87,7 @@ test('capacity finds the rate that saturates a server', async () => {
 });
 
 test('journey rejects an invalid value before it runs a step', async () => {
-  const { code, err } = await attempt(['journey', file, '-p', 'db.lag=1ms']);
+  const { code, err } = await attempt(['journey', file, '-p', 'db.replication-lag=1ms']);
   expect([code, err]).toEqual([2, expect.stringContaining('components.db.replication lag')]);
 });
 

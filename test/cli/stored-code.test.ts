@@ -51,7 +51,7 @@ test('merge names the script before it runs @slow', async () => {
 
 test('the custom components of a design are named too', async () => {
   write('part.mjs', `${SCRIPT} export default {};`);
-  write('design.yaml', 'question: Why?\nuses: { own: ./part.mjs }\nparts: { web: { is: server } }');
+  write('design.yaml', 'question: Why?\nuses: { own: ./part.mjs }\ncomponents: { web: { type: server } }');
   await orrery('replay', write('b.repro.json', { ...repro, file: 'design.yaml' }));
   expect(linesBeforeScript()).toEqual([expect.stringContaining('design.yaml'), expect.stringContaining('part.mjs')]);
 });

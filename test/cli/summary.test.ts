@@ -6,14 +6,14 @@ import { runOrrery } from '../support/command.ts';
 import { temporaryFolder } from '../support/folders.ts';
 
 const DESIGN = `question: What is measured?
-run: 4s
-parts:
-  users: { is: clients, rate: 50/s, calls: api }
-  api: { is: server, work: 10ms }
-  unused: { is: server }
+duration: 4s
+components:
+  users: { type: clients, rate: 50/s, calls: api }
+  api: { type: server, service time: 10ms }
+  unused: { type: server }
 faults:
   - { slow: unused, by: 5x, at: 1s, for: 1s }
-promises:
+checks:
   latency: 99% within 500ms
 `;
 

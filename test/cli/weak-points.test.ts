@@ -7,11 +7,11 @@ import { temporaryFolder } from '../support/folders.ts';
 const folder = temporaryFolder('weak-points');
 
 const TOO_SLOW = `question: Is a server that works for 5 ms quick enough?
-run: 6s
-parts:
-  readers: { is: clients, rate: 20/s, calls: web }
-  web: { is: server, work: 5ms }
-promises:
+duration: 6s
+components:
+  readers: { type: clients, rate: 20/s, calls: web }
+  web: { type: server, service time: 5ms }
+checks:
   latency: 99% within 1ms
 `;
 

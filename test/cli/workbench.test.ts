@@ -27,7 +27,7 @@ test('open writes one HTML file and prints its path', async () => {
 
 test('open accepts an invalid design, with a warning', async () => {
   const file = join(scratch, 'Half Done.yaml');
-  writeFileSync(file, 'question: </script> What?\nparts: { a: { is: sever } }\n');
+  writeFileSync(file, 'question: </script> What?\ncomponents: { a: { type: sever } }\n');
   const { code, err } = await orrery('open', file, '--out', scratch);
   expect([code, err]).toEqual([
     ExitCode.asExpected,

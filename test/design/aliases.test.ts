@@ -55,20 +55,20 @@ function respell(source: string, nth: number): string {
   const each = (data: unknown, change: (value: Data) => Data): Data =>
     Object.fromEntries(Object.entries(data as Data).map(([name, value]) => [name, change(value as Data)]));
   const {
-    parts,
+    components,
     faults = [],
-    promises = {},
+    checks = {},
     ...rest
-  } = parse(source) as { parts: Data; faults?: Data[]; promises?: Data };
-  const components = each(parts, ({ is, calls, ...fields }) => {
-    const type = findTerm(COMPONENT_TYPES, String(is))!;
+  } = parse(source) as { components: Data; faults?: Data[]; checks?: Data };
+  const typed = each(components, ({ type: written, calls, ...fields }) => {
+    const type = findTerm(COMPONENT_TYPES, String(written))!;
     const hasOptions = typeof calls === 'object' && !Array.isArray(calls);
     const callees = hasOptions ? each(calls, (options) => keys(options, CALL_OPTIONS)) : calls;
     const synonyms = type.synonyms.filter((one) => !type.presets?.some(({ name }) => name === one));
     return { [spell(TYPE)]: spell({ ...type, synonyms }), ...keys(fields, fieldsOfType(type)), calls: callees };
   });
   const respelled = faults.map((fault) => keys(fault, fieldsOfFault(findTerm(FAULT_TYPES, Object.keys(fault)[0]!)!)));
-  const design = { ...rest, parts: components, faults: respelled, promises: keys(promises, CHECK_TYPES) };
+  const design = { ...rest, components: typed, faults: respelled, checks: keys(checks, CHECK_TYPES) };
   return stringify(keys(design, [...TOP_LEVEL_FIELDS, ...SECTIONS]));
 }
 
@@ -81,6 +81,7 @@ test.each(Object.entries(SMALL_DESIGNS))('%s has the same digest in every spelli
   const digestOf = (text: string): string => run(scenarioIn(text), { seed: '1' }).digest;
   const texts = SPELLINGS.map((nth) => respell(source, nth));
   expect(texts[0]).toContain('components:');
+  expect(texts[1]).toContain('parts:');
   expect(new Set(texts.map(digestOf))).toEqual(new Set([digestOf(source)]));
 });
 
@@ -218,6 +219,11 @@ describe('an error', () => {
     ['is: server', '5:24 components.api.is'],
   ])('in `%s` names the key as written', (fields, place) => {
     expect(problemPlaces(site(fields))).toEqual([place]);
+  });
+
+  test('names the section as written', () => {
+    const source = `${site('cores: 0').replace('components:', 'parts:')}promises: { latency: fast }`;
+    expect(problemPlaces(source)).toEqual(['5:31 parts.api.cores', '6:22 promises.latency']);
   });
 
   test.each([

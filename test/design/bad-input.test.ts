@@ -6,51 +6,51 @@ import { paramNames } from '../../design/language/field-address.ts';
 import { designIn, problemPlaces, scenarioIn, SMALL_DESIGNS } from './small-designs.ts';
 
 const designWith = (parts: string, rest = ''): string =>
-  `question: x\nrun: 5s\nparts:\n  users: { is: clients, rate: 20/s, calls: api }\n  ${parts}\n${rest}\n`;
+  `question: x\nduration: 5s\ncomponents:\n  users: { type: clients, rate: 20/s, calls: api }\n  ${parts}\n${rest}\n`;
 const withoutPlaces = (source: string) => ({ ...designIn(source), places: undefined });
 
 describe('anchors, aliases and merge keys', () => {
   test('work in every section', () => {
     const aliased = `question: x
-x-defaults: { a: &small { cores: 2, work: 2ms }, b: &large { cores: 8, copies: 2 | 3 }, c: &type server }
-run: &long 5s
-parts:
-  users: { is: clients, rate: 5/s, calls: { &name api: &quick { timeout: 100ms } } }
-  *name : &api { <<: [*small, *large], is: *type, work: 3ms, calls: &calls { db: *quick } }
+x-defaults: { a: &small { cores: 2, service time: 2ms }, b: &large { cores: 8, instances: 2 | 3 }, c: &type server }
+duration: &long 5s
+components:
+  users: { type: clients, rate: 5/s, calls: { &name api: &quick { timeout: 100ms } } }
+  *name : &api { <<: [*small, *large], type: *type, service time: 3ms, calls: &calls { db: *quick } }
   twin: *api
   third: { cores: 1, <<: *api }
-  fourth: { is: server, calls: { <<: *calls, third: { <<: *quick, retries: 1 } } }
-  db: { is: store }
+  fourth: { type: server, calls: { <<: *calls, third: { <<: *quick, retries: 1 } } }
+  db: { type: kv store }
 faults:
   - &crash { crash: *name, at: 2s, for: *long }
   - { <<: *crash, at: 3s }
-promises: { <<: { &check latency: 99% within 1s } }
-expect: { broken: [*check] }
+checks: { <<: { &check latency: 99% within 1s } }
+expect: { violated: [*check] }
 `;
-    const api = 'copies: 2 | 3, work: 3ms, calls: { db: { timeout: 100ms } }';
+    const api = 'instances: 2 | 3, service time: 3ms, calls: { db: { timeout: 100ms } }';
     const plain = `question: x
-run: 5s
-parts:
-  users: { is: clients, rate: 5/s, calls: { api: { timeout: 100ms } } }
-  api: { is: server, cores: 2, ${api} }
-  twin: { is: server, cores: 2, ${api} }
-  third: { is: server, cores: 1, ${api} }
-  fourth: { is: server, calls: { db: { timeout: 100ms }, third: { timeout: 100ms, retries: 1 } } }
-  db: { is: store }
+duration: 5s
+components:
+  users: { type: clients, rate: 5/s, calls: { api: { timeout: 100ms } } }
+  api: { type: server, cores: 2, ${api} }
+  twin: { type: server, cores: 2, ${api} }
+  third: { type: server, cores: 1, ${api} }
+  fourth: { type: server, calls: { db: { timeout: 100ms }, third: { timeout: 100ms, retries: 1 } } }
+  db: { type: kv store }
 faults: [{ crash: api, at: 2s, for: 5s }, { crash: api, at: 3s, for: 5s }]
-promises: { latency: 99% within 1s }
-expect: { broken: [latency] }
+checks: { latency: 99% within 1s }
+expect: { violated: [latency] }
 `;
     expect(withoutPlaces(aliased)).toEqual(withoutPlaces(plain));
   });
 
   test.each([
-    ['an unknown alias', 'api: { is: server, work: *usual }', '5:28'],
-    ['an alias before its anchor', 'api: *later\n  b: &later { is: server }', '5:8'],
-    ['an alias inside its anchor', 'api: &self { is: server, calls: *self }', '5:35'],
-    ['a merge of a scalar', 'api: { is: &type server, <<: *type }', '5:28'],
-    ['a duplicate key', 'api: { is: server }\n  api: { is: store }', '6:3'],
-    ['an alias of the wrong type', 'api: { is: &type server, cores: *type }', '5:35 parts.api.cores'],
+    ['an unknown alias', 'api: { type: server, service time: *usual }', '5:38'],
+    ['an alias before its anchor', 'api: *later\n  b: &later { type: server }', '5:8'],
+    ['an alias inside its anchor', 'api: &self { type: server, calls: *self }', '5:37'],
+    ['a merge of a scalar', 'api: { type: &type server, <<: *type }', '5:30'],
+    ['a duplicate key', 'api: { type: server }\n  api: { type: kv store }', '6:3'],
+    ['an alias of the wrong type', 'api: { type: &type server, cores: *type }', '5:37 components.api.cores'],
   ])('%s is reported at its position', (_what, parts, place) => {
     expect(problemPlaces(designWith(parts))).toEqual([place]);
   });
@@ -67,42 +67,57 @@ expect: { broken: [latency] }
     ['nested indentation', Array.from({ length: 200 }, (_, i) => `${' '.repeat(i)}x-a:`).join('\n')],
     ['a huge file', `# ${'a'.repeat(1_000_000)}`],
   ])('%s is rejected with one error', (_what, rest) => {
-    expect(problemPlaces(designWith('api: { is: server }', rest))).toHaveLength(1);
+    expect(problemPlaces(designWith('api: { type: server }', rest))).toHaveLength(1);
   });
 });
 
 describe('limits', () => {
   test.each([
-    ['api: { is: server, copies: 10001 }', '5:30 parts.api.copies'],
-    ['api: { is: server, copies: 1 | 99999999 }', '5:30 parts.api.copies'],
-    ['api: { is: server, work: exponential 1250000h }', '5:28 parts.api.work'],
-    ['api: { is: server, cores: 1000001 }', '5:29 parts.api.cores'],
-    ['api: { is: store, replicas: "999999999, sync" }', '5:31 parts.api.replicas'],
-    ['api: { is: log, partitions: 1000000 }', '5:31 parts.api.partitions'],
-    ['api: { is: lock service, copies: 999 }', '5:36 parts.api.copies'],
-    ['api: { is: queue }\n  w: { is: workers, at once: 1000000 }', '6:30 parts.w.at once'],
-    ['api: { is: queue }\n  w: { is: workers, copies: 1000, at once: 1000 }', '6:35 parts.w.at once'],
-    ['api: { is: server, calls: d }\n  d: { is: store, shards: 1000, replicas: "99, async" }', '6:19 parts.d.shards'],
-    ['api: { is: server, copies: 5000, calls: b }\n  b: { is: server, copies: 5000 }', '5:43 parts.api.calls.b'],
-    ['api: { is: server }\n  b: { is: clients, rate: 1/s | 9000000/s, calls: api }', '6:21 parts.b.rate'],
-    [`api: { is: server }\n  b: { is: clients, rate: ${'9'.repeat(400)}/s, calls: api }`, '6:27 parts.b.rate'],
-    ['api: { is: balancer, probes: every 1us, calls: b }\n  b: { is: server, copies: 9 }', '5:24 parts.api.probes'],
-    ['api: { is: stream }\n  w: { is: windows, follows: api, size: 1h, slides: 1ms }', '6:45 parts.w.slides'],
-    ['api: { is: server }\nfaults: [{ traffic spike: users, by: 999999x, at: 2s }]', '6:34 faults.0.by'],
-    [`api: { is: server }\nfaults: [&f { traffic spike: users, by: 100x, at: 2s }, *f, *f]`, '6:37 faults.2.by'],
+    ['api: { type: server, instances: 10001 }', '5:35 components.api.instances'],
+    ['api: { type: server, instances: 1 | 99999999 }', '5:35 components.api.instances'],
+    ['api: { type: server, service time: exponential 1250000h }', '5:38 components.api.service time'],
+    ['api: { type: server, cores: 1000001 }', '5:31 components.api.cores'],
+    ['api: { type: kv store, replicas: "999999999, sync" }', '5:36 components.api.replicas'],
+    ['api: { type: partitioned log, partitions: 1000000 }', '5:45 components.api.partitions'],
+    ['api: { type: lock service, instances: 999 }', '5:41 components.api.instances'],
+    ['api: { type: queue }\n  w: { type: workers, concurrency: 1000000 }', '6:36 components.w.concurrency'],
+    [
+      'api: { type: queue }\n  w: { type: workers, instances: 1000, concurrency: 1000 }',
+      '6:40 components.w.concurrency',
+    ],
+    [
+      'api: { type: server, calls: d }\n  d: { type: kv store, shards: 1000, replicas: "99, async" }',
+      '6:24 components.d.shards',
+    ],
+    [
+      'api: { type: server, instances: 5000, calls: b }\n  b: { type: server, instances: 5000 }',
+      '5:48 components.api.calls.b',
+    ],
+    ['api: { type: server }\n  b: { type: clients, rate: 1/s | 9000000/s, calls: api }', '6:23 components.b.rate'],
+    [`api: { type: server }\n  b: { type: clients, rate: ${'9'.repeat(400)}/s, calls: api }`, '6:29 components.b.rate'],
+    [
+      'api: { type: load balancer, health check: every 1us, calls: b }\n  b: { type: server, instances: 9 }',
+      '5:31 components.api.health check',
+    ],
+    [
+      'api: { type: stream }\n  w: { type: window aggregator, source: api, size: 1h, slide: 1ms }',
+      '6:56 components.w.slide',
+    ],
+    ['api: { type: server }\nfaults: [{ traffic spike: users, by: 999999x, at: 2s }]', '6:34 faults.0.by'],
+    [`api: { type: server }\nfaults: [&f { traffic spike: users, by: 100x, at: 2s }, *f, *f]`, '6:37 faults.2.by'],
   ])('%s is rejected at its line', (parts, place) => {
     expect(problemPlaces(designWith(parts))).toEqual([place]);
   });
 
   test('thousands of instances with sessions and a fault on each take linear time @slow', () => {
-    const parts = 'api: { is: server, copies: 3000, sessions: in memory }';
+    const parts = 'api: { type: server, instances: 3000, sessions: in memory }';
     const scenario = scenarioIn(designWith(parts, 'faults: [{ crash: api, at: 2s, for: 1s }]'));
     const { faults } = run(scenario, { seed: '1' });
     expect(faults.filter(({ struck }) => struck.length === 2)).toHaveLength(3000);
   });
 
   test('a design with a trillion keys runs', () => {
-    const scenario = scenarioIn(designWith('api: { is: server }').replace('20/s', '20/s, keys: 1000000000000'));
+    const scenario = scenarioIn(designWith('api: { type: server }').replace('20/s', '20/s, keys: 1000000000000'));
     const ranks = run(scenario, { seed: '1' }).operations.map(({ key }) => Number(String(key).slice(1)));
     expect(ranks.every((rank) => Number.isInteger(rank) && rank >= 1 && rank <= 1e12)).toBe(true);
     expect(Math.max(...ranks)).toBeGreaterThan(1e10);
@@ -110,7 +125,7 @@ describe('limits', () => {
 });
 
 describe('`uses`', () => {
-  const using = (file: string): string => designWith('api: { is: own }', `uses: { own: ${JSON.stringify(file)} }`);
+  const using = (file: string): string => designWith('api: { type: own }', `uses: { own: ${JSON.stringify(file)} }`);
 
   test.each([
     'data:text/javascript,export default 1',

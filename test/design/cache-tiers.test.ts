@@ -44,7 +44,7 @@ describe('a cache that is listed under `calls`', () => {
 
   test('rejects call options that would have no effect', () => {
     const parts = partsWith('ttl: 1s', { calls: '{ redis: { retries: 2 }, db: {} }' });
-    expect(problemPaths({ parts })).toEqual(['parts.api.calls.redis.retries']);
+    expect(problemPaths({ parts })).toEqual(['components.api.calls.redis.retries']);
   });
 });
 
@@ -116,7 +116,7 @@ describe('a cache with a hit rate', () => {
   });
 
   test('is the only kind with a working set', () => {
-    expect(problemPaths({ parts: partsWith('working set: 10') })).toEqual(['parts.redis.working set']);
+    expect(problemPaths({ parts: partsWith('working set: 10') })).toEqual(['components.redis.working set']);
   });
 });
 

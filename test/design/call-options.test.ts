@@ -173,12 +173,12 @@ test.each([
     'b: { type: server, calls: { a: { times: 20 } } }',
     'front: { type: server, calls: api }',
   ];
-  expect(problemPaths({ parts })).toEqual([`parts.${path}`]);
+  expect(problemPaths({ parts })).toEqual([`components.${path}`]);
 });
 
 test('a caller that cannot apply an option rejects it', () => {
   expect(problemPaths({ parts: ['lb: { type: lb, calls: { a: { hedge: 5ms } } }', 'a: { type: server }'] })).toEqual([
-    'parts.lb.calls.a.hedge',
+    'components.lb.calls.a.hedge',
   ]);
 });
 
@@ -228,6 +228,6 @@ describe('routing', () => {
     'type: server, instances: 2, sessions: in memory',
   ])('is rejected for a callee with %s', (fields) => {
     const parts = ['api: { type: server, calls: { a: { routing: random } } }', `a: { ${fields} }`];
-    expect(problemPaths({ parts })).toEqual(['parts.api.calls.a.routing']);
+    expect(problemPaths({ parts })).toEqual(['components.api.calls.a.routing']);
   });
 });

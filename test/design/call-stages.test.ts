@@ -130,12 +130,12 @@ describe('a callee that is listed twice', () => {
 });
 
 test.each([
-  ['calls: [a, { a: { endpoint: slwo } }]', 'parts.api.calls.a#2.endpoint'],
-  ['calls: [{ a: { paralel: yes } }]', 'parts.api.calls.a.paralel'],
-  ['calls: [{ a: { async: later } }]', 'parts.api.calls.a.async'],
-  ['calls: [{ a: { network delay: 5 } }]', 'parts.api.calls.a.network delay'],
-  ['calls: [{ a: , timeout: 1s }]', 'parts.api.calls'],
-  ['calls: [[a]]', 'parts.api.calls'],
+  ['calls: [a, { a: { endpoint: slwo } }]', 'components.api.calls.a#2.endpoint'],
+  ['calls: [{ a: { paralel: yes } }]', 'components.api.calls.a.paralel'],
+  ['calls: [{ a: { async: later } }]', 'components.api.calls.a.async'],
+  ['calls: [{ a: { network delay: 5 } }]', 'components.api.calls.a.network delay'],
+  ['calls: [{ a: , timeout: 1s }]', 'components.api.calls'],
+  ['calls: [[a]]', 'components.api.calls'],
 ])('rejects %s', (api, path) => {
   expect(problemPaths(lines(api))).toEqual([path]);
 });

@@ -13,10 +13,10 @@ const tiers = (connections: string, link: string): readonly string[] => {
   const call = (from: string, to: string): string =>
     connections !== '' && link.includes(from) && link.includes(to) ? `{ ${to}: { connections: ${connections} } }` : to;
   return [
-    `users: { is: clients, rate: 300/s, calls: ${call('users', 'front')} }`,
-    `front: { is: balancer, calls: ${call('front', 'web')} }`,
-    `web: { is: server, cores: 4, calls: ${call('web', 'data')} }`,
-    'data: { is: store }',
+    `users: { type: clients, rate: 300/s, calls: ${call('users', 'front')} }`,
+    `front: { type: load balancer, calls: ${call('front', 'web')} }`,
+    `web: { type: server, cores: 4, calls: ${call('web', 'data')} }`,
+    'data: { type: kv store }',
   ];
 };
 
@@ -32,7 +32,7 @@ test.each(['users -> front', 'web -> front', 'web -> data', 'data -> web'])(
 );
 
 test('variable network latency does not make a request wait for earlier ones', () => {
-  const parts = ['users: { is: clients, rate: 500/s, calls: web }', 'web: { is: server, cores: 8 }'];
+  const parts = ['users: { type: clients, rate: 500/s, calls: web }', 'web: { type: server, cores: 8 }'];
   const requests = requestsBetween(runDesign({ parts, network: '{ latency: exponential 10ms }' }));
   const mean =
     requests.reduce((sum, { invokedAt, completedAt = NaN }) => sum + completedAt - invokedAt, 0) / requests.length;
@@ -50,13 +50,13 @@ test.each([
 
 test('replication and logs keep their guarantees under packet loss', () => {
   const parts = [
-    'users: { is: clients, rate: 20/s, reads: 50%, keys: 3, until: 3s, calls: data }',
-    "data: { is: store, replicas: '1, sync' }",
-    'buyers: { is: clients, rate: 20/s, until: 3s, calls: orders }',
-    'orders: { is: log }',
-    'billing: { is: processor, follows: orders }',
+    'users: { type: clients, rate: 20/s, reads: 50%, keys: 3, until: 3s, calls: data }',
+    "data: { type: kv store, replicas: '1, sync' }",
+    'buyers: { type: clients, rate: 20/s, until: 3s, calls: orders }',
+    'orders: { type: partitioned log }',
+    'billing: { type: log processor, source: orders }',
   ];
   const faults = ["loss: '* -> *', probability: 2%, at: 1s, for: 2s"];
-  const promises = ['writes: never lost', 'effects: once each'];
+  const promises = ['writes: never lost', 'effects: exactly once'];
   expect(statusesOf(runDesign({ parts, faults, promises, seconds: 8 }))).toEqual(['held']);
 });

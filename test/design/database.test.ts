@@ -4,8 +4,8 @@ import { s, type RunResult } from '../../sim/index.ts';
 import { counterOf, problemPaths, requestsBetween, runDesign, statusesOf, successRate } from './run-design.ts';
 
 const direct = (fields: string, rate: number, reads = 50): readonly string[] => [
-  `users: { is: clients, rate: ${rate}/s, reads: ${reads}%, keys: 1000, calls: db }`,
-  `db: { is: database${fields} }`,
+  `users: { type: clients, rate: ${rate}/s, reads: ${reads}%, keys: 1000, calls: db }`,
+  `db: { type: sql database${fields} }`,
 ];
 
 describe('capacity', () => {
@@ -17,7 +17,7 @@ describe('capacity', () => {
 
   test.each(['connections', 'max connections'])('%s rejects the share of requests that Erlang B predicts', (field) => {
     // Two Erlangs offered to two connections: B = 2 / (1 + 2 + 2).
-    const result = runDesign({ parts: direct(`, work: 10ms, ${field}: 2`, 200, 100), seconds: 12 });
+    const result = runDesign({ parts: direct(`, service time: 10ms, ${field}: 2`, 200, 100), seconds: 12 });
     expect(1 - successRate(result)).toBeCloseTo(0.4, 1);
     const failed = requestsBetween(result).filter(({ outcome }) => outcome === 'fail');
     expect(counterOf(result, 'db', 'too-many-connections')).toBe(failed.length);
@@ -30,8 +30,8 @@ describe('capacity', () => {
   ])('%s take the service time of their endpoint', (_, fields, reads) => {
     const fastest = (endpoint: string) => {
       const parts = [
-        `users: { is: clients, rate: 5/s, reads: ${reads}%, endpoint: ${endpoint}, calls: db }`,
-        `db: { is: database, work: 20ms, endpoints: { report: { work: 80ms }, plain: {} }${fields} }`,
+        `users: { type: clients, rate: 5/s, reads: ${reads}%, endpoint: ${endpoint}, calls: db }`,
+        `db: { type: sql database, service time: 20ms, endpoints: { report: { service time: 80ms }, plain: {} }${fields} }`,
       ];
       const done = requestsBetween(runDesign({ parts })).filter(({ outcome }) => outcome === 'ok');
       return Math.min(...done.map(({ invokedAt, completedAt }) => completedAt! - invokedAt));
@@ -40,7 +40,7 @@ describe('capacity', () => {
   });
 
   test('an endpoint makes no calls', () => {
-    const parts = [...direct(', endpoints: { report: { calls: api } }', 1), 'api: { is: server }'];
+    const parts = [...direct(', endpoints: { report: { calls: api } }', 1), 'api: { type: server }'];
     expect(problemPaths({ parts })).not.toEqual([]);
   });
 
@@ -52,7 +52,7 @@ describe('capacity', () => {
 
   test('connections cannot be given under both names', () => {
     expect(problemPaths({ parts: direct(', connections: 5, max connections: 6', 1) })).toEqual([
-      'parts.db.max connections',
+      'components.db.max connections',
     ]);
   });
 
@@ -60,10 +60,10 @@ describe('capacity', () => {
     'transactions that time out during %s give their connections back',
     (fault) => {
       const parts = [
-        'users: { is: clients, rate: 100/s, reads: 50%, calls: shop }',
-        'shop: { is: outbox service, tells: after commit, calls: [db, events] }',
-        'db: { is: database, connections: 10 }',
-        'events: { is: queue }',
+        'users: { type: clients, rate: 100/s, reads: 50%, calls: shop }',
+        'shop: { type: outbox service, publish: after commit, calls: [db, events] }',
+        'db: { type: sql database, max connections: 10 }',
+        'events: { type: queue }',
       ];
       const result = runDesign({ parts, faults: [`${fault}, at: 1500ms, for: 1s`], seconds: 6 });
       expect(successRate(result, 1.6, 2.2)).toBe(0);
@@ -74,22 +74,22 @@ describe('capacity', () => {
 
 describe('replicas', () => {
   const pipeline = (replicas: string, reads: string): readonly string[] => [
-    'users: { is: clients, rate: 20/s, reads: 0%, until: 5s, calls: shop }',
-    'shop: { is: outbox service, calls: orders }',
-    `orders: { is: database, replicas: '${replicas}' }`,
-    `relay: { is: relay, reads: ${reads}, calls: [orders, events] }`,
-    'events: { is: queue, redeliver: after 400ms, give up: after 20 deliveries }',
-    'billing: { is: workers, takes from: events, inbox: yes, calls: bills }',
-    `bills: { is: database, replicas: '${replicas}' }`,
+    'users: { type: clients, rate: 20/s, reads: 0%, until: 5s, calls: shop }',
+    'shop: { type: outbox service, calls: orders }',
+    `orders: { type: sql database, replicas: '${replicas}' }`,
+    `relay: { type: outbox relay, mode: ${reads}, calls: [orders, events] }`,
+    'events: { type: queue, visibility timeout: after 400ms, max attempts: after 20 deliveries }',
+    'billing: { type: workers, queue: events, inbox: yes, calls: bills }',
+    `bills: { type: sql database, replicas: '${replicas}' }`,
   ];
   const succeeded = (result: RunResult, f: string): ReadonlySet<unknown> =>
     new Set(result.operations.flatMap((one) => (one.f === f && one.outcome === 'ok' ? [one.input] : [])));
 
   test.each([
-    ['1, sync', 'table', 'crash'],
-    ['1, sync', 'log', 'crash'],
-    ['2, semi-sync', 'log', 'isolate'],
-    ['1, async', 'table', 'isolate'],
+    ['1, sync', 'polling', 'crash'],
+    ['1, sync', 'cdc', 'crash'],
+    ['2, semi-sync', 'cdc', 'isolate'],
+    ['1, async', 'polling', 'isolate'],
   ])(
     'an outbox pipeline with replicas %s and a relay that reads the %s survives %s of its primaries @slow',
     (replicas, reads, fault) => {
@@ -98,7 +98,7 @@ describe('replicas', () => {
         parts: pipeline(replicas, reads),
         faults,
         seconds: 8,
-        promises: ['effects: once each'],
+        promises: ['effects: exactly once'],
       });
       expect(statusesOf(result)).toEqual(['held']);
       expect(successRate(result, 3.5)).toBe(1);
@@ -109,17 +109,17 @@ describe('replicas', () => {
   );
 
   test('a relay cannot follow the log of a database with asynchronous replicas', () => {
-    expect(problemPaths({ parts: pipeline('1, async', 'log') })).toEqual(['parts.relay.reads']);
+    expect(problemPaths({ parts: pipeline('1, async', 'cdc') })).toEqual(['components.relay.mode']);
   });
 
   test.each([
-    ["'1, async', lag: 300ms", 'violated'],
+    ["'1, async', replication lag: 300ms", 'violated'],
     ["'1, sync'", 'held'],
   ])('with replicas %s, the checks for lost writes and stale reads after a failover are %s', (replicas, status) => {
     const parts = [
-      'writers: { is: clients, rate: 50/s, reads: 0%, keys: 3, until: 2s, calls: db }',
-      'readers: { is: clients, rate: 20/s, keys: 3, calls: db }',
-      `db: { is: database, replicas: ${replicas} }`,
+      'writers: { type: clients, rate: 50/s, reads: 0%, keys: 3, until: 2s, calls: db }',
+      'readers: { type: clients, rate: 20/s, keys: 3, calls: db }',
+      `db: { type: sql database, replicas: ${replicas} }`,
     ];
     const result = runDesign({
       parts,
@@ -130,7 +130,7 @@ describe('replicas', () => {
   });
 
   test('a paginator lists the rows of the new primary', () => {
-    const parts = [...direct(", replicas: '1, sync'", 10, 0), 'browser: { is: page reader, lists: db }'];
+    const parts = [...direct(", replicas: '1, sync'", 10, 0), 'browser: { type: paginator, source: db }'];
     const result = runDesign({ parts, faults: ['isolate: db.1, at: 2s'], promises: ['pages: each row once'] });
     const lists = result.operations.filter(
       ({ f, outcome, invokedAt }) => f === 'browse' && outcome === 'ok' && invokedAt > s(3),

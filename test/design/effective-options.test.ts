@@ -91,7 +91,7 @@ describe('events that come too late', () => {
   });
 
   test.each(['5s', '1h', '2s | 6s'])('a release at %s is rejected', (at) => {
-    expect(problemPaths(site({ at }))).toEqual(['parts.next.at']);
+    expect(problemPaths(site({ at }))).toEqual(['components.next.at']);
   });
 
   test('a parameter can shorten the run, but cannot move a release out of it', () => {

@@ -11,7 +11,7 @@ const designIn = (source) => {
 const exampleOf = (file) => designIn(readFileSync(`examples/designs/${file}.yaml`, 'utf8'));
 const problemsOf = (parts) =>
   parseDesign(
-    `question: x\nparts:\n  app: { is: clients, rate: 5/s, calls: a }\n  ${parts.join('\n  ')}\n`,
+    `question: x\ncomponents:\n  app: { type: clients, rate: 5/s, calls: a }\n  ${parts.join('\n  ')}\n`,
     'x',
   ).problems.map(({ path, message }) => `${path}: ${message}`);
 
@@ -46,33 +46,33 @@ describe('components that publish events', () => {
   test.each([
     [
       'an outbox without a relay',
-      ['a: { is: outbox service, calls: b }', 'b: { is: database }'],
-      'parts.a: no component reads the outbox; add an outbox relay that calls "b"',
+      ['a: { type: outbox service, calls: b }', 'b: { type: sql database }'],
+      'components.a: no component reads the outbox; add an outbox relay that calls "b"',
     ],
     [
       'a dual write without a queue',
-      ['a: { is: outbox service, tells: after commit, calls: b }', 'b: { is: database }'],
-      'parts.a.tells: missing call; add a component of type queue',
+      ['a: { type: outbox service, publish: after commit, calls: b }', 'b: { type: sql database }'],
+      'components.a.publish: missing call; add a component of type queue',
     ],
     [
       'an outbox in a store without transactions',
-      ['a: { is: outbox service, calls: b }', 'b: { is: store }'],
-      'parts.a.calls.b: expected a component of type sql database or queue',
+      ['a: { type: outbox service, calls: b }', 'b: { type: kv store }'],
+      'components.a.calls.b: expected a component of type sql database or queue',
     ],
     [
       'an unsupported call option',
-      ['a: { is: webhooks, calls: { b: { optional: yes } } }', 'b: { is: endpoint }'],
-      'parts.a.calls.b.optional: calls from type webhook sender do not support `optional`',
+      ['a: { type: webhook sender, calls: { b: { optional: yes } } }', 'b: { type: webhook receiver }'],
+      'components.a.calls.b.optional: calls from type webhook sender do not support `optional`',
     ],
     [
       'an event handler whose source is a queue',
-      ['a: { is: queue }', 'b: { is: reactor, follows: a }'],
-      'parts.b.follows: expected a component of type event store, but "a" has type queue',
+      ['a: { type: queue }', 'b: { type: event handler, source: a }'],
+      'components.b.source: expected a component of type event store, but "a" has type queue',
     ],
     [
       'a misspelt type',
-      ['a: { is: webhook, calls: b }', 'b: { is: endpoint }'],
-      'parts.a.is: unknown component type "webhook"; did you mean webhook sender?',
+      ['a: { type: webhook, calls: b }', 'b: { type: webhook receiver }'],
+      'components.a.type: unknown component type "webhook"; did you mean webhook sender?',
     ],
   ])('%s is reported', (_what, parts, message) => {
     expect(problemsOf(parts).join('\n')).toContain(message);

@@ -6,11 +6,11 @@ import { designOf, problemPaths, requestsBetween, runDesign, statusesOf, success
 
 const SAFETY = ['writes: never lost', 'reads: never stale'];
 
-describe.each(['store', 'database'])('a replicated %s', (type) => {
+describe.each(['kv store', 'sql database'])('a replicated %s', (type) => {
   const partsWith = (fields: string): readonly string[] => [
-    'users: { is: clients, rate: 30/s, reads: 50%, keys: 3, zones: c, calls: api }',
-    'api: { is: server, zones: c, calls: { db: { timeout: 700ms } } }',
-    `db: { is: ${type}, zones: [a, b], ${fields} }`,
+    'users: { type: clients, rate: 30/s, reads: 50%, keys: 3, zones: c, calls: api }',
+    'api: { type: server, zones: c, calls: { db: { timeout: 700ms } } }',
+    `db: { type: ${type}, zones: [a, b], ${fields} }`,
   ];
   const runWith = (fields: string, faults: readonly string[], seconds = 6): RunResult =>
     runDesign({ parts: partsWith(fields), faults, seconds, promises: fields.includes('async') ? [] : SAFETY });
@@ -28,15 +28,15 @@ describe.each(['store', 'database'])('a replicated %s', (type) => {
   );
 
   test.each([
-    ['limiter, lets in: 100/s', 'crash: db.1'],
-    ['limiter, lets in: 100/s', 'isolate: db.1'],
-    ['limiter, lets in: 100/s', 'crash: db.2'],
-    ['balancer, probes: every 200ms', 'isolate: db.1'],
+    ['rate limiter, rate: 100/s', 'crash: db.1'],
+    ['rate limiter, rate: 100/s', 'isolate: db.1'],
+    ['rate limiter, rate: 100/s', 'crash: db.2'],
+    ['load balancer, health check: every 200ms', 'isolate: db.1'],
   ])('serves a %s after %s', (front, fault) => {
     const parts = [
-      'users: { is: clients, rate: 30/s, reads: 50%, calls: front }',
-      `front: { is: ${front}, calls: db }`,
-      `db: { is: ${type}, replicas: '1, sync' }`,
+      'users: { type: clients, rate: 30/s, reads: 50%, calls: front }',
+      `front: { type: ${front}, calls: db }`,
+      `db: { type: ${type}, replicas: '1, sync' }`,
     ];
     expect(successRate(runDesign({ parts, faults: [`${fault}, at: 2s`], seconds: 6 }), 3.5)).toBe(1);
   });
@@ -90,14 +90,14 @@ describe.each(['store', 'database'])('a replicated %s', (type) => {
   });
 
   test('rejects strict without synchronous replicas', () => {
-    expect(problemPaths({ parts: partsWith("replicas: '1, async', strict: yes") })).toEqual(['parts.db.strict']);
+    expect(problemPaths({ parts: partsWith("replicas: '1, async', strict: yes") })).toEqual(['components.db.strict']);
   });
 
   test.each(['1, sync', '2, sync'])('with replicas %s serves no stale read from a deposed primary', (replicas) => {
     const parts = [
-      'near: { is: clients, rate: 40/s, keys: 1, calls: { db: { timeout: 2s } } }',
-      'far: { is: clients, rate: 40/s, reads: 0%, keys: 1, calls: { db: { timeout: 100ms } } }',
-      `db: { is: ${type}, replicas: '${replicas}', failover: after 100ms }`,
+      'near: { type: clients, rate: 40/s, keys: 1, calls: { db: { timeout: 2s } } }',
+      'far: { type: clients, rate: 40/s, reads: 0%, keys: 1, calls: { db: { timeout: 100ms } } }',
+      `db: { type: ${type}, replicas: '${replicas}', failover: after 100ms }`,
     ];
     const others = ['db.2', ...(replicas === '1, sync' ? [] : ['db.3']), 'far', 'db.operator'];
     const faults = schedule([partition({ groups: [['db.1', 'near'], others], at: '2s', for: '1500ms' })]);

@@ -3,10 +3,16 @@ import { expect, test } from '@jest/globals';
 import { crash, run, s, schedule, type RunResult } from '../../sim/index.ts';
 import { machinesOf, parseDesign, scenarioOf } from '../../design/index.ts';
 
-const CLIENTS = 'users: { is: clients, rate: 100/s, reads: 50%, keys: 40, calls: first }';
+const CLIENTS = 'users: { type: clients, rate: 100/s, reads: 50%, keys: 40, calls: first }';
 
 function ran(parts: readonly string[], more: readonly string[] = [], dead: readonly string[] = []): RunResult {
-  const source = ['question: x', 'run: 5s', 'parts:', ...[CLIENTS, ...parts].map((part) => `  ${part}`), ...more];
+  const source = [
+    'question: x',
+    'duration: 5s',
+    'components:',
+    ...[CLIENTS, ...parts].map((part) => `  ${part}`),
+    ...more,
+  ];
   const { design, problems } = parseDesign(source.join('\n'), 'growth');
   expect(problems).toEqual([]);
   const faults = schedule(dead.map((node) => crash({ node, at: s(2), for: s(2) })));
@@ -17,8 +23,8 @@ const total = ({ metrics }: RunResult, name: string): number =>
   metrics.counters.reduce((sum, one) => (one.name === name ? sum + one.value : sum), 0);
 
 test('a sharded store keeps acknowledged writes, and serves the keys of one shard while the other is down', () => {
-  const parts = ['first: { is: server, calls: data }', 'data: { is: store, shards: 2 }'];
-  const promises = ['promises:', '  writes: never lost', '  reads: never stale'];
+  const parts = ['first: { type: server, calls: data }', 'data: { type: kv store, shards: 2 }'];
+  const promises = ['checks:', '  writes: never lost', '  reads: never stale'];
   const { status, verdicts } = ran(parts, promises);
   expect(status).toBe('held');
   expect(verdicts.map(({ check }) => check)).toEqual(expect.arrayContaining(['writes', 'reads']));
@@ -32,9 +38,9 @@ test('a sharded store keeps acknowledged writes, and serves the keys of one shar
 
 test('a CDN fetches a popular key from the origin only once', () => {
   const result = ran([
-    'first: { is: cdn, expires: 1s, calls: site }',
-    'site: { is: server, calls: data }',
-    'data: { is: store }',
+    'first: { type: cdn, ttl: 1s, calls: site }',
+    'site: { type: server, calls: data }',
+    'data: { type: kv store }',
   ]);
   expect(result.operations.every(({ outcome }) => outcome === 'ok')).toBe(true);
   expect(total(result, 'hits')).toBeGreaterThan(20);
@@ -46,7 +52,7 @@ test('users with in-memory sessions are logged out when their server fails', () 
   const loggedOut = (sessions: string): number =>
     total(
       ran(
-        ['first: { is: balancer, calls: web }', `web: { is: server, copies: 2, sessions: ${sessions} }`],
+        ['first: { type: load balancer, calls: web }', `web: { type: server, instances: 2, sessions: ${sessions} }`],
         [],
         ['web.1'],
       ),
@@ -57,34 +63,38 @@ test('users with in-memory sessions are logged out when their server fails', () 
 });
 
 test('a restarted server has lost all sessions', () => {
-  const result = ran(['first: { is: balancer, calls: web }', 'web: { is: server, sessions: in memory }'], [], ['web']);
+  const result = ran(
+    ['first: { type: load balancer, calls: web }', 'web: { type: server, sessions: in memory }'],
+    [],
+    ['web'],
+  );
   const asked = new Set(result.operations.flatMap(({ key, invokedAt }) => (invokedAt > s(4) ? [key] : [])));
   expect(total(result, 'logged-out')).toBeGreaterThanOrEqual(asked.size - 1);
 });
 
 test('machines in different regions are in different locations, whatever the names of their zones', () => {
-  const parts = ['a: { is: server, region: east }', 'b: { is: server, region: west, zones: [x, y], copies: 2 }'];
-  const { design } = parseDesign(`question: x\nparts:\n  ${CLIENTS}\n  ${parts.join('\n  ')}\n`, 'x');
+  const parts = ['a: { type: server, region: east }', 'b: { type: server, region: west, zones: [x, y], instances: 2 }'];
+  const { design } = parseDesign(`question: x\ncomponents:\n  ${CLIENTS}\n  ${parts.join('\n  ')}\n`, 'x');
   expect(machinesOf(design).map(({ zones }) => zones)).toEqual([['east/'], ['west/x', 'west/y']]);
 });
 
 test('a call with `for: writes` is not made for reads', () => {
   const { operations, metrics } = ran([
-    'first: { is: server, calls: { post: { for: writes } } }',
-    'post: { is: server }',
+    'first: { type: server, calls: { post: { for: writes } } }',
+    'post: { type: server }',
   ]);
   const served = metrics.counters.find(({ scope, name }) => scope === 'post' && name === 'served')?.value;
   expect(served).toBe(operations.filter(({ f }) => f === 'write').length);
 });
 
 test('a monitor raises an alert only while the site is down', () => {
-  const parts = ['first: { is: server }', 'watch: { is: monitor, probes: every 200ms, calls: first }'];
+  const parts = ['first: { type: server }', 'watch: { type: monitor, probe interval: every 200ms, calls: first }'];
   expect(total(ran(parts), 'alerts')).toBe(0);
   expect(total(ran(parts, [], ['first']), 'alerts')).toBe(1);
 });
 
 test('clients cannot call a sharded store directly', () => {
-  const source = `question: x\nparts:\n  ${CLIENTS}\n  first: { is: store, shards: 2 }\n`;
+  const source = `question: x\ncomponents:\n  ${CLIENTS}\n  first: { type: kv store, shards: 2 }\n`;
   expect(parseDesign(source, 'x').problems.map(({ path, message }) => `${path}: ${message}`)).toEqual([
     expect.stringMatching(/^parts.users.calls.first: .*shards/),
   ]);

@@ -2,36 +2,40 @@
 import { expect, test } from '@jest/globals';
 import { counterOf, requestsBetween, runDesign, statusesOf } from './run-design.ts';
 
-const USERS = 'users: { is: clients, rate: 10/s, reads: 0%, until: 2s, calls: entry }';
+const USERS = 'users: { type: clients, rate: 10/s, reads: 0%, until: 2s, calls: entry }';
 const consumers = (queue: string, inbox = 'yes'): readonly string[] => [
-  `${queue}: { is: queue, redeliver: after 300ms }`,
-  `billing: { is: workers, takes from: ${queue}, inbox: ${inbox}, calls: bills }`,
-  'bills: { is: database }',
+  `${queue}: { type: queue, visibility timeout: after 300ms }`,
+  `billing: { type: workers, queue: ${queue}, inbox: ${inbox}, calls: bills }`,
+  'bills: { type: sql database }',
 ];
-const promises = ['effects: once each'];
+const promises = ['effects: exactly once'];
 
 test.each([
   ['clients', consumers('entry')],
-  ['a server', ['entry: { is: server, calls: jobs }', ...consumers('jobs')]],
+  ['a server', ['entry: { type: server, calls: jobs }', ...consumers('jobs')]],
   [
     'a server that also writes to a store',
-    ['entry: { is: server, calls: [jobs, data] }', 'data: { is: store }', ...consumers('jobs')],
+    ['entry: { type: server, calls: [jobs, data] }', 'data: { type: kv store }', ...consumers('jobs')],
   ],
   [
     'other workers',
-    ['entry: { is: queue }', 'first: { is: workers, takes from: entry, calls: jobs }', ...consumers('jobs')],
+    ['entry: { type: queue }', 'first: { type: workers, queue: entry, calls: jobs }', ...consumers('jobs')],
   ],
   [
     'a reactor',
-    ['entry: { is: event store }', 'first: { is: reactor, follows: entry, calls: jobs }', ...consumers('jobs')],
+    [
+      'entry: { type: event store }',
+      'first: { type: event handler, source: entry, calls: jobs }',
+      ...consumers('jobs'),
+    ],
   ],
-  ['webhooks', ['entry: { is: webhooks, calls: jobs }', ...consumers('jobs')]],
+  ['webhooks', ['entry: { type: webhook sender, calls: jobs }', ...consumers('jobs')]],
   [
     'a relay',
     [
-      'entry: { is: outbox service, calls: orders }',
-      'orders: { is: database }',
-      'relay: { is: relay, calls: [orders, jobs] }',
+      'entry: { type: outbox service, calls: orders }',
+      'orders: { type: sql database }',
+      'relay: { type: outbox relay, calls: [orders, jobs] }',
       ...consumers('jobs'),
     ],
   ],
@@ -50,10 +54,10 @@ test.each([
 test('worker groups that share a database have separate inboxes', () => {
   const parts = [
     USERS,
-    'entry: { is: server, calls: [jobs, parcels] }',
+    'entry: { type: server, calls: [jobs, parcels] }',
     ...consumers('jobs'),
-    'parcels: { is: queue }',
-    'shipping: { is: workers, takes from: parcels, inbox: yes, calls: bills }',
+    'parcels: { type: queue }',
+    'shipping: { type: workers, queue: parcels, inbox: yes, calls: bills }',
   ];
   const result = runDesign({ parts, promises });
   expect(statusesOf(result)).toEqual(['held']);
@@ -66,7 +70,9 @@ test.each([
 ])('with inbox: %s, exactly-once processing of redelivered messages is %s', (inbox, status) => {
   const parts = [
     USERS,
-    ...consumers('entry', inbox).map((part) => part.replace('inbox:', 'work: 20ms, at once: 4, cores: 4, inbox:')),
+    ...consumers('entry', inbox).map((part) =>
+      part.replace('inbox:', 'service time: 20ms, concurrency: 4, cores: 4, inbox:'),
+    ),
   ];
   const faults = ['slow: billing, by: 20x, at: 1s, for: 500ms'];
   expect(statusesOf(runDesign({ parts, faults, promises }))).toEqual([status]);

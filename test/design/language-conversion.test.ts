@@ -98,15 +98,15 @@ checks: { rate limit: kept, writes: never lost, read your writes: always for use
 
   test('components can have the names of models and of JavaScript keywords', async () => {
     const source = `question: x
-run: 4s
-parts:
-  client: { is: clients, rate: 50/s, calls: limiter }
-  limiter: { is: limiter, lets in: 100/s, calls: Übergabe }
-  Übergabe: { is: server, calls: [payments, package] }
-  payments: { is: payments }
-  package: { is: courier }
-  node: { is: monitor, calls: limiter }
-promises: { payments: charged once, effects: once each }
+duration: 4s
+components:
+  client: { type: clients, rate: 50/s, calls: limiter }
+  limiter: { type: rate limiter, rate: 100/s, calls: Übergabe }
+  Übergabe: { type: server, calls: [payments, package] }
+  payments: { type: payment service }
+  package: { type: courier }
+  node: { type: monitor, calls: limiter }
+checks: { payments: charged once, effects: exactly once }
 `;
     const written = run(await imported(designToTypeScript(parseDesign(source, 'design').design)), { seed: '1' });
     expect(written.digest).toBe(run(scenarioIn(source), { seed: '1' }).digest);
@@ -114,14 +114,14 @@ promises: { payments: charged once, effects: once each }
 
   test('`expect` applies to the first variants, and other variants may fix the design', async () => {
     const source = `question: Does a second server help?
-run: 8s
-parts:
-  users: { is: clients, rate: 50/s, calls: { front: { retries: 2, backoff: 10ms } } }
-  front: { is: balancer, calls: api }
-  api: { is: server, copies: 1 | 2 }
+duration: 8s
+components:
+  users: { type: clients, rate: 50/s, calls: { front: { retries: 2, backoff: 10ms } } }
+  front: { type: load balancer, calls: api }
+  api: { type: server, instances: 1 | 2 }
 faults: [{ crash: api.1, at: 3s, for: 3s }]
-promises: { latency: 90% within 100ms }
-expect: { broken: latency }
+checks: { latency: 90% within 100ms }
+expect: { violated: latency }
 `;
     const outcome = (scenario, copies) => {
       const { status, expectation } = run(scenario, { seed: '1', params: copies });
@@ -129,9 +129,9 @@ expect: { broken: latency }
     };
     const scenario = scenarioIn(source);
     expect(outcome(scenario, {})).toEqual(['violated', true, 'violates latency']);
-    expect(outcome(scenario, { 'api.copies': '2' })).toEqual(['held', true, 'may violate latency']);
+    expect(outcome(scenario, { 'api.instances': '2' })).toEqual(['held', true, 'may violate latency']);
     const { design } = parseDesign(source, 'design');
-    const fixed = await imported(designToTypeScript(design, { 'api.copies': '2' }));
+    const fixed = await imported(designToTypeScript(design, { 'api.instances': '2' }));
     expect(outcome(fixed, {})).toEqual(['held', true, 'may violate latency']);
   });
 

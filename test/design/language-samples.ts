@@ -4,14 +4,14 @@ import { parseDesign, scenarioOf } from '../../design/index.ts';
 
 export const STORM = `
 question: The database is slow for three seconds. Does the service come back by itself?
-run: 14s
-parts:
-  app: { is: clients, rate: 150/s, calls: { checkout: { timeout: 250ms, retries: 4 | 0, backoff: 10ms } } }
-  checkout: { is: server, cores: 4, work: 1ms, calls: database }
-  database: { is: server, cores: 2, work: exponential 8ms }
+duration: 14s
+components:
+  app: { type: clients, rate: 150/s, calls: { checkout: { timeout: 250ms, retries: 4 | 0, backoff: 10ms } } }
+  checkout: { type: server, cores: 4, service time: 1ms, calls: database }
+  database: { type: server, cores: 2, service time: exponential 8ms }
 faults:
   - { slow: database, by: 10x, at: 4s, for: 3s }
-promises:
+checks:
   recovery: within 5s
 `;
 

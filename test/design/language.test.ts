@@ -21,56 +21,56 @@ describe('a YAML design', () => {
 
   test('reports all errors together, each with its location and a suggestion', () => {
     const source = `question: x
-parts:
-  a: { is: clients, rate: 5, calls: b }
-  b: { is: server, copys: 3, cals: a }
-  c: { is: cash }
+components:
+  a: { type: clients, rate: 5, calls: b }
+  b: { type: server, copys: 3, cals: a }
+  c: { type: cash }
 faults:
   - { crsh: b, at: 1s, for: 2s }
 `;
     expect(problemsIn(source)).toEqual([
-      expect.stringContaining('3:27 parts.a.rate: expected a rate such as 250/s'),
-      '4:20 parts.b.copys: unknown field "copys"; did you mean instances?',
-      '4:30 parts.b.cals: unknown field "cals"; did you mean calls?',
-      expect.stringContaining('5:12 parts.c.is: unknown component type "cash"; did you mean cache?'),
+      expect.stringContaining('3:29 components.a.rate: expected a rate such as 250/s'),
+      '4:22 components.b.copys: unknown field "copys"; did you mean instances?',
+      '4:32 components.b.cals: unknown field "cals"; did you mean calls?',
+      expect.stringContaining('5:14 components.c.type: unknown component type "cash"; did you mean cache?'),
       expect.stringContaining('7:5 faults.0: unknown fault type "crsh"; did you mean crash?'),
     ]);
   });
 
   test('reports unknown names together with invalid fields', () => {
     const source = `question: x
-parts:
-  a: { is: clients, rate: 5, calls: bb }
-  b: { is: server, copys: 3, calls: databse }
-  database: { is: store }
+components:
+  a: { type: clients, rate: 5, calls: bb }
+  b: { type: server, copys: 3, calls: databse }
+  database: { type: kv store }
 faults:
   - { crash: databse, at: 1s, for: 2s }
-promises: { payments: charged once }
-expect: { broken: [paymants] }
+checks: { payments: charged once }
+expect: { violated: [paymants] }
 `;
     expect(problemsIn(source)).toEqual([
-      expect.stringContaining('3:27 parts.a.rate: expected a rate such as 250/s'),
-      '3:37 parts.a.calls.bb: unknown component "bb"; did you mean b?',
-      '4:20 parts.b.copys: unknown field "copys"; did you mean instances?',
-      '4:37 parts.b.calls.databse: unknown component "databse"; did you mean database?',
+      expect.stringContaining('3:29 components.a.rate: expected a rate such as 250/s'),
+      '3:39 components.a.calls.bb: unknown component "bb"; did you mean b?',
+      '4:22 components.b.copys: unknown field "copys"; did you mean instances?',
+      '4:39 components.b.calls.databse: unknown component "databse"; did you mean database?',
       '7:7 faults.0.crash: unknown component "databse"; did you mean database?',
-      '8:13 promises.payments: there is nothing to check; add a component of type payment service',
+      '8:11 checks.payments: there is nothing to check; add a component of type payment service',
       '9:1 expect: "paymants" is not listed under `checks`; did you mean payments?',
     ]);
   });
 
   test.each([
-    ['a call', 'a: { is: clients, rate: 5/s, cals: b }\n  b: { is: server, copies: 3 }'],
-    ['the type of a callee', 'a: { is: clients, rate: 5/s, calls: b }\n  b: { is: sorver }'],
-    ['the number of instances', 'a: { is: clients, rate: 5/s, calls: b }\n  b: { is: server, copys: 3 }'],
-    ['a check', 'a: { is: clients, rate: 5/s, calls: b }\n  b: { is: server, copies: 3 }', 'latncy'],
+    ['a call', 'a: { type: clients, rate: 5/s, cals: b }\n  b: { type: server, instances: 3 }'],
+    ['the type of a callee', 'a: { type: clients, rate: 5/s, calls: b }\n  b: { type: sorver }'],
+    ['the number of instances', 'a: { type: clients, rate: 5/s, calls: b }\n  b: { type: server, copys: 3 }'],
+    ['a check', 'a: { type: clients, rate: 5/s, calls: b }\n  b: { type: server, instances: 3 }', 'latncy'],
   ])('reports an error in %s without follow-up errors', (_what, parts, latency = 'latency') => {
     const source = `question: x
-parts:
+components:
   ${parts}
 faults: [{ crash: b.3, at: 1s }]
-promises: { ${latency}: 90% within 1s }
-expect: { broken: [latency] }
+checks: { ${latency}: 90% within 1s }
+expect: { violated: [latency] }
 `;
     expect(problemsIn(source)).toHaveLength(1);
   });
@@ -78,7 +78,7 @@ expect: { broken: [latency] }
   test.each(['{ slow: b, by: 0x, at: 1s }', '{ link delay: a -> b, by: 0ms, at: 1s }'])(
     'rejects %s, which has no effect, at its location',
     (fault) => {
-      const source = `question: x\nparts:\n  a: { is: clients, rate: 5/s, calls: b }\n  b: { is: server }\nfaults: [${fault}]\n`;
+      const source = `question: x\ncomponents:\n  a: { type: clients, rate: 5/s, calls: b }\n  b: { type: server }\nfaults: [${fault}]\n`;
       expect(problemsIn(source)).toEqual([expect.stringContaining('faults.0.by: expected a factor')]);
     },
   );
@@ -86,41 +86,41 @@ expect: { broken: [latency] }
   test.each([
     [
       'a cycle of calls',
-      'b: { is: server, calls: c }\n  c: { is: server, calls: b }',
+      'b: { type: server, calls: c }\n  c: { type: server, calls: b }',
       'the calls form a cycle: b → c → b',
     ],
     [
       'a cache of the wrong type',
-      'b: { is: server, calls: { d: { cached in: e } } }\n  d: { is: store }\n  e: { is: queue }',
+      'b: { type: server, calls: { d: { cache: e } } }\n  d: { type: kv store }\n  e: { type: queue }',
       'expected a component of type cache, but "e" has type queue',
     ],
     [
       'an unknown cache in a variant',
-      'b: { is: server, calls: { d: { cached in: c | e } } }\n  c: { is: cache }\n  d: { is: store }',
+      'b: { type: server, calls: { d: { cache: c | e } } }\n  c: { type: cache }\n  d: { type: kv store }',
       'unknown component "e"',
     ],
     [
       'an unknown queue in a variant',
-      'b: { is: queue }\n  c: { is: workers, takes from: b | bb }',
+      'b: { type: queue }\n  c: { type: workers, queue: b | bb }',
       'unknown component "bb"; did you mean b?',
     ],
     [
       'a component with the name of a shard',
-      'b: { is: server, calls: d }\n  d: { is: store, shards: 1 | 2 }\n  d-2: { is: store }',
+      'b: { type: server, calls: d }\n  d: { type: kv store, shards: 1 | 2 }\n  d-2: { type: kv store }',
       'a shard of "d" has this name',
     ],
     [
       'an unknown component',
-      'b: { is: server, calls: databse }\n  database: { is: store }',
+      'b: { type: server, calls: databse }\n  database: { type: kv store }',
       'unknown component "databse"; did you mean database?',
     ],
     [
       'a call to workers',
-      'b: { is: server, calls: w }\n  w: { is: workers }',
+      'b: { type: server, calls: w }\n  w: { type: workers }',
       '"w" has type workers and cannot be called; call the queue',
     ],
   ])('reports %s', (_what, parts, message) => {
-    const source = `question: x\nparts:\n  a: { is: clients, rate: 5/s, calls: b }\n  ${parts}\n`;
+    const source = `question: x\ncomponents:\n  a: { type: clients, rate: 5/s, calls: b }\n  ${parts}\n`;
     expect(problemsIn(source).join('\n')).toContain(message);
   });
 
@@ -132,7 +132,7 @@ expect: { broken: [latency] }
     expect(problemsIn(source)).toEqual([
       '9:7 faults.0.slow: unknown instance "database.9"; expected one of database',
       '9:34 faults.0.at: the fault starts after the end of the run; use an earlier time or a longer `duration`',
-      '12:3 promises.writes: there is nothing to check; add a component of type event store or kv store or quorum store or raft store or sql database',
+      '12:3 checks.writes: there is nothing to check; add a component of type event store or kv store or quorum store or raft store or sql database',
     ]);
   });
 
@@ -145,16 +145,16 @@ expect: { broken: [latency] }
   });
 
   test.each([
-    ['letter case', 'run: 14s', 'Run: 14S'],
+    ['letter case', 'duration: 14s', 'Duration: 14S'],
     ['a quoted number', 'cores: 2', 'cores: "2"'],
-    ['a decimal comma', 'run: 14s', 'run: 14,0 s'],
-    ['a narrow space', 'work: 1ms', 'work: 1\u202fms'],
+    ['a decimal comma', 'duration: 14s', 'duration: 14,0 s'],
+    ['a narrow space', 'service time: 1ms', 'service time: 1\u202fms'],
     ['a byte order mark', '\nquestion', '\ufeffquestion'],
     ['carriage returns', '\n', '\r\n'],
     ['single carriage returns', '\n', '\r'],
     ['a Markdown code fence', '\nquestion', '```yaml\nquestion'],
-    ['wide letters', 'is: server', 'is: ｓｅｒｖｅｒ'],
-    ['blank lines', '\nparts:', '\n\n   \n\nparts:'],
+    ['wide letters', 'type: server', 'type: ｓｅｒｖｅｒ'],
+    ['blank lines', '\ncomponents:', '\n\n   \n\ncomponents:'],
   ])('means the same with %s', (_what, from, to) => {
     const { places: _, ...design } = parseDesign(STORM, 'design').design;
     const { design: other, problems } = parseDesign(STORM.replaceAll(from, to), 'design');
@@ -163,17 +163,19 @@ expect: { broken: [latency] }
   });
 
   test('explains that a comma ends a value in a flow map', () => {
-    expect(problemsIn(STORM.replace('work: 1ms', 'work: 1,5ms')).join()).toContain('a comma ends the value before it');
+    expect(problemsIn(STORM.replace('service time: 1ms', 'service time: 1,5ms')).join()).toContain(
+      'a comma ends the value before it',
+    );
   });
 
   test('reports the location of a tab in indentation', () => {
-    expect(problemsIn('question: x\nparts:\n\ta: { is: server }\n').join()).toMatch(/^3:1.*[Tt]ab/);
+    expect(problemsIn('question: x\ncomponents:\n\ta: { type: server }\n').join()).toMatch(/^3:1.*[Tt]ab/);
   });
 
   test('never throws, whatever the input @slow', () => {
     const pieces = fc.constantFrom(
-      'parts',
-      'is',
+      'components',
+      'type',
       ':',
       ' ',
       '\n',
@@ -261,13 +263,13 @@ describe('the language', () => {
     ];
     const scenario = scenarioIn(`
 question: x
-run: 4s
-parts:
-  app: { is: clients, rate: 50/s, reads: 50%, calls: api }
-  api: { is: server, copies: 2, zones: [east, west], region: here, calls: db }
-  db: { is: store, zones: east, region: here }
+duration: 4s
+components:
+  app: { type: clients, rate: 50/s, reads: 50%, calls: api }
+  api: { type: server, instances: 2, zones: [east, west], region: here, calls: db }
+  db: { type: kv store, zones: east, region: here }
 faults: [{ ${fault.join(', ')} }]
-promises: { latency: 1% within 1s }
+checks: { latency: 1% within 1s }
 `);
     const { schedule, operations } = run(scenario, { seed: '1' });
     expect(schedule.length).toBeGreaterThan(0);
@@ -283,7 +285,7 @@ promises: { latency: 1% within 1s }
     ({ key }) => key,
   );
   const NEEDS = {
-    limiter: 'lets in: 1000/s',
+    limiter: 'rate: 1000/s',
     balancer: '',
     server: '',
     warehouse: 'stock: 1000',
@@ -297,28 +299,32 @@ promises: { latency: 1% within 1s }
   test.each(pairs)('passes requests from %s to %s @slow', (caller, callee) => {
     const before = CALLERS.includes(callee) ? 'calls: end' : callee === 'outbox service' ? 'calls: base' : '';
     const front = { workers: 'queue', clients: 'back', reactor: 'log', processor: 'log' }[caller] ?? 'front';
-    const takes = { reactor: 'follows: log', processor: 'follows: log' }[caller] ?? NEEDS[caller];
+    const takes = { reactor: 'source: log', processor: 'source: log' }[caller] ?? NEEDS[caller];
     const locks = callee === 'lock service';
     const lines = [
-      `app: { is: clients, rate: 20/s, reads: 50%, calls: ${front} }`,
+      `app: { type: clients, rate: 20/s, reads: 50%, calls: ${front} }`,
       caller === 'workers'
-        ? `front: { is: workers, takes from: queue, calls: [back${locks ? ', end' : ''}]${locks ? ', locks: page' : ''} }\n  queue: { is: queue }`
+        ? `front: { type: workers, queue: queue, calls: [back${locks ? ', end' : ''}]${locks ? ', lock: page' : ''} }\n  queue: { type: queue }`
         : caller === 'clients'
-          ? 'spare: { is: store }'
-          : `front: { is: ${caller}, ${[takes, 'calls: back'].filter(Boolean).join(', ')} }`,
-      `back: { is: ${callee}${[NEEDS[callee], before]
+          ? 'spare: { type: kv store }'
+          : `front: { type: ${caller}, ${[takes, 'calls: back'].filter(Boolean).join(', ')} }`,
+      `back: { type: ${callee}${[NEEDS[callee], before]
         .filter(Boolean)
         .map((text) => `, ${text}`)
         .join('')} }`,
-      'end: { is: store }',
-      `log: { is: ${caller === 'processor' ? 'log' : 'event store'} }`,
-      ...(callee === 'card ledger' ? ['cards: { is: card provider }'] : []),
+      'end: { type: kv store }',
+      `log: { type: ${caller === 'processor' ? 'partitioned log' : 'event store'} }`,
+      ...(callee === 'card ledger' ? ['cards: { type: card provider }'] : []),
       ...(callee === 'outbox service'
-        ? ['base: { is: database }', 'later: { is: queue }', 'relay: { is: relay, calls: [base, later] }']
+        ? [
+            'base: { type: sql database }',
+            'later: { type: queue }',
+            'relay: { type: outbox relay, calls: [base, later] }',
+          ]
         : []),
     ];
     const scenario = scenarioIn(
-      `question: x\nrun: 5s\nparts:\n  ${lines.join('\n  ')}\npromises: { latency: 90% within 1s }\n`,
+      `question: x\nduration: 5s\ncomponents:\n  ${lines.join('\n  ')}\nchecks: { latency: 90% within 1s }\n`,
     );
     const { verdicts, operations, traffic } = run(scenario, { seed: '1', traffic: true });
     expect(verdicts.map(({ status }) => status)).toEqual(['held']);

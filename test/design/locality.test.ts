@@ -54,7 +54,7 @@ test.each(['type: server, instances: 2', 'type: postgres, replicas: 1, regions: 
   '`prefer` is rejected for a callee with `%s`',
   (fields) => {
     expect(problemPaths({ parts: [...CALLERS.clients('same region'), `api: { ${fields} }`] })).toEqual([
-      'parts.users.calls.api.prefer',
+      'components.users.calls.api.prefer',
     ]);
   },
 );

@@ -4,10 +4,10 @@ import { machinesOf, scenarioOf } from '../../design/index.ts';
 import { crash, run, schedule } from '../../sim/index.ts';
 import { counterOf, designOf } from './run-design.ts';
 
-const MONITOR = 'watch: { is: monitor, probes: every 100ms, repairs: within 6m, calls: a }';
-const failing = (part: string): string => part.replace(/ }$/, ', fails: every 99h }');
+const MONITOR = 'watch: { type: monitor, probe interval: every 100ms, repair time: within 6m, calls: a }';
+const failing = (part: string): string => part.replace(/ }$/, ', mtbf: every 99h }');
 const designWith = (parts: readonly string[], monitors = [MONITOR], seconds = 4) =>
-  designOf({ parts: ['users: { is: clients, rate: 1/s, calls: a }', ...monitors, ...parts.map(failing)], seconds });
+  designOf({ parts: ['users: { type: clients, rate: 1/s, calls: a }', ...monitors, ...parts.map(failing)], seconds });
 
 /** Returns the components with an availability above 99.5% that can still fail. */
 const repairedSooner = (parts: readonly string[], monitors?: string[]): readonly string[] =>
@@ -28,28 +28,32 @@ function detectedInSimulation(parts: readonly string[]): readonly string[] {
   );
 }
 
-const server = (name: string, fields = ''): string => `${name}: { is: server${fields === '' ? '' : `, ${fields}`} }`;
+const server = (name: string, fields = ''): string => `${name}: { type: server${fields === '' ? '' : `, ${fields}`} }`;
 
 test.each<[string, string[], string[]]>([
   ['an unrelated server', [server('a'), server('b')], ['a']],
   [
     'a chain of required calls',
-    [server('a', 'calls: b'), server('b', 'calls: c'), 'c: { is: database }'],
+    [server('a', 'calls: b'), server('b', 'calls: c'), 'c: { type: sql database }'],
     ['a', 'b', 'c'],
   ],
   ['an optional call', [server('a', 'calls: { b: { optional: yes } }'), server('b', 'calls: c'), server('c')], ['a']],
   ['a call for writes', [server('a', 'calls: { b: { for: writes } }'), server('b')], ['a']],
   [
     'a queue',
-    [server('a', 'calls: q'), 'q: { is: queue }', 'w: { is: workers, takes from: q, calls: c }', server('c')],
+    [server('a', 'calls: q'), 'q: { type: queue }', 'w: { type: workers, queue: q, calls: c }', server('c')],
     ['a', 'q'],
   ],
-  ['a load balancer', ['a: { is: balancer, calls: b }', server('b', 'copies: 2, calls: c'), server('c')], ['a', 'c']],
-  ['a load balancer with one backend', ['a: { is: balancer, calls: b }', server('b')], ['a', 'b']],
+  [
+    'a load balancer',
+    ['a: { type: load balancer, calls: b }', server('b', 'instances: 2, calls: c'), server('c')],
+    ['a', 'c'],
+  ],
+  ['a load balancer with one backend', ['a: { type: load balancer, calls: b }', server('b')], ['a', 'b']],
   [
     'backends with their own dependencies',
     [
-      'a: { is: balancer, calls: [b, c] }',
+      'a: { type: load balancer, calls: [b, c] }',
       server('b', 'calls: [d, e]'),
       server('c', 'calls: e'),
       server('d'),
@@ -57,26 +61,30 @@ test.each<[string, string[], string[]]>([
     ],
     ['a', 'e'],
   ],
-  ['instances without a load balancer', [server('a', 'calls: b'), server('b', 'copies: 2')], ['a', 'b']],
-  ['instances and retries', [server('a', 'calls: { b: { retries: 1 } }'), server('b', 'copies: 2')], ['a']],
-  ['a rate limiter', ['a: { is: limiter, lets in: 100/s, calls: b }', server('b', 'copies: 2')], ['a', 'b']],
-  ['a standby', [server('a', 'calls: b'), "b: { is: store, replicas: '1, sync' }"], ['a']],
-  ['shards', [server('a', 'calls: b'), 'b: { is: store, shards: 3 }'], ['a', 'b']],
+  ['instances without a load balancer', [server('a', 'calls: b'), server('b', 'instances: 2')], ['a', 'b']],
+  ['instances and retries', [server('a', 'calls: { b: { retries: 1 } }'), server('b', 'instances: 2')], ['a']],
+  ['a rate limiter', ['a: { type: rate limiter, rate: 100/s, calls: b }', server('b', 'instances: 2')], ['a', 'b']],
+  ['a standby', [server('a', 'calls: b'), "b: { type: kv store, replicas: '1, sync' }"], ['a']],
+  ['shards', [server('a', 'calls: b'), 'b: { type: kv store, shards: 3 }'], ['a', 'b']],
   [
     'a cache with a TTL',
-    [server('a', 'calls: { b: { cached in: c } }'), 'b: { is: store }', 'c: { is: cache, expires: 500ms }'],
+    [server('a', 'calls: { b: { cache: c } }'), 'b: { type: kv store }', 'c: { type: cache, ttl: 500ms }'],
     ['a', 'b'],
   ],
   [
     'a cache without a TTL',
-    [server('a', 'calls: { b: { cached in: c } }'), 'b: { is: store }', 'c: { is: cache }'],
+    [server('a', 'calls: { b: { cache: c } }'), 'b: { type: kv store }', 'c: { type: cache }'],
     ['a'],
   ],
-  ['a CDN', ['a: { is: cdn, expires: 500ms, calls: b }', server('b')], ['a', 'b']],
-  ['a CDN with two origins', ['a: { is: cdn, expires: 500ms, calls: b }', server('b', 'copies: 2')], ['a']],
+  ['a CDN', ['a: { type: cdn, ttl: 500ms, calls: b }', server('b')], ['a', 'b']],
+  ['a CDN with two origins', ['a: { type: cdn, ttl: 500ms, calls: b }', server('b', 'instances: 2')], ['a']],
   [
     'an outbox service',
-    ['a: { is: outbox service, tells: after commit, calls: [b, q] }', 'b: { is: database }', 'q: { is: queue }'],
+    [
+      'a: { type: outbox service, publish: after commit, calls: [b, q] }',
+      'b: { type: sql database }',
+      'q: { type: queue }',
+    ],
     ['a', 'b'],
   ],
 ])('with %s @slow', (_case, parts, detected) => {
@@ -86,8 +94,8 @@ test.each<[string, string[], string[]]>([
 
 test('each monitor repairs only what it probes, and no sooner than it probes', () => {
   const monitors = [
-    'fast: { is: monitor, repairs: within 6m, calls: b }',
-    'rare: { is: monitor, probes: every 2h, repairs: within 6m, calls: a }',
+    'fast: { type: monitor, repair time: within 6m, calls: b }',
+    'rare: { type: monitor, probe interval: every 2h, repair time: within 6m, calls: a }',
   ];
-  expect(repairedSooner([server('a'), 'b: { is: store, shards: 2 }'], monitors)).toEqual(['b', 'b']);
+  expect(repairedSooner([server('a'), 'b: { type: kv store, shards: 2 }'], monitors)).toEqual(['b', 'b']);
 });

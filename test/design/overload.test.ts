@@ -147,5 +147,5 @@ test.each([
   ['endpoints: { a: { calls: nobody } }', 'endpoints.a.calls.nobody'],
   ['endpoints: { a: { latency: 5 } }', 'endpoints.a.latency'],
 ])('%s is rejected at %s', (fields, path) => {
-  expect(problemPaths({ parts: [`api: { type: server, ${fields} }`] })).toEqual([`parts.api.${path}`]);
+  expect(problemPaths({ parts: [`api: { type: server, ${fields} }`] })).toEqual([`components.api.${path}`]);
 });

@@ -18,17 +18,17 @@ import { serverNode } from '../../models/index.ts';
 import { designIn, scenarioIn } from './small-designs.ts';
 
 const SHOP = `question: x
-run: 4s
-parts:
-  users: { is: clients, rate: 20/s, reads: 50%, calls: web shop }
-  web shop: { is: server, copies: 2, cores: 1 | 2, calls: db }
-  db: { is: store }
-  spare: { is: store }
-  hot: { is: cache }
+duration: 4s
+components:
+  users: { type: clients, rate: 20/s, reads: 50%, calls: web shop }
+  web shop: { type: server, instances: 2, cores: 1 | 2, calls: db }
+  db: { type: kv store }
+  spare: { type: kv store }
+  hot: { type: cache }
 faults:
   - { slow: web shop.1, by: 10x, at: 2s, for: 1s }
-promises: { latency: 99% within 5ms }
-expect: { broken: [latency] }
+checks: { latency: 99% within 5ms }
+expect: { violated: [latency] }
 `;
 const shop = scenarioIn(SHOP);
 
@@ -47,19 +47,19 @@ describe('any field is a parameter', () => {
     ['users.rate', '70/s', 'rate: 20/s', 'rate: 70/s'],
     ['users.rate', '[10/s, 50/s from 2s]', 'rate: 20/s', 'rate: [10/s, 50/s from 2s]'],
     ['users.rate', ['10/s', '50/s from 2s'], 'rate: 20/s', 'rate: [10/s, 50/s from 2s]'],
-    ['web-shop.copies', 3, 'copies: 2', 'copies: 3'],
-    ['web-shop.work', 'exponential 3ms', 'copies: 2', 'copies: 2, work: exponential 3ms'],
-    ['web-shop.zones', 'east,west', 'copies: 2', 'copies: 2, zones: [east, west]'],
-    ['web-shop.db.cached-in', 'hot', 'calls: db', 'calls: { db: { cached in: hot } }'],
+    ['web-shop.instances', 3, 'instances: 2', 'instances: 3'],
+    ['web-shop.service-time', 'exponential 3ms', 'instances: 2', 'instances: 2, service time: exponential 3ms'],
+    ['web-shop.zones', 'east,west', 'instances: 2', 'instances: 2, zones: [east, west]'],
+    ['web-shop.db.cache', 'hot', 'calls: db', 'calls: { db: { cache: hot } }'],
     ['web-shop.calls', 'spare', 'calls: db', 'calls: spare'],
-    ['db.replicas', '1, sync', 'db: { is: store', 'db: { is: store, replicas: "1, sync"'],
+    ['db.replicas', '1, sync', 'db: { type: kv store', 'db: { type: kv store, replicas: "1, sync"'],
     ['faults.0.by', '20ms', 'by: 10x', 'by: 20ms'],
     ['faults.0.slow', 'web shop', 'web shop.1', 'web shop'],
     ['faults', 'none', /faults:\n.*\n/, ''],
-    ['network.latency', '3ms', 'promises:', 'network: { latency: 3ms }\npromises:'],
-    ['promises.latency', '50% within 1s', '99% within 5ms', '50% within 1s'],
-    ['promises.writes', 'never lost', '5ms }', '5ms, writes: never lost }'],
-    ['run', '5s', 'run: 4s', 'run: 5s'],
+    ['network.latency', '3ms', 'checks:', 'network: { latency: 3ms }\nchecks:'],
+    ['checks.latency', '50% within 1s', '99% within 5ms', '50% within 1s'],
+    ['checks.writes', 'never lost', '5ms }', '5ms, writes: never lost }'],
+    ['duration', '5s', 'duration: 4s', 'duration: 5s'],
   ])('%s=%s gives the same run as the edited file', (name, value, from, to) => {
     const outcome = ({ digest, verdicts, engine }) => ({ digest, verdicts, reached: engine.reached });
     const given = outcome(run(shop, { seed: '1', params: { [name]: value } }));
@@ -70,25 +70,25 @@ describe('any field is a parameter', () => {
   test('only variants are declared, and results add only the parameters that were given', () => {
     expect(Object.keys(shop.params)).toEqual(['web-shop.cores']);
     expect(readParams(shop.params)).toEqual({ 'web-shop.cores': '1' });
-    expect(readParams(shop.params, { 'web-shop.cores': 8, 'parts.web shop.calls.db.Timeout': '2s' })).toEqual({
+    expect(readParams(shop.params, { 'web-shop.cores': 8, 'components.web shop.calls.db.Timeout': '2s' })).toEqual({
       'web-shop.cores': '8',
       'web-shop.db.timeout': '2s',
     });
   });
 
   test('a repro stores the parameters', () => {
-    const result = run(shop, { seed: '1', params: { 'users.rate': '30/s', run: '3500ms' } });
+    const result = run(shop, { seed: '1', params: { 'users.rate': '30/s', duration: '3500ms' } });
     expect(replay(shop, parseRepro(JSON.parse(JSON.stringify(reproOf(result))))).outcome).toBe('identical');
   });
 
   test('the TypeScript conversion and the machine count use the parameters', () => {
     const design = designIn(SHOP);
-    expect(designToTypeScript(design, { run: '9s', 'users.rate': '33/s' })).toMatch(/duration: '9s'[^]*rate: 33/);
-    expect(machinesOf(design, { 'web-shop.copies': '5' })[0]?.nodes).toHaveLength(5);
+    expect(designToTypeScript(design, { duration: '9s', 'users.rate': '33/s' })).toMatch(/duration: '9s'[^]*rate: 33/);
+    expect(machinesOf(design, { 'web-shop.instances': '5' })[0]?.nodes).toHaveLength(5);
   });
 
   test('an option of a custom component is a parameter', () => {
-    const source = SHOP.replace('spare: { is: store }', 'spare: { is: own, with: { errorRate: 0, tag: a } }');
+    const source = SHOP.replace('spare: { type: kv store }', 'spare: { type: own, with: { errorRate: 0, tag: a } }');
     const seen: unknown[] = [];
     const own = defineComponent(({ options }) => (seen.push(options), serverNode({})));
     const scenario = scenarioOf(designIn(`${source}uses: { own: ./own.ts }`), { own });
@@ -97,12 +97,14 @@ describe('any field is a parameter', () => {
   });
 
   test('a fault on the first instance still applies when only one instance is left', () => {
-    expect(run(shop, { seed: '1', params: { 'web-shop.copies': 1 } }).schedule).toMatchObject([{ node: 'web shop' }]);
+    expect(run(shop, { seed: '1', params: { 'web-shop.instances': 1 } }).schedule).toMatchObject([
+      { node: 'web shop' },
+    ]);
   });
 
   test('`expect` applies only to the design as written', () => {
     const expectation = (params) => shop.expect(readParams(shop.params, params));
-    expect(expectation({ 'users.rate': '20 /s', run: '4000ms' })).toMatchObject({ checks: ['latency'], also: [] });
+    expect(expectation({ 'users.rate': '20 /s', duration: '4000ms' })).toMatchObject({ checks: ['latency'], also: [] });
     expect(expectation({ 'faults.0.by': 'none' })).toMatchObject({ checks: [], also: ['latency'] });
   });
 });
@@ -110,13 +112,13 @@ describe('any field is a parameter', () => {
 describe('the target of a check for one client group', () => {
   const groups = (latency: string) =>
     scenarioIn(`question: x
-run: 3s
-parts:
-  users: { is: clients, rate: 20/s, calls: api }
-  batch: { is: clients, rate: 20/s, calls: slow }
-  api: { is: server }
-  slow: { is: server, cores: 9, work: 100ms }
-promises: { latency: ${latency} }
+duration: 3s
+components:
+  users: { type: clients, rate: 20/s, calls: api }
+  batch: { type: clients, rate: 20/s, calls: slow }
+  api: { type: server }
+  slow: { type: server, cores: 9, service time: 100ms }
+checks: { latency: ${latency} }
 `);
   const statuses = (latency: string, params = {}) =>
     Object.fromEntries(
@@ -126,18 +128,18 @@ promises: { latency: ${latency} }
   test('may have variants', () => {
     const latency = '{ users: 99% within 50ms, batch: none | 99% within 50ms }';
     expect(statuses(latency)).toEqual({ 'latency (users)': 'held' });
-    expect(statuses(latency, { 'promises.latency.batch': '99% within 50ms' })).toEqual({
+    expect(statuses(latency, { 'checks.latency.batch': '99% within 50ms' })).toEqual({
       'latency (users)': 'held',
       'latency (batch)': 'violated',
     });
   });
 
   test('is a parameter that leaves the targets of other groups unchanged', () => {
-    expect(statuses('99% within 1us', { 'promises.latency.batch': '99% within 1s' })).toEqual({
+    expect(statuses('99% within 1us', { 'checks.latency.batch': '99% within 1s' })).toEqual({
       'latency (users)': 'violated',
       'latency (batch)': 'held',
     });
-    expect(statuses('99% within 1us', { 'promises.latency': '{ batch: 99% within 1s }' })).toEqual({
+    expect(statuses('99% within 1us', { 'checks.latency': '{ batch: 99% within 1s }' })).toEqual({
       'latency (batch)': 'held',
     });
   });
@@ -160,9 +162,9 @@ describe('a parameter is validated like the file', () => {
     ['users.rate', ''],
     ['users.rate', '[1/s'],
     ['web-shop.cores', '1 | 2'],
-    ['web-shop.copies', '1000000'],
+    ['web-shop.instances', '1000000'],
     ['web-shop.spare.timeout', '1s'],
-    ['db.checks-tokens', 'constructor'],
+    ['db.fencing', 'constructor'],
     ['__proto__', '1'],
     ['db.constructor', '1'],
   ])('%s=%s is rejected under its name', (name, value) => {
@@ -170,20 +172,20 @@ describe('a parameter is validated like the file', () => {
   });
 
   test.each([
-    [{ 'db.lag': '5ms' }, 'components.db.replication lag'],
+    [{ 'db.replication-lag': '5ms' }, 'components.db.replication lag'],
     [{ 'db.engine': 'lsm', 'db.replicas': '1, sync' }, 'components.db.engine'],
-    [{ 'web-shop.db.cached-in': 'spare' }, 'components.web shop.calls.db.cache'],
+    [{ 'web-shop.db.cache': 'spare' }, 'components.web shop.calls.db.cache'],
     [{ 'web-shop.calls': 'web shop' }, 'components.web shop.calls.web shop'],
-    [{ run: '2s' }, 'faults.0.at'],
-    [{ 'faults.0.slow': 'web shop.2', 'web-shop.copies': '1' }, 'faults.0.slow'],
-    [{ 'promises.payments': 'charged once' }, 'checks.payments'],
-    [{ 'users.rate': '100000/s', run: '1h' }, 'components.users.rate'],
+    [{ duration: '2s' }, 'faults.0.at'],
+    [{ 'faults.0.slow': 'web shop.2', 'web-shop.instances': '1' }, 'faults.0.slow'],
+    [{ 'checks.payments': 'charged once' }, 'checks.payments'],
+    [{ 'users.rate': '100000/s', duration: '1h' }, 'components.users.rate'],
   ])('%j is inconsistent at %s', (params, path) => {
     expect(errorOf(params).expected).toContain(`\n  ${path}: `);
   });
 
   test('two spellings of one name are rejected', () => {
-    expect(errorOf({ 'users.rate': '1/s', 'parts.users.rate': '2/s' }).field).toBe('params.parts.users.rate');
+    expect(errorOf({ 'users.rate': '1/s', 'components.users.rate': '2/s' }).field).toBe('params.components.users.rate');
   });
 
   test('a sweep checks all its combinations first', () => {
@@ -191,16 +193,16 @@ describe('a parameter is validated like the file', () => {
       { 'checks.latency': 'none', 'db.cores': '1' },
       { 'checks.latency': 'none', 'db.cores': '2' },
     ]);
-    expect(() => sweepPoints(shop, { grid: { run: ['4s', '1s'] } })).toThrow(ConfigError);
+    expect(() => sweepPoints(shop, { grid: { duration: ['4s', '1s'] } })).toThrow(ConfigError);
   });
 });
 
 describe('the capacity of a design', () => {
   const queue = scenarioIn(`question: x
-run: 12s
-parts:
-  users: { is: clients, rate: 20/s, calls: api }
-  api: { is: server, work: exponential 10ms }
+duration: 12s
+components:
+  users: { type: clients, rate: 20/s, calls: api }
+  api: { type: server, service time: exponential 10ms }
 `);
   function search(
     options: Partial<CapacityOptions>,
@@ -226,7 +228,7 @@ parts:
   });
 
   test('is found below the written service time, which stays exponential', () => {
-    const { probes, answer } = search({ load: 'api.work', precision: 0.1 }, 'latency.mean <= 5ms');
+    const { probes, answer } = search({ load: 'api.service-time', precision: 0.1 }, 'latency.mean <= 5ms');
     expect(answer.highest).toBeGreaterThan(3_500);
     expect(answer.highest).toBeLessThan(4_500);
     expect(probes.map(({ value }) => value).slice(0, 3)).toEqual(
@@ -241,12 +243,12 @@ parts:
 
   test('holds for every client group, unless the objective names one', () => {
     const groups = scenarioIn(`question: x
-run: 6s
-parts:
-  users: { is: clients, rate: 40/s, calls: api }
-  batch: { is: clients, rate: 5/s, calls: reports }
-  api: { is: server, work: 10ms }
-  reports: { is: server, cores: 9, work: 300ms }
+duration: 6s
+components:
+  users: { type: clients, rate: 40/s, calls: api }
+  batch: { type: clients, rate: 5/s, calls: reports }
+  api: { type: server, service time: 10ms }
+  reports: { type: server, cores: 9, service time: 300ms }
 `);
     const highest = (slo: string) => search({ replications: 1, precision: 0.2 }, slo, groups).answer.highest;
     expect(highest('latency.p50 <= 50ms')).toBeUndefined();

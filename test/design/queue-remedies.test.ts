@@ -103,9 +103,13 @@ describe('a dead-letter queue', () => {
   });
 
   test.each([
-    [', dead letter queue: jobs', 'calls: db', ['parts.jobs.dead letter queue', 'parts.dead.dead letter queue']],
-    [', dead letter queue: db', 'calls: db', ['parts.dead.dead letter queue']],
-    ['', 'calls: jobs', ['parts.repair.calls.jobs']],
+    [
+      ', dead letter queue: jobs',
+      'calls: db',
+      ['components.jobs.dead letter queue', 'components.dead.dead letter queue'],
+    ],
+    [', dead letter queue: db', 'calls: db', ['components.dead.dead letter queue']],
+    ['', 'calls: jobs', ['components.repair.calls.jobs']],
   ])('with {%s} and the consumer {%s} is rejected', (dead, repair, paths) => {
     expect(problemPaths({ parts: partsWith('cores: 1', dead, repair) })).toEqual(paths);
   });

@@ -240,10 +240,10 @@ test('spare instances and their controller are not machines', () => {
 });
 
 test.each([
-  ['server', 'db', 'read from: replicas', 'parts.db.read from'],
-  ['server', 'db', 'apply time: 1ms', 'parts.db.apply time'],
-  ['server', '{ db: { read from: any } }', 'cores: 1', 'parts.front.calls.db.read from'],
-  ['load balancer', 'db', 'replicas: 1, read from: nearest', 'parts.db.read from'],
+  ['server', 'db', 'read from: replicas', 'components.db.read from'],
+  ['server', 'db', 'apply time: 1ms', 'components.db.apply time'],
+  ['server', '{ db: { read from: any } }', 'cores: 1', 'components.front.calls.db.read from'],
+  ['load balancer', 'db', 'replicas: 1, read from: nearest', 'components.db.read from'],
 ])('a %s that calls %s with %s is rejected', (type, calls, fields, path) => {
   const parts = [`front: { type: ${type}, calls: ${calls} }`, `db: { type: kv store, ${fields} }`];
   expect(problemPaths({ parts })).toEqual([path]);

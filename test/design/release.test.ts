@@ -32,26 +32,26 @@ test('an alert rolls back a version that was released to all instances @slow', (
 test.each([
   [
     'a release of a store',
-    'a: { is: store }\n  b: { is: release, of: a, at: 1s }',
-    'parts.b.of: expected a component of type server',
+    'a: { type: kv store }\n  b: { type: release, target: a, at: 1s }',
+    'components.b.target: expected a component of type server',
   ],
   [
     'a second release',
-    'a: { is: server }\n  b: { is: release, of: a, at: 1s }\n  c: { is: release, of: a, at: 2s }',
-    'parts.c.of: "a" is the target of the release "b" already',
+    'a: { type: server }\n  b: { type: release, target: a, at: 1s }\n  c: { type: release, target: a, at: 2s }',
+    'components.c.target: "a" is the target of the release "b" already',
   ],
   [
     'in-memory sessions on a released server',
-    'a: { is: server, sessions: in memory }\n  b: { is: release, of: a, at: 1s }',
-    'parts.a.sessions: "a" is the target of the release "b", which does not support `sessions`',
+    'a: { type: server, sessions: in memory }\n  b: { type: release, target: a, at: 1s }',
+    'components.a.sessions: "a" is the target of the release "b", which does not support `sessions`',
   ],
   [
     'a call to a release',
-    'a: { is: server, calls: b }\n  b: { is: release, of: a, at: 1s }',
-    'parts.a.calls.b: "b" has type release and cannot be called',
+    'a: { type: server, calls: b }\n  b: { type: release, target: a, at: 1s }',
+    'components.a.calls.b: "b" has type release and cannot be called',
   ],
 ])('%s is reported', (_what, parts, message) => {
-  const source = `question: x\nparts:\n  app: { is: clients, rate: 5/s, calls: a }\n  ${parts}\n`;
+  const source = `question: x\ncomponents:\n  app: { type: clients, rate: 5/s, calls: a }\n  ${parts}\n`;
   const problems = parseDesign(source, 'x').problems.map((problem) => `${problem.path}: ${problem.message}`);
   expect(problems.join('\n')).toContain(message);
 });
@@ -67,12 +67,12 @@ test('a load balancer hides a version with a low error rate, unless it has no re
 
 test('a canary with little traffic waits for enough requests, and a good version is rolled out', () => {
   const source = `question: x
-run: 40s
-parts:
-  buyers: { is: clients, rate: 30/s, calls: front }
-  front: { is: balancer, probes: every 500ms, calls: shop }
-  shop: { is: server, copies: 4, work: 1ms }
-  next: { is: release, of: shop, at: 5s, strategy: canary, work: 20ms }
+duration: 40s
+components:
+  buyers: { type: clients, rate: 30/s, calls: front }
+  front: { type: load balancer, health check: every 500ms, calls: shop }
+  shop: { type: server, instances: 4, service time: 1ms }
+  next: { type: release, target: shop, at: 5s, strategy: canary, service time: 20ms }
 `;
   const late = runSource(source).operations.filter(({ invokedAt }) => invokedAt > 35e6);
   expect(Math.min(...late.map(({ invokedAt, completedAt }) => completedAt - invokedAt))).toBeGreaterThan(20_000);

@@ -18,14 +18,14 @@ const section = (name: string, lines: readonly string[]): readonly string[] =>
 const sourceOf = ({ parts, faults = [], promises = [], seconds = 5, network }: DesignLines): string =>
   [
     'question: x',
-    `run: ${seconds}s`,
+    `duration: ${seconds}s`,
     ...(network === undefined ? [] : [`network: ${network}`]),
-    ...section('parts', parts),
+    ...section('components', parts),
     ...section(
       'faults',
       faults.map((fault) => `- { ${fault} }`),
     ),
-    ...section('promises', promises),
+    ...section('checks', promises),
   ].join('\n');
 
 export function designOf(lines: DesignLines): Design {

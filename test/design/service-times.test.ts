@@ -8,52 +8,59 @@ import { runDesign } from './run-design.ts';
 
 /** Designs in which `x` is the bottleneck. `$` stands for its cores and service time. */
 const DESIGNS: readonly (readonly [type: string, parts: readonly string[]])[] = [
-  ['server', ['in: { is: balancer, calls: x }', 'x: { is: server, $ }']],
-  ['server', ['in: { is: balancer, calls: x }', 'x: { is: server, $ }', 'next: { is: release, of: x, at: never }']],
-  ['store', ['in: { is: server, calls: x }', 'x: { is: store, $ }']],
-  ['store', ['in: { is: server, calls: x }', 'x: { is: store, engine: lsm, $ }']],
-  ['store', ['in: { is: server, calls: x }', "x: { is: store, replicas: '1, sync', $ }"]],
-  ['database', ['in: { is: server, calls: x }', 'x: { is: database, $ }']],
-  ['database', ['in: { is: server, calls: x }', "x: { is: database, replicas: '1, sync', $ }"]],
-  ['leaderless kv store', ['in: { is: server, calls: x }', 'x: { is: quorum store, $ }']],
-  ['consensus kv store', ['in: { is: server, calls: x }', 'x: { is: raft store, $ }']],
-  ['cache', ['in: { is: server, calls: x }', 'x: { is: cache, $ }']],
-  ['queue', ['in: { is: server, calls: x }', 'x: { is: queue, $ }']],
-  ['workers', ['in: { is: queue }', 'x: { is: workers, takes from: in, at once: 8, $ }']],
+  ['server', ['in: { type: load balancer, calls: x }', 'x: { type: server, $ }']],
+  [
+    'server',
+    [
+      'in: { type: load balancer, calls: x }',
+      'x: { type: server, $ }',
+      'next: { type: release, target: x, at: never }',
+    ],
+  ],
+  ['store', ['in: { type: server, calls: x }', 'x: { type: kv store, $ }']],
+  ['store', ['in: { type: server, calls: x }', 'x: { type: kv store, engine: lsm, $ }']],
+  ['store', ['in: { type: server, calls: x }', "x: { type: kv store, replicas: '1, sync', $ }"]],
+  ['database', ['in: { type: server, calls: x }', 'x: { type: sql database, $ }']],
+  ['database', ['in: { type: server, calls: x }', "x: { type: sql database, replicas: '1, sync', $ }"]],
+  ['leaderless kv store', ['in: { type: server, calls: x }', 'x: { type: quorum store, $ }']],
+  ['consensus kv store', ['in: { type: server, calls: x }', 'x: { type: raft store, $ }']],
+  ['cache', ['in: { type: server, calls: x }', 'x: { type: cache, $ }']],
+  ['queue', ['in: { type: server, calls: x }', 'x: { type: queue, $ }']],
+  ['workers', ['in: { type: queue }', 'x: { type: workers, queue: in, concurrency: 8, $ }']],
   [
     'workers',
     [
-      'in: { is: queue }',
-      'x: { is: workers, takes from: in, at once: 8, inbox: yes, calls: db, $ }',
-      'db: { is: database }',
+      'in: { type: queue }',
+      'x: { type: workers, queue: in, concurrency: 8, inbox: yes, calls: db, $ }',
+      'db: { type: sql database }',
     ],
   ],
   [
     'outbox service',
     [
-      'in: { is: server, calls: x }',
-      'x: { is: outbox service, tells: after commit, calls: [db, q], $ }',
-      'db: { is: database }',
-      'q: { is: queue }',
+      'in: { type: server, calls: x }',
+      'x: { type: outbox service, publish: after commit, calls: [db, q], $ }',
+      'db: { type: sql database }',
+      'q: { type: queue }',
     ],
   ],
-  ['endpoint', ['in: { is: webhooks, calls: x }', 'x: { is: endpoint, $ }']],
-  ['reactor', ['in: { is: event store }', 'x: { is: reactor, follows: in, $ }']],
-  ['card provider', ['in: { is: card ledger, calls: x }', 'x: { is: card provider, $ }']],
-  ['courier', ['in: { is: server, calls: x }', 'x: { is: courier, $ }']],
+  ['endpoint', ['in: { type: webhook sender, calls: x }', 'x: { type: webhook receiver, $ }']],
+  ['reactor', ['in: { type: event store }', 'x: { type: event handler, source: in, $ }']],
+  ['card provider', ['in: { type: card ledger, calls: x }', 'x: { type: card provider, $ }']],
+  ['courier', ['in: { type: server, calls: x }', 'x: { type: courier, $ }']],
 ];
 
 /** The types that have a service time but no `cores`. */
 const WITHOUT_CORES: typeof DESIGNS = [
-  ['payments', ['in: { is: server, calls: x }', 'x: { is: payments, $ }']],
-  ['projection', ['in: { is: event store }', 'x: { is: projection, follows: in, $ }']],
-  ['processor', ['in: { is: log }', 'x: { is: processor, follows: in, $ }']],
+  ['payments', ['in: { type: server, calls: x }', 'x: { type: payment service, $ }']],
+  ['projection', ['in: { type: event store }', 'x: { type: projection, source: in, $ }']],
+  ['processor', ['in: { type: partitioned log }', 'x: { type: log processor, source: in, $ }']],
 ];
 
 const runWith = (parts: readonly string[], fields: string, faults: readonly string[] = []): RunResult =>
   runDesign({
     parts: [
-      'users: { is: clients, rate: 40/s, reads: 0%, keys: 1000, until: 3s, calls: in }',
+      'users: { type: clients, rate: 40/s, reads: 0%, keys: 1000, until: 3s, calls: in }',
       ...parts.map((part) => part.replace('$', fields)),
     ],
     faults,
@@ -75,7 +82,7 @@ test('the designs cover every type with a service time', () => {
 });
 
 test.each(DESIGNS)('an overloaded %s keeps all its cores busy, and no more: %j', (_type, parts) => {
-  const [one, two] = [1, 2].map((cores) => busyCores(runWith(parts, `cores: ${cores}, work: 100ms`))) as [
+  const [one, two] = [1, 2].map((cores) => busyCores(runWith(parts, `cores: ${cores}, service time: 100ms`))) as [
     number,
     number,
   ];
@@ -86,6 +93,6 @@ test.each(DESIGNS)('an overloaded %s keeps all its cores busy, and no more: %j',
 });
 
 test.each([...DESIGNS, ...WITHOUT_CORES])('a slow fault multiplies the CPU time of a %s: %j', (_type, parts) => {
-  const usual = busyCores(runWith(parts, 'work: 1ms'));
-  expect(busyCores(runWith(parts, 'work: 1ms', ['slow: x, by: 3x, at: 0s'])) / usual).toBeCloseTo(3, 0);
+  const usual = busyCores(runWith(parts, 'service time: 1ms'));
+  expect(busyCores(runWith(parts, 'service time: 1ms', ['slow: x, by: 3x, at: 0s'])) / usual).toBeCloseTo(3, 0);
 });

@@ -4,7 +4,7 @@ import { designToTypeScript, parseDesign, scenarioOf } from '../../design/index.
 
 const read = (parts) =>
   parseDesign(
-    `question: x\nrun: 4s\nparts:\n  app: { is: clients, rate: 20/s, reads: 50%, keys: 2, calls: a }\n  ${parts.join('\n  ')}\n`,
+    `question: x\nduration: 4s\ncomponents:\n  app: { type: clients, rate: 20/s, reads: 50%, keys: 2, calls: a }\n  ${parts.join('\n  ')}\n`,
     'x',
   );
 
@@ -15,11 +15,14 @@ function ran(parts) {
 }
 
 const VIEWED = [
-  'a: { is: server, calls: { log: { for: writes }, view: { for: reads } } }',
-  'log: { is: event store }',
-  'view: { is: projection, follows: log }',
+  'a: { type: server, calls: { log: { for: writes }, view: { for: reads } } }',
+  'log: { type: event store }',
+  'view: { type: projection, source: log }',
 ];
-const PAID = ['a: { is: card ledger, calls: cards }', 'cards: { is: card provider, settles: every 1s }'];
+const PAID = [
+  'a: { type: card ledger, calls: cards }',
+  'cards: { type: card provider, settlement interval: every 1s }',
+];
 
 test('a projection serves the values that were written to its event store', () => {
   const { operations } = ran(VIEWED);
@@ -29,7 +32,7 @@ test('a projection serves the values that were written to its event store', () =
 
 test('a warehouse sells its stock and no more', () => {
   expect(
-    ran(['a: { is: warehouse, stock: 7 }']).operations.filter(({ f, outcome }) => f === 'write' && outcome === 'ok'),
+    ran(['a: { type: warehouse, stock: 7 }']).operations.filter(({ f, outcome }) => f === 'write' && outcome === 'ok'),
   ).toHaveLength(7);
 });
 
@@ -46,13 +49,13 @@ test.each([
 );
 
 test.each([
-  ['a ledger without a provider', ['a: { is: card ledger }'], 'must call exactly one component'],
-  ['a provider that clients call', ['a: { is: card provider }'], 'call that ledger'],
-  ['a provider with two ledgers', [...PAID, 'b: { is: card ledger, calls: cards }'], 'one card ledger'],
-  ['a warehouse without stock', ['a: { is: warehouse }'], 'stock'],
+  ['a ledger without a provider', ['a: { type: card ledger }'], 'must call exactly one component'],
+  ['a provider that clients call', ['a: { type: card provider }'], 'call that ledger'],
+  ['a provider with two ledgers', [...PAID, 'b: { type: card ledger, calls: cards }'], 'one card ledger'],
+  ['a warehouse without stock', ['a: { type: warehouse }'], 'stock'],
   [
     'a projection of a queue',
-    ['a: { is: projection, follows: b }', 'b: { is: queue }'],
+    ['a: { type: projection, source: b }', 'b: { type: queue }'],
     'expected a component of type event store',
   ],
 ])('%s is rejected', (_, parts, said) => {
@@ -60,16 +63,16 @@ test.each([
 });
 
 test('a lagging projection violates `reads: never stale`', () => {
-  const lagging = 'view: { is: projection, follows: log, work: 80ms }\npromises: { reads: never stale }';
+  const lagging = 'view: { type: projection, source: log, service time: 80ms }\nchecks: { reads: never stale }';
   expect(ran(VIEWED.with(2, lagging)).verdicts).toMatchObject([{ check: 'reads', status: 'violated' }]);
 });
 
 test('an order that reaches a card ledger twice at once is charged once, and both requests succeed', () => {
   const { operations, traffic } = ran([
-    'a: { is: server, calls: { hooks: {}, books: {} } }',
-    'hooks: { is: webhooks, calls: books }',
-    'books: { is: card ledger, calls: cards }',
-    'cards: { is: card provider, work: 20ms, cores: 8 }',
+    'a: { type: server, calls: { hooks: {}, books: {} } }',
+    'hooks: { type: webhook sender, calls: books }',
+    'books: { type: card ledger, calls: cards }',
+    'cards: { type: card provider, service time: 20ms, cores: 8 }',
   ]);
   const finished = operations.filter(({ outcome }) => outcome !== 'pending');
   expect(new Set(finished.map(({ outcome }) => outcome))).toEqual(new Set(['ok']));

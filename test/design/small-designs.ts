@@ -5,92 +5,92 @@ import { parseDesign, scenarioOf, type Design } from '../../design/index.ts';
 
 export const SMALL_DESIGNS: Readonly<Record<string, string>> = {
   clusters: `question: x
-run: 3s
-parts:
-  users: { is: clients, rate: 10/s, reads: 50%, calls: api }
-  api: { is: server, calls: [ring, group] }
-  ring: { is: leaderless kv store, replication factor: 1 }
-  group: { is: consensus kv store }
+duration: 3s
+components:
+  users: { type: clients, rate: 10/s, reads: 50%, calls: api }
+  api: { type: server, calls: [ring, group] }
+  ring: { type: quorum store, replication factor: 1 }
+  group: { type: raft store }
 `,
   site: `question: x
-run: 3s
-parts:
-  users: { is: clients, rate: 10/s, reads: 50%, calls: { edge: { retries: 1 } } }
-  edge: { is: cdn, calls: gate }
-  gate: { is: limiter, lets in: 100/s, calls: front }
-  front: { is: balancer, calls: api }
-  api: { is: server, copies: 2, zones: [east, west], calls: { db: { cached in: hot, retries: 1 } } }
-  hot: { is: cache }
-  db: { is: store, replicas: "1, async" }
-  watch: { is: monitor, calls: front }
-  next: { is: release, of: api, at: 1500ms }
+duration: 3s
+components:
+  users: { type: clients, rate: 10/s, reads: 50%, calls: { edge: { retries: 1 } } }
+  edge: { type: cdn, calls: gate }
+  gate: { type: rate limiter, rate: 100/s, calls: front }
+  front: { type: load balancer, calls: api }
+  api: { type: server, instances: 2, zones: [east, west], calls: { db: { cache: hot, retries: 1 } } }
+  hot: { type: cache }
+  db: { type: kv store, replicas: "1, async" }
+  watch: { type: monitor, calls: front }
+  next: { type: release, target: api, at: 1500ms }
 faults:
   - { slow: db, by: 2x, at: 1s, for: 500ms }
   - { crash: api.1, at: 1200ms, for: 200ms }
   - { partition: [[api.2], [db]], at: 2s, for: 100ms }
-promises: { latency: 50% within 1s, writes: never lost }
+checks: { latency: 50% within 1s, writes: never lost }
 network: { latency: 1ms }
 `,
   regions: `question: x
-run: 3s
-parts:
-  users: { is: clients, rate: 10/s, calls: name }
-  name: { is: dns, ttl: 1s, resolvers: 2, calls: [east, west] }
-  east: { is: server }
-  west: { is: server }
+duration: 3s
+components:
+  users: { type: clients, rate: 10/s, calls: name }
+  name: { type: dns, ttl: 1s, resolvers: 2, calls: [east, west] }
+  east: { type: server }
+  west: { type: server }
 faults: [{ crash: east, at: 2s, for: 200ms }]
 `,
   jobs: `question: x
-run: 3s
-parts:
-  users: { is: clients, rate: 10/s, calls: jobs }
-  jobs: { is: queue }
-  crew: { is: workers, takes from: jobs, locks: page, calls: [locks, files, cards, post, shelf] }
-  locks: { is: lock service }
-  files: { is: store }
-  cards: { is: payments }
-  post: { is: courier }
-  shelf: { is: warehouse, stock: 100 }
+duration: 3s
+components:
+  users: { type: clients, rate: 10/s, calls: jobs }
+  jobs: { type: queue }
+  crew: { type: workers, queue: jobs, lock: page, calls: [locks, files, cards, post, shelf] }
+  locks: { type: lock service }
+  files: { type: kv store }
+  cards: { type: payment service }
+  post: { type: courier }
+  shelf: { type: warehouse, stock: 100 }
 faults: [{ traffic spike: users, by: 2x, at: 1s, for: 500ms }]
-promises: { messages: never lost, payments: charged once }
+checks: { messages: never lost, payments: charged once }
 `,
   outbox: `question: x
-run: 3s
-parts:
-  users: { is: clients, rate: 10/s, calls: shop }
-  shop: { is: outbox service, calls: orders }
-  orders: { is: database }
-  mover: { is: relay, calls: [orders, events] }
-  events: { is: queue }
-  billing: { is: workers, takes from: events, inbox: yes, calls: bills }
-  bills: { is: database }
-  lister: { is: page reader, lists: orders }
+duration: 3s
+components:
+  users: { type: clients, rate: 10/s, calls: shop }
+  shop: { type: outbox service, calls: orders }
+  orders: { type: sql database }
+  mover: { type: outbox relay, calls: [orders, events] }
+  events: { type: queue }
+  billing: { type: workers, queue: events, inbox: yes, calls: bills }
+  bills: { type: sql database }
+  lister: { type: paginator, source: orders }
 faults: [{ loss: mover -> events, probability: 5%, at: 1s, for: 1s }]
-promises: { effects: once each }
+checks: { effects: exactly once }
 `,
   events: `question: x
-run: 3s
-parts:
-  users: { is: clients, rate: 10/s, calls: journal }
-  journal: { is: event store }
-  view: { is: projection, follows: journal }
-  billing: { is: reactor, follows: journal, calls: [hooks, books] }
-  hooks: { is: webhooks, calls: partner }
-  partner: { is: endpoint }
-  books: { is: card ledger, calls: bank }
-  bank: { is: card provider }
+duration: 3s
+components:
+  users: { type: clients, rate: 10/s, calls: journal }
+  journal: { type: event store }
+  view: { type: projection, source: journal }
+  billing: { type: event handler, source: journal, calls: [hooks, books] }
+  hooks: { type: webhook sender, calls: partner }
+  partner: { type: webhook receiver }
+  books: { type: card ledger, calls: bank }
+  bank: { type: card provider }
 faults: [{ crash loop: partner, every: 500ms, down: 100ms, at: 1s, for: 1s }]
 `,
   streams: `question: x
-run: 3s
-parts:
-  users: { is: clients, rate: 10/s, calls: clicks }
-  clicks: { is: stream }
-  counts: { is: windows, follows: clicks, size: 500ms }
-  buyers: { is: clients, rate: 10/s, calls: orders }
-  orders: { is: log }
-  biller: { is: processor, follows: orders }
-promises: { windows: each event once }
+duration: 3s
+components:
+  users: { type: clients, rate: 10/s, calls: clicks }
+  clicks: { type: stream }
+  counts: { type: window aggregator, source: clicks, size: 500ms }
+  buyers: { type: clients, rate: 10/s, calls: orders }
+  orders: { type: partitioned log }
+  biller: { type: log processor, source: orders }
+checks: { windows: exactly once }
 `,
 };
 

@@ -7,7 +7,7 @@ import { specialValues } from '../../design/core/special-values.ts';
 import { designIn, problemPlaces, scenarioIn, SMALL_DESIGNS } from './small-designs.ts';
 
 const designWith = (parts: string, rest = ''): string =>
-  `question: x\nrun: 5s\nparts:\n  users: { is: clients, rate: 20/s, calls: api }\n  ${parts}\n${rest}\n`;
+  `question: x\nduration: 5s\ncomponents:\n  users: { type: clients, rate: 20/s, calls: api }\n  ${parts}\n${rest}\n`;
 const runOf = (source: string, params = {}): RunResult => run(scenarioIn(source), { seed: '1', params });
 const successes = ({ operations }: RunResult): number => operations.filter(({ outcome }) => outcome === 'ok').length;
 
@@ -53,18 +53,18 @@ test.each(Object.keys(SMALL_DESIGNS))('the models accept every special value of 
 
 describe('a default can be written as it is printed', () => {
   test.each([
-    ['api: { is: server% }', ', threads: no limit, zones: none, region: none, fails: never, cores: default'],
+    ['api: { type: server% }', ', threads: no limit, zones: none, region: none, mtbf: never, cores: default'],
     [
-      'api: { is: server, calls: { db: { retries: 2% } } }\n  db: { is: store }',
-      ', backoff: 50ms doubling with jitter, breaker: none, for: all, cached in: none',
+      'api: { type: server, calls: { db: { retries: 2% } } }\n  db: { type: kv store }',
+      ', backoff: 50ms doubling with jitter, circuit breaker: none, for: all, cache: none',
     ],
-    ['api: { is: store% }', ', replicas: none, work: none, engine: none'],
-    ['api: { is: queue% }', ', work: none'],
-    ['api: { is: balancer, calls: b% }\n  b: { is: server }', ', probes: none, retries: all'],
-    ['api: { is: server }\n  c: { is: cache% }', ', expires: never'],
-    ['api: { is: card ledger, calls: b }\n  b: { is: card provider% }', ', settles: once a day'],
-    ['api: { is: event store }\n  r: { is: reactor, follows: api% }', ', appends: no event'],
-    ['api: { is: queue }\n  w: { is: workers, takes from: api% }', ', inbox: none, locks: none'],
+    ['api: { type: kv store% }', ', replicas: none, service time: none, engine: none'],
+    ['api: { type: queue% }', ', service time: none'],
+    ['api: { type: load balancer, calls: b% }\n  b: { type: server }', ', health check: none, retries: all'],
+    ['api: { type: server }\n  c: { type: cache% }', ', ttl: never'],
+    ['api: { type: card ledger, calls: b }\n  b: { type: card provider% }', ', settlement interval: once a day'],
+    ['api: { type: event store }\n  r: { type: event handler, source: api% }', ', emits: no event'],
+    ['api: { type: queue }\n  w: { type: workers, queue: api% }', ', inbox: none, lock: none'],
   ])('%s with %s', (parts, fields) => {
     expect(designIn(designWith(parts.replace('%', fields))).parts).toEqual(
       designIn(designWith(parts.replace('%', ''))).parts,
@@ -72,42 +72,47 @@ describe('a default can be written as it is printed', () => {
   });
 
   test('`after` may precede the expiry of a cache', () => {
-    const { parts } = designIn(designWith('api: { is: server }\n  c: { is: cache, expires: after 10s }'));
+    const { parts } = designIn(designWith('api: { type: server }\n  c: { type: cache, ttl: after 10s }'));
     expect(parts[2]?.values).toEqual({ expires: 10e6 });
   });
 });
 
 describe('a keyword that differs from the default', () => {
   test('`timeout: none` waits for a slow response', () => {
-    const source = designWith('api: { is: server, cores: unlimited, work: 1500ms }');
+    const source = designWith('api: { type: server, cores: unlimited, service time: 1500ms }');
     expect(successes(runOf(source))).toBe(0);
     expect(successes(runOf(source, { 'users.api.timeout': 'none' }))).toBeGreaterThan(30);
   });
 
   test('`rate: none` sends nothing', () => {
-    expect(runOf(designWith('api: { is: server }'), { 'users.rate': 'none' }).operations).toEqual([]);
+    expect(runOf(designWith('api: { type: server }'), { 'users.rate': 'none' }).operations).toEqual([]);
   });
 
   test('`until: never` sends to the end of the run', () => {
-    const { operations } = runOf(designWith('api: { is: server }'), { 'users.until': 'never' });
+    const { operations } = runOf(designWith('api: { type: server }'), { 'users.until': 'never' });
     expect(operations.at(-1)?.invokedAt).toBeGreaterThan(4.5e6);
   });
 
   test('`rate: unlimited` on a rate limiter rejects nothing', () => {
-    const result = runOf(designWith('api: { is: limiter, lets in: unlimited | 1/s, calls: b }\n  b: { is: server }'));
+    const result = runOf(
+      designWith('api: { type: rate limiter, rate: unlimited | 1/s, calls: b }\n  b: { type: server }'),
+    );
     expect(successes(result)).toBe(result.operations.length);
   });
 
   test('a component that is named `none` keeps its name', () => {
     const source = designWith(
-      'api: { is: server, calls: { db: { cached in: none } } }\n  db: { is: store }\n  none: { is: cache }',
+      'api: { type: server, calls: { db: { cache: none } } }\n  db: { type: kv store }\n  none: { type: cache }',
     );
     expect(designIn(source).parts[1]?.calls[0]?.values).toEqual({ 'cached in': 'none' });
   });
 
-  test.each(['copies: none', 'cores: never', 'copies: unlimited', 'work: unlimited'])('`%s` is rejected', (field) => {
-    expect(problemPlaces(designWith(`api: { is: server, ${field} }`))).toHaveLength(1);
-  });
+  test.each(['instances: none', 'cores: never', 'instances: unlimited', 'service time: unlimited'])(
+    '`%s` is rejected',
+    (field) => {
+      expect(problemPlaces(designWith(`api: { type: server, ${field} }`))).toHaveLength(1);
+    },
+  );
 });
 
 describe('a fault', () => {
@@ -124,13 +129,13 @@ describe('a fault', () => {
       '1 kB/s',
     ],
   ])('%s is off unless its second variant is chosen', (fault, param, value) => {
-    const source = designWith('api: { is: server }', `faults: [${fault}]`);
+    const source = designWith('api: { type: server }', `faults: [${fault}]`);
     expect(runOf(source).schedule).toEqual([]);
     expect(runOf(source, { [param]: value }).schedule).toHaveLength(1);
   });
 
   test('with `for: unlimited` lasts to the end', () => {
-    const source = designWith('api: { is: server }', 'faults: [{ crash: api, at: 2s, for: unlimited | 1s }]');
+    const source = designWith('api: { type: server }', 'faults: [{ crash: api, at: 2s, for: unlimited | 1s }]');
     expect(runOf(source).schedule[0]).not.toHaveProperty('for');
     expect(runOf(source, { 'faults.0.for': '1s' }).schedule[0]).toMatchObject({ for: '1s' });
     expect(designToTypeScript(designIn(source), { 'faults.0.at': 'never' })).not.toContain('crash');
@@ -139,11 +144,11 @@ describe('a fault', () => {
 
 test('a check that is `none` is not evaluated, even if it is expected to fail', () => {
   const source = designWith(
-    'api: { is: server }',
-    'promises: { latency: none | 99% within 1us }\nexpect: { broken: [latency] }',
+    'api: { type: server }',
+    'checks: { latency: none | 99% within 1us }\nexpect: { violated: [latency] }',
   );
   expect(runOf(source)).toMatchObject({ verdicts: [], expectation: { met: true } });
-  expect(runOf(source, { 'promises.latency': '99% within 1us' })).toMatchObject({
+  expect(runOf(source, { 'checks.latency': '99% within 1us' })).toMatchObject({
     status: 'violated',
     expectation: { met: true },
   });
@@ -151,12 +156,12 @@ test('a check that is `none` is not evaluated, even if it is expected to fail', 
 
 test('a variant that removes a field which another one needs is rejected at once', () => {
   const parts =
-    'api: { is: queue }\n  w: { is: workers, takes from: api | none, inbox: yes, calls: d }\n  d: { is: database }';
-  expect(problemPlaces(designWith(parts))).toEqual(['6:45 parts.w.inbox']);
+    'api: { type: queue }\n  w: { type: workers, queue: api | none, inbox: yes, calls: d }\n  d: { type: sql database }';
+  expect(problemPlaces(designWith(parts))).toEqual(['6:42 components.w.inbox']);
 });
 
 test.each(['none | 1, async', '1, async | none'])('`replication lag` may accompany `replicas: %s`', (replicas) => {
-  const source = designWith(`api: { is: store, replicas: "${replicas}", lag: 5ms }`);
+  const source = designWith(`api: { type: kv store, replicas: "${replicas}", replication lag: 5ms }`);
   expect(runOf(source, { 'api.replicas': 'none' }).nodes).toHaveLength(2);
   expect(designToTypeScript(designIn(source), { 'api.replicas': '1, async' })).toContain("lag: '5ms'");
 });

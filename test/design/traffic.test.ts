@@ -65,21 +65,21 @@ describe('rate schedules', () => {
   });
 
   test.each([
-    ['rate: [100/s, ramp to 500/s from 2s over 4s, 10/s from 3s]', 'parts.users.rate'],
-    ['rate: [1/s, spike to 5/s at 1s for 2s, spike to 9/s at 2s for 1s]', 'parts.users.rate'],
-    ['rate: ramp to 5/s over 0s', 'parts.users.rate'],
-    ['rate: ramp to 9000000/s over 4s', 'parts.users.rate'],
-    ['rate: { min: 9/s, max: 5/s }', 'parts.users.rate'],
-    ['rate: { min: 9/s, max: 50 }', 'parts.users.rate.max'],
-    ['rate: { min: 1000000/s, max: 9000000/s, period: 1s }', 'parts.users.rate'],
-    ['keys: 5', 'parts.users'],
-    ['rate: 5/s, users: 5', 'parts.users.users'],
-    ['rate: 5/s, think time: 1s', 'parts.users.think time'],
-    ['users: 100000, think time: none', 'parts.users.users'],
-    ['rate: 5/s, skew: 11', 'parts.users.skew'],
-    ['rate: 5/s, priority: urgent', 'parts.users.priority'],
-    ['rate: 5/s, endpoint: search', 'parts.users.endpoint'],
-    ['rate: 5/s, endpoints: { a: 20%, b: 20% }', 'parts.users.endpoints'],
+    ['rate: [100/s, ramp to 500/s from 2s over 4s, 10/s from 3s]', 'components.users.rate'],
+    ['rate: [1/s, spike to 5/s at 1s for 2s, spike to 9/s at 2s for 1s]', 'components.users.rate'],
+    ['rate: ramp to 5/s over 0s', 'components.users.rate'],
+    ['rate: ramp to 9000000/s over 4s', 'components.users.rate'],
+    ['rate: { min: 9/s, max: 5/s }', 'components.users.rate'],
+    ['rate: { min: 9/s, max: 50 }', 'components.users.rate.max'],
+    ['rate: { min: 1000000/s, max: 9000000/s, period: 1s }', 'components.users.rate'],
+    ['keys: 5', 'components.users'],
+    ['rate: 5/s, users: 5', 'components.users.users'],
+    ['rate: 5/s, think time: 1s', 'components.users.think time'],
+    ['users: 100000, think time: none', 'components.users.users'],
+    ['rate: 5/s, skew: 11', 'components.users.skew'],
+    ['rate: 5/s, priority: urgent', 'components.users.priority'],
+    ['rate: 5/s, endpoint: search', 'components.users.endpoint'],
+    ['rate: 5/s, endpoints: { a: 20%, b: 20% }', 'components.users.endpoints'],
   ])('rejects %s', (fields, path) => {
     expect(problemPaths(withClients(fields))).toEqual([path]);
   });
@@ -170,6 +170,8 @@ describe('endpoints', () => {
 
   test('must exist on a server that the clients reach, in every variant', () => {
     expect(problemPaths(withClients('rate: 5/s, endpoint: home | search', 5, server))).toEqual([]);
-    expect(problemPaths(withClients('rate: 5/s, endpoint: home | serch', 5, server))).toEqual(['parts.users.endpoint']);
+    expect(problemPaths(withClients('rate: 5/s, endpoint: home | serch', 5, server))).toEqual([
+      'components.users.endpoint',
+    ]);
   });
 });

@@ -86,7 +86,7 @@ describe('a release of workers', () => {
   });
 
   test('has no surge limits', () => {
-    expect(problemPaths({ parts: partsOf('', ', max surge: 1') })).toEqual(['parts.v2.max surge']);
+    expect(problemPaths({ parts: partsOf('', ', max surge: 1') })).toEqual(['components.v2.max surge']);
   });
 });
 

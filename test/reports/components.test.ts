@@ -12,8 +12,8 @@ components:
   users: { type: clients, rate: 20/s, endpoint: buy, calls: back-to-back }
   back-to-back: { type: load balancer, instances: 2, calls: api }
   api: { type: server, autoscale: { min: 1, max: 2, cpu: 50% }, endpoints: { buy: { calls: [carts, events] }, list: {} } }
-  carts: { type: store, shards: 2, replicas: 1 }
-  events: { type: log }
+  carts: { type: kv store, shards: 2, replicas: 1 }
+  events: { type: partitioned log }
 `;
 const namesIn = (list: readonly { name: string }[]) => list.map(({ name }) => name);
 
@@ -75,7 +75,7 @@ test('a replica takes over only if the failover operator is on its side of a par
     runDesign(`duration: 10s
 components:
   app: { type: clients, rate: 20/s, reads: 0%, calls: ledger }
-  ledger: { type: store, replicas: 1, failover: 1s }
+  ledger: { type: kv store, replicas: 1, failover: 1s }
 faults: [{ partition: ${sides}, at: 2s, for: 4s }]
 checks: { writes: never lost }`).status;
   expect(writesWith('[[app, ledger.1], [ledger.2, ledger.operator]]')).toBe('violated');

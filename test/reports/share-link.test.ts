@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals';
 import { encodeShareLink, decodeShareLink } from '../../reports/workbench/share.ts';
 
 const text =
-  'question: Überlebt der Shop?\nparts:\n  users: { is: clients, rate: 250/s, calls: web }\n  web: { is: server }\n';
+  'question: Überlebt der Shop?\ncomponents:\n  users: { type: clients, rate: 250/s, calls: web }\n  web: { type: server }\n';
 const design = { file: 'shop.yaml', name: 'shop', text };
 const linkOf = (json: unknown): string => `#design=${deflateRawSync(JSON.stringify(json)).toString('base64url')}`;
 

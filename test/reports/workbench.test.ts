@@ -246,7 +246,7 @@ test('the faults that the search finds for a safety check violate it with the de
 duration: 8s
 components:
   app: { type: clients, rate: 30/s, reads: 0%, calls: db }
-  db: { type: store, replicas: 1, lag: 300ms, failover: 500ms }
+  db: { type: kv store, replicas: 1, replication lag: 300ms, failover: 500ms }
 checks: { writes: never lost }
 `;
   const { found } = request(text, 'a', { kind: 'hunt', runs: 150 }).find((one) => one.kind === 'hunted');
@@ -305,7 +305,7 @@ test.each([0, 3])(
 
 test('the narration does not blame a rate limiter that is down for rejecting @slow', () => {
   const { during } = opened(
-    `${APP}, front: { type: limiter, lets in: 900/s, calls: shop }, shop: { type: server }`,
+    `${APP}, front: { type: rate limiter, rate: 900/s, calls: shop }, shop: { type: server }`,
     '{ crash: front, at: 3s, for: 5s }',
   );
   expect(during(4, 7)).toContain('to front fail');

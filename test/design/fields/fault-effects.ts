@@ -86,7 +86,7 @@ const SENSITIVE: Record<string, Entry> = {
   cache: { ttl: '500ms' },
   cdn: { ttl: '500ms' },
   database: { replicas: 1 },
-  limiter: { 'lets in': '5/s' },
+  limiter: { rate: '5/s' },
   'dns name': { 'health check': { every: '200ms', timeout: '100ms' }, 'fail back': { after: '2s' } },
   'card provider': { 'settlement interval': '500ms' },
 };
@@ -101,14 +101,14 @@ function hostOf({ type, name: fault }: EffectCase, round: number) {
   const { text, parts, part } = candidates[round % candidates.length]!;
   const design = {
     ...parse(text.replaceAll(' 10/s', ` ${10 + 3 * (round % 4)}/s, keys: 3`)),
-    run: '4s',
+    duration: '4s',
     faults: undefined,
   };
-  Object.assign(design.parts[part.name], SENSITIVE[type]);
+  Object.assign(design.components[part.name], SENSITIVE[type]);
   // The CDN would answer the repeated reads that the cache is meant to get.
-  if (type === 'cache') Object.assign(design.parts.users, { calls: 'api', reads: '90%', rate: '30/s' });
-  if (fault === 'zone outage') design.parts[part.name].zones = ['here'];
-  if (fault === 'region outage') design.parts[part.name].region = 'here';
+  if (type === 'cache') Object.assign(design.components.users, { calls: 'api', reads: '90%', rate: '30/s' });
+  if (fault === 'zone outage') design.components[part.name].zones = ['here'];
+  if (fault === 'region outage') design.components[part.name].region = 'here';
   const names = (one: typeof part) => [...one.calls.map(({ to }) => to), ...Object.values(one.values)];
   const neighbour = parts.find((one) => names(one).includes(part.name) || names(part).includes(one.name)) ?? parts[0]!;
   return {
@@ -183,8 +183,8 @@ function effectFailure(one: EffectCase, round: number): string | undefined {
     ...(stronger.by === '48h' ? [[design, { ...stronger, by: '-48h' }]] : []),
     [{ ...design, faults: [{ clog: `${target} -> *`, at: `${at - 200}ms`, for: '1500ms' }] }, stronger],
     [{ ...design, faults: [{ pause: others, at: `${at - 200}ms`, for: '1500ms' }] }, stronger],
-    [{ ...design, run: '15s', faults: [{ clog: `${target} -> *`, at: '2s', for: '7s' }] }, endless],
-    [{ ...design, run: '15s', faults: [{ crash: [others].flat()[0], at: '4s', for: '2s' }] }, endless],
+    [{ ...design, duration: '15s', faults: [{ clog: `${target} -> *`, at: '2s', for: '7s' }] }, endless],
+    [{ ...design, duration: '15s', faults: [{ crash: [others].flat()[0], at: '4s', for: '2s' }] }, endless],
   ];
   const fail = (why: string, text: string) => `${one.type}, ${one.name}, seed ${round}: ${why}\n${text}`;
   for (const [host, tested] of one.section === 'faults' ? attempts : attempts.slice(0, 1)) {

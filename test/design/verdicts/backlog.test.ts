@@ -5,43 +5,43 @@ import { isolate, partitionOneWay, run } from '../../../sim/index.ts';
 import { runDesign, statuses, verdictOf } from './run-design.ts';
 
 const design = (parts, check, faults = '[]', length = '6s') =>
-  `question: Is anything lost?\nrun: ${length}\nparts:\n  users: { is: clients, rate: 30/s, reads: 0%, until: 5s, calls: front }${parts}\nfaults: ${faults}\npromises: { ${check} }`;
+  `question: Is anything lost?\nduration: ${length}\ncomponents:\n  users: { type: clients, rate: 30/s, reads: 0%, until: 5s, calls: front }${parts}\nfaults: ${faults}\nchecks: { ${check} }`;
 
-const EFFECTS = 'effects: once each';
+const EFFECTS = 'effects: exactly once';
 const SLOW_CONSUMERS = {
   webhooks: [
     `
-  front: { is: webhooks, calls: { shop: { timeout: 10s } } }
-  shop: { is: endpoint, work: 100ms }`,
+  front: { type: webhook sender, calls: { shop: { timeout: 10s } } }
+  shop: { type: webhook receiver, service time: 100ms }`,
     EFFECTS,
   ],
   'an endpoint that responds at once': [
     `
-  front: { is: endpoint, answers: at once, work: 100ms }`,
+  front: { type: webhook receiver, ack: immediately, service time: 100ms }`,
     EFFECTS,
   ],
   'a queue': [
     `
-  front: { is: queue }
-  worker: { is: workers, takes from: front, work: 100ms, calls: cards }
-  cards: { is: payments }`,
+  front: { type: queue }
+  worker: { type: workers, queue: front, service time: 100ms, calls: cards }
+  cards: { type: payment service }`,
     'payments: charged once',
   ],
   'two queues in series': [
     `
-  front: { is: queue }
-  first: { is: workers, takes from: front, work: 100ms, calls: second }
-  second: { is: queue }
-  last: { is: workers, takes from: second }`,
+  front: { type: queue }
+  first: { type: workers, queue: front, service time: 100ms, calls: second }
+  second: { type: queue }
+  last: { type: workers, queue: second }`,
     'messages: never lost for second',
   ],
   'an outbox': [
     `
-  front: { is: outbox service, calls: db }
-  db: { is: database }
-  relay: { is: relay, every: 4s, calls: [db, events] }
-  events: { is: queue }
-  billing: { is: workers, takes from: events, inbox: yes, calls: db }`,
+  front: { type: outbox service, calls: db }
+  db: { type: sql database }
+  relay: { type: outbox relay, poll interval: 4s, calls: [db, events] }
+  events: { type: queue }
+  billing: { type: workers, queue: events, inbox: yes, calls: db }`,
     EFFECTS,
   ],
   ...Object.fromEntries(
@@ -49,32 +49,32 @@ const SLOW_CONSUMERS = {
       `a reactor that checkpoints ${remembers}`,
       [
         `
-  front: { is: event store }
-  shipping: { is: reactor, follows: front, work: 100ms, remembers: ${remembers}, calls: post }
-  post: { is: courier }`,
+  front: { type: event store }
+  shipping: { type: event handler, source: front, service time: 100ms, checkpoint: ${remembers}, calls: post }
+  post: { type: courier }`,
         EFFECTS,
       ],
     ]),
   ),
   ...Object.fromEntries(
-    ['together', 'before', 'after'].map((commits) => [
+    ['transactional', 'before', 'after'].map((commits) => [
       `a processor that commits ${commits}`,
       [
         `
-  front: { is: log, partitions: 1 }
-  billing: { is: processor, follows: front, work: 50ms, commits: ${commits} }`,
+  front: { type: partitioned log, partitions: 1 }
+  billing: { type: log processor, source: front, service time: 50ms, commit: ${commits} }`,
         EFFECTS,
       ],
     ]),
   ),
   ...Object.fromEntries(
-    ['with checkpoint', 'at once'].map((answers) => [
+    ['on checkpoint', 'immediately'].map((answers) => [
       `open windows that publish ${answers}`,
       [
         `
-  front: { is: stream }
-  counts: { is: windows, follows: front, size: 4s, answers: ${answers} }`,
-        'windows: each event once',
+  front: { type: stream }
+  counts: { type: window aggregator, source: front, size: 4s, emit: ${answers} }`,
+        'windows: exactly once',
       ],
     ]),
   ),
@@ -121,11 +121,11 @@ describe('a check is undecided', () => {
 
   test('if its own clients got no response, although others did', () => {
     const parts = `
-  front: { is: server, calls: [cards, post] }
-  cards: { is: payments }
-  post: { is: courier }
-  visitors: { is: clients, rate: 10/s, calls: blog }
-  blog: { is: server }`;
+  front: { type: server, calls: [cards, post] }
+  cards: { type: payment service }
+  post: { type: courier }
+  visitors: { type: clients, rate: 10/s, calls: blog }
+  blog: { type: server }`;
     const result = runDesign(design(parts, `payments: charged once, ${EFFECTS}`, '[{ crash: front, at: 0s }]'));
     expect(statuses(result)).toEqual({ payments: 'undecided', effects: 'undecided' });
   });
@@ -141,10 +141,10 @@ describe('a check is undecided', () => {
 });
 
 test('messages from an outbox, and from another queue, are not mistaken for lost ones', () => {
-  const parts = `${SLOW_CONSUMERS['an outbox'][0].replace('every: 4s', 'every: 50ms')}
-  others: { is: clients, rate: 10/s, calls: mails }
-  mails: { is: queue }
-  mailer: { is: workers, takes from: mails }`;
+  const parts = `${SLOW_CONSUMERS['an outbox'][0].replace('poll interval: 4s', 'poll interval: 50ms')}
+  others: { type: clients, rate: 10/s, calls: mails }
+  mails: { type: queue }
+  mailer: { type: workers, queue: mails }`;
   const result = runDesign(design(parts, 'messages: never lost'));
   expect(statuses(result)).toEqual({ 'messages (events)': 'held', 'messages (mails)': 'held' });
   expect(verdictOf(result, 'messages (events)').pending).toBeUndefined();
@@ -156,7 +156,7 @@ test.each([
 ])('a message whose job failed, with the visibility timeout %s, makes the checks %s', (redeliver, status) => {
   const [parts, charged] = SLOW_CONSUMERS['a queue'];
   const text = design(
-    parts.replace('is: queue', `is: queue, redeliver: ${redeliver}`).replace('100ms', '1ms'),
+    parts.replace('type: queue', `type: queue, visibility timeout: ${redeliver}`).replace('100ms', '1ms'),
     `${charged}, messages: never lost`,
     '[{ crash: cards, at: 2s, for: 1s }]',
   );

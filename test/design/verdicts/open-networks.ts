@@ -52,28 +52,29 @@ function solve({ stations, groups }) {
 
 function textOf(stations, groups) {
   const call = (to) => [stations[to].copies > 1 ? `balancer${to}` : `station${to}`, { timeout: '20s' }];
-  const parts = {};
+  const components = {};
   for (const [i, { rate, entry }] of groups.entries())
-    parts[`group${i}`] = {
-      is: 'clients',
+    components[`group${i}`] = {
+      type: 'clients',
       rate: `${rate}/s`,
       calls: Object.fromEntries([call(entry % stations.length)]),
     };
   for (const [i, { cores, copies, workUs, calls }] of stations.entries()) {
-    if (copies > 1) parts[`balancer${i}`] = { is: 'balancer', policy: 'random', timeout: '20s', calls: `station${i}` };
-    parts[`station${i}`] = {
-      is: 'server',
+    if (copies > 1)
+      components[`balancer${i}`] = { type: 'load balancer', policy: 'random', timeout: '20s', calls: `station${i}` };
+    components[`station${i}`] = {
+      type: 'server',
       cores,
-      copies,
-      work: `exponential ${workUs}us`,
+      instances: copies,
+      'service time': `exponential ${workUs}us`,
       calls: Object.fromEntries(calls.map(call)),
     };
   }
   return stringify({
     question: 'Does it agree with theory?',
-    run: `${LOAD_SECONDS + 2}s`,
+    duration: `${LOAD_SECONDS + 2}s`,
     network: { latency: `${HOP_US}us` },
-    parts,
+    components,
   });
 }
 

@@ -7,13 +7,13 @@ import { runDesign, scenarioFrom, statuses, verdictOf } from './run-design.ts';
 
 const design = ({ run: length, faults, within = '2s', users = 'rate: 40/s', more = '', expected = '' }) => `
 question: Does it recover?
-run: ${length}
-parts:
-  users: { is: clients, ${users}, calls: { api: { timeout: 500ms } } }
-  api: { is: server, work: 20ms }
+duration: ${length}
+components:
+  users: { type: clients, ${users}, calls: { api: { timeout: 500ms } } }
+  api: { type: server, service time: 20ms }
   ${more}
 faults: ${faults}
-promises: { recovery: within ${within} }
+checks: { recovery: within ${within} }
 ${expected}`;
 
 const timeOf = (result) => verdictOf(result, 'recovery').measured.value;
@@ -59,12 +59,12 @@ describe('a YAML design', () => {
     expect([down.status, timeOf(down), down.recovery[0].from]).toEqual(['violated', null, s(5)]);
     const failover = runDesign(`
 question: Does the standby take over?
-run: 12s
-parts:
-  users: { is: clients, rate: 50/s, calls: db }
-  db: { is: store, replicas: "2, sync", failover: after 1s }
+duration: 12s
+components:
+  users: { type: clients, rate: 50/s, calls: db }
+  db: { type: kv store, replicas: "2, sync", failover: after 1s }
 faults: [{ crash: db.1, at: 4s }]
-promises: { recovery: within 3s }`);
+checks: { recovery: within 3s }`);
     expect(failover.status).toBe('held');
     expect(timeOf(failover)).toBeGreaterThan(ms(900));
   });
@@ -79,7 +79,7 @@ promises: { recovery: within 3s }`);
 
   test('evaluates each client group separately, and ignores one that stopped before the fault', () => {
     const more = (until) =>
-      `admins: { is: clients, rate: 2/s, until: ${until}, calls: office }\n  office: { is: server }`;
+      `admins: { type: clients, rate: 2/s, until: ${until}, calls: office }\n  office: { type: server }`;
     const faults = '[{ crash: office, at: 8s }]';
     const { status, scopes } = verdictOf(runDesign(design({ run: '20s', faults, more: more('19s') })), 'recovery');
     expect([status, ...scopes.map((one) => `${one.scope} ${one.status}`)]).toEqual([
@@ -94,7 +94,7 @@ promises: { recovery: within 3s }`);
     ['[{ crash: api, at: 4s, for: 1s }]', 'held'],
     ['[{ pause: api, at: 4s, for: 2s }]', 'violated'],
   ])('leaves out a later outage that a release causes without any fault: %s is %s', (faults, status) => {
-    const more = 'next: { is: release, of: api, at: 30s, starts: after 2s }';
+    const more = 'next: { type: release, target: api, at: 30s, startup time: after 2s }';
     expect(runDesign(design({ run: '45s', faults, more, within: '3s' })).status).toBe(status);
   });
 
@@ -103,16 +103,17 @@ promises: { recovery: within 3s }`);
       run: '30s',
       faults: '[{ restart: gate, at: 8s }]',
       users: 'rate: [20/s, 200/s from 12s]',
-      more: 'gate: { is: limiter, lets in: 30/s, calls: api }',
+      more: 'gate: { type: rate limiter, rate: 30/s, calls: api }',
     });
-    expect(runDesign(text.replace('calls: { api:', 'calls: { gate:').replace('work: 20ms', 'work: 2ms')).status).toBe(
-      'held',
-    );
+    expect(
+      runDesign(text.replace('calls: { api:', 'calls: { gate:').replace('service time: 20ms', 'service time: 2ms'))
+        .status,
+    ).toBe('held');
   });
 });
 
 describe('a baseline run', () => {
-  const text = design({ run: '20s', faults: '[{ crash: api, at: 5s }]', expected: 'expect: { broken: [recovery] }' });
+  const text = design({ run: '20s', faults: '[{ crash: api, at: 5s }]', expected: 'expect: { violated: [recovery] }' });
 
   test('skips recovery and ignores expect', () => {
     expect(runDesign(text).expectation.met).toBe(true);
@@ -126,7 +127,7 @@ describe('a baseline run', () => {
 
   test('still fails when another check is violated', () => {
     const slow = text
-      .replace('promises: {', 'promises: { latency: 99% within 1ms,')
+      .replace('checks: {', 'checks: { latency: 99% within 1ms,')
       .replace('[recovery]', '[recovery, latency]');
     expect(runDesign(slow, { faults: [] }).expectation.met).toBe(false);
   });

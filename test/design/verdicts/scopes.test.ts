@@ -20,18 +20,19 @@ import { summariseRun } from '../../../reports/index.ts';
 import { checkTexts } from '../../../reports/summary/check-texts.ts';
 import { runDesign, scenarioFrom, statuses, verdictOf } from './run-design.ts';
 
-const design = (parts, rest, length = '6s') => `question: Does it hold?\nrun: ${length}\nparts:${parts}\n${rest}`;
+const design = (parts, rest, length = '6s') =>
+  `question: Does it hold?\nduration: ${length}\ncomponents:${parts}\n${rest}`;
 
 const TWO_GROUPS = `
-  Web-Users: { is: clients, rate: 200/s, calls: api }
-  batch: { is: clients, rate: 2/s, calls: reports }
-  api: { is: server, cores: 4, fails: every 999h }
-  reports: { is: server, cores: 50, work: 600ms, fails: every 9h }`;
+  Web-Users: { type: clients, rate: 200/s, calls: api }
+  batch: { type: clients, rate: 2/s, calls: reports }
+  api: { type: server, cores: 4, mtbf: every 999h }
+  reports: { type: server, cores: 50, service time: 600ms, mtbf: every 9h }`;
 
 describe('latency', () => {
   test('is evaluated for each client group, so that a large group does not hide a small one', () => {
     const { status, scopes, measured } = verdictOf(
-      runDesign(design(TWO_GROUPS, 'promises: { latency: 95% within 200ms }')),
+      runDesign(design(TWO_GROUPS, 'checks: { latency: 95% within 200ms }')),
       'latency',
     );
     expect([status, measured.value]).toEqual(['violated', 0]);
@@ -49,7 +50,7 @@ describe('latency', () => {
       { 'latency (Web-Users)': 'held', 'latency (batch)': 'held' },
     ],
   ])('can name its clients: %s', (target, expected) => {
-    expect(statuses(runDesign(design(TWO_GROUPS, `promises:\n  latency: ${target}`)))).toEqual(expected);
+    expect(statuses(runDesign(design(TWO_GROUPS, `checks:\n  latency: ${target}`)))).toEqual(expected);
   });
 
   test.each([
@@ -57,7 +58,7 @@ describe('latency', () => {
     ['latency (batch)', true],
     ['latency (Web-Users)', false],
   ])('expect can name %s', (name, met) => {
-    const rest = `promises:\n  latency: 99% within 200ms for Web-Users and batch\nexpect: { broken: ["${name}"] }`;
+    const rest = `checks:\n  latency: 99% within 200ms for Web-Users and batch\nexpect: { violated: ["${name}"] }`;
     expect(runDesign(design(TWO_GROUPS, rest)).expectation.met).toBe(met);
   });
 
@@ -65,32 +66,28 @@ describe('latency', () => {
     ['bach', /batch/],
     ['api', /Web-Users, batch/],
   ])('rejects the scope %s with a suggestion', (scope, suggestion) => {
-    const { problems } = parseDesign(design(TWO_GROUPS, `promises:\n  recovery: within 2s for ${scope}`), 'design');
-    expect(problems).toMatchObject([
-      { path: 'promises.recovery', line: 9, message: expect.stringMatching(suggestion) },
-    ]);
+    const { problems } = parseDesign(design(TWO_GROUPS, `checks:\n  recovery: within 2s for ${scope}`), 'design');
+    expect(problems).toMatchObject([{ path: 'checks.recovery', line: 9, message: expect.stringMatching(suggestion) }]);
   });
 });
 
 const JOBS = `
-  users: { is: clients, rate: 20/s, reads: 0%, until: 4s, calls: jobs }
-  jobs: { is: queue }
-  worker: { is: workers, takes from: jobs, work: 100ms }`;
+  users: { type: clients, rate: 20/s, reads: 0%, until: 4s, calls: jobs }
+  jobs: { type: queue }
+  worker: { type: workers, queue: jobs, service time: 100ms }`;
 
 describe('background jobs', () => {
   test('are not counted as user requests, and their queue delay can be checked', () => {
-    const result = runDesign(
-      design(JOBS, 'promises: { latency: 100% within 50ms, queue delay: 90% within 1s }', '12s'),
-    );
+    const result = runDesign(design(JOBS, 'checks: { latency: 100% within 50ms, queue delay: 90% within 1s }', '12s'));
     expect(statuses(result)).toEqual({ latency: 'held', 'queue delay': 'violated' });
     expect(runMetrics(result).get('latency.max')).toBeLessThan(ms(50));
-    expect(statuses(runDesign(design(JOBS, 'promises: { queue delay: 100% within 5s }', '12s')))).toEqual({
+    expect(statuses(runDesign(design(JOBS, 'checks: { queue delay: 100% within 5s }', '12s')))).toEqual({
       'queue delay': 'held',
     });
   });
 
   test('a message that is never delivered counts as late', () => {
-    const rest = 'faults: [{ crash: worker, at: 0s }]\npromises: { queue delay: 50% within 1s }';
+    const rest = 'faults: [{ crash: worker, at: 0s }]\nchecks: { queue delay: 50% within 1s }';
     expect(verdictOf(runDesign(design(JOBS, rest)), 'queue delay')).toMatchObject({
       status: 'violated',
       measured: { value: 0 },
@@ -100,11 +97,11 @@ describe('background jobs', () => {
 
 describe('two stores with the same keys', () => {
   const parts = `
-  buyers: { is: clients, rate: 30/s, reads: 50%, keys: 2, calls: orders }
-  orders: { is: store }
-  readers: { is: clients, rate: 30/s, reads: 50%, keys: 9, calls: mails }
-  mails: { is: store }`;
-  const checks = 'promises: { reads: never stale, writes: never lost }';
+  buyers: { type: clients, rate: 30/s, reads: 50%, keys: 2, calls: orders }
+  orders: { type: kv store }
+  readers: { type: clients, rate: 30/s, reads: 50%, keys: 9, calls: mails }
+  mails: { type: kv store }`;
+  const checks = 'checks: { reads: never stale, writes: never lost }';
 
   test('are checked separately', () => {
     expect(statuses(runDesign(design(parts, checks)))).toEqual({
@@ -116,48 +113,48 @@ describe('two stores with the same keys', () => {
 
   test('only the one that loses its disk is blamed', () => {
     const faults = 'faults: [{ wipe: mails, at: 3s, for: 100ms }, { wipe: mails, at: 5500ms, for: 100ms }]';
-    const result = runDesign(design(parts, `${faults}\n${checks}\nexpect: { broken: [reads, writes] }`));
+    const result = runDesign(design(parts, `${faults}\n${checks}\nexpect: { violated: [reads, writes] }`));
     expect(statuses(result)).toEqual({ reads: 'violated', 'writes (orders)': 'held', 'writes (mails)': 'violated' });
     expect(verdictOf(result, 'reads').scopes.map(({ status }) => status)).toEqual(['held', 'violated']);
     expect(result.expectation).toMatchObject({ met: true, checks: ['reads', 'writes (mails)'] });
     const named = runDesign(
-      design(parts, `${faults}\npromises: { reads: never stale for orders, writes: never lost for buyers }`),
+      design(parts, `${faults}\nchecks: { reads: never stale for orders, writes: never lost for buyers }`),
     );
     expect(statuses(named)).toEqual({ 'reads (orders)': 'held', 'writes (buyers)': 'held' });
   });
 
   test('do not share entries in one cache', () => {
     const cached = `
-  buyers: { is: clients, rate: 10/s, reads: 80%, keys: 2, calls: shop }
-  shop: { is: server, calls: { orders: { cached in: redis } } }
-  readers: { is: clients, rate: 10/s, keys: 2, calls: inbox }
-  inbox: { is: server, calls: { mails: { cached in: redis } } }
-  redis: { is: cache }
-  orders: { is: store }
-  mails: { is: store }`;
-    expect(statuses(runDesign(design(cached, 'promises: { reads: never stale for mails }')))).toEqual({
+  buyers: { type: clients, rate: 10/s, reads: 80%, keys: 2, calls: shop }
+  shop: { type: server, calls: { orders: { cache: redis } } }
+  readers: { type: clients, rate: 10/s, keys: 2, calls: inbox }
+  inbox: { type: server, calls: { mails: { cache: redis } } }
+  redis: { type: cache }
+  orders: { type: kv store }
+  mails: { type: kv store }`;
+    expect(statuses(runDesign(design(cached, 'checks: { reads: never stale for mails }')))).toEqual({
       'reads (mails)': 'held',
     });
   });
 });
 
 test('a write is checked when a worker has stored it', () => {
-  const parts = `${JOBS.replace('work: 100ms', 'calls: db')}\n  db: { is: store }`;
-  expect(runDesign(design(parts, 'promises: { writes: never lost }')).status).toBe('held');
+  const parts = `${JOBS.replace('service time: 100ms', 'calls: db')}\n  db: { type: kv store }`;
+  expect(runDesign(design(parts, 'checks: { writes: never lost }')).status).toBe('held');
   expect(
-    runDesign(design(parts, 'faults: [{ wipe: db, at: 5s, for: 100ms }]\npromises: { writes: never lost }')).status,
+    runDesign(design(parts, 'faults: [{ wipe: db, at: 5s, for: 100ms }]\nchecks: { writes: never lost }')).status,
   ).toBe('violated');
 });
 
 test('a request that an optional call or a load balancer takes elsewhere is not lost', () => {
   const parts = `
-  users: { is: clients, rate: 30/s, calls: front }
-  front: { is: balancer, calls: [old, new] }
-  old: { is: server, calls: cards }
-  new: { is: server, calls: { mail: { optional: yes, timeout: 50ms } } }
-  cards: { is: payments }
-  mail: { is: courier }`;
-  const rest = 'faults: [{ crash: mail, at: 2s, for: 1s }]\npromises: { payments: charged once, effects: once each }';
+  users: { type: clients, rate: 30/s, calls: front }
+  front: { type: load balancer, calls: [old, new] }
+  old: { type: server, calls: cards }
+  new: { type: server, calls: { mail: { optional: yes, timeout: 50ms } } }
+  cards: { type: payment service }
+  mail: { type: courier }`;
+  const rest = 'faults: [{ crash: mail, at: 2s, for: 1s }]\nchecks: { payments: charged once, effects: exactly once }';
   expect(statuses(runDesign(design(parts, rest)))).toEqual({ payments: 'held', effects: 'held' });
 });
 
@@ -169,9 +166,9 @@ describe('experiments', () => {
 
   test('weak-points does not count jobs as requests', () => {
     const parts = `
-  users: { is: clients, rate: 20/s, calls: web }
-  web: { is: server }
-  cron: { is: workers, work: 10ms }`;
+  users: { type: clients, rate: 20/s, calls: web }
+  web: { type: server }
+  cron: { type: workers, service time: 10ms }`;
     expect(takenDown(design(parts, ''))).toEqual([['web', undefined]]);
   });
 
@@ -204,16 +201,16 @@ describe('experiments', () => {
   };
 
   test('capacity holds each client group to an objective, or the named one', () => {
-    const text = design(TWO_GROUPS.replace('cores: 4', 'work: 10ms').replace('200/s', '50/s'), '');
+    const text = design(TWO_GROUPS.replace('cores: 4', 'service time: 10ms').replace('200/s', '50/s'), '');
     expect(highest(text, 'api.cores', 'latency.p50 <= 200ms')).toBeUndefined();
     expect(highest(text, 'Web-Users.rate', 'Web-Users/latency.p50 <= 200ms')).toBeGreaterThan(70);
   });
 
   test('capacity counts a rejected request as late', () => {
     const parts = `
-  users: { is: clients, rate: 20/s, calls: gate }
-  gate: { is: limiter, lets in: 50/s, calls: api }
-  api: { is: server, cores: 8 }`;
+  users: { type: clients, rate: 20/s, calls: gate }
+  gate: { type: rate limiter, rate: 50/s, calls: api }
+  api: { type: server, cores: 8 }`;
     expect(highest(design(parts, ''), 'users.rate', 'latency.p99 <= 200ms')).toBeLessThan(70);
   });
 
@@ -225,7 +222,7 @@ describe('experiments', () => {
 
 describe('check ids', () => {
   const scenario = scenarioFrom(
-    design(TWO_GROUPS, 'promises: { latency: 99% within 200ms }\nexpect: { broken: [latency] }', '3s'),
+    design(TWO_GROUPS, 'checks: { latency: 99% within 200ms }\nexpect: { violated: [latency] }', '3s'),
   );
   const reworded = {
     ...scenario,
@@ -254,7 +251,7 @@ describe('check ids', () => {
 });
 
 test('the summary shows the measured value of each client group', () => {
-  const verdict = verdictOf(runDesign(design(TWO_GROUPS, 'promises: { latency: 95% within 200ms }')), 'latency');
+  const verdict = verdictOf(runDesign(design(TWO_GROUPS, 'checks: { latency: 95% within 200ms }')), 'latency');
   expect(checkTexts(verdict)).toEqual([
     expect.stringMatching(/^Web-Users.* 100 %/),
     expect.stringMatching(/^batch.* 0 %/),
@@ -263,9 +260,9 @@ test('the summary shows the measured value of each client group', () => {
 
 test('the summary names the database as the bottleneck across a failover', () => {
   const parts = `
-  users: { is: clients, rate: 100/s, calls: api }
-  api: { is: server, work: 5ms, calls: db }
-  db: { is: database, cores: 1, work: 7ms, replicas: "1, semi-sync" }`;
+  users: { type: clients, rate: 100/s, calls: api }
+  api: { type: server, service time: 5ms, calls: db }
+  db: { type: sql database, cores: 1, service time: 7ms, replicas: "1, semi-sync" }`;
   for (const faults of ['[]', '[{ crash: db.1, at: 8s }]']) {
     const { bottleneck, components } = summariseRun(runDesign(design(parts, `faults: ${faults}`, '16s')));
     expect(bottleneck.component).toBe('db');
@@ -276,38 +273,41 @@ test('the summary names the database as the bottleneck across a failover', () =>
 
 test('a command to an outbox service is not a write of its key', () => {
   const parts = `
-  editors: { is: clients, rate: 20/s, reads: 50%, keys: 2, calls: api }
-  api: { is: server, calls: { audit: { for: writes }, shop: {} } }
-  audit: { is: store }
-  buyers: { is: clients, rate: 20/s, keys: 2, calls: shop }
-  shop: { is: outbox service, tells: after commit, calls: [db, events] }
-  db: { is: database }
-  events: { is: queue }`;
-  expect(statuses(runDesign(design(parts, 'promises: { reads: never stale }')))).toEqual({ reads: 'held' });
+  editors: { type: clients, rate: 20/s, reads: 50%, keys: 2, calls: api }
+  api: { type: server, calls: { audit: { for: writes }, shop: {} } }
+  audit: { type: kv store }
+  buyers: { type: clients, rate: 20/s, keys: 2, calls: shop }
+  shop: { type: outbox service, publish: after commit, calls: [db, events] }
+  db: { type: sql database }
+  events: { type: queue }`;
+  expect(statuses(runDesign(design(parts, 'checks: { reads: never stale }')))).toEqual({ reads: 'held' });
 });
 
-describe.each(['store', 'database', 'store, replicas: "1, sync"'])('writes that workers apply to a %s', (store) => {
-  test.each([
-    [
-      'an outbox',
-      'front: { is: outbox service, calls: [own, jobs] }, relay: { is: relay, calls: [own, jobs] }, own: { is: database }',
-    ],
-    [
-      'events sent after commit',
-      'front: { is: outbox service, tells: after commit, calls: [own, jobs] }, own: { is: database }',
-    ],
-    ['webhooks', 'front: { is: webhooks, calls: jobs }'],
-    ['an event store', 'front: { is: event store }, handler: { is: reactor, follows: front, calls: jobs }'],
-  ])('are not reported as lost when they come through %s @slow', (_, front) => {
-    const parts = (other) => ` { ${other} ${front},
-  users: { is: clients, rate: 20/s, reads: 20%, keys: 20, calls: front },
-  jobs: { is: queue },
-  workers: { is: workers, takes from: jobs, calls: db },
-  db: { is: ${store} } }`;
-    for (const other of ['', 'admins: { is: clients, rate: 20/s, reads: 20%, keys: 20, calls: db },']) {
-      const { verdicts } = runDesign(design(parts(other), 'promises: { writes: never lost }'));
-      expect(verdicts.filter(({ status }) => status !== 'held')).toEqual([]);
-      expect(verdicts.length).toBeGreaterThan(0);
-    }
-  });
-});
+describe.each(['kv store', 'sql database', 'kv store, replicas: "1, sync"'])(
+  'writes that workers apply to a %s',
+  (store) => {
+    test.each([
+      [
+        'an outbox',
+        'front: { type: outbox service, calls: [own, jobs] }, relay: { type: outbox relay, calls: [own, jobs] }, own: { type: sql database }',
+      ],
+      [
+        'events sent after commit',
+        'front: { type: outbox service, publish: after commit, calls: [own, jobs] }, own: { type: sql database }',
+      ],
+      ['webhooks', 'front: { type: webhook sender, calls: jobs }'],
+      ['an event store', 'front: { type: event store }, handler: { type: event handler, source: front, calls: jobs }'],
+    ])('are not reported as lost when they come through %s @slow', (_, front) => {
+      const parts = (other) => ` { ${other} ${front},
+  users: { type: clients, rate: 20/s, reads: 20%, keys: 20, calls: front },
+  jobs: { type: queue },
+  workers: { type: workers, queue: jobs, calls: db },
+  db: { type: ${store} } }`;
+      for (const other of ['', 'admins: { type: clients, rate: 20/s, reads: 20%, keys: 20, calls: db },']) {
+        const { verdicts } = runDesign(design(parts(other), 'checks: { writes: never lost }'));
+        expect(verdicts.filter(({ status }) => status !== 'held')).toEqual([]);
+        expect(verdicts.length).toBeGreaterThan(0);
+      }
+    });
+  },
+);
