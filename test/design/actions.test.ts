@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { designToTypeScript, parseDesign, scenarioOf } from '../../design/index.ts';
 import { run, s } from '../../sim/index.ts';
-import { counterOf, requestsBetween } from './run-design.ts';
+import { counterOf, requestsBetween } from '../support/run-design.ts';
 
 const sourceOf = (components, actions, faults = []) =>
   [

@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import { cacheServer, lru } from '../../models/cache/index.ts';
 import { hashRing } from '../../models/hashing/index.ts';
 import { defineActor, defineScenario, holds, run, type RunResult } from '../../sim/index.ts';
-import { counterOf, problemPaths, requestsBetween, runDesign, statusesOf, successRate } from './run-design.ts';
+import { counterOf, problemPaths, requestsBetween, runLines, statusesOf, successRate } from '../support/run-design.ts';
 
 const partsWith = (cache: string, { calls = '[redis, db]', users = 'keys: 1000000', rate = 300 } = {}): string[] => [
   `users: { type: clients, rate: ${rate}/s, ${users}, calls: api }`,
@@ -16,13 +16,13 @@ const missRate = (result: RunResult): number => loads(result) / requestsBetween(
 
 describe('a cache that is listed under `calls`', () => {
   test('is the `cache` of the store call after it @slow', () => {
-    const digestWith = (calls: string) => runDesign({ parts: partsWith('ttl: 1s', { calls, rate: 20 }) }).digest;
+    const digestWith = (calls: string) => runLines({ parts: partsWith('ttl: 1s', { calls, rate: 20 }) }).digest;
     expect(digestWith('[redis, db]')).toBe(digestWith('{ db: { cache: redis } }'));
   });
 
   test('is a plain lookup if no store follows, and fails the request when it is down', () => {
     const parts = partsWith('ttl: never', { calls: '[db, redis]', users: 'keys: 5', rate: 50 });
-    const result = runDesign({ parts, faults: ['crash: redis, at: 3s'] });
+    const result = runLines({ parts, faults: ['crash: redis, at: 3s'] });
     expect([missRate(result), counterOf(result, 'redis', 'misses')]).toEqual([1, 5]);
     expect([successRate(result, 0, 2.9), successRate(result, 3)]).toEqual([1, 0]);
   });
@@ -30,8 +30,8 @@ describe('a cache that is listed under `calls`', () => {
   test('sends a plain lookup to the node that holds its key, or to another while that one is down', () => {
     const parts = partsWith('instances: 3', { calls: 'redis', users: 'keys: 10' });
     const misses = (result: RunResult) => [1, 2, 3].reduce((n, i) => n + counterOf(result, `redis.${i}`, 'misses'), 0);
-    expect(misses(runDesign({ parts, seconds: 3 }))).toBe(10);
-    expect(successRate(runDesign({ parts, seconds: 3, faults: ['crash: redis.1, at: 1500ms'] }))).toBe(1);
+    expect(misses(runLines({ parts, seconds: 3 }))).toBe(10);
+    expect(successRate(runLines({ parts, seconds: 3, faults: ['crash: redis.1, at: 1500ms'] }))).toBe(1);
   });
 
   test.each([
@@ -39,7 +39,7 @@ describe('a cache that is listed under `calls`', () => {
     ['timeout: 100ms', 0],
   ])('is bypassed when it is slower than its timeout {%s} @slow', (options, expected) => {
     const parts = partsWith('hit rate: 100%', { calls: `{ redis: { ${options} }, db: {} }`, rate: 20 });
-    expect(missRate(runDesign({ parts, faults: ['slow: redis, by: 50ms, at: 0s'] }))).toBe(expected);
+    expect(missRate(runLines({ parts, faults: ['slow: redis, by: 50ms, at: 0s'] }))).toBe(expected);
   });
 
   test('rejects call options that would have no effect', () => {
@@ -53,15 +53,15 @@ describe('a cache with several nodes', () => {
     const parts = partsWith('instances: 4', { users: 'keys: 20' });
     const ring = hashRing({ members: [1, 2, 3, 4].map((i) => `redis.${i}`) });
     const owned = Array.from({ length: 20 }, (_, i) => `k${i + 1}`).filter((key) => ring.owner(key) === 'redis.2');
-    const healthy = runDesign({ parts });
-    const faulty = runDesign({ parts, faults: [`${fault}: redis.2, at: 2500ms`] });
+    const healthy = runLines({ parts });
+    const faulty = runLines({ parts, faults: [`${fault}: redis.2, at: 2500ms`] });
     const reloaded = loads(faulty) - counterOf(faulty, 'api', 'past-the-cache') - loads(healthy);
     expect([successRate(faulty), reloaded]).toEqual([1, owned.length]);
   });
 
   test('serves each caller from its own region', () => {
     const parts = partsWith('instances: 4, regions: [east, west], hit rate: 100%', { rate: 50 });
-    const result = runDesign({ parts: parts.with(1, 'api: { type: server, region: west, calls: [redis, db] }') });
+    const result = runLines({ parts: parts.with(1, 'api: { type: server, region: west, calls: [redis, db] }') });
     expect([1, 2, 3, 4].map((i) => counterOf(result, `redis.${i}`, 'hits') > 0)).toEqual([false, true, false, true]);
     expect(loads(result)).toBe(0);
   });
@@ -69,7 +69,7 @@ describe('a cache with several nodes', () => {
 
 describe('a cache with a hit rate', () => {
   test.each(['keys: 1', 'keys: 1000000'])('has that hit rate with %s', (users) => {
-    const result = runDesign({ parts: partsWith('hit rate: 80%, instances: 3', { users }), seconds: 6 });
+    const result = runLines({ parts: partsWith('hit rate: 80%, instances: 3', { users }), seconds: 6 });
     expect(Math.abs(missRate(result) - 0.2)).toBeLessThan(0.035);
   });
 
@@ -78,7 +78,7 @@ describe('a cache with a hit rate', () => {
     ['crash: redis.1', 1 / 3],
   ])('loses its share of the hits after %s @slow', (fault, share) => {
     const parts = partsWith('hit rate: 90%, instances: 3, working set: 1000000');
-    const result = runDesign({ parts, faults: [`${fault}, at: 500ms`] });
+    const result = runLines({ parts, faults: [`${fault}, at: 500ms`] });
     expect(Math.abs(missRate(result) - (0.1 + 0.9 * share))).toBeLessThan(0.07);
   });
 
@@ -112,7 +112,7 @@ describe('a cache with a hit rate', () => {
       users: 'keys: 20, reads: 70%',
       rate: 20,
     });
-    expect(statusesOf(runDesign({ parts, promises: ['reads: never stale', 'writes: never lost'] }))).toEqual(['held']);
+    expect(statusesOf(runLines({ parts, promises: ['reads: never stale', 'writes: never lost'] }))).toEqual(['held']);
   });
 
   test('is the only kind with a working set', () => {
@@ -121,7 +121,7 @@ describe('a cache with a hit rate', () => {
 });
 
 test('a cache spends its service time on each lookup', () => {
-  const result = runDesign({ parts: partsWith('hit rate: 100%, service time: 30ms, cores: 8', { rate: 20 }) });
+  const result = runLines({ parts: partsWith('hit rate: 100%, service time: 30ms, cores: 8', { rate: 20 }) });
   const times = requestsBetween(result).map(({ invokedAt, completedAt }) => completedAt - invokedAt);
   expect([loads(result), Math.min(...times) > 30_000]).toEqual([0, true]);
 });

@@ -2,10 +2,10 @@
 import { describe, expect, test } from '@jest/globals';
 import { parseDesign } from '../../design/index.ts';
 import { ms } from '../../sim/index.ts';
-import { counterOf, problemPaths, requestsBetween, runDesign, successRate } from './run-design.ts';
+import { counterOf, problemPaths, requestsBetween, runLines, successRate } from '../support/run-design.ts';
 
 const through = (calls, backends, { api = '', rate = '100/s', clients = '', ...rest } = {}) =>
-  runDesign({
+  runLines({
     parts: [
       `users: { type: clients, rate: ${rate}, calls: { api: { timeout: 10s } }, ${clients} }`,
       `api: { type: server, service time: 0ms, calls: { ${calls} }, ${api} }`,
@@ -154,7 +154,7 @@ test('a timeout on the call of a load balancer applies', () => {
     'lb: { type: lb, calls: { a: { timeout: 2s } } }',
     waiting('a', '1500ms'),
   ];
-  expect(successRate(runDesign({ parts }), 0, 3)).toBe(1);
+  expect(successRate(runLines({ parts }), 0, 3)).toBe(1);
 });
 
 test.each([
@@ -210,7 +210,7 @@ describe('routing', () => {
   test.each(Object.keys(callers))('only random calls from %s load the instances unevenly', (type) => {
     const spread = (options) => {
       const parts = [...callers[type](`{ a: { ${options} } }`), 'a: { type: server, instances: 4, service time: 1ms }'];
-      const served = runDesign({ parts })
+      const served = runLines({ parts })
         .metrics.counters.filter(({ scope, name }) => name === 'served' && /^a\b/.test(scope))
         .map(({ value }) => value);
       expect(served).toHaveLength(4);

@@ -4,7 +4,7 @@ import { designToTypeScript, scenarioOf } from '../../design/index.ts';
 import { Routes } from '../../design/framework/routes.ts';
 import { expandComponents } from '../../design/language/topology.ts';
 import { ms, run } from '../../sim/index.ts';
-import { counterOf, designOf, problemPaths, requestsBetween, runDesign, successRate } from './run-design.ts';
+import { counterOf, designOf, problemPaths, requestsBetween, runLines, successRate } from '../support/run-design.ts';
 
 const waiting = (name, latency, fields = '') =>
   `${name}: { type: server, service time: 0ms, latency: ${latency}, ${fields} }`;
@@ -44,27 +44,27 @@ describe('stages', () => {
     ['[{ a: { endpoint: slow } }, b, a]', [130]],
     ['[{ a: { network delay: 7ms } }]', [17]],
   ])('calls: %s takes %j ms', (calls, expected) => {
-    expect(latenciesOf(runDesign(lines(`calls: ${calls}`)))).toEqual(expected);
+    expect(latenciesOf(runLines(lines(`calls: ${calls}`)))).toEqual(expected);
   });
 
   test("an endpoint's first call does not join the calls of the whole server", () => {
     const api = 'calls: c, endpoints: { get: { calls: [{ b: { parallel: yes, times: 2 } }] } }';
-    expect(latenciesOf(runDesign(lines(api, [], 'endpoint: get')))).toEqual([60]);
+    expect(latenciesOf(runLines(lines(api, [], 'endpoint: get')))).toEqual([60]);
   });
 
   test('a call joins the stage of a sharded store, whichever shard has the key', () => {
     const db = 'db: { type: kv store, shards: 3, cores: 50, service time: 15ms }';
-    expect(latenciesOf(runDesign(lines('calls: [a, db, { c: { parallel: yes } }]', [db])))).toEqual([50]);
+    expect(latenciesOf(runLines(lines('calls: [a, db, { c: { parallel: yes } }]', [db])))).toEqual([50]);
   });
 
   test('a call that starts with a cache lookup still waits for the call before it', () => {
     const stores = ['memo: { type: cache, hit rate: 100% }', 'db: { type: kv store }'];
-    const [fastest] = latenciesOf(runDesign(lines('calls: [c, memo, { b: { parallel: yes } }, db]', stores)));
+    const [fastest] = latenciesOf(runLines(lines('calls: [c, memo, { b: { parallel: yes } }, db]', stores)));
     expect(fastest).toBeGreaterThanOrEqual(60);
   });
 
   test('a failed call fails its stage, and later stages are not made', () => {
-    const result = runDesign(lines('calls: [a, { broken: { parallel: yes } }, { b: { async: yes } }, c]'));
+    const result = runLines(lines('calls: [a, { broken: { parallel: yes } }, { b: { async: yes } }, c]'));
     expect(successRate(result)).toBe(0);
     expect([counterOf(result, 'b', 'served'), counterOf(result, 'c', 'served')]).toEqual([0, 0]);
   });
@@ -72,7 +72,7 @@ describe('stages', () => {
   test('workers make their calls in stages', () => {
     const jobsDone = (calls) =>
       counterOf(
-        runDesign(
+        runLines(
           lines(
             'calls: jobs',
             ['jobs: { type: queue }', `w: { type: workers, queue: jobs, calls: ${calls} }`],
@@ -90,7 +90,7 @@ describe('stages', () => {
 
 describe('an asynchronous call', () => {
   test('is made, and its failure does not fail the request', () => {
-    const result = runDesign(lines('calls: [a, { broken: { async: yes } }]'));
+    const result = runLines(lines('calls: [a, { broken: { async: yes } }]'));
     expect(successRate(result)).toBe(1);
     expect(counterOf(result, 'api', 'async-failed')).toBe(requestsBetween(result).length);
   });
@@ -105,7 +105,7 @@ describe('an asynchronous call', () => {
 });
 
 test('a network delay counts towards the timeout of each attempt', () => {
-  const result = runDesign(lines('calls: { a: { network delay: 25ms, timeout: 30ms, retries: 1, backoff: none } }'));
+  const result = runLines(lines('calls: { a: { network delay: 25ms, timeout: 30ms, retries: 1, backoff: none } }'));
   expect([successRate(result), latenciesOf(result)]).toEqual([0, [60]]);
 });
 

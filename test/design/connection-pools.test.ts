@@ -1,7 +1,7 @@
 /** Calls use a connection pool, so a lost packet delays only its own request. */
 import { expect, test } from '@jest/globals';
 import { ms, type RunResult } from '../../sim/index.ts';
-import { requestsBetween, runDesign, statusesOf, successRate } from './run-design.ts';
+import { requestsBetween, runLines, statusesOf, successRate } from '../support/run-design.ts';
 
 function delayedShare(result: RunResult): number {
   const requests = requestsBetween(result);
@@ -24,16 +24,16 @@ test.each(['users -> front', 'web -> front', 'web -> data', 'data -> web'])(
   'packet loss on %s delays only the affected requests, unless the connection is multiplexed',
   (link) => {
     const faults = [`loss: ${link}, probability: 2%, at: 0s`];
-    const pooled = delayedShare(runDesign({ parts: tiers('', link), faults }));
+    const pooled = delayedShare(runLines({ parts: tiers('', link), faults }));
     expect(pooled).toBeGreaterThan(0.007);
     expect(pooled).toBeLessThan(0.035);
-    expect(delayedShare(runDesign({ parts: tiers('multiplexed', link), faults }))).toBeGreaterThan(0.3);
+    expect(delayedShare(runLines({ parts: tiers('multiplexed', link), faults }))).toBeGreaterThan(0.3);
   },
 );
 
 test('variable network latency does not make a request wait for earlier ones', () => {
   const parts = ['users: { type: clients, rate: 500/s, calls: web }', 'web: { type: server, cores: 8 }'];
-  const requests = requestsBetween(runDesign({ parts, network: '{ latency: exponential 10ms }' }));
+  const requests = requestsBetween(runLines({ parts, network: '{ latency: exponential 10ms }' }));
   const mean =
     requests.reduce((sum, { invokedAt, completedAt = NaN }) => sum + completedAt - invokedAt, 0) / requests.length;
   expect(mean / ms(21)).toBeCloseTo(1, 1);
@@ -45,7 +45,7 @@ test.each([
   'clog: front -> web, at: 2s, for: 1s',
 ])('requests succeed as soon as %s ends', (fault) => {
   const more = ['connection reset: users -> front, at: 2500ms', 'crash: web, at: 2700ms, for: 50ms'];
-  expect(successRate(runDesign({ parts: tiers('', ''), faults: [fault, ...more] }), 3.05)).toBe(1);
+  expect(successRate(runLines({ parts: tiers('', ''), faults: [fault, ...more] }), 3.05)).toBe(1);
 });
 
 test('replication and logs keep their guarantees under packet loss', () => {
@@ -58,5 +58,5 @@ test('replication and logs keep their guarantees under packet loss', () => {
   ];
   const faults = ["loss: '* -> *', probability: 2%, at: 1s, for: 2s"];
   const promises = ['writes: never lost', 'effects: exactly once'];
-  expect(statusesOf(runDesign({ parts, faults, promises, seconds: 8 }))).toEqual(['held']);
+  expect(statusesOf(runLines({ parts, faults, promises, seconds: 8 }))).toEqual(['held']);
 });

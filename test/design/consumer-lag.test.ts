@@ -2,7 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { summariseRun } from '../../reports/index.ts';
 import { runMetrics } from '../../sim/index.ts';
-import { runDesign, statuses } from './verdicts/run-design.ts';
+import { runDesign, statuses } from '../support/run-design.ts';
 
 const design = (components, rest = '', rate = 30) => `
 question: Does the consumer keep up?

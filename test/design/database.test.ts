@@ -1,7 +1,7 @@
 /** A `database` has limited capacity, and its replicas work for every component that uses it. */
 import { describe, expect, test } from '@jest/globals';
 import { s, type RunResult } from '../../sim/index.ts';
-import { counterOf, problemPaths, requestsBetween, runDesign, statusesOf, successRate } from './run-design.ts';
+import { counterOf, problemPaths, requestsBetween, runLines, statusesOf, successRate } from '../support/run-design.ts';
 
 const direct = (fields: string, rate: number, reads = 50): readonly string[] => [
   `users: { type: clients, rate: ${rate}/s, reads: ${reads}%, keys: 1000, calls: db }`,
@@ -11,13 +11,13 @@ const direct = (fields: string, rate: number, reads = 50): readonly string[] => 
 describe('capacity', () => {
   test('a database with default settings that is 100 times slower violates a latency SLO', () => {
     const design = { parts: direct('', 100), promises: ['latency: 99% within 50ms'] };
-    expect(statusesOf(runDesign(design))).toEqual(['held']);
-    expect(statusesOf(runDesign({ ...design, faults: ['slow: db, by: 100x, at: 2s, for: 1s'] }))).toEqual(['violated']);
+    expect(statusesOf(runLines(design))).toEqual(['held']);
+    expect(statusesOf(runLines({ ...design, faults: ['slow: db, by: 100x, at: 2s, for: 1s'] }))).toEqual(['violated']);
   });
 
   test.each(['connections', 'max connections'])('%s rejects the share of requests that Erlang B predicts', (field) => {
     // Two Erlangs offered to two connections: B = 2 / (1 + 2 + 2).
-    const result = runDesign({ parts: direct(`, service time: 10ms, ${field}: 2`, 200, 100), seconds: 12 });
+    const result = runLines({ parts: direct(`, service time: 10ms, ${field}: 2`, 200, 100), seconds: 12 });
     expect(1 - successRate(result)).toBeCloseTo(0.4, 1);
     const failed = requestsBetween(result).filter(({ outcome }) => outcome === 'fail');
     expect(counterOf(result, 'db', 'too-many-connections')).toBe(failed.length);
@@ -33,7 +33,7 @@ describe('capacity', () => {
         `users: { type: clients, rate: 5/s, reads: ${reads}%, endpoint: ${endpoint}, calls: db }`,
         `db: { type: sql database, service time: 20ms, endpoints: { report: { service time: 80ms }, plain: {} }${fields} }`,
       ];
-      const done = requestsBetween(runDesign({ parts })).filter(({ outcome }) => outcome === 'ok');
+      const done = requestsBetween(runLines({ parts })).filter(({ outcome }) => outcome === 'ok');
       return Math.min(...done.map(({ invokedAt, completedAt }) => completedAt! - invokedAt));
     };
     expect([fastest('report'), fastest('plain')].map((us) => Math.floor(us / 20_000))).toEqual([4, 1]);
@@ -46,8 +46,8 @@ describe('capacity', () => {
 
   test('unlimited connections queue for the CPU instead', () => {
     const faults = ['slow: db, by: 100x, at: 2s, for: 500ms'];
-    expect(successRate(runDesign({ parts: direct('', 400), faults }))).toBeLessThan(1);
-    expect(successRate(runDesign({ parts: direct(', connections: unlimited', 400), faults }))).toBe(1);
+    expect(successRate(runLines({ parts: direct('', 400), faults }))).toBeLessThan(1);
+    expect(successRate(runLines({ parts: direct(', connections: unlimited', 400), faults }))).toBe(1);
   });
 
   test('connections cannot be given under both names', () => {
@@ -65,7 +65,7 @@ describe('capacity', () => {
         'db: { type: sql database, max connections: 10 }',
         'events: { type: queue }',
       ];
-      const result = runDesign({ parts, faults: [`${fault}, at: 1500ms, for: 1s`], seconds: 6 });
+      const result = runLines({ parts, faults: [`${fault}, at: 1500ms, for: 1s`], seconds: 6 });
       expect(successRate(result, 1.6, 2.2)).toBe(0);
       expect(successRate(result, 4)).toBe(1);
     },
@@ -94,7 +94,7 @@ describe('replicas', () => {
     'an outbox pipeline with replicas %s and a relay that reads the %s survives %s of its primaries @slow',
     (replicas, reads, fault) => {
       const faults = [`${fault}: orders.1, at: 2s`, `${fault}: bills.1, at: 3s`];
-      const result = runDesign({
+      const result = runLines({
         parts: pipeline(replicas, reads),
         faults,
         seconds: 8,
@@ -121,7 +121,7 @@ describe('replicas', () => {
       'readers: { type: clients, rate: 20/s, keys: 3, calls: db }',
       `db: { type: sql database, replicas: ${replicas} }`,
     ];
-    const result = runDesign({
+    const result = runLines({
       parts,
       faults: ['crash: db.1, at: 2s'],
       promises: ['writes: never lost', 'reads: never stale'],
@@ -131,7 +131,7 @@ describe('replicas', () => {
 
   test('a paginator lists the rows of the new primary', () => {
     const parts = [...direct(", replicas: '1, sync'", 10, 0), 'browser: { type: paginator, source: db }'];
-    const result = runDesign({ parts, faults: ['isolate: db.1, at: 2s'], promises: ['pages: each row once'] });
+    const result = runLines({ parts, faults: ['isolate: db.1, at: 2s'], promises: ['pages: each row once'] });
     const lists = result.operations.filter(
       ({ f, outcome, invokedAt }) => f === 'browse' && outcome === 'ok' && invokedAt > s(3),
     );

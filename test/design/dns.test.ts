@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { designToTypeScript, parseDesign, scenarioOf } from '../../design/index.ts';
 import { run, s } from '../../sim/index.ts';
-import { counterOf, requestsBetween, successRate } from './run-design.ts';
+import { counterOf, requestsBetween, successRate } from '../support/run-design.ts';
 
 const SITES = ['east: { type: server, region: e, instances: 2 }', 'west: { type: server, region: w }'];
 const CHECKED = 'health check: { every: 300ms, timeout: 200ms, failure threshold: 2 }';

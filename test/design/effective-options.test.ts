@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { scenarioOf } from '../../design/index.ts';
 import { run } from '../../sim/index.ts';
-import { counterOf, designOf, problemPaths, runDesign, statusesOf, successRate } from './run-design.ts';
+import { counterOf, designOf, problemPaths, runLines, statusesOf, successRate } from '../support/run-design.ts';
 
 test.each(['', ', inbox: yes, calls: db'])('`slow` multiplies the latency of workers%s', (fields) => {
   const parts = [
@@ -11,8 +11,8 @@ test.each(['', ', inbox: yes, calls: db'])('`slow` multiplies the latency of wor
     'db: { type: postgres }',
   ];
   const design = { parts, promises: ['queue delay: p99 < 1s'] };
-  expect(statusesOf(runDesign(design))).toEqual(['held']);
-  expect(statusesOf(runDesign({ ...design, faults: ['slow: crew, by: 8x, at: 1s'] }))).toEqual(['violated']);
+  expect(statusesOf(runLines(design))).toEqual(['held']);
+  expect(statusesOf(runLines({ ...design, faults: ['slow: crew, by: 8x, at: 1s'] }))).toEqual(['violated']);
 });
 
 describe('priorities', () => {
@@ -33,13 +33,13 @@ describe('priorities', () => {
     ['max queue: 3', 'api'],
     ['', 'edge'],
   ])('`load shedding: yes` protects critical requests with `%s` at %s @slow', (fields, entry) => {
-    const result = runDesign(shop(`load shedding: yes, ${fields}`, entry));
+    const result = runLines(shop(`load shedding: yes, ${fields}`, entry));
     expect(statusesOf(result)).toEqual(['held']);
     expect(counterOf(result, 'api', 'shed')).toBeGreaterThan(150);
   });
 
   test('`codel` beside a numeric limit causes a warning', () => {
-    const { warnings } = runDesign(shop('load shedding: 40, queue discipline: codel'));
+    const { warnings } = runLines(shop('load shedding: 40, queue discipline: codel'));
     expect(warnings).toContainEqual(expect.stringContaining('api.load shedding'));
   });
 
@@ -48,7 +48,7 @@ describe('priorities', () => {
     ['it equals the default of the other clients', shop('load shedding: yes', 'api', ''), 1],
     ['it takes effect', shop('load shedding: yes'), 0],
   ])('the warnings about a priority if %s', (_, design, count) => {
-    expect(runDesign(design).warnings.filter((text) => text.includes('.priority'))).toHaveLength(count);
+    expect(runLines(design).warnings.filter((text) => text.includes('.priority'))).toHaveLength(count);
   });
 });
 
@@ -60,7 +60,7 @@ test('a CDN passes on the endpoint of a read, and caches each endpoint separatel
     'left: { type: server }',
     'right: { type: server }',
   ];
-  const result = runDesign({ parts });
+  const result = runLines({ parts });
   expect(['left', 'right'].map((name) => counterOf(result, name, 'cpu.jobs'))).toEqual([1, 1]);
 });
 
@@ -75,7 +75,7 @@ test.each([
     `lb: { type: lb, outlier detection: { ejection time: 4s, interval: 100ms, max ejected: 100% }, calls: api, ${fields} }`,
     'api: { type: server, instances: 2 }',
   ];
-  const result = runDesign({ parts, faults: ['crash: api, at: 1s, for: 1s'], seconds: 8 });
+  const result = runLines({ parts, faults: ['crash: api, at: 1s, for: 1s'], seconds: 8 });
   expect([successRate(result, 3, 5), successRate(result, 6)]).toEqual([expected, 1]);
 });
 
@@ -111,6 +111,6 @@ describe('events that come too late', () => {
     [{ rate: '[5/s, 90/s from 4s]' }, 'users.rate'],
     [{ limit: '[9/s, 1/s from 7s]' }, 'gate.rate'],
   ])('%j causes a warning', (fields, path) => {
-    expect(runDesign(site(fields)).warnings).toEqual([expect.stringContaining(path)]);
+    expect(runLines(site(fields)).warnings).toEqual([expect.stringContaining(path)]);
   });
 });

@@ -2,7 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { scenarioOf } from '../../design/index.ts';
 import { crash, partition, run, schedule, type RunResult } from '../../sim/index.ts';
-import { designOf, problemPaths, requestsBetween, runDesign, statusesOf, successRate } from './run-design.ts';
+import { designOf, problemPaths, requestsBetween, runLines, statusesOf, successRate } from '../support/run-design.ts';
 
 const SAFETY = ['writes: never lost', 'reads: never stale'];
 
@@ -13,7 +13,7 @@ describe.each(['kv store', 'sql database'])('a replicated %s', (type) => {
     `db: { type: ${type}, zones: [a, b], ${fields} }`,
   ];
   const runWith = (fields: string, faults: readonly string[], seconds = 6): RunResult =>
-    runDesign({ parts: partsWith(fields), faults, seconds, promises: fields.includes('async') ? [] : SAFETY });
+    runLines({ parts: partsWith(fields), faults, seconds, promises: fields.includes('async') ? [] : SAFETY });
   const groups = ['1, sync', '1, semi-sync', '1, async', '2, sync', '3, sync', '3, async'];
   const losses = ['crash: db.1, at: 2s', 'isolate: db.1, at: 2s'];
 
@@ -38,7 +38,7 @@ describe.each(['kv store', 'sql database'])('a replicated %s', (type) => {
       `front: { type: ${front}, calls: db }`,
       `db: { type: ${type}, replicas: '1, sync' }`,
     ];
-    expect(successRate(runDesign({ parts, faults: [`${fault}, at: 2s`], seconds: 6 }), 3.5)).toBe(1);
+    expect(successRate(runLines({ parts, faults: [`${fault}, at: 2s`], seconds: 6 }), 3.5)).toBe(1);
   });
 
   test.each(['a', 'b'])('survives the outage of zone %s', (zone) => {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { runDesign } from '../support/run-design.ts';
+import { runWithTraffic } from '../support/run-design.ts';
 
 /** The two instances of `api` take both connections and fall idle. From 6 s on, `late` needs one. */
 const design = (store: string, rest = '', call = '{ pool: 1 }') => `duration: 9s
@@ -11,7 +11,7 @@ components:
 ${rest}`;
 
 function lateOutcomes(source: string) {
-  const requests = runDesign(source).operations.filter(({ client }) => client.startsWith('late'));
+  const requests = runWithTraffic(source).operations.filter(({ client }) => client.startsWith('late'));
   return [...new Set(requests.map(({ outcome, error }) => error ?? outcome))];
 }
 
@@ -40,7 +40,7 @@ test('a new primary starts without idle connections', () => {
 
 test('a connection that is held during another call is not reused', () => {
   const rejected = (holding: string) =>
-    runDesign(`duration: 4s
+    runWithTraffic(`duration: 4s
 components:
   users: { type: clients, rate: 40/s, calls: api }
   api: { type: server, calls: { db: { pool: 20 }, mail: { holding: ${holding} } } }
@@ -50,7 +50,7 @@ components:
 });
 
 test('a recorded run has the same digest', () => {
-  expect(runDesign(design('postgres'), { record: true }).digest).toBe(runDesign(design('postgres')).digest);
+  expect(runWithTraffic(design('postgres'), { record: true }).digest).toBe(runWithTraffic(design('postgres')).digest);
 });
 
 test.each([

@@ -1,6 +1,6 @@
 /** Workers with an inbox process the messages of any producer. */
 import { expect, test } from '@jest/globals';
-import { counterOf, requestsBetween, runDesign, statusesOf } from './run-design.ts';
+import { counterOf, requestsBetween, runLines, statusesOf } from '../support/run-design.ts';
 
 const USERS = 'users: { type: clients, rate: 10/s, reads: 0%, until: 2s, calls: entry }';
 const consumers = (queue: string, inbox = 'yes'): readonly string[] => [
@@ -40,7 +40,7 @@ test.each([
     ],
   ],
 ])('each message from %s is processed once and recorded as a background job', (_producer, parts) => {
-  const result = runDesign({ parts: [USERS, ...parts], promises });
+  const result = runLines({ parts: [USERS, ...parts], promises });
   const requests = requestsBetween(result).length;
   expect(requests).toBeGreaterThan(3);
   expect(statusesOf(result)).toEqual(['held']);
@@ -59,7 +59,7 @@ test('worker groups that share a database have separate inboxes', () => {
     'parcels: { type: queue }',
     'shipping: { type: workers, queue: parcels, inbox: yes, calls: bills }',
   ];
-  const result = runDesign({ parts, promises });
+  const result = runLines({ parts, promises });
   expect(statusesOf(result)).toEqual(['held']);
   expect(counterOf(result, 'shipping', 'done')).toBe(counterOf(result, 'billing', 'done'));
 });
@@ -75,5 +75,5 @@ test.each([
     ),
   ];
   const faults = ['slow: billing, by: 20x, at: 1s, for: 500ms'];
-  expect(statusesOf(runDesign({ parts, faults, promises }))).toEqual([status]);
+  expect(statusesOf(runLines({ parts, faults, promises }))).toEqual([status]);
 });

@@ -2,8 +2,14 @@
 import { describe, expect, test } from '@jest/globals';
 import { machinesOf } from '../../design/index.ts';
 import { ms } from '../../sim/index.ts';
-import { runDesign as runText } from './verdicts/run-design.ts';
-import { counterOf, designOf, requestsBetween, runDesign, successRate } from './run-design.ts';
+import {
+  runLines as runText,
+  counterOf,
+  designOf,
+  requestsBetween,
+  runLines,
+  successRate,
+} from '../support/run-design.ts';
 
 const FRONTS = {
   directly: ['users: { type: clients, rate: RATE, calls: api }'],
@@ -15,7 +21,7 @@ const FRONTS = {
 };
 
 const service = (fields, { front = 'directly', rate = '40/s', others = [], ...rest } = {}) =>
-  runDesign({
+  runLines({
     parts: [...FRONTS[front].map((line) => line.replace('RATE', rate)), `api: { type: server, ${fields} }`, ...others],
     ...rest,
   });
@@ -198,7 +204,7 @@ describe('a rollout', () => {
 });
 
 test('outlier detection ejects an instance that returns errors, and slow start brings it back gradually', () => {
-  const result = runDesign({
+  const result = runLines({
     parts: [
       'users: { type: clients, rate: 100/s, calls: lb }',
       'lb: { type: lb, retries: 0, outlier detection: { ejection time: 4s, interval: 100ms, always eject one: yes }, slow start: 1m, calls: api }',
@@ -225,7 +231,7 @@ test.each(['', 'max surge: 1'])('an operator rolls back a version that overloads
 });
 
 test('a limit of 0/s blocks all traffic until it is raised', () => {
-  const result = runDesign({
+  const result = runLines({
     parts: [
       'users: { type: clients, rate: 60/s, calls: gate }',
       'gate: { type: rate limiter, rate: [500/s, 0/s from 2s, 500/s from 5s], calls: api }',
@@ -237,7 +243,7 @@ test('a limit of 0/s blocks all traffic until it is raised', () => {
 });
 
 test('a load balancer returns the error of the last ready instance, not one about the spares', () => {
-  const result = runDesign({
+  const result = runLines({
     parts: [
       'users: { type: clients, rate: 100/s, calls: lb }',
       'lb: { type: lb, calls: api }',

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { ms, type RunResult } from '../../sim/index.ts';
-import { counterOf, problemPaths, requestsBetween, runDesign, successRate } from './run-design.ts';
+import { counterOf, problemPaths, requestsBetween, runLines, successRate } from '../support/run-design.ts';
 
 const users = (calls: string, reads = '100%') =>
   `users: { type: clients, rate: 50/s, reads: ${reads}, region: east, zones: [a], calls: ${calls} }`;
@@ -25,18 +25,18 @@ describe.each(Object.entries(CALLERS))('`prefer` of %s', (_, caller) => {
     ['same zone', [], [1]],
     ['same zone', ['crash: api.1, at: 0s'], [3]],
   ])('%s with the faults %j uses the instances %j', (prefer, faults, expected) => {
-    expect(used(runDesign({ parts: [...caller(prefer), api()], network, faults }))).toEqual(expected);
+    expect(used(runLines({ parts: [...caller(prefer), api()], network, faults }))).toEqual(expected);
   });
 
   test.each(['crash', 'isolate'])('fails over after `%s`, and returns', (fault) => {
     const faults = [`${fault}: [api.1, api.3], at: 2s, for: 4s`];
-    const result = runDesign({ parts: [...caller('same region'), api()], network, faults, seconds: 12 });
+    const result = runLines({ parts: [...caller('same region'), api()], network, faults, seconds: 12 });
     expect(successRate(result, 3)).toBe(1);
     expect(remote(result, 9)).toEqual([]);
   });
 
   test('sends nothing to spare instances', () => {
-    const result = runDesign({ parts: [...caller('same region'), api('autoscale: { max: 9 }')], network });
+    const result = runLines({ parts: [...caller('same region'), api('autoscale: { max: 9 }')], network });
     expect([used(result), successRate(result)]).toEqual([[1, 3], 1]);
   });
 });
@@ -47,7 +47,7 @@ test.each([
   ['retried writes after a timeout', '0%', 'retries: 1, timeout: 200ms', 'pause'],
 ])('a failover loses no %s', (_, reads, options, fault) => {
   const parts = [users(`{ api: { prefer: same zone, ${options} } }`, reads), api()];
-  expect(successRate(runDesign({ parts, network, faults: [`${fault}: api.1, at: 2s`], seconds: 10 }))).toBe(1);
+  expect(successRate(runLines({ parts, network, faults: [`${fault}: api.1, at: 2s`], seconds: 10 }))).toBe(1);
 });
 
 test.each(['type: server, instances: 2', 'type: postgres, replicas: 1, regions: [east, west]'])(
@@ -61,5 +61,5 @@ test.each(['type: server, instances: 2', 'type: postgres, replicas: 1, regions: 
 
 test('`prefer` warns if all instances are equally near', () => {
   const parts = [...CALLERS.clients('same region'), 'api: { type: server, instances: 2, region: west }'];
-  expect(runDesign({ parts }).warnings).toContainEqual(expect.stringContaining('api.prefer'));
+  expect(runLines({ parts }).warnings).toContainEqual(expect.stringContaining('api.prefer'));
 });

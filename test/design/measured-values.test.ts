@@ -11,7 +11,7 @@ import { distribution } from '../../design/core/value-types.ts';
 import { scaleOf } from '../../design/language/field-scale.ts';
 import { withParams } from '../../design/language/overrides.ts';
 import { ms, run } from '../../sim/index.ts';
-import { requestsBetween } from './run-design.ts';
+import { requestsBetween } from '../support/run-design.ts';
 
 const source = (api, rest = '') => `question: x
 duration: 6s

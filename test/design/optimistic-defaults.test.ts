@@ -2,7 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { scenarioOf } from '../../design/index.ts';
 import { replay, reproOf, run } from '../../sim/index.ts';
-import { counterOf, designOf, runDesign, statusesOf, successRate, type DesignLines } from './run-design.ts';
+import { counterOf, designOf, runLines, statusesOf, successRate, type DesignLines } from '../support/run-design.ts';
 
 const runWith = (lines: DesignLines, params: Record<string, string>) =>
   run(scenarioOf(designOf(lines)), { seed: '1', params });
@@ -28,7 +28,7 @@ describe('a retry is the same request', () => {
     ],
     ['the share of a call', reading('front: { type: server, instances: 2, calls: { db: { share: 30% } } }')],
   ])('it repeats %s', (_what, lines) => {
-    expect(Math.abs(successRate(runDesign(lines)) - 0.7)).toBeLessThan(0.08);
+    expect(Math.abs(successRate(runLines(lines)) - 0.7)).toBeLessThan(0.08);
   });
 
   test('a read that waits for another one to load its key does not hit meanwhile', () => {
@@ -38,7 +38,7 @@ describe('a retry is the same request', () => {
       'hot: { type: cache, hit rate: 70%, single flight: yes }',
       'db: { type: kv store }',
     ];
-    expect(successRate(runDesign({ parts, faults: ['crash: db, at: 500ms'], seconds: 4 }), 0, 2)).toBeLessThan(0.85);
+    expect(successRate(runLines({ parts, faults: ['crash: db, at: 500ms'], seconds: 4 }), 0, 2)).toBeLessThan(0.85);
   });
 
   test('the hit rate of two calls through one cache is the one that the design sets', () => {
@@ -48,7 +48,7 @@ describe('a retry is the same request', () => {
       'hot: { type: cache, hit rate: 50% }',
       'db: { type: kv store }',
     ];
-    const result = runDesign({ parts, seconds: 4 });
+    const result = runLines({ parts, seconds: 4 });
     const hits = counterOf(result, 'hot', 'hits');
     expect(hits / (hits + counterOf(result, 'hot', 'misses'))).toBeCloseTo(0.5, 1);
   });
@@ -67,7 +67,7 @@ const proxied = (proxy: string, reads: string, availability = '99%'): DesignLine
 describe('a load balancer', () => {
   test('passes on the application error of a write, unless it retries on errors', () => {
     const lines = proxied('load balancer', '0%');
-    expect(statusesOf(runDesign(lines))).toEqual(['violated']);
+    expect(statusesOf(runLines(lines))).toEqual(['violated']);
     const retried = runWith(lines, { 'front.retry-on': 'errors' });
     expect(statusesOf(retried)).toEqual(['held']);
     expect(retried.warnings.join()).not.toContain('retry-on');
@@ -89,9 +89,9 @@ describe('a load balancer', () => {
       promises: ['availability: 97%'],
       seconds: 4,
     });
-    const result = runDesign(retrying(0));
+    const result = runLines(retrying(0));
     expect([statusesOf(result), counterOf(result, 'front', 'retried')]).toEqual([['violated'], 0]);
-    expect(statusesOf(runDesign(retrying(3)))).toEqual(['held']);
+    expect(statusesOf(runLines(retrying(3)))).toEqual(['held']);
   });
 
   test('retries every error in a repro of 0.4.0', () => {
@@ -103,7 +103,7 @@ describe('a load balancer', () => {
   });
 
   test('causes no warning if the check would hold without its retries', () => {
-    expect(runDesign(proxied('load balancer', '100%', '50%')).warnings).toEqual([]);
+    expect(runLines(proxied('load balancer', '100%', '50%')).warnings).toEqual([]);
   });
 
   test('causes no warning by avoiding an instance that is starting', () => {
@@ -113,7 +113,7 @@ describe('a load balancer', () => {
       'api: { type: server, instances: 2 }',
       'v2: { type: release, target: api, at: 1s }',
     ];
-    const result = runDesign({ parts, promises: ['availability: 95%'] });
+    const result = runLines({ parts, promises: ['availability: 95%'] });
     expect(counterOf(result, 'front', 'retried')).toBeGreaterThan(10);
     expect(result.warnings).toEqual([]);
   });
@@ -185,7 +185,7 @@ describe('a default that hides a failure', () => {
     ['load balancer', proxied('load balancer', '100%'), 'front.retry-on', 'unreachable', 'read errors'],
     ['CDN', proxied('cdn', '100%'), 'front.retry-on', 'unreachable', 'read errors'],
   ])('of a %s causes a warning until the design sets the field @slow', (_type, lines, param, off, on) => {
-    const unset = runDesign(lines);
+    const unset = runLines(lines);
     expect(statusesOf(unset)).toEqual(['held']);
     // Jobs that outlast their visibility timeout are repeated work, whether or not their effects are deduplicated.
     const repeats = unset.diagnostics.flatMap(({ code, message }) => (code === 'repeated-work' ? message : []));
@@ -201,14 +201,14 @@ describe('a default that hides a failure', () => {
       'crew: { type: workers, queue: sink, calls: post }',
       'post: { type: mailer }',
     );
-    expect(runDesign(lines).warnings).toEqual([
+    expect(runLines(lines).warnings).toEqual([
       expect.stringContaining('-p sink.deduplication=no -p post.deduplication=no'),
     ]);
   });
 
   test('causes no warning if the design handles the duplicates itself', () => {
     const parts = ['sink: { type: queue }', ...INBOXLESS.map((one) => one.replace('inbox: no', 'inbox: yes'))];
-    expect(runDesign(republished(...parts)).warnings).toEqual([]);
+    expect(runLines(republished(...parts)).warnings).toEqual([]);
   });
 
   test('is named to the user of a search, if a check depends on it', () => {
@@ -229,7 +229,7 @@ test.each(['kv store', 'kv store, engine: lsm', 'kv store, replicas: "1, sync"',
       `db: { type: ${type}, service time: 15ms, deduplication: no }`,
     ];
     const faults = ['clog: api -> users, at: 1200ms, for: 200ms', 'restart: db, at: 2s'];
-    expect(statusesOf(runDesign({ parts, faults, promises: ['writes: never lost'] }))).toEqual(['held']);
+    expect(statusesOf(runLines({ parts, faults, promises: ['writes: never lost'] }))).toEqual(['held']);
   },
 );
 

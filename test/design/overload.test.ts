@@ -2,14 +2,14 @@
 import { describe, expect, test } from '@jest/globals';
 import { ms, s } from '../../sim/index.ts';
 import { mmck } from '../models/closed-forms.ts';
-import { counterOf, problemPaths, requestsBetween, runDesign, successRate } from './run-design.ts';
+import { counterOf, problemPaths, requestsBetween, runLines, successRate } from '../support/run-design.ts';
 
 const latencies = (requests) =>
   requests.filter(({ outcome }) => outcome === 'ok').map(({ invokedAt, completedAt }) => completedAt - invokedAt);
 const mean = (values) => values.reduce((sum, value) => sum + value, 0) / values.length;
 
 const single = (server, { rate = '100/s', call = '', seconds = 8, faults = [] } = {}) =>
-  runDesign({
+  runLines({
     parts: [`users: { type: clients, rate: ${rate}, calls: { api: { ${call} } } }`, `api: { type: server, ${server} }`],
     network: '{ latency: 1us }',
     seconds,
@@ -72,7 +72,7 @@ test('an adaptive limit keeps the queue far shorter than the overload would make
 
 test.each(['load shedding: 10', 'queue discipline: priority'])('%s serves critical requests first', (fields) => {
   const clients = (name, rate) => `${name}: { type: clients, rate: ${rate}, priority: ${name}, calls: api }`;
-  const result = runDesign({
+  const result = runLines({
     parts: [
       clients('critical', '30/s'),
       clients('low', '170/s'),
@@ -93,7 +93,7 @@ test('latency uses no core but holds a thread, and a slow fault multiplies it', 
 
 test('cancellation frees the core at the deadline, also in the servers further down', () => {
   const busy = (option) => {
-    const { metrics } = runDesign({
+    const { metrics } = runLines({
       parts: [
         `users: { type: clients, rate: 5/s, calls: { front: { timeout: 50ms, ${option} } } }`,
         'front: { type: server, calls: back }',
@@ -116,7 +116,7 @@ test('an instance that runs out of memory is killed, and serves again after the 
 });
 
 test('each endpoint has its own cost, error rate and calls', () => {
-  const result = runDesign({
+  const result = runLines({
     parts: [
       'a: { type: clients, rate: 40/s, endpoint: cheap, calls: api }',
       'b: { type: clients, rate: 40/s, endpoint: costly, reads: 50%, calls: api }',

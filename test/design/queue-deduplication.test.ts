@@ -1,6 +1,6 @@
 /** A queue with `deduplication: no` keeps every publish, and the checks still follow its messages. */
 import { expect, test } from '@jest/globals';
-import { counterOf, requestsBetween, runDesign, statusesOf } from './run-design.ts';
+import { counterOf, requestsBetween, runLines, statusesOf } from '../support/run-design.ts';
 
 test.each([
   ['yes', 1],
@@ -14,7 +14,7 @@ test.each([
     'mailer: { type: workers, queue: jobs, calls: mail }',
     'mail: { type: courier }',
   ];
-  const result = runDesign({ parts, promises: ['messages: never lost'] });
+  const result = runLines({ parts, promises: ['messages: never lost'] });
   expect(counterOf(result, 'jobs', 'queue.enqueued')).toBe(messages * requestsBetween(result).length);
   expect(statusesOf(result)).toEqual(['held']);
   // Both messages have the key of their request, by which the courier recognises the second.

@@ -1,7 +1,7 @@
 /** Priorities, dead-letter queues and bounded queues, and workers that wait or fail. */
 import { describe, expect, test } from '@jest/globals';
 import { ms, type RunResult } from '../../sim/index.ts';
-import { counterOf, problemPaths, requestsBetween, runDesign, statusesOf, successRate } from './run-design.ts';
+import { counterOf, problemPaths, requestsBetween, runLines, statusesOf, successRate } from '../support/run-design.ts';
 
 const jobsOf = ({ operations }: RunResult, queue: string, outcome = 'ok') =>
   operations.filter((op) => op.f === 'process' && op.key === queue && op.outcome === outcome);
@@ -10,7 +10,7 @@ test.each([
   ['yes', true],
   ['no', false],
 ])('with priorities: %s, urgent jobs overtake a backlog: %s', (priorities, overtakes) => {
-  const result = runDesign({
+  const result = runLines({
     parts: [
       'urgent: { type: clients, rate: 5/s, reads: 0%, calls: jobs }',
       'bulk: { type: clients, rate: 100/s, reads: 0%, until: 2s, priority: 1, calls: jobs }',
@@ -29,7 +29,7 @@ test.each([
 });
 
 test('a bounded queue rejects the share of messages that M/M/1/K predicts, and loses none', () => {
-  const result = runDesign({
+  const result = runLines({
     parts: [
       'users: { type: clients, rate: 4/s, reads: 0%, calls: jobs }',
       'jobs: { type: queue, max length: 3 }',
@@ -50,7 +50,7 @@ test('the latency of a job uses no core', () => {
       'jobs: { type: queue }',
       `work: { type: workers, queue: jobs, concurrency: 20, ${field}: 100ms }`,
     ];
-    const result = runDesign({ parts });
+    const result = runLines({ parts });
     return jobsOf(result, 'jobs').length / requestsBetween(result).length;
   };
   expect(doneWith('latency')).toBe(1);
@@ -76,7 +76,7 @@ describe('a dead-letter queue', () => {
     ['poison messages: 30%', '', ['crash: dead, at: 1500ms, for: 2s', 'restart: jobs, at: 3s']],
   ])('gets each message that workers with %s give up on%s %s', (work, dead, faults) => {
     const promises = ['messages: never lost', 'writes: never lost'];
-    const result = runDesign({ parts: partsWith(work, dead), faults, promises, seconds: 9 });
+    const result = runLines({ parts: partsWith(work, dead), faults, promises, seconds: 9 });
     const [done, repaired] = [ids(jobsOf(result, 'jobs')), ids(jobsOf(result, 'dead'))];
     const accepted = ids(requestsBetween(result).filter(({ outcome }) => outcome === 'ok'));
     expect(repaired.length).toBeGreaterThan(10);
@@ -91,13 +91,13 @@ describe('a dead-letter queue', () => {
     ['poison messages: 0%', 'inbox: yes, calls: db'],
   ])('raises no false alarm with %s and the consumer {%s}', (work, repair) => {
     const promises = ['messages: never lost', 'effects: exactly once', 'queue delay: 99% within 500ms'];
-    const result = runDesign({ parts: partsWith(`inbox: yes, ${work}`, '', repair), promises });
+    const result = runLines({ parts: partsWith(`inbox: yes, ${work}`, '', repair), promises });
     expect(statusesOf(result)).toEqual(['held']);
   });
 
   test('that loses its disk has lost messages', () => {
     const parts = partsWith('poison messages: 30%', '', '');
-    const result = runDesign({ parts, faults: ['wipe: dead, at: 3s'], promises: ['messages: never lost'] });
+    const result = runLines({ parts, faults: ['wipe: dead, at: 3s'], promises: ['messages: never lost'] });
     // The dead-letter queue took traffic and is down at the end, so its own verdict is undecided.
     expect(statusesOf(result)).toEqual(['violated', 'undecided']);
   });

@@ -8,11 +8,11 @@ import {
   designOf,
   problemPaths,
   requestsBetween,
-  runDesign,
+  runLines,
   statusesOf,
   successRate,
   type DesignLines,
-} from './run-design.ts';
+} from '../support/run-design.ts';
 
 const replicaReads = (result: RunResult, nodes = 3): number[] =>
   Array.from({ length: nodes }, (_, i) => counterOf(result, `db.${i + 1}`, 'replica-reads'));
@@ -50,7 +50,7 @@ describe.each(['kv store', 'sql database'])('a %s', (type) => {
     ['replicas: 2', 'read from: replicas', [0, 1 / 2, 1 / 2]],
     ['replicas: 2, read from: replicas', 'read from: primary', [0, 0, 0]],
   ])('with %s and the call options {%s} spreads the reads', (fields, call, shares) => {
-    const result = runDesign({ parts: partsWith(fields, { call }), seconds: 4 });
+    const result = runLines({ parts: partsWith(fields, { call }), seconds: 4 });
     const total = requestsBetween(result).length;
     expect(successRate(result)).toBe(1);
     for (const [i, reads] of replicaReads(result).entries())
@@ -58,7 +58,7 @@ describe.each(['kv store', 'sql database'])('a %s', (type) => {
   });
 
   test.each([...Object.keys(FRONTS), 'client'])('serves a %s from its replicas, and survives losing one', (front) => {
-    const result = runDesign({
+    const result = runLines({
       parts: [
         `users: { type: clients, rate: 40/s, keys: 1000, calls: ${front === 'client' ? 'db' : 'front'} }`,
         ...(front === 'client' ? [] : [FRONTS[front]]),
@@ -78,7 +78,7 @@ describe.each(['kv store', 'sql database'])('a %s', (type) => {
 
   test('reads from the primary only while no replica is up', () => {
     const parts = partsWith('replicas: 1, read from: replicas');
-    const result = runDesign({ parts, faults: ['crash: db.2, at: 2s, for: 1s'], seconds: 7 });
+    const result = runLines({ parts, faults: ['crash: db.2, at: 2s, for: 1s'], seconds: 7 });
     const onPrimary = requestsBetween(result).length - replicaReads(result)[1];
     expect(successRate(result)).toBe(1);
     expect(onPrimary).toBeGreaterThanOrEqual(requestsBetween(result, 2, 3).length - 1);
@@ -87,14 +87,14 @@ describe.each(['kv store', 'sql database'])('a %s', (type) => {
 
   test('keeps serving reads during a failover, and then avoids the new primary', () => {
     const parts = partsWith('replicas: 2, read from: replicas');
-    const result = runDesign({ parts, faults: ['crash: db.1, at: 2s'], seconds: 6 });
+    const result = runLines({ parts, faults: ['crash: db.1, at: 2s'], seconds: 6 });
     expect(successRate(result)).toBe(1);
     expect(replicaReads(result)[2]).toBeGreaterThan(requestsBetween(result, 3).length);
   });
 
   test('ejects a silent replica', () => {
     const parts = partsWith('replicas: 2, read from: replicas', { call: 'timeout: 100ms' });
-    const result = runDesign({ parts, faults: ['isolate: db.2, at: 2s'] });
+    const result = runLines({ parts, faults: ['isolate: db.2, at: 2s'] });
     expect(successRate(result, 2, 2.2)).toBeLessThan(1);
     expect(successRate(result, 2.6)).toBe(1);
   });
@@ -104,12 +104,12 @@ describe.each(['kv store', 'sql database'])('a %s', (type) => {
     ['replicas', 'violated'],
   ])('with lag and reads from %s has `reads: never stale` %s, and loses no write', (from, status) => {
     const parts = partsWith(`replicas: 1, replication lag: 200ms, read from: ${from}`, { reads: 50 });
-    const { verdicts } = runDesign({ parts, promises: ['reads: never stale', 'writes: never lost'], seconds: 4 });
+    const { verdicts } = runLines({ parts, promises: ['reads: never stale', 'writes: never lost'], seconds: 4 });
     expect(verdicts.map((verdict) => verdict.status)).toEqual([status, 'held']);
   });
 
   test('returns written values from a replica, and forgets those that a failover has lost', () => {
-    const result = runDesign({
+    const result = runLines({
       parts: [
         'early: { type: clients, rate: 20/s, reads: 0%, keys: 1, until: 2900ms, calls: db }',
         'late: { type: clients, rate: [0/s, 20/s from 6s], keys: 1, calls: db }',
@@ -128,7 +128,7 @@ describe.each(['kv store', 'sql database'])('a %s', (type) => {
     [', apply time: 2ms', 0.002],
   ])('spends CPU on each replica for every write%s', (fields, cost) => {
     const parts = partsWith(`replicas: 2, read from: replicas, cores: 1, service time: 10ms${fields}`, { reads: 50 });
-    const result = runDesign({ parts });
+    const result = runLines({ parts });
     const writes = requestsBetween(result).filter(({ f }) => f === 'write').length;
     const busy = result.metrics.gauges.find(({ scope, name }) => scope === 'db.2' && name === 'cpu.busy');
     // The gauge starts with the first request, after about 1 s of 5.
@@ -136,7 +136,7 @@ describe.each(['kv store', 'sql database'])('a %s', (type) => {
   });
 
   test.each(['', ', replicas: 1, read from: replicas'])('rejects requests above `max connections`%s', (fields) => {
-    const result = runDesign({
+    const result = runLines({
       parts: [
         'users: { type: clients, rate: 200/s, calls: db }',
         `db: { type: ${type}, cores: 10, service time: 10ms, max connections: 2${fields} }`,
@@ -155,7 +155,7 @@ describe.each(['kv store', 'sql database'])('a %s', (type) => {
     ];
 
     test('serves the nearest reads locally, and writes remotely', () => {
-      const result = runDesign({ parts: inWest('replicas: 1, read from: nearest'), seconds: 4 });
+      const result = runLines({ parts: inWest('replicas: 1, read from: nearest'), seconds: 4 });
       expect(slowest(result, 'read')).toBeLessThan(ms(20));
       expect(slowest(result, 'write')).toBeGreaterThan(ms(60));
     });
@@ -165,7 +165,7 @@ describe.each(['kv store', 'sql database'])('a %s', (type) => {
       ["'1, sync'", undefined],
       ["'1, sync'", '{ between regions: 150ms }'],
     ])('with replicas %s and the network %s fails over when a region is down', (replicas, network) => {
-      const result = runDesign({
+      const result = runLines({
         parts: inWest(`replicas: ${replicas}`),
         faults: ['region outage: east, at: 3s'],
         promises: replicas === '1' ? [] : ['writes: never lost', 'reads: never stale'],

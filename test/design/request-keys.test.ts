@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { counterOf, requestsBetween, runDesign, statusesOf } from './run-design.ts';
+import { counterOf, requestsBetween, runLines, statusesOf } from '../support/run-design.ts';
 
 const users = (fields: string) => `users: { type: clients, rate: 20/s, ${fields}, calls: api }`;
 const api = (calls: string) => `api: { type: server, calls: ${calls} }`;
@@ -17,7 +17,7 @@ describe('each repeat of `times` has its own key', () => {
       'hot: { type: cache }',
       'rows: { type: kv store }',
     ];
-    const result = runDesign({ parts });
+    const result = runLines({ parts });
     expect(counterOf(result, 'hot', 'misses')).toBe(6);
     expect(counterOf(result, 'hot', 'hits')).toBe(6 * (requestsBetween(result).length - 1));
   });
@@ -25,12 +25,12 @@ describe('each repeat of `times` has its own key', () => {
   test('repeats spread over shards, and `share` applies to all of them together', () => {
     const store = 'rows: { type: kv store, shards: 3, service time: 10ms, cores: 50 }';
     const parts = [users('keys: 1'), api('{ rows: { times: 20, share: 50% } }'), store];
-    const times = requestsBetween(runDesign({ parts })).map((op) => (op.completedAt - op.invokedAt) / 1000);
+    const times = requestsBetween(runLines({ parts })).map((op) => (op.completedAt - op.invokedAt) / 1000);
     expect(new Set(times.map((ms) => (ms < 20 ? 'none' : ms > 200 && ms < 260 ? 'all' : ms)))).toEqual(
       new Set(['none', 'all']),
     );
     for (const shard of [1, 2, 3]) {
-      const result = runDesign({ parts, faults: [`crash: rows-${shard}, at: 1s`] });
+      const result = runLines({ parts, faults: [`crash: rows-${shard}, at: 1s`] });
       expect(requestsBetween(result).some(({ outcome }) => outcome !== 'ok')).toBe(true);
     }
   });
@@ -38,7 +38,7 @@ describe('each repeat of `times` has its own key', () => {
   test('a read returns the value of its own key', () => {
     const calls = '[{ rows: { for: writes } }, { rows: { for: reads, times: 3 } }]';
     const parts = [users('keys: 2, reads: 50%'), api(calls), 'rows: { type: kv store }'];
-    expect(statusesOf(runDesign({ parts, promises: ['reads: never stale'] }))).toEqual(['held']);
+    expect(statusesOf(runLines({ parts, promises: ['reads: never stale'] }))).toEqual(['held']);
   });
 
   test.each([
@@ -52,7 +52,7 @@ describe('each repeat of `times` has its own key', () => {
       'broken: { type: server, error rate: 100% }',
       'jobs: { type: queue }',
     ];
-    const result = runDesign({ parts });
+    const result = runLines({ parts });
     expect(counterOf(result, 'jobs', 'queue.enqueued')).toBe(6 * requestsBetween(result).length);
   });
 });
@@ -63,6 +63,6 @@ test.each([
   ['reads: 0%', 1],
   ['keys: 10', 1],
 ])('clients with `%s` publish %d of their requests to a queue', (fields, share) => {
-  const result = runDesign({ parts: [users(fields), api('jobs'), 'jobs: { type: queue }'], seconds: 30 });
+  const result = runLines({ parts: [users(fields), api('jobs'), 'jobs: { type: queue }'], seconds: 30 });
   expect(counterOf(result, 'jobs', 'queue.enqueued') / requestsBetween(result).length).toBeCloseTo(share, 1);
 });

@@ -4,7 +4,7 @@
 import { expect, test } from '@jest/globals';
 import { COMPONENT_TYPES } from '../../design/language/component-types.ts';
 import type { RunResult } from '../../sim/index.ts';
-import { runDesign } from './run-design.ts';
+import { runLines } from '../support/run-design.ts';
 
 /** Designs in which `x` is the bottleneck. `$` stands for its cores and service time. */
 const DESIGNS: readonly (readonly [type: string, parts: readonly string[]])[] = [
@@ -58,7 +58,7 @@ const WITHOUT_CORES: typeof DESIGNS = [
 ];
 
 const runWith = (parts: readonly string[], fields: string, faults: readonly string[] = []): RunResult =>
-  runDesign({
+  runLines({
     parts: [
       'users: { type: clients, rate: 40/s, reads: 0%, keys: 1000, until: 3s, calls: in }',
       ...parts.map((part) => part.replace('$', fields)),

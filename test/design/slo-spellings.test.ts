@@ -1,5 +1,5 @@
 import { designSchema, parseDesign } from '../../design/index.ts';
-import { runDesign, statuses } from './verdicts/run-design.ts';
+import { runDesign, statuses } from '../support/run-design.ts';
 
 const SITE = `question: q
 duration: 3s

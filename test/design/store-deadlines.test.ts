@@ -1,6 +1,6 @@
 /** A store does not start work that its caller will have given up on. */
 import { expect, test } from '@jest/globals';
-import { runDesign, successRate } from './run-design.ts';
+import { runLines, successRate } from '../support/run-design.ts';
 
 test.each([
   'kv store',
@@ -12,7 +12,7 @@ test.each([
 ])('an overloaded %s keeps its goodput with deadline propagation', (store) => {
   const reads = store.includes('read from') ? 100 : 70;
   const runWith = (propagation: string) =>
-    runDesign({
+    runLines({
       parts: [
         `users: { type: clients, rate: 80/s, reads: ${reads}%, calls: { api: { timeout: 1s } } }`,
         `api: { type: server, calls: { db: { timeout: 200ms, deadline propagation: ${propagation} } } }`,

@@ -6,7 +6,7 @@ import { rateOption, requestCounter } from '../../design/framework/load-profile.
 import { scaleOf } from '../../design/language/field-scale.ts';
 import { client, openLoop, requestMix } from '../../models/index.ts';
 import { defineActor, defineScenario, holds, run, s } from '../../sim/index.ts';
-import { designOf, problemPaths, requestsBetween, runDesign } from './run-design.ts';
+import { designOf, problemPaths, requestsBetween, runLines } from '../support/run-design.ts';
 
 const withClients = (fields, seconds = 5, server = 'service time: none') => ({
   seconds,
@@ -40,7 +40,7 @@ function integrate(rate, from, until) {
 
 describe('rate schedules', () => {
   test.each(SCHEDULES)('clients follow %s, and the size estimate is its integral', (text, rate) => {
-    const result = runDesign(withClients(`rate: ${text}`, 10));
+    const result = runLines(withClients(`rate: ${text}`, 10));
     const counter = requestCounter(stepsOf(rateSchedule.parse(parseValue(text))));
     for (let from = 1; from < 9; from++) {
       const expected = integrate(rate, from, from + 1);
@@ -87,20 +87,20 @@ describe('rate schedules', () => {
 
 describe('closed-loop users', () => {
   test.each(['500ms', 'exponential 500ms'])('send N / (Z + R) requests per second from the start with %s', (think) => {
-    const result = runDesign(withClients(`users: 100, think time: ${think}`));
+    const result = runLines(withClients(`users: 100, think time: ${think}`));
     expectCount(requestsBetween(result, 1, 1.25).length, 50);
     expectCount(requestsBetween(result, 1, 4).length, 600);
   });
 
   test('slow down with a saturated server', () => {
-    const result = runDesign(withClients('users: 20, think time: none', 5, 'service time: 10ms'));
+    const result = runLines(withClients('users: 20, think time: none', 5, 'service time: 10ms'));
     const requests = requestsBetween(result, 2, 4);
     expect(requests).toHaveLength(200);
     expect(requests.every(({ outcome }) => outcome === 'ok')).toBe(true);
   });
 
   test('without think time let time pass while a circuit breaker rejects every request', () => {
-    const result = runDesign({
+    const result = runLines({
       seconds: 3,
       parts: [
         'users: { type: clients, users: 1, think time: none, calls: { api: { circuit breaker: after 1 failure for 9s } } }',
@@ -120,7 +120,7 @@ describe('requests', () => {
     ['uniform', 1 / 4],
     ['2', 1 / (1 + 1 / 4 + 1 / 9 + 1 / 16)],
   ])('with skew %s, the first key has its Zipf share', (skew, share) => {
-    const requests = requestsBetween(runDesign(withClients(`rate: 300/s, keys: 4, skew: ${skew}`)));
+    const requests = requestsBetween(runLines(withClients(`rate: 300/s, keys: 4, skew: ${skew}`)));
     expectCount(requests.filter(({ key }) => key === 'k1').length, requests.length * share);
   });
 
@@ -163,7 +163,7 @@ describe('endpoints', () => {
 
   test('get their share of the requests', () => {
     const requests = requestsBetween(
-      runDesign(withClients('rate: 200/s, endpoints: { search: 20%, home: 80% }', 5, server)),
+      runLines(withClients('rate: 200/s, endpoints: { search: 20%, home: 80% }', 5, server)),
     );
     expectCount(requests.filter((one) => one.completedAt - one.invokedAt >= 50_000).length, requests.length / 5);
   });

@@ -2,7 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { parseDesign, scenarioOf, type Design } from '../../design/index.ts';
 import { run, s, type RunResult } from '../../sim/index.ts';
-import { counterOf, designOf, problemPaths, runDesign, statusesOf } from './run-design.ts';
+import { counterOf, designOf, problemPaths, runLines, statusesOf } from '../support/run-design.ts';
 
 const jobsOf = ({ operations }: RunResult) => operations.filter(({ f }) => f === 'process');
 const cutOff = (result: RunResult) => jobsOf(result).filter(({ error }) => error === 'cut-off');
@@ -58,7 +58,7 @@ describe('a release of workers', () => {
   const stageOf = ({ nodes }: RunResult) => nodes.find(({ id }) => id === 'v2')?.phase;
 
   test('interrupts the jobs of one instance after the other', () => {
-    const result = runDesign({ parts: partsOf(', latency: 1s, grace period: 300ms'), seconds: 8 });
+    const result = runLines({ parts: partsOf(', latency: 1s, grace period: 300ms'), seconds: 8 });
     const endsOn = (node: string) =>
       cutOff(result).flatMap(({ client, completedAt }) => (client.startsWith(node) ? completedAt : []));
     expect(Math.max(...endsOn('crew.1'))).toBeLessThan(Math.min(...endsOn('crew.2')));
@@ -67,12 +67,12 @@ describe('a release of workers', () => {
   });
 
   test('waits for the jobs if there is no grace period', () => {
-    const result = runDesign({ parts: partsOf(', latency: 1s'), promises: ['messages: never lost'], seconds: 10 });
+    const result = runLines({ parts: partsOf(', latency: 1s'), promises: ['messages: never lost'], seconds: 10 });
     expect([cutOff(result), stageOf(result), statusesOf(result)]).toEqual([[], 'done', ['held']]);
   });
 
   test('rolls back a canary whose jobs fail', () => {
-    const result = runDesign({ parts: partsOf('', ', strategy: canary, error rate: 50%'), seconds: 12 });
+    const result = runLines({ parts: partsOf('', ', strategy: canary, error rate: 50%'), seconds: 12 });
     expect(counterOf(result, 'crew.1', 'failed')).toBeGreaterThan(20);
     expect(counterOf(result, 'crew.2', 'failed')).toBe(0);
     expect(stageOf(result)).toBe('taken back');
@@ -80,7 +80,7 @@ describe('a release of workers', () => {
 
   test('gives its version to an instance that is added later', () => {
     const crew = ', latency: 100ms, autoscale: { max: 3, every: 6s, queue depth: 1 }';
-    const result = runDesign({ parts: partsOf(crew, ', error rate: 100%'), seconds: 9 });
+    const result = runLines({ parts: partsOf(crew, ', error rate: 100%'), seconds: 9 });
     expect(counterOf(result, 'crew.3', 'done')).toBe(0);
     expect(counterOf(result, 'crew.3', 'failed')).toBeGreaterThan(0);
   });
@@ -110,7 +110,7 @@ describe('a job', () => {
     ['{ db: { for: reads } }', 'held'],
     ['db', 'undecided'],
   ])('with the calls %s leaves `reads` %s', (calls, status) => {
-    const result = runDesign(reading(calls));
+    const result = runLines(reading(calls));
     expect([statusesOf(result), result.warnings]).toEqual([[status], []]);
   });
 

@@ -1,7 +1,7 @@
 /** Workers that share a queue are one pool. */
 import { expect, test } from '@jest/globals';
 import { summariseRun } from '../../reports/index.ts';
-import { runDesign } from './verdicts/run-design.ts';
+import { runDesign } from '../support/run-design.ts';
 
 const pool = (instances, rate, time, duration) => `question: q
 duration: ${duration}

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { scenarioOf } from '../../design/index.ts';
 import { compareDesigns } from '../../sim/index.ts';
-import { designOf } from '../design/run-design.ts';
+import { designOf } from '../support/run-design.ts';
 
 function medians(first, second, replications) {
   const [a, b] = [first, second].map((latency) => {

@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { scenarioOf } from '../../design/index.ts';
 import { experimentCsv, sweepPage, sweepText } from '../../reports/index.ts';
 import { s, stabilitySweep } from '../../sim/index.ts';
-import { designOf } from '../design/run-design.ts';
+import { designOf } from '../support/run-design.ts';
 
 /** A server that completes 50 requests per second, whose clients retry once after a second. */
 const retrying = (fault = 'clog: app -> db, at: 4s, for: 1s') =>

@@ -6,11 +6,11 @@ import { describe, expect, test } from '@jest/globals';
 import { freshBackend, passiveRules } from '../../models/balancer/health.ts';
 import { retryLimit } from '../../models/resilience/retry-concurrency.ts';
 import { s } from '../../sim/index.ts';
-import { counterOf, runDesign, successRate } from '../design/run-design.ts';
+import { counterOf, runLines, successRate } from '../support/run-design.ts';
 
 describe('outlier detection', () => {
   const balanced = (detection, api, { fault = 'api.1, probability: 100%', rate = 40, seconds = 5 } = {}) =>
-    runDesign({
+    runLines({
       parts: [
         `users: { type: clients, rate: ${rate}/s, calls: lb }`,
         `lb: { type: lb, retries: 0, calls: api, outlier detection: ${detection} }`,
@@ -113,7 +113,7 @@ describe('the retry budget', () => {
       ['20%, backoff: 1ms', '1ms', 0.2, 0.25],
     ])('`%s`, with failures after %s, allows %d to %d retries per call', (budget, latency, least, most) => {
       const calls = `calls: { api: { retries: 2, retry budget: ${budget} } }`;
-      const result = runDesign({
+      const result = runLines({
         parts: [
           ...parts.map((line) => line.replace('CALLS', calls)),
           `api: { type: server, latency: ${latency}, error rate: 100% }`,

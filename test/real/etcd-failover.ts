@@ -1,11 +1,11 @@
 /** Measures the failover of a simulated Raft store. */
 import { s } from '../../sim/index.ts';
-import { requestsBetween, runDesign } from '../design/run-design.ts';
+import { requestsBetween, runLines } from '../support/run-design.ts';
 
 export const median = (values) => values.toSorted((a, b) => a - b)[values.length >> 1];
 
 export const runStore = (type, faults, seed = 'a') =>
-  runDesign(
+  runLines(
     {
       parts: ['users: { type: clients, rate: 30/s, reads: 50%, calls: db }', `db: { type: ${type} }`],
       faults,

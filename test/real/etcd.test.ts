@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { ms } from '../../sim/index.ts';
-import { counterOf, successRate } from '../design/run-design.ts';
+import { counterOf, successRate } from '../support/run-design.ts';
 import { failoverOf, runStore } from './etcd-failover.ts';
 
 test.each(['etcd', 'raft store, election timeout: 5s', 'etcd, election timeout: 80ms'])(

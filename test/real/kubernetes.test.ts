@@ -7,10 +7,10 @@ import { describe, expect, test } from '@jest/globals';
 import { HorizontalAutoscaler } from '../../models/deployment/horizontal-autoscaler.ts';
 import { s } from '../../sim/index.ts';
 import { Supervisor } from '../../sim/world/supervisor.ts';
-import { counterOf, runDesign, successRate } from '../design/run-design.ts';
+import { counterOf, runLines, successRate } from '../support/run-design.ts';
 
 const service = (fields, faults, seconds, ...others) =>
-  runDesign({
+  runLines({
     parts: ['users: { type: clients, rate: 10/s, calls: api }', `api: { type: server, ${fields} }`, ...others],
     faults,
     seconds,

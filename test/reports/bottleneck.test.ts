@@ -4,10 +4,10 @@ import { summarySection } from '../../reports/html/summary-section.ts';
 import { summariseRun } from '../../reports/index.ts';
 import { componentTable } from '../../reports/summary/tables.ts';
 import { ms, s } from '../../sim/index.ts';
-import { runDesign } from '../support/run-design.ts';
+import { runWithTraffic } from '../support/run-design.ts';
 
 const runOf = (components: string, rest = '') =>
-  runDesign(`duration: 10s
+  runWithTraffic(`duration: 10s
 components: { users: { type: clients, rate: 50/s, reads: 0%, calls: front }, ${components} }
 ${rest}`);
 const bottleneckOf = (components: string, rest = '') => summariseRun(runOf(components, rest)).bottleneck;
@@ -32,7 +32,7 @@ test('a full pool in front of an idle database is the bottleneck, with its utili
 
 test('the pool of the pool exhaustion incident is saturated while the third party is slow @slow', () => {
   const source = readFileSync('examples/incidents/pool-exhaustion.yaml', 'utf8').replace(/^question:.*$/m, '');
-  const { bottleneck } = summariseRun(runDesign(source));
+  const { bottleneck } = summariseRun(runWithTraffic(source));
   expect(bottleneck).toMatchObject({ component: 'api', resource: 'pool', callee: 'postgres', saturated: true });
   expect(bottleneck?.during?.fromUs).toBeGreaterThan(s(10));
   expect(bottleneck?.wait?.meanUs).toBeGreaterThan(ms(100));

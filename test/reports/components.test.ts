@@ -5,7 +5,7 @@ import { serviceNames } from '../../reports/exports/spans/service-names.ts';
 import { mapOf, summariseRun } from '../../reports/index.ts';
 import { ConfigError, crash, defineScenario, holds, run, schedule, topologyOf } from '../../sim/index.ts';
 import { componentCauses } from '../../sim/search/trials/signature.ts';
-import { runDesign } from '../support/run-design.ts';
+import { runWithTraffic } from '../support/run-design.ts';
 
 const SHOP = `duration: 3s
 components:
@@ -18,7 +18,7 @@ components:
 const namesIn = (list: readonly { name: string }[]) => list.map(({ name }) => name);
 
 test('a result lists each component with its type, instances and endpoints', () => {
-  const { components, nodes } = runDesign(SHOP);
+  const { components, nodes } = runWithTraffic(SHOP);
   expect(Object.fromEntries(components.map((one) => [one.name, one]))).toMatchObject({
     users: { type: 'clients', instances: ['users'], endpoints: ['buy'] },
     'back-to-back': { type: 'load balancer', instances: ['back-to-back.1', 'back-to-back.2'], endpoints: [] },
@@ -40,7 +40,7 @@ components:
   users: { type: clients, rate: 5/s, calls: api }
   api: { type: server, calls: [${names.join(', ')}] }
 ${names.map((name) => `  ${name}: { type: ${type} }`).join('\n')}`;
-  const result = runDesign(text);
+  const result = runWithTraffic(text);
   expect(namesIn(summariseRun(result).components)).toEqual(['api', ...names]);
   expect(namesIn(mapOf(result).parts)).toEqual(['users', 'api', ...names]);
   expect([...serviceNames(result).values()]).toEqual(['users', 'api', ...names]);
@@ -49,7 +49,7 @@ ${names.map((name) => `  ${name}: { type: ${type} }`).join('\n')}`;
 });
 
 test('a stored result without components has the same summary and boxes', () => {
-  const result = runDesign(SHOP.replace('shards: 2, ', ''));
+  const result = runWithTraffic(SHOP.replace('shards: 2, ', ''));
   const { components: _, ...stored } = result;
   expect(summariseRun(stored).components).toEqual(summariseRun(result).components);
   expect(namesIn(mapOf(stored).parts)).toEqual(namesIn(mapOf(result).parts));
@@ -58,7 +58,7 @@ test('a stored result without components has the same summary and boxes', () => 
 const withFault = (fault: string) => parseDesign(`question: Q\n${SHOP}faults: [{ ${fault}, at: 1s }]`, 'a');
 
 test('a fault can name every component, shard and node, and affects exactly its nodes @slow', () => {
-  const { components, nodes } = runDesign(SHOP);
+  const { components, nodes } = runWithTraffic(SHOP);
   const shard = { name: 'carts-2', instances: ['carts-2.1', 'carts-2.2'] };
   for (const { name, instances } of [...components, shard, ...nodes.map(({ id }) => ({ name: id, instances: [id] }))]) {
     const { design, problems } = withFault(`pause: ${name}`);
@@ -72,7 +72,7 @@ test('a fault can name every component, shard and node, and affects exactly its 
 
 test('a replica takes over only if the failover operator is on its side of a partition', () => {
   const writesWith = (sides: string) =>
-    runDesign(`duration: 10s
+    runWithTraffic(`duration: 10s
 components:
   app: { type: clients, rate: 20/s, reads: 0%, calls: ledger }
   ledger: { type: kv store, replicas: 1, failover: 1s }

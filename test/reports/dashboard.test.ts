@@ -11,7 +11,7 @@ import { htmlReport } from '../../reports/index.ts';
 import { bundledScenarios } from '../../scenarios/index.ts';
 import { run, s, type RunResult } from '../../sim/index.ts';
 import { designOf } from '../support/design.ts';
-import { runDesign } from '../support/run-design.ts';
+import { runWithTraffic } from '../support/run-design.ts';
 
 const TIMED = { traffic: { latency: true } };
 const sum = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0);
@@ -24,7 +24,7 @@ function during({ bins }: DashboardData, series: Series = [], from: number, to: 
   return sum(values) / values.length;
 }
 
-const outage = runDesign(
+const outage = runWithTraffic(
   `
 duration: 12s
 components:
@@ -93,7 +93,7 @@ describe('the series of a client group', () => {
 
   test('show requests that never get a response', () => {
     const hung = dashboard(
-      runDesign(`
+      runWithTraffic(`
 duration: 6s
 components:
   users: { type: clients, rate: 20/s, calls: { api: { timeout: 60s } } }
@@ -141,7 +141,7 @@ describe('the series of a component', () => {
 
   test('show a backlog that grows at the difference of the rates, and the jobs of a worker', () => {
     const backlog = dashboard(
-      runDesign(
+      runWithTraffic(
         `
 duration: 10s
 components:
@@ -184,7 +184,7 @@ describe('the dashboard', () => {
 
   test('has one marker for a fault on several instances, and the SLO lines of components and endpoints', () => {
     const scoped = dashboard(
-      runDesign(`
+      runWithTraffic(`
 duration: 4s
 components:
   users: { type: clients, rate: 20/s, endpoint: search, calls: lb }

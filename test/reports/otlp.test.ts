@@ -5,7 +5,7 @@ import { ConfigError, crash, run, runWithSpans } from '../../sim/index.ts';
 import { designOf } from '../support/design.ts';
 import { otlpOfDesign } from '../support/otlp-of-design.ts';
 import { KIND, spansIn } from '../support/otlp-spans.ts';
-import { runDesign } from '../support/run-design.ts';
+import { runWithTraffic } from '../support/run-design.ts';
 import { toyScenario } from '../support/toy-scenario.ts';
 
 const SHOP = `
@@ -106,7 +106,7 @@ describe('the spans of a design', () => {
   });
 
   test('do not change the run @slow', () => {
-    expect(result.digest).toBe(runDesign(SHOP).digest);
+    expect(result.digest).toBe(runWithTraffic(SHOP).digest);
     expect(otlpOfDesign(SHOP).text === text).toBe(true);
   });
 });

@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { capacityCells } from '../../reports/experiment/rows.ts';
 import { entryText, stepsOf, summariseRun } from '../../reports/index.ts';
 import { checkTexts } from '../../reports/summary/check-texts.ts';
-import { runDesign } from '../support/run-design.ts';
+import { runWithTraffic } from '../support/run-design.ts';
 
 const textOf = (result, summary = true): string => entryText({ result, replayCommand: 'orrery run' }, { summary });
 const stepsText = (result): string =>
@@ -11,7 +11,7 @@ const stepsText = (result): string =>
     .join('\n');
 
 const outage = (checks: string) =>
-  runDesign(`
+  runWithTraffic(`
 duration: 8s
 components:
   visitors from overseas: { type: clients, rate: 20/s, calls: web }
@@ -66,7 +66,7 @@ describe('the result of a check', () => {
 describe('the steps', () => {
   test('name a wipe once, and do not blame unsynced data', () => {
     const text = stepsText(
-      runDesign(`
+      runWithTraffic(`
 duration: 4s
 components:
   users: { type: clients, rate: 10/s, reads: 0%, calls: db }
@@ -80,7 +80,7 @@ checks: { writes: never lost }`),
 
   test('and the summary have no internal names of operations, sessions and errors', () => {
     const text = textOf(
-      runDesign(`
+      runWithTraffic(`
 duration: 4s
 components:
   buyers: { type: clients, rate: 20/s, reads: 0%, calls: shop }
@@ -97,7 +97,7 @@ checks: { availability: 99% }`),
 });
 
 test('a component is counted by the instances that ran at once', () => {
-  const result = runDesign(`
+  const result = runWithTraffic(`
 duration: 12s
 components:
   users: { type: clients, rate: 5/s, calls: lb }

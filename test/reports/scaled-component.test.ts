@@ -1,11 +1,11 @@
 import { describe, expect, test } from '@jest/globals';
 import { dashboardOf } from '../../reports/dashboard/dashboard-data.ts';
 import { runWarnings, summariseRun } from '../../reports/index.ts';
-import { runDesign } from '../support/run-design.ts';
+import { runWithTraffic } from '../support/run-design.ts';
 
 /** 100 requests per second of 10 ms keep one core busy. */
 const scaled = (autoscale: string) =>
-  runDesign(`
+  runWithTraffic(`
 duration: 30s
 components:
   users: { type: clients, rate: 100/s, calls: lb }

@@ -3,9 +3,9 @@ import { dashboardOf } from '../../reports/dashboard/dashboard-data.ts';
 import { summariseRun, type ComponentSummary, type RunSummary } from '../../reports/index.ts';
 import { componentTable, formatBottleneck } from '../../reports/summary/tables.ts';
 import { s } from '../../sim/index.ts';
-import { runDesign } from '../support/run-design.ts';
+import { runWithTraffic } from '../support/run-design.ts';
 
-const summarise = (source: string): RunSummary => summariseRun(runDesign(source));
+const summarise = (source: string): RunSummary => summariseRun(runWithTraffic(source));
 const component = ({ components }: RunSummary, name: string): ComponentSummary =>
   components.find((one) => one.name === name) as ComponentSummary;
 const notesOf = (summary: RunSummary, name: string): string =>
@@ -21,7 +21,7 @@ describe.each(['sql database', 'kv store'])('the throughput of a %s with replica
     ['any', '90%'],
     ['primary', '50%'],
   ])('counts each request once when it reads from %s (%s reads)', (from, reads) => {
-    const result = runDesign(
+    const result = runWithTraffic(
       `
 duration: 5s
 components:
@@ -176,7 +176,7 @@ components:
   gate: { type: rate limiter, rate: 270/s, calls: api }
   api: { type: server, service time: 7ms, memory: 300MB, memory per request: 1MB }
 actions: [{ scale: api, to: 2, at: 8s }]`;
-  const dropped = runDesign(design, { history: 'auto' });
+  const dropped = runWithTraffic(design, { history: 'auto' });
   const summary = summariseRun(dropped);
   expect(dropped.operations).toEqual([]);
   expect(summary.bottleneck?.kills).toBeDefined();

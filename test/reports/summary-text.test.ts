@@ -12,9 +12,9 @@ import {
 import { renderSections } from '../../reports/html/sections.ts';
 import { checkTexts } from '../../reports/summary/check-texts.ts';
 import type { RunResult, Verdict } from '../../sim/index.ts';
-import { runDesign } from '../support/run-design.ts';
+import { runWithTraffic } from '../support/run-design.ts';
 
-const base = runDesign(`
+const base = runWithTraffic(`
 duration: 4s
 components:
   users: { type: clients, rate: 200/s, calls: { api: { timeout: 300ms, retries: 1 } } }

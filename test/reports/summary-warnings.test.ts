@@ -1,11 +1,11 @@
 import { describe, expect, test } from '@jest/globals';
 import { runWarnings } from '../../reports/index.ts';
-import { runDesign } from '../support/run-design.ts';
+import { runWithTraffic } from '../support/run-design.ts';
 
 /** Returns the warnings of a small service with more components and faults. Its users stop after 3 of 8 s. */
 const warnings = (components: string, faults = ''): readonly string[] =>
   runWarnings(
-    runDesign(`
+    runWithTraffic(`
 duration: 8s
 components:
   users: { type: clients, rate: 30/s, until: 3s, calls: api }
@@ -64,7 +64,7 @@ describe('a fault without an effect', () => {
   });
 
   test('is not reported beside a warning that a cache hides it', () => {
-    const result = runDesign(`
+    const result = runWithTraffic(`
 duration: 8s
 components:
   users: { type: clients, rate: 30/s, keys: 2, calls: api }

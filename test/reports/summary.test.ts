@@ -5,9 +5,9 @@ import { amountDuring } from '../../reports/summary/node-metrics.ts';
 import { splitInferred } from '../../reports/base/components.ts';
 import { listComponents } from '../../sim/run/components.ts';
 import { defineActor, defineScenario, holds, ms, run, s, type NodeRef, type WorldBuilder } from '../../sim/index.ts';
-import { runDesign } from '../support/run-design.ts';
+import { runWithTraffic } from '../support/run-design.ts';
 
-const summarise = (source: string): RunSummary => summariseRun(runDesign(source));
+const summarise = (source: string): RunSummary => summariseRun(runWithTraffic(source));
 const users = ({ clients }: RunSummary): ClientSummary => clients[0] as ClientSummary;
 const component = ({ components }: RunSummary, name: string): ComponentSummary =>
   components.find((one) => one.name === name) as ComponentSummary;
@@ -43,7 +43,7 @@ function summariseService(
 
 describe('the summary of a client group', () => {
   test('counts each request once, and jobs with their component', () => {
-    const result = runDesign(`
+    const result = runWithTraffic(`
 duration: 8s
 components:
   users: { type: clients, rate: 40/s, reads: 0%, calls: { api: { timeout: 2s } } }
@@ -105,7 +105,7 @@ components:
 faults: [{ crash: web, at: 5s }]`;
     const { clients } = summarise(design);
     expect(clients.map(({ recovery }) => recovery?.status)).toEqual(['recovered', 'not recovered']);
-    expect(users(summariseRun(runDesign(design, { faults: [] }))).recovery).toBeUndefined();
+    expect(users(summariseRun(runWithTraffic(design, { faults: [] }))).recovery).toBeUndefined();
   });
 
   test('is the same for a client that keeps no history', () => {
@@ -125,7 +125,7 @@ duration: 120s
 components:
   users: { type: clients, rate: 50/s, calls: api }
   api: { type: server, service time: exponential 10ms }`;
-    const summary = summariseRun(runDesign(design, { traffic }));
+    const summary = summariseRun(runWithTraffic(design, { traffic }));
     const { utilisation, throughputPerSecond = NaN, queue } = component(summary, 'api');
     expectNear(throughputPerSecond, 50, 0.04);
     expectNear(utilisation, 0.5, 0.05);

@@ -20,7 +20,7 @@ import { groupFindings } from '../../sim/search/results/summary.ts';
 import { emptySummary } from '../../sim/search/results/tally.ts';
 import { attempt } from '../../sim/search/trials/trial.ts';
 import { parse } from 'valibot';
-import { designOf } from '../design/run-design.ts';
+import { designOf } from '../support/run-design.ts';
 
 /** Searches the given schedules instead of random ones, and returns the findings. */
 function findingsOf(lines, schedules) {

@@ -1,10 +1,76 @@
-/** Runs a YAML design that is given as a string. */
-import { parseDesign, scenarioOf } from '../../design/index.ts';
-import { run, type RunOptions, type RunResult } from '../../sim/index.ts';
+/** Runs a YAML design from its text or from lists of lines, and reads the result. */
+import { parseDesign, scenarioOf, type Design } from '../../design/index.ts';
+import { run, s, type RunOptions, type RunResult, type Scenario, type Verdict } from '../../sim/index.ts';
 
-/** Counts traffic by default, as `orrery run` does. Throws if the design is invalid. */
-export function runDesign(source: string, options: Partial<RunOptions> = {}): RunResult {
-  const { design, problems } = parseDesign(`question: What is measured?\n${source}`, 'design');
-  if (problems.length > 0) throw new Error(JSON.stringify(problems));
-  return run(scenarioOf(design), { seed: '1', traffic: true, ...options });
+/** Throws if the design is invalid. */
+function designFrom(text: string): Design {
+  const { design, problems } = parseDesign(text, 'design');
+  if (problems.length > 0)
+    throw new Error(`${problems.map(({ path, message }) => `${path}: ${message}`).join('\n')}\n${text}`);
+  return design;
 }
+
+export const scenarioFrom = (text: string): Scenario => scenarioOf(designFrom(text));
+
+export const runDesign = (text: string, options: Partial<RunOptions> = {}): RunResult =>
+  run(scenarioFrom(text), { seed: 'design', ...options });
+
+/** Adds the `question`, and counts traffic as `orrery run` does. */
+export const runWithTraffic = (text: string, options: Partial<RunOptions> = {}): RunResult =>
+  runDesign(`question: What is measured?\n${text}`, { seed: '1', traffic: true, ...options });
+
+export interface DesignLines {
+  readonly parts: readonly string[];
+  readonly faults?: readonly string[];
+  readonly promises?: readonly string[];
+  /** @defaultValue `5` */
+  readonly seconds?: number;
+  readonly network?: string;
+}
+
+const section = (name: string, lines: readonly string[]): readonly string[] =>
+  lines.length === 0 ? [] : [`${name}:`, ...lines.map((line) => `  ${line}`)];
+
+const sourceOf = ({ parts, faults = [], promises = [], seconds = 5, network }: DesignLines): string =>
+  [
+    'question: x',
+    `duration: ${seconds}s`,
+    ...(network === undefined ? [] : [`network: ${network}`]),
+    ...section('components', parts),
+    ...section(
+      'faults',
+      faults.map((fault) => `- { ${fault} }`),
+    ),
+    ...section('checks', promises),
+  ].join('\n');
+
+export const designOf = (lines: DesignLines): Design => designFrom(sourceOf(lines));
+
+export const problemPaths = (lines: DesignLines): readonly string[] =>
+  parseDesign(sourceOf(lines), 'design').problems.map(({ path }) => path);
+
+export const runLines = (lines: DesignLines, seed = '1'): RunResult => runDesign(sourceOf(lines), { seed });
+
+/** User requests that were sent between two times, in seconds. */
+export const requestsBetween = ({ operations }: RunResult, from = 0, to = 1_000): RunResult['operations'] =>
+  operations.filter(({ background, invokedAt }) => background !== true && invokedAt >= s(from) && invokedAt < s(to));
+
+/** NaN without requests, which fails every comparison. */
+export function successRate(result: RunResult, from?: number, to?: number): number {
+  const requests = requestsBetween(result, from, to);
+  return requests.filter(({ outcome }) => outcome === 'ok').length / requests.length;
+}
+
+export const counterOf = ({ metrics }: RunResult, node: string, counter: string): number =>
+  metrics.counters.find(({ scope, name }) => scope === node && name === counter)?.value ?? 0;
+
+export const statusesOf = ({ verdicts }: RunResult): readonly string[] => [
+  ...new Set(verdicts.map(({ status }) => status)),
+];
+
+/** The status of each check, by its title. */
+export const statuses = ({ verdicts }: RunResult): Record<string, string> =>
+  Object.fromEntries(verdicts.map(({ check, status }) => [check, status]));
+
+export const verdictOf = ({ verdicts }: RunResult, title: string): Verdict =>
+  verdicts.find(({ check }) => check === title) as Verdict;

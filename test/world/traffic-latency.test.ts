@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { defineActor, ms, s } from '../../sim/index.ts';
 import { World } from '../../sim/world/world.ts';
 import { drive, runner } from '../support/bare-world.ts';
-import { runDesign } from '../support/run-design.ts';
+import { runWithTraffic } from '../support/run-design.ts';
 
 interface Waits {
   wait(payload: { us: number }): object;
@@ -57,7 +57,7 @@ duration: 3s
 components:
   users: { type: clients, rate: 50/s, calls: api }
   api: { type: server, service time: exponential 5ms }`;
-  const { traffic: { latency, ...traffic } = {}, ...timed } = runDesign(design, { traffic: { latency: true } });
+  const { traffic: { latency, ...traffic } = {}, ...timed } = runWithTraffic(design, { traffic: { latency: true } });
   expect(latency?.links).toHaveLength(1);
-  expect({ ...timed, traffic }).toEqual(runDesign(design));
+  expect({ ...timed, traffic }).toEqual(runWithTraffic(design));
 });

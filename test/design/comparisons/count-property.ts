@@ -10,7 +10,7 @@ import {
 import { partitionsOf } from '../../../models/log/cluster-metadata.ts';
 import { ownEntries } from '../../../models/storage/cell-tables.ts';
 import { run } from '../../../sim/index.ts';
-import { scenarioFrom } from '../verdicts/run-design.ts';
+import { scenarioFrom } from '../../support/run-design.ts';
 import { generateDesigns, SECONDS, textOf } from './designs.ts';
 
 const nodesNamed = (view, name) =>

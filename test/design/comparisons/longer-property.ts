@@ -1,7 +1,7 @@
 /** If a check holds, it also holds when the load continues four times as long. */
 import { expect, test } from '@jest/globals';
 import { run, s } from '../../../sim/index.ts';
-import { scenarioFrom } from '../verdicts/run-design.ts';
+import { scenarioFrom } from '../../support/run-design.ts';
 import { generateDesigns, SECONDS, textOf } from './designs.ts';
 
 /** A difference is sampling noise unless it occurs with each of these seeds. */

@@ -1,7 +1,7 @@
 /** The steps that the properties Remove and Wrap share: choosing a component that an endpoint needs, destroying it, and scanning it. */
 import { weakPointsText } from '../../../reports/index.ts';
 import { baselineRun, faultImpact, pairFaults, singleFaults, topologyOf } from '../../../sim/index.ts';
-import { runDesign, scenarioFrom, statuses } from '../verdicts/run-design.ts';
+import { runDesign, scenarioFrom, statuses } from '../../support/run-design.ts';
 import { textOf } from './designs.ts';
 
 /** Returns one of `options` for the design with this number. */

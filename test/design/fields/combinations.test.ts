@@ -1,6 +1,6 @@
 /** Fields that must keep their effect beside other fields. */
 import { expect, test } from '@jest/globals';
-import { successRate } from '../run-design.ts';
+import { successRate } from '../../support/run-design.ts';
 import { draft, merged, parsed, runOf } from './drafts.ts';
 import { hostOf } from './hosts.ts';
 import { PAUSED_HOLDER } from './witnesses.ts';

@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { parseDesign } from '../../../design/index.ts';
-import { runDesign } from '../verdicts/run-design.ts';
+import { runDesign } from '../../support/run-design.ts';
 import { compose, deployment, env, imported, manifests, object, service } from './imported.ts';
 
 const NAMES = [

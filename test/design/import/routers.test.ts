@@ -1,8 +1,7 @@
 /** Each request takes exactly one route at every router that it passes. */
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { counterOf } from '../run-design.ts';
-import { runDesign } from '../verdicts/run-design.ts';
+import { counterOf, runDesign } from '../../support/run-design.ts';
 import { compose, imported } from './imported.ts';
 
 /** `targets` lists what each service calls. Those named `proxy…` are nginx, and `proxy0` is public. */

@@ -1,6 +1,6 @@
 /** The importer finds calls and the direction of messages in source code. */
 import { expect, test } from '@jest/globals';
-import { runDesign, statuses } from '../verdicts/run-design.ts';
+import { runDesign, statuses } from '../../support/run-design.ts';
 import { compose, deployment, imported, manifests, object, service } from './imported.ts';
 
 const PUBLIC = { ports: ['80:80'] };

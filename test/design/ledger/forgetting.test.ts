@@ -2,7 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { requestLedger } from '../../../design/index.ts';
 import { run } from '../../../sim/index.ts';
-import { runDesign, scenarioFrom } from '../verdicts/run-design.ts';
+import { runDesign, scenarioFrom } from '../../support/run-design.ts';
 
 const shop = (store, rest = '', seconds = 14) => `question: q
 duration: ${seconds}s

@@ -1,7 +1,7 @@
 /** A run that drops its history forgets finished requests, and must still give the same ledger, verdicts and warnings. */
 import { expect, test } from '@jest/globals';
 import { generateDesigns, textOf } from '../comparisons/designs.ts';
-import { runDesign } from '../verdicts/run-design.ts';
+import { runDesign } from '../../support/run-design.ts';
 
 /** Only a run with thousands of requests drops its history. */
 const RATE = '300/s';

@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import { stepsOf } from '../../../explain/trace/steps.ts';
 import { ledgerTable } from '../../../reports/summary/ledger-table.ts';
 import { summariseRun } from '../../../reports/index.ts';
-import { runDesign, statuses } from '../verdicts/run-design.ts';
+import { runDesign, statuses } from '../../support/run-design.ts';
 
 const simulate = (parts, checks, faults = '', seconds = 8) =>
   runDesign(`question: Is anything lost?

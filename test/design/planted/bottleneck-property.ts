@@ -7,7 +7,7 @@ import { stringify } from 'yaml';
 import { parseDesign } from '../../../design/index.ts';
 import { summariseRun } from '../../../reports/index.ts';
 import { RandomStream } from '../../../sim/index.ts';
-import { runDesign } from '../../support/run-design.ts';
+import { runWithTraffic } from '../../support/run-design.ts';
 import { RATE, SizedDesign, type Limit } from './sized-design.ts';
 
 const WAITING = ['cpu', 'threads', 'pool', 'concurrency'];
@@ -59,7 +59,7 @@ function generate(kind: string, random: RandomStream): Case {
 
 function verify(kind: string, { sizes, planted }: Case, source: string, seed: number): void {
   expect(parseDesign(`question: Is it valid?\n${source}`, 'design').problems).toEqual([]);
-  const result = runDesign(source, { seed: String(seed), traffic: seed % 3 === 0 });
+  const result = runWithTraffic(source, { seed: String(seed), traffic: seed % 3 === 0 });
   const { bottleneck, resources = [] } = summariseRun(result);
   const requests = result.operations.filter(({ client }) => client.startsWith('users'));
   const harmed = requests.filter(

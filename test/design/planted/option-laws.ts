@@ -8,7 +8,7 @@ import { parseDesign, scenarioOf } from '../../../design/index.ts';
 import { COMPONENT_TYPES } from '../../../design/language/component-types.ts';
 import { ms, run, type RunResult } from '../../../sim/index.ts';
 import { RandomStream } from '../../../sim/random/stream.ts';
-import { counterOf, requestsBetween, successRate } from '../run-design.ts';
+import { counterOf, requestsBetween, successRate } from '../../support/run-design.ts';
 
 type Fields = Record<string, unknown>;
 

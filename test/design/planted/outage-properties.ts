@@ -4,7 +4,7 @@
  */
 import { expect, test } from '@jest/globals';
 import { baselineRun, crash, faultImpact, isolate, pause, run, s } from '../../../sim/index.ts';
-import { scenarioFrom, verdictOf } from '../verdicts/run-design.ts';
+import { scenarioFrom, verdictOf } from '../../support/run-design.ts';
 import { outageDesign } from './outage-designs.ts';
 
 const failures = (requests) => requests.filter(({ outcome }) => outcome !== 'ok');

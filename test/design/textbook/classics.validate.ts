@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals';
 import { readFileSync } from 'node:fs';
 import { classicFile, listedClassics } from '../../../cli/load/classic-designs.ts';
 import { headerOf } from '../../../reports/workbench/design-header.ts';
-import { runDesign } from '../verdicts/run-design.ts';
+import { runDesign } from '../../support/run-design.ts';
 
 const SEEDS = Array.from({ length: 10 }, (_, i) => String(i + 1));
 

@@ -2,7 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { bundledScenarios } from '../../../scenarios/index.ts';
 import { isolate, partitionOneWay, run } from '../../../sim/index.ts';
-import { runDesign, statuses, verdictOf } from './run-design.ts';
+import { runDesign, statuses, verdictOf } from '../../support/run-design.ts';
 
 const design = (parts, check, faults = '[]', length = '6s') =>
   `question: Is anything lost?\nduration: ${length}\ncomponents:\n  users: { type: clients, rate: 30/s, reads: 0%, until: 5s, calls: front }${parts}\nfaults: ${faults}\nchecks: { ${check} }`;

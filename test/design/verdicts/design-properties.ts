@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { summariseRun } from '../../../reports/index.ts';
 import { crash, run, topologyOf } from '../../../sim/index.ts';
 import { applicableChecks, designText, subsystems } from './design-arbitrary.ts';
-import { scenarioFrom } from './run-design.ts';
+import { scenarioFrom } from '../../support/run-design.ts';
 
 /** A canary at this load needs minutes to finish, so the runs do not wait for their releases. */
 function runDesign(text, options = {}) {

@@ -1,7 +1,7 @@
 /** The recovery check covers releases, rate spikes and disruptive actions as well as faults. */
 import { expect, test } from '@jest/globals';
 import { goodputRecovers, run, s } from '../../../sim/index.ts';
-import { runDesign, scenarioFrom, statuses, verdictOf } from './run-design.ts';
+import { runDesign, scenarioFrom, statuses, verdictOf } from '../../support/run-design.ts';
 
 const design = ({ rate = '30/s', api = 'instances: 2', more = '', rest = '', within = '3s' }) => `
 question: Does it recover?

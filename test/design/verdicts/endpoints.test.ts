@@ -18,7 +18,7 @@ import {
   topologyOf,
 } from '../../../sim/index.ts';
 import { singlePointOf } from '../../../sim/search/results/single-point.ts';
-import { runDesign, scenarioFrom, statuses, verdictOf } from './run-design.ts';
+import { runDesign, scenarioFrom, statuses, verdictOf } from '../../support/run-design.ts';
 
 const shop = ({ rate = 60, pay = 5, call = '{}', bank = 1, faults = '', checks = 'recovery within 2s' } = {}) => `
 question: Can users pay?

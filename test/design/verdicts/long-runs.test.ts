@@ -3,7 +3,7 @@ import { stepsOf } from '../../../explain/trace/steps.ts';
 import { summariseRun } from '../../../reports/summary/run-summary.ts';
 import { runWarnings } from '../../../reports/summary/warnings.ts';
 import { reproOf, run, type Check } from '../../../sim/index.ts';
-import { runDesign, scenarioFrom } from './run-design.ts';
+import { runDesign, scenarioFrom } from '../../support/run-design.ts';
 
 const design = (rest, users = 'rate: 300/s') => `question: q
 duration: 12s

@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { withSlos } from '../../../cli/experiment/objectives.ts';
 import { capacity, objectiveText, parseObjective, runMetrics } from '../../../sim/index.ts';
-import { runDesign, scenarioFrom } from './run-design.ts';
+import { runDesign, scenarioFrom } from '../../support/run-design.ts';
 
 const SITE = `question: q
 duration: 4s

@@ -9,7 +9,7 @@ import fc from 'fast-check';
 import { stringify } from 'yaml';
 import { summariseRun } from '../../../reports/index.ts';
 import { mmck } from '../../models/closed-forms.ts';
-import { runDesign } from './run-design.ts';
+import { runDesign } from '../../support/run-design.ts';
 
 const LOAD_SECONDS = 20;
 const HOP_US = 100;

@@ -18,7 +18,7 @@ import {
 } from '../../../sim/index.ts';
 import { summariseRun } from '../../../reports/index.ts';
 import { checkTexts } from '../../../reports/summary/check-texts.ts';
-import { runDesign, scenarioFrom, statuses, verdictOf } from './run-design.ts';
+import { runDesign, scenarioFrom, statuses, verdictOf } from '../../support/run-design.ts';
 
 const design = (parts, rest, length = '6s') =>
   `question: Does it hold?\nduration: ${length}\ncomponents:${parts}\n${rest}`;

@@ -1,7 +1,7 @@
 /** A check that a longer run would violate is undecided, and the run that it advises violates it. */
 import { describe, expect, test } from '@jest/globals';
 import { capacity } from '../../../sim/index.ts';
-import { runDesign, scenarioFrom, statuses } from './run-design.ts';
+import { runDesign, scenarioFrom, statuses } from '../../support/run-design.ts';
 
 const design = (rate, components, rest, duration = '12s') => `
 question: Would a longer run pass?

@@ -2,7 +2,7 @@
 import { exitCodeFor } from '../../../cli/host/exit-codes.ts';
 import { runOutline } from '../../../reports/model/run-outline.ts';
 import { classifyViolation } from '../../../sim/search/trials/violation-kind.ts';
-import { runDesign } from './run-design.ts';
+import { runDesign } from '../../support/run-design.ts';
 
 export function outcomeOfDesign(text) {
   const result = runDesign(text, { traffic: true });

@@ -6,7 +6,7 @@ import { run } from '../../../sim/index.ts';
 import { parseModule } from '../../tidy/module.ts';
 import { nameOf, walk } from '../../tidy/syntax.ts';
 import { generateDesigns, textOf } from '../comparisons/designs.ts';
-import { scenarioFrom } from './run-design.ts';
+import { scenarioFrom } from '../../support/run-design.ts';
 import { outcomeOfDesign } from './wording-probe.ts';
 
 const WRITES_MESSAGES =

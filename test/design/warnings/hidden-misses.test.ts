@@ -1,6 +1,6 @@
 /** The design's own objectives apply to each endpoint, shard and period. Without an objective there is no warning. */
 import { expect, test } from '@jest/globals';
-import { runDesign } from '../verdicts/run-design.ts';
+import { runDesign } from '../../support/run-design.ts';
 import { design, warningsOf } from './warned-design.ts';
 
 test('an endpoint that misses the SLO of all requests by far is a warning @slow', () => {

@@ -1,6 +1,6 @@
 /** Staleness without an objective is a metric. */
 import { describe, expect, test } from '@jest/globals';
-import { runDesign } from '../verdicts/run-design.ts';
+import { runDesign } from '../../support/run-design.ts';
 import { design, warningsOf } from './warned-design.ts';
 
 describe('reads behind a cache that writes bypass', () => {

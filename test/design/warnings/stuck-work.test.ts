@@ -1,7 +1,7 @@
 /** Work that piles up gives a warning or leaves its check undecided. */
 import { describe, expect, test } from '@jest/globals';
 import { runWarnings } from '../../../reports/index.ts';
-import { runDesign } from '../verdicts/run-design.ts';
+import { runDesign } from '../../support/run-design.ts';
 import { design, warningsOf } from './warned-design.ts';
 
 test('a dead letter that nothing consumes is a warning, unless it is a poison message', () => {

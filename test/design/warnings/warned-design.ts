@@ -1,6 +1,6 @@
 /** Builds small designs, and returns the codes and subjects of the warnings of those that violate no check. */
 import { expect } from '@jest/globals';
-import { runDesign } from '../verdicts/run-design.ts';
+import { runDesign } from '../../support/run-design.ts';
 
 export const design = (
   components,

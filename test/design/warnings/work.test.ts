@@ -1,6 +1,6 @@
 /** Work that is lost, repeated, reordered, half done or stuck gives a warning, and its harmless counterpart gives none. */
 import { describe, expect, test } from '@jest/globals';
-import { runDesign } from '../verdicts/run-design.ts';
+import { runDesign } from '../../support/run-design.ts';
 import { design, warningsOf } from './warned-design.ts';
 
 const rowOf = (text, name) => runDesign(text).ledger.find(({ component }) => component === name);

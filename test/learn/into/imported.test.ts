@@ -10,7 +10,7 @@ import { quantilesOf } from '../../../learn/base/collections.ts';
 import { otlpSpans } from '../../../reports/exports/otlp-spans.ts';
 import { runWithSpans } from '../../../sim/spans/run-with-spans.ts';
 import { run } from '../../../sim/index.ts';
-import { requestsBetween, successRate } from '../../design/run-design.ts';
+import { requestsBetween, successRate } from '../../support/run-design.ts';
 
 const SYSTEM = `question: x
 duration: 40s
