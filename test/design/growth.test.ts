@@ -96,6 +96,6 @@ test('a monitor raises an alert only while the site is down', () => {
 test('clients cannot call a sharded store directly', () => {
   const source = `question: x\ncomponents:\n  ${CLIENTS}\n  first: { type: kv store, shards: 2 }\n`;
   expect(parseDesign(source, 'x').problems.map(({ path, message }) => `${path}: ${message}`)).toEqual([
-    expect.stringMatching(/^parts.users.calls.first: .*shards/),
+    expect.stringMatching(/^components.users.calls.first: .*shards/),
   ]);
 });

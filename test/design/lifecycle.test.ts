@@ -2,14 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { machinesOf } from '../../design/index.ts';
 import { ms } from '../../sim/index.ts';
-import {
-  runLines as runText,
-  counterOf,
-  designOf,
-  requestsBetween,
-  runLines,
-  successRate,
-} from '../support/run-design.ts';
+import { runDesign, counterOf, designOf, requestsBetween, runLines, successRate } from '../support/run-design.ts';
 
 const FRONTS = {
   directly: ['users: { type: clients, rate: RATE, calls: api }'],
@@ -87,7 +80,7 @@ describe('autoscaling', () => {
 });
 
 test('an operator scales a server out', () => {
-  const result = runText(`
+  const result = runDesign(`
     question: x
     duration: 12s
     components:
@@ -218,7 +211,7 @@ test('outlier detection ejects an instance that returns errors, and slow start b
 });
 
 test.each(['', 'max surge: 1'])('an operator rolls back a version that overloads the server (%s)', (surge) => {
-  const result = runText(`
+  const result = runDesign(`
     question: x
     duration: 24s
     components:
