@@ -6,7 +6,7 @@ import { rateOption, requestCounter } from '../../design/framework/load-profile.
 import { scaleOf } from '../../design/language/field-scale.ts';
 import { client, openLoop, requestMix } from '../../models/index.ts';
 import { defineActor, defineScenario, holds, run, s } from '../../sim/index.ts';
-import { designOf, problemPaths, requestsBetween, runDesign } from './run-design.ts';
+import { designOf, problemPaths, requestsBetween, runLines } from '../support/run-design.ts';
 
 const withClients = (fields, seconds = 5, server = 'service time: none') => ({
   seconds,
@@ -40,7 +40,7 @@ function integrate(rate, from, until) {
 
 describe('rate schedules', () => {
   test.each(SCHEDULES)('clients follow %s, and the size estimate is its integral', (text, rate) => {
-    const result = runDesign(withClients(`rate: ${text}`, 10));
+    const result = runLines(withClients(`rate: ${text}`, 10));
     const counter = requestCounter(stepsOf(rateSchedule.parse(parseValue(text))));
     for (let from = 1; from < 9; from++) {
       const expected = integrate(rate, from, from + 1);
@@ -65,21 +65,21 @@ describe('rate schedules', () => {
   });
 
   test.each([
-    ['rate: [100/s, ramp to 500/s from 2s over 4s, 10/s from 3s]', 'parts.users.rate'],
-    ['rate: [1/s, spike to 5/s at 1s for 2s, spike to 9/s at 2s for 1s]', 'parts.users.rate'],
-    ['rate: ramp to 5/s over 0s', 'parts.users.rate'],
-    ['rate: ramp to 9000000/s over 4s', 'parts.users.rate'],
-    ['rate: { min: 9/s, max: 5/s }', 'parts.users.rate'],
-    ['rate: { min: 9/s, max: 50 }', 'parts.users.rate.max'],
-    ['rate: { min: 1000000/s, max: 9000000/s, period: 1s }', 'parts.users.rate'],
-    ['keys: 5', 'parts.users'],
-    ['rate: 5/s, users: 5', 'parts.users.users'],
-    ['rate: 5/s, think time: 1s', 'parts.users.think time'],
-    ['users: 100000, think time: none', 'parts.users.users'],
-    ['rate: 5/s, skew: 11', 'parts.users.skew'],
-    ['rate: 5/s, priority: urgent', 'parts.users.priority'],
-    ['rate: 5/s, endpoint: search', 'parts.users.endpoint'],
-    ['rate: 5/s, endpoints: { a: 20%, b: 20% }', 'parts.users.endpoints'],
+    ['rate: [100/s, ramp to 500/s from 2s over 4s, 10/s from 3s]', 'components.users.rate'],
+    ['rate: [1/s, spike to 5/s at 1s for 2s, spike to 9/s at 2s for 1s]', 'components.users.rate'],
+    ['rate: ramp to 5/s over 0s', 'components.users.rate'],
+    ['rate: ramp to 9000000/s over 4s', 'components.users.rate'],
+    ['rate: { min: 9/s, max: 5/s }', 'components.users.rate'],
+    ['rate: { min: 9/s, max: 50 }', 'components.users.rate.max'],
+    ['rate: { min: 1000000/s, max: 9000000/s, period: 1s }', 'components.users.rate'],
+    ['keys: 5', 'components.users'],
+    ['rate: 5/s, users: 5', 'components.users.users'],
+    ['rate: 5/s, think time: 1s', 'components.users.think time'],
+    ['users: 100000, think time: none', 'components.users.users'],
+    ['rate: 5/s, skew: 11', 'components.users.skew'],
+    ['rate: 5/s, priority: urgent', 'components.users.priority'],
+    ['rate: 5/s, endpoint: search', 'components.users.endpoint'],
+    ['rate: 5/s, endpoints: { a: 20%, b: 20% }', 'components.users.endpoints'],
   ])('rejects %s', (fields, path) => {
     expect(problemPaths(withClients(fields))).toEqual([path]);
   });
@@ -87,20 +87,20 @@ describe('rate schedules', () => {
 
 describe('closed-loop users', () => {
   test.each(['500ms', 'exponential 500ms'])('send N / (Z + R) requests per second from the start with %s', (think) => {
-    const result = runDesign(withClients(`users: 100, think time: ${think}`));
+    const result = runLines(withClients(`users: 100, think time: ${think}`));
     expectCount(requestsBetween(result, 1, 1.25).length, 50);
     expectCount(requestsBetween(result, 1, 4).length, 600);
   });
 
   test('slow down with a saturated server', () => {
-    const result = runDesign(withClients('users: 20, think time: none', 5, 'service time: 10ms'));
+    const result = runLines(withClients('users: 20, think time: none', 5, 'service time: 10ms'));
     const requests = requestsBetween(result, 2, 4);
     expect(requests).toHaveLength(200);
     expect(requests.every(({ outcome }) => outcome === 'ok')).toBe(true);
   });
 
   test('without think time let time pass while a circuit breaker rejects every request', () => {
-    const result = runDesign({
+    const result = runLines({
       seconds: 3,
       parts: [
         'users: { type: clients, users: 1, think time: none, calls: { api: { circuit breaker: after 1 failure for 9s } } }',
@@ -120,7 +120,7 @@ describe('requests', () => {
     ['uniform', 1 / 4],
     ['2', 1 / (1 + 1 / 4 + 1 / 9 + 1 / 16)],
   ])('with skew %s, the first key has its Zipf share', (skew, share) => {
-    const requests = requestsBetween(runDesign(withClients(`rate: 300/s, keys: 4, skew: ${skew}`)));
+    const requests = requestsBetween(runLines(withClients(`rate: 300/s, keys: 4, skew: ${skew}`)));
     expectCount(requests.filter(({ key }) => key === 'k1').length, requests.length * share);
   });
 
@@ -163,13 +163,15 @@ describe('endpoints', () => {
 
   test('get their share of the requests', () => {
     const requests = requestsBetween(
-      runDesign(withClients('rate: 200/s, endpoints: { search: 20%, home: 80% }', 5, server)),
+      runLines(withClients('rate: 200/s, endpoints: { search: 20%, home: 80% }', 5, server)),
     );
     expectCount(requests.filter((one) => one.completedAt - one.invokedAt >= 50_000).length, requests.length / 5);
   });
 
   test('must exist on a server that the clients reach, in every variant', () => {
     expect(problemPaths(withClients('rate: 5/s, endpoint: home | search', 5, server))).toEqual([]);
-    expect(problemPaths(withClients('rate: 5/s, endpoint: home | serch', 5, server))).toEqual(['parts.users.endpoint']);
+    expect(problemPaths(withClients('rate: 5/s, endpoint: home | serch', 5, server))).toEqual([
+      'components.users.endpoint',
+    ]);
   });
 });
