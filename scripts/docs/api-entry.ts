@@ -1,6 +1,6 @@
 /** Formats the reference entry of one export as Markdown. */
 import type { Function as FunctionNode, Node } from '@babel/types';
-import { docOf, nameOf, sourceOf, type Declaration, type SourceFile } from './declarations.ts';
+import { docOf, findDeclaration, nameOf, sourceOf, type Declaration, type SourceFile } from './declarations.ts';
 import { optionsOf, typePartsOf, type Option } from './options.ts';
 
 export const oneLine = (text: string): string =>
@@ -104,8 +104,13 @@ function signature(name: string, file: SourceFile, fn: FunctionNode): string {
     .join(', ')})${returned === '' ? '' : `: ${returned}`}`;
 }
 
-/** The documented public members of a class. */
-function memberTable({ file, node }: Declaration): string {
+/** The documented public members of a class, or those that a type such as `Pick<World, 'node'>` selects. */
+function memberTable({ file, node }: Declaration, picked?: string): string {
+  if (node.type === 'TSTypeAliasDeclaration') {
+    const [, owner, names] = /^Pick<(\w+),(.*)>$/s.exec(sourceOf(file, node.typeAnnotation)) ?? [];
+    const declaration = owner === undefined ? undefined : findDeclaration(file, owner);
+    return declaration === undefined ? '' : memberTable(declaration, names);
+  }
   if (node.type !== 'ClassDeclaration') return '';
   const rows = node.body.body.flatMap((member) => {
     if (member.type !== 'ClassMethod' && member.type !== 'ClassProperty') return [];
@@ -118,6 +123,7 @@ function memberTable({ file, node }: Declaration): string {
     )
       return [];
     const name = nameOf(member.key);
+    if (picked?.includes(`'${name}'`) === false) return [];
     const isCalled = member.type === 'ClassMethod' && member.kind !== 'get';
     return [[`\`${isCalled ? signature(name, file, member) : name}\``, markdownOf(doc)]];
   });

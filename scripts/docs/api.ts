@@ -21,6 +21,7 @@ const TYPES = [
   'RunResult',
   'RunView',
   'Verdict',
+  'WorldBuilder',
   'MachineOptions',
 ];
 

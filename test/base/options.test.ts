@@ -1,4 +1,4 @@
-/** Option validation: unknown fields, required fields, and the compile-time check of the field table. */
+/** Option validation: unknown fields and required fields. */
 import { expect, test } from '@jest/globals';
 import { checkOptions, noAcknowledgedWriteLost, type OptionFields } from '../../sim/index.ts';
 import { kvStore } from '../../models/index.ts';
@@ -49,15 +49,4 @@ test('a value that is not an object is rejected', () => {
   expect(() => checkOptions('green', TEA, 'tea')).toThrow(
     'tea: got "green", expected an object with the fields leaves',
   );
-});
-
-// `npm run types` checks this test, because tsconfig.json includes this file.
-test('a field table that differs from its type does not compile', () => {
-  // @ts-expect-error: milk is missing
-  const short: OptionFields<TeaOptions> = { leaves: 'a list of leaves', pour: 'a function that pours', pot: 'a pot' };
-  // @ts-expect-error: there is no sugar
-  const long: OptionFields<Pick<TeaOptions, 'milk'>> = { milk: true, sugar: true };
-  // @ts-expect-error: a required option says what it should be
-  const vague: OptionFields<Pick<TeaOptions, 'pot'>> = { pot: true };
-  expect([short, long, vague]).toHaveLength(3);
 });

@@ -6,7 +6,14 @@ import { explainable, registerSpec } from './brute-force.ts';
 import { numbers } from './register-histories.ts';
 import { bruteCausal, bruteGuarantees, brutePram, smallSessions } from './session-oracle.ts';
 import { Stage } from './stage.ts';
-import { bruteSerializable, bruteSnapshot, inRealTime, never, smallTransactions } from './transaction-oracle.ts';
+import {
+  bruteSerializable,
+  bruteSnapshot,
+  historyOf,
+  inRealTime,
+  never,
+  smallTransactions,
+} from './transaction-oracle.ts';
 
 const TICK = 500_000;
 const range = (length) => [...Array(length).keys()];
@@ -305,4 +312,14 @@ test.each([
     const history = smallTransactions(seed, { registers: false, finalRead: true, predicates: false });
     return [verdictOf(checks[name](), history), oracle(history)];
   }, 150);
+});
+
+test.each([
+  ['ok', 'held'],
+  ['fail', 'undecided'],
+  ['info', 'undecided'],
+])('if the only transaction ends with %s, its isolation level is %s', (outcome, status) => {
+  const [only] = historyOf([{ client: 'c', micros: [['w', 'x', 1]], from: 0, to: 1 }]);
+  const other = { ...only, id: 1, f: 'ping' };
+  expect(verdictOf(checks.serializable(), [{ ...only, outcome }, other]).status).toBe(status);
 });

@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { buildSync } from 'esbuild';
 import { unusedFlows } from '../../cli/load/unused-flows.ts';
-import { assertHolds } from '../../programs/test-entry.ts';
+import { assertHolds } from '../../entries/test.ts';
 import { runOrrery } from '../support/command.ts';
 import { temporaryFolder } from '../support/folders.ts';
 

@@ -2,7 +2,7 @@
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
-import { assertHolds } from '../../programs/assert-holds.ts';
+import { assertHolds } from '../../entries/assert-holds.ts';
 import { attempt } from '../support/attempt-command.ts';
 import { runOrrery } from '../support/command.ts';
 import { temporaryFolder } from '../support/folders.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { runFile } from '../../programs/index.ts';
+import { runFile } from '../../entries/programs.ts';
 import { runOrrery } from '../support/command.ts';
 
 test("the first and the second run of a thread do not see the host's connection pool", async () => {

@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { runFile } from '../../programs/index.ts';
+import { runFile } from '../../entries/programs.ts';
 import { crash, ms, type Fault, type RunResult } from '../../sim/index.ts';
 import { temporaryFolder } from '../support/folders.ts';
 

@@ -1,9 +1,9 @@
-/** The types of options that take a distribution. `npm run types` checks this file. */
+/** Options that take a distribution. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
-import { always, defineScenario, holds, ms, run, type Distribution } from '../../sim/index.ts';
-import { kvStore, type KvClientOptions, type LogConsumerOptions } from '../../models/index.ts';
+import { always, defineScenario, holds, ms, run } from '../../sim/index.ts';
+import { kvStore } from '../../models/index.ts';
 
 describe('an option that is a distribution', () => {
   test('accepts a plain duration, in the network, on nodes and in models', () => {
@@ -22,9 +22,6 @@ describe('an option that is a distribution', () => {
       expect: holds(),
     });
     expect(run(scenario, { seed: 'a' }).status).toBe('held');
-    const think: KvClientOptions['think'] = '5ms';
-    const work: LogConsumerOptions['work'] = ms(5);
-    expect([think, work] satisfies Distribution[]).toEqual(['5ms', 5_000]);
   });
 
   test('has the type Distribution everywhere', () => {

@@ -2,7 +2,7 @@
 import { rmSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
-import { assertHolds } from '../../programs/index.ts';
+import { assertHolds } from '../../entries/programs.ts';
 import { makeFolder } from '../support/folders.ts';
 
 const file = resolve('test/fixtures/protocols/vr.ts');

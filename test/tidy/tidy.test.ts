@@ -16,6 +16,7 @@ import { names } from './names.ts';
 import { fileSizes, functionSizes, MAX_FILE_LINES, MAX_FUNCTION_LINES } from './sizes.ts';
 import { readSourceTree } from './source-tree.ts';
 import { nodeInternals } from './node-internals.ts';
+import { testConventions } from './test-conventions.ts';
 
 type Files = Readonly<Record<string, string>>;
 
@@ -438,6 +439,16 @@ test('an array literal is not spread in the source', () => {
   expect(placesOf(literalSpreads, { 'cli/a.ts': text, 'test/a.ts': text })).toEqual(['cli/a.ts:1']);
 });
 
+test.each([
+  [`resolve('dist/cli/orrery.js')`, `runOrrery(['list'])`],
+  [`mkdtempSync(join(tmpdir(), 'a-'))`, `mkdtempSync(join(root, 'a-'))`],
+  [`f('parts: {}')`, 'f({ parts: [] })'],
+  [`f('a: { is: server }')`, `f({ a: { is: 'server' } })`],
+  [`f('a: { type: server, copies: 2 }')`, `f('a: { type: server, instances: 2 }')`],
+])('a test may not have %s, but may have %s', (bad, good) => {
+  expect(placesOf(testConventions, { 'test/a.ts': `${bad};\n${good};`, 'cli/a.ts': bad })).toEqual(['test/a.ts:1']);
+});
+
 test('a syntax error names the file', () => {
   expect(() => parseModule('sim/base/a.ts', 'const = 1')).toThrow('sim/base/a.ts: cannot be parsed');
 });
@@ -473,6 +484,7 @@ describe('the tree @slow', () => {
       docComments,
       embeddedImports,
       messageMatching,
+      testConventions,
     }),
   )('it keeps the rule: %s', (_name, rule) => {
     expect(rule(tree).map(findingText)).toEqual([]);

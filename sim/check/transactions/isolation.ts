@@ -18,9 +18,9 @@ export function isolation(level: Level, options: TransactionOptions = {}): Check
     promise: `transactions show no anomaly that ${level} forbids`,
     begin: (view) => ({
       finish() {
-        if (!view.operations.some(({ f }) => f === 'txn'))
-          return notEvaluated({ name: level, kind: 'history' }, noneSucceeded(['txn'], view.operations));
         const { status, message, witness, weakest, refuted } = checkTransactions(view.operations, level, options);
+        if (status !== 'violated' && !view.operations.some(({ f, outcome }) => f === 'txn' && outcome === 'ok'))
+          return notEvaluated({ name: level, kind: 'history' }, noneSucceeded(['txn'], view.operations));
         const facts = { ...witness?.facts, weakest, refuted };
         return {
           check: level,

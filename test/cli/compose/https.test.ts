@@ -1,6 +1,6 @@
 /** A Compose service that terminates TLS itself, and calls a webhook whose URL is a secret. */
 import { expect, test } from '@jest/globals';
-import { testAuthority } from '../../../programs/index.ts';
+import { testAuthority } from '../../../entries/programs.ts';
 import { runOrrery } from '../../support/command.ts';
 import { projects } from './project.ts';
 
