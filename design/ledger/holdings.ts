@@ -30,7 +30,8 @@ export interface Held {
   readonly status?: WorkStatus | undefined;
 }
 
-export type Holdings = (entry: Entry) => readonly Held[];
+/** Returns the idempotency keys of a request that one component knows. */
+export type HeldKeyReader = (entry: Entry) => readonly Held[];
 
 const acknowledgementOf = (call: { node: string; acknowledgedAt: Micros } | undefined): Pick<Held, 'acknowledged'> =>
   call !== undefined && isAcknowledged(call) ? { acknowledged: { node: call.node, at: call.acknowledgedAt } } : {};
@@ -62,7 +63,7 @@ function shardFinder({ shards }: TableHolding): (entry: Entry) => readonly numbe
 }
 
 /** Returns the holdings of a component that has kept, once, everything that it has applied. */
-export function assumedHoldings(account: Account): Holdings {
+export function assumedHoldings(account: Account): HeldKeyReader {
   if ('queue' in account) return queueHoldings(account, () => []);
   if ('shards' in account) {
     const shardsOf = shardFinder(account);
@@ -93,7 +94,7 @@ export function finalHoldings(
   entries: ReadonlyMap<string, Entry>,
   statuses: WorkStatuses,
   tables: readonly TableHistory[],
-): Holdings {
+): HeldKeyReader {
   if ('shards' in account) return tableHoldings(account, view, entries, tables);
   if ('queue' in account) {
     const inQueue = statuses.in(account.queue);
@@ -124,7 +125,7 @@ function tableHoldings(
   view: RunView,
   entries: ReadonlyMap<string, Entry>,
   tables: readonly TableHistory[],
-): Holdings {
+): HeldKeyReader {
   const shardsOf = shardFinder(account);
   const byShard = account.shards.map(() => new Map<Entry, readonly StoreWrite[]>());
   for (const entry of entries.values())
@@ -203,7 +204,7 @@ function deliveriesOf(
   return jobs;
 }
 
-function effectHoldings(account: Account & EffectHolding, view: RunView): Holdings {
+function effectHoldings(account: Account & EffectHolding, view: RunView): HeldKeyReader {
   const { effects, keepers, alternatives = [], perRequest = false } = account;
   const present = areGone(keepers ?? [], view) ? [] : effects?.(view, String);
   const own = groupBy(present ?? [], requestIdOf);
@@ -229,7 +230,7 @@ const PROGRESS: readonly WorkStatus['state'][] = ['done', 'pending', 'deadLetter
 function queueHoldings(
   { queue }: QueueHolding,
   statusesOf: (entry: Entry) => readonly WorkStatus[] | undefined,
-): Holdings {
+): HeldKeyReader {
   return (entry) => {
     const deliveries = deliveriesIn(callsTo(entry, [queue.node]));
     const all = statusesOf(entry);

@@ -79,7 +79,7 @@ export function requestLedger(options: RequestLedgerOptions): RequestLedger {
       return () => ({
         balance: runLedger.balanceOf(account(name)),
         cover: (balance) => void covered.push({ account: account(name), balance }),
-        needHistory: () => runLedger.needEverything(),
+        needHistory: () => runLedger.requireFullHistory(),
       });
     },
     readProgress(view) {

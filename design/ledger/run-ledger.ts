@@ -149,8 +149,8 @@ export class RunLedger {
     return this.failed.warnings();
   }
 
-  /** Repeats the run with its history if that has been dropped, by asking for it. */
-  needEverything(): void {
+  /** Long runs discard finished requests. If this run has, reading its operations repeats it with all of them. */
+  requireFullHistory(): void {
     void this.view.operations;
   }
 
@@ -185,7 +185,7 @@ export class RunLedger {
       const rows = shard?.rows(this.view);
       if (shard === undefined || rows === undefined) continue;
       this.tablesOf(account)[index]?.record(this.view.now, rows);
-      if (this.isHistoryDropped() && this.settlement.hasLostLatest(shard, node)) this.needEverything();
+      if (this.isHistoryDropped() && this.settlement.hasLostLatest(shard, node)) this.requireFullHistory();
     }
   }
 
@@ -215,7 +215,7 @@ export class RunLedger {
     for (const account of this.concerned.get(node) ?? []) {
       const shard = 'shards' in account ? account.shards[0] : undefined;
       if (shard?.mayDiscard !== true || !isAmong(node, shard.nodes)) continue;
-      this.needEverything();
+      this.requireFullHistory();
       this.tablesOf(account)[0]?.sample(this.view.now, shard.rows(this.view, key) ?? []);
     }
   }
@@ -243,7 +243,7 @@ export class RunLedger {
         settled.some(({ state }) => state !== 'unowed') ||
         held.some(([, own]) => own.some((one) => one.acknowledged !== undefined));
       const items = held.flatMap(([entry, own]) => itemsOf(entry, account, own, { view, statuses, isUsed }));
-      if (this.isHistoryDropped() && this.concernsForgotten(account, items)) this.needEverything();
+      if (this.isHistoryDropped() && this.concernsForgotten(account, items)) this.requireFullHistory();
       return [account, new Balance(items, settled, this.risks)] as const;
     });
     this.failed.addRemaining(balances.map(([account, balance]) => ({ account, balance })));

@@ -5,7 +5,7 @@ import { requestIdOf } from '../../sim/history/request-ids.ts';
 import { parseDuration, s, type Micros, type RunView } from '../../sim/index.ts';
 import type { Account, TableHolding } from './account.ts';
 import type { Entry } from './entry.ts';
-import { writesOf, type Held, type Holdings } from './holdings.ts';
+import { writesOf, type Held, type HeldKeyReader } from './holdings.ts';
 
 /** The time that a flush may take before its writes are overdue. */
 const FLUSH_TIME = s(1);
@@ -34,7 +34,12 @@ function flushedUntil(
 }
 
 /** Marks a kept write as pending if the store has neither its value nor a later one. */
-export function withPendingFlushes(holdings: Holdings, account: Account, view: RunView, entries: Entries): Holdings {
+export function withPendingFlushes(
+  holdings: HeldKeyReader,
+  account: Account,
+  view: RunView,
+  entries: Entries,
+): Holdings {
   if (!('shards' in account) || account.writeBack === undefined) return holdings;
   const { node, every } = account.writeBack;
   const flushed = flushedUntil(account.writeBack, view, entries);

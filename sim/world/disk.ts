@@ -18,6 +18,7 @@ import { KeyedRandom } from '../random/keyed-random.ts';
 import { compile, type Sampler } from '../random/sampler.ts';
 import { RandomStream } from '../random/stream.ts';
 import { CallError } from './call-error.ts';
+import { applyWrite, copyFiles, type File, type Stored, type Write } from './disk-files.ts';
 import { credit, type Effect } from './effect.ts';
 import { EventKind } from './event-kind.ts';
 import type { Node } from './node.ts';
@@ -42,24 +43,6 @@ export interface DiskOptions {
    */
   crashKeeps?: CrashKeeps;
 }
-
-type Condition = 'intact' | 'torn' | 'corrupt';
-
-interface Stored {
-  readonly value: unknown;
-  readonly condition: Condition;
-}
-
-interface File {
-  record: Stored | undefined;
-  entries: Stored[];
-}
-
-type Write = { readonly file: string; readonly at: Micros; readonly serial: number } & (
-  | { readonly op: 'write' | 'append' | 'journal'; readonly value: unknown }
-  | { readonly op: 'truncate'; readonly length: number }
-  | { readonly op: 'remove' }
-);
 
 /** The writes that an fsync of selected files covers. */
 interface Selection {
@@ -92,23 +75,6 @@ export interface DiskView {
   /** Lists the damaged records, as `file` or `file[index]`. */
   damage(): string[];
 }
-
-const fileOf = (files: Map<string, File>, name: string): File => {
-  let file = files.get(name);
-  if (file === undefined) files.set(name, (file = { record: undefined, entries: [] }));
-  return file;
-};
-
-const applyWrite = (files: Map<string, File>, write: Write, condition: Condition): void => {
-  if (write.op === 'remove') files.delete(write.file);
-  else if (write.op === 'truncate')
-    fileOf(files, write.file).entries.length = Math.min(write.length, fileOf(files, write.file).entries.length);
-  else if (write.op === 'write') fileOf(files, write.file).record = { value: write.value, condition };
-  else fileOf(files, write.file).entries.push({ value: write.value, condition });
-};
-
-const copyFiles = (files: Map<string, File>): Map<string, File> =>
-  new Map([...files].map(([name, file]) => [name, { record: file.record, entries: file.entries.slice() }]));
 
 /** The faults that are active on a disk. */
 export interface DiskFaults {
