@@ -1,4 +1,4 @@
-/** The ledger of one run. It records the run, and balances each account at the end. */
+/** The ledger of one run. It records the run, and balances each account at the end. invariants.ts states its invariants. */
 import { REPLICATION } from '../../models/dynamo/dynamo-protocol.ts';
 import { appendTo, groupBy, sum, valueAt } from '../../sim/base/collections.ts';
 import type { Warning } from '../../sim/base/warning.ts';
@@ -10,6 +10,7 @@ import { isAmong, type Entry } from './entry.ts';
 import { FailedRequests } from './failed-requests.ts';
 import { WorkStatuses, keyOfSource, type WorkStatus } from './work-statuses.ts';
 import { assumedHoldings, finalHoldings } from './holdings.ts';
+import { assertAccounted, assertFinished } from './invariants.ts';
 import { itemsOf, type Item, type ItemState, type Tally } from './items.ts';
 import { Progress, type Timeline } from './progress.ts';
 import { Recorder } from './recorder.ts';
@@ -242,7 +243,11 @@ export class RunLedger {
       const isUsed =
         settled.some(({ state }) => state !== 'unowed') ||
         held.some(([, own]) => own.some((one) => one.acknowledged !== undefined));
-      const items = held.flatMap(([entry, own]) => itemsOf(entry, account, own, { view, statuses, isUsed }));
+      const items = held.flatMap(([entry, own]) => {
+        const found = itemsOf(entry, account, own, { view, statuses, isUsed });
+        assertAccounted(entry, account, own, found);
+        return found;
+      });
       if (this.isHistoryDropped() && this.concernsForgotten(account, items)) this.requireFullHistory();
       return [account, new Balance(items, settled, this.risks)] as const;
     });
@@ -256,9 +261,11 @@ export class RunLedger {
       if ('shards' in account) return account.shards[shard]?.rows(this.view) === undefined;
       return hasUnreadableEffects(account, this.view);
     };
-    return this.settlement
-      .talliesOf(account)
-      .map((tally) => (tally.state === 'done' && isDown(tally.shard) ? { ...tally, state: 'unknown' } : tally));
+    const tallies = this.settlement.talliesOf(account);
+    assertFinished(account, tallies);
+    return tallies.map((tally) =>
+      tally.state === 'done' && isDown(tally.shard) ? { ...tally, state: 'unknown' } : tally,
+    );
   }
 
   /** Returns true if the requests that the ledger has forgotten may not be as finished as they seemed. */

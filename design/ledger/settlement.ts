@@ -29,7 +29,7 @@ interface Tenure {
   latest: Entry[];
 }
 
-const FINISHED: ReadonlySet<Tally['state']> = new Set(['done', 'optionalLost', 'unowed']);
+export const FINISHED: ReadonlySet<Tally['state']> = new Set(['done', 'optionalLost', 'unowed']);
 
 /** A failed job is left out, because it can be repeated. */
 const hasEndedInFailure = (entry: Entry): boolean =>
@@ -51,6 +51,7 @@ export class Settlement {
   private readonly tallies = new Map<Account, Map<string, Tally>>();
   /** By each node of a shard. */
   private readonly tenures = new Map<string, Tenure>();
+  /** The number of times that an entry is among the latest of a period, present or past. A pinned entry is not forgotten. */
   private readonly pins = new Map<Entry, number>();
   /** The entries that the last sweep found finished. */
   private finished = new Map<Entry, ReadonlyMap<Account, readonly Item[]>>();

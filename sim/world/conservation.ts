@@ -4,13 +4,14 @@ import { SimulationError } from '../base/errors.ts';
 import type { MetricsJson } from '../metrics/metrics.ts';
 import type { ConservationRule } from './actor.ts';
 import { EventKind } from './event-kind.ts';
+import type { Network } from './network.ts';
 import type { World } from './world.ts';
 
 /**
  * Asserts three invariants. Messages: sent + duplicated = delivered + dropped + in flight, where messages in flight are
  * counted one by one. CPU work: Little's law holds exactly for each CPU. Requests: each actor's `conservation` rule
  * holds.
- * @throws AssertionError if messages or CPU work are not conserved.
+ * @throws AssertionError if messages or CPU work are not conserved, or the links are inconsistent.
  * @throws SimulationError if an actor's own rule is broken.
  */
 export function assertConserved(world: World, { counters }: MetricsJson): void {
@@ -20,12 +21,33 @@ export function assertConserved(world: World, { counters }: MetricsJson): void {
     scattered === network.inFlight,
     `messages are not conserved: the counters give ${network.inFlight} in flight, but ${scattered} were found`,
   );
+  assertLinksConsistent(network);
   for (const node of world.nodes) {
     const { cpu } = node.used;
     const [over, of] = [cpu?.accounting.workOverTime, cpu?.accounting.timeOfWork];
     assert(over === of, `the CPU of ${node.id} violates Little's law: ${over} is not ${of}`);
   }
   assertActorsConserve(world, counters);
+}
+
+/**
+ * A message that waits on a link counts as in flight, so the counters cannot show that it is stuck or was overtaken. These
+ * invariants hold between events:
+ *
+ * 1. A link holds messages only while a clog is active, because only the end of a clog releases them.
+ * 2. Only a stream retransmits. A lost datagram is dropped at once.
+ * 3. `mayIntercept` is true exactly while a partition or clog is active, or a stream has a backlog. Arrivals skip all three
+ *    otherwise. Empty a backlog with `Network.takeBacklog`, not the link's own method, to keep this true.
+ */
+function assertLinksConsistent({ conditions, links, mayIntercept }: Network): void {
+  const kinds = new Set(conditions.map(({ disturbance }) => disturbance.kind));
+  for (const { from, to, law, held, backlog, retransmitting } of links) {
+    if (held.length > 0) assert(kinds.has('hold'), `the link ${from.id} → ${to.id} holds messages without a clog`);
+    if (backlog.length + (retransmitting?.size ?? 0) > 0)
+      assert(law.transport === 'stream', `the link ${from.id} → ${to.id} retransmits datagrams`);
+  }
+  const isBlocked = kinds.has('drop') || kinds.has('hold') || links.some(({ backlog }) => backlog.length > 0);
+  assert(mayIntercept === isBlocked, `mayIntercept is ${mayIntercept}, but the faults and backlogs give ${isBlocked}`);
 }
 
 function assertActorsConserve({ nodes }: World, counters: MetricsJson['counters']): void {

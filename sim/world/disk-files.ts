@@ -35,3 +35,17 @@ export const applyWrite = (files: Map<string, File>, write: Write, condition: Co
 
 export const copyFiles = (files: Map<string, File>): Map<string, File> =>
   new Map([...files].map(([name, file]) => [name, { record: file.record, entries: file.entries.slice() }]));
+
+const isSame = (a: Stored | undefined, b: Stored | undefined): boolean =>
+  Object.is(a?.value, b?.value) && a?.condition === b?.condition;
+
+/** Returns the names of the files that differ. Values are compared by identity, and a missing file equals an empty one. */
+export function differingFiles(left: ReadonlyMap<string, File>, right: ReadonlyMap<string, File>): string[] {
+  const empty: File = { record: undefined, entries: [] };
+  return [...new Set([...left.keys(), ...right.keys()])].filter((name) => {
+    const a = left.get(name) ?? empty;
+    const b = right.get(name) ?? empty;
+    if (!isSame(a.record, b.record) || a.entries.length !== b.entries.length) return true;
+    return a.entries.some((entry, i) => !isSame(entry, b.entries[i]));
+  });
+}

@@ -9,6 +9,7 @@
  *
  * The file system of programs also uses `journal`, `fsyncFiles` and `scan`, which actors do not have.
  */
+import { assert } from '../base/assert.ts';
 import { copyOf } from '../base/json.ts';
 import { NEVER, us, type Micros } from '../base/time.ts';
 import { NO_EVENT, type EventHandle } from '../kernel/event-queue.ts';
@@ -18,7 +19,7 @@ import { KeyedRandom } from '../random/keyed-random.ts';
 import { compile, type Sampler } from '../random/sampler.ts';
 import { RandomStream } from '../random/stream.ts';
 import { CallError } from './call-error.ts';
-import { applyWrite, copyFiles, type File, type Stored, type Write } from './disk-files.ts';
+import { applyWrite, copyFiles, differingFiles, type File, type Stored, type Write } from './disk-files.ts';
 import { credit, type Effect } from './effect.ts';
 import { EventKind } from './event-kind.ts';
 import type { Node } from './node.ts';
@@ -86,6 +87,14 @@ export interface DiskFaults {
   readonly tearing: Effect[];
 }
 
+/**
+ * Reads see `cached`, and a crash falls back to `durable`. Every crash first asserts three invariants:
+ *
+ * 1. `pending` is in the order of its serial numbers, so a flush covers a prefix of it, or of each selected file's writes.
+ * 2. An fsync waits in `nextGroup` only while a flush is running. The end of that flush starts the next one.
+ * 3. `cached` equals `durable` with `pending` applied, unless `hiddenSince` is set. Code that discards a pending write must
+ *    therefore call `hide`, or checks would blame the node for data that its disk lost.
+ */
 export class Disk implements DiskView {
   private readonly node: Node;
   private readonly random: RandomStream;
@@ -103,6 +112,7 @@ export class Disk implements DiskView {
   /** The age at which an unsynced write has reached the disk anyway. The file system of programs sets it. */
   writesBackAfter: Micros = NEVER;
   private flushing: FsyncOp[] = [];
+  /** The flush in progress covers the writes whose serial number is less than this. */
   private covered = 0;
   private nextGroup: FsyncOp[] = [];
   private pace = 1;
@@ -346,6 +356,7 @@ export class Disk implements DiskView {
 
   /** Handles a power loss. The page cache is lost, and only some of the unsynced writes survive. */
   crash(): DiskLoss {
+    this.assertInvariants();
     const blockedAt = [...this.flushing, ...this.nextGroup].find(isBlocking)?.selection?.before;
     const unsynced = this.pending.takeAll(blockedAt ?? this.serial);
     const writtenBackUntil = this.now - this.writesBackAfter;
@@ -373,6 +384,16 @@ export class Disk implements DiskView {
     this.nextGroup = [];
     this.cached = copyFiles(this.durable);
     return loss;
+  }
+
+  private assertInvariants(): void {
+    const disk = `the disk of ${this.node.id}`;
+    const isOrdered = this.pending.list().every(({ serial }, i, all) => serial < (all[i + 1]?.serial ?? this.serial));
+    assert(isOrdered, `the pending writes on ${disk} are out of order`);
+    assert(this.nextGroup.length === 0 || this.flushing.length > 0, `an fsync waits on ${disk}, but no flush runs`);
+    if (this.hiddenSince < NEVER) return;
+    const files = differingFiles(this.cached, this.durableWithPending());
+    assert(files.length === 0, `the page cache of ${disk} does not match the writes to ${files.join(', ')}`);
   }
 
   /** Applies the surviving writes, and returns the fate of each write. */
@@ -406,16 +427,17 @@ export class Disk implements DiskView {
       file.entries = file.entries.map((entry, i) => corrupt(name_, i + 1, entry));
     }
     if (hit > 0) {
-      this.reread();
+      this.cached = this.durableWithPending();
       // A damaged log record hides all later records, however old they are.
       this.hide(0, [by]);
     }
     return hit;
   }
 
-  private reread(): void {
-    this.cached = copyFiles(this.durable);
-    for (const write of this.pending.list()) applyWrite(this.cached, write, 'intact');
+  private durableWithPending(): Map<string, File> {
+    const files = copyFiles(this.durable);
+    for (const write of this.pending.list()) applyWrite(files, write, 'intact');
+    return files;
   }
 
   get isEmpty(): boolean {

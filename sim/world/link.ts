@@ -127,7 +127,7 @@ export class Link {
   bent: readonly LinkCondition[] = NOTHING;
   /** Under a bandwidth limit, the time at which all queued bytes have been transmitted. */
   busyUntil: Micros = 0;
-  /** The messages held by a clog, in send order. */
+  /** The messages held by a clog. Those that were in flight come late, so the release sorts them into send order. */
   held: Envelope[] = EMPTY;
   /**
    * The state of a stream: the time of the last delivery, the messages queued behind a lost segment, and the

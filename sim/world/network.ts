@@ -54,6 +54,7 @@ function queueFor(wire: Wire, now: Micros, sizeBytes: number): Micros {
   return wire.busyUntil - now;
 }
 
+/** conservation.ts states the invariants of the counters and links, and asserts them at the end of a run. */
 export class Network {
   private readonly world: World;
   private readonly lawBetween: (from: Node, to: Node) => LinkSettings;
