@@ -27,10 +27,7 @@ abstract class Combined<T, R> extends Op<R> implements Waiter {
   }
 
   protected override start(_node: Node): void {
-    for (const part of this.parts) {
-      if (this.settled) part.cancel();
-      else part.begin(this);
-    }
+    for (const part of this.parts) part.begin(this);
     this.starting = false;
     this.judge();
   }

@@ -1,0 +1,38 @@
+import { expect, test } from '@jest/globals';
+import fc from 'fast-check';
+import { defineActor, ms, s } from '../../sim/index.ts';
+import { assertConserved } from '../../sim/world/conservation.ts';
+import { drive, newWorld, runner } from '../support/bare-world.ts';
+
+const NUMBERS = Array.from({ length: 40 }, (_, n) => n);
+const time = fc.noBias(fc.integer({ min: 1, max: ms(400) }));
+const faults = fc.array(fc.record({ kind: fc.constantFrom('drop', 'hold'), at: time, length: time }), { maxLength: 4 });
+
+test('a stream delivers everything in order, and nothing during overlapping partitions and clogs', () => {
+  const property = fc.property(faults, fc.constantFrom(0, 0.1), fc.nat(), (all, loss, seed) => {
+    const world = newWorld(String(seed));
+    world.links({ transport: 'stream', loss, latency: { kind: 'uniform', min: 100, max: ms(30) } });
+    const received = [];
+    const isBlocked = () => all.some(({ at, length }) => at < world.now && world.now < at + length);
+    const put = (_state, n) => void received.push(isBlocked() ? 'blocked' : n);
+    const sink = world.node('sink', { actor: defineActor({ role: 'sink', init: () => ({}), on: { put } }) });
+    const actor = runner(function* (ctx) {
+      for (const n of NUMBERS) {
+        ctx.send(sink, 'put', n);
+        yield* ctx.sleep(ms(10));
+      }
+    });
+    world.node('source', { actor });
+    for (const { kind, at, length } of all) {
+      const condition = { name: kind, disturbance: { kind }, effect: { count: 0 }, applies: () => true };
+      world.at(at, { fire: () => world.network.impose(condition) });
+      world.at(at + length, { fire: () => world.network.lift(condition) });
+    }
+    for (const until of [ms(100), ms(300), ms(600), s(60)]) {
+      drive(world, until);
+      assertConserved(world, { counters: [] });
+    }
+    expect(received).toEqual(NUMBERS);
+  });
+  fc.assert(property, { numRuns: 200 });
+});
