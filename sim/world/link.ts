@@ -11,6 +11,7 @@
  * - *delay* (slow, jitter): new messages take longer. Messages in flight are unaffected.
  * - *loss, duplicate, reorder, bandwidth*: only new messages are affected.
  */
+import { Behaviour } from '../base/behaviour.ts';
 import type { Micros } from '../base/time.ts';
 import type { Sampler } from '../random/sampler.ts';
 import { KeyedRandom } from '../random/keyed-random.ts';
@@ -136,6 +137,8 @@ export class Link {
   lastDelivery: Micros = 0;
   backlog: Envelope[] = EMPTY;
   attempts = 0;
+  /** The index of the segment that arrives at `lastDelivery`. */
+  lastIndex = -1;
   /** The number of the latest scheduled retransmission. Earlier ones are ignored. */
   retransmissions = 0;
   stalledSince: Micros = 0;
@@ -163,6 +166,16 @@ export class Link {
   /** Adds segments to `backlog`, keeping it in send order. */
   stall(segments: readonly Envelope[]): void {
     this.backlog = [...this.backlog, ...segments].sort((a, b) => a.index - b.index);
+  }
+
+  /**
+   * Returns whether a segment in flight belongs behind the first of the backlog. It joins the backlog when it arrives, so
+   * the retransmission must wait for it. Otherwise it would be delivered first.
+   */
+  hasLaterSegmentInFlight(): boolean {
+    const { now, behaviour } = this.from.world;
+    if (behaviour <= Behaviour.v0_6) return false;
+    return this.lastDelivery >= now && this.lastIndex > (this.backlog[0] as Envelope).index;
   }
 
   /** Removes and returns the held messages. */

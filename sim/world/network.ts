@@ -337,6 +337,7 @@ export class Network {
     if (link.law.transport === 'stream' && !isPooled(link, envelope.kind)) {
       at = Math.max(at, link.lastDelivery);
       link.lastDelivery = at;
+      link.lastIndex = envelope.index;
     }
     const { queue } = this.world;
     const before = queue.currentCause;
@@ -383,7 +384,7 @@ export class Network {
       this.world.drain();
       return;
     }
-    if (link.holds.length > 0) {
+    if (link.holds.length > 0 || link.hasLaterSegmentInFlight()) {
       credit(link.holds);
       this.scheduleRetransmission(link);
       return;
