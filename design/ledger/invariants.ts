@@ -10,7 +10,7 @@
  * 3. A lost item has a cause, because reports and findings group losses by cause.
  * 4. A tally is finished work. Any other state needs its entry, as a witness or because it can still change.
  */
-import { AssertionError, assert } from '../../sim/base/assert.ts';
+import { assert } from '../../sim/index.ts';
 import type { Account } from './account.ts';
 import type { Entry } from './entry.ts';
 import type { Held } from './holdings.ts';
@@ -19,18 +19,17 @@ import { FINISHED } from './settlement.ts';
 
 /** Asserts invariants 1 to 3. It runs for every request, so it builds a message only on failure. */
 export function assertAccounted(entry: Entry, account: Account, keys: readonly Held[], items: readonly Item[]): void {
-  const broken = (problem: string): Error =>
-    new AssertionError(`in the account ${account.name}, ${entry.id} ${problem}`);
+  const fail = (problem: string): void => assert(false, `in the account ${account.name}, ${entry.id} ${problem}`);
   let unlisted = 0;
   let debt = debtOf(entry, account);
   for (const { acknowledged } of keys) if (acknowledged !== undefined) unlisted++;
   for (const { state, count, held, cause } of items) {
     if (held?.acknowledged !== undefined) unlisted--;
     if (state !== 'optionalLost' && state !== 'unowed') debt -= count;
-    if (state === 'lost' && cause === undefined) throw broken('is lost without a cause');
+    if (state === 'lost' && cause === undefined) fail('is lost without a cause');
   }
-  if (unlisted !== 0) throw broken('does not have one item for each acknowledged key');
-  if (debt > 0) throw broken(`has no item for ${debt} of the calls that it owes`);
+  if (unlisted !== 0) fail('does not have one item for each acknowledged key');
+  if (debt > 0) fail(`has no item for ${debt} of the calls that it owes`);
 }
 
 /** Asserts invariant 4. */

@@ -39,7 +39,7 @@ export function withPendingFlushes(
   account: Account,
   view: RunView,
   entries: Entries,
-): Holdings {
+): HeldKeyReader {
   if (!('shards' in account) || account.writeBack === undefined) return holdings;
   const { node, every } = account.writeBack;
   const flushed = flushedUntil(account.writeBack, view, entries);
