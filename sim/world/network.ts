@@ -54,6 +54,7 @@ function queueFor(wire: Wire, now: Micros, sizeBytes: number): Micros {
   return wire.busyUntil - now;
 }
 
+/** conservation.ts states the invariants of the counters and links, and asserts them at the end of a run. */
 export class Network {
   private readonly world: World;
   private readonly lawBetween: (from: Node, to: Node) => LinkSettings;
@@ -336,6 +337,7 @@ export class Network {
     if (link.law.transport === 'stream' && !isPooled(link, envelope.kind)) {
       at = Math.max(at, link.lastDelivery);
       link.lastDelivery = at;
+      link.lastIndex = envelope.index;
     }
     const { queue } = this.world;
     const before = queue.currentCause;
@@ -382,7 +384,7 @@ export class Network {
       this.world.drain();
       return;
     }
-    if (link.holds.length > 0) {
+    if (link.holds.length > 0 || link.hasLaterSegmentInFlight()) {
       credit(link.holds);
       this.scheduleRetransmission(link);
       return;
