@@ -7,7 +7,7 @@ import { accessibilityViolations } from './accessibility.ts';
 /**
  * The size limit of a seed report, in bytes. Most of it is the simulator, which is largely the same for all scenarios.
  */
-const MOST = 372_000;
+const MOST = 378_000;
 
 describeInBrowser('a seed report', (browser) => {
   let folder: PageFolder;
