@@ -1,8 +1,11 @@
 import { expect, test } from '@jest/globals';
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { bundledList } from '../../cli/load/scenario-list.ts';
 import textWidth from '../../scripts/text-width.mjs';
 import { runOrrery } from '../support/command.ts';
+import { temporaryFolder } from '../support/folders.ts';
+
+const cache = temporaryFolder('cache');
 
 test('the list that the build writes matches the scenarios', () => {
   const written = JSON.parse(readFileSync('dist/scenarios/list.json', 'utf8'));
@@ -15,9 +18,9 @@ test('colour codes have no width', () => {
 });
 
 test('orrery list does not load the engine', () => {
-  const env = { ...process.env, NODE_DEBUG: 'esm' };
-  const { stderr } = runOrrery(['list', '--bundled'], { env, maxBuffer: Infinity });
-  const loaded = [...new Set(stderr.match(/file:\S+\.js\b/g))].map((url) => readFileSync(new URL(url), 'utf8'));
+  // The code cache has the source of every module that a command has loaded.
+  runOrrery(['list', '--bundled'], { env: { ...process.env, NODE_V8_COVERAGE: '', XDG_CACHE_HOME: cache } });
+  const loaded = readdirSync(`${cache}/orrery/code`).map((name) => readFileSync(`${cache}/orrery/code/${name}`));
   const isLoaded = (name) => loaded.some((code) => code.includes(name));
   expect(['function listScenarios', 'FsyncOp'].map(isLoaded)).toEqual([true, false]);
 });

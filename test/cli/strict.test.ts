@@ -70,8 +70,11 @@ components:
   api: { type: server, cores: 8 }
 checks: { availability: 99% }`);
   const { code, err } = await attempt(['run', file]);
-  const seconds = Number(/-p duration=(\d+)s/.exec(err)?.[1]);
-  expect([code, seconds]).toEqual([2, 5002]);
+  const [seconds, advised] = err
+    .match(/\d+(?=s\b)/g)
+    .slice(-2)
+    .map(Number);
+  expect([code, seconds, advised]).toEqual([2, 5002, 7]);
   expect((await attempt(['run', file, '-p', `duration=${seconds + 1}s`])).code).toBe(2);
   expect((await attempt(['run', file, '-p', 'duration=3s'])).code).toBe(0);
 });

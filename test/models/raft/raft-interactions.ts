@@ -231,14 +231,15 @@ class Group {
   private rot(id: string, file: string, index: number): void {
     const disk = this.world.named(id).disk as unknown as {
       durable: Map<string, { record: unknown; entries: unknown[] }>;
-      reread(): void;
+      cached: unknown;
+      durableWithPending(): unknown;
     };
     const stored = disk.durable.get(file);
     const damaged = { value: undefined, condition: 'corrupt' };
     if (stored === undefined) throw new Error(`${id} has no file ${file}: ${[...disk.durable.keys()].join(' ')}`);
     if (stored.entries.length > 0) stored.entries[index] = damaged;
     else stored.record = damaged;
-    disk.reread();
+    disk.cached = disk.durableWithPending();
   }
 
   private request(name: string, id: string, words: readonly string[], options: Readonly<Record<string, string>>): void {

@@ -135,6 +135,6 @@ export const KNOWN = {
     errname getErrorMap getErrorMessage`,
   zlib: `
     BrotliDecoder .close .init .params .reset .write .writeSync BrotliEncoder .close .init .params .reset .write
-    .writeSync Zlib .close .init .params .reset .write .writeSync ZstdCompress .close .init .params .reset .write
+    .writeSync Zlib .jsref .close .init .params .reset .write .writeSync ZstdCompress .close .init .params .reset .write
     .writeSync ZstdDecompress .close .init .params .reset .write .writeSync crc32`,
 };
