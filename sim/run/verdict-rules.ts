@@ -75,7 +75,7 @@ export const VERDICT_RULES: readonly VerdictRule[] = [
   {
     name: 'recovery without load',
     reason: 'The default recovery check needs requests after the recovery period.',
-    place: 'Before "steady state", so that a removed verdict causes no longer run.',
+    place: 'Before "steady state", so that a removed verdict does not trigger a rerun.',
     may: { remove: ['held', 'violated', 'undecided'] },
     apply: (verdicts, { recovery, requests }) => recovery.judged(verdicts, requests),
   },

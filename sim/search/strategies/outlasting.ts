@@ -6,17 +6,17 @@ import type { Stage } from './drills.ts';
 /** The time in which a timer's effect follows its expiry. */
 const MARGIN: Micros = 100_000;
 
-/** Returns a length of at most `room` that outlasts one of the timers, or undefined if all are too long. */
+/** Returns a length of at most `maxLength` that outlasts one of the timers, or undefined if all are too long. */
 export function outlastingLength(
   timers: readonly Micros[],
   which: NonNullable<Stage['outlasts']>,
-  room: Micros,
+  maxLength: Micros,
   random: RandomStream,
 ): Micros | undefined {
-  const fitting = timers.filter((timer) => timer < room);
+  const fitting = timers.filter((timer) => timer < maxLength);
   if (fitting.length === 0) return undefined;
   const timer = which === 'longest' ? Math.max(...fitting) : random.pick(fitting);
   // A periodic check can need two rounds, and so can a timeout with a retry.
   const rounds = random.pick([1, 2]) + random.next() / 2;
-  return Math.min(room, Math.floor(rounds * timer) + MARGIN);
+  return Math.min(maxLength, Math.floor(rounds * timer) + MARGIN);
 }

@@ -39,8 +39,8 @@ test.each([
   ['an unused fallback', '', { account: STANDBY, isUsed: false }],
   ['a missing effect', 'lost', { held: [{ times: 0, acknowledged }] }],
   ['a missing effect whose queue is down', 'unknown', { held: [{ times: 0, acknowledged }], queue: 'down' }],
-  ['an unacknowledged message that is owed', 'pending', { held: [WAITING] }],
-  ['an unacknowledged message that is not owed', 'unowed', { held: [WAITING], call: { callee: 'other' } }],
+  ['an unacknowledged message that is required', 'pending', { held: [WAITING] }],
+  ['an unacknowledged message that is not required', 'unowed', { held: [WAITING], call: { callee: 'other' } }],
 ])('%s leaves the items [%s]', (_name, states, evidence) => {
   expect(
     balance(evidence)
