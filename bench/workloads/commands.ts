@@ -1,5 +1,6 @@
 /** Measures the processor time of whole commands, alone or in turns with another build, such as the previous release. */
 import { inPackage } from '../../cli/host/package-paths.ts';
+import { sum } from '../../sim/base/collections.ts';
 import { usageOf, type Usage } from '../base/command-usage.ts';
 import type { Line, Row } from '../base/row.ts';
 import { perRound, spreadOf } from '../base/statistics.ts';
@@ -19,7 +20,7 @@ const search = (scenario: string, ...flags: Command): Command => ['search', scen
 
 function costOf(commands: readonly Command[], root?: string): Cost {
   const usages = commands.map((command) => usageOf(command, root));
-  return { cpu: usages.reduce((sum, { cpu }) => sum + cpu, 0), peak: Math.max(...usages.map(({ peak }) => peak)) };
+  return { cpu: sum(usages.map(({ cpu }) => cpu)), peak: Math.max(...usages.map(({ peak }) => peak)) };
 }
 
 /** Each list has one cost per round. `theirs` is empty without another build. */
