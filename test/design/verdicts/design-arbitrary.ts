@@ -34,17 +34,17 @@ const CHECK_TARGETS: Record<string, string> = {
   reads: 'never stale',
   messages: 'never lost',
   payments: 'charged once',
-  effects: 'once each',
-  windows: 'each event once',
+  effects: 'exactly once',
+  windows: 'exactly once',
   pages: 'each row once',
-  locks: 'one holder at a time',
+  locks: 'mutual exclusion',
 };
 
 const ASYNC_CHECKS = (callee: Callee): readonly string[] =>
   callee.checks.filter((check) => !['writes', 'pages'].includes(check));
 
 const databaseOf = (b: Builder): string =>
-  b.add('database', {
+  b.add('sql database', {
     isolation: b.pick('read committed', 'repeatable read'),
     ...b.pick(
       {},
@@ -58,8 +58,14 @@ const databaseOf = (b: Builder): string =>
 function queueOf(b: Builder): Callee {
   const kind = b.pick('plain', 'calls', 'inbox', 'competing');
   const target = kind === 'calls' || kind === 'competing' ? b.later() : undefined;
-  const name = b.add('queue', b.work());
-  const workers = { 'takes from': name, copies: b.pick(1, 2), 'at once': 4, ...b.work(), ...b.mix(CONSUMER_SETTINGS) };
+  const name = b.add('queue', b.serviceTime());
+  const workers = {
+    queue: name,
+    instances: b.pick(1, 2),
+    concurrency: 4,
+    ...b.serviceTime(),
+    ...b.mix(CONSUMER_SETTINGS),
+  };
   if (kind === 'inbox') b.add('workers', { ...workers, inbox: 'yes', calls: databaseOf(b) });
   else b.add('workers', { ...workers, ...(target === undefined ? {} : { calls: target.name }) });
   if (kind === 'competing') b.add('workers', { ...workers, calls: target?.name });
@@ -69,13 +75,13 @@ function queueOf(b: Builder): Callee {
 
 const replicasOf = (b: Builder): Fields => ({
   replicas: 2,
-  lag: '20ms',
+  'replication lag': '20ms',
   ...b.pick({}, { 'apply time': '1ms' }, { region: ['east', 'west'], failover: '2s' }),
   ...b.pick({}, { 'read from': b.pick('replicas', 'any', 'nearest') }),
 });
 
 function replicated(b: Builder, name: string, layout: Fields): Pick<Callee, 'checks' | 'isReplicated'> {
-  if (!('lag' in layout)) return { checks: ['writes'] };
+  if (!('replication lag' in layout)) return { checks: ['writes'] };
   if ('read from' in layout) b.isLinearizable = false;
   return { checks: ['writes', 'replication lag'], isReplicated: true };
 }
@@ -83,9 +89,9 @@ function replicated(b: Builder, name: string, layout: Fields): Pick<Callee, 'che
 /** Some jobs fail and are tried again. Those that always fail go to a dead-letter queue, which has its own workers. */
 function queueWithFailures(b: Builder): Callee {
   const dead = b.add('queue');
-  b.add('workers', { 'takes from': dead });
-  const name = b.add('queue', { redeliver: '100ms', 'give up': 2, 'dead letter queue': dead });
-  b.add('workers', { 'takes from': name, 'at once': 4, 'error rate': '10%', 'poison messages': '30%' });
+  b.add('workers', { queue: dead });
+  const name = b.add('queue', { 'visibility timeout': '100ms', 'max attempts': 2, 'dead letter queue': dead });
+  b.add('workers', { queue: name, concurrency: 4, 'error rate': '10%', 'poison messages': '30%' });
   return { name, checks: ['messages', 'queue delay'] };
 }
 
@@ -102,48 +108,51 @@ const BACKENDS: readonly ((b: Builder) => Callee)[] = [
       { engine: 'btree' },
       replicasOf(b),
     );
-    const name = b.add('store', { ...b.work(), ...layout });
+    const name = b.add('kv store', { ...b.serviceTime(), ...layout });
     return { name, ...replicated(b, name, layout), isRegister: true, stores: true, isSharded: 'shards' in layout };
   },
   (b) => {
     const name = databaseOf(b);
     const isListed = b.pick(false, true);
-    if (isListed) b.add('page reader', { lists: name });
+    if (isListed) b.add('paginator', { source: name });
     return { name, checks: ['writes', ...(isListed ? ['pages'] : [])], isRegister: true, stores: true };
   },
   (b) => {
     const layout = replicasOf(b);
-    const name = b.add('database', { ...b.work(), ...layout });
+    const name = b.add('sql database', { ...b.serviceTime(), ...layout });
     return { name, ...replicated(b, name, layout), isRegister: true, stores: true };
   },
-  (b) => ({ name: b.add('consensus kv store', b.work()), checks: ['writes'], isRegister: true, stores: true }),
-  (b) => ({ name: b.add('leaderless kv store', b.work()), checks: ['writes'], stores: true }),
+  (b) => ({ name: b.add('raft store', b.serviceTime()), checks: ['writes'], isRegister: true, stores: true }),
+  (b) => ({ name: b.add('quorum store', b.serviceTime()), checks: ['writes'], stores: true }),
   queueOf,
   queueWithFailures,
-  (b) => ({ name: b.add('payments'), checks: ['payments'] }),
-  (b) => ({ name: b.add('courier', b.work()), checks: ['effects'] }),
-  (b) => ({ name: b.add('endpoint', { ...b.work(), answers: b.pick('when stored', 'at once') }), checks: ['effects'] }),
+  (b) => ({ name: b.add('payment service'), checks: ['payments'] }),
+  (b) => ({ name: b.add('courier', b.serviceTime()), checks: ['effects'] }),
+  (b) => ({
+    name: b.add('webhook receiver', { ...b.serviceTime(), ack: b.pick('after storing', 'immediately') }),
+    checks: ['effects'],
+  }),
   (b) => ({ name: b.add('warehouse', { stock: 100_000 }), checks: [] }),
   (b) => ({ name: b.add('card ledger', { calls: b.add('card provider') }), checks: [] }),
   (b) => {
     const queue = queueOf(b);
     const calls = [databaseOf(b), queue.name];
-    const tells = b.pick('by outbox', 'after commit');
-    if (tells === 'by outbox') b.add('relay', { calls, reads: b.pick('table', 'log') });
-    return { ...queue, stores: true, name: b.add('outbox service', { calls, tells, copies: b.pick(1, 2) }) };
+    const publish = b.pick('outbox', 'after commit');
+    if (publish === 'outbox') b.add('outbox relay', { calls, mode: b.pick('polling', 'cdc') });
+    return { ...queue, stores: true, name: b.add('outbox service', { calls, publish, instances: b.pick(1, 2) }) };
   },
   (b) => {
     const target = b.later();
-    const name = b.add('webhooks', { calls: target.name });
+    const name = b.add('webhook sender', { calls: target.name });
     return { name, checks: ASYNC_CHECKS(target), stores: target.stores === true };
   },
   (b) => {
     const target = b.later();
-    const name = b.add('event store', { numbered: b.pick('at insert', 'at commit') });
-    b.add('reactor', { follows: name, calls: target.name, appends: 'done', remembers: b.pick('afterwards', 'first') });
-    b.add('reactor', { follows: name, 'reacts to': 'done', calls: b.add('courier') });
+    const name = b.add('event store', { 'sequence numbers': b.pick('at insert', 'at commit') });
+    b.add('event handler', { source: name, calls: target.name, emits: 'done', checkpoint: b.pick('after', 'before') });
+    b.add('event handler', { source: name, 'event type': 'done', calls: b.add('courier') });
     if (b.pick(false, true)) {
-      b.add('clients', { rate: '8/s', calls: b.add('projection', { follows: name }) });
+      b.add('clients', { rate: '8/s', calls: b.add('projection', { source: name }) });
       b.isLinearizable = false;
     }
     return { name, checks: ['effects', ...ASYNC_CHECKS(target)], stores: true };
@@ -152,15 +161,24 @@ const BACKENDS: readonly ((b: Builder) => Callee)[] = [
     const name = b.add('stream');
     const shape = b.pick<Fields>(
       { size: '500ms' },
-      { size: '1s', slides: 'every 500ms' },
+      { size: '1s', slide: 'every 500ms' },
       { size: '100ms', sessions: 'yes' },
     );
-    b.add('windows', { follows: name, ...shape, answers: b.pick('with checkpoint', 'at once'), copies: b.pick(1, 2) });
+    b.add('window aggregator', {
+      source: name,
+      ...shape,
+      emit: b.pick('on checkpoint', 'immediately'),
+      instances: b.pick(1, 2),
+    });
     return { name, checks: ['windows'] };
   },
   (b) => {
-    const name = b.add('log', { partitions: b.pick(1, 3) });
-    b.add('processor', { follows: name, commits: b.pick('together', 'before', 'after'), copies: b.pick(1, 2) });
+    const name = b.add('partitioned log', { partitions: b.pick(1, 3) });
+    b.add('log processor', {
+      source: name,
+      commit: b.pick('transactional', 'before', 'after'),
+      instances: b.pick(1, 2),
+    });
     return { name, checks: ['effects'] };
   },
 ];
@@ -171,11 +189,11 @@ const FRONTS: readonly ((b: Builder) => unknown)[] = [
   (b) => {
     const backend = b.callee(({ isServer }) => isServer === true);
     const policy = b.pick('round robin', 'least connections', 'random');
-    b.offer({ ...backend, name: b.add('balancer', { calls: backend.name, policy, copies: b.pick(1, 2) }) });
+    b.offer({ ...backend, name: b.add('load balancer', { calls: backend.name, policy, instances: b.pick(1, 2) }) });
   },
   (b) => {
     const backend = b.callee(({ isServer }) => isServer === true);
-    const name = b.add('limiter', { 'lets in': '5000/s', calls: backend.name });
+    const name = b.add('rate limiter', { rate: '5000/s', calls: backend.name });
     b.maybe({ 'set limit': name, to: '3000/s' });
     b.offer({ ...backend, name });
   },
@@ -188,10 +206,10 @@ const FRONTS: readonly ((b: Builder) => unknown)[] = [
 
 /** Two regions behind one DNS name share a store. The operator drains one region, or moves the primary. */
 function twoRegions(b: Builder): void {
-  const store = b.add('store', { replicas: 1, region: ['east', 'west'], failover: '2s' });
+  const store = b.add('kv store', { replicas: 1, region: ['east', 'west'], failover: '2s' });
   const calls = { [store]: { retries: 20, backoff: '50ms' } };
   const [east, west] = ['east', 'west'].map((region) => b.addExactly('server', { region, calls }));
-  const name = b.addExactly('dns name', {
+  const name = b.addExactly('dns', {
     calls: [east, west],
     policy: 'weighted',
     weights: { east: '70%', west: '30%' },
@@ -213,19 +231,24 @@ function twoRegions(b: Builder): void {
 const EXTRAS: readonly ((b: Builder) => unknown)[] = [
   () => {},
   (b) => b.add('monitor', { calls: b.callee().name }),
-  (b) => b.add('workers', { work: '100ms', calls: b.callee(({ checks }) => !checks.includes('pages')).name }),
+  (b) => b.add('workers', { 'service time': '100ms', calls: b.callee(({ checks }) => !checks.includes('pages')).name }),
   (b) => {
-    const calls = [b.add('lock service'), b.add('store', { 'checks tokens': 'yes' })];
-    b.add('workers', { copies: 2, locks: 'page', work: '20ms', calls });
+    const calls = [b.add('lock service'), b.add('kv store', { fencing: 'yes' })];
+    b.add('workers', { instances: 2, lock: 'page', 'service time': '20ms', calls });
     b.checks.add('locks');
   },
   (b) => {
-    const server = b.add('server', { copies: 2 });
-    b.add('release', { of: server, at: '2s', starts: 'after 100ms', heeds: b.add('monitor', { calls: server }) });
+    const server = b.add('server', { instances: 2 });
+    b.add('release', {
+      target: server,
+      at: '2s',
+      'startup time': 'after 100ms',
+      'rollback on': b.add('monitor', { calls: server }),
+    });
   },
   (b) => {
-    const calls = b.addExactly('server', { copies: 2, sessions: 'in memory' });
-    b.clients({ name: b.add('balancer', { calls }), checks: [] });
+    const calls = b.addExactly('server', { instances: 2, sessions: 'in memory' });
+    b.clients({ name: b.add('load balancer', { calls }), checks: [] });
   },
   twoRegions,
 ];
@@ -234,7 +257,7 @@ const EXTRAS: readonly ((b: Builder) => unknown)[] = [
 function withEndpoints(b: Builder, callee: Callee): Callee {
   const endpoints = {
     first: { calls: callee.name, 'rejection rate': '0%' },
-    second: { work: '2ms', calls: { ...b.sideCalls(), [callee.name]: b.mix(CALL_SETTINGS) } },
+    second: { 'service time': '2ms', calls: { ...b.sideCalls(), [callee.name]: b.mix(CALL_SETTINGS) } },
   };
   return { ...callee, name: b.add('server', { endpoints }), isServer: true, endpoints: Object.keys(endpoints) };
 }
@@ -279,16 +302,16 @@ export interface DesignOptions {
 
 export function designText(all: readonly Subsystem[], options: DesignOptions = {}): string {
   const { checks = applicableChecks(all), seconds = 6, rename = (name) => name } = options;
-  const parts = all.flatMap(({ components }) => Object.entries(components));
+  const entries = all.flatMap(({ components }) => Object.entries(components));
   const design = {
     question: 'Does a generated design keep its guarantees?',
-    run: `${seconds}s`,
-    parts: renamed(Object.fromEntries(parts), rename),
+    duration: `${seconds}s`,
+    components: renamed(Object.fromEntries(entries), rename),
     actions: renamed(
       all.flatMap(({ actions }) => actions),
       rename,
     ),
-    promises: Object.fromEntries(checks.map((check) => [check, CHECK_TARGETS[check]])),
+    checks: Object.fromEntries(checks.map((check) => [check, CHECK_TARGETS[check]])),
   };
   return stringify(design, { aliasDuplicateObjects: false });
 }

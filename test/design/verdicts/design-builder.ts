@@ -38,13 +38,13 @@ export class Builder {
     return options[(this.choices[this.next++ % this.choices.length] ?? 0) % options.length] as T;
   }
 
-  add(is: string, fields: Fields = {}): string {
-    return this.addExactly(is, { ...fields, ...this.mix(COMPONENT_SETTINGS[is] ?? []) });
+  add(type: string, fields: Fields = {}): string {
+    return this.addExactly(type, { ...fields, ...this.mix(COMPONENT_SETTINGS[type] ?? []) });
   }
 
-  addExactly(is: string, fields: Fields): string {
+  addExactly(type: string, fields: Fields): string {
     const name = `${this.prefix}${Object.keys(this.components).length}`;
-    this.components[name] = { is, ...fields };
+    this.components[name] = { type, ...fields };
     return name;
   }
 
@@ -71,7 +71,7 @@ export class Builder {
       () => ({}),
       () => ({ [broken()]: this.pick<Fields>({ optional: 'yes' }, { async: 'yes' }) }),
       () => ({
-        [plain({ copies: 2 })]: {
+        [plain({ instances: 2 })]: {
           share: '50%',
           times: 3,
           ...this.pick({}, { parallel: 'yes' }, { 'network delay': '1ms' }),
@@ -79,46 +79,50 @@ export class Builder {
       }),
       () => ({ [broken()]: { fallback: this.pick(() => 'empty', plain)() } }),
       () => ({
-        [plain({ endpoints: { lookup: { work: '2ms', latency: '1ms', 'error rate': '0%' } } })]: {
+        [plain({ endpoints: { lookup: { 'service time': '2ms', latency: '1ms', 'error rate': '0%' } } })]: {
           endpoint: 'lookup',
           fallback: 'stale',
         },
       }),
       () => {
         const [region, prefer] = ['east', 'same region'];
-        const spread = this.addExactly('server', { copies: 2, region: [region, 'west'] });
+        const spread = this.addExactly('server', { instances: 2, region: [region, 'west'] });
         const near = this.pick(
-          () => this.add('balancer', { region, prefer, calls: spread }),
+          () => this.add('load balancer', { region, prefer, calls: spread }),
           () => plain({ region, calls: { [spread]: { prefer } } }),
         );
         return { [near()]: { async: 'yes' } };
       },
       () => {
         const [main, backup] = [plain(), plain()];
-        return { [this.add('balancer', { calls: [main, backup], backup, embedded: this.pick('yes', 'no') })]: {} };
+        return { [this.add('load balancer', { calls: [main, backup], backup, embedded: this.pick('yes', 'no') })]: {} };
       },
       () => {
-        const limiter = this.addExactly('limiter', { rate: '5000/s', calls: plain(), ...this.mix(LIMITER_SETTINGS) });
+        const limiter = this.addExactly('rate limiter', {
+          rate: '5000/s',
+          calls: plain(),
+          ...this.mix(LIMITER_SETTINGS),
+        });
         return { [limiter]: { 'expected rejection': 'rate limited' } };
       },
       () => {
         const [a, b] = [plain(), plain()];
-        return { [this.add('balancer', { calls: [a, b], weights: { [a]: 3, [b]: 1 } })]: {} };
+        return { [this.add('load balancer', { calls: [a, b], weights: { [a]: 3, [b]: 1 } })]: {} };
       },
       () => {
         const [a, b] = [plain({ endpoints: { one: {} } }), plain({ endpoints: { two: {} } })];
-        return { [this.add('balancer', { calls: [a, b], routes: { one: a, two: b } })]: { endpoint: 'one' } };
+        return { [this.add('load balancer', { calls: [a, b], routes: { one: a, two: b } })]: { endpoint: 'one' } };
       },
       () => {
         const cache = this.addExactly('cache', {
           'write policy': 'write back',
           'flush interval': '100ms',
-          calls: this.addExactly('store', {}),
+          calls: this.addExactly('kv store', {}),
         });
         return { [cache]: { as: 'read' } };
       },
       () => {
-        const database = this.addExactly('database', { shards: 2, sharding: 'range' });
+        const database = this.addExactly('sql database', { shards: 2, sharding: 'range' });
         return { [database]: { for: 'writes', update: this.pick('unprotected', 'lock') } };
       },
       () => {
@@ -128,8 +132,13 @@ export class Builder {
     )();
   }
 
-  work(): Fields {
-    return this.pick({}, { work: '2ms' }, { work: 'exponential 2ms' }, { work: 'between 1ms and 4ms', cores: 2 });
+  serviceTime(): Fields {
+    return this.pick(
+      {},
+      { 'service time': '2ms' },
+      { 'service time': 'exponential 2ms' },
+      { 'service time': 'between 1ms and 4ms', cores: 2 },
+    );
   }
 
   callee(allows: (callee: Callee) => boolean = ({ isSharded }) => isSharded !== true): Callee {
@@ -163,18 +172,18 @@ export class Builder {
           {},
           { retries: 2 },
           { connections: 'multiplexed' },
-          { breaker: 'opens after 5 failures for 1s' },
+          { 'circuit breaker': 'opens after 5 failures for 1s' },
           callee === last ? {} : { for: 'writes' },
           callee.isServer === true ? { routing: 'random' } : {},
         ),
         ...this.mix(CALL_SETTINGS),
         ...(callee.isReplicated === true && this.pick(false, true) ? { 'read from': 'primary' } : {}),
-        ...(cache === 'option' ? { 'cached in': name } : {}),
+        ...(cache === 'option' ? { cache: name } : {}),
       };
     }
     const name = this.add('server', {
-      ...this.work(),
-      copies: this.pick(1, 2),
+      ...this.serviceTime(),
+      instances: this.pick(1, 2),
       ...(Object.keys(calls).length === 0 ? {} : { calls }),
     });
     const fields = this.components[name] as Fields;
@@ -185,13 +194,13 @@ export class Builder {
       Object.assign(fields, { drain: '1s', 'endpoint delay': '100ms' });
       const release = this.add('release', {
         slowdown: '1.5x',
-        of: name,
+        target: name,
         at: '2s',
-        starts: 'after 200ms',
+        'startup time': 'after 200ms',
         'max surge': this.pick<unknown>(1, '50%'),
         'max unavailable': 0,
-        work: '2ms',
-        errors: '0%',
+        'service time': '2ms',
+        'error rate': '0%',
         strategy: this.pick('rolling', 'canary'),
       });
       this.maybe({ rollback: release });
@@ -207,8 +216,8 @@ export class Builder {
 
   clients({ name, checks, isRegister, isServer, endpoints }: Callee): void {
     const address =
-      isServer === true && this.pick(false, false, true) ? this.add('balancer', { calls: name }) : undefined;
-    const dns = address && this.add('dns name', { calls: address });
+      isServer === true && this.pick(false, false, true) ? this.add('load balancer', { calls: name }) : undefined;
+    const dns = address && this.add('dns', { calls: address });
     if (dns !== undefined) this.maybe({ 'shift traffic': dns, to: address });
     this.add('clients', {
       ...(endpoints && this.pick<Fields>({ endpoints }, { endpoint: endpoints[0] })),

@@ -48,7 +48,7 @@ export function testGeneratedDesigns(designs) {
       expect(Object.keys(verdictsByCheck(result)).sort()).toEqual([...applicableChecks([system])].sort());
       // The load generators count what they inject, independently of the history that checks and summaries read.
       const injected = Object.entries(system.components)
-        .filter(([, { is }]) => is === 'clients')
+        .filter(([, { type }]) => type === 'clients')
         .map(([name]) => [
           name,
           result.metrics.counters.find((one) => one.scope === name && one.name === 'offered').value,

@@ -16,8 +16,8 @@ testOpenNetworks(6);
 test('the generator produces every component type', () => {
   const types = fc
     .sample(subsystems('a'), 300)
-    .flatMap(({ components }) => Object.values(components).map(({ is }) => is));
-  expect([...new Set(types)].sort()).toEqual(COMPONENT_TYPES.map(({ key }) => key).sort());
+    .flatMap(({ components }) => Object.values(components).map(({ type }) => type));
+  expect([...new Set(types)].sort()).toEqual(COMPONENT_TYPES.map(({ name }) => name).sort());
 });
 
 /** Adds the key of each field that `values` sets, including the fields of nested maps. */
@@ -58,7 +58,7 @@ test('the generator sets every call option, action and field of the types that m
   const used = new Set();
   for (const { components, actions } of fc.sample(subsystems('a'), 1_000)) {
     for (const one of Object.values(components)) {
-      const type = types.find(({ key }) => key === one.is);
+      const type = types.find(({ name }) => name === one.type);
       if (type !== undefined) addUsed(used, type.name, type.fields, one);
       if (one.calls?.constructor === Object)
         for (const call of Object.values(one.calls)) addUsed(used, 'call', CALL_OPTIONS, call);

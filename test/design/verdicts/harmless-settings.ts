@@ -32,7 +32,7 @@ export const COMPONENT_SETTINGS: Readonly<Record<string, Groups>> = {
     [{ 'readiness probe': probe }, { 'readiness probe': '500ms' }],
     [{ 'liveness probe': probe }, { 'liveness probe': 'yes' }],
   ],
-  balancer: [
+  'load balancer': [
     [
       { 'health check': '1s' },
       { 'health check': '500ms', 'health check timeout': '400ms', 'unhealthy threshold': 3, 'healthy threshold': 1 },
@@ -64,8 +64,8 @@ export const COMPONENT_SETTINGS: Readonly<Record<string, Groups>> = {
       { rate: undefined, users: 3, 'think time': 'between 100ms and 300ms', until: '5s' },
     ],
   ],
-  store: [connections, [{ deduplication: 'yes' }]],
-  database: [connections, [{ deduplication: 'yes' }], [{ endpoints: { report: { 'service time': '2ms' } } }]],
+  'kv store': [connections, [{ deduplication: 'yes' }]],
+  'sql database': [connections, [{ deduplication: 'yes' }], [{ endpoints: { report: { 'service time': '2ms' } } }]],
   cache: [
     [{ instances: 3 }, { instances: 3, sharding: 'modulo' }, { instances: 3, 'virtual nodes': 8 }],
     [{ capacity: 5 }, { capacity: 5, eviction: 'lfu' }],
@@ -82,8 +82,8 @@ export const COMPONENT_SETTINGS: Readonly<Record<string, Groups>> = {
     [{ clock: 'wall' }],
   ],
   workers: [[{ latency: '3ms' }]],
-  limiter: [[{ 'lets in': ['5000/s', '2000/s from 3s'] }]],
-  'dns name': [
+  'rate limiter': [[{ rate: ['5000/s', '2000/s from 3s'] }]],
+  dns: [
     ['nearest', 'failover', 'weighted', 'multivalue'].map((policy) => ({ policy })),
     [{ ttl: '1s' }, { instances: 2, resolvers: 3 }],
     [{ 'serve stale': '5s' }, { 'ignore ttl': { share: '10%', for: '3s' } }],
@@ -134,5 +134,5 @@ export const CALL_SETTINGS: Groups = [
   [{ bulkhead: 100 }],
   [{ timeout: '2s' }],
   [{ 'deadline propagation': 'yes' }, { cancellation: 'yes' }],
-  [{ breaker: 'yes' }, { breaker: { 'failure rate': '20%', window: 10, 'open for': '1s' } }],
+  [{ 'circuit breaker': 'yes' }, { 'circuit breaker': { 'failure rate': '20%', window: 10, 'open for': '1s' } }],
 ];
