@@ -1,0 +1,93 @@
+/** Tests the checks that compare the final state of a run with its history. */
+import { describe, expect, test } from '@jest/globals';
+import fc from 'fast-check';
+import { reportRead, StateUnavailable } from '../../sim/check/final-state.ts';
+import * as sim from '../../sim/index.ts';
+import { load, verdictOf, viewOf } from './scripted-requests.ts';
+
+const historyOf = (operations) => load(operations.length, 1, (i) => operations[i]);
+
+describe('finalState', () => {
+  const verdictAfter = (reads, result) => {
+    const predicate = () => {
+      for (const whyEmpty of reads) reportRead(whyEmpty, 'stock');
+      if (result instanceof Error) throw result;
+      return result;
+    };
+    return verdictOf(sim.finalState('c', predicate), []);
+  };
+
+  test.each([
+    [[], [], 'held'],
+    [[], [0], 'violated'],
+    [[], '', 'violated'],
+    [['empty', 'empty'], true, 'undecided'],
+    [['empty', undefined], true, 'held'],
+    [[undefined, 'empty'], true, 'held'],
+    [['empty'], false, 'violated'],
+    [[], new StateUnavailable('down'), 'undecided'],
+  ])('after the reads %j, the result %j is %s', (reads, result, status) => {
+    expect(verdictAfter(reads, result).status).toBe(status);
+  });
+
+  test.each([undefined, null, 1, {}])('rejects the result %j', (result) => {
+    expect(() => verdictAfter([], result)).toThrow(sim.ConfigError);
+  });
+
+  test('does not hide an error of the predicate', () => {
+    expect(() => verdictAfter([], new RangeError())).toThrow(RangeError);
+  });
+
+  test('lists the offending rows as JSON, and the keys that were read', () => {
+    const { witness } = verdictAfter([undefined, undefined], [{ id: 1n, data: Buffer.from([1, 255]) }, [2], undefined]);
+    const rows = [{ id: '1', data: '\\x01ff' }, { value: [2] }, { value: null }];
+    expect(witness.facts).toEqual({ keysRead: ['stock'], rows, rowCount: 3 });
+  });
+});
+
+test('a missing effect is lost only if the backlog is readable and does not have it', () => {
+  const item = fc.record({ effects: fc.constantFrom(0, 0, 1, 1, 1, 2), isQueued: fc.boolean() });
+  const property = fc.property(fc.array(item, { maxLength: 3 }), fc.boolean(), (items, isReadable) => {
+    const ids = items.map((_, i) => String(i));
+    const effects = () => ids.flatMap((id) => Array(items[id].effects).fill(id));
+    const pending = () => (isReadable ? ids.filter((id) => items[id].isQueued) : undefined);
+    const open = items.filter((one) => one.effects === 0);
+    const isWrong = items.some((one) => one.effects > 1) || (isReadable && open.some((one) => !one.isQueued));
+    const isShown = open.length < items.length && (isReadable || open.length === 0);
+    for (const check of [
+      sim.exactlyOnce({ f: 'pay', effects, pending }),
+      sim.eachHasOne({ name: 'c', cause: 'order', effect: 'bill', causes: () => ids, effects, pending }),
+    ]) {
+      const verdict = verdictOf(check, historyOf(ids.map((input) => ({ f: 'pay', input }))));
+      expect(verdict.status).toBe(isWrong ? 'violated' : isShown ? 'held' : 'undecided');
+      expect(verdict.pending ?? 0).toBe(isReadable && !isWrong ? open.length : 0);
+    }
+  });
+  fc.assert(property);
+});
+
+test('an effect in a run without operations violates exactlyOnce', () => {
+  expect(verdictOf(sim.exactlyOnce({ f: 'pay', effects: () => ['a'] }), []).witness.facts.kind).toBe('from-nowhere');
+});
+
+test.each([
+  ['ok', undefined, { status: 'undecided', reason: 'state-unreadable' }],
+  ['ok', ['a'], { status: 'held' }],
+  ['ok', ['b'], { status: 'violated' }],
+  ['fail', [], { status: 'undecided' }],
+])('a publish that ends as %s, if the broker has finished %j', (outcome, finished, expected) => {
+  const check = sim.messageQueueDelivery({ contents: () => finished && { queued: [], dead: [], finished } });
+  expect(verdictOf(check, historyOf([{ f: 'publish', input: 'a', outcome }]))).toMatchObject(expected);
+});
+
+test.each([
+  [{ n: 1 }, true],
+  [{ n: 2 }, false],
+  [undefined, false],
+])('the durability checks find a write in a store with %j: %s', (value, isStored) => {
+  for (const check of [
+    sim.lastWritesKept({ values: () => value && new Map([['x', value]]) }),
+    sim.noAcknowledgedWriteLost({ survivors: () => value && [value] }),
+  ])
+    expect(check.begin(viewOf([])).isStored({ key: 'x', input: { n: 1 } })).toBe(isStored);
+});
