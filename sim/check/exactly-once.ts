@@ -10,7 +10,7 @@ import { checkOptions, type OptionFields } from '../base/options.ts';
 import type { Operation } from '../history/operation.ts';
 import type { Check, RunView } from './core/check.ts';
 import { withPending } from './core/pending.ts';
-import { noneSucceeded, notEvaluated } from './core/not-evaluated.ts';
+import { notEvaluated } from './core/not-evaluated.ts';
 import { noneNamed } from './core/operation-names.ts';
 import type { Verdict } from './core/verdict.ts';
 
@@ -79,11 +79,7 @@ export function exactlyOnce(options: ExactlyOnceOptions): Check {
     if (asked === 0 && (view.operations.length > 0 || done === 0))
       return notEvaluated({ name, kind: 'history' }, noneNamed(f, 'f', view.operations));
     if (books.fault === undefined) {
-      if (ok === 0)
-        return notEvaluated(
-          { name, kind: 'history' },
-          asked === 0 ? noneSucceeded([f], []) : `no ${f} succeeded (${asked} sent)`,
-        );
+      if (ok === 0) return notEvaluated({ name, kind: 'history' }, `no ${f} succeeded (${asked} sent)`);
       const message = `${asked} requested, ${ok} succeeded, ${done} took effect, none twice`;
       return withPending({ ...base, status: 'held', message }, { pending, done, isKnown: backlog !== undefined });
     }
