@@ -121,7 +121,9 @@ function balance(
   const twice = operations.filter((op) => (counts.get(idOf(op)) ?? 0) > 1);
   const open = operations.filter((op) => op.outcome === 'ok' && !counts.has(idOf(op)));
   const missing = open.filter((op) => backlog?.has(idOf(op)) === false);
-  const failedButApplied = operations.filter((op) => op.outcome === 'fail' && counts.has(idOf(op)));
+  // Retries share an id, so an effect can belong to any attempt that did not fail.
+  const mayHaveEffect = new Set(operations.filter((op) => op.outcome !== 'fail').map(idOf));
+  const failedButApplied = operations.filter((op) => counts.has(idOf(op)) && !mayHaveEffect.has(idOf(op)));
   const known = new Set(operations.map(idOf));
   const stray = [...counts.keys()].find((id) => !known.has(id));
   const about = (

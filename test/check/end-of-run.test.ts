@@ -91,3 +91,14 @@ test.each([
   ])
     expect(check.begin(viewOf([])).isStored({ key: 'x', input: { n: 1 } })).toBe(isStored);
 });
+
+test.each([
+  [['fail', 'ok'], 'held'],
+  [['ok', 'fail'], 'held'],
+  [['fail', 'info'], 'undecided'],
+  [['fail', 'pending'], 'undecided'],
+  [['fail', 'fail'], 'violated'],
+])('one effect of attempts with one idempotency key and the outcomes %j is %s', (outcomes, status) => {
+  const attempts = historyOf(outcomes.map((outcome) => ({ f: 'pay', input: 'a', outcome })));
+  expect(verdictOf(sim.exactlyOnce({ f: 'pay', effects: () => ['a'] }), attempts).status).toBe(status);
+});
