@@ -60,11 +60,11 @@ export function lastWritesKept(options: LastWritesOptions): Check {
     const lost = [...last.values()].filter((op) => {
       const value = held.get(op.key as string);
       const writer = writers.get(`${op.key} ${canonicalJson(value ?? null)}`);
+      // Many stores return null for a missing key.
+      if (value === undefined || (value === null && writer === undefined)) return true;
       // The write is lost if the final value was acknowledged before the write started, because no valid order puts
       // that value last.
-      return (
-        value === undefined || (writer !== undefined && writer.outcome === 'ok' && writer.completedAt < op.invokedAt)
-      );
+      return writer?.outcome === 'ok' && writer.completedAt < op.invokedAt;
     });
     const [first] = lost;
     if (first === undefined)

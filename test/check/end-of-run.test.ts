@@ -102,3 +102,12 @@ test.each([
   const attempts = historyOf(outcomes.map((outcome) => ({ f: 'pay', input: 'a', outcome })));
   expect(verdictOf(sim.exactlyOnce({ f: 'pay', effects: () => ['a'] }), attempts).status).toBe(status);
 });
+
+test.each([
+  [['a'], 'violated'],
+  [[null, 'a'], 'violated'],
+  [['a', null], 'held'],
+])('a key that holds null after the writes %j is %s', (inputs, status) => {
+  const writes = historyOf(inputs.map((input) => ({ f: 'write', key: 'x', input })));
+  expect(verdictOf(sim.lastWritesKept({ values: () => new Map([['x', null]]) }), writes).status).toBe(status);
+});
