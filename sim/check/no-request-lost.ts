@@ -123,6 +123,8 @@ class Watch implements CheckRun {
     const lost = failed.filter((op) => !this.isExempt(op));
     const [first] = lost;
     if (operations.length === 0) return notEvaluated({ name: this.name, kind: 'history' }, 'there was no request');
+    if (operations.every(({ outcome }) => outcome === 'pending'))
+      return notEvaluated({ name: this.name, kind: 'history' }, 'no request had an outcome');
     if (first === undefined) {
       const excused = failed.length === 0 ? '' : `, ${failed.length} lost during a failover`;
       return { ...base, status: 'held', message: `${plural(operations.length, 'request')}${excused}` };

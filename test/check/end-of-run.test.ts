@@ -111,3 +111,12 @@ test.each([
   const writes = historyOf(inputs.map((input) => ({ f: 'write', key: 'x', input })));
   expect(verdictOf(sim.lastWritesKept({ values: () => new Map([['x', null]]) }), writes).status).toBe(status);
 });
+
+test.each([
+  [['pending', 'pending'], 'undecided'],
+  [['ok', 'pending'], 'held'],
+])('noRequestLost with the outcomes %j is %s', (outcomes, status) => {
+  const check = sim.noRequestLost({ needs: ['server'], within: '1s' });
+  const nodes = [{ id: 'api', role: 'server', status: 'up' }];
+  expect(verdictOf(check, historyOf(outcomes.map((outcome) => ({ outcome }))), { nodes }).status).toBe(status);
+});
