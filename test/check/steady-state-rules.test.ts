@@ -149,3 +149,14 @@ test.each([
   const evidence = requestEvidence({ figure, relation, limit }, viewOf(load(32, 1, (i) => unusual[i])));
   expect([evidence.budget, evidence.course.count('missed', 0, s(32))]).toEqual([budget, missed]);
 });
+
+test.each([
+  [0, { status: 'held' }],
+  [0.2, { status: 'undecided', reason: 'worsening' }],
+])('a recovery with an excused outage and a latency that grows by %d s/s is %j', (growth, expected) => {
+  const outage = failing([11, 13]);
+  const requests = load(32, 50, (at) => outage(at) || { completedAt: Math.round(s(1) * at * (1 + growth)) });
+  const run = sim.goodputRecovers({ within: '2s' }).begin(steadyView(requests, { fields: FAULT }));
+  expect(run.finish().status).toBe('violated');
+  expect(run.withoutFaults({ nodes: [], operations: load(32, 50, outage) })).toMatchObject(expected);
+});

@@ -22,11 +22,15 @@ export function unlessBacklogGrows(view: RunView, run: CheckRun): CheckRun {
     const course = new SloCourse(view.end);
     return { course, add: (request) => course.add(latencyStart(request), request.completedAt, false) };
   });
+  const confirm = (verdict: Verdict): Verdict =>
+    verdict.status === 'held' ? inSteadyState(view, verdict, fold().sink.course, { budget: 0 }) : verdict;
+  const steady: CheckRun = { ...run, finish: () => confirm(run.finish()) };
+  if (run.withoutFaults === undefined) return steady;
   return {
-    ...run,
-    finish() {
-      const verdict = run.finish();
-      return verdict.status === 'held' ? inSteadyState(view, verdict, fold().sink.course, { budget: 0 }) : verdict;
+    ...steady,
+    withoutFaults(faultless) {
+      const excused = run.withoutFaults?.(faultless);
+      return excused && confirm(excused);
     },
   };
 }
