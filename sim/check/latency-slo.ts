@@ -79,11 +79,10 @@ export function latencySlo(options: LatencySloOptions): Check {
     needsHistory: false,
     promise: `${percentText(share)} of requests succeed within ${durationText(within)}${windowText(window)}`,
     begin(view) {
-      const { end, faults } = view;
-      const isDue = (from: Micros): boolean =>
-        from + within <= end &&
-        (excuse === undefined || !faults.some(({ at, until }) => from <= until && at <= from + within));
-      const fold = foldRequests(view, () => new LateRequests(target, isDue, view.steadyState && new SloCourse(end)));
+      const { faults } = view;
+      const isExcused = (from: Micros): boolean =>
+        excuse !== undefined && faults.some(({ at, until }) => from <= until && at <= from + within);
+      const fold = foldRequests(view, () => new LateRequests(target, isExcused, view));
       return { finish: () => evaluate(target, fold(), view) };
     },
   };
@@ -106,13 +105,15 @@ class LateRequests {
   readonly firstLate: Operation[] = [];
   /** Returns whether a request that starts at this time counts. */
   readonly isDue: (from: Micros) => boolean;
+  private readonly isExcused: (from: Micros) => boolean;
   private readonly within: Micros;
 
-  constructor({ within, window }: Target, isDue: (from: Micros) => boolean, course: SloCourse | undefined) {
-    this.course = course;
+  constructor({ within, window }: Target, isExcused: (from: Micros) => boolean, { end, steadyState }: RunView) {
+    this.course = steadyState && new SloCourse(end);
     this.windows = window === undefined ? undefined : new SloWindows(window);
     this.within = within;
-    this.isDue = isDue;
+    this.isExcused = isExcused;
+    this.isDue = (from) => from + within <= end && !isExcused(from);
   }
 
   add(request: Operation): void {
@@ -120,7 +121,7 @@ class LateRequests {
     const isInTime = request.completedAt - from <= this.within;
     const isMissed =
       request.outcome === 'pending' ? !isInTime && this.isDue(from) : !isInTime || request.outcome !== 'ok';
-    this.course?.addRequest(request, from, isMissed);
+    this.course?.addRequest(request, from, isMissed && !this.isExcused(from));
     // A call that its caller cancelled early, such as the loser of a hedge, might still have been in time.
     if (!this.isDue(from) || (isInTime && request.outcome === 'pending')) return;
     this.due++;

@@ -160,3 +160,13 @@ test.each([
   expect(run.finish().status).toBe('violated');
   expect(run.withoutFaults({ nodes: [], operations: load(32, 50, outage) })).toMatchObject(expected);
 });
+
+test.each([
+  ['heals', 15],
+  ['lasts', 32],
+])('a latency SLO that excuses faults ignores the misses during one that %s', (_name, until) => {
+  const fields = { faults: [{ at: s(10), until: s(until) }] };
+  const view = steadyView(load(32, 10, failing([10, until])), { fields });
+  const verdict = sim.latencySlo({ within: '100ms', excuse: 'faults' }).begin(view).finish();
+  expect([verdict.status, view.steadyState.warnings([verdict])]).toEqual(['held', []]);
+});
