@@ -6,9 +6,9 @@
  * entry, and the witness names the first difference. A view that still lags at the end counts as wrong, so stop the
  * writers some time earlier. The check takes O(events).
  */
-import { canonicalJson } from '../base/json.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { undecided } from '../base/undecided.ts';
+import { comparableJson } from './core/comparable.ts';
 import type { Check, RunView } from './core/check.ts';
 import { notEvaluated } from './core/not-evaluated.ts';
 import type { Verdict } from './core/verdict.ts';
@@ -89,12 +89,14 @@ export function viewMatchesLog<V, E>(options: ViewMatchesLogOptions<V, E>): Chec
   };
 }
 
+const keyText = (key: unknown): string => (typeof key === 'object' ? comparableJson(key) : String(key));
+
 /** Returns the entries of a view by key. A view without keys has one entry, under ''. */
 function entriesOf(view: unknown): ReadonlyMap<string, string> {
-  if (view instanceof Map) return new Map([...view].map(([key, value]) => [String(key), canonicalJson(value)]));
+  if (view instanceof Map) return new Map([...view].map(([key, value]) => [keyText(key), comparableJson(value)]));
   if (typeof view !== 'object' || view === null || Array.isArray(view) || view instanceof Set)
-    return new Map([['', canonicalJson(view)]]);
-  return new Map(Object.entries(view).map(([key, value]) => [key, canonicalJson(value)]));
+    return new Map([['', comparableJson(view)]]);
+  return new Map(Object.entries(view).map(([key, value]) => [key, comparableJson(value)]));
 }
 
 function differencesOf(

@@ -237,7 +237,7 @@ test.each([
   ['a map', () => new Map(), (view, event) => view.set(event, (view.get(event) ?? 0) + 1), (log) => log.toSorted()],
   ['a record', () => ({}), (view, event) => (view[event] = (view[event] ?? 0) + 1), (log) => log.toSorted()],
   ['a list', () => [], (view, event) => view.push(event), (log) => log],
-  ['an ordered set', () => new Set(), (view, event) => view.add(event), (log) => [...new Set(log)]],
+  ['a set', () => new Set(), (view, event) => view.add(event), (log) => [...new Set(log)].sort()],
 ])('viewMatchesLog: %s equals the replay of its log', (_, initial, apply, normalise) => {
   expectAgreement(({ below }) => {
     const [log, applied] = range(2).map(() => range(below(3)).map(() => below(2)));

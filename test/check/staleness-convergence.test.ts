@@ -157,7 +157,6 @@ describe('eventual convergence', () => {
     [[1, 2, 3], [1, 3], '`z[1]` is 2 (length 3) on n1, and 3 (length 2) on n2'],
     [`${padding}a${padding}`, `${padding}b`, 'xxxaxxx'],
     [new Set([1, 2]), new Set([2]), '`z.has(1)` is true on n1, and false on n2'],
-    [new Set([1, 2]), new Set([2, 1]), '`[...z][0]` is 1 on n1, and 2 on n2 (only the order differs)'],
     [new Map([['k', { n: 1 }]]), new Map([['k', { n: '1' }]]), '`z.get("k").n` is 1 on n1, and "1" on n2'],
     [[], {}, '`z` is [] on n1, and {} on n2'],
   ])('the first difference is named after any amount of equal data: %#', (first, second, expected) => {

@@ -1,10 +1,10 @@
 /** Scenario checks for eventual consistency and strong eventual consistency. */
 import { checkOptions, type OptionFields } from '../../base/options.ts';
-import { canonicalJson } from '../../base/json.ts';
 import { durationText, parseDuration, type Duration, type Micros } from '../../base/time.ts';
 import { undecided, unevaluated } from '../../base/undecided.ts';
 import { clientNodeOf } from '../../history/client-groups.ts';
 import type { Operation } from '../../history/operation.ts';
+import { comparableJson } from '../core/comparable.ts';
 import type { Check, NodeView, RunView } from '../core/check.ts';
 import { nodesOfRoles } from '../core/roles.ts';
 import { notEvaluated } from '../core/not-evaluated.ts';
@@ -140,7 +140,7 @@ function excuseFor(
 }
 
 function differingPairs(states: readonly ReplicaState[]): readonly (readonly [ReplicaState, ReplicaState])[] {
-  const texts = states.map(({ state }) => canonicalJson(state));
+  const texts = states.map(({ state }) => comparableJson(state));
   return states.flatMap((a, i) => states.flatMap((b, j) => (i < j && texts[i] !== texts[j] ? [[a, b] as const] : [])));
 }
 
@@ -156,15 +156,15 @@ function misnamedChanges(
   const recorded = namesOf(operations);
   if (!recorded.includes(add)) return noneNamed(add, 'add', operations, (one) => others.includes(one));
   if (witness?.facts?.['wrong'] !== 'lost' || recorded.includes(remove)) return undefined;
-  const lost = canonicalJson(operations.find(({ id }) => id === witness.operations[0])?.input ?? null);
-  const removal = others.find(({ input }) => canonicalJson(input) === lost);
+  const lost = comparableJson(operations.find(({ id }) => id === witness.operations[0])?.input ?? null);
+  const removal = others.find(({ input }) => comparableJson(input) === lost);
   return removal && noneNamed(remove, 'remove', operations, (one) => one === removal);
 }
 
 export interface StronglyConvergesOptions {
   /**
    * Returns the updates delivered to a replica and its state, or undefined if the node is not currently a replica. Both
-   * are compared as canonical JSON, so sort any sets.
+   * are plain data. The order of arrays matters, and that of Sets and Maps does not.
    */
   readonly view: (node: NodeView) => { readonly delivered: unknown; readonly state: unknown } | undefined;
   /**
@@ -208,8 +208,8 @@ export function stronglyConverges(options: StronglyConvergesOptions): Check {
           watch.note({
             replica: node.id,
             at: view.now,
-            delivered: canonicalJson(sample.delivered),
-            state: canonicalJson(sample.state),
+            delivered: comparableJson(sample.delivered),
+            state: comparableJson(sample.state),
           });
         },
         finish: () =>

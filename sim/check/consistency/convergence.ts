@@ -11,11 +11,12 @@
  */
 import { groupBy } from '../../base/collections.ts';
 import { ConfigError } from '../../base/errors.ts';
-import { canonicalJson, valueText } from '../../base/json.ts';
+import { valueText } from '../../base/json.ts';
 import { plural, truncate } from '../../base/text.ts';
 import { instantText, type Micros } from '../../base/time.ts';
 import { undecided } from '../../base/undecided.ts';
 import type { Operation } from '../../history/operation.ts';
+import { comparableJson } from '../core/comparable.ts';
 import { firstValueDifference } from '../core/value-difference.ts';
 import type { Witness } from '../core/verdict.ts';
 import type { ConsistencyResult } from './consistency-witness.ts';
@@ -25,7 +26,7 @@ import { operationWithInterval } from './format-operation.ts';
 export interface ReplicaState {
   /** The replica's name, such as the id of its node. */
   readonly replica: string;
-  /** The replica's state, as plain data. Two replicas agree if their canonical JSON is equal. */
+  /** The replica's state, as plain data. The order of object keys, Sets and Maps is ignored. */
   readonly state: unknown;
 }
 
@@ -64,9 +65,9 @@ export function checkConvergence(
       message: 'the state of every replica is undefined, so nothing was compared',
       steps: 0,
     };
-  const groups = [...groupBy(states, ({ state }) => canonicalJson(state))];
+  const groups = [...groupBy(states, ({ state }) => comparableJson(state))];
   if (groups.length > 1) {
-    const difference = differenceText(states.map(({ replica, state }) => [replica, canonicalJson(state)]));
+    const difference = differenceText(states.map(({ replica, state }) => [replica, comparableJson(state)]));
     const sentence = `${difference}: ${groups.length} different states remained at ${instantText(at)}, after the system became quiescent`;
     const nodes = groups.map(([, replicas]) => (replicas[0] as ReplicaState).replica);
     const witness = {
@@ -76,7 +77,7 @@ export function checkConvergence(
       nodes,
       facts: {
         kind: 'diverged',
-        states: Object.fromEntries(states.map(({ replica, state }) => [replica, truncate(canonicalJson(state), 80)])),
+        states: Object.fromEntries(states.map(({ replica, state }) => [replica, truncate(comparableJson(state), 80)])),
       },
     };
     return { status: 'violated', message: sentence, steps: 0, witness };
@@ -110,13 +111,13 @@ const joined = (items: readonly string[], last: string): string =>
 
 /** Formats the first difference, such as: `total` is 40 on n1 and n3, and 41 on n2. */
 function differenceText(states: readonly (readonly [replica: string, json: string])[]): string {
-  const { path, texts, note } = firstValueDifference(states.map(([, json]) => json));
+  const { path, texts } = firstValueDifference(states.map(([, json]) => json));
   const rows = states.map(([replica], i) => ({ replica, text: texts[i] }));
   const parts = [...groupBy(rows, ({ text }) => text)].map(([text, same]) => {
     const names = same.map(({ replica }) => replica);
     return `${text} on ${joined(names, ' and ')}`;
   });
-  return `${path === '' ? 'the state' : `\`${path}\``} is ${joined(parts, ', and ')}${note === undefined ? '' : ` (${note})`}`;
+  return `${path === '' ? 'the state' : `\`${path}\``} is ${joined(parts, ', and ')}`;
 }
 
 interface Audit {
@@ -138,14 +139,14 @@ function account(
   { add = 'add', remove = 'remove' }: Elements,
 ): Audit {
   const present = new Map<string, unknown>();
-  for (const element of held) present.set(canonicalJson(element), element);
+  for (const element of held) present.set(comparableJson(element), element);
   const adds = groupBy(
     operations.filter((op) => op.f === add),
-    (op) => canonicalJson(op.input),
+    (op) => comparableJson(op.input),
   );
   const removes = groupBy(
     operations.filter((op) => op.f === remove && op.outcome !== 'fail'),
-    (op) => canonicalJson(op.input),
+    (op) => comparableJson(op.input),
   );
   let wrong: Audit['wrong'];
   const counts = { acknowledged: 0, indeterminate: 0, indeterminatePresent: 0, failed: 0, present: present.size };

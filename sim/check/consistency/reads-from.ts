@@ -9,6 +9,7 @@
  */
 import { clientText } from '../../history/client-groups.ts';
 import type { Operation } from '../../history/operation.ts';
+import { comparableJson } from '../core/comparable.ts';
 import { NONE, slotOf } from './session-steps.ts';
 import type { Sessions, SessionStep } from './session-steps.ts';
 
@@ -88,7 +89,7 @@ function observersOf(steps: readonly SessionStep[], observer: Int32Array, read: 
 }
 
 function ambiguity({ values }: Sessions, { op, from }: SessionStep): string {
-  const value = JSON.stringify(values.valueOf(from));
+  const value = comparableJson(values.valueOf(from));
   const name = op.key === '' ? value : `${op.key}=${value}`;
   const why = from === 0 ? 'is the initial value and was also written' : 'was written more than once';
   return `${name} ${why}, and read by ${clientText(op)} (operation ${op.id}): the write that it observed is ambiguous; write unique values`;

@@ -6,8 +6,8 @@
  * write that is still read would create a false violation. The shrinker removes halves first and then smaller chunks,
  * so it reduces a long history to a few operations in a few dozen trials.
  */
-import { canonicalJson } from '../../base/json.ts';
 import type { Operation } from '../../history/operation.ts';
+import { comparableJson } from '../core/comparable.ts';
 
 /**
  * Shrinks a history. `refuted` returns whether a candidate definitely violates the model, and is called at most
@@ -55,7 +55,7 @@ export function withoutOrphanedReads(part: readonly Operation[], whole: readonly
   }
 }
 
-const slot = (op: Operation, value: unknown): string => `${op.key}\n${canonicalJson(value ?? null)}`;
+const slot = (op: Operation, value: unknown): string => `${op.key}\n${comparableJson(value ?? null)}`;
 
 function writtenValue(op: Operation): string | undefined {
   if (op.f === 'read') return undefined;

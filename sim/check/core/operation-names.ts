@@ -3,8 +3,8 @@
  * the history, so neither a violation nor a pass can be trusted. Each function returns the reason for "not evaluated".
  */
 import { ConfigError } from '../../base/errors.ts';
-import { canonicalJson } from '../../base/json.ts';
 import type { Operation } from '../../history/operation.ts';
+import { comparableJson } from './comparable.ts';
 import { noneSucceeded } from './not-evaluated.ts';
 import type { Verdict } from './verdict.ts';
 
@@ -42,7 +42,8 @@ export function nameList(given: string | readonly string[], field: string): read
 }
 
 /** Returns the id of the message that an operation publishes or processes. */
-export const messageIdOf = ({ input }: Operation): string => (typeof input === 'string' ? input : canonicalJson(input));
+export const messageIdOf = ({ input }: Operation): string =>
+  typeof input === 'string' ? input : comparableJson(input);
 
 /** Returns the id of the request behind a message. Queues and servers derive ids such as `users-7/1` from `users-7`. */
 export const requestBehind = (id: string): string => id.split('/')[0] as string;
@@ -118,8 +119,8 @@ function onlySources(
   const textsOf = (value: unknown): string[] =>
     [value, ...(Array.isArray(value) ? value : [])]
       .filter((one) => (one ?? null) !== null)
-      .map((one) => canonicalJson(one));
+      .map((one) => comparableJson(one));
   const written = new Set(checked.flatMap(({ input }) => textsOf(input)));
   const unexplained = new Set(cited.flatMap(({ output }) => textsOf(output)).filter((text) => !written.has(text)));
-  return suspects.filter(({ input }) => input !== undefined && unexplained.has(canonicalJson(input)));
+  return suspects.filter(({ input }) => input !== undefined && unexplained.has(comparableJson(input)));
 }

@@ -8,7 +8,6 @@ export interface ValueDifference {
   readonly path: string;
   /** What each value has there, such as `40` or `missing`. */
   readonly texts: readonly string[];
-  readonly note?: string;
 }
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -36,11 +35,10 @@ function inCollections(all: readonly ReadonlyMap<string, unknown>[], isSet: bool
   const at = (key: string): unknown[] => all.map((entries) => entries.get(key));
   const key = [...new Set(keys.flat())].find((one) => differ(at(one)));
   if (key === undefined) {
-    const order = differenceAt(
+    return differenceAt(
       keys.map((list) => list.map((one): unknown => JSON.parse(one))),
       `[...${path || 'state'}${isSet ? '' : '.keys()'}]`,
     );
-    return { ...order, note: 'only the order differs' };
   }
   const member = `${path}${path && '.'}${isSet ? 'has' : 'get'}(${truncate(key, 200, 200)})`;
   return differenceAt(isSet ? all.map((entries) => entries.has(key)) : at(key), member);

@@ -10,9 +10,10 @@
  * the log intact, each event rechecks one more entry in rotation. The whole log is rechecked at each boot and at the
  * end of the run.
  */
-import { canonicalJson, copyOf } from '../../base/json.ts';
+import { copyOf } from '../../base/json.ts';
 import { isSameData } from '../../base/same-data.ts';
 import type { Micros } from '../../base/time.ts';
+import { comparableJson } from '../core/comparable.ts';
 
 /** A check's view of a node's log. Indexes start at 1, and entries that were compacted into a snapshot are absent. */
 export interface LogView {
@@ -85,7 +86,7 @@ export interface EntryConflict {
   readonly other: Entry;
 }
 
-const textOf = (command: unknown): string => (typeof command === 'string' ? command : canonicalJson(command));
+const textOf = (command: unknown): string => (typeof command === 'string' ? command : comparableJson(command));
 
 /** Returns an entry's command as a string. */
 export const commandText = ({ sample }: Entry): string => textOf(sample);

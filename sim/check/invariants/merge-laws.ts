@@ -7,7 +7,7 @@
  * seven merges. To check that replicas with the same updates are equal, use `stronglyConverges`.
  */
 import { checkOptions, type OptionFields } from '../../base/options.ts';
-import { canonicalJson, copyOf } from '../../base/json.ts';
+import { copyOf } from '../../base/json.ts';
 import type { Check, NodeView } from '../core/check.ts';
 import {
   INVARIANT_OPTIONS,
@@ -17,6 +17,7 @@ import {
   type InvariantOptions,
 } from './shared-observer.ts';
 import { plural } from '../../base/text.ts';
+import { comparableJson } from '../core/comparable.ts';
 
 /** The merge function of a state-based CRDT, with its notion of equality. */
 export interface MergeLaws<T> {
@@ -24,7 +25,7 @@ export interface MergeLaws<T> {
   merge(a: T, b: T): T;
   /**
    * Returns a string that is equal for equal states.
-   * @defaultValue Canonical JSON.
+   * @defaultValue Canonical JSON, with Sets and Maps sorted.
    */
   textOf?(state: T): string;
 }
@@ -39,7 +40,7 @@ export interface BrokenLaw {
   readonly results?: readonly [string, string];
 }
 
-const textBy = <T>({ textOf }: MergeLaws<T>, state: T): string => textOf?.(state) ?? canonicalJson(state);
+const textBy = <T>({ textOf }: MergeLaws<T>, state: T): string => textOf?.(state) ?? comparableJson(state);
 
 /** Returns the first CRDT merge law that three states violate, or undefined if they satisfy all. */
 export function brokenMergeLaw<T>(laws: MergeLaws<T>, a: T, b: T, c: T): BrokenLaw | undefined {

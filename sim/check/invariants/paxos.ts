@@ -13,8 +13,8 @@
  * changed.
  */
 import { checkOptions, type OptionFields } from '../../base/options.ts';
-import { canonicalJson } from '../../base/json.ts';
 import { instantText, type Micros } from '../../base/time.ts';
+import { comparableJson } from '../core/comparable.ts';
 import type { Check, NodeView, RunView } from '../core/check.ts';
 import { disjointQuorums } from './quorum-intersection.ts';
 import {
@@ -330,4 +330,4 @@ class PaxosReading<S> extends InvariantObserver<PaxosOptions<S>> {
   }
 }
 
-const textOf = (value: unknown): string => (typeof value === 'string' ? value : canonicalJson(value));
+const textOf = (value: unknown): string => (typeof value === 'string' ? value : comparableJson(value));

@@ -1,0 +1,89 @@
+/** Tests that every check which compares users' values uses structural equality. */
+import { isDeepStrictEqual } from 'node:util';
+import { describe, expect, test } from '@jest/globals';
+import fc from 'fast-check';
+import { comparableJson } from '../../sim/check/core/comparable.ts';
+import * as checks from '../../sim/index.ts';
+import { Stage } from './stage.ts';
+
+const mapOf = (...entries) => new Map(entries);
+const setOf = (...items) => new Set(items);
+const onTwoNodes = (list, a, b) => new Stage([list].flat(), { nodes: ['n1', 'n2'] }).set('n1', a).set('n2', b);
+const states = ({ nodes }) => nodes.map(({ id, state }) => ({ replica: id, state }));
+
+function viewed(actual, expected) {
+  const nouns = { name: 'view', view: 'view', events: 'events' };
+  const log = { logged: () => [1], initial: () => expected, apply: () => {} };
+  return new Stage([checks.viewMatchesLog({ ...nouns, ...log, viewed: () => actual })]);
+}
+
+function history(check, ...operations) {
+  const stage = onTwoNodes(check, 0, 0);
+  for (const [f, input, output] of operations) stage.operate('c', f, 'k', input, output);
+  return stage;
+}
+
+const SUBJECTS = {
+  viewMatchesLog: viewed,
+  'the keys of a view': (a, b) => viewed(mapOf([a, 1]), mapOf([b, 1])),
+  converges: (a, b) => onTwoNodes(checks.converges({ states, within: 0 }), a, b),
+  'the elements of converges': (a, b) =>
+    history(checks.converges({ states, within: 0, elements: { of: () => [b] } }), ['add', a]),
+  stronglyConverges(a, b) {
+    const view = ({ id, state }) => ({ delivered: id === 'n1' ? setOf(1, 2) : setOf(2, 1), state });
+    return onTwoNodes(checks.stronglyConverges({ view }), a, b);
+  },
+  mergeInvariants: (a, b) => onTwoNodes(checks.mergeInvariants({ view: (state) => state, merge: (one) => one }), a, b),
+  paxosInvariants(a, b) {
+    const view = (value) => ({ promised: 1, accepted: [[0, { ballot: 1, value }]] });
+    return onTwoNodes(checks.paxosInvariants({ view }), a, b);
+  },
+  chainInvariants(a, b) {
+    const log = (command) => ({ firstIndex: 1, lastIndex: 1, termAt: () => 0, commandAt: () => command });
+    return onTwoNodes(checks.chainInvariants({ log, chain: () => ['n1', 'n2'] }), a, b);
+  },
+  causal: (a, b) => history(checks.causal(), ['write', a], ['read', undefined, b]),
+  sequential: (a, b) => history(checks.sequential({ initial: a }), ['cas', [b, [a]]], ['read', undefined, [b]]),
+  boundedStaleness: (a, b) =>
+    history(checks.boundedStaleness({ within: 0, initial: a }), ['cas', [b, [a]]], ['read', undefined, [b]]),
+};
+
+/** A value, an equal one and a different one. */
+const VALUES = [
+  [setOf(1, 2), setOf(2, 1), setOf(1, '2')],
+  [mapOf(['a', 1], ['b', 2]), mapOf(['b', 2], ['a', 1]), mapOf(['a', 2], ['b', 1])],
+  [{ rows: [setOf(1, 2), 3] }, { rows: [setOf(2, 1), 3] }, { rows: [3, setOf(1, 2)] }],
+  [[{ snapshot: () => setOf(2, 1) }], [setOf(1, 2)], [[1, 2]]],
+  [{ total: 0 }, { total: -0 }, { total: -0.5 }],
+  [[1n], [1n], [2n]],
+];
+
+describe.each(Object.entries(SUBJECTS))('%s', (_, stageOf) => {
+  test('holds for equal values', () => {
+    for (const [value, equal] of VALUES) {
+      const verdicts = [...stageOf(value, equal).verdicts(), ...stageOf(equal, value).verdicts()];
+      expect(verdicts.filter(({ status }) => status !== 'held')).toEqual([]);
+    }
+  });
+
+  test('is violated by different values', () => {
+    for (const [value, , different] of VALUES) expect(stageOf(value, different).violated()).not.toEqual([]);
+  });
+});
+
+test('nested collections have the same text exactly when they are deeply equal', () => {
+  const kinds = [
+    (a, b) => [a, b],
+    (a, b) => ({ a, b }),
+    setOf,
+    (a, b) => mapOf([a, 1], [b, 1]),
+    (a, b) => mapOf([a, b]),
+  ];
+  const levels = fc.array(fc.tuple(fc.constantFrom(...kinds), fc.boolean(), fc.nat(2)), { maxLength: 4 });
+  const property = fc.property(levels, (list) => {
+    const one = list.reduce((inner, [make, , leaf]) => make(inner, leaf), 1);
+    const other = list.reduce((inner, [make, swaps, leaf]) => (swaps ? make(leaf, inner) : make(inner, leaf)), 1);
+    return (comparableJson(one) === comparableJson(other)) === isDeepStrictEqual(one, other);
+  });
+  fc.assert(property, { numRuns: 300 });
+});
