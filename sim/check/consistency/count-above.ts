@@ -1,4 +1,4 @@
-import { countAtMost } from '../../base/binary-search.ts';
+import { countAtMost, countBelow } from '../../base/binary-search.ts';
 
 /**
  * Counts how many of the numbers added so far exceed a bound. It is a Fenwick tree over a set of numbers that is known
@@ -17,7 +17,7 @@ export class CountAbove {
   /** Adds a number, which must be one of those passed to the constructor. */
   add(number: number): void {
     this.added++;
-    for (let i = countAtMost(this.sorted, number - 1) + 1; i < this.tree.length; i += i & -i)
+    for (let i = countBelow(this.sorted, number) + 1; i < this.tree.length; i += i & -i)
       this.tree[i] = (this.tree[i] as number) + 1;
   }
 

@@ -34,7 +34,7 @@ export interface GeneratedIdsOptions {
   readonly f?: string;
   /**
    * Compares two ids, and returns a negative number if `a` sorts before `b`.
-   * @defaultValue Numbers compare numerically, and other values as strings.
+   * @defaultValue Numbers and bigints compare numerically, and other values as strings.
    */
   readonly compare?: (a: unknown, b: unknown) => number;
   /**
@@ -73,6 +73,7 @@ const GENERATED_IDS_OPTIONS: OptionFields<GeneratedIdsOptions> = {
 
 const byValue = (a: unknown, b: unknown): number => {
   if (typeof a === 'number' && typeof b === 'number') return a - b;
+  if (typeof a === 'bigint' && typeof b === 'bigint') return Number(a - b);
   const [x, y] = [textOf(a), textOf(b)];
   return x < y ? -1 : x > y ? 1 : 0;
 };

@@ -105,7 +105,8 @@ class QuorumReading<S, T> extends InvariantObserver<QuorumReplicasOptions<S, T>>
   constructor(options: QuorumReplicasOptions<S, T>, view: RunView, breaches: Violations) {
     super(options, view, breaches);
     this.replicas = new Set(selectedNodes(options, view));
-    this.compare = options.compare ?? ((a, b) => (a as number) - (b as number));
+    // The difference of two bigints is a bigint.
+    this.compare = options.compare ?? ((a, b) => Number((a as number) - (b as number)));
   }
 
   get seen(): string {
@@ -170,4 +171,5 @@ class QuorumReading<S, T> extends InvariantObserver<QuorumReplicasOptions<S, T>>
   }
 }
 
-const textOf = (stamp: unknown): string => JSON.stringify(stamp);
+const textOf = (stamp: unknown): string =>
+  JSON.stringify(stamp, (_, value: unknown) => (typeof value === 'bigint' ? `${value}n` : value));

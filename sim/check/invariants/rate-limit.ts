@@ -108,14 +108,16 @@ interface Meter {
 
 /** Creates a sliding-window meter, which keeps the times of the last `limit` admissions in a ring buffer. */
 function slidingWindow(limit: number, window: Micros): Meter {
+  // A limit that allows for clock drift need not be an integer.
+  const size = Math.max(1, Math.floor(limit));
   const ring: Micros[] = [];
   let next = 0;
   return {
     admit(at) {
       const since = ring[next];
       ring[next] = at;
-      next = (next + 1) % limit;
-      return since === undefined || at - since >= window ? undefined : { since, count: limit + 1 };
+      next = (next + 1) % size;
+      return since === undefined || at - since >= window ? undefined : { since, count: size + 1 };
     },
     isFull(at) {
       const since = ring[next];
