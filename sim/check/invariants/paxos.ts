@@ -238,7 +238,8 @@ class PaxosReading<S> extends InvariantObserver<PaxosOptions<S>> {
     if (before !== undefined && before.ballot === ballot && before.value === accepted.value) return;
     const value = textOf(accepted.value);
     const isVote = before === undefined || before.ballot !== ballot || textOf(before.value) !== value;
-    acceptor.accepted.set(slot, accepted);
+    // The view may return a live object, which the acceptor updates in place.
+    acceptor.accepted.set(slot, { ballot, value: accepted.value });
     if (!isVote) return;
     if (ballot < acceptor.promised) {
       this.breaches.report(BELOW, 'accepted-below-promise', {
