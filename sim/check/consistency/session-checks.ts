@@ -22,14 +22,32 @@ import {
 } from './session-versions.ts';
 
 const CHECKED: readonly string[] = ['read', 'write', 'cas'];
-/** The operations that can reveal a violation. Writes alone cannot, unless they return version numbers. */
-const INFORMATIVE: readonly string[] = ['read', 'cas'];
+
+/** Returns why a history has no operation that could reveal a violation, or undefined if it has one. */
+type MissingEvidence = (operations: readonly Operation[]) => string | undefined;
+
+/** `numbered` lists the operations that count with version numbers, where a compare-and-set is only a write. */
+function missingEvidence({ version }: VersionOptions, numbered: readonly string[] = ['read']): MissingEvidence {
+  const informative = version === undefined ? ['read', 'cas'] : numbered;
+  return (operations) => {
+    const succeeded = operations.filter(({ f, outcome }) => outcome === 'ok' && informative.includes(f));
+    if (succeeded.length === 0) return noneSucceeded(informative, operations);
+    if (version === undefined) return undefined;
+    // The checkers never ask for the version of a read without a result.
+    const hasVersion = succeeded.some(
+      (op) => (op.f !== 'read' || op.output !== undefined) && version(op) !== undefined,
+    );
+    return hasVersion
+      ? undefined
+      : `no successful ${informative.join(' or ')} has a version number; check the \`version\` option`;
+  };
+}
 
 function historyCheck(
   name: string,
   promise: string,
   decide: (operations: readonly Operation[]) => ConsistencyResult,
-  informative = INFORMATIVE,
+  findMissing: MissingEvidence = missingEvidence({}),
 ): Check {
   return {
     name,
@@ -38,9 +56,8 @@ function historyCheck(
     begin: (view) => ({
       finish() {
         const result = decide(view.operations.filter(({ f }) => CHECKED.includes(f)));
-        const wasAnswered = view.operations.some(({ f, outcome }) => outcome === 'ok' && informative.includes(f));
-        if (result.status === 'held' && !wasAnswered)
-          return notEvaluated({ name, kind: 'history' }, noneSucceeded(informative, view.operations));
+        const missing = result.status === 'held' ? findMissing(view.operations) : undefined;
+        if (missing !== undefined) return notEvaluated({ name, kind: 'history' }, missing);
         const misnamed = ignoredUpdates({ operations: CHECKED, blind: ['write'] }, view.operations, result);
         if (misnamed !== undefined) return notEvaluated({ name, kind: 'history' }, misnamed);
         return { check: name, kind: 'history', ...result };
@@ -48,9 +65,6 @@ function historyCheck(
     }),
   };
 }
-
-const informativeWith = ({ version }: VersionOptions): readonly string[] =>
-  version === undefined ? INFORMATIVE : CHECKED;
 
 /**
  * Checks sequential consistency (Lamport, 1979): all operations have a total order that respects each session's order
@@ -126,7 +140,7 @@ export function readYourWrites(options: SessionReadOptions = {}): Check {
     'read your writes',
     'a session never reads a value older than its own writes',
     (ops) => checkGuarantee(ops, 'read your writes', options),
-    informativeWith(options),
+    missingEvidence(options),
   );
 }
 
@@ -141,7 +155,7 @@ export function monotonicReads(options: SessionReadOptions = {}): Check {
     'monotonic reads',
     'a session never reads a value older than one it has already read',
     (ops) => checkGuarantee(ops, 'monotonic reads', options),
-    informativeWith(options),
+    missingEvidence(options),
   );
 }
 
@@ -155,7 +169,7 @@ export function monotonicWrites(options: VersionOptions = {}): Check {
     'monotonic writes',
     'a session’s writes are seen in order',
     (ops) => checkGuarantee(ops, 'monotonic writes', options),
-    informativeWith(options),
+    missingEvidence(options, CHECKED),
   );
 }
 
@@ -169,7 +183,7 @@ export function writesFollowReads(options: VersionOptions = {}): Check {
     'writes follow reads',
     'a write becomes visible only after the writes that its session had read',
     (ops) => checkGuarantee(ops, 'writes follow reads', options),
-    informativeWith(options),
+    missingEvidence(options),
   );
 }
 
@@ -215,6 +229,6 @@ export function boundedStaleness(options: StalenessOptions): Check {
     `staleness within ${bound}`,
     `no read is more than ${bound} behind`,
     (ops) => checkVersionsBehind(ops, versions, others),
-    informativeWith(others),
+    missingEvidence(others),
   );
 }

@@ -102,6 +102,10 @@ export function cacheInvariants<S, T = unknown>(options: CacheOptions<S, T>): re
               name: STALE,
               promise: `no version is served for more than ${durationText(bound)} after a newer one`,
               held: events,
+              open: ({ hasSeenSource }: CacheReading<S, T>) =>
+                hasSeenSource
+                  ? undefined
+                  : 'no state of the source was seen; if `nodes` is set, it must include the source',
             },
           ]),
     ],
@@ -110,6 +114,7 @@ export function cacheInvariants<S, T = unknown>(options: CacheOptions<S, T>): re
 
 class CacheReading<S, T> extends InvariantObserver<CacheOptions<S, T>> {
   events = 0;
+  hasSeenSource = false;
   private readonly bound: Micros | undefined;
   /** For each node, its incarnation and the last version seen for each key. */
   private readonly caches = new Map<string, { life: number; readonly versions: Map<string, number> }>();
@@ -133,6 +138,7 @@ class CacheReading<S, T> extends InvariantObserver<CacheOptions<S, T>> {
   }
 
   private readSource(node: NodeView): void {
+    this.hasSeenSource = true;
     for (const [key, version] of this.options.source?.versions(node.state as T) ?? []) {
       let known = this.history.get(key);
       if (known === undefined) this.history.set(key, (known = []));

@@ -7,6 +7,7 @@ import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { canonicalJson } from '../../base/json.ts';
 import { titleAndId } from '../core/built-in-ids.ts';
 import type { Check, RunView } from '../core/check.ts';
+import { notEvaluated } from '../core/not-evaluated.ts';
 import type { Verdict, Witness } from '../core/verdict.ts';
 
 /** A step or a compensation of a saga, as recorded by the service that applied it. */
@@ -64,6 +65,7 @@ export function sagaCompletion(options: SagaOptions): Check {
       const witness: Witness = { sentence, at: view.end, operations: [], facts };
       return { ...base, status: 'violated', message: sentence, witness };
     }
+    if (ended + running === 0) return notEvaluated({ name, kind: 'history' }, 'no saga was started');
     const message = `${ended} sagas ended${running > 0 ? `, ${running} still running` : ''}`;
     return { ...base, status: running > 0 ? 'undecided' : 'held', message };
   };
