@@ -85,7 +85,6 @@ export function sessionsOf(operations: readonly Operation[], { initial }: Sessio
     if (op.outcome === 'fail' && to !== NONE) failed.set(slotOf(key, to), op);
     if (op.outcome === 'fail' || (from === NONE && to === NONE)) continue;
     const definite = op.outcome === 'ok';
-    if (!definite && to === NONE) continue;
     drafts.push({
       op,
       index: drafts.length,

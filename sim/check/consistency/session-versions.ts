@@ -67,9 +67,8 @@ export type VersionedHistory =
   | { readonly kind: 'unexplained'; readonly read: Operation; readonly failed: Operation | undefined }
   | { readonly kind: 'ambiguous'; readonly reason: string };
 
-/** Whether `a` is known to be an older version of the key than `b`. */
-export const isOlder = (a: Version, b: Version): boolean =>
-  a.line === INITIAL_LINE ? b.line !== INITIAL_LINE : a.line === b.line && a.settled && a.rank < b.rank;
+/** Whether `a` is known to be older than `b`. Both are written versions of one key, not the initial one. */
+export const isOlder = (a: Version, b: Version): boolean => a.line === b.line && a.settled && a.rank < b.rank;
 
 export function versionedHistory(operations: readonly Operation[], options: VersionOptions): VersionedHistory {
   const sessions = sessionsOf(operations, options);

@@ -83,11 +83,9 @@ class GrantReading<S> extends InvariantObserver<LeaseGrantOptions<S>> {
       return;
     }
     const { grant, highest } = before;
-    const isSame = grant.token === now.token && grant.holder === now.holder && grant.from === now.from;
     before.grant = now;
     before.highest = Math.max(highest, now.token);
-    if (isSame) return;
-    // The same holder with the same token has renewed its lease.
+    // The same holder with the same token has kept or renewed its lease.
     if (grant.token === now.token && grant.holder === now.holder) return;
     this.grants++;
     if (now.token <= highest) {

@@ -153,10 +153,6 @@ export class TrackedLog {
     this.base = book.beginning;
   }
 
-  get firstIndex(): number {
-    return this.first;
-  }
-
   get lastIndex(): number {
     return this.first + this.entries.length - 1;
   }
