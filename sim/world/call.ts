@@ -67,6 +67,8 @@ export class CallOp extends Op<unknown> implements FlowEnd {
 
   override wake(): void {
     this.alarm = NO_EVENT;
+    // A timeout that a pause has held cannot be cancelled, so it may fire after the call has ended.
+    if (!this.waiting) return;
     this.from?.world.trace?.timedOut(this.from, this);
     this.from?.world.traffic?.timedOut(this.from.index, this.to.index, this);
     const failure = timeout(`${this.to.id} did not answer ${this.message} within ${durationText(this.timeout)}`);
