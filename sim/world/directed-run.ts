@@ -1,4 +1,5 @@
 /** The event loop of a directed run, in which a director chooses each next event. */
+import { Behaviour } from '../base/behaviour.ts';
 import { SimulationError } from '../base/errors.ts';
 import { instantText, type Micros } from '../base/time.ts';
 import { runUntil, type EngineStatistics } from '../kernel/engine.ts';
@@ -185,7 +186,12 @@ export class DirectedRun implements Position {
   /** Reschedules the events that the director made overdue for the current time. */
   private catchUp(): void {
     const { world } = this;
-    for (const event of this.pending.all.filter(({ due }) => due < world.now)) {
+    const { all } = this.pending;
+    let overdue = all.filter(({ due }) => due < world.now);
+    // Timers and streams keep their order, so the events that are due exactly now move behind the overdue ones.
+    if (overdue.length > 0 && world.behaviour > Behaviour.v0_6)
+      overdue = all.filter(({ due }) => due <= world.now).sort((x, y) => x.due - y.due);
+    for (const event of overdue) {
       world.queue.take(event.handle, world.now);
       const handle = this.reschedule(world.now);
       if (event.kind === EventKind.timer) world.timers.set(world.queue.b, handle);
