@@ -6,6 +6,7 @@ import { EventKind } from './event-kind.ts';
 import { CallOp } from './call.ts';
 import type { DiskLoss } from './disk.ts';
 import type { Effect } from './effect.ts';
+import { restoreSendOrder } from './held-segments.ts';
 import type { Node } from './node.ts';
 import { loseUnsent, sendUnsent } from './unsent-messages.ts';
 import { OperationWithheld } from './operation-limits.ts';
@@ -183,7 +184,12 @@ export function resume(world: World, node: Node, effect?: Effect): void {
   node.pausedTotal += world.now - node.pausedAt;
   world.trace?.at('resume', node, node.actor.spec.role, world.queue.currentCause);
   sendUnsent(world, node);
+  const senders = new Set(node.held.filter(({ kind }) => kind <= EventKind.response).map(({ b }) => b));
   releaseHeld(world, node);
+  for (const sender of senders) {
+    const link = world.nodes[sender]?.links.get(node.index);
+    if (link !== undefined) restoreSendOrder(link);
+  }
 }
 
 function releaseHeld(world: World, node: Node): void {

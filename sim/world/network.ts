@@ -18,6 +18,7 @@ import { mix } from '../random/mix.ts';
 import { giveUpStream } from './broken-connection.ts';
 import { credit } from './effect.ts';
 import { EventKind } from './event-kind.ts';
+import { restoreSendOrder } from './held-segments.ts';
 import { isClear, Link, type Condition, type LinkSettings, type Splitter, type Wire } from './link.ts';
 import { affects, copiesOf, isLost } from './link-fate.ts';
 import { LinkTable } from './link-table.ts';
@@ -470,20 +471,14 @@ export class Network {
   }
 
   /** Delivers a held message that had already arrived. It gets no further latency, loss or duplication. */
-  private arriveNow(link: Link, envelope: Envelope): void {
+  private arriveNow(link: Link, { kind, message, index, payload, cause }: Envelope): void {
     const { queue } = this.world;
     const before = queue.currentCause;
-    queue.currentCause = envelope.cause;
-    queue.push(
-      queue.now,
-      envelope.kind,
-      link.to.index,
-      envelope.message,
-      link.from.index,
-      envelope.index,
-      envelope.payload,
-    );
+    queue.currentCause = cause;
+    queue.push(queue.now, kind, link.to.index, message, link.from.index, index, payload);
     queue.currentCause = before;
+    // The segment is in flight again, so a retransmission at this instant must wait for it.
+    link.lastDelivery = Math.max(link.lastDelivery, queue.now);
   }
 
   private release(link: Link): void {
@@ -496,5 +491,6 @@ export class Network {
       if (envelope.arrived === true) this.arriveNow(link, envelope);
       else this.route(link, envelope);
     }
+    if (released.some(({ arrived }) => arrived)) restoreSendOrder(link);
   }
 }

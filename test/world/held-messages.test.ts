@@ -1,0 +1,61 @@
+import { expect, test } from '@jest/globals';
+import fc from 'fast-check';
+import { ms, s } from '../../sim/base/time.ts';
+import { constant } from '../../sim/random/distribution.ts';
+import { pause, resume } from '../../sim/world/lifecycle.ts';
+import { World } from '../../sim/world/world.ts';
+import { drive, runner } from '../support/bare-world.ts';
+
+const TICK = ms(50);
+const SENT = [0, 1, 2, 3, 4, 5];
+
+/** Sends one message per tick over a stream. All times are whole ticks, so that arrivals coincide with faults. */
+function received(latency, faults, options = {}) {
+  const world = new World({ seed: 'test', ...options });
+  world.links({ latency: constant(latency * TICK), transport: 'stream' });
+  const to = world.node('to', { actor: { role: 'sink', init: () => [], on: { put: (all, n) => void all.push(n) } } });
+  const actor = runner(function* (ctx) {
+    for (const n of SENT) {
+      ctx.send(to, 'put', n);
+      yield* ctx.sleep(TICK);
+    }
+  });
+  world.node('from', { actor });
+  const node = world.named('to');
+  for (const [kind, start, length] of faults) {
+    const effect = { count: 0 };
+    const condition = { name: kind, disturbance: { kind }, effect, applies: () => true };
+    const begin = () => (kind === 'pause' ? pause(world, node, effect) : world.network.impose(condition));
+    const end = () => (kind === 'pause' ? resume(world, node, effect) : world.network.lift(condition));
+    world.at(start * TICK, { fire: begin });
+    world.at((start + length) * TICK, { fire: end });
+  }
+  drive(world, s(20));
+  expect(world.network.inFlight).toBe(0);
+  return node.state;
+}
+
+test.each(['pause', 'hold'])('a segment that arrives just as a %s ends stays behind the held ones', (kind) => {
+  expect(received(3, [[kind, 3, 1]])).toEqual(SENT);
+});
+
+test.each(['pause', 'hold'])('a repro of 0.6.0 keeps its order at the end of a %s', (kind) => {
+  expect(received(3, [[kind, 3, 1]], { legacyDesigns: true })).toEqual([1, 0, 2, 3, 4, 5]);
+});
+
+test('a stream keeps its order however pauses, clogs and partitions overlap', () => {
+  const ticks = fc.integer({ min: 1, max: 5 });
+  const fault = fc.tuple(fc.constantFrom('pause', 'hold', 'drop'), fc.nat(10), ticks);
+  fc.assert(
+    fc.property(ticks, fc.array(fault, { minLength: 1, maxLength: 4 }), (latency, faults) => {
+      expect(received(latency, faults)).toEqual(SENT);
+    }),
+    { numRuns: 200 },
+  );
+});
+
+test('a segment that is retransmitted just as a clog ends stays ahead of the held ones', () => {
+  const partition = ['drop', 8, 1];
+  const clog = ['hold', 9, 3];
+  expect(received(4, [partition, clog])).toEqual(SENT);
+});
