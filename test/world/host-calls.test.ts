@@ -61,3 +61,43 @@ test('the host’s functions are restored after a run that throws', () => {
   expect(() => run(ticking((_, ctx) => ctx.setTimer('unknown', 1)))).toThrow();
   expect(functions()).toEqual(before);
 });
+
+test('Date follows the node’s clock as a function and as a base class, but keeps a given time', () => {
+  const read = () => [Date(), new (class extends Date {})(), new Date(5).getTime()];
+  const [text, derived, given] = valuesOf(read)[0];
+  expect([Date.parse(text), derived.getTime(), given]).toEqual([START, START + 10, 5]);
+  expect(Object.getPrototypeOf(derived)).not.toBe(Date.prototype);
+});
+
+test('randomInt includes its minimum and excludes its maximum', () => {
+  expect(new Set(valuesOf(() => crypto.randomInt(-1, 2)))).toEqual(new Set([-1, 0, 1]));
+});
+
+test.each([
+  ['an ArrayBuffer', (buffer) => buffer, [1, 2]],
+  ['a DataView', (buffer) => new DataView(buffer, 2), [3, 4]],
+  ['a Uint16Array', (buffer) => new Uint16Array(buffer), [2, 3, 4, 5]],
+])('randomFillSync fills only the given range of %s', (_, viewOf, filled) => {
+  const read = () => {
+    const bytes = new Uint8Array(8);
+    crypto.randomFillSync(viewOf(bytes.buffer), 1, 2);
+    return [...bytes];
+  };
+  const values = valuesOf(read);
+  expect([...values[0].keys()].filter((i) => values.some((bytes) => bytes[i] !== 0))).toEqual(filled);
+  expect(valuesOf(read)).toEqual(values);
+});
+
+test('randomBytes with a callback gets a warning', () => {
+  const scenario = ticking(({ ticks }) => ticks === 1 && randomBytes(1, () => {}));
+  expect(run(scenario).actorWarnings).toMatchObject([{ code: 'host-async', subject: 'crypto.randomBytes()' }]);
+});
+
+test('a timer that a check sets is the host’s', async () => {
+  let result;
+  await new Promise((resolve) => {
+    const checks = [finalState('ended', () => Boolean(setTimeout(resolve, 0)))];
+    result = run(ticking(() => {}, { checks }));
+  });
+  expect(result.actorWarnings).toBeUndefined();
+});
