@@ -8,7 +8,13 @@ interface Timestamp {
   setTime(time: unknown): void;
 }
 
-const bytesOf = (view: ArrayBufferView): Uint8Array => new Uint8Array(view.buffer, view.byteOffset, view.byteLength);
+function bytesOf(data: ArrayBufferView | ArrayBuffer): Uint8Array {
+  // A buffer that has been transferred is empty, and allows no new view.
+  if (data.byteLength === 0) return new Uint8Array(0);
+  return ArrayBuffer.isView(data)
+    ? new Uint8Array(data.buffer, data.byteOffset, data.byteLength)
+    : new Uint8Array(data);
+}
 
 export function contentsOf(value: object): Contents {
   if (Array.isArray(value)) return value.slice();
@@ -20,7 +26,9 @@ export function contentsOf(value: object): Contents {
       for (const [key, item] of value) contents.push(key, item);
       return contents;
     }
-    if (builtInTypeOf(value) === 'Date') return [(value as Timestamp).getTime()];
+    const type = builtInTypeOf(value);
+    if (type === 'ArrayBuffer') return bytesOf(value as ArrayBuffer).slice();
+    if (type === 'Date') return [(value as Timestamp).getTime()];
   }
   for (const key of Object.keys(value)) {
     const field = Object.getOwnPropertyDescriptor(value, key);
@@ -40,8 +48,9 @@ export function setContents(value: object, contents: Contents): void {
   if (Array.isArray(value)) {
     Reflect.set(value, 'length', contents.length);
     for (let i = 0; i < contents.length; i++) Reflect.set(value, i, contents[i]);
-  } else if (ArrayBuffer.isView(value)) {
-    bytesOf(value).set(contents as ArrayLike<number>);
+  } else if (ArrayBuffer.isView(value) || builtInTypeOf(value) === 'ArrayBuffer') {
+    const bytes = bytesOf(value as ArrayBufferView | ArrayBuffer);
+    if (bytes.length >= contents.length) bytes.set(contents as ArrayLike<number>);
   } else if (value instanceof Set) {
     value.clear();
     for (let i = 0; i < contents.length; i++) value.add(contents[i]);

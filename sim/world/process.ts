@@ -99,6 +99,7 @@ function act(world: World, node: Node, step: (state: unknown) => void): void {
   world.steps?.touch(node);
   world.begin(node, step);
   world.drain();
+  world.guards.sharedState.handled(node);
   world.trace?.phase(node, world.queue.currentCause);
   if (node.watched) for (const observer of world.observers) observer.handled(node);
 }

@@ -35,6 +35,8 @@ interface Shared {
   readonly parts: readonly object[];
   readonly isWatched: boolean;
   readonly holders: Set<Node>;
+  /** The node that has changed the object. It keeps the object even if the contents return to what they were. */
+  keeper?: Node;
 }
 
 export class SharedState {
@@ -76,6 +78,7 @@ export class SharedState {
         if (holder !== node) this.separate(shared, holder);
       }
       shared.holders.clear();
+      shared.keeper = node;
     }
   }
 
@@ -102,8 +105,9 @@ export class SharedState {
       if (parts.some((part) => isInstance(part) && !Object.isFrozen(part) && hasPrivateFields(part)))
         this.warn(shared, false);
     }
+    const isTaken = shared.keeper !== undefined && shared.keeper !== node;
     // Comparing a large object at every first boot would be quadratic, as for a list of all peers.
-    if ((shared.isWatched || node.life > 0) && this.hasChanged(shared)) this.separate(shared, node);
+    if (isTaken || ((shared.isWatched || node.life > 0) && this.hasChanged(shared))) this.separate(shared, node);
     else this.hold(shared, node);
   }
 
