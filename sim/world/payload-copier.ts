@@ -4,7 +4,7 @@
  * Like `structuredClone`, it copies each object once, and so keeps shared references and cycles. The children of a deep
  * object are copied later, so that the stack cannot overflow. Node references keep their identity.
  */
-import { current, isDraft, original } from 'immer';
+import { current, isDraft } from 'immer';
 import { builtInTypeOf, copyBuiltIn } from '../base/built-in.ts';
 import { isOpaque } from '../base/json.ts';
 import { isObject } from '../base/objects.ts';
@@ -152,9 +152,6 @@ export class PayloadCopier {
   }
 
   private withoutProxy(value: object): object {
-    if (!isDraft(value)) return untracked(value);
-    const base = original(value) as object;
-    if (!Object.isFrozen(base)) this.originals?.add(base);
-    return current(value);
+    return isDraft(value) ? current(value) : untracked(value);
   }
 }
