@@ -61,3 +61,20 @@ components:
   expect(latency?.links).toHaveLength(1);
   expect({ ...timed, traffic }).toEqual(runWithTraffic(design));
 });
+
+test('latencyBy separates calls by a string field, and early failures survive the merging of intervals', () => {
+  const world = new World({ seed: 'latency', traffic: { latency: true, latencyBy: 'route' } });
+  const server = world.node('server', { actor: { role: 'server', init: () => ({}), on: { get: () => ({}) } } });
+  world.node('client', {
+    actor: runner(function* (ctx) {
+      for (const payload of [{ route: 'a' }, { route: 'b' }, { route: 'a' }, { route: 7 }, {}, undefined]) {
+        yield* ctx.attempt(ctx.call(server, 'get', payload, { timeout: 1 }));
+        yield* ctx.sleep(s(1));
+      }
+    }),
+  });
+  drive(world, s(10));
+  const { links } = world.traffic.toJSON().latency;
+  const failures = links.map(({ group = 'none', failed }) => [group, failed.flat().map(([, calls]) => calls)]);
+  expect(Object.fromEntries(failures)).toEqual({ a: [1, 1], b: [1], none: [1, 1, 1] });
+});
