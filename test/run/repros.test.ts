@@ -1,0 +1,95 @@
+import { expect, test } from '@jest/globals';
+import fc from 'fast-check';
+import { Behaviour, behaviourOf } from '../../sim/base/behaviour.ts';
+import { run } from '../../sim/index.ts';
+import { parseRepro, replay } from '../../sim/run/replay.ts';
+import { replayOptionsOf, reproOf } from '../../sim/run/repro.ts';
+import { matchesRoute } from '../../sim/run/session-summary.ts';
+import { finalCheck, idle, scenarioOf } from './ticking.ts';
+
+const checkWith = (status, i) => ({ ...finalCheck(`c${i}`, () => status), needsFaults: status === 'skipped' });
+const withStatuses = (statuses) => scenarioOf({ a: idle() }, { checks: () => statuses.split(' ').map(checkWith) });
+const passing = withStatuses('held');
+const passed = run(passing);
+
+test.each([
+  ['held', 'undecided', 'another failure'],
+  ['held', 'violated', 'another failure'],
+  ['undecided', 'held', 'passes now'],
+  ['undecided', 'undecided', 'identical'],
+  ['violated', 'undecided', 'another failure'],
+  ['violated held', 'violated violated', 'another failure'],
+  ['violated held', 'held violated', 'another failure'],
+  ['violated violated', 'violated held', 'another failure'],
+  ['violated skipped', 'held skipped', 'passes now'],
+  ['held skipped', 'held skipped', 'identical'],
+  ['held skipped', 'undecided skipped', 'another failure'],
+  ['held undecided', 'held skipped', 'identical'],
+  ['held violated', 'held skipped', 'identical'],
+  ['undecided violated', 'undecided skipped', 'identical'],
+])('checks that were [%s] and are now [%s] replay as: %s', (before, now, outcome) => {
+  expect(replay(withStatuses(now), reproOf(run(withStatuses(before)))).outcome).toBe(outcome);
+});
+
+const { v0_2, v0_3, v0_4, v0_5, v0_6, current } = Behaviour;
+
+test.each([
+  ['Node programs', { uses: { Node: '22' } }, [v0_2, v0_3, v0_4, v0_5, v0_6]],
+  ['Go programs', { uses: { 'Go toolchain': '1' }, file: 'a.ts' }, [v0_2, v0_3, v0_4, v0_5, v0_6]],
+  ['a file without programs', { uses: { Goods: '1', Nodes: '1' }, file: 'a.ts' }, [v0_4, v0_4, v0_4, v0_6, v0_6]],
+  ['a bundled scenario', {}, [v0_6, v0_6, v0_6, v0_6, v0_6]],
+])('a repro of %s has the behaviour of its release', (_name, fields, behaviours) => {
+  const repros = [2, 3, 4, 5, 6, 7, 10].map((minor) => ({ ...reproOf(passed), ...fields, engine: `0.${minor}.0` }));
+  const expected = [...behaviours, current, current];
+  expect(repros.map((repro) => behaviourOf(parseRepro(repro)))).toEqual(expected);
+  expect(repros.map((repro) => behaviourOf(replay(passing, repro).result))).toEqual(expected);
+});
+
+test('a stored repro restores every option of its run', () => {
+  const some = (fields) => fc.subarray(Object.entries(fields)).map(Object.fromEntries);
+  const anyOptions = some({
+    noise: 'nominal',
+    streams: 1,
+    owedFrom: 5,
+    legacyTiming: true,
+    sequences: [{ load: 'users', route: 'GET /', steps: [], from: 0, until: 1 }],
+    experiment: { stage: 'batch', plan: { size: 1 } },
+  });
+  const anyLimits = some({ before: 0, perClient: { a: 0 }, keepsJobs: true });
+  const property = fc.property(anyOptions, anyLimits, (options, operations) => {
+    const stored = JSON.stringify(reproOf(run(passing, { ...options, operations })));
+    expect(replayOptionsOf(parseRepro(JSON.parse(stored)))).toEqual({ streams: 2, ...options, operations });
+  });
+  fc.assert(property, { numRuns: 30 });
+});
+
+test('a repro records its source and the inputs of its run', () => {
+  const result = run(scenarioOf({ a: idle() }, { prepare: (world) => world.uses.set('Node', '22') }));
+  const source = { file: '../a.ts', given: 'a.ts', code: 'abc' };
+  expect(reproOf(result, source)).toMatchObject({ ...source, uses: { Node: '22' } });
+});
+
+test('only a failure of programs under faults records the effective faults and the successful routes', () => {
+  const failed = {
+    ...passed,
+    status: 'violated',
+    uses: { Node: '22' },
+    faults: [0, 1].map((effects) => ({ id: `F${effects}`, effects })),
+    sessions: [{ routes: [0, 1].map((succeeded) => ({ route: `GET /${succeeded}`, succeeded })) }],
+  };
+  expect(reproOf(failed).exercised).toEqual({ faults: ['F1'], routes: ['GET /1'] });
+  for (const change of [{ status: 'held' }, { uses: undefined }, { experiment: { stage: 'proof', plan: {} } }])
+    expect(reproOf({ ...failed, ...change })).not.toHaveProperty('exercised');
+});
+
+test.each([
+  ['PUT /api/items/{item}/tags/{tag}', true],
+  ['PUT /items/{a}/tags/{b} at shop', true],
+  ['GET /items/{a}/tags/{b}', false],
+  ['PUT /lineitems/{a}/tags/{b}', false],
+  ['PUT /items/{a}/notes/{b}', false],
+  ['PUT /items/{a}/tags/{b}/name', false],
+  ['PUT /tags/{b}', false],
+])('%s is the recorded route: %p', (sent, expected) => {
+  expect(matchesRoute(sent, 'PUT /items/{a}/tags/{b} at shop')).toBe(expected);
+});
