@@ -10,7 +10,7 @@ import { undecidedIfHeld } from '../check/core/not-evaluated.ts';
 import type { Verdict } from '../check/core/verdict.ts';
 import { actionText, sinceFault, verbOf } from '../faults/core/fault-step.ts';
 import { parseFault, type Fault } from '../faults/core/fault.ts';
-import { schedule, type FaultSchedule } from '../faults/core/schedule.ts';
+import { overAt, schedule, type FaultSchedule } from '../faults/core/schedule.ts';
 import { checkStepNodes, checkTargets, knownTargets } from '../faults/core/targets.ts';
 import type { LiveFaults } from '../faults/inject/live-faults.ts';
 import { boundTargets, isByNode, matcherOf } from '../faults/inject/step-match.ts';
@@ -70,6 +70,12 @@ function lasting(fault: Fault): Fault {
   if (fault.until === undefined) return fault;
   const { deadline = NEVER - 1 } = fault.until;
   return { ...fault, until: undefined, for: Math.max(1, deadline - fault.at) } as Fault;
+}
+
+/** Returns NEVER while the fault waits for a step. A rolling restart has no `for`, and ends with its last restart. */
+function endOf(fault: Fault): Micros {
+  if (fault.until !== undefined) return NEVER;
+  return Math.min(NEVER, overAt(fault) ?? fault.at + (fault.for ?? 0));
 }
 
 /** Adds the verdicts of missed steps. A check that held has not been tested under those faults, so it becomes undecided. */
@@ -184,8 +190,8 @@ class Resolver implements Pilot {
   private sinceOf({ since = 0 }: FaultStep): Micros {
     if (typeof since === 'number') return since;
     const { id, isEnd } = sinceFault(since) as { id: string; isEnd: boolean };
-    const { at, for: length = 0, until } = this.faults.get(id) as Fault;
-    return this.leftOut.get(id) ?? (!isEnd ? at : until === undefined ? Math.min(NEVER, at + length) : NEVER);
+    const fault = this.faults.get(id) as Fault;
+    return this.leftOut.get(id) ?? (isEnd ? endOf(fault) : fault.at);
   }
 
   private checkSince({ since }: FaultStep, field: string, own: string | undefined): void {
