@@ -163,8 +163,8 @@ export function evaluatedPilotRun(
       const planned = chosen.toSorted((a, b) => a.at - b.at);
       const faults = complete(planned);
       verdicts = { faults };
-      const isKept = planned.length > 0 && planned.every((fault, i) => fault === faults[i]);
-      if (!isKept || !span.close(spanOf(planned, end))) return;
+      const isKept = planned.length === faults.length && planned.every((fault, i) => fault === faults[i]);
+      if (planned.length === 0 || !isKept || !span.close(spanOf(planned, end))) return;
       changed?.(planned);
       const healed = span.healedAt;
       const recovery = new RequiredRecovery(scenario, world, own, healed, end);
