@@ -99,7 +99,7 @@ function conflictOf({ kind, reads, count, units }: UnitConflict, additions: read
   const enough = ended.slice(0, Math.max(0, units) + 1);
   return {
     kind: kind === 'missing' ? 'too-many' : 'too-few',
-    steps: [read, ...(kind === 'missing' ? begun.slice(-MOST_SHOWN) : ended.length > units ? enough : ended)],
+    steps: [read, ...(kind === 'missing' ? begun.slice(-MOST_SHOWN) : enough)],
     sentence(words) {
       const began = begun.length;
       if (kind === 'missing' && began < units)
