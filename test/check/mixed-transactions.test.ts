@@ -128,3 +128,12 @@ test('a transaction that is not a list is rejected', () => {
   const [op] = serial([]);
   expect(() => checkTransactions([{ ...op, output: 'done' }], 'serializable')).toThrow(ConfigError);
 });
+
+test.each(['conflict', 30])('the error code %p of a failed transaction is not read as its steps', (output) => {
+  const history = concurrent(...FRACTURED, [w('x', 3)]);
+  const { status, witness } = checkTransactions(
+    history.with(3, { ...history[3], outcome: 'fail', output }),
+    'serializable',
+  );
+  expect([status, witness.operations]).toEqual(['violated', [0, 1, 2]]);
+});

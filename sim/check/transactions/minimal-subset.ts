@@ -55,7 +55,9 @@ function fewest<T>(
   return part;
 }
 
-const stepsOf = ({ input, output }: Operation): readonly unknown[][] => (output ?? input) as unknown[][];
+/** The output of a transaction that did not succeed can be an error code. */
+const stepsOf = ({ input, output, outcome }: Operation): readonly unknown[][] =>
+  (outcome === 'ok' ? (output ?? input) : input) as unknown[][];
 
 /** Returns the operations reduced to these steps, without the reads of removed writes. */
 function partOf(operations: readonly Operation[], steps: readonly TransactionStep[]): readonly Operation[] {
