@@ -137,3 +137,8 @@ test.each(['conflict', 30])('the error code %p of a failed transaction is not re
   );
   expect([status, witness.operations]).toEqual(['violated', [0, 1, 2]]);
 });
+
+test.each([1, true])('%p and its text are different versions', (value) => {
+  const history = serial([w('x', value)], [r('x', value), w('x', `${value}`)], [r('x', `${value}`), w('x', 2)]);
+  expect(checkTransactions(history, 'strict serializable').status).toBe('held');
+});

@@ -130,7 +130,7 @@ function addInferred(graph: TypedGraph, key: KeyHistory, topic: number, { commit
       for (const writer of after) if (writer !== transaction) graph.add(transaction, writer, kind, topic, -1);
       continue;
     }
-    const name = `${kind} ${String(nameOfVersion(value))}`;
+    const name = `${kind} ${typeof value} ${String(nameOfVersion(value))}`;
     let hub = hubs.get(name);
     if (hub === undefined) {
       hubs.set(name, (hub = graph.auxiliary()));

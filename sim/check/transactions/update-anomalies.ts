@@ -39,7 +39,7 @@ export function pairAnomalies({ keys, committed, transactions }: Observations): 
 function lostUpdate(key: KeyHistory, isCommitted: (index: number) => boolean): PairAnomaly | undefined {
   const readers = [...key.overwrote].filter(([transaction]) => isCommitted(transaction));
   for (const group of groupBy(readers, ([, value]) =>
-    value === undefined ? 'initial' : `of ${String(nameOfValue(value))}`,
+    value === undefined ? undefined : nameOfValue(value),
   ).values()) {
     const [one, other] = group;
     if (one === undefined || other === undefined) continue;
