@@ -142,3 +142,13 @@ test.each([1, true])('%p and its text are different versions', (value) => {
   const history = serial([w('x', value)], [r('x', value), w('x', `${value}`)], [r('x', `${value}`), w('x', 2)]);
   expect(checkTransactions(history, 'strict serializable').status).toBe('held');
 });
+
+test.each([
+  ['undecided', [[r('x', null)], [w('x', null)]], {}],
+  ['undecided', [[all({})], [w('x', null)]], {}],
+  ['undecided', [[r('x', 0)], [w('x', null)]], { initial: 0 }],
+  ['held', [[w('x', 1)], [r('x', 1), w('x', null), r('x', null)]], {}],
+  ['violated', [[w('x', 1)], [w('x', null)], [r('x', 1)]], {}],
+])('a write of null is not taken for the source of an initial state: %s for %j', (status, txns, options) => {
+  expect(checkTransactions(serial(...txns), 'strict serializable', options).status).toBe(status);
+});

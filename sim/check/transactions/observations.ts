@@ -243,7 +243,9 @@ class Observer {
 
   private settleRegister(key: KeyHistory, reads: readonly OutsideRead[]): void {
     for (const read of reads) {
-      const value = read.seen === null && key.writerOf(null) === undefined ? undefined : read.seen;
+      if (read.seen === null && key.writerOf(null) !== undefined)
+        this.problem ??= `null stands for the initial state of ${key.name} and was also written: the write that a read observed is ambiguous; write unique values other than null`;
+      const value = read.seen ?? undefined;
       if (value !== undefined) {
         this.checkValue(key, read.transaction, value);
         const writer = key.writerOf(value);
