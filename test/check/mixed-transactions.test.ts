@@ -152,3 +152,18 @@ test.each([
 ])('a write of null is not taken for the source of an initial state: %s for %j', (status, txns, options) => {
   expect(checkTransactions(serial(...txns), 'strict serializable', options).status).toBe(status);
 });
+
+const BLIND = [[w('x', 1)], [w('x', 2)]];
+const CIRCULAR = [3, 4].map((value) => [r('x', 7 - value), w('x', value)]);
+const WRITE_SKEW = [[r('a', []), append('b', 1)], [r('b', []), append('a', 1)], [append('a', 2)]];
+
+test.each([
+  ['cycle', 'read uncommitted', CIRCULAR, {}],
+  ['omits', 'read uncommitted', [], { versions: () => [1] }],
+  ['last appends', 'snapshot isolation', WRITE_SKEW, ENUMERATED],
+])('an undecided result names its cause: %s', (cause, level, txns, options) => {
+  expect(checkTransactions(concurrent(...BLIND, ...txns), level, options)).toMatchObject({
+    status: 'undecided',
+    message: expect.stringContaining(cause),
+  });
+});

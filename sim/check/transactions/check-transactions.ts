@@ -77,7 +77,12 @@ export function checkTransactions(
   const known = evaluate(observations, level);
   const { result, unordered } = known;
   const isOpen = result.status === 'undecided' && unordered.length > 0;
-  if (!isOpen || unordered.some((name) => observations.keys.get(name)?.isGiven)) return result;
+  if (!isOpen) return result;
+  const incomplete = unordered.filter((name) => observations.keys.get(name)?.isGiven);
+  if (incomplete.length > 0) {
+    const message = `no anomaly found, but the option versions omits committed writes to ${some(incomplete)}: list every value that was installed`;
+    return { ...result, message };
+  }
   const order = options.versions === undefined ? versionOrder(observations, level) : undefined;
   if (order === 'none') return inNoOrder(operations, known, level, options);
   return (
@@ -204,7 +209,8 @@ function inSomeOrder(
     if (tried++ === trials) return undefined;
     const versions = (key: string): readonly unknown[] | undefined => order.get(key) ?? options.versions?.(key);
     const { result } = evaluate(observe(transactions, { ...options, versions }), level);
-    if (result.status === 'undecided') return undefined;
+    if (result.status === 'undecided')
+      return { ...known, message: `in a possible order of the writes to ${some(unordered)}: ${result.message}` };
     if (result.status === 'held') {
       return { ...result, message: possibleText(result, unordered) };
     }
@@ -212,7 +218,10 @@ function inSomeOrder(
     for (const id of result.witness?.operations ?? [])
       shown.set(id, shown.get(id) === true || result.witness?.mandatory?.includes(id) === true);
   }
-  if (first?.witness === undefined) return undefined;
+  if (first?.witness === undefined) {
+    const message = `${level} depends on the order of the writes to ${some(unordered)}, which cannot be inferred because transactions read and overwrote each other's values in a cycle: set the option versions, or check read committed to see the cycle`;
+    return { ...known, message };
+  }
   // Different orders can fail for different reasons, so the proof is the union of all witnesses.
   const operations = [...shown.keys()].sort((a, b) => a - b);
   const mandatory = operations.filter((id) => shown.get(id));
