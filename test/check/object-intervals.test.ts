@@ -174,3 +174,8 @@ test.each([
 ])('the malformed operation %j is rejected', (fields, object) => {
   expect(() => object.decide(serial(fields))).toThrow(ConfigError);
 });
+
+test.each([null, undefined])('the dequeue of an enqueued %p need not have found the queue empty', (value) => {
+  const scripts = [[enqueue(value)], [enqueue(1), enqueue(2)], [dequeue(null)], [dequeue(1)], [dequeue(2)]];
+  expectAgreement(SUBJECTS['queue, unique'], scripts);
+});

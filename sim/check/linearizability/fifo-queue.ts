@@ -55,7 +55,7 @@ export const fifoQueueModel: ObjectModel<Items> = {
   decide(spans, budget) {
     const found = queuePattern(spans);
     if (found === undefined) return { status: 'held', steps: 0 };
-    if (found !== 'repeated' && found.certain) return { status: 'violated', steps: 0, conflict: found.conflict };
+    if (found !== 'ambiguous' && found.certain) return { status: 'violated', steps: 0, conflict: found.conflict };
     return decideBySearch(spans, fifoQueueModel, budget);
   },
   trimmed: withoutIdle,

@@ -41,13 +41,16 @@ export type QueuePattern = { readonly conflict: ObjectConflict; readonly certain
 
 export const isEmpty = ({ source }: Span): boolean => (source.output ?? null) === null;
 
-/** Returns the first pattern found, undefined if there is none, or 'repeated' if a value was enqueued twice. */
-export function queuePattern(spans: readonly Span[]): QueuePattern | 'repeated' | undefined {
+/**
+ * Returns the first pattern found, or undefined if there is none. Returns 'ambiguous' if a value was enqueued twice, or
+ * is null, which a dequeue also returns for an empty queue.
+ */
+export function queuePattern(spans: readonly Span[]): QueuePattern | 'ambiguous' | undefined {
   const enqueued = new Map<unknown, Span>();
   for (const span of spans) {
     if (span.source.f !== 'enqueue') continue;
     const key = valueKey(span.source.input);
-    if (enqueued.has(key)) return 'repeated';
+    if (key === null || enqueued.has(key)) return 'ambiguous';
     enqueued.set(key, span);
   }
   const dequeued = new Map<unknown, Span>();

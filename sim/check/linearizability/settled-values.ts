@@ -12,6 +12,8 @@ import type { Span } from './span.ts';
 /** Returns the remainder for each m that real time allows, in ascending order. `spans` must be in invocation order. */
 export function withoutSettled(spans: readonly Span[]): readonly Remainder[] {
   const enqueues = spans.filter(({ source }) => source.f === 'enqueue');
+  // If null is a value, a dequeue that seems empty may have removed it.
+  if (enqueues.some(({ source }) => (source.input ?? null) === null)) return [];
   const dequeues = spans.filter((span) => span.source.f === 'dequeue' && !(span.required && isEmpty(span)));
   const ends = new Set(cutsOf(dequeues));
   return cutsOf(enqueues)
