@@ -167,3 +167,9 @@ test.each([
     message: expect.stringContaining(cause),
   });
 });
+
+test('read uncommitted allows a transaction to read and overwrite an aborted version', () => {
+  const history = concurrent([w('x', 3)], [r('x', 3), w('x', 4)], ...BLIND);
+  const result = checkTransactions(history.with(0, { ...history[0], outcome: 'fail' }), 'read uncommitted');
+  expect(result).toMatchObject({ status: 'held', weakest: ['read committed'] });
+});
