@@ -6,7 +6,8 @@
  * - the peer's process is down, or crashes during the call. Its machine resets the connection.
  * - a middlebox forgets the connection while both ends keep running: `breakConnections`.
  *
- * Datagram links report no failures, and a destroyed machine sends no resets.
+ * Datagram links report no failures. Destroying a machine resets the calls that it is handling, as a crash does.
+ * Requests that arrive later get no reset.
  */
 import { connectionReset } from './call-error.ts';
 import { CallOp, Response } from './call.ts';

@@ -1,4 +1,5 @@
 /** Remote procedure calls: a request, a timeout on the caller's clock, and the response. */
+import { Behaviour } from '../base/behaviour.ts';
 import { NO_EVENT } from '../kernel/event-queue.ts';
 import { durationText, s, type Micros } from '../base/time.ts';
 import { CallError, reject, timeout } from './call-error.ts';
@@ -68,7 +69,8 @@ export class CallOp extends Op<unknown> implements FlowEnd {
   override wake(): void {
     this.alarm = NO_EVENT;
     // A timeout that a pause has held cannot be cancelled, so it may fire after the call has ended.
-    if (!this.waiting) return;
+    // Up to 0.6.0 it was logged, and collected logs are part of the digest.
+    if (!this.waiting && this.to.world.behaviour > Behaviour.v0_6) return;
     this.from?.world.trace?.timedOut(this.from, this);
     this.from?.world.traffic?.timedOut(this.from.index, this.to.index, this);
     const failure = timeout(`${this.to.id} did not answer ${this.message} within ${durationText(this.timeout)}`);

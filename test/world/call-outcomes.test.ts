@@ -2,7 +2,8 @@ import { expect, test } from '@jest/globals';
 import { ms, s } from '../../sim/base/time.ts';
 import { constant } from '../../sim/random/distribution.ts';
 import { reject } from '../../sim/world/call-error.ts';
-import { crash, pause, resume } from '../../sim/world/lifecycle.ts';
+import { crash, destroy, pause, resume } from '../../sim/world/lifecycle.ts';
+import { World } from '../../sim/world/world.ts';
 import { drive, newWorld, runner } from '../support/bare-world.ts';
 
 const actor = {
@@ -17,8 +18,7 @@ const actor = {
 };
 
 /** Creates a client whose state gets the outcome of each operation. A message takes 1 ms. */
-function calling(operations, options = {}) {
-  const world = newWorld();
+function calling(operations, options = {}, world = newWorld()) {
   const server = world.node('server', { actor, ...options });
   const client = runner(function* (ctx, log) {
     for (const outcome of yield* ctx.all(operations(ctx, server).map((op) => ctx.attempt(op)))) log(outcome);
@@ -104,4 +104,30 @@ test.each([
   const { lines, next } = outcomesOf(world)[2].value;
   expect(lines.map(({ operation }) => operation)).toEqual(operations);
   expect(next).toEqual({ process: 0, line: operations.length });
+});
+
+test.each([
+  [false, 1],
+  [true, 2],
+])('with legacyDesigns %p, a success with a held timeout has %i log lines and one duration', (legacyDesigns, count) => {
+  const world = new World({ seed: 'test', legacyDesigns, traffic: { latency: true } });
+  calling((ctx, to) => [ctx.call(to, 'put', { operation: 'op-1' }, { timeout: ms(5) })], {}, world);
+  world.node('collector', { actor: { ...actor, collects: [world.ref('client')] } });
+  const client = world.named('client');
+  world.at(1, { fire: () => pause(world, client, { count: 0 }) });
+  world.at(ms(10), { fire: () => resume(world, client) });
+  expect(outcomesOf(world)).toMatchObject([{ ok: true }]);
+  expect(world.logs.fetch(client, { process: 0, line: 0 }).lines).toHaveLength(count);
+  const [{ succeeded, failed }] = world.traffic.toJSON().latency.links;
+  expect([succeeded.flat().length, failed.flat().length]).toEqual([1, 0]);
+});
+
+test.each([
+  ['before', 'timeout', 500],
+  ['after', 'reset', ms(5)],
+])('destroying a server %s a request arrives gives a %s', (_, code, at) => {
+  const world = calling((ctx, to) => [ctx.call(to, 'put', 1, { timeout: ms(50) })], { perMessage: constant(ms(10)) });
+  world.links({ transport: 'stream' });
+  world.at(at, { fire: () => destroy(world, world.named('server')) });
+  expect(outcomesOf(world)).toMatchObject([{ error: { code } }]);
 });
