@@ -1,22 +1,39 @@
 /** Keeps a stream in order when a pause or a clog releases its segments. */
 import { Behaviour } from '../base/behaviour.ts';
-import type { EventHandle } from '../kernel/event-queue.ts';
+import type { EventHandle, EventQueue } from '../kernel/event-queue.ts';
 import { EventKind } from './event-kind.ts';
 import type { Link } from './link.ts';
+import type { Node } from './node.ts';
 import { isPooled } from './pooled-connections.ts';
+
+interface Segment {
+  readonly handle: EventHandle;
+  readonly index: number;
+}
 
 /**
  * Puts the segments that are due now into send order. Released segments are scheduled last, so one that arrives at the
  * instant of the release would otherwise overtake them.
  */
-export function restoreSendOrder(link: Link): void {
-  const { queue, now, behaviour } = link.from.world;
-  if (link.law.transport !== 'stream' || link.lastDelivery < now || behaviour <= Behaviour.v0_6) return;
-  const due: { readonly handle: EventHandle; readonly index: number }[] = [];
+export function restoreSendOrder(receiver: Node, senders: readonly number[]): void {
+  const { queue, nodes, now, behaviour } = receiver.world;
+  if (behaviour <= Behaviour.v0_6) return;
+  const streams = new Map<number, { readonly link: Link; readonly due: Segment[] }>();
+  for (const sender of senders) {
+    const link = nodes[sender]?.links.get(receiver.index);
+    if (link?.law.transport === 'stream' && link.lastDelivery >= now) streams.set(sender, { link, due: [] });
+  }
+  if (streams.size === 0) return;
   queue.forEachPending((handle, at, kind, to, _message, from, index) => {
-    const isOnLink = kind <= EventKind.response && from === link.from.index && to === link.to.index;
-    if (isOnLink && at === now && !isPooled(link, kind)) due.push({ handle, index });
+    if (at !== now || kind > EventKind.response || to !== receiver.index) return;
+    const stream = streams.get(from);
+    if (stream !== undefined && !isPooled(stream.link, kind)) stream.due.push({ handle, index });
   });
+  for (const { due } of streams.values()) reschedule(queue, due);
+}
+
+function reschedule(queue: EventQueue, due: readonly Segment[]): void {
+  const { now } = queue;
   const scheduled = due.toSorted((x, y) => queue.sequenceOf(x.handle) - queue.sequenceOf(y.handle));
   const sent = scheduled.toSorted((x, y) => x.index - y.index);
   if (sent.every((segment, i) => segment === scheduled[i])) return;

@@ -184,12 +184,9 @@ export function resume(world: World, node: Node, effect?: Effect): void {
   node.pausedTotal += world.now - node.pausedAt;
   world.trace?.at('resume', node, node.actor.spec.role, world.queue.currentCause);
   sendUnsent(world, node);
-  const senders = new Set(node.held.filter(({ kind }) => kind <= EventKind.response).map(({ b }) => b));
+  const senders = node.held.filter(({ kind }) => kind <= EventKind.response).map(({ b }) => b);
   releaseHeld(world, node);
-  for (const sender of senders) {
-    const link = world.nodes[sender]?.links.get(node.index);
-    if (link !== undefined) restoreSendOrder(link);
-  }
+  restoreSendOrder(node, senders);
 }
 
 function releaseHeld(world: World, node: Node): void {

@@ -491,6 +491,6 @@ export class Network {
       if (envelope.arrived === true) this.arriveNow(link, envelope);
       else this.route(link, envelope);
     }
-    if (released.some(({ arrived }) => arrived)) restoreSendOrder(link);
+    if (released.some(({ arrived }) => arrived)) restoreSendOrder(link.to, [link.from.index]);
   }
 }

@@ -10,17 +10,18 @@ const TICK = ms(50);
 const SENT = [0, 1, 2, 3, 4, 5];
 
 /** Sends one message per tick over a stream. All times are whole ticks, so that arrivals coincide with faults. */
-function received(latency, faults, options = {}) {
+function received(latency, faults, options = {}, senders = ['from']) {
   const world = new World({ seed: 'test', ...options });
   world.links({ latency: constant(latency * TICK), transport: 'stream' });
-  const to = world.node('to', { actor: { role: 'sink', init: () => [], on: { put: (all, n) => void all.push(n) } } });
+  const put = (all, n, ctx) => void (all[ctx.sender.id] ??= []).push(n);
+  const to = world.node('to', { actor: { role: 'sink', init: () => ({}), on: { put } } });
   const actor = runner(function* (ctx) {
     for (const n of SENT) {
       ctx.send(to, 'put', n);
       yield* ctx.sleep(TICK);
     }
   });
-  world.node('from', { actor });
+  for (const id of senders) world.node(id, { actor });
   const node = world.named('to');
   for (const [kind, start, length] of faults) {
     const effect = { count: 0 };
@@ -32,11 +33,11 @@ function received(latency, faults, options = {}) {
   }
   drive(world, s(20));
   expect(world.network.inFlight).toBe(0);
-  return node.state;
+  return senders.flatMap((id) => node.state[id]);
 }
 
 test.each(['pause', 'hold'])('a segment that arrives just as a %s ends stays behind the held ones', (kind) => {
-  expect(received(3, [[kind, 3, 1]])).toEqual(SENT);
+  expect(received(3, [[kind, 3, 1]], {}, ['a', 'b'])).toEqual([...SENT, ...SENT]);
 });
 
 test.each(['pause', 'hold'])('a repro of 0.6.0 keeps its order at the end of a %s', (kind) => {
@@ -48,7 +49,7 @@ test('a stream keeps its order however pauses, clogs and partitions overlap', ()
   const fault = fc.tuple(fc.constantFrom('pause', 'hold', 'drop'), fc.nat(10), ticks);
   fc.assert(
     fc.property(ticks, fc.array(fault, { minLength: 1, maxLength: 4 }), (latency, faults) => {
-      expect(received(latency, faults)).toEqual(SENT);
+      expect(received(latency, faults, {}, ['a', 'b'])).toEqual([...SENT, ...SENT]);
     }),
     { numRuns: 200 },
   );
