@@ -22,6 +22,13 @@ const VARIED_TIMING = warning(
   `this seed varies the timing: some data is read up to ${durationText(MAX_READ_DELAY)} late, and load comes in bursts`,
 );
 
+const unknownTransport = (name: string): Warning =>
+  warning(
+    'unknown-transport',
+    name,
+    `links.transport '${name}' is unknown, so these links carry datagrams: use 'stream' for TCP or 'datagram' for UDP`,
+  );
+
 /** Returns the warnings about the scenario itself. */
 export const scenarioWarnings = (
   scenario: Pick<Scenario, 'warnings' | 'diagnostics'>,
@@ -37,7 +44,7 @@ interface Evaluated {
 }
 
 export function warningsOf(world: World, { recovery, declared, verdicts, planned }: Evaluated, end: Micros): Warning[] {
-  const warnings: Warning[] = [];
+  const warnings: Warning[] = [...world.topology.unknownTransports].map(unknownTransport);
   const { count, first } = world.unhandled;
   if (count > 0)
     warnings.push(

@@ -5,6 +5,7 @@
  * those for the specific pair. The default latencies are typical of current data centres: a median of 250 µs within a
  * zone, 800 µs between zones and 40 ms between regions, each log-normal with a light tail.
  */
+import { Behaviour } from '../base/behaviour.ts';
 import { numberWithin } from '../base/numbers.ts';
 import { oneOf } from '../base/one-of.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
@@ -153,32 +154,40 @@ export class Topology {
    * The arguments are node indices, or −1 for the engine. Other events happen at their sampled times.
    */
   mayDelay: (from: number, to: number) => boolean = () => true;
+  /** These act as `datagram`. They only get a warning, because earlier releases accepted them. */
+  readonly unknownTransports = new Set<string>();
+  private readonly behaviour: Behaviour;
   private options: NetworkOptions = {};
+  /** The `regions` of each call of `set`. */
+  private readonly regions: NonNullable<NetworkOptions['regions']>[] = [];
   private readonly laws = new Map<string, LinkSettings>();
   private pairs = new Map<string, LinkOptions>();
   private readonly places = new Map<string, number>();
 
+  constructor(behaviour: Behaviour) {
+    this.behaviour = behaviour;
+  }
+
   set(options: NetworkOptions): void {
     checkNetwork(options);
-    this.options = {
-      ...this.options,
-      ...options,
-      regions: [...(this.options.regions ?? []), ...(options.regions ?? [])],
-    };
+    this.options = { ...this.options, ...options };
+    if (options.regions !== undefined) this.regions.push([...options.regions]);
     for (const pair of options.pairs ?? []) {
       const key = `${pair.from.index}>${pair.to.index}`;
       this.pairs.set(key, { ...this.pairs.get(key), ...pair });
     }
     this.laws.clear();
     // Compile the settings now, so that invalid options fail while the scenario is being built.
-    lawOf(options);
     for (const part of [
+      options,
       options.betweenZones,
       options.betweenRegions,
       ...(options.regions ?? []),
       ...(options.pairs ?? []),
     ]) {
-      if (part !== undefined) lawOf(part);
+      if (part === undefined) continue;
+      const { transport } = lawOf(part);
+      if (transport !== 'datagram' && transport !== 'stream') this.unknownTransports.add(String(transport));
     }
   }
 
@@ -211,14 +220,20 @@ export class Topology {
   private between(from: Node, to: Node): LinkOptions {
     const base: LinkOptions = this.options;
     if (from.region !== to.region) {
-      const named = this.options.regions?.find(
-        ({ between: [x, y] }) => (x === from.region && y === to.region) || (y === from.region && x === to.region),
-      );
+      const named = this.betweenNamed(from.region, to.region);
       return { ...base, latency: DEFAULT_LATENCY.world, ...this.options.betweenRegions, ...named };
     }
     if (from.zone !== to.zone) {
       return { ...base, latency: base.latency ?? DEFAULT_LATENCY.region, ...this.options.betweenZones };
     }
     return base;
+  }
+
+  /** Merges the overrides for two different regions. Each call contributes its first entry for them. */
+  private betweenNamed(from: string, to: string): LinkOptions | undefined {
+    const entries = this.regions.flatMap(
+      (list) => list.find(({ between: [x, y] }) => (x === from && y === to) || (y === from && x === to)) ?? [],
+    );
+    return this.behaviour <= Behaviour.v0_6 ? entries[0] : Object.assign({}, ...entries);
   }
 }

@@ -72,7 +72,7 @@ export class World {
   readonly metrics: Metrics;
   readonly digest = new Digest();
   readonly network: Network;
-  readonly topology = new Topology();
+  readonly topology: Topology;
   readonly timers = new ArmedTimers();
   readonly columns = new NodeColumns();
   /** Present when traffic is counted. */
@@ -136,6 +136,7 @@ export class World {
   constructor(options: WorldOptions) {
     this.seed = options.seed;
     this.behaviour = behaviourOf(options);
+    this.topology = new Topology(this.behaviour);
     this.sequences = options.sequences;
     this.experiment = options.experiment;
     this.queue = new EventQueue(options.maxPending === undefined ? {} : { maxPending: options.maxPending });
