@@ -420,6 +420,7 @@ export class Node {
     this.ntp?.redraw(salt);
     for (const { draws } of this.pointsUsed?.active ?? []) draws.redraw(salt);
     this.diskUnit?.redraw(salt);
+    for (const slow of this.sluggish) for (const sender of this.world.nodes) slow.drawsFor(sender).redraw(salt);
     for (const { random } of this.brownouts) random.redraw(salt);
     for (const { random } of this.releaseUnit?.errorInjections ?? []) random.redraw(salt);
     for (const { random } of this.loadFaults?.hotKeys ?? []) random.redraw(salt);
