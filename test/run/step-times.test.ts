@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { crash, ms, NEVER, pause, restart, rollingRestart, run } from '../../sim/index.ts';
+import { crash, ms, NEVER, parseSchedule, pause, reproOf, restart, rollingRestart, run } from '../../sim/index.ts';
 import { resolveSteps } from '../../sim/run/resolve-steps.ts';
 import { errorOf, idle, scenarioOf, ticker } from './ticking.ts';
 
@@ -92,4 +92,15 @@ test('a step is found in the reseeded future of a run', () => {
     return at;
   });
   expect(starts[0]).not.toBe(starts[1]);
+});
+
+test.each([
+  [1, { at: ms(60) + 1 }],
+  [99, { after: { since: ms(55) } }],
+])('a repro stores a time in place of the end of another fault (tick %i)', (nth, stored) => {
+  const faults = [
+    rollingRestart({ ...FIRST, nodes: ['a', 'b'], stagger: ms(40) }),
+    pause({ node: 'c', after: { ...TICK, since: 'A ends', nth }, for: 1 }),
+  ];
+  expect(parseSchedule(reproOf(run(scenario, { faults })).schedule)[1]).toMatchObject(stored);
 });

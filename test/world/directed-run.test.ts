@@ -155,3 +155,28 @@ test('a second stream with the same name makes no decisions', () => {
   const [first, second, unwatched] = streams.map((stream) => stream.int(1_000));
   expect([first, second, fixed]).toEqual([0, unwatched, ['node/a']]);
 });
+
+test('a message that the director drops counts as lost in the interval of its arrival', () => {
+  const world = new World({ seed: 'test', traffic: { every: ms(10) } });
+  const to = world.node('to', { actor: { role: 'sink', init: () => ({}), on: { put() {} } } });
+  addTimers(world, 'from', [1], (ctx) => ctx.send(to, 'put', 1));
+  direct(world, { rules: { drops: 1, latency: { atLeast: ms(25) } } });
+  expect(world.traffic.toJSON().links).toEqual([{ from: 'from', to: 'to', messages: [1], lost: [0, 0, 1] }]);
+});
+
+test.each([0, 1])('an engine event is named after the node that caused it, if alternative %i comes first', (first) => {
+  const world = newWorld();
+  const ran = [];
+  const chosen = [];
+  const schedule = (id) => world.at(ms(5), { fire: () => ran.push([id, chosen.at(-1)]) });
+  schedule('none');
+  for (const id of ['a', 'b']) addTimers(world, id, [1], () => schedule(id));
+  addTimers(world, 'last', [6]);
+  const choose = (alternatives) => {
+    const index = chosen.length === 0 ? first : 0;
+    chosen.push(alternatives[index].event);
+    return index;
+  };
+  direct(world, { rules: { timers: 'node' }, choose });
+  expect(Object.fromEntries(ran)).toMatchObject({ a: 'world(a)@1', b: 'world(b)@1' });
+});

@@ -101,3 +101,29 @@ test('a timer that a check sets is the host’s', async () => {
   });
   expect(result.actorWarnings).toBeUndefined();
 });
+
+test('a handler’s host timer has a handle that never keeps the process alive', () => {
+  const refs = new Set();
+  const tick = () =>
+    refs.add(
+      setTimeout(() => {})
+        .ref()
+        .hasRef(),
+    );
+  expect(run(ticking(tick)).actorWarnings).toMatchObject([{ code: 'host-async', subject: 'setTimeout()' }]);
+  expect(refs).toEqual(new Set([false]));
+});
+
+test('a run is the same without Node’s globals, as in a browser', () => {
+  const read = () => [Math.random(), Date.now(), globalThis.crypto.randomUUID()];
+  const expected = valuesOf(read);
+  const { process, setImmediate } = globalThis;
+  let values;
+  try {
+    Object.assign(globalThis, { process: undefined, setImmediate: undefined });
+    values = valuesOf(read);
+  } finally {
+    Object.assign(globalThis, { process, setImmediate });
+  }
+  expect(values).toEqual(expected);
+});

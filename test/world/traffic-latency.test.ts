@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { defineActor, ms, s } from '../../sim/index.ts';
+import { CallLatencies } from '../../sim/world/traffic-latency.ts';
 import { World } from '../../sim/world/world.ts';
 import { drive, runner } from '../support/bare-world.ts';
 import { runWithTraffic } from '../support/run-design.ts';
@@ -77,4 +78,19 @@ test('latencyBy separates calls by a string field, and early failures survive th
   const { links } = world.traffic.toJSON().latency;
   const failures = links.map(({ group = 'none', failed }) => [group, failed.flat().map(([, calls]) => calls)]);
   expect(Object.fromEntries(failures)).toEqual({ a: [1, 1], b: [1], none: [1, 1, 1] });
+});
+
+test.each([
+  [2 ** 19, 10],
+  [2 ** 19 + 1, 20],
+])('%i buckets give intervals of %i ms after one second', (buckets, every) => {
+  const clock = { now: 0 };
+  const latencies = new CallLatencies(clock);
+  const call = { callerNode: { index: 0, id: 'a' }, to: { index: 1, id: 'b' }, message: 'get' };
+  latencies.started(call);
+  // Filling this many buckets with calls would be slow.
+  latencies.buckets = buckets;
+  clock.now = s(1);
+  latencies.ended(call, true);
+  expect(latencies.toJSON().every).toBe(ms(every));
 });
