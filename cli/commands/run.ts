@@ -96,6 +96,11 @@ export async function runScenarios(args: RunArguments, call: Call): Promise<Exit
       runLoaded(loaded, settings, { terminal, of });
     return watchScenarios({ words: args.scenarios, project, run }, terminal);
   }
+  if (!isNamed && project === undefined)
+    terminal.err(
+      'running all bundled scenarios, because no file here is named like shop.orrery.yaml or shop.orrery.ts\n' +
+        'to run your own file, rename it or pass its path: orrery run FILE',
+    );
   const invalid: BrokenEntry[] = [];
   const words = project?.files.map((file) => relative('.', file)) ?? args.scenarios;
   const loaded = await resolveScenarios(words, (word, error) => {
