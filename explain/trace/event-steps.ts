@@ -219,11 +219,12 @@ function quorumsOf(events: Events, steps: readonly Draft[]): ReadonlyMap<number,
   const quorums = new Map<number, string>();
   for (const { operation, row } of steps) {
     const quorum = operation !== undefined && events.kind(row) === 'complete' ? quorumOf(events, row) : undefined;
-    if (operation !== undefined && quorum !== undefined && quorum.silent.length > 0)
-      quorums.set(
-        operation,
-        `, after a response from ${listed([...new Set(quorum.replies.map((reply) => events.peer(reply)))].toSorted())} but none from ${listed(quorum.silent)}`,
-      );
+    if (operation === undefined || quorum === undefined || quorum.silent.length === 0) continue;
+    // The node that gathers the responses need not be the client, or the server that responds to it.
+    const coordinator = events.node(quorum.replies[0] as number);
+    const subject = coordinator === events.node(row) ? '' : `${coordinator} got `;
+    const peers = [...new Set(quorum.replies.map((reply) => events.peer(reply)))].toSorted();
+    quorums.set(operation, `, after ${subject}a response from ${listed(peers)} but none from ${listed(quorum.silent)}`);
   }
   return quorums;
 }

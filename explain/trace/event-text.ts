@@ -3,6 +3,7 @@ import { truncate } from '../../sim/base/text.ts';
 import { errorName } from '../base/error-names.ts';
 import { groupBy } from '../../sim/base/collections.ts';
 import { untabbed } from '../base/printable.ts';
+import { possessive } from '../base/possessive.ts';
 import { counted, grouped, instant, length, window } from '../base/quantity.ts';
 import { changeLines, valueText } from './change-text.ts';
 import type { Draft } from './context.ts';
@@ -90,7 +91,7 @@ export class EventText {
     const isTrouble = first === undefined || TROUBLE.has(events.kind(event));
     if (first === undefined && !TROUBLE.has(events.kind(event)) && lost[0] !== undefined)
       return withLines(
-        `${events.node(event)}'s ${events.messageName(lost[0])} to ${targets} is lost`,
+        `${possessive(events.node(event))} ${events.messageName(lost[0])} to ${targets} is lost`,
         this.folded(choice),
       );
     const changes = [
@@ -250,10 +251,10 @@ export class EventText {
         return `${this.message(event)} from ${peer} to ${node} is lost (${this.lossReason(event)})`;
       case 'timeout': {
         const call = events.isOfDesign(event) ? events.messageName(event) : `call ${this.message(event, VALUE_WIDTH)}`;
-        return `${node}'s ${call} to ${peer} times out${sent === 0 ? '' : ` after ${since(sent)}`}`;
+        return `${possessive(node)} ${call} to ${peer} times out${sent === 0 ? '' : ` after ${since(sent)}`}`;
       }
       case 'timer':
-        return `${node}'s timer \`${label}\` fires${events.cause(event) === 0 ? '' : ` after ${since(events.cause(event))}`}`;
+        return `${possessive(node)} timer \`${label}\` fires${events.cause(event) === 0 ? '' : ` after ${since(events.cause(event))}`}`;
       case 'boot':
         return `${node} restarts`;
       case 'crash':
@@ -261,7 +262,7 @@ export class EventText {
       case 'gone':
         return `${node} is removed`;
       case 'sync':
-        return `${node}'s fsync of ${label} ${events.trace.detail[event] ?? 'completes'}`;
+        return `${possessive(node)} fsync of ${label} ${events.trace.detail[event] ?? 'completes'}`;
       default:
         return `${node}${this.handling(event)}`;
     }
@@ -275,7 +276,7 @@ export class EventText {
       !this.shown.has(sender) &&
       !events.isOnClient(sender) &&
       !events.isOfDesign(sender)
-      ? ` (on ${events.node(sender)}'s timer \`${events.label(sender)}\`)`
+      ? ` (on ${possessive(events.node(sender))} timer \`${events.label(sender)}\`)`
       : '';
   }
 

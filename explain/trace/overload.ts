@@ -4,6 +4,7 @@ import type { Micros } from '../../sim/base/time.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import type { LinkTraffic } from '../../sim/world/traffic.ts';
 import { isQueue } from '../facts/queue-gauge.ts';
+import { possessive } from '../base/possessive.ts';
 import { counted, grouped, length } from '../base/quantity.ts';
 import { awaitedBy, componentOf } from '../facts/awaited-component.ts';
 
@@ -22,7 +23,7 @@ const queueName = (result: RunResult, scope: string, name: string): string => {
     .replace(/^waiting$/, 'backlog')
     .replaceAll(/[._-]/g, ' ');
   const words = callee === undefined ? kind : `${componentOf(result, callee)} ${kind}`;
-  return scope === '' ? `the ${words}` : `${scope}'s ${words}`;
+  return scope === '' ? `the ${words}` : `${possessive(scope)} ${words}`;
 };
 
 /** Queues shorter than this are not reported. */
@@ -75,7 +76,8 @@ export function exhaustedResources(result: RunResult, since: Micros): Symptom[] 
     const first = values.findIndex((level, i) => isFull(level) && isFull(values[i + 1]) && isFull(values[i + 2]));
     if (first < 0 || first < Math.floor(since / bucketUs)) return [];
     const what = name.replace(/\.(?:busy|used)$/, '');
-    const text = `${queueName(result, scope, what)}: all ${grouped(capacity)} in use, for ${length(values.filter(isFull).length * bucketUs)} in total`;
+    const usage = capacity === 1 ? 'fully used' : `all ${grouped(capacity)} in use`;
+    const text = `${queueName(result, scope, what)}: ${usage}, for ${length(values.filter(isFull).length * bucketUs)} in total`;
     const awaited = what === 'cpu' ? undefined : awaitedBy(result, scope, (first + 1) * bucketUs, capacity / 2);
     const reason = awaited === undefined ? '' : `, while its requests wait for ${awaited}`;
     return [{ at: Math.max(since, first * bucketUs), node: scope, text: text + reason }];

@@ -3,6 +3,7 @@ import type { Micros } from '../../sim/base/time.ts';
 import { clientNodeOf, clientText } from '../../sim/history/client-groups.ts';
 import { startsMessage } from '../base/message-start.ts';
 import { untabbed } from '../base/printable.ts';
+import { possessive } from '../base/possessive.ts';
 import { counted, grouped } from '../base/quantity.ts';
 import { failedOperationsIn } from '../facts/failed-operations.ts';
 import { hasOnlyServiceWork } from '../facts/headline.ts';
@@ -61,7 +62,7 @@ export function unansweredSteps({ result, reader, until, verdict }: StepContext,
   // The violation step already describes this operation.
   if (first.completedAt === until && verdict?.witness?.operations.includes(first.id) === true) return [];
   const others = gaveUp.length === 1 ? '' : `, the first of ${counted(gaveUp.length, 'failed operation')}`;
-  const text = `${clientText(first)}'s ${describeRequest(first)} ${first.outcome === 'fail' ? 'is' : 'gets'} ${formatResponse(first)}${others}`;
+  const text = `${possessive(clientText(first))} ${describeRequest(first)} ${first.outcome === 'fail' ? 'is' : 'gets'} ${formatResponse(first)}${others}`;
   const row = reader?.operation(first.id, 'complete') ?? 0;
   return [{ at: first.completedAt, kind: 'note', text, node: clientNodeOf(first), row, operation: first.id }];
 }

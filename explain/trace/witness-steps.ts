@@ -3,6 +3,7 @@ import type { Verdict } from '../../sim/check/core/verdict.ts';
 import { clientNodeOf, clientText } from '../../sim/history/client-groups.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 import type { RunResult } from '../../sim/run/result.ts';
+import { possessive } from '../base/possessive.ts';
 import { counted, withUnits } from '../base/quantity.ts';
 import { describeRequest, formatResponse, hasResponse, isRead, isUnanswered } from '../base/operation-text.ts';
 import { witnessOperations } from '../facts/witness-operations.ts';
@@ -80,11 +81,11 @@ function operationStep({ reader, until }: StepContext, op: Operation): Draft {
 
 function answeredText(op: Operation): string {
   const by = op.node === undefined || isUnanswered(op) ? '' : ` from ${op.node}`;
-  if (op.outcome === 'fail') return `${clientText(op)}'s ${describeRequest(op)} is ${formatResponse(op)}`;
+  if (op.outcome === 'fail') return `${possessive(clientText(op))} ${describeRequest(op)} is ${formatResponse(op)}`;
   if (isRead(op) || op.outcome === 'info' || op.output !== undefined)
     return `${clientText(op)} gets ${formatResponse(op)} for ${describeRequest(op)}${by}`;
   return op.node === undefined
-    ? `${clientText(op)}'s ${describeRequest(op)} is acknowledged`
+    ? `${possessive(clientText(op))} ${describeRequest(op)} is acknowledged`
     : `${op.node} acknowledges ${describeRequest(op)} to ${clientText(op)}`;
 }
 

@@ -17,7 +17,7 @@ import { hint } from './hinted-handoff.ts';
 import { withFallback, callPeer, nearestTarget, REFUSALS, targetsFor, type Target } from './reachability.ts';
 import { onCurrentRing, pendingOwnersOf } from './ring-plan.ts';
 import { isMet } from './speculative-read.ts';
-import { formatWritten, formatCell } from './dynamo-wording.ts';
+import { formatOutcome, formatWritten } from './dynamo-wording.ts';
 
 /** The maximum number of coordinators that are tried in turn for one put. */
 const HOPS = 3;
@@ -53,9 +53,6 @@ export function* coordinate(request: CoordinateRequest, settings: DynamoSettings
   if (owner === OWN) yield* consult(key, settings, ctx);
   const version = ctx.update((state) => write(state, owner, request, settings, ctx));
   if (version === undefined) throw reject('version-conflict', `${key} has been written since it was read`);
-  ctx.narrator?.say(
-    `coordinates write ${key} = ${formatWritten(request.value)}, and now has ${formatCell(version, settings)}`,
-  );
   yield* durable(settings, ctx);
   const others = targets.filter((target) => target !== mine && (owner === OWN || kept(target) !== owner));
   const waiting = spare.filter((node) => node !== ctx.self.id);
@@ -103,9 +100,13 @@ function write(
   const entry = entryOf(state, owner, key);
   const actor = entry?.actor || `${ctx.self.id}@${state.boot}.${++state.actors}`;
   const before = entry?.cell ?? versioning.empty;
-  const after = versioning.write(before, value, context, writer ?? { actor, at: ctx.clock.wall });
+  const by = writer ?? { actor, at: ctx.clock.wall };
+  const after = versioning.write(before, value, context, by);
   if (after === undefined) return undefined;
   const cell = copyOf(after);
+  ctx.narrator?.say(
+    `coordinates write ${key} = ${formatWritten(value)}, ${formatOutcome(before, cell, by.at, settings)}`,
+  );
   replace(state, owner, key, cell, settings, ctx).actor = actor;
   return copyOf(cell);
 }
