@@ -5,6 +5,7 @@ import type { Probe } from '../../sim/experiment/capacity.ts';
 import type { Comparison } from '../../sim/experiment/compare.ts';
 import type { Replicated } from '../../sim/experiment/replications.ts';
 import type { SweepPoint } from '../../sim/experiment/sweep.ts';
+import { isWithin, type Objective } from '../../sim/slo/metric-limit.ts';
 import { formatVerdictCounts, formatMetric, metricText, metricTitle, paramText } from './metric-text.ts';
 
 export interface Cells {
@@ -52,6 +53,14 @@ export function comparisonCells({ first, figures }: Comparison, names: readonly 
 /** Formats the load of a probe, with its unit if it has one. */
 export const loadText = ({ value, load }: Probe): string => value ?? formatMetric(load, false);
 
+/** Names a missed objective, with the reason if its mean alone would meet it. */
+function missedText(objective: Objective, { figures }: Probe): string {
+  const name = objective.figure.replace(CHECK_METRIC, '');
+  const estimate = figures[objective.figure];
+  const isMeanWithin = estimate !== undefined && estimate.n > 0 && isWithin(objective, estimate.mean);
+  return isMeanWithin ? `${name} (its interval crosses the target)` : name;
+}
+
 /** Returns one row for each probe, in order of load. */
 export function capacityCells(load: string, probes: readonly Probe[]): Cells {
   return {
@@ -63,7 +72,7 @@ export function capacityCells(load: string, probes: readonly Probe[]): Cells {
         ...figureCells(probe),
         probe.met
           ? 'met'
-          : `missed: ${probe.missed.map(({ figure }) => figure.replace(CHECK_METRIC, '')).join(', ') || `overload at ${probe.overloaded}`}`,
+          : `missed: ${probe.missed.map((one) => missedText(one, probe)).join(', ') || `overload at ${probe.overloaded}`}`,
       ]),
   };
 }

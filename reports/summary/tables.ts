@@ -124,7 +124,7 @@ export function clientTable({ clients, staleness = [], declined = [] }: RunSumma
 
 export const stalenessNote = ({ subject, unit, count, of, longestUs = 0 }: Staleness): string =>
   unit === 'reads'
-    ? `${subject}: ${grouped(count)} of ${grouped(of)} reads were stale, by up to ${duration(longestUs)}`
+    ? `${subject}: ${grouped(count)} of ${grouped(of)} reads with a known value were stale, by up to ${duration(longestUs)}`
     : `${subject}: lacks ${grouped(count)} of ${grouped(of)} writes at the end`;
 
 export const omitted = (count: number): readonly string[] =>

@@ -58,7 +58,9 @@ export function aftermathOf(result: RunResult): Aftermath {
     return undecided(recovery[0]?.reason ?? 'the run has no client requests');
   }
   if (result.healedAt === undefined || result.schedule.some((fault) => (fault as Pick<Fault, 'stays'>).stays === true))
-    return undecided('goodput is low while a fault is still active');
+    return undecided(
+      'goodput is still low under an active fault; the run does not show whether it returns without the fault',
+    );
   const groups = clientGroups(userRequests(result.operations));
   const states = down.flatMap(({ client, from, classes = [] }) => {
     const requests = groups.get(client) ?? [];

@@ -127,3 +127,15 @@ test('an experiment counts the runs in which a check held', () => {
   const { head, rows } = capacityCells('rate', [{ load: 5, met: true, durations: [], figures }] as never);
   expect([head[1], rows[0]?.[1]]).toEqual(['recovery held', '2 of 3 runs']);
 });
+
+test.each([
+  ['>=', 0.997, 3, true],
+  ['>=', 0.98, 3, false],
+  ['<=', 0.98, 3, true],
+  ['<=', 0, 0, false],
+])('a missed objective %s 0.99 with a mean of %d in %d runs blames the interval: %s', (relation, mean, n, blames) => {
+  const missed = [{ figure: 'ok', relation, limit: 0.99 }];
+  const figures = { ok: { n, mean, halfWidth: 0.02 } };
+  const { rows } = capacityCells('rate', [{ load: 5, met: false, missed, durations: [], figures }] as never);
+  expect(rows[0].at(-1).includes('interval')).toBe(blames);
+});
