@@ -88,7 +88,7 @@ export default linkFixes([
     explanation:
       'Each gateway names the shared counter after the current second on its own wall clock. ' +
       'While g2 is a minute ahead, the gateways count the same key in different windows and admit twice the limit. ' +
-      'The partition only delays writes, which wait in the queue until the worker is back.',
+      'The cache and the queue play no part in this failure.',
     with: { countsInStore: false },
     fixedBy: ['api-gateway-clock-skew-store-clock'],
     expect: violates(LIMIT_HOLDS),
