@@ -18,6 +18,7 @@ const solve = (history, level) => versionOrder(observe(transactionsOf(history), 
 
 /** The option `versions` disables the solver, so the checker enumerates the orders. */
 const ENUMERATED = { versions: () => undefined };
+const NULL_READS = range(5).map(() => [r('x', null)]);
 const FRACTURED = [
   [w('x', 1), w('y', 1)],
   [w('x', 2), w('y', 2)],
@@ -63,6 +64,18 @@ describe.each([
       return expected === 'held';
     });
     expect(Math.min(held.length, 100 - held.length)).toBeGreaterThan(15);
+  });
+
+  test('a history in which null is written agrees with brute force', () => {
+    const erased = (steps) => steps?.map((step) => (step[1] === 'x' && step[2] === 1 ? step.with(2, null) : step));
+    for (const seed of range(100)) {
+      const history = mixedHistory(seed)
+        .filter(({ input }) => input[0]?.[0] !== 'all')
+        .map((op) => ({ ...op, input: erased(op.input), output: erased(op.output) }));
+      const { status } = checkTransactions(history, level);
+      if (status === 'undecided' && level === 'snapshot isolation') continue;
+      expect([seed, status]).toEqual([seed, holds(history) ? 'held' : 'violated']);
+    }
   });
 
   test('a minimal subset is a violation that needs each of its reads', () => {
@@ -144,12 +157,18 @@ test.each([1, true])('%p and its text are different versions', (value) => {
 });
 
 test.each([
-  ['undecided', [[r('x', null)], [w('x', null)]], {}],
-  ['undecided', [[all({})], [w('x', null)]], {}],
-  ['undecided', [[r('x', 0)], [w('x', null)]], { initial: 0 }],
+  ['held', [[r('x', null)], [w('x', null)]], {}],
+  ['held', [[all({})], [w('x', null)]], {}],
+  ['held', [[r('x', 0)], [w('x', null)]], { initial: 0 }],
   ['held', [[w('x', 1)], [r('x', 1), w('x', null), r('x', null)]], {}],
   ['violated', [[w('x', 1)], [w('x', null)], [r('x', 1)]], {}],
-])('a write of null is not taken for the source of an initial state: %s for %j', (status, txns, options) => {
+  ['held', [[w('x', 1)], [w('x', null)], ...NULL_READS], {}],
+  ['held', [...NULL_READS, [w('x', 1)], [w('x', null)], ...NULL_READS], {}],
+  ['violated', [[w('x', null)], ...NULL_READS, [w('y', 1)], [r('y', null)]], {}],
+  ['violated', [[w('x', null)], [w('x', 1)], [r('x', null)]], {}],
+  ['violated', [[w('x', 1)], [r('x', null), w('x', null)]], {}],
+  ['undecided', [[w('x', null)], [w('x', 1)], ...NULL_READS], {}],
+])('a read of null observes the initial state or a write of null: %s for %j', (status, txns, options) => {
   expect(checkTransactions(serial(...txns), 'strict serializable', options).status).toBe(status);
 });
 

@@ -17,10 +17,17 @@ import type { Cycle } from './cycles.ts';
 import { dependenciesOf } from './dependencies.ts';
 import { implies, LEVELS, refutedBy, weakestOf } from './levels.ts';
 import type { Level } from './levels.ts';
+import { resolveNullReads } from './null-reads.ts';
 import { observe, TRANSACTION_OPTIONS } from './observations.ts';
 import { possibleOrders } from './possible-orders.ts';
 import { minimalSubset } from './minimal-subset.ts';
-import type { Observations, ReadAnomaly, ReadAnomalyName, TransactionOptions } from './observations.ts';
+import type {
+  Observations,
+  ObserverOptions,
+  ReadAnomaly,
+  ReadAnomalyName,
+  TransactionOptions,
+} from './observations.ts';
 import { AnomalyFormatter } from './anomaly-formatter.ts';
 import { transactionsOf } from './transaction.ts';
 import { pairAnomalies } from './update-anomalies.ts';
@@ -72,6 +79,10 @@ export function checkTransactions(
   options: TransactionOptions = {},
 ): IsolationResult {
   checkOptions(options, TRANSACTION_OPTIONS, 'checkTransactions');
+  return resolveNullReads(level, (nullSource) => decide(operations, level, { ...options, nullSource }));
+}
+
+function decide(operations: readonly Operation[], level: Level, options: ObserverOptions): IsolationResult {
   const transactions = transactionsOf(operations);
   const observations = observe(transactions, options);
   const known = evaluate(observations, level);
@@ -97,7 +108,7 @@ function inOrder(
   { transactions }: Observations,
   { unordered }: Evaluation,
   level: Level,
-  options: TransactionOptions,
+  options: ObserverOptions,
 ): IsolationResult | undefined {
   const { result } = evaluate(observe(transactions, options), level);
   return result.status === 'held' ? { ...result, message: possibleText(result, unordered) } : undefined;
@@ -113,7 +124,7 @@ function inNoOrder(
   operations: readonly Operation[],
   { result: known }: Evaluation,
   level: Level,
-  options: TransactionOptions,
+  options: ObserverOptions,
 ): IsolationResult {
   const part = minimalSubset(
     operations.filter(({ f }) => f === 'txn'),
@@ -198,7 +209,7 @@ function inSomeOrder(
   observations: Observations,
   { result: known, unordered }: Evaluation,
   level: Level,
-  options: TransactionOptions,
+  options: ObserverOptions,
 ): IsolationResult | undefined {
   const { transactions } = observations;
   const { orders, trials } = possibleOrders(observations, unordered);

@@ -1,7 +1,7 @@
 /** Shrinks a history of transactions to a small subset that still violates an isolation level. */
 import type { Operation } from '../../history/operation.ts';
 import type { Level } from './levels.ts';
-import { observe, type TransactionOptions } from './observations.ts';
+import { observe, type ObserverOptions } from './observations.ts';
 import { nameOfValue, transactionsOf } from './transaction.ts';
 import { versionOrder } from './version-choices.ts';
 
@@ -21,7 +21,7 @@ interface TransactionStep {
 export function minimalSubset(
   operations: readonly Operation[],
   level: Level,
-  options: TransactionOptions,
+  options: ObserverOptions,
 ): readonly Operation[] {
   let work = MOST_WORK;
   const contradicts = (steps: readonly (readonly TransactionStep[])[]): boolean => {

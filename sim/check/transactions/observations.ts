@@ -57,7 +57,21 @@ export interface TransactionOptions {
 
 export const TRANSACTION_OPTIONS: OptionFields<TransactionOptions> = { versions: true, initial: true };
 
-export function observe(transactions: readonly Transaction[], options: TransactionOptions): Observations {
+/** A read of null from a register to which another transaction wrote null. It may also have seen the initial state. */
+export interface NullRead {
+  /** Identifies the reader and the key, also in a subset of the history. */
+  readonly id: string;
+  readonly completesBeforeWrite: boolean;
+}
+
+export type NullSource = 'write' | 'initial' | 'ignored';
+
+export interface ObserverOptions extends TransactionOptions {
+  /** Returns the source to assume for an ambiguous read. By default, it is the write. */
+  readonly nullSource?: (read: NullRead) => NullSource;
+}
+
+export function observe(transactions: readonly Transaction[], options: ObserverOptions): Observations {
   return new Observer(transactions, options).run();
 }
 
@@ -70,14 +84,14 @@ interface OutsideRead {
 
 class Observer {
   private readonly transactions: readonly Transaction[];
-  private readonly options: TransactionOptions;
+  private readonly options: ObserverOptions;
   private readonly keys = new Map<string, KeyHistory>();
   private readonly outside = new Map<KeyHistory, OutsideRead[]>();
   private readonly anomalies: ReadAnomaly[] = [];
   private readonly committed: Uint8Array;
   private problem: string | undefined;
 
-  constructor(transactions: readonly Transaction[], options: TransactionOptions) {
+  constructor(transactions: readonly Transaction[], options: ObserverOptions) {
     this.transactions = transactions;
     this.options = options;
     this.committed = Uint8Array.from(transactions, ({ outcome }) => (outcome === 'ok' ? 1 : 0));
@@ -243,9 +257,9 @@ class Observer {
 
   private settleRegister(key: KeyHistory, reads: readonly OutsideRead[]): void {
     for (const read of reads) {
-      if (read.seen === null && key.writerOf(null) !== undefined)
-        this.problem ??= `null stands for the initial state of ${key.name} and was also written: the write that a read observed is ambiguous; write unique values other than null`;
-      const value = read.seen ?? undefined;
+      const source = read.seen === null ? this.sourceOfNull(key, read.transaction) : 'write';
+      if (source === 'ignored') continue;
+      const value = source === 'write' ? read.seen : undefined;
       if (value !== undefined) {
         this.checkValue(key, read.transaction, value);
         const writer = key.writerOf(value);
@@ -265,6 +279,14 @@ class Observer {
       const at = !key.isGiven ? -1 : value === undefined ? 0 : key.positionOf(value) + 1;
       this.noteVersion(key, read, at, value);
     }
+  }
+
+  private sourceOfNull(key: KeyHistory, reader: number): NullSource {
+    const writer = this.transactions[key.writerOf(null) ?? -1];
+    if (writer === undefined || writer.index === reader) return 'initial';
+    const { op } = this.transactions[reader] as Transaction;
+    const read = { id: `${op.id} ${key.name}`, completesBeforeWrite: op.completed < writer.op.completed };
+    return this.options.nullSource?.(read) ?? 'write';
   }
 
   private noteVersion(key: KeyHistory, { transaction, isAbsence }: OutsideRead, at: number, value: unknown): void {
