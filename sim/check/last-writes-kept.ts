@@ -4,12 +4,13 @@
  * Use it for stores that keep one value per key, where a lost write leaves no trace once it is overwritten. Written
  * values must be unique. The check takes O(operations).
  */
+import { groupBy } from '../base/collections.ts';
 import { undecided } from '../base/undecided.ts';
 import { clientText } from '../history/client-groups.ts';
-import { canonicalJson } from '../base/json.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { instantText } from '../base/time.ts';
 import type { Operation } from '../history/operation.ts';
+import { comparableJson } from './core/comparable.ts';
 import { titleAndId } from './core/built-in-ids.ts';
 import type { Check, CheckRun, RunView } from './core/check.ts';
 import type { LossProbe } from './core/loss.ts';
@@ -56,15 +57,20 @@ export function lastWritesKept(options: LastWritesOptions): Check {
     const written = view.operations.filter((op) => op.f === f && op.key !== undefined);
     const last = lastAcknowledged(written);
     if (last.size === 0) return notEvaluated({ name, kind: 'history' }, noneNamed(f, 'f', view.operations));
-    const writers = new Map(written.map((op) => [`${op.key} ${canonicalJson(op.input)}`, op]));
+    const writers = new Map(written.map((op) => [`${op.key} ${comparableJson(op.input)}`, op]));
+    const others = groupBy(
+      view.operations.filter((op) => op.f !== f && op.outcome !== 'fail'),
+      ({ key }) => key,
+    );
+    const keyless = (others.get('') ?? []).filter((op) => !isRead(op));
     const lost = [...last.values()].filter((op) => {
       const value = held.get(op.key as string);
-      const writer = writers.get(`${op.key} ${canonicalJson(value ?? null)}`);
-      // Many stores return null for a missing key.
-      if (value === undefined || (value === null && writer === undefined)) return true;
+      const writer = writers.get(`${op.key} ${comparableJson(value ?? null)}`);
+      if (value === undefined) return true;
+      if (writer === undefined) return isReverted(op, value, others.get(op.key) ?? [], keyless);
       // The write is lost if the final value was acknowledged before the write started, because no valid order puts
       // that value last.
-      return writer?.outcome === 'ok' && writer.completedAt < op.invokedAt;
+      return precedes(writer, op);
     });
     const [first] = lost;
     if (first === undefined)
@@ -74,8 +80,8 @@ export function lastWritesKept(options: LastWritesOptions): Check {
         message: `${last.size} keys hold their last acknowledged write, or a later one`,
       };
     const sentence =
-      `${lost.length} of ${last.size} keys have lost their last acknowledged write: ${clientText(first)} wrote ${canonicalJson(first.input)} to ` +
-      `${first.key}, acknowledged at ${instantText(first.completedAt)}, and at the end it holds ${canonicalJson(held.get(first.key as string) ?? null)}`;
+      `${lost.length} of ${last.size} keys have lost their last acknowledged write: ${clientText(first)} wrote ${comparableJson(first.input)} to ` +
+      `${first.key}, acknowledged at ${instantText(first.completedAt)}, and at the end it holds ${comparableJson(held.get(first.key as string) ?? null)}`;
     const operations = lost.slice(0, 5).map(({ id }) => id);
     return {
       ...base,
@@ -96,9 +102,30 @@ export function lastWritesKept(options: LastWritesOptions): Check {
     promise: `at the end, each key holds its last acknowledged ${f} or a later one`,
     begin: (view): CheckRun & LossProbe => ({
       finish: () => verdict(view),
-      isStored: ({ key, input }) => canonicalJson(values(view)?.get(key as string) ?? null) === canonicalJson(input),
+      isStored: ({ key, input }) => comparableJson(values(view)?.get(key as string) ?? null) === comparableJson(input),
     }),
   };
+}
+
+const isRead = ({ f }: Operation): boolean => f === 'read' || f === 'get';
+
+const precedes = (a: Operation, b: Operation): boolean => a.outcome === 'ok' && a.completedAt < b.invokedAt;
+
+/**
+ * Returns whether a final value that no write produced is older than `write`: it is null, as for a missing key, or it
+ * was read before the write. Any other value may be the store's own encoding of the write. An operation on the key or
+ * without a key, such as a delete or a clear, explains every value if it may have come later.
+ */
+function isReverted(
+  write: Operation,
+  value: unknown,
+  onKey: readonly Operation[],
+  keyless: readonly Operation[],
+): boolean {
+  const json = comparableJson(value);
+  const sawValue = (op: Operation): boolean => isRead(op) && precedes(op, write) && comparableJson(op.output) === json;
+  const mayOverwrite = (op: Operation): boolean => !isRead(op) && !precedes(op, write);
+  return (value === null || onKey.some(sawValue)) && !onKey.some(mayOverwrite) && !keyless.some(mayOverwrite);
 }
 
 /** Returns, for each key, the acknowledged write that started last. */

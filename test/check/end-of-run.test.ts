@@ -120,3 +120,21 @@ test.each([
   const nodes = [{ id: 'api', role: 'server', status: 'up' }];
   expect(verdictOf(check, historyOf(outcomes.map((outcome) => ({ outcome }))), { nodes }).status).toBe(status);
 });
+
+const WRITE = { f: 'write', input: 'a' };
+
+test.each([
+  [null, [WRITE, { f: 'delete' }], 'held'],
+  [null, [WRITE, { f: 'clear', key: '' }], 'held'],
+  [null, [{ f: 'delete', outcome: 'info' }, WRITE], 'held'],
+  [null, [{ f: 'delete' }, WRITE], 'violated'],
+  [null, [WRITE, { f: 'delete', outcome: 'fail' }], 'violated'],
+  [null, [WRITE, { f: 'delete', key: 'y' }], 'violated'],
+  [null, [WRITE, { f: 'read', output: null }], 'violated'],
+  [0, [{ f: 'read', output: 0 }, WRITE], 'violated'],
+  [0, [{ f: 'read', output: 0 }, WRITE, { f: 'reset' }], 'held'],
+  ['A', [{ f: 'read', output: 0 }, WRITE, { f: 'read', output: 'A' }], 'held'],
+])('the unwritten final value %j after %j is %s', (value, operations, status) => {
+  const history = historyOf(operations.map((op) => ({ key: 'x', ...op })));
+  expect(verdictOf(sim.lastWritesKept({ values: () => new Map([['x', value]]) }), history).status).toBe(status);
+});
