@@ -20,7 +20,7 @@ export interface NodeView {
   readonly status: Lifecycle;
   readonly zone: string;
   readonly region: string;
-  /** The node's incarnation: the number of times that it has booted. */
+  /** The node's incarnation. It starts at 0, and increases each time that the node's process ends. */
   readonly life: number;
   readonly state: unknown;
   /** The current contents of the node's disk, as the node would read them. */

@@ -87,17 +87,24 @@ export function conservation(options: ConservationOptions): Check {
   };
 }
 
+/** Each transfer of a fraction adds a rounding error. The cap keeps a lost cent visible in any total. */
+const RELATIVE_ERROR = 1e-12;
+const MAX_ERROR = 1e-3;
+
 function wrongIn({ output }: Operation, options: ConservationOptions): string | undefined {
   const { total, accounts, mayBeNegative = false } = options;
   if (typeof output !== 'object' || output === null) return 'no balances';
   const balances = output instanceof Map ? (output as ReadonlyMap<string, unknown>) : new Map(Object.entries(output));
   for (const account of balances.keys()) if (!accounts.includes(account)) return `there is no account ${account}`;
   let sum = 0;
+  let magnitude = 0;
   for (const account of accounts) {
     const balance = balances.get(account);
     if (typeof balance !== 'number' || !Number.isFinite(balance)) return `account ${account} has no balance`;
     if (balance < 0 && !mayBeNegative) return `account ${account} is overdrawn`;
     sum += balance;
+    magnitude += Math.abs(balance);
   }
-  return sum === total ? undefined : `the sum is ${sum}, not ${total}`;
+  const tolerance = Math.min(magnitude * RELATIVE_ERROR, MAX_ERROR);
+  return Math.abs(sum - total) <= tolerance ? undefined : `the sum is ${sum}, not ${total}`;
 }

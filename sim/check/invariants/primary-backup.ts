@@ -93,7 +93,15 @@ export function primaryBackupInvariants<S>(options: PrimaryBackupOptions<S>): re
   });
 }
 
+interface Acknowledgement {
+  readonly epoch: number;
+  readonly entry: Entry;
+  readonly id: string;
+  readonly at: Micros;
+}
+
 interface Member {
+  isPrimary: boolean;
   life: number;
   epoch: number;
   acknowledged: number;
@@ -107,7 +115,7 @@ class PrimaryReading<S> extends InvariantObserver<PrimaryBackupOptions<S>> {
   private readonly members = new Map<string, Member>();
   private readonly byEpoch = new Map<number, { readonly id: string; readonly since: Micros }>();
   /** For each epoch, the last entry that its primary acknowledged. */
-  private readonly last = new Map<number, { readonly entry: Entry; readonly id: string; readonly at: Micros }>();
+  private readonly last = new Map<number, Acknowledgement>();
 
   get primaries(): number {
     return this.byEpoch.size;
@@ -127,7 +135,14 @@ class PrimaryReading<S> extends InvariantObserver<PrimaryBackupOptions<S>> {
     const { id } = node;
     let member = this.members.get(id);
     if (member === undefined) {
-      member = { life: node.life, epoch: -Infinity, acknowledged: 0, durable: 0, log: new TrackedLog(this.book, id) };
+      member = {
+        isPrimary: false,
+        life: node.life,
+        epoch: -Infinity,
+        acknowledged: 0,
+        durable: 0,
+        log: new TrackedLog(this.book, id),
+      };
       this.members.set(id, member);
     }
     const hasRestarted = member.life !== node.life;
@@ -139,6 +154,7 @@ class PrimaryReading<S> extends InvariantObserver<PrimaryBackupOptions<S>> {
     this.checkClash();
     member.life = node.life;
     member.epoch = now.epoch;
+    member.isPrimary = now.isPrimary;
     member.acknowledged = now.isPrimary ? now.acknowledged : 0;
   }
 
@@ -164,14 +180,17 @@ class PrimaryReading<S> extends InvariantObserver<PrimaryBackupOptions<S>> {
       return;
     }
     this.byEpoch.set(epoch, { id, since: at });
-    for (const [earlier, { entry, id: other, at: when }] of this.last) {
-      if (earlier >= epoch || log.holds(entry)) continue;
-      this.breaches.report(INHERITS, 'primary-lacks-entry', {
-        sentence: `${id} is primary of epoch ${epoch} without the entry at index ${entry.index}, which ${other} acknowledged in epoch ${earlier} at ${instantText(when)}`,
-        nodes: [id, other],
-        facts: { epoch, acknowledgedIn: earlier, index: entry.index, acknowledgedAt: when },
-      });
-    }
+    for (const acknowledgement of this.last.values()) this.checkInherited(id, epoch, log, acknowledgement);
+  }
+
+  private checkInherited(id: string, epoch: number, log: TrackedLog, acknowledgement: Acknowledgement): void {
+    const { epoch: earlier, entry, id: other, at: when } = acknowledgement;
+    if (earlier >= epoch || log.holds(entry)) return;
+    this.breaches.report(INHERITS, 'primary-lacks-entry', {
+      sentence: `${id} is primary of epoch ${epoch} without the entry at index ${entry.index}, which ${other} acknowledged in epoch ${earlier} at ${instantText(when)}`,
+      nodes: [id, other],
+      facts: { epoch, acknowledgedIn: earlier, index: entry.index, acknowledgedAt: when },
+    });
   }
 
   private checkCopies(id: string, { log }: Member, now: PrimaryBackupView): void {
@@ -179,7 +198,11 @@ class PrimaryReading<S> extends InvariantObserver<PrimaryBackupOptions<S>> {
     if (entry === undefined) return;
     const { epoch, inSync } = now;
     this.acknowledged += Math.max(0, entry.index - (this.last.get(epoch)?.entry.index ?? 0));
-    this.last.set(epoch, { entry, id, at: this.view.now });
+    const acknowledgement = { epoch, entry, id, at: this.view.now };
+    this.last.set(epoch, acknowledgement);
+    // A deposed primary can acknowledge an entry after its successor was elected.
+    for (const [other, member] of this.members)
+      if (member.isPrimary) this.checkInherited(other, member.epoch, member.log, acknowledgement);
     const lacking = inSync.filter((other) => {
       const member = this.members.get(other);
       return other !== id && (member === undefined || member.durable < entry.index || !member.log.holds(entry));

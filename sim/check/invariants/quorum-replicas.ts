@@ -10,6 +10,8 @@
  */
 import { clientText } from '../../history/client-groups.ts';
 import { checkOptions, type OptionFields } from '../../base/options.ts';
+import { copyBuiltIn } from '../../base/built-in.ts';
+import { isPlainRecord } from '../../base/same-data.ts';
 import { ConfigError } from '../../base/errors.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Check, NodeView, RunView } from '../core/check.ts';
@@ -130,13 +132,13 @@ class QuorumReading<S, T> extends InvariantObserver<QuorumReplicasOptions<S, T>>
       const order = before === undefined ? 1 : this.compare(stamp, before);
       if (order === 0) continue;
       this.updates++;
-      held.set(key, stamp);
+      held.set(key, copyStamp(stamp) as T);
       if (order > 0) continue;
       this.breaches.report(STAMPS, 'timestamp-decreased', {
         sentence: `${node.id} goes back from timestamp ${textOf(before)} of ${key} to ${textOf(stamp)}`,
         values: { key, from: textOf(before), to: textOf(stamp) },
         nodes: [node.id],
-        facts: { key, from: before, to: stamp, life: node.life },
+        facts: { key, from: before, to: held.get(key), life: node.life },
       });
     }
   }
@@ -169,6 +171,17 @@ class QuorumReading<S, T> extends InvariantObserver<QuorumReplicasOptions<S, T>>
       facts: { key, stamp, holders, w },
     });
   }
+}
+
+/** A replica may update a timestamp in place. Unlike `copyOf`, this keeps class instances, whose methods `compare` may call. */
+function copyStamp(stamp: unknown): unknown {
+  if (typeof stamp !== 'object' || stamp === null) return stamp;
+  if (Array.isArray(stamp)) return stamp.map(copyStamp);
+  if (stamp.constructor === Map)
+    return new Map(copyStamp([...(stamp as Map<unknown, unknown>)]) as [unknown, unknown][]);
+  if (stamp.constructor === Set) return new Set(stamp as Set<unknown>);
+  if (!isPlainRecord(stamp)) return copyBuiltIn(stamp) ?? stamp;
+  return Object.fromEntries(Object.entries(stamp).map(([key, field]) => [key, copyStamp(field)]));
 }
 
 const textOf = (stamp: unknown): string =>
