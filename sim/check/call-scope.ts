@@ -182,6 +182,7 @@ export function forCalls(scope: CallScope, check: Check): Check {
         }),
       );
       return {
+        ...(run.handled && { handled: run.handled.bind(run) }),
         finish() {
           calls.finish();
           if (calls.count === 0) return notEvaluated(check, 'no such call was made');

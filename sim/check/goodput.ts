@@ -96,7 +96,10 @@ function afterDisturbances(view: RunView, target: Target): CheckRun {
   };
 }
 
-/** Requires both recoveries, so that a later disturbance, which may be the remedy, does not hide a slow recovery from a fault. */
+/**
+ * Checks both recoveries, so that a later disturbance, which may be the remedy, does not hide a slow recovery from a
+ * fault. If one cannot be measured, the other decides: each requires goodput to stay up until the load ends.
+ */
 function afterBoth(faults: CheckRun, disturbed: CheckRun): CheckRun {
   let overall: Verdict;
   const combined = (own: Verdict): Verdict =>
