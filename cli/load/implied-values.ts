@@ -47,8 +47,10 @@ const stepsOfAll = (operations: readonly Operation[]): Operation[] =>
 
 /** Returns a transaction's reads and writes as register operations. */
 function stepsOf(operation: Operation): Operation[] {
-  const { input, output } = operation;
-  return ((output ?? input) as [f: string, key: unknown, value: unknown][]).flatMap(([f, key, value]): Operation[] => {
+  const { input, output, outcome } = operation;
+  // The output of a transaction that did not succeed can be an error code.
+  const steps = outcome === 'ok' ? (output ?? input) : input;
+  return (steps as [f: string, key: unknown, value: unknown][]).flatMap(([f, key, value]): Operation[] => {
     const common = { ...operation, key: `${operation.key} ${key}` };
     if (f === 'w') return [{ ...common, f: 'write', input: value, output: undefined }];
     return f === 'r' && !Array.isArray(value) ? [{ ...common, f: 'read', input: undefined, output: value }] : [];

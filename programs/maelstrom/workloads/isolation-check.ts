@@ -17,8 +17,9 @@ type MicroOperation = readonly [f: string, key: number, value: unknown];
 const TOO_MANY_ORDERS =
   'no anomaly found, but registers do not reveal the order of their writes, and there are too many orders to try: lower the rate or the time limit, or use txn-list-append';
 
-const stepsOf = ({ input, output }: Operation): readonly MicroOperation[] =>
-  (output ?? input) as readonly MicroOperation[];
+/** The output of a transaction that did not succeed can be an error code. */
+const stepsOf = ({ input, output, outcome }: Operation): readonly MicroOperation[] =>
+  (outcome === 'ok' ? (output ?? input) : input) as readonly MicroOperation[];
 
 /**
  * Returns a function that lists the transactions that one has read from. With `onlyOverwritten`, a read counts only if
@@ -109,6 +110,7 @@ export function isolationCheck(level: Level, hasRegisters: boolean): Check {
       return unevaluated('no transaction with a read succeeded');
     const finding =
       (isWeak ? checkWeakLevel(operations, level) : undefined) ?? check.begin({ ...view, operations }).finish();
-    return hasRegisters && finding.status === 'undecided' ? { ...finding, message: TOO_MANY_ORDERS } : finding;
+    const hasTooManyOrders = finding.status === 'undecided' && finding.message.includes('too many orders');
+    return hasRegisters && hasTooManyOrders ? { ...finding, message: TOO_MANY_ORDERS } : finding;
   });
 }
