@@ -8,9 +8,9 @@
 import { undecided } from '../base/undecided.ts';
 import { clientText } from '../history/client-groups.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
-import { canonicalJson } from '../base/json.ts';
 import { instantText } from '../base/time.ts';
 import type { Operation } from '../history/operation.ts';
+import { comparableJson } from './core/comparable.ts';
 import type { Check, CheckRun, RunView } from './core/check.ts';
 import type { LossProbe } from './core/loss.ts';
 import { notEvaluated } from './core/not-evaluated.ts';
@@ -61,14 +61,14 @@ export function noAcknowledgedWriteLost(options: AcknowledgedWritesOptions): Che
         ...undecided('state-unreadable', 'no node is up at the end of the run, so the surviving values cannot be read'),
       };
     const surviving = new Set<string>();
-    for (const value of found) surviving.add(canonicalJson(value));
+    for (const value of found) surviving.add(comparableJson(value));
     const written = view.operations.filter((op) => op.f === f);
     const acknowledged = written.filter((op) => op.outcome === 'ok');
     // No operation has this name, so the stored values cannot be attributed. That is probably a mismatched name, not a
     // violation.
     if (written.length === 0 && view.operations.length > 0)
       return notEvaluated({ name, kind: 'history' }, noneNamed(f, 'f', view.operations));
-    const lost = acknowledged.filter((op) => !surviving.has(canonicalJson(op.input)));
+    const lost = acknowledged.filter((op) => !surviving.has(comparableJson(op.input)));
     const facts = balance(surviving, written, acknowledged, lost);
     const { unacknowledgedPresent, fromNowhere } = facts;
     const also =
@@ -92,7 +92,7 @@ export function noAcknowledgedWriteLost(options: AcknowledgedWritesOptions): Che
     begin: (view): CheckRun & LossProbe => ({
       finish: () => verdict(view),
       isStored: ({ input }) =>
-        Array.from(survivors(view) ?? [], (value) => canonicalJson(value)).includes(canonicalJson(input)),
+        Array.from(survivors(view) ?? [], (value) => comparableJson(value)).includes(comparableJson(input)),
     }),
   };
 }
@@ -107,7 +107,7 @@ interface Balance extends Readonly<Record<string, unknown>> {
 }
 
 const distinct = (operations: readonly Operation[]): Set<string> =>
-  new Set(operations.map((op) => canonicalJson(op.input)));
+  new Set(operations.map((op) => comparableJson(op.input)));
 
 function balance(
   surviving: ReadonlySet<string>,
@@ -132,7 +132,7 @@ function lossWitness(lost: readonly Operation[], facts: Balance, view: RunView):
   const first = lost[0] as Operation;
   const by = first.node === undefined ? '' : ` by ${first.node}`;
   const sentence =
-    `${lost.length} of ${facts.acknowledged} acknowledged writes are lost: ${clientText(first)} wrote ${canonicalJson(first.input)}, ` +
+    `${lost.length} of ${facts.acknowledged} acknowledged writes are lost: ${clientText(first)} wrote ${comparableJson(first.input)}, ` +
     `acknowledged${by} at ${instantText(first.completedAt)}, and at ${instantText(view.end)} it is missing`;
   const shown = lost.slice(0, SHOWN);
   return {

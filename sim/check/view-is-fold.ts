@@ -6,6 +6,7 @@
  * entry, and the witness names the first difference. A view that still lags at the end counts as wrong, so stop the
  * writers some time earlier. The check takes O(events).
  */
+import { builtInTypeOf } from '../base/built-in.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { undecided } from '../base/undecided.ts';
 import { comparableJson } from './core/comparable.ts';
@@ -89,12 +90,14 @@ export function viewMatchesLog<V, E>(options: ViewMatchesLogOptions<V, E>): Chec
   };
 }
 
+const KEYLESS_TYPES = ['Array', 'Set', 'Date', 'RegExp', 'ArrayBuffer'];
+
 const keyText = (key: unknown): string => (typeof key === 'object' ? comparableJson(key) : String(key));
 
 /** Returns the entries of a view by key. A view without keys has one entry, under ''. */
 function entriesOf(view: unknown): ReadonlyMap<string, string> {
   if (view instanceof Map) return new Map([...view].map(([key, value]) => [keyText(key), comparableJson(value)]));
-  if (typeof view !== 'object' || view === null || Array.isArray(view) || view instanceof Set)
+  if (typeof view !== 'object' || view === null || KEYLESS_TYPES.includes(builtInTypeOf(view)))
     return new Map([['', comparableJson(view)]]);
   return new Map(Object.entries(view).map(([key, value]) => [key, comparableJson(value)]));
 }

@@ -42,6 +42,19 @@ const SUBJECTS = {
     const log = (command) => ({ firstIndex: 1, lastIndex: 1, termAt: () => 0, commandAt: () => command });
     return onTwoNodes(checks.chainInvariants({ log, chain: () => ['n1', 'n2'] }), a, b);
   },
+  register: (a, b) => history(checks.linearizable(checks.register()), ['write', a], ['read', undefined, b]),
+  fifoQueue: (a, b) => history(checks.linearizable(checks.fifoQueue()), ['enqueue', a], ['dequeue', undefined, b]),
+  growOnlySet: (a, b) => history(checks.linearizable(checks.growOnlySet()), ['add', a], ['read', undefined, [b]]),
+  elementSet: (a, b) => history(checks.linearizable(checks.elementSet()), ['add', a, true], ['contains', b, true]),
+  appendStore: (a, b) =>
+    history(
+      checks.linearizable(checks.appendStore({ initial: [] })),
+      ['append', a],
+      ['append', a],
+      ['read', undefined, [b, a]],
+    ),
+  serializable: (a, b) => history(checks.serializable(), ['txn', [['w', 'x', a]]], ['txn', [], [['r', 'x', b]]]),
+  noAcknowledgedWriteLost: (a, b) => history(checks.noAcknowledgedWriteLost({ survivors: () => [b] }), ['write', a]),
   causal: (a, b) => history(checks.causal(), ['write', a], ['read', undefined, b]),
   sequential: (a, b) => history(checks.sequential({ initial: a }), ['cas', [b, [a]]], ['read', undefined, [b]]),
   boundedStaleness: (a, b) =>
@@ -56,6 +69,9 @@ const VALUES = [
   [[{ snapshot: () => setOf(2, 1) }], [setOf(1, 2)], [[1, 2]]],
   [{ total: 0 }, { total: -0 }, { total: -0.5 }],
   [[1n], [1n], [2n]],
+  [new Date(1), new Date(1), new Date(2)],
+  [[/a/], [/a/], [/a/i]],
+  [[new ArrayBuffer(1)], [new ArrayBuffer(1)], [new ArrayBuffer(2)]],
 ];
 
 describe.each(Object.entries(SUBJECTS))('%s', (_, stageOf) => {
@@ -87,3 +103,34 @@ test('nested collections have the same text exactly when they are deeply equal',
   });
   fc.assert(property, { numRuns: 300 });
 });
+
+test.each(VALUES)('lastWritesKept recognises the overwritten value %p', (value, equal, different) => {
+  const stage = history(checks.lastWritesKept({ values: () => mapOf(['k', equal]) }), ['write', value]);
+  stage.now++;
+  stage.operate('c', 'write', 'k', different);
+  expect(stage.violated()).toHaveLength(1);
+});
+
+test.each([
+  [new Date(1), new Date(2)],
+  [setOf(1, 2), setOf(2, 1)],
+])('a custom specification can distinguish %p from %p', (a, b) => {
+  const text = (value) => String(value.getTime?.() ?? [...value]);
+  const step = (state, { f, input, output }) => (f === 'write' ? input : text(state) === output ? state : undefined);
+  const check = checks.linearizable(
+    checks.specification({ name: 'cell', operations: ['write', 'read'], init: () => [], step }),
+  );
+  const statusOf = (seen) =>
+    history(check, ['write', a], ['write', b], ['read', undefined, text(seen)]).verdicts()[0].status;
+  expect([a, b].map(statusOf)).toEqual(['violated', 'held']);
+});
+
+test.each(['mergeInvariants', 'paxosInvariants', 'chainInvariants'])(
+  'the identity of a violation of %s keeps the insertion order, which known findings contain',
+  (name) => {
+    const verdicts = SUBJECTS[name](setOf(1), setOf(true, false)).verdicts();
+    const values = verdicts.flatMap(({ witness }) => Object.values(witness?.violation ?? {}));
+    expect(values).toContain('{"Set":[true,false]}');
+    expect(values).not.toContain('{"Set":[false,true]}');
+  },
+);

@@ -15,7 +15,7 @@ import { groupBy } from '../../base/collections.ts';
 import { checkOptions } from '../../base/options.ts';
 import { durationText, instantText, NEVER, type Micros } from '../../base/time.ts';
 import type { Operation } from '../../history/operation.ts';
-import { comparable, comparableJson } from '../core/comparable.ts';
+import { comparableJson } from '../core/comparable.ts';
 import { checkRegister } from '../linearizability/linearizable-register.ts';
 import type { Witness } from '../core/verdict.ts';
 import type { ConsistencyResult } from './consistency-witness.ts';
@@ -34,7 +34,7 @@ export function checkStaleness(
   options: { readonly initial?: unknown; readonly budget?: number } = {},
 ): ConsistencyResult {
   checkOptions(options, { initial: true, budget: true }, 'checkStaleness');
-  const result = checkRegister(lookingBack(operations, within), { ...options, initial: comparable(options.initial) });
+  const result = checkRegister(lookingBack(operations, within), options);
   const { status, steps } = result;
   if (status === 'held')
     return { status, steps, message: `no read staler than ${durationText(within)}: ${operations.length} operations` };
@@ -63,11 +63,7 @@ function lookingBack(operations: readonly Operation[], within: Micros): Operatio
       events.push({ index, at: op.completedAt, sequence: op.completed, end: true });
   });
   events.sort((a, b) => a.at - b.at || a.sequence - b.sequence);
-  const moved = operations.map((op): { -readonly [K in keyof Operation]: Operation[K] } => ({
-    ...op,
-    input: comparable(op.input),
-    output: comparable(op.output),
-  }));
+  const moved = operations.map((op): { -readonly [K in keyof Operation]: Operation[K] } => ({ ...op }));
   events.forEach(({ index, end }, place) => {
     const op = moved[index];
     if (op !== undefined && end) op.completed = place;

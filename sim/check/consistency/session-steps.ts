@@ -11,7 +11,6 @@ import { clientText } from '../../history/client-groups.ts';
 import type { OptionFields } from '../../base/options.ts';
 import { ConfigError } from '../../base/errors.ts';
 import type { Operation } from '../../history/operation.ts';
-import { comparable } from '../core/comparable.ts';
 import { casArguments, ValueNumbers } from '../linearizability/register-step.ts';
 
 /** The `from` of a step that reads nothing, and the `to` of a step that writes nothing. */
@@ -74,7 +73,7 @@ export const slotOf = (key: number, value: number): string => `${key}/${value}`;
  */
 export function sessionsOf(operations: readonly Operation[], { initial }: SessionOptions = {}): Sessions {
   const ordered = operations.toSorted((a, b) => a.invoked - b.invoked);
-  const values = new ValueNumbers(comparable(initial));
+  const values = new ValueNumbers(initial);
   const keys = new Map<string, number>();
   const clients = new Map<string, number>();
   const failed = new Map<string, Operation>();
@@ -133,12 +132,12 @@ function numberOf(numbers: Map<string, number>, name: string): number {
 function effect(op: Operation, values: ValueNumbers): readonly [number, number] {
   switch (op.f) {
     case 'read':
-      return [op.outcome === 'ok' && op.output !== undefined ? values.of(comparable(op.output)) : NONE, NONE];
+      return [op.outcome === 'ok' && op.output !== undefined ? values.of(op.output) : NONE, NONE];
     case 'write':
-      return [NONE, values.of(comparable(op.input))];
+      return [NONE, values.of(op.input)];
     case 'cas': {
       const [from, to] = casArguments(op);
-      return [values.of(comparable(from)), values.of(comparable(to))];
+      return [values.of(from), values.of(to)];
     }
     default:
       throw new ConfigError(`operation ${op.id}: f`, op.f, "'read', 'write' or 'cas'");

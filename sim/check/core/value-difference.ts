@@ -30,16 +30,15 @@ function entriesOf(values: readonly Fields[], type: 'Map' | 'Set'): ReadonlyMap<
   return (lists as unknown[][][]).map((list) => new Map(list.map(entry)));
 }
 
-function inCollections(all: readonly ReadonlyMap<string, unknown>[], isSet: boolean, path: string): ValueDifference {
+function inCollections(
+  all: readonly ReadonlyMap<string, unknown>[],
+  isSet: boolean,
+  path: string,
+): ValueDifference | undefined {
   const keys = all.map((entries) => [...entries.keys()]);
   const at = (key: string): unknown[] => all.map((entries) => entries.get(key));
   const key = [...new Set(keys.flat())].find((one) => differ(at(one)));
-  if (key === undefined) {
-    return differenceAt(
-      keys.map((list) => list.map((one): unknown => JSON.parse(one))),
-      `[...${path || 'state'}${isSet ? '' : '.keys()'}]`,
-    );
-  }
+  if (key === undefined) return undefined;
   const member = `${path}${path && '.'}${isSet ? 'has' : 'get'}(${truncate(key, 200, 200)})`;
   return differenceAt(isSet ? all.map((entries) => entries.has(key)) : at(key), member);
 }
@@ -47,8 +46,8 @@ function inCollections(all: readonly ReadonlyMap<string, unknown>[], isSet: bool
 function inRecords(values: readonly Fields[], path: string): ValueDifference | undefined {
   const sets = entriesOf(values, 'Set');
   const entries = sets ?? entriesOf(values, 'Map');
-  if (entries !== undefined && differ(entries.map((one) => [...one])))
-    return inCollections(entries, sets !== undefined, path);
+  const inEntries = entries && inCollections(entries, sets !== undefined, path);
+  if (inEntries !== undefined) return inEntries;
   const at = (key: string): unknown[] => values.map((value) => (Object.hasOwn(value, key) ? value[key] : undefined));
   const key = [...new Set(values.flatMap(Object.keys))].sort().find((one) => differ(at(one)));
   if (key === undefined) return undefined;

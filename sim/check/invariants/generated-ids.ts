@@ -10,13 +10,13 @@
 import { clientText } from '../../history/client-groups.ts';
 import { groupBy } from '../../base/collections.ts';
 import { checkOptions, renamedTo, type OptionFields } from '../../base/options.ts';
-import { canonicalJson } from '../../base/json.ts';
 import { durationText, instantText, parseDuration, type Duration, type Micros } from '../../base/time.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Check, RunView } from '../core/check.ts';
 import { notEvaluated } from '../core/not-evaluated.ts';
 import { noneNamed } from '../core/operation-names.ts';
 import type { Verdict, Witness } from '../core/verdict.ts';
+import { comparableJson } from '../core/comparable.ts';
 
 /** The decoded fields of an id. */
 export interface IdFields {
@@ -78,7 +78,7 @@ const byValue = (a: unknown, b: unknown): number => {
   return x < y ? -1 : x > y ? 1 : 0;
 };
 
-const textOf = (id: unknown): string => (typeof id === 'string' ? id : canonicalJson(id));
+const textOf = (id: unknown): string => (typeof id === 'string' ? id : comparableJson(id));
 
 interface Fault {
   readonly sentence: string;

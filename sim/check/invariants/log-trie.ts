@@ -10,7 +10,7 @@
  * the log intact, each event rechecks one more entry in rotation. The whole log is rechecked at each boot and at the
  * end of the run.
  */
-import { copyOf } from '../../base/json.ts';
+import { canonicalJson, copyOf } from '../../base/json.ts';
 import { isSameData } from '../../base/same-data.ts';
 import type { Micros } from '../../base/time.ts';
 import { comparableJson } from '../core/comparable.ts';
@@ -86,17 +86,17 @@ export interface EntryConflict {
   readonly other: Entry;
 }
 
-const textOf = (command: unknown): string => (typeof command === 'string' ? command : comparableJson(command));
+const keyOf = (command: unknown): string => (typeof command === 'string' ? command : comparableJson(command));
 
 /** Returns an entry's command as a string. */
-export const commandText = ({ sample }: Entry): string => textOf(sample);
+export const commandText = ({ sample }: Entry): string => (typeof sample === 'string' ? sample : canonicalJson(sample));
 
 /**
  * Returns whether an entry has this command. The string form decides, but a structural comparison usually avoids
  * serialising.
  */
 const isOf = (entry: Entry, command: unknown): boolean =>
-  isSameData(command, entry.sample) || textOf(command) === commandText(entry);
+  isSameData(command, entry.sample) || keyOf(command) === keyOf(entry.sample);
 
 export class LogTrie {
   /** For each index, the entries that any node has held there. There is rarely more than one. */

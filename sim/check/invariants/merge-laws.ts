@@ -7,7 +7,7 @@
  * seven merges. To check that replicas with the same updates are equal, use `stronglyConverges`.
  */
 import { checkOptions, type OptionFields } from '../../base/options.ts';
-import { copyOf } from '../../base/json.ts';
+import { canonicalJson, copyOf } from '../../base/json.ts';
 import type { Check, NodeView } from '../core/check.ts';
 import {
   INVARIANT_OPTIONS,
@@ -40,14 +40,15 @@ export interface BrokenLaw {
   readonly results?: readonly [string, string];
 }
 
-const textBy = <T>({ textOf }: MergeLaws<T>, state: T): string => textOf?.(state) ?? comparableJson(state);
+const textBy = <T>({ textOf }: MergeLaws<T>, state: T): string => textOf?.(state) ?? canonicalJson(state);
+const keyBy = <T>({ textOf }: MergeLaws<T>, state: T): string => textOf?.(state) ?? comparableJson(state);
 
 /** Returns the first CRDT merge law that three states violate, or undefined if they satisfy all. */
 export function brokenMergeLaw<T>(laws: MergeLaws<T>, a: T, b: T, c: T): BrokenLaw | undefined {
-  const text = (state: T): string => textBy(laws, state);
   const broken = (law: BrokenLaw['law'], what: string, left: T, right: T): BrokenLaw | undefined => {
-    const [one, other] = [text(left), text(right)];
-    if (one === other) return undefined;
+    if (keyBy(laws, left) === keyBy(laws, right)) return undefined;
+    const one = textBy(laws, left);
+    const other = textBy(laws, right);
     return { law, sentence: `merge is not ${law}: ${what}: ${one} and ${other}`, results: [one, other] };
   };
   const ab = laws.merge(a, b);
@@ -97,27 +98,32 @@ export function mergeInvariants<S, T>(options: MergeOptions<S, T>): readonly Che
 
 class MergeReading<S, T> extends InvariantObserver<MergeOptions<S, T>> {
   states = 0;
-  private readonly latest = new Map<string, { readonly life: number; readonly state: T; readonly text: string }>();
+  private readonly latest = new Map<string, { readonly life: number; readonly state: T; readonly key: string }>();
 
   handled(node: NodeView): void {
     if (!isRunning(node)) return;
     const { id, life } = node;
     const live = this.options.view(node.state as S);
-    const text = textBy(this.options, live);
+    const key = keyBy(this.options, live);
     const before = this.latest.get(id);
-    if (before?.text === text && before.life === life) return;
+    if (before?.key === key && before.life === life) return;
     this.states++;
     const state = copyOf(live);
     // Growth is not required across a restart, because a crash may lose state that was not durable.
-    if (before !== undefined && before.life === life) this.checkGrowth(id, before.state, before.text, state, text);
-    this.latest.set(id, { life, state, text });
+    if (before !== undefined && before.life === life) this.checkGrowth(id, before.state, state, key);
+    this.latest.set(id, { life, state, key });
     const others = [...this.latest].filter(([other]) => other !== id).map(([, known]) => known.state);
     const [b = before?.state ?? state, c = b] = others;
     const broken = brokenMergeLaw(this.options, state, b, c);
     if (broken === undefined) return;
     const [first, second] = [...this.latest.keys()].filter((other) => other !== id);
     const states = `${id}, ${first ?? id} and ${second ?? first ?? id}`;
-    const facts = { law: broken.law, a: text, b: textBy(this.options, b), c: textBy(this.options, c) };
+    const facts = {
+      law: broken.law,
+      a: textBy(this.options, live),
+      b: textBy(this.options, b),
+      c: textBy(this.options, c),
+    };
     this.breaches.report(LAWS, `merge-not-${broken.law}`, {
       sentence: `${broken.sentence}, for the states of ${states}`,
       values: { one: broken.results?.[0], other: broken.results?.[1], states },
@@ -126,8 +132,10 @@ class MergeReading<S, T> extends InvariantObserver<MergeOptions<S, T>> {
     });
   }
 
-  private checkGrowth(id: string, before: T, was: string, state: T, is: string): void {
-    if (textBy(this.options, this.options.merge(before, state)) === is) return;
+  private checkGrowth(id: string, before: T, state: T, key: string): void {
+    if (keyBy(this.options, this.options.merge(before, state)) === key) return;
+    const was = textBy(this.options, before);
+    const is = textBy(this.options, state);
     this.breaches.report(GROWS, 'state-shrank', {
       sentence: `${id} went from ${was} to ${is}, which does not contain it`,
       values: { from: was, to: is },

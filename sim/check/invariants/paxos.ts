@@ -13,6 +13,7 @@
  * changed.
  */
 import { checkOptions, type OptionFields } from '../../base/options.ts';
+import { canonicalJson } from '../../base/json.ts';
 import { instantText, type Micros } from '../../base/time.ts';
 import { comparableJson } from '../core/comparable.ts';
 import type { Check, NodeView, RunView } from '../core/check.ts';
@@ -136,6 +137,8 @@ export function paxosInvariants<S>(options: PaxosOptions<S>): readonly Check[] {
 interface Proposal {
   readonly ballot: number;
   readonly value: string;
+  /** Equal for equal values, whereas the text in `value` keeps the order of Sets and Maps. */
+  readonly key: string;
   readonly node: string;
   readonly at: Micros;
   readonly voters: Set<string>;
@@ -202,7 +205,7 @@ class PaxosReading<S> extends InvariantObserver<PaxosOptions<S>> {
     // A recovered vote that was never sent may be older than the promise.
     if (hasRestarted) acceptor.promised = -1;
     for (const [slot, accepted] of votes) this.checkAccepted(node.id, acceptor, slot, accepted);
-    for (const [slot, value] of now.learned ?? []) this.checkLearned(node.id, slot, textOf(value));
+    for (const [slot, value] of now.learned ?? []) this.checkLearned(node.id, slot, value);
     this.checkApplied(node.id, acceptor, now.appliedTo ?? 0, hasRestarted);
     acceptor.life = node.life;
     acceptor.promised = hasRestarted ? now.promised : Math.max(acceptor.promised, now.promised);
@@ -236,11 +239,12 @@ class PaxosReading<S> extends InvariantObserver<PaxosOptions<S>> {
     const before = acceptor.accepted.get(slot);
     const { ballot } = accepted;
     if (before !== undefined && before.ballot === ballot && before.value === accepted.value) return;
-    const value = textOf(accepted.value);
-    const isVote = before === undefined || before.ballot !== ballot || textOf(before.value) !== value;
+    const key = keyOf(accepted.value);
+    const isVote = before === undefined || before.ballot !== ballot || keyOf(before.value) !== key;
     // The view may return a live object, which the acceptor updates in place.
     acceptor.accepted.set(slot, { ballot, value: accepted.value });
     if (!isVote) return;
+    const value = textOf(accepted.value);
     if (ballot < acceptor.promised) {
       this.breaches.report(BELOW, 'accepted-below-promise', {
         sentence: `${id} accepts ${value} in ballot ${ballot} for slot ${slot}, although it has promised ballot ${acceptor.promised}`,
@@ -249,17 +253,17 @@ class PaxosReading<S> extends InvariantObserver<PaxosOptions<S>> {
         facts: { slot, ballot, promised: acceptor.promised },
       });
     }
-    this.vote(id, slot, ballot, value);
+    this.vote(id, slot, ballot, value, key);
   }
 
-  private vote(id: string, slot: number, ballot: number, value: string): void {
+  private vote(id: string, slot: number, ballot: number, value: string, key: string): void {
     let there = this.ledger.get(slot);
     if (there === undefined) this.ledger.set(slot, (there = { proposals: [], chosen: undefined }));
-    let proposal = there.proposals.find((known) => known.ballot === ballot && known.value === value);
+    let proposal = there.proposals.find((known) => known.ballot === ballot && known.key === key);
     if (proposal === undefined) {
       const twin = there.proposals.find((known) => known.ballot === ballot);
       if (twin !== undefined) this.reportTwin(slot, twin, id, value);
-      proposal = { ballot, value, node: id, at: this.view.now, voters: new Set() };
+      proposal = { ballot, value, key, node: id, at: this.view.now, voters: new Set() };
       there.proposals.push(proposal);
       if (there.chosen !== undefined) this.checkLater(slot, there.chosen, proposal);
     }
@@ -285,7 +289,7 @@ class PaxosReading<S> extends InvariantObserver<PaxosOptions<S>> {
       for (const other of there.proposals) this.checkLater(slot, proposal, other);
       return;
     }
-    if (chosen.value === proposal.value) return;
+    if (chosen.key === proposal.key) return;
     const [voters, rivals] = [chosen, proposal].map((one) => [...one.voters].join(', '));
     this.breaches.report(CHOSEN, 'two-values-chosen', {
       sentence: `in slot ${slot}, {${voters}} chose ${chosen.value} in ballot ${chosen.ballot}, and {${rivals}} choose ${proposal.value} in ballot ${proposal.ballot}`,
@@ -296,7 +300,7 @@ class PaxosReading<S> extends InvariantObserver<PaxosOptions<S>> {
   }
 
   private checkLater(slot: number, chosen: Proposal, other: Proposal): void {
-    if (other.ballot <= chosen.ballot || other.value === chosen.value) return;
+    if (other.ballot <= chosen.ballot || other.key === chosen.key) return;
     this.breaches.report(LATER, 'chosen-value-replaced', {
       sentence: `${chosen.value} was chosen in ballot ${chosen.ballot} of slot ${slot}, but ballot ${other.ballot} proposes ${other.value}: ${other.node} accepted it at ${instantText(other.at)}`,
       values: { value: chosen.value, other: other.value, acceptor: other.node },
@@ -305,9 +309,10 @@ class PaxosReading<S> extends InvariantObserver<PaxosOptions<S>> {
     });
   }
 
-  private checkLearned(id: string, slot: number, value: string): void {
+  private checkLearned(id: string, slot: number, learned: unknown): void {
     const chosen = this.ledger.get(slot)?.chosen;
-    if (chosen?.value === value) return;
+    if (chosen?.key === keyOf(learned)) return;
+    const value = textOf(learned);
     const instead = chosen === undefined ? 'nothing is chosen there' : `${chosen.value} was chosen there`;
     this.breaches.report(LEARNED, chosen === undefined ? 'learned-before-chosen' : 'learned-other-value', {
       sentence: `${id} learns ${value} as chosen in slot ${slot}, but ${instead}`,
@@ -331,4 +336,5 @@ class PaxosReading<S> extends InvariantObserver<PaxosOptions<S>> {
   }
 }
 
-const textOf = (value: unknown): string => (typeof value === 'string' ? value : comparableJson(value));
+const textOf = (value: unknown): string => (typeof value === 'string' ? value : canonicalJson(value));
+const keyOf = (value: unknown): string => (typeof value === 'string' ? value : comparableJson(value));

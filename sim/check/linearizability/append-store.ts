@@ -13,8 +13,8 @@
  */
 import { appendTo } from '../../base/collections.ts';
 import { ConfigError } from '../../base/errors.ts';
-import { canonicalJson } from '../../base/json.ts';
 import type { Operation } from '../../history/operation.ts';
+import { comparableJson } from '../core/comparable.ts';
 import { listTokens, textTokens, TokenTree, type Tokens } from './append-tokens.ts';
 import type { Decision } from './counterexample.ts';
 import type { Automaton, Call, ObjectConflict, ObjectModel } from './object-model.ts';
@@ -42,7 +42,7 @@ export function appendStoreModel(initial: Sequence): ObjectModel<Sequence> {
     if (WRITES.includes(f)) return input as Sequence;
     if (f === 'append') return isText ? `${state as string}${String(input)}` : [...(state as unknown[]), input];
     if (outcome !== 'ok' || state === output) return state;
-    return !isText && canonicalJson(state) === canonicalJson(output) ? state : undefined;
+    return !isText && comparableJson(state) === comparableJson(output) ? state : undefined;
   };
   const automaton: Automaton<Sequence> = {
     init: () => initial,

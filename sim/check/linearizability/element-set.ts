@@ -5,8 +5,8 @@
  * return whether they changed the set. They then count as a successful compare-and-set (true) or as a read (false).
  */
 import { ConfigError } from '../../base/errors.ts';
-import { canonicalJson } from '../../base/json.ts';
 import type { Operation } from '../../history/operation.ts';
+import { comparableJson } from '../core/comparable.ts';
 import type { Decision } from './counterexample.ts';
 import type { Call, ObjectConflict, ObjectModel } from './object-model.ts';
 import { decideRegister } from './register-decision.ts';
@@ -53,7 +53,7 @@ export const elementSetModel: ObjectModel<boolean> = {
   observes: (f) => f === 'contains',
   byClient: false,
   verify,
-  partOf: ({ input }) => canonicalJson(input),
+  partOf: ({ input }) => comparableJson(input),
   decide,
   outputs: () => [true, false],
 };

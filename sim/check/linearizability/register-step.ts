@@ -2,9 +2,9 @@
  * Converts operations to the steps that the register checkers use: an interval of events, with the observed and written
  * values as small integers. Reads without a known result, and operations that definitely did not happen, are dropped.
  */
-import { canonicalJson } from '../../base/json.ts';
 import { ConfigError } from '../../base/errors.ts';
 import { isRejectedCas, type Operation } from '../../history/operation.ts';
+import { comparableJson } from '../core/comparable.ts';
 import { spanOf, type Span } from './span.ts';
 
 /** The `from` of a step that observes nothing, and the `to` of a step that writes nothing. */
@@ -25,7 +25,7 @@ export interface RegisterStep extends Span {
 
 /**
  * Interns values as numbers, so that equal values have equal numbers. Primitives are compared as in a Map (`-0` equals
- * `0`), and objects by canonical JSON. undefined equals null.
+ * `0`), and objects by `comparableJson`. undefined equals null.
  */
 export class ValueNumbers {
   private readonly primitives = new Map<unknown, number>();
@@ -42,7 +42,7 @@ export class ValueNumbers {
   }
 
   of(value: unknown): number {
-    if (typeof value === 'object' && value !== null) return this.numbered(this.objects, canonicalJson(value), value);
+    if (typeof value === 'object' && value !== null) return this.numbered(this.objects, comparableJson(value), value);
     return this.numbered(this.primitives, value ?? null, value ?? null);
   }
 

@@ -10,7 +10,7 @@
  * The search takes O(n · 2^k · states) for k concurrent operations, and is limited by the budget.
  */
 import { ConfigError } from '../../base/errors.ts';
-import { canonicalJson } from '../../base/json.ts';
+import { orderedJson } from '../core/comparable.ts';
 import type { Conflict, Decision } from './counterexample.ts';
 import { IntervalSearch, type SearchResult } from './interval-search.ts';
 import { callOf, type Automaton, type Call } from './object-model.ts';
@@ -38,8 +38,8 @@ export function decideBySearch<S, C extends Conflict>(
 }
 
 function effectOf({ f, input, output, outcome, client }: Call, byClient: boolean): string {
-  const who = byClient ? canonicalJson(client) : '';
-  return `${f} ${outcome} ${canonicalJson(input)} ${canonicalJson(output)} ${who}`;
+  const who = byClient ? orderedJson(client) : '';
+  return `${f} ${outcome} ${orderedJson(input)} ${orderedJson(output)} ${who}`;
 }
 
 class SequentialSearch<S> extends IntervalSearch<Span> {
@@ -92,7 +92,7 @@ class SequentialSearch<S> extends IntervalSearch<Span> {
   protected account(): void {}
 
   private numberOf(state: S): number {
-    const text = canonicalJson(state);
+    const text = orderedJson(state);
     let number = this.numbers.get(text);
     if (number === undefined) {
       number = this.states.push(state) - 1;

@@ -2,8 +2,8 @@
  * The form of an operation that all linearizability checkers use: its interval of events, and whether it is known to
  * have happened.
  */
-import { canonicalJson } from '../../base/json.ts';
 import type { Operation } from '../../history/operation.ts';
+import { comparableJson } from '../core/comparable.ts';
 
 /** The completion of an operation that never completed. It is later than every event. */
 export const FOREVER = Number.MAX_SAFE_INTEGER;
@@ -55,8 +55,8 @@ export function prefixOf<T extends Span>(
 
 /**
  * Returns a Map key that is equal for structurally equal values. Primitives are their own key (`-0` equals `0`), and
- * undefined equals null. Objects use their canonical JSON, with a prefix that distinguishes it from strings.
+ * undefined equals null. Objects use their `comparableJson`, with a prefix that distinguishes it from strings.
  */
 export function valueKey(value: unknown): unknown {
-  return typeof value === 'object' && value !== null ? `\u0000${canonicalJson(value)}` : (value ?? null);
+  return typeof value === 'object' && value !== null ? `\u0000${comparableJson(value)}` : (value ?? null);
 }

@@ -2,9 +2,9 @@
  * Extracts the transactions from a history. A transaction is a `txn` operation whose input and output are lists of
  * micro-operations.
  */
-import { canonicalJson } from '../../base/json.ts';
 import { ConfigError } from '../../base/errors.ts';
 import type { Operation } from '../../history/operation.ts';
+import { comparableJson } from '../core/comparable.ts';
 
 /**
  * One step inside a transaction.
@@ -30,9 +30,9 @@ export interface Transaction {
   readonly micros: readonly MicroOperation[];
 }
 
-/** Returns a Map key that is equal for equal values: a primitive itself, or the canonical JSON of an object. */
+/** Returns a Map key that is equal for equal values: a primitive itself, or the `comparableJson` of an object. */
 export const nameOfValue = (value: unknown): unknown =>
-  typeof value === 'object' && value !== null ? `json ${canonicalJson(value)}` : (value ?? null);
+  typeof value === 'object' && value !== null ? `json ${comparableJson(value)}` : (value ?? null);
 
 /**
  * Returns the transactions in a history, in invocation order.
