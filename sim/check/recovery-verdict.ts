@@ -217,7 +217,7 @@ function violationText(
   const outcome =
     status === 'recovered'
       ? `it was back at ${goal} after ${roundedText(time)}`
-      : `it was still below ${goal} when the load ended, after ${roundedText(observedUntil - from)}`;
+      : `it was still below ${goal} when measurement ended, after ${roundedText(observedUntil - from)}`;
   return `did not recover within ${durationText(within)} after the last ${cause}: ${outcome}`;
 }
 
