@@ -103,3 +103,13 @@ test('a difference is overdue after enough consecutive microseconds without a fa
   });
   fc.assert(property, { numRuns: 300 });
 });
+
+test.each([
+  ['a', undefined],
+  ['b', undefined],
+  ['c', 30],
+])('a permanent cut between a relay and %s makes a difference of a and b overdue at %s', (replica, expected) => {
+  const view = viewOf(split(replica, 'x'));
+  const subject = new ReplicaFaults(view, new Contacts(view), { replicas: ['a', 'b', 'c'], relays: ['x'] });
+  expect(subject.overdueAt({ nodes: ['a', 'b'], from: 10, until: END }, 20)).toBe(expected);
+});

@@ -28,3 +28,17 @@ test.each([
   }
   expect(run.finish().status).toBe(status);
 });
+
+test.each([
+  ['done', 'up', 'violated'],
+  ['rolled back', 'crashed', 'violated'],
+  ['rolled back', 'up', 'held'],
+])('only a new phase of a running release moves the deadline: %s and %s is %s', (phase, status, expected) => {
+  const node = { id: 'api', phase: 'done', status: 'up' };
+  const view = viewOf(load(32, 20, failing([5, 12])), { now: s(6) });
+  const run = goodputRecovers({ within: '2s', disturbances: [{ at: '5s', node }] }).begin(view);
+  run.handled(node);
+  view.now = s(12);
+  run.handled({ ...node, phase, status });
+  expect(run.finish().status).toBe(expected);
+});

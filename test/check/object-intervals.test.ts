@@ -179,3 +179,11 @@ test.each([null, undefined])('the dequeue of an enqueued %p need not have found 
   const scripts = [[enqueue(value)], [enqueue(1), enqueue(2)], [dequeue(null)], [dequeue(1)], [dequeue(2)]];
   expectAgreement(SUBJECTS['queue, unique'], scripts);
 });
+
+test('timestamps that are numbers or lists have one lexicographic order', () => {
+  const ascending = [1, [1, 0], [1, 2], [2], [2, 0], 10, [10, 1]].map((value) => call('timestamp', null, value));
+  for (const [i, first] of ascending.entries()) {
+    const statuses = ascending.map((second) => timestampOracle().decide(serial(first, second)).status);
+    expect(statuses).toEqual(ascending.map((_, j) => (i < j ? 'held' : 'violated')));
+  }
+});
