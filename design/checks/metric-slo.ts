@@ -9,7 +9,8 @@ import {
   type RunView,
   type Verdict,
 } from '../../sim/internal.ts';
-import { isDuration, isRatio, isWithin, objectiveText, type Objective } from '../../sim/slo/metric-limit.ts';
+import { isWithin } from '../../sim/metrics/within-limit.ts';
+import { isDuration, isRatio, objectiveText, type Objective } from '../../sim/slo/metric-limit.ts';
 
 /** Checks that a metric of the whole run is within a limit. It is undecided if the run does not produce the metric. */
 export const metricSlo = (name: string, objective: Objective): Check => ({

@@ -5,7 +5,8 @@ import type { Probe } from '../../sim/experiment/capacity.ts';
 import type { Comparison } from '../../sim/experiment/compare.ts';
 import type { Replicated } from '../../sim/experiment/replications.ts';
 import type { SweepPoint } from '../../sim/experiment/sweep.ts';
-import { isWithin, type Objective } from '../../sim/slo/metric-limit.ts';
+import { isWithin } from '../../sim/metrics/within-limit.ts';
+import type { Objective } from '../../sim/slo/metric-limit.ts';
 import { formatVerdictCounts, formatMetric, metricText, metricTitle, paramText } from './metric-text.ts';
 
 export interface Cells {

@@ -2,7 +2,8 @@
 import { CHECK_METRIC } from '../metrics/check-metric.ts';
 import { ConfigError } from '../base/errors.ts';
 import type { RunResult } from '../run/result.ts';
-import { isWithin, limitFor, parseMetricLimit, STATISTICS, type Objective } from '../slo/metric-limit.ts';
+import { isWithin } from '../metrics/within-limit.ts';
+import { limitFor, parseMetricLimit, STATISTICS, type Objective } from '../slo/metric-limit.ts';
 import { eachTarget, scoped } from '../slo/scoped-target.ts';
 import { SLOS, splitSentence } from '../slo/sentence.ts';
 import { percentileName, type LatencyTarget, type RatioTarget } from '../slo/slo-targets.ts';

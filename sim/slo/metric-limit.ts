@@ -68,9 +68,6 @@ export const limitFor = (scope: string, limit: Objective): Objective =>
     ? limit
     : { ...limit, figure: `${scope}/${limit.figure === 'ok' ? 'availability' : limit.figure}` };
 
-export const isWithin = ({ relation, limit, exclusive }: Objective, value: number): boolean =>
-  value === limit ? exclusive !== true : relation === '<=' ? value < limit : value > limit;
-
 /** Formats an objective in the form that `parseObjective` reads. */
 export const objectiveText = ({ figure, relation, limit, exclusive }: Objective): string =>
   `${figure} ${exclusive ? relation[0] : relation} ${isDuration(figure) ? durationText(limit) : limit}`;

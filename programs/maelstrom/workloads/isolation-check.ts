@@ -110,7 +110,6 @@ export function isolationCheck(level: Level, hasRegisters: boolean): Check {
       return unevaluated('no transaction with a read succeeded');
     const finding =
       (isWeak ? checkWeakLevel(operations, level) : undefined) ?? check.begin({ ...view, operations }).finish();
-    const hasTooManyOrders = finding.status === 'undecided' && finding.message.includes('too many orders');
-    return hasRegisters && hasTooManyOrders ? { ...finding, message: TOO_MANY_ORDERS } : finding;
+    return hasRegisters && finding.status === 'undecided' ? { ...finding, message: TOO_MANY_ORDERS } : finding;
   });
 }

@@ -29,7 +29,7 @@ function normalised(value: unknown, isExact: boolean): unknown {
   }
   if (isOpaque(value)) return copy(value.snapshot());
   const type = builtInTypeOf(value);
-  if (type === 'Date') return { Date: (value as Date).toJSON() };
+  if (type === 'Date') return { [type]: (value as { toJSON(): string | null }).toJSON() };
   if (type === 'RegExp') return { RegExp: String(value) };
   if (type === 'ArrayBuffer') return { ArrayBuffer: new Uint8Array(value as ArrayBuffer) };
   return Object.fromEntries(Object.entries(value).map(([key, field]) => [key, copy(field)]));

@@ -26,7 +26,7 @@ const LIKELY_CHOICES: readonly Choice[] = [
 
 /** Yields every choice in which at least one read saw the initial state. */
 function* otherChoices(ids: readonly string[]): Generator<Choice> {
-  for (let bits = 1; bits < 2 ** ids.length; bits++)
+  for (let bits = 1; bits < 1 << ids.length; bits++)
     yield ({ id }) => (((bits >> ids.indexOf(id)) & 1) === 1 ? 'initial' : 'write');
 }
 
