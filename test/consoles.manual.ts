@@ -107,7 +107,9 @@ function checkConsoles(page: string): void {
 for (const page of PAGES.filter((one) => foldersOf(one).length > 0)) {
   const needsGo = foldersOf(page).some((example) => existsSync(join(example, 'go.mod')));
   const needsServer = foldersOf(page).some((example) => existsSync(join(example, 'compose.yaml')));
-  (needsGo ? withGo : needsServer ? withServer : test)(`${page} shows what its commands print`, () =>
+  // The Go guide repeats the search of test/go/example.test.ts.
+  const tag = needsGo ? ' @long' : '';
+  (needsGo ? withGo : needsServer ? withServer : test)(`${page} shows what its commands print${tag}`, () =>
     checkConsoles(page),
   );
 }

@@ -125,7 +125,7 @@ test('the repro of a proof replays, and fails a run until the bug is fixed @slow
   expect((await orrery(`run lab.ts --faults ${repro}`, { env: { FIXED: 'stock' } })).code).toBe(0);
 }, 120_000);
 
-test('merged shards with several workers equal the whole search @slow', async () => {
+test('merged shards with several workers equal the whole search @slow @long', async () => {
   const part = await search('--jobs 2 --shard 1/2 --out parts');
   expect(part.file.experiments?.untested).toContainEqual(expect.objectContaining({ subject: 'POST /coupons' }));
   await search('--jobs 2 --shard 2/2 --out parts');
@@ -134,7 +134,7 @@ test('merged shards with several workers equal the whole search @slow', async ()
   expect(resultsOf(merged.file)).toEqual(resultsOf((await whole()).file));
 }, 120_000);
 
-test('an interrupt abandons a batch, and a resume repeats no finished one @slow', async () => {
+test('an interrupt abandons a batch, and a resume repeats no finished one @slow @long', async () => {
   const flags = '--jobs 1 --out again';
   const cut = await search(flags, { env: { ENDLESS: 's/x1' }, interruptAt: 'batch 2 of 4' });
   expect(cut.code).toBe(130);

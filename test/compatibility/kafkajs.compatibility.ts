@@ -79,7 +79,7 @@ const randomly = (name, profile) =>
   underRandomFaults('kafkajs', `scenarios.ts#${name}`, { duration: '35s', limits: LIMITS, profiles: [profile] });
 const inOrder = [0, 1].flatMap((partition) => upTo(20).filter((n) => n % 2 === partition));
 
-test('kafkajs: delivers every record of an idempotent producer to a group under random faults', async () => {
+test('kafkajs: delivers every record of an idempotent producer to a group under random faults @long', async () => {
   for (const result of await randomly('pipeline', 'network')) {
     const { values, lag, offsets, records } = stateOf(result);
     expect(values).toEqual(inOrder);

@@ -88,7 +88,7 @@ test(
 test('ioredis: caches rows that pg stores in PostgreSQL, under random faults', () => deposits('cached'), TIMEOUT);
 
 test(
-  'postgres: pools share the embedded PGlite under random faults, until transactions overlap',
+  'postgres: pools share the embedded PGlite under random faults, until transactions overlap @long',
   async () => {
     await deposits('embedded');
     const { verdicts } = await simulate(FOLDER, 'scenarios.ts#overlapping', { duration: '1s' });

@@ -7,7 +7,7 @@ const goTest = (title, body) => withGo(title, body, 300_000);
 const go = (...args) => ({ main: 'main.go', args });
 const run = (programs, options) => simulate('test/go/runtime', programs, options);
 
-goTest('a goroutine that polls starves neither timers nor I/O, and the run repeats', async () => {
+goTest('a goroutine that polls starves neither timers nor I/O, and the run repeats @long', async () => {
   const ways = 'now since length closed atomic context mutex locked shared sleep file send select'.split(' ');
   const programs = Object.fromEntries(ways.map((way) => [way, go(way)]));
   const { output, digest } = await run(programs, { duration: '1s' });

@@ -54,7 +54,7 @@ test('the corrected version has only warnings, each with its rule @slow @long', 
   );
 }, 480_000);
 
-test('experiments follow the effects of requests, and two races of a handler are two causes @slow', async () => {
+test('experiments follow the effects of requests, and two races of a handler are two causes @slow @long', async () => {
   expect(sitesOf(await search('brokenDepot'))).toEqual([
     ...['hires', 'inspections', 'sales', 'tills'].map((name) => `fault POST /${name}`),
     'race GET /rebates',
@@ -64,7 +64,7 @@ test('experiments follow the effects of requests, and two races of a handler are
   ]);
 }, 480_000);
 
-test('a compensated request is a warning, and the rows of a periodic job are listed @slow', async () => {
+test('a compensated request is a warning, and the rows of a periodic job are listed @slow @long', async () => {
   const { failures, suspects, survey, tested } = await search('fixedDepot');
   expect(failures.map(({ message }) => message)).toEqual([]);
   expect(tested.toSorted()).toEqual(survey.writes.toSorted());

@@ -62,11 +62,17 @@ describeInBrowser('the workbench', (browser) => {
     url = pathToFileURL(pageOf('retries.yaml', ...files.filter((file) => file !== 'retries.yaml'))).href;
   });
 
-  test('is under 920 kB, and each design has the same digest as on the command line', async () => {
+  test('is under 920 kB', () => {
     expect(statSync(join(folder, 'retries.yaml.html')).size).toBeLessThan(920_000);
+  });
+
+  test.each([
+    ['a picked design', ['two-editors.yaml']],
+    ['every design @long', files],
+  ])('has the digest of the command line for %s', async (_, picked) => {
     const { page, complaints, close } = await visit(browser(), url);
     const order = ['retries.yaml', ...files.filter((file) => file !== 'retries.yaml')];
-    for (const file of order) {
+    for (const file of picked) {
       await page.selectOption('#pick', { index: order.indexOf(file) });
       await said(page, digestOf(file));
     }

@@ -55,8 +55,11 @@ const withDeprecatedKeys = (text: string): string =>
     .replaceAll('type:', 'is:')
     .replaceAll('service time:', 'work:');
 
-test('every example meets its expectation with the digest of its scenario, and runs each variant @slow', () => {
-  for (const file of readdirSync(EXAMPLES)) {
+test.each([
+  ['an example', ['two-editors.yaml']],
+  ['every example @long', readdirSync(EXAMPLES)],
+])('%s meets its expectation with the digest of its scenario, and runs each variant @slow', (_, files) => {
+  for (const file of files) {
     const name = file.replace('.yaml', '');
     const { design, problems } = parseDesign(example(name), name);
     expect(problems).toEqual([]);

@@ -123,7 +123,7 @@ test('several reactive schedules wait for a periodic task, and stop the program 
   expect(inTask.filter(({ kind }) => kind === 'kill' || kind === 'crash').length).toBeGreaterThan(1);
 });
 
-test('storms fail one call again and again while the others succeed, and hold one fault to the end @slow', async () => {
+test('storms fail one call again and again while the others succeed, and hold one fault to the end @slow @long', async () => {
   const [server, client] = ['respond', 'deliver'].map((role) => ({ main: 'app.cjs', args: [role] }));
   const storms = [];
   for (let index = 0; index < 40; index++) {

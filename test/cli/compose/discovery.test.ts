@@ -6,7 +6,7 @@ import { projects } from './project.ts';
 
 const project = projects();
 
-test('examples/polls gives its race without its document, and the repro needs no other result @slow', () => {
+test('examples/polls gives its race without its document, and the repro needs no other result @slow @long', () => {
   const cwd = project();
   cpSync('examples/polls', cwd, { recursive: true });
   for (const file of ['openapi.yaml', 'server.js']) rmSync(join(cwd, file));

@@ -97,7 +97,7 @@ x-orrery:
   });
 }, 120_000);
 
-test('spent coins, a time that is set once and a lost second line are findings, unlike their harmless twins @slow', () => {
+test('spent coins, a time that is set once and a lost second line are findings, unlike their harmless twins @slow @long', () => {
   const { findings, experiments } = search(backend('http/harmless-or-not'));
   expect(findings.map(({ experiment, message }) => `${experiment.route}: ${message}`).sort()).toEqual([
     expect.stringMatching(/^POST \/lines: .*baskets\.ordered/),
@@ -132,7 +132,6 @@ describe('backends with one known result', () => {
     ['http/column-name-hides-bug', 'fault', 'raffles.entries'],
     ['http/redis-check-then-act', 'race', 'room:guests.value'],
     ['http/cache-of-function', 'cache', 'shop:*'],
-    ['express/get-that-writes', 'race', 'payouts'],
   ])('%s has a finding @slow', expectFinding, 120_000);
 
   test.each([
@@ -142,6 +141,7 @@ describe('backends with one known result', () => {
     ['http/background-hides-column', 'race', 'savings.amount'],
     ['http/limit-of-idempotent-write', 'race', 'guests'],
     ['http/time-as-value', 'race', 'meters.paid_until'],
+    ['express/get-that-writes', 'race', 'payouts'],
     ['express/race-after-ten-calls', 'race', 'claims'],
     ['express/insert-during-closing', 'race', 'vans.departed_with'],
     ['express/table-named-catalog', 'race', 'catalog.sold'],

@@ -23,7 +23,7 @@ const SERVER = `require('http').createServer(async (request, response) => {
   response.writeHead(request.url === '/notes' && body.includes(process.env.API_KEY) ? 201 : 400).end('{}');
 }).listen(3000);`;
 
-test('sequences are reused, explored again after a change, and never overwrite an edit @slow', () => {
+test('sequences are reused, explored again after a change, and never overwrite an edit @slow @long', () => {
   const paths = { '/notes': post('text', ['marmalade']), '/coupons': post('code') };
   const cwd = project({
     'compose.yaml': `${API.replace('build: .', 'build: ., env_file: app.env')}x-orrery:

@@ -84,7 +84,7 @@ describe('projects that change between searches', () => {
       'billing',
     ],
   ])(
-    '%s @slow',
+    '%s @slow @long',
     (name, command, file, before, news) => {
       const cwd = copy(name);
       const later = readFileSync(join(cwd, file));
@@ -114,7 +114,7 @@ describe('projects that change between searches', () => {
     expect(orrery(copy('committed-sequences'), `${SEARCH} 0 --bail`)).toMatchObject(failsFor('POST /votes'));
   }, 120_000);
 
-  test('saved-exploration @slow', () => {
+  test('saved-exploration @slow @long', () => {
     const cwd = copy('saved-exploration');
     expect(orrery(cwd, `${SEARCH} 0`).status).toBe(0);
     cpSync(join(cwd, 'later'), join(cwd, 'routes'), { recursive: true });
@@ -122,7 +122,7 @@ describe('projects that change between searches', () => {
   }, 240_000);
 
   // The speed of the machine decides whether any write is tested in time.
-  test('time-limit-passes @slow', () => {
+  test('time-limit-passes @slow @long', () => {
     const { status, stdout, stderr } = orrery(copy('time-limit-passes'), `${SEARCH} 0 --time 15s --strict`);
     expect([1, 3]).toContain(status);
     expect(stdout + stderr).toMatch(/; (\d+ of 201|0) writes tested|no write was tested/);
