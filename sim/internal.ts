@@ -21,6 +21,7 @@ export { Injector } from './faults/inject/injector.ts';
 export { REPLICA_GROUP } from './faults/nemesis/topology.ts';
 export { clientGroups, userRequests } from './history/client-groups.ts';
 export { runUntil } from './kernel/engine.ts';
+export { isWithin } from './metrics/within-limit.ts';
 export { findParam, hasOpenParams, withOpenParams, type NamedParam, type OpenParams } from './run/params.ts';
 export { Digest, textDigest } from './trace/digest.ts';
 export { SERVICE_NAME } from './trace/service-requests.ts';

@@ -2,6 +2,7 @@
 import { unevaluated } from '../../sim/base/undecided.ts';
 import {
   durationText,
+  isWithin,
   nearest,
   runMetrics,
   type Check,
@@ -9,7 +10,6 @@ import {
   type RunView,
   type Verdict,
 } from '../../sim/internal.ts';
-import { isWithin } from '../../sim/metrics/within-limit.ts';
 import { isDuration, isRatio, objectiveText, type Objective } from '../../sim/slo/metric-limit.ts';
 
 /** Checks that a metric of the whole run is within a limit. It is undecided if the run does not produce the metric. */
