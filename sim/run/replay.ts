@@ -185,6 +185,7 @@ function hasSameVerdict({ verdicts, status, notApplicable = [] }: RunResult, rep
   const violated = verdicts.filter((one) => one.status === 'violated');
   if (violated.length !== recorded.length) return false;
   if (!recorded.every((name) => violated.some((one) => isCheckNamed(one, name)))) return false;
-  // The recorded status may be that of a check that does not apply to this run. A pass was that of every check.
+  // The recorded status may be that of a check that does not apply to this run.
+  // That cannot explain a recorded pass, in which every check held.
   return status === repro.status || (repro.status !== 'held' && skipped.length > 0);
 }

@@ -1,7 +1,7 @@
 /**
  * Decides a history in which null is written, so that a read of null has two possible sources: that write and the
- * initial state. A level holds if it does for some choice of sources. It is violated if it is without those reads, or
- * for every choice.
+ * initial state. A level holds if it does for some choice of sources. It is violated if the history has an anomaly
+ * even without those reads, or has one for every choice.
  */
 import type { Status } from '../core/verdict.ts';
 import { refutedBy, weakestOf, type Level } from './levels.ts';
