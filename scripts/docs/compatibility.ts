@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 
 const FOLDER = new URL('../../test/compatibility/', import.meta.url);
 /** A test is one row if its title is a string literal of the form `package, package: what it does`. */
-const TITLE = /^\s*test\(\s*(['"])([@\w./:-]+(?:, [@\w./:-]+)*): (.+?)\1,/gm;
+const TITLE = /^\s*test\(\s*(['"])([@\w./:-]+(?:, [@\w./:-]+)*): (.+?)(?: @long)?\1,/gm;
 
 const read = (name: string): string => readFileSync(new URL(name, FOLDER), 'utf8');
 
