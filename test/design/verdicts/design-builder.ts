@@ -119,7 +119,8 @@ export class Builder {
           'flush interval': '100ms',
           calls: this.addExactly('kv store', {}),
         });
-        return { [cache]: { as: 'read' } };
+        // A client's read must not return this value, because no write reaches the cache.
+        return { [cache]: { as: 'read', for: 'writes' } };
       },
       () => {
         const database = this.addExactly('sql database', { shards: 2, sharding: 'range' });
