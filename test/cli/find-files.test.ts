@@ -5,6 +5,7 @@ import { dirname, join, relative } from 'node:path';
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { findFiles } from '../../cli/project/find-files.ts';
+import { projectAt } from '../../cli/project/project.ts';
 import { temporaryFolder } from '../support/folders.ts';
 
 const scratch = temporaryFolder('files');
@@ -58,6 +59,10 @@ test('a scan stops at the folder limit and reports that', () => {
     files: [join(root, 'a.ts'), join(root, 'b/a.ts')],
   });
   expect(findFiles(root, ['**/*.ts'], 3)).toMatchObject({ isCutShort: false });
+});
+
+test('this checkout is no project, so that its commands list the bundled scenarios and load no fixture', () => {
+  expect(projectAt(process.cwd())?.files).toBeUndefined();
 });
 
 const PATHS = ['a', 'a.ts', 'b/a', 'b/a.ts', 'b/c/a', 'b/c/b.ts', 'c/a.ts', 'c/b/a', 'a b', 'b/{a}'];

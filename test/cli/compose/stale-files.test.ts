@@ -76,13 +76,7 @@ describe('projects that change between searches', () => {
 
   test.each([
     ['known-hides-race', `${SEARCH} 0`, 'routes/pay.cjs', 'before/pay.cjs', 'spent'],
-    [
-      'known-hides-crash',
-      'search jobs.orrery.mjs --seed 1 --schedules 4 --jobs 1',
-      'billing.cjs',
-      undefined,
-      'billing',
-    ],
+    ['known-hides-crash', 'search jobs.mjs --seed 1 --schedules 4 --jobs 1', 'billing.cjs', undefined, 'billing'],
   ])(
     '%s @slow @long',
     (name, command, file, before, news) => {
