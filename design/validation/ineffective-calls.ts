@@ -120,6 +120,26 @@ function losesDeadline(use: Use, option: Field): boolean {
 const LOST_DEADLINE =
   'reads lose their deadline at a CDN, which fetches with its own `timeout`; set it on the calls of the origin too';
 
+/** A consumer with one thread waits for each call, unless the options of its calls make them overlap. */
+function lacksConcurrency({ call, caller, calls }: Use, option: Field): boolean {
+  if (!FOR_OVERLAPPING_CALLS.includes(option) || valueOf(call, option) === option.fallback) return false;
+  const isProcessor = caller.type.key === types.LOG_PROCESSOR.key;
+  if (!isProcessor && caller.type !== types.WORKERS) return false;
+  const threads = settingOf(caller, 'concurrency') ?? (isProcessor ? settingOf(caller, 'cores') : undefined) ?? 1;
+  const overlaps = (one: CallDesign): boolean =>
+    valueOf(one, ASYNC) || valueOf(one, CALL_PARALLEL) || isSet(one, HEDGE) || isSet(one, HOLDING);
+  return threads === 1 && !calls.some(overlaps);
+}
+const FOR_OVERLAPPING_CALLS: readonly Field[] = [CONNECTIONS, POOL, POOL_TIMEOUT, BULKHEAD];
+const ONE_THREAD =
+  'is for calls that overlap, but each instance makes one at a time; raise `concurrency`, or remove it';
+
+/** Returns the warning for an option that is used, but cannot do all that it is for. */
+function limitationOf(uses: readonly Use[], option: Field): string | undefined {
+  if (uses.some((use) => losesDeadline(use, option))) return LOST_DEADLINE;
+  return uses.every((use) => lacksConcurrency(use, option)) ? ONE_THREAD : undefined;
+}
+
 const ALL_BUT_TIMEOUT = CALL_OPTIONS.filter((one) => one !== CALL_TIMEOUT && one !== CONNECTIONS);
 
 /** Options that another setting replaces, whatever their value. */
@@ -354,16 +374,16 @@ export function ineffectiveCalls(caller: Component, all: Components): readonly I
         },
       ];
     return CALL_OPTIONS.filter((option) => isSet(written, option)).flatMap((option) => {
-      const uses = calls.filter(({ values }) => values[originKey(option.key)] === index);
-      const reasons = uses.map((call) => reasonToIgnore({ call, caller, callee, calls, all }, option));
-      if (reasons.includes(undefined))
-        return uses.some((call) => losesDeadline({ call, caller, callee, calls, all }, option))
-          ? [{ path: `${path}.${option.key}`, message: LOST_DEADLINE, isWarning: true }]
-          : [];
-      const [at, reason] = [
-        `${path}.${option.key}`,
-        reasons[0] ?? `the other entries for "${written.to}" replace it; set it there`,
-      ];
+      const uses = calls
+        .filter(({ values }) => values[originKey(option.key)] === index)
+        .map((call) => ({ call, caller, callee, calls, all }));
+      const reasons = uses.map((use) => reasonToIgnore(use, option));
+      const at = `${path}.${option.key}`;
+      if (reasons.includes(undefined)) {
+        const message = limitationOf(uses, option);
+        return message === undefined ? [] : [{ path: at, message, isWarning: true }];
+      }
+      const reason = reasons[0] ?? `the other entries for "${written.to}" replace it; set it there`;
       // A read preference still makes the replicas spend their `apply time`.
       return option === CALL_READ_FROM
         ? [{ path: at, message: `selects no node, because ${reason}`, isWarning: true }]

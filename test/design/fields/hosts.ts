@@ -66,6 +66,7 @@ export const SPECIAL_CALLERS: readonly Caller[] = [
     given: 'it: { calls: { broken: { fallback: to } } }, broken: { type: server, error rate: 100% }',
     callees: ['server', 'kv store'],
   },
+  { name: 'log processor with threads', type: 'log processor', given: 'it: { concurrency: 3 }', callees: ['server'] },
   { name: 'workers with an inbox', type: 'workers', given: 'it: { inbox: yes }', callees: ['sql database'] },
   {
     name: 'workers with a lock',

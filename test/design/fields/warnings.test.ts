@@ -57,3 +57,29 @@ test.each([
   const { problems } = parseDesign(`question: x\nduration: ${duration}\ncomponents: ${components}`, 'design');
   expect(problems.map(({ path }) => path)).toEqual(paths);
 });
+
+describe.each([
+  ['workers, queue: jobs', 'queue'],
+  ['log processor, source: jobs', 'partitioned log'],
+])('a call of the type %s', (consumer, source) => {
+  test.each([
+    ['', 'pool: 2', true],
+    ['', 'bulkhead: 2', true],
+    ['concurrency: 1', 'connections: multiplexed', true],
+    ['', 'connections: pooled', false],
+    ['concurrency: 2', 'pool: 1', false],
+    ['cores: 2', 'pool: 1', source === 'queue'],
+    ['', 'pool: 1, hedge: 5ms', false],
+    ['', 'pool: 1, times: 2, parallel: yes', false],
+  ])('with { %s } and { %s } has a warning that no calls overlap: %s', (threads, options, isWarned) => {
+    const text = `question: x
+components:
+  users: { type: clients, rate: 5/s, calls: jobs }
+  jobs: { type: ${source} }
+  it: { type: ${consumer}, calls: { api: { ${options} } }, ${threads} }
+  api: { type: server }`;
+    const { problems, warnings } = parseDesign(text, 'design');
+    expect(problems).toEqual([]);
+    expect(warnings.some(({ path }) => path.startsWith('components.it.calls.api.'))).toBe(isWarned);
+  });
+});
