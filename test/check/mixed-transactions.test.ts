@@ -50,7 +50,7 @@ describe.each([
   ['strict serializable', (history) => bruteSerializable(history, inRealTime)],
   ['snapshot isolation', (history) => bruteSnapshot(history, never)],
 ])('%s', (level, holds) => {
-  test('the solver and the enumeration agree with brute force', () => {
+  test('the solver and the enumeration agree with brute force @slow', () => {
     const held = range(100).filter((seed) => {
       const history = mixedHistory(seed);
       const expected = holds(history) ? 'held' : 'violated';

@@ -293,7 +293,7 @@ describe('a repro of a custom scenario', () => {
 });
 
 describe('orrery list', () => {
-  test('shows every topic on one screen, and every scenario with --json', () => {
+  test('shows every topic on one screen, and every scenario with --json @slow', () => {
     const { out } = orrery('list');
     expect(out).toMatch(/^(.{0,80}\n){1,23}$/);
     expect(out).toContain('orrery list system design');

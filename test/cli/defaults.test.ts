@@ -23,7 +23,7 @@ test.each([
   ['latency: "p50 <= 30ms, p99 <= 1s"', [], ['p50 <= 30ms', 'p99 <= 1s']],
   ['latency: p99 <= 100ms in every 2s', [], ['p99 <= 100ms in every 2s']],
   ['queue delay: p99 <= 50ms for api', [], ['p99 queue delay <= 50ms for api']],
-])('capacity of a design with { %s } and %j is that for the SLOs %j', async (checks, flags, slos) => {
+])('capacity of a design with { %s } and %j is that for the SLOs %j @slow', async (checks, flags, slos) => {
   const inferred = await capacity(USERS, checks, ...flags);
   const given = await capacity(USERS, checks, ...flags, '--load=users.rate', ...slos.map((slo) => `--slo=${slo}`));
   expect(inferred).toMatchObject({ code: 0, err: expect.stringMatching(/users\.rate[^]*--slo/) });
@@ -31,7 +31,7 @@ test.each([
   expect(results(inferred)).toEqual(results(given));
 });
 
-test('capacity varies the number of closed-loop users', async () => {
+test('capacity varies the number of closed-loop users @slow', async () => {
   const { out } = await capacity('staff: { type: clients, users: 10, calls: api }', 'p99: 100ms');
   expect(JSON.parse(out).load).toBe('staff.users');
 });

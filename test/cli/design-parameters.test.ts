@@ -64,7 +64,7 @@ test('a rerun command includes undeclared parameters', () => {
   expect({ ...changedParams(scenario, params) }).toEqual({ 'db.service-time': '1ms' });
 });
 
-test('sweep varies a field without variants, and its report has a chart', async () => {
+test('sweep varies a field without variants, and its report has a chart @slow', async () => {
   const report = join(folder, 'sweep.html');
   const grid = ['-g', 'users.rate=10/s..30/s:20/s', '-f', 'goodput'];
   const { places } = await json('sweep', file, '-n', '1', ...grid, '-r', `html=${report}`);
@@ -73,13 +73,13 @@ test('sweep varies a field without variants, and its report has a chart', async 
   expect(readFileSync(report, 'utf8')).toContain('goodput by users.rate');
 });
 
-test('compare runs a design without and with its fault', async () => {
+test('compare runs a design without and with its fault @slow', async () => {
   const { first, second } = await json('compare', file, file, '-n', '2', '--with', 'faults.0.at=1500ms', '-f', 'ok');
   expect(first.figures.ok.mean).toBe(1);
   expect(second.figures.ok.mean).toBeLessThan(0.8);
 });
 
-test('capacity finds the rate that saturates a server', async () => {
+test('capacity finds the rate that saturates a server @slow', async () => {
   const slo = ['--slo', 'latency.p50 <= 100ms', '--from', '30/s', '--precision', '0.1'];
   const { answer } = await json('capacity', file, '--load', 'users.rate', '-n', '1', ...slo);
   expect(answer.unit).toBe('/s');

@@ -82,7 +82,7 @@ describe('orrery sweep', () => {
 });
 
 describe('orrery compare', () => {
-  test('reports for each metric whether the difference is significant', async () => {
+  test('reports for each metric whether the difference is significant @slow', async () => {
     const { code, out } = await orrery('compare', 'lease-drift', 'lease-drift-fenced', ...SMALL, '-f', 'ok');
     expect(code).toBe(0);
     const lines = out.split('\n');
@@ -91,7 +91,7 @@ describe('orrery compare', () => {
     expect(lines[2]).toMatch(/^verdicts +2 violated +2 held/);
   });
 
-  test('compares a scenario with itself under other parameters', async () => {
+  test('compares a scenario with itself under other parameters @slow', async () => {
     const { code, out } = await orrery(
       'compare',
       'lease-drift',
@@ -106,7 +106,7 @@ describe('orrery compare', () => {
     expect(out).toContain('lease-drift term=2s');
   });
 
-  test('requires at least two pairs', async () => {
+  test('requires at least two pairs @slow', async () => {
     const { code, err } = await orrery('compare', 'lease-drift', 'lease-drift-fenced', '-n', '1');
     expect(code).toBe(2);
     expect(err).toMatch(/replications.*at least 2/);
@@ -122,7 +122,7 @@ describe('orrery capacity', () => {
     expect(out).toMatch(/^capacity: rate = \d+ \(missed at \d+\)\n/);
   });
 
-  test('exits with code 1 if even the lowest load misses them', async () => {
+  test('exits with code 1 if even the lowest load misses them @slow', async () => {
     const { code, out } = await orrery(...words, '--slo', 'latency.p50 <= 1us');
     expect(code).toBe(1);
     expect(out).toContain('missed even at rate = 1');
@@ -136,7 +136,7 @@ describe('orrery capacity', () => {
 });
 
 describe('orrery export', () => {
-  test('writes a window of a run as trace events', async () => {
+  test('writes a window of a run as trace events @slow', async () => {
     const file = join(folder, 'trace.json');
     const words = ['export', 'lease-drift', '--format', 'perfetto', '--from', '1s', '--to', '2s', '--file', file];
     const { code, err } = await orrery(...words);
@@ -145,7 +145,7 @@ describe('orrery export', () => {
     expect(otherData).toMatchObject({ scenario: 'lease-drift', recordedFromUs: 1_000_000, recordedToUs: 2_000_000 });
   });
 
-  test('ends the spans of a design now, or starts them at --start', async () => {
+  test('ends the spans of a design now, or starts them at --start @slow', async () => {
     const design = join(folder, 'small.yaml');
     const components = '{ users: { type: clients, rate: 10/s, calls: api }, api: { type: server } }';
     writeFileSync(design, `question: Is it fast?\nduration: 100s\ncomponents: ${components}\n`);

@@ -95,7 +95,7 @@ test('any string round-trips through EDN as Clojure prints it @slow', () => {
   );
 });
 
-test('text decodes the same in every encoding and with any chunk boundaries', () => {
+test('text decodes the same in every encoding and with any chunk boundaries @slow', () => {
   const encodings: readonly ((text: string) => Buffer)[] = [
     (text) => Buffer.from(text),
     (text) => Buffer.from(`\ufeff${text}`),

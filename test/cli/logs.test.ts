@@ -1,8 +1,9 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeAll, describe, expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { runOrrery } from '../support/command.ts';
 import { temporaryFolder } from '../support/folders.ts';
+import { beforeFirst } from '../support/before-first.ts';
 
 const FILES = {
   'shop.ts': `
@@ -41,11 +42,11 @@ describe('orrery logs @slow', () => {
       .stdout.trimEnd()
       .split('\n')
       .map((line) => JSON.parse(line));
-  beforeAll(() => {
+  beforeFirst(() => {
     for (const [name, text] of Object.entries(FILES)) writeFileSync(join(folder, name), text);
     expect(orrery('run', 'shop.ts', '--faults', '[{"kind":"restart","node":"api-2","at":"2s"}]').status).toBe(1);
     expect(orrery('run', 'ticks.ts', '-o', 'ticks', '-r', 'html').status).toBe(1);
-  }, 60_000);
+  });
 
   test('merges all output, requests, exits and faults in time order, and escapes control characters', () => {
     const { stdout, stderr, status } = orrery('logs', 'last');

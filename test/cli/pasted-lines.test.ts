@@ -33,7 +33,7 @@ test.each([
   expect([code, err.includes('[skipped-check]')]).toEqual([Number(isSkipped), isSkipped]);
 });
 
-test('the finding of a storm offers no seed that skips an SLO @slow', async () => {
+test('the finding of a storm offers no seed that skips an SLO @slow @long', async () => {
   const flags = ['--seed=1', '--strategy=storm', '--profile=network', '--bail', '--budget=40', '--jobs=1', '--json'];
   const { out } = await invoke('search', { design: quorums(1, 'availability: 99%') }, ...flags);
   const [{ seed, regression }] = JSON.parse(out).findings;

@@ -52,7 +52,7 @@ test('the HTML report has its charts, and shows the text of a user as text @slow
   expect(html).not.toMatch(/<img|NaN|Infinity|undefined/);
 });
 
-test('predict is undecided if no request was sent', async () => {
+test('predict is undecided if no request was sent @slow', async () => {
   expect((await attempt(['predict', design, '-p', 'users.rate=never', '-n', '3'])).code).toBe(3);
 });
 
@@ -92,7 +92,7 @@ test('--into changes its file only if --output names it', async () => {
   expect(readFileSync(own, 'utf8').trimEnd()).toBe(out.join('\n'));
 });
 
-test('a custom component keeps its code, also if the filled design is saved in another folder', async () => {
+test('a custom component keeps its code, also if the filled design is saved in another folder @slow', async () => {
   file('custom.mjs', 'export default () => ({});');
   const text = `uses: { mine: ./custom.mjs }\n${DESIGN.replace('type: server, service time: 5ms', 'type: mine')}`;
   const [own, output] = [file('custom.yaml', text), join(root, 'other', 'filled.yaml')];

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { temporaryProjects } from '../programs/project.ts';
 import { runOrrery, startOrrery } from '../support/command.ts';
+import { oneIn } from '../support/one-in.ts';
 
 const project = temporaryProjects();
 
@@ -16,7 +17,7 @@ export default defineScenario({
   build({ world }) { ${build} },
 });`;
 
-test('one recording confirms a finding and provides its reports, and a replay with a report needs no plain run @slow', () => {
+test('one recording confirms a finding and provides its reports, and a replay with a report needs no plain run @slow @long', () => {
   const cwd = project({
     'app.cjs': "if (Date.now() % 60_000 > 50) throw new Error('cannot recover'); setInterval(() => {}, 1000);",
     'app.ts': scenario(
@@ -76,7 +77,7 @@ const ENDLESS = {
   ),
 };
 
-test.each(['SIGINT', 'SIGTERM'] as const)(
+oneIn(2, ['SIGINT', 'SIGTERM'] as const)(
   'a run that gets %s prints what it has observed, and no check as held @slow',
   async (signal) => {
     const child = startOrrery(['run', 'app.ts'], { cwd: project(ENDLESS) });

@@ -25,7 +25,7 @@ describe('an option that takes one value', () => {
   });
 });
 
-test('a repeatable option may be given several times', async () => {
+test('a repeatable option may be given several times @slow', async () => {
   const params = ['--param', 'clients=3', '-p', 'nodes=many'];
   const { err } = await attempt(['run', 'split-brain', '--reporter', 'silent', '--reporter', 'list', ...params]);
   expect(err).not.toContain('was repeated');

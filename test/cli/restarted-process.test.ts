@@ -29,7 +29,7 @@ test.each([
   expect(await closed).toEqual({ status, text: expect.not.stringContaining('survived') });
 });
 
-test('the signal that ends it is named', async () => {
+test('the signal that ends it is named @slow', async () => {
   const { closed } = start("process.kill(process.pid, 'SIGKILL');");
   expect(await closed).toEqual({ status: 137, text: expect.stringContaining('SIGKILL') });
 });

@@ -129,7 +129,7 @@ describe('several scenarios', () => {
     expect(out).toContain('✓ last');
   });
 
-  test('print their own output after their result line, and load-time output only once', () => {
+  test('print their own output after their result line, and load-time output only once @slow', () => {
     const { out } = manyOnTwo();
     const lines = out
       .split('\n')

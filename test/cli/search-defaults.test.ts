@@ -40,7 +40,7 @@ describe('a failed search without a budget @slow', () => {
     expect({ file, stdout }).toEqual({ file: plain().file, stdout: plain().stdout });
   });
 
-  test('continues with --resume to the result of an explicit budget, which is used in full', () => {
+  test('continues with --resume to the result of an explicit budget, which is used in full @long', () => {
     const { file } = fragile('--schedules 200');
     expect([file.schedules, file.stoppedEarly]).toEqual([200, undefined]);
     expect(searchIn(fragile('').cwd, '--resume --schedules 200').file).toEqual(file);

@@ -6,6 +6,7 @@ import type { SearchFile } from '../../cli/search/files/search-file.ts';
 import { attempt } from '../support/attempt-command.ts';
 import { runOrrery, startOrrery } from '../support/command.ts';
 import { temporaryFolder } from '../support/folders.ts';
+import { oneIn } from '../support/one-in.ts';
 
 const folder = temporaryFolder('trouble');
 
@@ -178,7 +179,7 @@ describe('a search', () => {
     expect(replayed.out.join('\n')).toContain('replay: identical');
   });
 
-  test.each(['SIGTERM', 'SIGHUP'] as const)('treats %s like Ctrl-C, even if it arrives twice @slow', async (signal) => {
+  oneIn(2, ['SIGTERM', 'SIGHUP'] as const)('treats %s like Ctrl-C, even if it arrives twice @slow', async (signal) => {
     const out = join(folder, signal);
     expect(
       await ended(

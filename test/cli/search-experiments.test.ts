@@ -115,7 +115,7 @@ test('the terminal wraps the gaps after their reason, and ends with the origins 
   expect(lines.at(-2)).toContain('2 in experiments');
 }, 120_000);
 
-test('the repro of a proof replays, and fails a run until the bug is fixed @slow', async () => {
+test('the repro of a proof replays, and fails a run until the bug is fixed @slow @long', async () => {
   await whole();
   const repro = 'whole/lab-s_x0-0.repro.json';
   expect((await orrery(`replay ${repro} -r html=pages`)).runs).toContain('proof s/x stock');
@@ -145,7 +145,7 @@ test('an interrupt abandons a batch, and a resume repeats no finished one @slow 
   expect(resultsOf(file)).toEqual(resultsOf((await whole()).file));
 }, 120_000);
 
-test('the timeout stops only a batch that makes no progress, and the time limit stops the others @slow', async () => {
+test('the timeout stops only a batch that makes no progress, and the time limit stops the others @slow @long', async () => {
   const env = { STUCK: 's/x0', ENDLESS: 's/x1' };
   const { file } = await search('--jobs 2 --timeout 3s --time 15s --out cut', { env });
   const reasonOf = (route: string) => file.experiments?.untested.find(({ subject }) => subject === route)?.reason;

@@ -43,7 +43,7 @@ describe('a search from a repro @slow', () => {
     expect([code, out]).toEqual([0, []]);
   });
 
-  test('keeps the fault that loses a job, also after a change of the load and of the instances', async () => {
+  test('keeps the fault that loses a job, also after a change of the load and of the instances @long', async () => {
     const file = join(root, 'jobs.yaml');
     writeFileSync(
       file,

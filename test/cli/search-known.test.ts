@@ -113,7 +113,7 @@ test('a program that repeats a job after a reset and after a pause is searched p
   expect(other.file.known!.schedules).toBeGreaterThan(0);
 }, 240_000);
 
-test('--bail continues past an accepted finding of an experiment @slow', () => {
+test('--bail continues past an accepted finding of an experiment @slow @long', () => {
   const { orrery, accept } = project('lab', {
     'lab.ts': SCRIPTED_EXPERIMENTS,
     'app.cjs': 'setInterval(() => {}, 60_000);',
@@ -133,7 +133,7 @@ test('--bail continues past an accepted finding of an experiment @slow', () => {
   ]);
 }, 240_000);
 
-test('a known problem of a default check does not mask another one in the same run @slow', () => {
+test('a known problem of a default check does not mask another one in the same run @slow @long', () => {
   const { orrery, accept } = project('exits', {
     'exit.cjs': 'setTimeout(() => process.exit(1), Number(process.env.AFTER));',
     'exits.ts': `import { defineScenario, holds } from 'orrery';

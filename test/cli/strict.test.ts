@@ -40,7 +40,7 @@ test.each([
   expect((await invoke(entry('rows'), '--strict')).code).toBe(0);
 });
 
-test('`--strict` passes without a warning, and applies to a scenario of actors', async () => {
+test('`--strict` passes without a warning, and applies to a scenario of actors @slow', async () => {
   const healthy = project(LAGGING.replace('replicas: 1, replication lag: 700ms', 'replicas: "2, semi-sync"'));
   expect((await attempt(['run', healthy, '--strict', ...OUT])).code).toBe(0);
   const file = join(root, 'idle.ts');
@@ -62,7 +62,7 @@ test('an accepted warning needs a reason', async () => {
   expect([code, err]).toEqual([2, expect.stringContaining('reason')]);
 });
 
-test('a design over the request limit reports the duration that fits, and runs with a shorter one', async () => {
+test('a design over the request limit reports the duration that fits, and runs with a shorter one @slow', async () => {
   const file = project(`question: q
 duration: 2h
 components:

@@ -46,7 +46,7 @@ describe('colour', () => {
     expect(open({ stderr: false })).toMatchObject({ colour: true, errColour: false });
   });
 
-  test('marks an error only if stderr is a terminal', async () => {
+  test('marks an error only if stderr is a terminal @slow', async () => {
     const [piped, shown] = [open({ stderr: false }), open({ stdout: false })];
     for (const terminal of [piped, shown]) await main(['run', 'split-brian'], terminal);
     expect(piped.written.join('')).toMatch(/^orrery: unknown/);

@@ -93,7 +93,7 @@ test('watching continues after a syntax error or a deleted file @slow', async ()
   expect(await interrupted()).toBe(0);
 });
 
-test('only the named file is watched', async () => {
+test('only the named file is watched @slow', async () => {
   const { said, interrupted } = watching({ 'a.ts': scenario('a'), 'b.orrery.ts': scenario('b') }, 'a.ts');
   expect(await said()).toContain('✓ a');
   write('b.orrery.ts', scenario('changed'));

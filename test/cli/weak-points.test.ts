@@ -15,7 +15,7 @@ checks:
   latency: 99% within 1ms
 `;
 
-test('orrery weak-points names a check that is violated without any fault', async () => {
+test('orrery weak-points names a check that is violated without any fault @slow', async () => {
   const file = join(folder, 'slow.yaml');
   writeFileSync(file, TOO_SLOW);
   const { err, out } = await attempt(['weak-points', file, '--no-pairs', '--jobs', '1', '--json']);

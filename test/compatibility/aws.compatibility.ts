@@ -14,7 +14,7 @@ test('@aws-sdk/client-sqs: uses visibility timeouts, long polling, FIFO groups a
   expect((await run('sqsTour', { duration: '90s' })).lines().slice(-steps.length)).toEqual(steps);
 });
 
-test('@aws-sdk/lib-storage: feeds a queue through event notifications under random faults', async () => {
+test('@aws-sdk/lib-storage: feeds a queue through event notifications under random faults @long', async () => {
   const options = { profiles: ['crashes', 'load'], duration: '16s' };
   for (const { verdicts } of await underRandomFaults('aws', 'scenarios.ts#separate', options))
     expect(verdicts).toMatchObject([{ status: 'held' }]);

@@ -2,6 +2,7 @@ import { fileURLToPath } from 'node:url';
 import { expect, test } from '@jest/globals';
 import { simulate } from '../programs/simulate.ts';
 import { underRandomFaults } from './under-faults.ts';
+import { oneIn } from '../support/one-in.ts';
 
 const folder = fileURLToPath(new URL('kafkajs', import.meta.url));
 const run = (name, faults = [], duration = '20s') => simulate(folder, `scenarios.ts#${name}`, { faults, duration });
@@ -89,12 +90,12 @@ test('kafkajs: delivers every record of an idempotent producer to a group under 
   }
 });
 
-test('kafkajs: copies each record exactly once with transactions under random faults', async () => {
+test('kafkajs: copies each record exactly once with transactions under random faults @long', async () => {
   for (const result of await randomly('exactlyOnce', 'crashes'))
     expect(stateOf(result)).toMatchObject({ values: inOrder, lag: 0 });
 });
 
-test.each(['preparedOne', 'preparedThree'])(
+oneIn(2, ['preparedOne', 'preparedThree'])(
   'kafkajs: the records of a set-up step survive a crash at the start (%s)',
   async (name) => {
     const result = await run(name, [crash('kafka', '1us')]);

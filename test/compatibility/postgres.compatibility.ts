@@ -5,6 +5,7 @@ import { expect, test } from '@jest/globals';
 import { locatedWarnings } from '../../explain/calls/sources.ts';
 import { simulate } from '../programs/simulate.ts';
 import { underRandomFaults } from './under-faults.ts';
+import { oneIn } from '../support/one-in.ts';
 
 const FOLDER = fileURLToPath(new URL('postgres', import.meta.url));
 const TIMEOUT = 180_000;
@@ -35,7 +36,7 @@ test(
 test('pg: a pool loses no update with FOR UPDATE, under random faults', () => deposits('locked'), TIMEOUT);
 
 test(
-  'postgres: pipelined transactions and LISTEN, under random faults',
+  'postgres: pipelined transactions and LISTEN, under random faults @long',
   async () => {
     expect(await deposits('postgresJs')).toContainEqual(expect.stringMatching(/^notified /));
   },
@@ -49,7 +50,7 @@ test(
 );
 
 test(
-  '@prisma/client: serializable interactive transactions through the pg adapter, under random faults',
+  '@prisma/client: serializable interactive transactions through the pg adapter, under random faults @long',
   async () => {
     // Generating needs no schema engine, but the command downloads one unless it is given a path.
     const env = { ...process.env, CHECKPOINT_DISABLE: '1', PRISMA_SCHEMA_ENGINE_BINARY: process.execPath };
@@ -69,7 +70,7 @@ test(
 );
 
 test(
-  'pg-boss: two instances create the schema and work on delayed jobs, under random faults',
+  'pg-boss: two instances create the schema and work on delayed jobs, under random faults @long',
   async () => {
     const results = await underRandomFaults('postgres', 'scenarios.ts#pgBoss');
     const done = results.map((result) =>
@@ -98,7 +99,7 @@ test(
   TIMEOUT,
 );
 
-test.each(['migratedServer', 'migratedPglite'])(
+oneIn(2, ['migratedServer', 'migratedPglite'])(
   'drizzle: migrates in a set-up step (%s)',
   async (name) => {
     const result = await simulate(FOLDER, `scenarios.ts#${name}`, { duration: '1s' });

@@ -53,7 +53,7 @@ function hasTwoHolders({ lines }) {
   return first.some(([from, to]) => second.some(([otherFrom, otherTo]) => from < otherTo && otherFrom < to));
 }
 
-test('redlock: has two holders after generated crashes, unless the servers sync every write', async () => {
+test('redlock: has two holders after generated crashes, unless the servers sync every write @long', async () => {
   const limits = { spare: ['app-1', 'app-2'], maxConcurrentDown: 2, maxDuration: '300ms' };
   const index = await search('volatileLock', { profile: 'crashes', limits }, hasTwoHolders);
   expect(hasTwoHolders(await run('durableLock', { generated: { profile: 'crashes', limits, index } }))).toBe(false);

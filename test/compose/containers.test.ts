@@ -32,7 +32,7 @@ const code = (call) => `try { ${call}; console.log('ok'); } catch (error) { cons
 const exits = (status) => `console.log('start'); process.exitCode = ${status};`;
 const undecided = ({ verdicts }) => verdicts.filter(({ status }) => status !== 'held').map(({ check }) => check);
 
-test('a restart policy decides which exits are followed by a start, and how often', async () => {
+test('a restart policy decides which exits are followed by a start, and how often @slow', async () => {
   const planned = plan({
     done: { run: exits(0), restart: 'on-failure' },
     limited: { run: exits(1), restart: 'on-failure:2' },

@@ -146,7 +146,7 @@ describe('failover', () => {
   ];
   const primaries = ({ nodes }) => nodes.filter(({ phase }) => phase === 'primary').map(({ id }) => id);
 
-  test.each(['kv store', 'sql database'])('switches a %s over and back without losing a write', (type) => {
+  test.each(['kv store', 'sql database'])('switches a %s over and back without losing a write @slow', (type) => {
     const components = stored(type, 'replicas: 2, replication lag: 100ms, zones: [a, b, c]');
     const there = runOf(`${sourceOf(components, ['failover: db, to: c, at: 2s'])}\nchecks: { writes: durable }`);
     expect(primaries(there)).toEqual(['db.3']);

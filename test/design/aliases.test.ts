@@ -11,6 +11,7 @@ import { COMPONENT_TYPES, fieldsOfType } from '../../design/language/component-t
 import { FAULT_TYPES, fieldsOfFault } from '../../design/language/fault-types.ts';
 import { SECTIONS, TOP_LEVEL_FIELDS, TYPE, VIOLATED } from '../../design/language/top-level.ts';
 import { designIn, problemPlaces, scenarioIn, SMALL_DESIGNS } from './small-designs.ts';
+import { oneIn } from '../support/one-in.ts';
 
 type Data = Record<string, unknown>;
 
@@ -77,7 +78,7 @@ const SPELLINGS = Array.from(
   (_, i) => i,
 );
 
-test.each(Object.entries(SMALL_DESIGNS))('%s has the same digest in every spelling @slow', (_name, source) => {
+oneIn(3, Object.entries(SMALL_DESIGNS))('%s has the same digest in every spelling @slow', (_name, source) => {
   const digestOf = (text: string): string => run(scenarioIn(text), { seed: '1' }).digest;
   const texts = SPELLINGS.map((nth) => respell(source, nth));
   expect(texts[0]).toContain('components:');

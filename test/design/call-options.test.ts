@@ -207,7 +207,7 @@ describe('routing', () => {
     ],
   };
 
-  test.each(Object.keys(callers))('only random calls from %s load the instances unevenly', (type) => {
+  test.each(Object.keys(callers))('only random calls from %s load the instances unevenly @slow', (type) => {
     const spread = (options) => {
       const parts = [...callers[type](`{ a: { ${options} } }`), 'a: { type: server, instances: 4, service time: 1ms }'];
       const served = runLines({ parts })

@@ -30,7 +30,7 @@ describe('components that publish events', () => {
     expect(Object.fromEntries(found)).toEqual(broken);
   });
 
-  test('workers without an inbox process a redelivered message again', () => {
+  test('workers without an inbox process a redelivered message again @slow', () => {
     const source = readFileSync('examples/designs/unbilled-order.yaml', 'utf8')
       .replace('after commit | outbox', 'outbox')
       .replace('inbox: yes', 'inbox: no')

@@ -18,7 +18,7 @@ describe.each(['kv store', 'sql database'])('a replicated %s', (type) => {
   const losses = ['crash: db.1, at: 2s', 'isolate: db.1, at: 2s'];
 
   test.each(groups.flatMap((replicas) => losses.map((fault) => [replicas, fault])))(
-    'with replicas %s serves reads and writes after %s',
+    'with replicas %s serves reads and writes after %s @slow',
     (replicas, fault) => {
       const result = runWith(`replicas: '${replicas}'`, [fault]);
       expect(successRate(result, 2, 2.4)).toBe(0);
@@ -56,13 +56,13 @@ describe.each(['kv store', 'sql database'])('a replicated %s', (type) => {
     },
   );
 
-  test('lets the old primary rejoin and take over again', () => {
+  test('lets the old primary rejoin and take over again @slow', () => {
     const result = runWith("replicas: '1, sync'", ['crash: db.1, at: 2s, for: 1500ms', 'crash: db.2, at: 5s'], 9);
     expect(successRate(result, 6.5)).toBe(1);
     expect(statusesOf(result)).toEqual(['held']);
   });
 
-  test('survives the loss of two of three nodes, one after the other', () => {
+  test('survives the loss of two of three nodes, one after the other @slow', () => {
     const result = runWith("replicas: '2, sync'", ['crash: db.1, at: 2s', 'crash: db.2, at: 4s'], 8);
     expect(successRate(result, 5.5)).toBe(1);
     expect(statusesOf(result)).toEqual(['held']);

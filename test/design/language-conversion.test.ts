@@ -71,7 +71,7 @@ checks: [effects exactly once, reads never stale, writes never lost]
     expect([written.digest, written.verdicts]).toEqual([read.digest, read.verdicts]);
   });
 
-  test('users, replicated counters, a scaled cache and unflushed writes give the same run as TypeScript', async () => {
+  test('users, replicated counters, a scaled cache and unflushed writes give the same run as TypeScript @slow', async () => {
     const source = `question: q
 duration: 8s
 components:
@@ -143,7 +143,7 @@ expect: { violated: latency }
     expect(designFromCompose(`services:\n${services.join('\n')}\n`)).toContain('s39:');
   });
 
-  test('a Compose file gives a design that runs', () => {
+  test('a Compose file gives a design that runs @slow', () => {
     const text = designFromCompose(`
 services:
   web: { image: "nginx:1.25", depends_on: [api] }

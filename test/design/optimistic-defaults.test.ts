@@ -221,7 +221,7 @@ describe('a default that hides a failure', () => {
 });
 
 test.each(['kv store', 'kv store, engine: lsm', 'kv store, replicas: "1, sync"', 'sql database'])(
-  'without deduplication, a %s loses no write that is retried after a crash',
+  'without deduplication, a %s loses no write that is retried after a crash @slow',
   (type) => {
     const parts = [
       'users: { type: clients, rate: 40/s, reads: 0%, calls: { api: { timeout: 100ms, retries: 9 } } }',

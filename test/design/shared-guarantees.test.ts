@@ -56,7 +56,7 @@ describe.each([
     }),
   );
 
-  test('in YAML, where the requests of a session overlap', () =>
+  test('in YAML, where the requests of a session overlap @slow', () =>
     checkAll(histories, (operations) => {
       const accesses = (f) =>
         operations
@@ -77,7 +77,7 @@ describe.each([
     expect(() => checkOf({ realTime: true, version: () => 1 })).toThrow(sim.ConfigError);
   });
 
-  test('in TypeScript and check-history', async () => {
+  test('in TypeScript and check-history @slow', async () => {
     const { decide } = await historyModel(guarantee.replaceAll(' ', '-'), {});
     const blocks = (a, b) => a.client === b.client && a.outcome === 'ok' && a.id < b.id && a.completed > b.invoked;
     checkAll(histories, (all) => {
@@ -196,7 +196,7 @@ describe('convergence', () => {
     );
   }
 
-  test('only faults on the replicas excuse a difference', () =>
+  test('only faults on the replicas excuse a difference @slow', () =>
     checkAll(cases, (given) => {
       const [inYaml, inTypeScript] = verdicts(given);
       const last = END - given.within;

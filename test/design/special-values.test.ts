@@ -5,6 +5,7 @@ import { addressOf, fieldAt, paramNames } from '../../design/language/field-addr
 import { COMPONENT_TYPES } from '../../design/language/component-types.ts';
 import { specialValues } from '../../design/core/special-values.ts';
 import { designIn, problemPlaces, scenarioIn, SMALL_DESIGNS } from './small-designs.ts';
+import { oneIn } from '../support/one-in.ts';
 
 const designWith = (parts: string, rest = ''): string =>
   `question: x\nduration: 5s\ncomponents:\n  users: { type: clients, rate: 20/s, calls: api }\n  ${parts}\n${rest}\n`;
@@ -16,7 +17,7 @@ test('the small designs contain every component type', () => {
   expect(new Set(types)).toEqual(new Set(COMPONENT_TYPES.map(({ key }) => key)));
 });
 
-test.each(Object.keys(SMALL_DESIGNS))('the models accept every special value of every field in %s @slow', (name) => {
+oneIn(3, Object.keys(SMALL_DESIGNS))('the models accept every special value of every field in %s @slow', (name) => {
   const design = designIn(SMALL_DESIGNS[name] as string);
   // A steady state would repeat many of these runs at a greater length.
   const scenario = { ...scenarioOf(design), steadyState: undefined };

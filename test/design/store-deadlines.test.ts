@@ -9,7 +9,7 @@ test.each([
   'kv store, replicas: 1, read from: replicas, apply time: 0ms',
   'sql database',
   "sql database, replicas: '1, sync'",
-])('an overloaded %s keeps its goodput with deadline propagation', (store) => {
+])('an overloaded %s keeps its goodput with deadline propagation @slow', (store) => {
   const reads = store.includes('read from') ? 100 : 70;
   const runWith = (propagation: string) =>
     runLines({

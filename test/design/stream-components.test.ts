@@ -36,7 +36,7 @@ test.each([
   ['before', 'violated'],
   ['after', 'violated'],
   ['transactional', 'held'],
-])('with `commit: %s`, the check of a crashing log processor is %s', (commits, status) => {
+])('with `commit: %s`, the check of a crashing log processor is %s @slow', (commits, status) => {
   expect(ran(example('billed-twice').replace('after | transactional', commits)).status).toBe(status);
 });
 

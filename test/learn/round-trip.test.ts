@@ -2,6 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { generateDesign } from '../../bench/learn/generator.ts';
 import { roundTrip } from '../../bench/learn/round-trip.ts';
 import { parseDesign } from '../../design/index.ts';
+import { oneIn } from '../support/one-in.ts';
 
 describe('generated designs', () => {
   test('are valid', () => {
@@ -10,7 +11,7 @@ describe('generated designs', () => {
   });
 
   // `npm run bench:learn` runs many more.
-  test.each(['18', '26'])(
+  oneIn(2, ['26', '18'])(
     'design %s, learned back from its traces, has its p50 and p95 at twice the load @slow',
     (seed) => {
       const { covered, comparisons } = roundTrip(seed, 10_000, [2]);

@@ -38,7 +38,7 @@ describe('declared needs', () => {
     maelstromMetrics(result).length,
   ];
 
-  test('select the report, and node names do so only in results stored before 0.4.0', async () => {
+  test('select the report, and node names do so only in results stored before 0.4.0 @slow', async () => {
     const result = await simulate({}, { traffic: true });
     expect(treatment(result)).toEqual([true, 4, 2]);
     expect(treatment({ ...result, needs: undefined })).toEqual([false, 0, 0]);
@@ -190,7 +190,7 @@ describe('message storms', () => {
     expect(stderr(result, /(RangeError)/)).toEqual([]);
   });
 
-  test('busy polling passes, and does not hide a wrong result', async () => {
+  test('busy polling passes, and does not hide a wrong result @slow', async () => {
     const result = await simulate({ mode: 'busy-poll', maxMsgsPerOp: 1e6 });
     expect(result.verdicts.filter(({ status }) => status !== 'held')).toEqual([verdict(result, /per operation/)]);
     expect(result.verdicts[0].message).toMatch(/slowed.*“read”/);

@@ -125,7 +125,7 @@ test('--test-count searches seeds without a nemesis, and writes JUnit @slow', ()
   expect([code, out]).toEqual([0, expect.stringMatching(/failures="0"[^]*3 held/)]);
 }, 120_000);
 
-test('a failure replays from another folder, and its regression test can be pasted into the scenario file @slow', () => {
+test('a failure replays from another folder, and its regression test can be pasted into the scenario file @slow @long', () => {
   const flags =
     '-w broadcast --node-count 2 --time-limit 5 --nemesis partition --seed 1 --schedules 20 --bail --budget 5 -j 1';
   const found = orrery(['maelstrom', 'test', '--bin', BUGGY, ...flags.split(' '), '-o', 'two']);

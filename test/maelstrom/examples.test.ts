@@ -15,9 +15,9 @@ function search(bin, flags) {
 
 describe.each([
   ['JavaScript', test, 'js/%.js', '--rate 5'],
-  ['TypeScript', test, 'ts/%.ts', '--rate 5 --latency 20'],
-  ['Go', withGo, 'go/%', '--rate 5'],
-])('the %s node @slow', (_language, it, path, flags) => {
+  ['TypeScript @long', test, 'ts/%.ts', '--rate 5 --latency 20'],
+  ['Go @long', withGo, 'go/%', '--rate 5'],
+])('the node in %s @slow', (_language, it, path, flags) => {
   it('loses a value, and search shrinks the failure', () => {
     const { code, findings } = search(path.replace('%', 'buggy'), `${flags} --schedules 20 --bail --budget 15`);
     expect(code).toBe(1);

@@ -9,6 +9,7 @@ import { beforeAll, describe, expect, test } from '@jest/globals';
 import { PAGES } from '../support/manual-pages.ts';
 import { temporaryFolder } from '../support/folders.ts';
 import { command, pack } from './commands.ts';
+import { beforeFirst } from '../support/before-first.ts';
 
 const ROOT = resolve('.');
 const scratch = temporaryFolder('package');
@@ -130,15 +131,15 @@ function repository(): string {
 }
 
 const ways: readonly (readonly [string, () => string])[] = [
-  ['a git URL', () => `git+${pathToFileURL(repository()).href}`],
+  ['a git URL @long', () => `git+${pathToFileURL(repository()).href}`],
   ['a folder', () => ROOT],
 ];
 
 describe.each(ways)('installed from %s', (way, source) => {
   // If the installation fails, the tests must not write into the working directory.
   let folder = join(scratch, 'not-installed');
-  beforeAll(() => {
-    folder = project(way.replaceAll(' ', '-'), source(), 'fast-check@4');
+  beforeFirst(() => {
+    folder = project(way.replace(/\W+/g, '-'), source(), 'fast-check@4');
   });
 
   test('orrery/assert can be imported and required, and does nothing', () => {

@@ -88,7 +88,7 @@ test('a step runs again when any of its inputs changes @slow', () => {
   expect(printed()).toEqual(['a,shadow,true,y,z']);
 }, 120_000);
 
-test('a server that migrates at start-up and a seed script prepare PostgreSQL, S3 and SQS @slow', () => {
+test('a server that migrates at start-up and a seed script prepare PostgreSQL, S3 and SQS @slow @long', () => {
   const clients = `import pg from 'pg';
     const db = new pg.Pool({ host: 'db', user: 'postgres' });
     const call = async (path, options) => (await fetch('http://cloud/' + path, options)).text();

@@ -233,7 +233,7 @@ test.each([
   ['retry', 1],
   ['none', 0],
 ])(
-  'a search of the links of a counter with the bug %s exits with %i @slow',
+  'a search of the links of a counter with the bug %s exits with %i @slow @long',
   (bug, expected) => {
     const args = ['search', `links.ts#${bug}`, '--seed', '1', '--schedules', '12', '--jobs', '1', '--no-shrink'];
     const { status, stdout } = runOrrery(args, { cwd: folder });

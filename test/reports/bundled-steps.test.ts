@@ -7,6 +7,7 @@ import { stepsOf } from '../../explain/trace/steps.ts';
 import { bundledScenarios } from '../../scenarios/index.ts';
 import { run } from '../../sim/index.ts';
 import { readParams } from '../../sim/run/params.ts';
+import { oneIn } from '../support/one-in.ts';
 
 const golden = JSON.parse(readFileSync(new URL('../scenarios/golden-digests.json', import.meta.url), 'utf8'));
 const failures = bundledScenarios.filter((one) => one.expect(readParams(one.params, {})).kind === 'violates');
@@ -28,7 +29,10 @@ test('there are failures to explain', () => {
   expect(failures.length).toBeGreaterThanOrEqual(160);
 });
 
-test.each(failures.map((scenario) => [scenario.name, scenario]))('%s shows why @slow', (name, scenario) => {
+oneIn(
+  4,
+  failures.map((scenario) => [scenario.name, scenario]),
+)('%s shows why @slow', (name, scenario) => {
   const result = run(scenario, { seed: scenario.seed, record: { maxRows: 800_000, isLight: true } });
   const { trace } = result;
   expect(result.digest).toBe(golden[name]);

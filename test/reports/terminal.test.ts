@@ -54,7 +54,7 @@ test('a passing search leaves the details of its gaps to the documents', () => {
   expect(searchMarkdown(entry)).toMatch(/scenario limits[^]*had no effect/);
 });
 
-test('toHold prints the steps of an unrecorded run too, and says how to get those of a copy', () => {
+test('toHold prints the steps of an unrecorded run too, and says how to get those of a copy @slow', () => {
   expect(orreryMatchers.toHold(run(named('split-brain'))).message()).toMatch(/^1\. .*partition[^]*becomes primary/m);
   expect(orreryMatchers.toHold({ ...result, trace: undefined }).message()).toMatch(/^1\. [^]*record: true/m);
 });

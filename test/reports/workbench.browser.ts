@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { beforeAll, expect, test } from '@jest/globals';
 import type { Page } from 'playwright-core';
@@ -17,7 +17,7 @@ const EXAMPLES = 'examples/designs';
 const files = readdirSync(EXAMPLES);
 
 const digestOf = (file: string): string => {
-  const { name, text } = readNamed(join(EXAMPLES, file));
+  const { name, text } = readNamed(resolve(EXAMPLES, file));
   const scenario = scenarioOf(parseDesign(text, name).design);
   return run(scenario, { seed: scenario.seed }).digest;
 };
@@ -57,8 +57,14 @@ describeInBrowser('the workbench', (browser) => {
     writeFileSync(join(folder, `${name}.html`), renderWorkbench([{ file: `${name}.yaml`, name, text }]));
     return pathToFileURL(join(folder, `${name}.html`)).href;
   };
+  /** The same shop with a tenth of the load, for the tests that need no retry storm. */
+  const light = join(folder, 'light.yaml');
+  let lightUrl: string;
   let url: string;
   beforeAll(() => {
+    const text = readFileSync(join(EXAMPLES, 'retries.yaml'), 'utf8').replace('110/s', '11/s');
+    writeFileSync(light, text);
+    lightUrl = urlOf('light', text);
     url = pathToFileURL(pageOf('retries.yaml', ...files.filter((file) => file !== 'retries.yaml'))).href;
   });
 
@@ -176,7 +182,7 @@ components:
   });
 
   test('a gallery opens a design and is reached again with the back button, and links bypass it', async () => {
-    const documents = ['retries.yaml', 'two-editors.yaml'].map((file) => readNamed(join(EXAMPLES, file)));
+    const documents = [light, 'two-editors.yaml'].map((file) => readNamed(resolve(EXAMPLES, file)));
     const path = join(folder, 'gallery.html');
     writeFileSync(path, renderWorkbench(documents, { gallery: [{ title: 'Designs', documents }] }));
     const { page, complaints, close } = await visit(browser(), pathToFileURL(path).href, { bypassCSP: true });
@@ -188,7 +194,7 @@ components:
     await page.locator('#gallery').waitFor();
     await page.goto('about:blank');
     await page.goto(pathToFileURL(path).href + (await encodeShareLink(documents[0])));
-    await said(page, digestOf('retries.yaml'));
+    await said(page, digestOf(light));
     expect(await page.locator('#gallery').isVisible()).toBe(false);
     expect(complaints).toEqual([]);
     await close();
@@ -231,9 +237,9 @@ expect: { violated: [reads] }`;
   });
 
   test('crashing a component on the map adds the fault to the YAML, and undo removes it', async () => {
-    const { page, complaints, close } = await visit(browser(), url);
+    const { page, complaints, close } = await visit(browser(), lightUrl);
     const before = await textOf(page);
-    const digest = digestOf('retries.yaml');
+    const digest = digestOf(light);
     await scrub(page, 3);
     await page
       .locator('#boxes')
@@ -251,16 +257,16 @@ expect: { violated: [reads] }`;
   });
 
   test('shows every error at its line, and runs again when they are fixed', async () => {
-    const { page, complaints, close } = await visit(browser(), url);
+    const { page, complaints, close } = await visit(browser(), lightUrl);
     const text = await textOf(page);
-    await write(page, text.replace('rate: 110/s', 'rate: often').replace('cores: 4', 'croes: 4'));
+    await write(page, text.replace('rate: 11/s', 'rate: often').replace('cores: 4', 'croes: 4'));
     await page.locator('.cm-lintRange-error').nth(1).waitFor();
     expect(await page.locator('.problems li').allInnerTexts()).toEqual([
       expect.stringContaining('.visitors.rate: '),
       expect.stringMatching(/\.web\.croes: .*cores/),
     ]);
     await write(page, text);
-    await said(page, digestOf('retries.yaml'));
+    await said(page, digestOf(light));
     expect(await page.locator('.cm-lintRange-error').count()).toBe(0);
     expect(complaints).toEqual([]);
     await close();
@@ -405,7 +411,7 @@ faults: [{ crash: bank, at: 3s, for: 3s }]`;
   });
 
   test('a share link contains the design, and user text is escaped', async () => {
-    const { page, close } = await visit(browser(), url);
+    const { page, close } = await visit(browser(), lightUrl);
     const text = (await textOf(page)).replace('A stock', '<img src=x onerror=alert(1)> A stock');
     await write(page, text);
     await page.locator('#question', { hasText: '<img' }).waitFor();
@@ -420,12 +426,12 @@ faults: [{ crash: bank, at: 3s, for: 3s }]`;
 
   test('a truncated share link shows an error instead of a design', async () => {
     const link = await encodeShareLink(readNamed(join(EXAMPLES, 'cold-cache.yaml')));
-    const { page, complaints, close } = await visit(browser(), url + link.slice(0, -40), { bypassCSP: true });
+    const { page, complaints, close } = await visit(browser(), lightUrl + link.slice(0, -40), { bypassCSP: true });
     expect(await page.getByRole('alert').isVisible()).toBe(true);
     expect(await page.locator('#editor').isVisible()).toBe(false);
     expect(await accessibilityViolations(page)).toEqual([]);
     await page.locator('#link-error-action').click();
-    await said(page, digestOf('retries.yaml'));
+    await said(page, digestOf(light));
     const navigate = (hash: string) => page.evaluate((to) => void (location.hash = to), hash);
     for (const length of [4, 8, 9, 10, 11, 100, link.length >> 1, link.length - 2]) {
       await navigate(link.slice(0, length));

@@ -143,7 +143,7 @@ test('the fix in the header runs as a variant, with the digest that its paramete
   expect(heard.map(({ kind }) => kind)).toEqual(['read', 'outcome', 'invalid fix', 'done']);
 });
 
-test('the map of 40 services fits a desktop, and its groups keep all traffic and show the fault', () => {
+test('the map of 40 services fits a desktop, and its groups keep all traffic and show the fault @slow', () => {
   const [{ map }] = outcomesIn(request(largeDesign(40), 'large'));
   expect(map.parts).toHaveLength(42);
   const { width, height } = frameOf(map, 1_000);
@@ -161,7 +161,7 @@ test('the map of 40 services fits a desktop, and its groups keep all traffic and
   }
 });
 
-test('the map of an autoscaled server shows only the instances that run, even when all its nodes crash', () => {
+test('the map of an autoscaled server shows only the instances that run, even when all its nodes crash @slow', () => {
   const text = `question: Does it scale?
 duration: 14s
 components:

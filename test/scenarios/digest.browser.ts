@@ -10,8 +10,8 @@ async function engineScript(): Promise<string> {
   const entry = `
     import { run } from './sim/index.ts';
     import { bundledScenarios } from './scenarios/index.ts';
-    globalThis.digests = () =>
-      Object.fromEntries(bundledScenarios.map((scenario) => [scenario.name, run(scenario, { seed: scenario.seed }).digest]));
+    globalThis.digests = (step) =>
+      bundledScenarios.filter((_, i) => i % step === 0).map((one) => [one.name, run(one, { seed: one.seed }).digest]);
   `;
   const built = await build({
     stdin: { contents: entry, resolveDir: process.cwd(), loader: 'ts' },
@@ -28,13 +28,16 @@ async function engineScript(): Promise<string> {
 }
 
 /** The digests that scenarios.test.ts requires of the runs in Node. */
-const golden: unknown = JSON.parse(readFileSync(new URL('golden-digests.json', import.meta.url), 'utf8'));
+const golden = JSON.parse(readFileSync(new URL('golden-digests.json', import.meta.url), 'utf8'));
 
 describeInBrowser('in headless Chromium', (browser) => {
-  test('every bundled scenario has the same digest as in Node', async () => {
+  test.each([
+    ['every eighth bundled scenario', 8],
+    ['every bundled scenario @long', 1],
+  ])('the digest is that of Node for %s', async (_title, step) => {
     const page = await browser().newPage();
     await page.addScriptTag({ content: await engineScript() });
-    expect(await page.evaluate('digests()')).toEqual(golden);
+    expect(await page.evaluate(`digests(${step})`)).toEqual(Object.entries(golden).filter((_, i) => i % step === 0));
     await page.close();
   });
 });

@@ -6,7 +6,7 @@
  * simulation has changed, which belongs in the changelog.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
-import { describe, expect, test } from '@jest/globals';
+import { afterAll, describe, expect, test } from '@jest/globals';
 import { currentName } from '../../compat/scenario-names.ts';
 import { run, type RunResult, type Scenario } from '../../sim/index.ts';
 import { vacuityOf } from '../../sim/run/vacuity.ts';
@@ -19,6 +19,9 @@ import { checkNames, fieldPaths, metricNames, missing, released, RELEASES } from
 const FILE = new URL('golden-digests.json', import.meta.url);
 const golden = JSON.parse(readFileSync(FILE, 'utf8')) as Record<string, string>;
 const runs = new Map<string, RunResult>();
+
+// The thread keeps this module while it runs other files.
+afterAll(() => runs.clear());
 
 const atItsSeed = (scenario: Scenario): RunResult => {
   const known = runs.get(scenario.name) ?? run(scenario, { seed: scenario.seed });
@@ -115,7 +118,6 @@ test('the checks catch the self-test store that drops writes', () => {
 
 describe.each(RELEASES)('release %s', (release) => {
   const checks = released<Record<string, { checks: string[] }>>('scenarios.json', release);
-  const { metrics, fields } = released<{ metrics: string[]; fields: string[] }>('scenario-results.json', release);
 
   // A release may add no name, and `test.each` rejects an empty table.
   for (const name of Object.keys(checks))
@@ -123,13 +125,14 @@ describe.each(RELEASES)('release %s', (release) => {
       const scenario = bundledScenarios.find((one) => one.name === currentName(name)) as Scenario;
       expect(missing(checks[name]?.checks ?? [], checkNames(atItsSeed(scenario)))).toEqual([]);
     });
+});
 
-  test('results keep every metric name and every field', () => {
-    const results = bundledScenarios.map(atItsSeed);
-    expect(missing(metrics, results.flatMap(metricNames))).toEqual([]);
-    const current = results.flatMap((result) => [...fieldPaths(result)]);
-    expect(missing(fields, current)).toEqual([]);
-  });
+test('results keep every metric name and every field of each release', () => {
+  const results = bundledScenarios.map(atItsSeed);
+  const promised = (list) => RELEASES.flatMap((release) => released('scenario-results.json', release)[list]);
+  expect(missing(promised('metrics'), results.flatMap(metricNames))).toEqual([]);
+  const current = results.flatMap((result) => [...fieldPaths(result)]);
+  expect(missing(promised('fields'), current)).toEqual([]);
 });
 
 test.each(Object.entries(released('violations.json', '0.5.0')))('%s keeps its known findings', (name, violations) => {

@@ -92,7 +92,7 @@ describe('a storm with bare quorums', () => {
     expect(sizes).toEqual(new Set([2, 3]));
   });
 
-  test.each(['datagram', 'stream'])('heals, and a plain run repeats it, on %s links', (transport) => {
+  test.each(['datagram', 'stream'])('heals, and a plain run repeats it, on %s links @slow', (transport) => {
     const isCurrent = ({ round, pongs }) => Object.values(pongs).filter((one) => one === round).length === 4;
     const checks = () => [eventually('all respond', (view) => isCurrent(view.state('n1')), { within: '500ms' })];
     const scenario = pinging({ link: { transport }, checks });

@@ -111,7 +111,7 @@ test('a program without calls is killed at its writes @slow', async () => {
   expect(Object.keys(states.app.files)).toContainEqual(expect.stringContaining('torn'));
 });
 
-test('several reactive schedules wait for a periodic task, and stop the program in it @slow', async () => {
+test('several reactive schedules wait for a periodic task, and stop the program in it @slow @long', async () => {
   const app = { main: 'app.cjs', args: ['compact'] };
   const firstFaults = [];
   for (let index = 0; index < 40; index++) {
@@ -135,7 +135,7 @@ test('storms fail one call again and again while the others succeed, and hold on
   expect(schedules.filter((faults) => faults.length === 1 && faults[0].for > s(4)).length).toBeGreaterThan(1);
 }, 240_000);
 
-test('a search kills the holder of a file lock, and finds the race of its waiters @slow', async () => {
+test('a search kills the holder of a file lock, and finds the race of its waiters @slow @long', async () => {
   let isFound = false;
   for (let index = 0; index < 30 && !isFound; index++) {
     const generated = { strategy: 'alternate', profile: 'mixed', index, limits: { kinds: ['kill', 'crash'] } };

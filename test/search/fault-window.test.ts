@@ -9,7 +9,7 @@ describe('the faults of the default search', () => {
     ['start', () => ms(200)],
     ['middle', () => s(5)],
     ['end', (duration) => duration - ms(100)],
-  ])('reach the %s of the workload, and leave time to recover', (_, sentAt) => {
+  ])('reach the %s of the workload, and leave time to recover @slow', (_, sentAt) => {
     const [finding] = searched(notice(sentAt), 'partitions', { bail: true }).findings;
     expect(finding.schedule).toHaveLength(1);
     expect(replay(notice(sentAt), finding.repro).result).toMatchObject({

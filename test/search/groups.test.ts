@@ -80,7 +80,7 @@ function investigated(failures, options, workers) {
 }
 
 test.each([{ isFrugal: true }, { objectives: ['a', 'b'] }])(
-  'with %j, only examples are shrunk, for any workers',
+  'with %j, only examples are shrunk, for any workers @slow',
   (options) => {
     const failure = fc.record({
       violated: fc.subarray(['a', 'b'], { minLength: 1 }),

@@ -98,19 +98,22 @@ function triage(scenario: Scenario, faults: object[], known: KnownFinding[], min
 }
 
 describe('a search of actors', () => {
-  test.each([30, 0])('accepts the entry that it has printed with a budget of %d, under other seeds too', (budget) => {
-    const first = search(oneBug, { minimiseRuns: budget, bail: true });
-    const known = pasted(first, first.findings[0]!);
-    expect(known).toEqual([{ ...entry('crash on db'), violation: 'a job ran twice' }]);
-    for (const seed of ['a', 'b']) {
-      const summary = search(oneBug, { seed, known, bail: true });
-      expect(summary).toMatchObject({ schedules: 16, violated: 0, findings: [] });
-      expect(summary.known!.schedules).toBe(search(oneBug, { seed, minimiseRuns: 0 }).violated);
-      expect(summary.held + summary.known!.schedules).toBe(16);
-    }
-  });
+  test.each([30, 0])(
+    'accepts the entry that it has printed with a budget of %d, under other seeds too @slow',
+    (budget) => {
+      const first = search(oneBug, { minimiseRuns: budget, bail: true });
+      const known = pasted(first, first.findings[0]!);
+      expect(known).toEqual([{ ...entry('crash on db'), violation: 'a job ran twice' }]);
+      for (const seed of ['a', 'b']) {
+        const summary = search(oneBug, { seed, known, bail: true });
+        expect(summary).toMatchObject({ schedules: 16, violated: 0, findings: [] });
+        expect(summary.known!.schedules).toBe(search(oneBug, { seed, minimiseRuns: 0 }).violated);
+        expect(summary.held + summary.known!.schedules).toBe(16);
+      }
+    },
+  );
 
-  test('reports the other cause of the check, until that is accepted too', () => {
+  test('reports the other cause of the check, until that is accepted too @slow', () => {
     const [db, worker] = [entry('crash on db'), entry('crash on worker')];
     expect(triggersOf(search(twoBugs, { known: [db] }))).toEqual(['crash on worker']);
     expect(triggersOf(search(twoBugs, { known: [worker], minimiseRuns: 0 }))).toEqual(['crash on db']);

@@ -66,7 +66,7 @@ describe('a design with one database and two web servers', () => {
     expect(found[1].triggers.flatMap(({ causes }) => causes).sort()).toEqual(['crash on db', 'pause on db']);
   });
 
-  test('shrinks to about the shortest fault that violates the SLO at full load', () => {
+  test('shrinks to about the shortest fault that violates the SLO at full load @slow', () => {
     const { scenario, found } = searched();
     for (const { repro, seed, schedule: shrunk, recovery } of found) {
       expect([repro.limited, repro.noise, recovery.status]).toEqual([undefined, undefined, 'recovered']);

@@ -42,7 +42,7 @@ describe('a storm', () => {
       expect(at + length + window).toBeLessThanOrEqual(s(3));
   });
 
-  test('depends only on its index, and a plain run repeats it', () => {
+  test('depends only on its index, and a plain run repeats it @slow', () => {
     const space = spaceOf(highWatermark);
     for (let k = 19; k >= 0; k--) {
       const { schedule, digest } = space.outcome(k);
@@ -154,7 +154,7 @@ describe('the storms of fast-check', () => {
   test.each([
     ['scenarioRuns', scenarioRuns, s(9.8)],
     ['faultSchedules', withAnySeed, s(6)],
-  ])('reach late moments with %s, and let a correct system pass', (_, arbitraryOf, at) => {
+  ])('reach late moments with %s, and let a correct system pass @slow', (_, arbitraryOf, at) => {
     const broken = notice(() => at);
     const fixed = notice(() => at, { repeats: true });
     expect(check(broken, arbitraryOf(broken)).counterexample[0].faults).toHaveLength(1);

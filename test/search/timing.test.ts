@@ -26,7 +26,7 @@ function findingOf(scenario, faults, options) {
   throw new Error('no seed fails');
 }
 
-test('a finding is dated at its loss, not at the write', () => {
+test('a finding is dated at its loss, not at the write @slow', () => {
   const { at, schedule: faults } = findingOf(
     walAckBeforeFsync[0],
     [crash({ node: 'store', at: '2.1s', for: '100ms' })],

@@ -68,7 +68,7 @@ withServer(
 );
 
 test(
-  'PGlite fails over too @slow',
+  'PGlite fails over too @slow @long',
   async () => {
     expect((await observe([fault('failover')], 'embedded')).writes).toBe('ok down 25006 ok');
   },
@@ -91,7 +91,7 @@ test.each([1, null, [], { ttl: '1s' }, { dnsTtl: 'soon' }, { downAfter: -1 }].ma
 );
 
 withServer(
-  'a pool that keeps read-only connections fails, and one that discards them holds @slow',
+  'a pool that keeps read-only connections fails, and one that discards them holds @slow @long',
   async () => {
     const options = { duration: '10s', record: true, faults: [fault('failover')] };
     const run = (name, more) => simulate('test/services/failover', `scenarios.ts#${name}`, { ...options, ...more });

@@ -116,7 +116,7 @@ withServer(
 );
 
 withServer(
-  'mistakes in SQL name their place',
+  'mistakes in SQL name their place @slow',
   async () => {
     await expect(run('mistake')).rejects.toThrow(/db\.query.*syntax error at or near "from"/);
     await expect(run('broken')).rejects.toThrow(/broken\.sql:5.*"txet" does not exist/);

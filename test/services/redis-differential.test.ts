@@ -92,7 +92,7 @@ function rebuiltFrom(effects) {
 }
 
 test(
-  'the effects of any commands, and a dump of the result, rebuild the same dataset',
+  'the effects of any commands, and a dump of the result, rebuild the same dataset @slow',
   () => {
     const property = fc.property(commandSequence, (generated) => {
       const { server, connect: open } = testServer({ config: { 'stream-node-max-entries': '3' } });

@@ -8,7 +8,7 @@ import { makeFolder } from '../support/folders.ts';
 const file = resolve('test/fixtures/protocols/vr.ts');
 
 describe('Viewstamped Replication @slow', () => {
-  test('fails the test of the guide, and passes the same schedules once it is fixed', () => {
+  test('fails the test of the guide, and passes the same schedules once it is fixed @long', () => {
     const out = makeFolder('vr');
     const options = { seed: '1', schedules: 14, jobs: 1, out };
     try {

@@ -47,7 +47,7 @@ goTest("the clocks have the node's skew and drift", async () => {
   expect(output.lines.map(({ at, text }) => [Math.round(at / 1e3), text])).toEqual([[1_600, '00:01:30 2000']]);
 });
 
-goTest('busy-waiting and yielding take virtual time', async () => {
+goTest('busy-waiting and yielding take virtual time @long', async () => {
   const { output } = await run({ a: go('busy-wait'), b: go('yield') });
   expect(output.lines.map(({ at, text }) => [Math.floor(at / 1e5), text])).toEqual([
     [20, 'done'],

@@ -53,7 +53,7 @@ const verdictsOf = ({ verdicts }) => verdicts.map(({ status, at }) => [status, a
 const lastStates = (trace) => [0, 1].map((node) => new StateHistory(trace).at(node, trace.at.length));
 const codesOf = ({ actorWarnings = [] }) => [...new Set(actorWarnings.map(({ code }) => code))];
 
-test('plain objects, classes and shared constants give the same verdicts and states, with and without recording', () => {
+test('plain objects, classes and shared constants give the same verdicts and states, with and without recording @slow', () => {
   const crashes = fc.record({ node: fc.constantFrom('b1', 'b2'), at: fc.integer({ min: 1, max: 700_000 }) });
   fc.assert(
     fc.property(fc.string({ minLength: 1 }), fc.array(crashes, { maxLength: 2 }), (seed, list) => {

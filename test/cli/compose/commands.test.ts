@@ -75,7 +75,7 @@ test('a header with {{unique}} is sent without a document or steps @slow', () =>
   expect(orrery(folder, 'run compose.yaml').status).toBe(0);
 }, 120_000);
 
-test('SQL files run between the commands of the set-up, and their errors have a line @slow', () => {
+test('SQL files run between the commands of the set-up, and their errors have a line @slow @long', () => {
   const folder = project({
     'compose.yaml': `${API}  db: { image: postgres, environment: [POSTGRES_HOST_AUTH_METHOD=trust] }
 x-orrery:

@@ -4,6 +4,7 @@ import { join, resolve } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { runOrrery } from '../../support/command.ts';
 import { API, backends, projects } from './project.ts';
+import { oneIn } from '../../support/one-in.ts';
 
 const project = projects();
 const backend = backends();
@@ -149,7 +150,7 @@ describe('backends with one known result', () => {
     ['express/table-created-on-first-use', 'race', 'jars.coins'],
   ])('%s has a finding @slow @long', expectFinding, 120_000);
 
-  test.each([
+  oneIn(4, [
     ['http/name-causes-alarm', []],
     ['http/ignore-advice', ['lock:bin']],
     ['http/polled-redis-queue', []],

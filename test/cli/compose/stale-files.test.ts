@@ -28,7 +28,7 @@ require('http').createServer(({ url }, response) => {
 }).listen(3000);`,
 };
 
-test('a new route is tested beside saved and committed sequences, and its repro needs it @slow', () => {
+test('a new route is tested beside saved and committed sequences, and its repro needs it @slow @long', () => {
   const own = 'users:\n  POST /locked: [{ request: POST /locked?key }]\n';
   const cwd = project({ ...FILES, 'routes/locked': '400', 'shop.sequences.yaml': own });
   expect(orrery(cwd, `${SEARCH} 1`)).toMatchObject({ status: 0, stderr: expect.not.stringContaining('Next:') });

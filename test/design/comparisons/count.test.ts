@@ -1,4 +1,4 @@
 /** A seeded sample. count.validate.ts runs more. */
 import { testCount } from './count-property.ts';
 
-testCount(6);
+testCount(3);

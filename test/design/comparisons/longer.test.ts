@@ -1,4 +1,4 @@
 /** A seeded sample. longer.validate.ts runs more. */
 import { testLonger } from './longer-property.ts';
 
-testLonger(6);
+testLonger(3);

@@ -1,4 +1,4 @@
 /** A seeded sample. wrap.validate.ts runs more. */
 import { testWrap } from './wrap-property.ts';
 
-testWrap(6);
+testWrap(3);

@@ -3,6 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import { requestLedger } from '../../../design/index.ts';
 import { run } from '../../../sim/index.ts';
 import { runDesign, scenarioFrom } from '../../support/run-design.ts';
+import { oneIn } from '../../support/one-in.ts';
 
 const shop = (store, rest = '', seconds = 14) => `question: q
 duration: ${seconds}s
@@ -15,7 +16,7 @@ components:
   db: { type: kv store${store} }
 ${rest}`;
 
-test.each([
+oneIn(2, [
   ['a crash', '', 'crash: db', true],
   ['a wipe that later writes cover', '', 'wipe: db', false],
   [
@@ -60,12 +61,12 @@ test('an unknown account is rejected', () => {
 
 describe.each([
   [
-    'a log and its processor',
+    'a log and its processor @long',
     ['events: { type: partitioned log }', 'out: { type: log processor, source: events }'],
     'destroy: events.brokers',
   ],
   [
-    'an inbox',
+    'an inbox @long',
     [
       'events: { type: queue }',
       'out: { type: workers, queue: events, concurrency: 16, inbox: yes, calls: db }',

@@ -68,7 +68,7 @@ test('write-back hides a slow store', () => {
   ).toEqual(BOTH_WAYS);
 });
 
-test.each(['aside', 'through'])('with fixed popularity, LFU beats LRU, which beats FIFO (%s)', (pattern) => {
+test.each(['aside', 'through'])('with fixed popularity, LFU beats LRU, which beats FIFO (%s) @slow', (pattern) => {
   const [lfu, lru, fifo] = ['lfu', 'lru', 'fifo'].map((one) =>
     missesOf(cached(pattern, `capacity: 20, eviction: ${one}`, { users: 'rate: 300/s, keys: 500' })),
   );

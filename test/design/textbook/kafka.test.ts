@@ -53,14 +53,14 @@ describe('brokers', () => {
     expect(statusOf(design({ ...options, type: NEUTRAL, faults: '{ destroy: log, at: 4s }' }))).toBe('violated');
   });
 
-  test('writes wait for the session of a dead broker to expire', () => {
+  test('writes wait for the session of a dead broker to expire @slow', () => {
     const result = simulate(design({ seconds: 15, faults: '{ crash: log.brokers.1, at: 2s }', checks: KEPT }));
     const resumed = result.operations.find(({ outcome, invokedAt }) => outcome === 'ok' && invokedAt > 2.1e6);
     expect(resumed.completedAt / 1e6).toBeCloseTo(11, 0);
     expect(result.status).toBe('held');
   });
 
-  test.each(['zone', 'region'])('a log survives the loss of its first %s, but not of a majority', (place) => {
+  test.each(['zone', 'region'])('a log survives the loss of its first %s, but not of a majority @slow', (place) => {
     const log = `${place}: [a, b, c], min in sync replicas: 1`;
     const faults = ['[a, b]', 'a'].map((lost) => `{ ${place} outage: ${lost}, at: 2s }`);
     expect(statuses({ type: NEUTRAL, seconds: 10, log, checks: 'availability: 70%' }, 'faults', ...faults)).toEqual(
@@ -68,13 +68,13 @@ describe('brokers', () => {
     );
   });
 
-  test('no zone holds two replicas of a partition, although it has two brokers', () => {
+  test('no zone holds two replicas of a partition, although it has two brokers @slow', () => {
     const log = 'brokers: 4, partitions: 4, zones: [a, b, c]';
     const faults = '{ zone outage: a, at: 2s }';
     expect(statusOf(design({ type: NEUTRAL, seconds: 14, log, faults, checks: 'availability: 80%' }))).toBe('held');
   });
 
-  test('a partition from all brokers stops a caller, and one from the majority deposes a leader', () => {
+  test('a partition from all brokers stops a caller, and one from the majority deposes a leader @slow', () => {
     const sides = ['[users], [log.brokers]', '[log.brokers.1], [log.brokers.2, log.brokers.3]'];
     const faults = sides.map((one) => `{ partition: [${one}], at: 2s }`);
     expect(statuses({ type: NEUTRAL, seconds: 12, checks: 'availability: 75%' }, 'faults', ...faults)).toEqual(
@@ -158,7 +158,7 @@ describe('consumer groups', () => {
     expect(statuses(options, 'group', '', 'concurrency: 4')).toEqual(BOTH_WAYS);
   });
 
-  test('transactions add little to the wait of M/D/1', () => {
+  test('transactions add little to the wait of M/D/1 @slow', () => {
     const options = { type: NEUTRAL, seconds: 6, users: 'rate: 80/s', log: 'partitions: 1', calls: '' };
     const { verdicts } = simulate(
       design({ ...options, group: 'service time: 10ms', checks: 'consumer lag: p50 < 30ms' }),
@@ -242,7 +242,7 @@ test.each([
   expect(errorsIn(design({ [key]: fields }))).toEqual([`components.${key}.${field}`]);
 });
 
-test('a repro of 0.6.0 keeps its digest', () => {
+test('a repro of 0.6.0 keeps its digest @slow', () => {
   const more = 'copier: { type: consumer group, source: log }';
   const faults = '{ zone outage: a, at: 2s, for: 2s }, { crash: group.1, at: 5s, for: 1s }';
   const old = scenario({ log: 'zones: [a, b, c]', group: 'instances: 2', more, faults });

@@ -30,13 +30,13 @@ test('writes to all replicas fail while one is down, and quorum writes succeed',
   expect(['all', 'quorum'].map(text).map(statusOf)).toEqual(BOTH_WAYS);
 });
 
-test('a write on one replica is lost with its disk', () => {
+test('a write on one replica is lost with its disk @slow', () => {
   const faults = 'faults: [{ partition partial: [[db.1, db.2], [db.1, db.3]], at: 2s }, { destroy: db.1, at: 5s }]';
   const text = (w) => store(`write quorum: ${w}`, 'writes: never lost', faults, 'keys: 10000, reads: 0%');
   expect([1, 2].map(text).map(statusOf)).toEqual(BOTH_WAYS);
 });
 
-test('a sloppy quorum takes writes while two replicas are down, and hands them off', () => {
+test('a sloppy quorum takes writes while two replicas are down, and hands them off @slow', () => {
   const faults = 'faults: [{ crash: [db.1, db.2], at: 2s, for: 3s }]';
   const text = (sloppy, checks) =>
     store(`instances: 5, sloppy quorum: ${sloppy}, anti-entropy: never`, checks, faults, 'keys: 1000, reads: 0%');

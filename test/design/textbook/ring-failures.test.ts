@@ -17,7 +17,7 @@ describe.each(FORMS)('%s', (type) => {
     expect(statusOf(store(fields, 'availability: 97%', faults, 'reads: 50%, region: w'))).toBe('held');
   });
 
-  test('writes are kept while a zone stays down', () => {
+  test('writes are kept while a zone stays down @slow', () => {
     expect(
       statusOf(store('nodes: 6, zones: [a, b, c]', 'writes: never lost', 'faults: [{ zone outage: a, at: 3s }]')),
     ).toBe('held');
@@ -33,14 +33,14 @@ describe.each(FORMS)('%s', (type) => {
     expect(statusOf(store('nodes: 3', 'availability: 90%', faults, undefined, 'timeout: 100ms'))).toBe('held');
   });
 
-  test('removed nodes get no requests', () => {
+  test('removed nodes get no requests @slow', () => {
     const more = 'actions: [{ scale: db, to: 3, at: 2s }]\nfaults: [{ destroy: [db.4, db.5, db.6], at: 4s }]';
     const { status, operations } = simulate(store('nodes: 6', 'writes: never lost', more));
     expect(status).toBe('held');
     expect(operations.filter(({ outcome }) => outcome === 'info' || outcome === 'fail')).toEqual([]);
   });
 
-  test('a write that is destroyed with its only replica is lost, although its key is written again', () => {
+  test('a write that is destroyed with its only replica is lost, although its key is written again @slow', () => {
     const faults = `duration: 12s\nfaults: [${ISOLATED}, { destroy: db.1, at: 4900ms }]`;
     const text = (w) => store(`w: ${w}`, 'writes: never lost', faults, 'keys: 10, skew: uniform, reads: 0%');
     expect([1, 2].map(text).map(statusOf)).toEqual(BOTH_WAYS);

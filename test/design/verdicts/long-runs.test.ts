@@ -49,7 +49,7 @@ test.each([
   expect(expectSameReports(text).tallies).toBeUndefined();
 });
 
-test.each(['p99 < 5ms', 'recovery within 1s'])('a violation of %s is explained in the same steps', (check) => {
+test.each(['p99 < 5ms', 'recovery within 1s'])('a violation of %s is explained in the same steps @slow', (check) => {
   const scenario = scenarioFrom(design(`faults: [{ slow: api, by: 3x, at: 8s }]\nchecks: [${check}]`));
   const [listed, kept] = [runForList, run].map((simulate) => simulate(scenario, { seed: '1' }));
   expect(listed.tallies).toBeDefined();
@@ -70,7 +70,7 @@ function retained(root) {
   return items;
 }
 
-test('the data that the world retains does not grow with the length of the run', () => {
+test('the data that the world retains does not grow with the length of the run @slow', () => {
   const scenario = scenarioFrom(`question: q
 components:
   users: { type: clients, rate: 200/s, calls: lb }

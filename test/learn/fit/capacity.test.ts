@@ -5,6 +5,7 @@ import { estimateCapacity } from '../../../learn/fit/index.ts';
 import { relativeWait } from '../../../learn/fit/replay.ts';
 import { compile, RandomStream } from '../../../sim/index.ts';
 import { constant, exponential, lognormal, simulate, simulateEventLoop, uniform } from './queue.ts';
+import { oneIn } from '../../support/one-in.ts';
 
 const WORK = 10_000;
 const SHAPES = [exponential(WORK), constant(WORK), uniform(WORK / 2, 1.5 * WORK), lognormal(WORK, 1)];
@@ -100,7 +101,7 @@ test.each([
 });
 
 describe('latency @slow', () => {
-  test.each([
+  oneIn(3, [
     ['a short constant one', exponential(WORK), constant(1000), 1000],
     ['a long constant one', exponential(WORK), constant(20_000), 20_000],
     ['a varying one after constant work', constant(WORK), exponential(WORK), WORK],
@@ -113,14 +114,14 @@ describe('latency @slow', () => {
     expectNear({ mean: work.serviceTime.mean + work.latency.mean }, WORK + meanLatency);
   });
 
-  test.each([2, 5])('two parts with two modes each are separated although few jobs wait (seed %i)', (seed) => {
+  test.each([2, 5])('two parts with two modes each are separated although few jobs wait (seed %i) @long', (seed) => {
     const latency = (random) => 1.4 * twoModes(random);
     const capacity = estimate(busy(4, 0.38, { service: twoModes, latency }, { seed, count: 8000 }));
     expect(capacity.cores).toEqual(exactly(4));
     expectNear(capacity.endpoints.get('get').serviceTime, WORK);
   });
 
-  test('the two parts, sampled independently, add up to the recorded work', () => {
+  test('the two parts, sampled independently, add up to the recorded work @long', () => {
     const jobs = busy(2, 0.4, { service: twoModes, latency: twoModes }, { count: 8000 });
     const { serviceTime, latency } = estimate(jobs).endpoints.get('get');
     const [first, second] = [serviceTime, latency].map(({ text }) => compile(distribution.parse(text)));

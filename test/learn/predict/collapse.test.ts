@@ -58,7 +58,7 @@ describe('a design with eager retries @slow', () => {
 test.each([
   ['timeouts without retries', 'timeout: 30ms', ''],
   ['errors that do not depend on the load', 'timeout: 1m, retries: 1, backoff: none', ', error rate: 70%'],
-])('%s are no collapse', (_, call, server) => expect(ask(call, {}, server).collapse).toBeUndefined());
+])('%s are no collapse @slow', (_, call, server) => expect(ask(call, {}, server).collapse).toBeUndefined());
 
 test.each([{}, { isReplay: true }, { params: { faults: 'none' } }])(
   'the replay of %j has no faults @slow',

@@ -87,7 +87,7 @@ describe('[G1a] the format of a log', () => {
   });
 });
 
-test('after corruption of any byte, only records that were written are read', () => {
+test('after corruption of any byte, only records that were written are read @slow', () => {
   const sizes = fc.array(fc.oneof(fc.nat(50), fc.integer({ min: 30_000, max: 70_000 })), {
     minLength: 1,
     maxLength: 6,

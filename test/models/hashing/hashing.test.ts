@@ -61,7 +61,7 @@ describe('hash functions give the published values', () => {
     expect(keySlot('x{tag}y{other}')).toBe(keySlot('{tag}'));
   });
 
-  test('strings are hashed as UTF-8', () => {
+  test('strings are hashed as UTF-8 @slow', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'binary' }), (text) => {
         const bytes = new TextEncoder().encode(text);

@@ -308,7 +308,7 @@ describe('gateways with local counts', () => {
     return Math.max(...ok.map((at) => ok.filter((other) => Math.floor(other / s(1)) === Math.floor(at / s(1))).length));
   };
 
-  test('admit four times the limit without syncing, and less the more often they sync', () => {
+  test('admit four times the limit without syncing, and less the more often they sync @slow', () => {
     const alone = most((target) => limiter({ target, policy: fixedWindow({ limit: 50 }) }));
     const [rarely, often, always] = ['500ms', '50ms', '5ms'].map((every) =>
       most((target, store) => syncedLimiter({ target, store, limit: 50, every })),

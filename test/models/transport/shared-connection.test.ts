@@ -75,7 +75,7 @@ function lateShare(shares: boolean): { readonly late: number; readonly connectio
   return { late: late / answers, connections, left: streams.size + (lingering?.size ?? 0) };
 }
 
-test('a loss delays all calls on a shared connection, but only one call with separate connections', () => {
+test('a loss delays all calls on a shared connection, but only one call with separate connections @slow', () => {
   const [shared, apart] = [lateShare(true), lateShare(false)];
   expect([shared.connections, apart.connections]).toEqual([1, CALLS]);
   expect(shared.late).toBeGreaterThan(4 * apart.late);
