@@ -19,7 +19,7 @@ import { noneNamed } from './core/operation-names.ts';
 import type { Verdict } from './core/verdict.ts';
 
 export interface LastWritesOptions {
-  /** Returns the final value of each key, or undefined if the values cannot be read. */
+  /** Returns the final value of each key, or undefined if the values cannot be read. Give a deleted key the value null. */
   readonly values: (view: RunView) => ReadonlyMap<string, unknown> | undefined;
   /**
    * The name of the write operation, whose input is the value.
@@ -62,12 +62,13 @@ export function lastWritesKept(options: LastWritesOptions): Check {
       view.operations.filter((op) => op.f !== f && op.outcome !== 'fail'),
       ({ key }) => key,
     );
+    const isRead = readTest(others, writers);
     const keyless = (others.get('') ?? []).filter((op) => !isRead(op));
     const lost = [...last.values()].filter((op) => {
       const value = held.get(op.key as string);
       const writer = writers.get(`${op.key} ${comparableJson(value ?? null)}`);
       if (value === undefined) return true;
-      if (writer === undefined) return isReverted(op, value, others.get(op.key) ?? [], keyless);
+      if (writer === undefined) return isReverted(op, value, others.get(op.key) ?? [], keyless, isRead);
       // The write is lost if the final value was acknowledged before the write started, because no valid order puts
       // that value last.
       return precedes(writer, op);
@@ -107,7 +108,26 @@ export function lastWritesKept(options: LastWritesOptions): Check {
   };
 }
 
-const isRead = ({ f }: Operation): boolean => f === 'read' || f === 'get';
+/**
+ * Returns a test for reads. Besides those of a register and a key-value store, an operation is a read if it has returned
+ * one written value twice in succession, because it did not remove the value.
+ */
+function readTest(
+  byKey: ReadonlyMap<string, readonly Operation[]>,
+  writers: ReadonlyMap<string, Operation>,
+): (op: Operation) => boolean {
+  const reads = new Set(['read', 'get']);
+  const firstToReturn = new Map<string, Operation>();
+  for (const op of [...byKey.values()].flat()) {
+    if (reads.has(op.f) || op.outcome !== 'ok' || op.input !== undefined || (op.output ?? null) === null) continue;
+    const value = `${op.key} ${comparableJson(op.output)}`;
+    if (!writers.has(value)) continue;
+    const first = firstToReturn.get(`${op.f} ${value}`);
+    if (first === undefined) firstToReturn.set(`${op.f} ${value}`, op);
+    else if (precedes(first, op)) reads.add(op.f);
+  }
+  return ({ f }) => reads.has(f);
+}
 
 const precedes = (a: Operation, b: Operation): boolean => a.outcome === 'ok' && a.completedAt < b.invokedAt;
 
@@ -121,6 +141,7 @@ function isReverted(
   value: unknown,
   onKey: readonly Operation[],
   keyless: readonly Operation[],
+  isRead: (op: Operation) => boolean,
 ): boolean {
   const json = comparableJson(value);
   const sawValue = (op: Operation): boolean => isRead(op) && precedes(op, write) && comparableJson(op.output) === json;
