@@ -3,7 +3,7 @@
  * such as reading "1" after writing 1.
  */
 import { canonicalJson } from '../../sim/base/json.ts';
-import type { Operation } from '../../sim/history/operation.ts';
+import { transactionSteps, type Operation } from '../../sim/history/operation.ts';
 
 const READS = ['read', 'get'];
 
@@ -47,10 +47,7 @@ const stepsOfAll = (operations: readonly Operation[]): Operation[] =>
 
 /** Returns a transaction's reads and writes as register operations. */
 function stepsOf(operation: Operation): Operation[] {
-  const { input, output, outcome } = operation;
-  // The output of a transaction that did not succeed can be an error code.
-  const steps = outcome === 'ok' ? (output ?? input) : input;
-  return (steps as [f: string, key: unknown, value: unknown][]).flatMap(([f, key, value]): Operation[] => {
+  return transactionSteps(operation).flatMap(([f, key, value]): Operation[] => {
     const common = { ...operation, key: `${operation.key} ${key}` };
     if (f === 'w') return [{ ...common, f: 'write', input: value, output: undefined }];
     return f === 'r' && !Array.isArray(value) ? [{ ...common, f: 'read', input: undefined, output: value }] : [];

@@ -60,3 +60,7 @@ export const PRECONDITION_FAILED = 'precondition-failed';
 /** Returns whether the server rejected a compare-and-set because the register held a different value. */
 export const isRejectedCas = (operation: Operation): boolean =>
   operation.outcome === 'fail' && (operation.output === PRECONDITION_FAILED || operation.error === PRECONDITION_FAILED);
+
+/** Returns the micro-operations of a transaction. The output of one that did not succeed can be an error code. */
+export const transactionSteps = <Step = unknown[]>({ input, output, outcome }: Operation): readonly Step[] =>
+  (outcome === 'ok' ? (output ?? input) : input) as readonly Step[];

@@ -7,6 +7,7 @@
  */
 import { unevaluated } from '../../../sim/base/undecided.ts';
 import { checkTransactions, isolation, type Check, type Level, type Operation } from '../../../sim/index.ts';
+import { transactionSteps } from '../../../sim/history/operation.ts';
 import { plural } from '../../../sim/base/text.ts';
 import { describe, held, historyCheck, show, succeeded, violated } from './history-check.ts';
 import type { Finding } from './history-check.ts';
@@ -17,9 +18,7 @@ type MicroOperation = readonly [f: string, key: number, value: unknown];
 const TOO_MANY_ORDERS =
   'no anomaly found, but registers do not reveal the order of their writes, and there are too many orders to try: lower the rate or the time limit, or use txn-list-append';
 
-/** The output of a transaction that did not succeed can be an error code. */
-const stepsOf = ({ input, output, outcome }: Operation): readonly MicroOperation[] =>
-  (outcome === 'ok' ? (output ?? input) : input) as readonly MicroOperation[];
+const stepsOf = transactionSteps<MicroOperation>;
 
 /**
  * Returns a function that lists the transactions that one has read from. With `onlyOverwritten`, a read counts only if

@@ -44,6 +44,9 @@ export function comparableJson(value: unknown): string {
   return HAS_OTHER_FORMS.test(json) ? canonicalJson(normalised(value, false)) : json;
 }
 
+/** Like `comparableJson`, but a string is returned without quotes. */
+export const comparableText = (value: unknown): string => (typeof value === 'string' ? value : comparableJson(value));
+
 /** Returns canonical JSON in which Dates have their time. Use it to memoise code that may depend on insertion order. */
 export function orderedJson(value: unknown): string {
   const json = canonicalJson(value);

@@ -4,7 +4,7 @@
  */
 import { ConfigError } from '../../base/errors.ts';
 import type { Operation } from '../../history/operation.ts';
-import { comparableJson } from './comparable.ts';
+import { comparableJson, comparableText } from './comparable.ts';
 import { noneSucceeded } from './not-evaluated.ts';
 import type { Verdict } from './verdict.ts';
 
@@ -42,8 +42,7 @@ export function nameList(given: string | readonly string[], field: string): read
 }
 
 /** Returns the id of the message that an operation publishes or processes. */
-export const messageIdOf = ({ input }: Operation): string =>
-  typeof input === 'string' ? input : comparableJson(input);
+export const messageIdOf = ({ input }: Operation): string => comparableText(input);
 
 /** Returns the id of the request behind a message. Queues and servers derive ids such as `users-7/1` from `users-7`. */
 export const requestBehind = (id: string): string => id.split('/')[0] as string;

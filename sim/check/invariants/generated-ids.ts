@@ -16,7 +16,7 @@ import type { Check, RunView } from '../core/check.ts';
 import { notEvaluated } from '../core/not-evaluated.ts';
 import { noneNamed } from '../core/operation-names.ts';
 import type { Verdict, Witness } from '../core/verdict.ts';
-import { comparableJson } from '../core/comparable.ts';
+import { comparableText } from '../core/comparable.ts';
 
 /** The decoded fields of an id. */
 export interface IdFields {
@@ -74,11 +74,9 @@ const GENERATED_IDS_OPTIONS: OptionFields<GeneratedIdsOptions> = {
 const byValue = (a: unknown, b: unknown): number => {
   if (typeof a === 'number' && typeof b === 'number') return a - b;
   if (typeof a === 'bigint' && typeof b === 'bigint') return Number(a - b);
-  const [x, y] = [textOf(a), textOf(b)];
+  const [x, y] = [comparableText(a), comparableText(b)];
   return x < y ? -1 : x > y ? 1 : 0;
 };
-
-const textOf = (id: unknown): string => (typeof id === 'string' ? id : comparableJson(id));
 
 interface Fault {
   readonly sentence: string;
@@ -147,7 +145,7 @@ function outOfOrder(
     if (greatest === undefined || compare(greatest.output, later.output) < 0) continue;
     const apart = durationText(later.invokedAt - greatest.completedAt);
     return {
-      sentence: `${clientText(later)} was given ${textOf(later.output)}${where}, which does not sort after ${textOf(greatest.output)}, given to ${clientText(greatest)} ${apart} before this request (at ${instantText(greatest.completedAt)})`,
+      sentence: `${clientText(later)} was given ${comparableText(later.output)}${where}, which does not sort after ${comparableText(greatest.output)}, given to ${clientText(greatest)} ${apart} before this request (at ${instantText(greatest.completedAt)})`,
       operations: [greatest, later],
       facts: { earlier: greatest.output, later: later.output, within },
     };
@@ -171,7 +169,7 @@ function malformed(made: readonly Operation[], layout: (id: unknown) => IdFields
     for (const [field, [value, least, most]] of Object.entries(fields)) {
       if (Number.isSafeInteger(value) && value >= least && value <= most) continue;
       return {
-        sentence: `${textOf(op.output)}, given to ${clientText(op)}, has ${field} ${value}, outside the range ${least} to ${most}`,
+        sentence: `${comparableText(op.output)}, given to ${clientText(op)}, has ${field} ${value}, outside the range ${least} to ${most}`,
         operations: [op],
         facts: { id: op.output, field, value, least, most },
       };
@@ -181,7 +179,7 @@ function malformed(made: readonly Operation[], layout: (id: unknown) => IdFields
     if (user === undefined) users.set(generator, op);
     else if (user.node !== op.node) {
       return {
-        sentence: `${user.node} and ${op.node} both create ids as generator ${generator}: ${textOf(user.output)} and ${textOf(op.output)}`,
+        sentence: `${user.node} and ${op.node} both create ids as generator ${generator}: ${comparableText(user.output)} and ${comparableText(op.output)}`,
         operations: [user, op],
         facts: { generator },
       };

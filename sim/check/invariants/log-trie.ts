@@ -13,7 +13,7 @@
 import { canonicalJson, copyOf } from '../../base/json.ts';
 import { isSameData } from '../../base/same-data.ts';
 import type { Micros } from '../../base/time.ts';
-import { comparableJson } from '../core/comparable.ts';
+import { comparableText } from '../core/comparable.ts';
 
 /** A check's view of a node's log. Indexes start at 1, and entries that were compacted into a snapshot are absent. */
 export interface LogView {
@@ -86,8 +86,6 @@ export interface EntryConflict {
   readonly other: Entry;
 }
 
-const keyOf = (command: unknown): string => (typeof command === 'string' ? command : comparableJson(command));
-
 /** Returns an entry's command as a string. */
 export const commandText = ({ sample }: Entry): string => (typeof sample === 'string' ? sample : canonicalJson(sample));
 
@@ -96,7 +94,7 @@ export const commandText = ({ sample }: Entry): string => (typeof sample === 'st
  * serialising.
  */
 const isOf = (entry: Entry, command: unknown): boolean =>
-  isSameData(command, entry.sample) || keyOf(command) === keyOf(entry.sample);
+  isSameData(command, entry.sample) || comparableText(command) === comparableText(entry.sample);
 
 export class LogTrie {
   /** For each index, the entries that any node has held there. There is rarely more than one. */

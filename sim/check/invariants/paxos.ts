@@ -15,7 +15,7 @@
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { canonicalJson } from '../../base/json.ts';
 import { instantText, type Micros } from '../../base/time.ts';
-import { comparableJson } from '../core/comparable.ts';
+import { comparableText } from '../core/comparable.ts';
 import type { Check, NodeView, RunView } from '../core/check.ts';
 import { disjointQuorums } from './quorum-intersection.ts';
 import {
@@ -239,8 +239,8 @@ class PaxosReading<S> extends InvariantObserver<PaxosOptions<S>> {
     const before = acceptor.accepted.get(slot);
     const { ballot } = accepted;
     if (before !== undefined && before.ballot === ballot && before.value === accepted.value) return;
-    const key = keyOf(accepted.value);
-    const isVote = before === undefined || before.ballot !== ballot || keyOf(before.value) !== key;
+    const key = comparableText(accepted.value);
+    const isVote = before === undefined || before.ballot !== ballot || comparableText(before.value) !== key;
     // The view may return a live object, which the acceptor updates in place.
     acceptor.accepted.set(slot, { ballot, value: accepted.value });
     if (!isVote) return;
@@ -311,7 +311,7 @@ class PaxosReading<S> extends InvariantObserver<PaxosOptions<S>> {
 
   private checkLearned(id: string, slot: number, learned: unknown): void {
     const chosen = this.ledger.get(slot)?.chosen;
-    if (chosen?.key === keyOf(learned)) return;
+    if (chosen?.key === comparableText(learned)) return;
     const value = textOf(learned);
     const instead = chosen === undefined ? 'nothing is chosen there' : `${chosen.value} was chosen there`;
     this.breaches.report(LEARNED, chosen === undefined ? 'learned-before-chosen' : 'learned-other-value', {
@@ -337,4 +337,3 @@ class PaxosReading<S> extends InvariantObserver<PaxosOptions<S>> {
 }
 
 const textOf = (value: unknown): string => (typeof value === 'string' ? value : canonicalJson(value));
-const keyOf = (value: unknown): string => (typeof value === 'string' ? value : comparableJson(value));

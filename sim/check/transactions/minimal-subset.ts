@@ -1,5 +1,5 @@
 /** Shrinks a history of transactions to a small subset that still violates an isolation level. */
-import type { Operation } from '../../history/operation.ts';
+import { transactionSteps, type Operation } from '../../history/operation.ts';
 import type { Level } from './levels.ts';
 import { observe, type ObserverOptions } from './observations.ts';
 import { nameOfValue, transactionsOf } from './transaction.ts';
@@ -31,7 +31,7 @@ export function minimalSubset(
     const isWhole = observations.anomalies.length === 0 && observations.problem === undefined;
     return isWhole && versionOrder(observations, level) === 'none';
   };
-  const whole = operations.map((op) => stepsOf(op).map((_, at): TransactionStep => ({ op, at })));
+  const whole = operations.map((op) => transactionSteps(op).map((_, at): TransactionStep => ({ op, at })));
   const few = fewest(whole, contradicts, () => work > 0);
   const single = few.flat().map((step) => [step]);
   return partOf(operations, fewest(single, contradicts, () => work > 0).flat());
@@ -55,10 +55,6 @@ function fewest<T>(
   return part;
 }
 
-/** The output of a transaction that did not succeed can be an error code. */
-const stepsOf = ({ input, output, outcome }: Operation): readonly unknown[][] =>
-  (outcome === 'ok' ? (output ?? input) : input) as unknown[][];
-
 /** Returns the operations reduced to these steps, without the reads of removed writes. */
 function partOf(operations: readonly Operation[], steps: readonly TransactionStep[]): readonly Operation[] {
   const kept = new Map<Operation, Set<number>>();
@@ -69,7 +65,7 @@ function partOf(operations: readonly Operation[], steps: readonly TransactionSte
   }
   const gone = new Map<string, Set<unknown>>();
   for (const op of operations)
-    for (const [at, [f, key, value]] of stepsOf(op).entries()) {
+    for (const [at, [f, key, value]] of transactionSteps(op).entries()) {
       if (f === 'r' || f === 'all' || kept.get(op)?.has(at) === true) continue;
       const values = gone.get(String(key));
       if (values === undefined) gone.set(String(key), new Set([nameOfValue(value)]));
@@ -84,7 +80,7 @@ function partOf(operations: readonly Operation[], steps: readonly TransactionSte
   return operations.flatMap((op) => {
     const places = kept.get(op);
     if (places === undefined) return [];
-    const left = stepsOf(op).filter(([f, key, seen], at) => {
+    const left = transactionSteps(op).filter(([f, key, seen], at) => {
       if (!places.has(at)) return false;
       if (f === 'all') return !((key ?? []) as [string, unknown][]).some(([name, value]) => isGone(name, value));
       return f !== 'r' || !isGone(key, seen);
