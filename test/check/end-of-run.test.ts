@@ -141,3 +141,18 @@ test.each([
   const history = historyOf(operations.map((op) => ({ key: 'x', ...op })));
   expect(verdictOf(sim.lastWritesKept({ values: () => new Map([['x', value]]) }), history).status).toBe(status);
 });
+
+test.each([
+  [undefined, 10, 'violated'],
+  ['worker', 10, 'violated'],
+  ['store', 10, 'held'],
+  ['store', 13, 'violated'],
+])('the order of a job that %s completes late, and that began at %i, is %s', (node, invoked, status) => {
+  const history = [
+    { f: 'publish', client: 'producer', input: 'a', invoked: 0, completed: 1 },
+    { f: 'publish', client: 'producer', input: 'b', invoked: 2, completed: 3 },
+    { f: 'process', client: 'worker/1', input: 'a', invoked, completed: 20, node },
+    { f: 'process', client: 'worker/2', input: 'b', invoked: 11, completed: 12, node },
+  ];
+  expect(verdictOf(sim.messageOrder(), historyOf(history)).status).toBe(status);
+});

@@ -58,6 +58,7 @@ const MESSAGE_ORDER_OPTIONS: OptionFields<MessageOrderOptions> = {
 
 /**
  * Checks FIFO message order: no message is processed before one that was published earlier in the same ordering group.
+ * A job takes effect when it completes, or at any time during the job if another node responded to it.
  */
 export function messageOrder(given: MessageOrderOptions = {}): Check {
   const options = checkOptions(given, MESSAGE_ORDER_OPTIONS, 'messageOrder');

@@ -2,10 +2,15 @@
  * The definition of message order, for scenarios and YAML designs. Within an ordering group, a message must be processed
  * before each message that was first sent after its first acknowledgement. A message is processed when its first
  * successful job completes, so a redelivery does not count. A message whose publication timed out can overtake another,
- * but cannot be overtaken, because it may arrive late. The check takes O(n log n).
+ * but cannot be overtaken, because it may arrive late.
+ *
+ * If another node responded to a job, its effect happened there, at an unknown time during the job. Only a message that
+ * was processed before such a job began has overtaken it.
  */
+import { appendTo } from '../../base/collections.ts';
 import { unevaluated } from '../../base/undecided.ts';
 import { instantText } from '../../base/time.ts';
+import { clientNodeOf } from '../../history/client-groups.ts';
 import type { Operation } from '../../history/operation.ts';
 import { plural } from '../../base/text.ts';
 import type { Verdict } from '../core/verdict.ts';
@@ -29,6 +34,9 @@ interface Processed {
 
 type Outcome = Omit<Verdict, 'check' | 'kind'>;
 
+const earliestEffect = (job: Operation): number =>
+  job.node === undefined || job.node === clientNodeOf(job) ? job.completed : job.invoked;
+
 function overtaken(earlier: Processed, later: Processed): Outcome {
   const { id, group } = earlier.publication;
   const at = earlier.job.completedAt;
@@ -49,22 +57,24 @@ export function checkMessageOrder(
   onOvertaken?: (job: Operation) => void,
 ): Outcome {
   let violation: Outcome | undefined;
-  /** By group, the processed message that was sent last. */
-  const latest = new Map<string, Processed>();
+  /** By group, each message that was sent later than all those that were processed before it. */
+  const latest = new Map<string, Processed[]>();
   const done = new Set<string>();
   for (const job of jobs.filter(({ outcome }) => outcome === 'ok').sort((a, b) => a.completed - b.completed)) {
     const attempts = attemptsOf(job);
     const [first] = attempts;
     if (first?.group === undefined || done.has(first.id)) continue;
     done.add(first.id);
-    const later = latest.get(first.group);
+    const before = latest.get(first.group) ?? [];
+    const from = earliestEffect(job);
+    const later = before.findLast((one) => one.job.completed <= from);
     const publication = later && attempts.find(({ acknowledged }) => acknowledged < later.publication.sent);
     if (later !== undefined && publication !== undefined) {
       violation ??= overtaken({ publication, job }, later);
       onOvertaken?.(job);
     }
-    if (later === undefined || later.publication.sent < first.sent)
-      latest.set(first.group, { publication: first, job });
+    if ((before.at(-1)?.publication.sent ?? -Infinity) < first.sent)
+      appendTo(latest, first.group, { publication: first, job });
   }
   if (violation !== undefined) return violation;
   if (done.size === 0) return unevaluated('no message was published and processed');
