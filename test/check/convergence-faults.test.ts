@@ -113,3 +113,12 @@ test.each([
   const subject = new ReplicaFaults(view, new Contacts(view), { replicas: ['a', 'b', 'c'], relays: ['x'] });
   expect(subject.overdueAt({ nodes: ['a', 'b'], from: 10, until: END }, 20)).toBe(expected);
 });
+
+test.each([
+  ['one survivor leaves nothing to evaluate', crashed('b'), true],
+  ['a difference across a partition is inconclusive', split('a', 'bc'), undefined],
+])('%s', (_name, fields, unjudged) => {
+  const check = converges({ states: () => [...'ab'].map((replica) => ({ replica, state: replica })), within: 20 });
+  const verdict = check.begin(viewOf(fields)).finish();
+  expect([verdict.status, verdict.unjudged]).toEqual(['undecided', unjudged]);
+});

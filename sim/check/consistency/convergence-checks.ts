@@ -120,7 +120,7 @@ function finalOutcome({ states, elements }: ConvergesOptions, within: Micros, vi
   const excuse = faults.hasPermanent
     ? excuseFor(result, group, down, elements !== undefined || running.length > 1)
     : undefined;
-  if (excuse !== undefined) return excusedPermanently(excuse);
+  if (excuse !== undefined) return excuse;
   return result.status === 'held'
     ? { ...result, message: withUnobserved(result.message, group.replicas, view) }
     : result;
@@ -132,11 +132,12 @@ function excuseFor(
   { replicas }: ReplicaGroup,
   down: ReadonlySet<string>,
   isCompared: boolean,
-): string | undefined {
-  if (!isCompared && replicas.length > 1) return 'fewer than two replicas can be compared';
+): Outcome | undefined {
+  if (!isCompared && replicas.length > 1)
+    return unevaluated('a permanent fault leaves fewer than two replicas to compare', 'fault-never-heals');
   // The missing add or remove may be on a replica that is down.
   const isMissing = ['lost', 'resurrected'].includes(String(witness?.facts?.['wrong']));
-  return isMissing && replicas.some((id) => down.has(id)) ? message : undefined;
+  return isMissing && replicas.some((id) => down.has(id)) ? excusedPermanently(message) : undefined;
 }
 
 function differingPairs(states: readonly ReplicaState[]): readonly (readonly [ReplicaState, ReplicaState])[] {
