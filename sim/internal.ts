@@ -29,3 +29,4 @@ export { TRACE_KINDS } from './trace/trace.ts';
 export { defineModel } from './world/actor.ts';
 export type { SideCall } from './world/call-observer.ts';
 export { World } from './world/world.ts';
+export { transactionSteps } from './history/operation.ts';

@@ -6,8 +6,14 @@
  * that it depends on.
  */
 import { unevaluated } from '../../../sim/base/undecided.ts';
-import { checkTransactions, isolation, type Check, type Level, type Operation } from '../../../sim/index.ts';
-import { transactionSteps } from '../../../sim/history/operation.ts';
+import {
+  checkTransactions,
+  isolation,
+  transactionSteps,
+  type Check,
+  type Level,
+  type Operation,
+} from '../../../sim/internal.ts';
 import { plural } from '../../../sim/base/text.ts';
 import { describe, held, historyCheck, show, succeeded, violated } from './history-check.ts';
 import type { Finding } from './history-check.ts';
