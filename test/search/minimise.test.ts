@@ -13,6 +13,7 @@ import {
   eventually,
   evenlySpacedInstants,
   explore,
+  finalState,
   holds,
   inevitability,
   isolate,
@@ -64,6 +65,42 @@ describe('the shrinker', () => {
     expect(found?.trial.seed).toMatch(/^seed~\d$/);
     expect(found?.trial.faults.map((fault) => (fault as { node: string }).node)).toEqual(['n1', 'n2']);
     expect(found?.steps.seed).toBeGreaterThan(0);
+  });
+
+  test('it removes faults that only steer a message into a rare loss', () => {
+    const senderTo = (b) =>
+      defineActor({
+        role: 'sender',
+        init: () => ({}),
+        start: (_state, ctx) => ctx.setTimer('send', s(1)),
+        timers: {
+          send(_state, ctx) {
+            // A late sender has a backlog, so the loss has many chances.
+            for (let i = ctx.clock.monotonic < s(3) ? 1 : 500; i > 0; i--) ctx.send(b, 'item', {});
+          },
+        },
+      });
+    const receiver = defineActor({ role: 'receiver', init: () => ({ n: 0 }), on: { item: (state) => void state.n++ } });
+    const lossy = defineScenario({
+      name: 'lossy',
+      question: 'Does all arrive?',
+      duration: s(5),
+      recovery: false,
+      expect: holds(),
+      build({ world }) {
+        const b = world.node('b', { actor: receiver });
+        world.node('a', { actor: senderTo(b) });
+        return { b };
+      },
+      checks: ({ b }) => [finalState('all arrive', (view) => [1, 500].includes(view.state(b).n))],
+    });
+    const drawn = [
+      pause({ node: 'a', at: '500ms', for: '1.5s' }),
+      pause({ node: 'a', at: '1.9s', for: '1.5s' }),
+      loss({ from: '*', to: '*', probability: 0.01, at: '100ms', for: '4s' }),
+    ];
+    const { trial } = minimise(lossy, trialOf(drawn, {}), { property: 'all arrive' });
+    expect(trial.faults).toMatchObject([{ kind: 'loss' }]);
   });
 
   test('it keeps the two necessary faults, with the fewest nodes and the shortest duration', () => {

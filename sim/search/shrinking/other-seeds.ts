@@ -4,12 +4,20 @@
  * includes its seed, so a smaller schedule with another seed is a smaller example of the same failure.
  */
 import { conditionsOf, siblingSeed } from '../../base/run-seed.ts';
-import { listsMessages } from './messages.ts';
+import type { Fault } from '../../faults/core/fault.ts';
+import { withoutFault, type FaultSchedule } from '../../faults/core/schedule.ts';
+import { isByChance, listsMessages } from './messages.ts';
+import { weakenFaults } from './minimise-faults.ts';
 import type { ShrinkState } from './shrink-state.ts';
+import { fewerTargets } from './weaken.ts';
 
 /** A schedule of this size is small enough. */
 const FEW = 2;
 const SEEDS = 6;
+/** A probability that the search also generates for each fault of the network. */
+const LIKELY = 0.5;
+
+const isRare = (fault: Fault): boolean => isByChance(fault) && fault.probability < LIKELY;
 
 /**
  * While more than two faults remain, tries other seeds with each fault alone, and then with each fault removed. Each
@@ -22,12 +30,25 @@ export function tryOtherSeeds(m: ShrinkState): void {
   // The second search has tried other seeds for a storm, and a long chain of faults does not survive a change of seed.
   if (conditionsOf(seed).isStorm && m.trial.faults.length > FEW + 1) return;
   const seeds = Array.from({ length: SEEDS }, (_, k) => siblingSeed(seed, k + 1));
-  const one = (faults: ShrinkState['trial']['faults']): boolean =>
+  const one = (faults: FaultSchedule): boolean =>
     seeds.some((other) => m.accept('seed', { ...m.trial, seed: other, faults }));
   for (let better = true; better && m.trial.faults.length > FEW;) {
     const { faults } = m.trial;
     better =
       faults.some((fault) => one([fault])) ||
-      faults.toReversed().some(({ id }) => one(faults.filter((fault) => fault.id !== id)));
+      faults.toReversed().some(({ id }) => one(withoutFault(faults, id))) ||
+      (!conditionsOf(seed).isStorm && withLikelierFaults(m).some(one));
   }
+}
+
+/**
+ * A rare loss hits the message that matters only with one timing, which makes every earlier fault seem necessary. This
+ * narrows rare faults to their links, and returns schedules in which they are frequent and one other fault is removed.
+ */
+function withLikelierFaults(m: ShrinkState): readonly FaultSchedule[] {
+  if (!m.trial.faults.some(isRare)) return [];
+  weakenFaults(m, (fault, nodes) => (isRare(fault) ? fewerTargets(fault, nodes) : []));
+  const { faults } = m.trial;
+  const likelier = faults.map((fault) => (isRare(fault) ? ({ ...fault, probability: LIKELY } as Fault) : fault));
+  return faults.filter((fault) => !isRare(fault)).map(({ id }) => withoutFault(likelier, id));
 }
