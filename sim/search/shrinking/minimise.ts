@@ -174,7 +174,7 @@ function polish(m: ShrinkState, drawn: Trial, shown: Attempt, isSlo: boolean): v
 }
 
 function oneRound(m: ShrinkState, { result }: Attempt): void {
-  tryOtherSeeds(m);
+  tryOtherSeeds(m, { mayRaiseProbabilities: true });
   // A withheld operation can leave a wrong final state by itself, such as fewer rows than the check expects.
   const { witness } = result?.verdicts.find((one) => isCheckNamed(one, m.oracle.property)) ?? {};
   if (result !== undefined && witness?.isFinalState !== true) {

@@ -24,7 +24,7 @@ const isRare = (fault: Fault): boolean => isByChance(fault) && fault.probability
  * candidate takes at most 6 runs. It must run before operations are limited, because another seed generates different
  * operations.
  */
-export function tryOtherSeeds(m: ShrinkState): void {
+export function tryOtherSeeds(m: ShrinkState, { mayRaiseProbabilities = false } = {}): void {
   if (m.trial.limited !== undefined || m.trial.faults.some(listsMessages)) return;
   const { seed } = m.trial;
   // The second search has tried other seeds for a storm, and a long chain of faults does not survive a change of seed.
@@ -37,7 +37,7 @@ export function tryOtherSeeds(m: ShrinkState): void {
     better =
       faults.some((fault) => one([fault])) ||
       faults.toReversed().some(({ id }) => one(withoutFault(faults, id))) ||
-      (!conditionsOf(seed).isStorm && withLikelierFaults(m).some(one));
+      (mayRaiseProbabilities && !conditionsOf(seed).isStorm && withLikelierFaults(m).some(one));
   }
 }
 
