@@ -2,11 +2,12 @@
  * The definition of message order, for scenarios and YAML designs. Within an ordering group, a message must be processed
  * before each message that was first sent after its first acknowledgement. A message is processed when its first
  * successful job completes, so a redelivery does not count. A message whose publication timed out can overtake another,
- * but cannot be overtaken, because it may arrive late.
+ * but cannot be overtaken, because it may arrive late. The check takes O(n log n).
  *
  * If another node responded to a job, its effect happened there, at an unknown time during the job. Only a message that
  * was processed before such a job began has overtaken it.
  */
+import { partitionPoint } from '../../base/binary-search.ts';
 import { appendTo } from '../../base/collections.ts';
 import { unevaluated } from '../../base/undecided.ts';
 import { instantText } from '../../base/time.ts';
@@ -67,7 +68,7 @@ export function checkMessageOrder(
     done.add(first.id);
     const before = latest.get(first.group) ?? [];
     const from = earliestEffect(job);
-    const later = before.findLast((one) => one.job.completed <= from);
+    const later = before[partitionPoint(before, (one) => one.job.completed <= from) - 1];
     const publication = later && attempts.find(({ acknowledged }) => acknowledged < later.publication.sent);
     if (later !== undefined && publication !== undefined) {
       violation ??= overtaken({ publication, job }, later);
