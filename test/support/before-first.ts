@@ -1,6 +1,6 @@
 import { beforeEach } from '@jest/globals';
 
-/** Like `beforeAll`, which our runner also calls if it skips every test of the group. This hook then does not run. */
+/** Calls `prepare` once, before the first test that runs. Our runner calls `beforeAll` even if it skips every test. */
 export function beforeFirst(prepare) {
   let prepared;
   beforeEach(() => (prepared ??= Promise.resolve().then(prepare)));
