@@ -38,7 +38,10 @@ export function describeSoundDesigns(half: 0 | 1): void {
           hours += outcome.virtualTime / 3.6e9;
           events += outcome.events;
           // A permanent fault can leave a check nothing to evaluate, such as a key with one replica.
-          const isUnobservable = outcome.status === 'unjudged' && outcome.schedule.some(({ stays }) => stays);
+          const isUnobservable =
+            outcome.status === 'unjudged' &&
+            outcome.schedule.some(({ stays }) => stays) &&
+            outcome.coverage.reasons.every(({ code }) => code === 'fault-never-heals');
           if (outcome.status === 'held') held++;
           else if (!isUnobservable)
             failures.push({
