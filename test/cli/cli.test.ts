@@ -105,13 +105,11 @@ describe('the built command line', () => {
   });
 
   test('writes HTML reports that can be replayed as repros @slow', () => {
-    const { code } = orrery('run', 'split-brain', '--reporter', 'html', '--out', 'pages');
+    const { code } = orrery('run', 'canary', '--reporter', 'html', '--out', 'pages');
     expect(code).toBe(0);
     const names = readdirSync(join(folder, 'pages')).toSorted();
-    expect(names).toEqual(
-      expect.arrayContaining(['index.html', 'split-brain-split-brain.html', 'split-brain-split-brain.md']),
-    );
-    expect(orrery('replay', 'pages/split-brain-split-brain.html')).toMatchObject({
+    expect(names).toEqual(expect.arrayContaining(['index.html', 'canary-canary.html', 'canary-canary.md']));
+    expect(orrery('replay', 'pages/canary-canary.html')).toMatchObject({
       code: 0,
       out: expect.stringContaining('identical'),
     });
@@ -134,8 +132,8 @@ describe('the built command line', () => {
   });
 
   test('writes quick reports without a trace, which can also be replayed @slow', () => {
-    expect(orrery('run', 'split-brain', '--reporter', 'html=quick', '--pages', 'quick').code).toBe(0);
-    const page = 'quick/split-brain-split-brain.html';
+    expect(orrery('run', 'canary', '--reporter', 'html=quick', '--pages', 'quick').code).toBe(0);
+    const page = 'quick/canary-canary.html';
     expect(readFileSync(join(folder, page), 'utf8')).not.toContain('id="trace-columns"');
     expect(orrery('replay', page)).toMatchObject({ code: 0, out: expect.stringContaining('identical') });
   });
@@ -178,7 +176,7 @@ describe('the built command line', () => {
     expect(commandOf('partitioned-commit-two-phase', '--faults', given)).toBe(command);
   });
 
-  test('selects one scenario from a file that has several', async () => {
+  test('selects one scenario from a file that has several @slow', async () => {
     file('two.mjs', `export default ['a', 'b'].map((name) => ({ name, build() {}, checks: () => [] }));`);
     const two = join(folder, 'two.mjs');
     expect((await attempt(['search', two])).err).toMatch(/one scenario, not 2: \S*two\.mjs#a, \S*two\.mjs#b/);
@@ -215,7 +213,7 @@ describe('the built command line', () => {
 
   test('never leaves a half-written file @slow', () => {
     file('plain', 'I am a file');
-    const result = orrery('run', 'split-brain', '--reporter', 'json=plain/report.json');
+    const result = orrery('run', 'canary', '--reporter', 'json=plain/report.json');
     expect(result.code).toBe(2);
     expect(readFileSync(join(folder, 'plain'), 'utf8')).toBe('I am a file');
     expect(readdirSync(folder).filter((name) => name.startsWith('.'))).toEqual([]);

@@ -163,7 +163,7 @@ describe('orrery export', () => {
 
   test('accepts a repro and uses its settings @slow', async () => {
     const out = join(folder, 'found');
-    await orrery('run', 'lease-drift', '--seed', 'other', '-r', `html=${out}`);
+    await orrery('run', 'canary', '--seed', 'other', '-r', `html=${out}`);
     const { code, out: csv } = await orrery('export', join(out, 'last.repro.json'), '--format', 'csv');
     expect(code).toBe(0);
     expect(csv.split(/\r?\n/)[0]).toBe('scenario,seed,scope,name,kind,statistic,at_us,value');

@@ -59,7 +59,7 @@ describe.each(COMMANDS.map((command) => [command.name, command] as const))('orre
 
 describe('a deprecated flag', () => {
   test.each([
-    ['sweep split-brain -n 1 --seed 1', '--figure', '--metric', 'no-such-metric'],
+    ['sweep canary -n 1 --seed 1', '--figure', '--metric', 'no-such-metric'],
     ['run split-brain', '--limit', '--timeout', '0s'],
     ['search split-brain', '--limit', '--timeout', '0s'],
     ['journey', '--crowd', '--spike', '1'],

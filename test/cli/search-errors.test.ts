@@ -90,7 +90,7 @@ function search(...args: string[]): { code: number | null; out: string; err: str
 async function ended(args: readonly string[], signal: NodeJS.Signals): Promise<number | null> {
   const child = startOrrery(['search', ...args, '--jobs', '1'], { cwd: folder, env });
   const announced = (text: Buffer): void => {
-    if (!/[1-9]\d* findings?/.test(text.toString())) return;
+    if (!/[1-9]\d* findings?|orrery replay /.test(text.toString())) return;
     child.stderr.off('data', announced);
     child.kill(signal);
     child.kill(signal);
@@ -272,7 +272,7 @@ describe('a search', () => {
   test.each([
     ['/dev/null/x', 'a part of the path is a file, not a folder'],
     ['/proc/foo', 'no such file'],
-  ])('does not start if its output is unwritable: --out %s', async (out, why) => {
+  ])('does not start if its output is unwritable: --out %s @slow', async (out, why) => {
     for (const order of [[], ['--order', 'pct']]) {
       expect(await attempt(['search', 'split-brain', '--out', out, ...order])).toEqual({
         code: 2,

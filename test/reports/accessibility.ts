@@ -6,7 +6,7 @@ import type { Page } from 'playwright-core';
 const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 
 interface Axe {
-  run(): Promise<{
+  run(options: { resultTypes: string[] }): Promise<{
     passes: unknown[];
     violations: { id: string; impact: string; nodes: { html: string; failureSummary: string }[] }[];
   }>;
@@ -18,7 +18,9 @@ export async function accessibilityViolations(page: Page): Promise<string[]> {
     // Axe skips hidden content, so open all tabs.
     const closed = document.querySelectorAll('[data-tab].is-closed');
     for (const panel of closed) panel.classList.remove('is-closed');
-    const { violations, passes } = await (globalThis as unknown as { axe: Axe }).axe.run();
+    // Without this option, axe builds a selector for every element that passes a rule.
+    const options = { resultTypes: ['violations'] };
+    const { violations, passes } = await (globalThis as unknown as { axe: Axe }).axe.run(options);
     for (const panel of closed) panel.classList.add('is-closed');
     if (passes.length < 10) throw new Error('the page was not examined');
     const serious = violations.filter(({ impact }) => impact === 'serious' || impact === 'critical');

@@ -184,7 +184,7 @@ describeInBrowser('replay in the browser', (browser) => {
     // The bars are above the lanes, so search for one with the pointer.
     let [x, y] = [0, 0];
     for (y = 12; y < 60 && x === 0; y += 4) {
-      for (let across = 80; across < box.width && x === 0; across += 12) {
+      for (let across = 80; across < box.width && x === 0; across += 60) {
         await page.mouse.move(box.x + across, box.y + y);
         if ((await page.locator('#diagram').evaluate((canvas) => canvas.style.cursor)) === 'grab') x = across;
       }

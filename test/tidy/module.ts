@@ -50,7 +50,7 @@ export function parseModule(path: string, text: string): SourceModule {
     imports.push(...staticImports(path, statement));
     exports.push(...exportsOf(statement));
   }
-  collectNestedImports(path, program, imports);
+  if (/\bimport\s*\(/.test(text)) collectNestedImports(path, program, imports);
   return { path, text, lines: text.split('\n'), program, comments: file['comments'] as AstNode[], imports, exports };
 }
 

@@ -10,13 +10,15 @@ export const isNode = (value: unknown): value is AstNode =>
   typeof value === 'object' && value !== null && typeof (value as AstNode).type === 'string' && 'loc' in value;
 
 /** The nodes directly below, in source order of the fields; comments are not among them. */
-export function* childrenOf(node: AstNode): Generator<AstNode> {
-  for (const field of Object.keys(node)) {
-    if (field.endsWith('omments')) continue;
+export function childrenOf(node: AstNode): AstNode[] {
+  const children: AstNode[] = [];
+  for (const field in node) {
     const value = node[field];
-    if (isNode(value)) yield value;
-    else if (Array.isArray(value)) for (const item of value) if (isNode(item)) yield item;
+    if (typeof value !== 'object' || field === 'loc' || field.endsWith('omments')) continue;
+    if (isNode(value)) children.push(value);
+    else if (Array.isArray(value)) for (const item of value) if (isNode(item)) children.push(item);
   }
+  return children;
 }
 
 /** The name of an identifier, or the text of a string that stands for one. */

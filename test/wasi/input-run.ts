@@ -1,4 +1,4 @@
-/** Prints the result of giving text to a program that `hasInput`. The arguments are its `main` and its own arguments. */
+/** Prints the results of giving text to a program that `hasInput`. After its `main` comes its argument for each run. */
 import { inOwnTurn } from '../../entries/programs.ts';
 import { programActor } from '../../programs/os/machine/actor.ts';
 import { settingsFrom } from '../../programs/machines-options.ts';
@@ -6,11 +6,11 @@ import { startOf } from '../../programs/node/project/program.ts';
 import { defineScenario, holds, run } from '../../sim/index.ts';
 import { runtime } from '../../programs/node/launch.ts';
 
-const [main, ...args] = process.argv.slice(2);
-const piped = [];
+const [main, ...modes] = process.argv.slice(2);
+let piped;
+let program;
 let cluster;
 const onStdout = (line) => piped.push([Math.floor(cluster.world.now / 1e5), line]);
-const program = { ...startOf({ main, args }, 'a', 'test/wasi'), records: [], hasInput: true, onStdout };
 const INPUT = { '500ms': 'é \u001b[1m', '600ms': 'x\n', '1500ms': 'y\nz\n' };
 
 const scenario = defineScenario({
@@ -44,6 +44,12 @@ const scenario = defineScenario({
   expect: holds(),
 });
 
-const { output } = await inOwnTurn(() => run(scenario, { seed: '1' }));
-const log = output?.lines.map(({ text }) => text) ?? [];
-console.log(JSON.stringify({ piped, log, exitCode: cluster.world.named('a').state.exitCode }));
+const results = [];
+for (const mode of modes) {
+  piped = [];
+  program = { ...startOf({ main, args: [mode] }, 'a', 'test/wasi'), records: [], hasInput: true, onStdout };
+  const { output } = await inOwnTurn(() => run(scenario, { seed: '1' }));
+  const log = output?.lines.map(({ text }) => text) ?? [];
+  results.push({ piped, log, exitCode: cluster.world.named('a').state.exitCode });
+}
+console.log(JSON.stringify(results));

@@ -16,16 +16,18 @@ const ECHOED = [
 ];
 
 test('a Node program lives for as long as it reads @slow', () => {
-  expect(run('echo.mjs')).toEqual({ piped: ECHOED, log: [], exitCode: null });
-  expect(run('echo.mjs', 'iterate').piped).toEqual(ECHOED);
-  expect(run('echo.mjs', 'once')).toEqual({ piped: ECHOED.slice(0, 1), log: [], exitCode: 0 });
+  const [events, iterated, once] = run('echo.mjs', 'events', 'iterate', 'once');
+  expect(events).toEqual({ piped: ECHOED, log: [], exitCode: null });
+  expect(iterated.piped).toEqual(ECHOED);
+  expect(once).toEqual({ piped: ECHOED.slice(0, 1), log: [], exitCode: 0 });
 }, 120_000);
 
 withGo(
   "a Go program's reader neither blocks other goroutines nor is starved by one that yields",
   () => {
-    expect(run('probe', 'echo')).toEqual({ piped: ECHOED, log: ['tick'], exitCode: null });
-    expect(run('probe', 'echo while yielding').piped).toEqual(ECHOED);
+    const [plain, yielding] = run('probe', 'echo', 'echo while yielding');
+    expect(plain).toEqual({ piped: ECHOED, log: ['tick'], exitCode: null });
+    expect(yielding.piped).toEqual(ECHOED);
   },
   300_000,
 );
